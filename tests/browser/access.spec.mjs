@@ -304,7 +304,7 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
     ['the timeline', null, ringside.timeline],
     ['a slider', 'Network and workload', page.getByRole('slider', { name: 'Rate' })],
     ['a budget', 'SLOs and alerts', page.locator('.budget').first()],
-    ['a switch', 'Network and workload', page.locator('.switch-track').first()],
+    ['a switch', 'Network and workload', page.locator('.switch-track:visible').first()],
   ]) {
     await show(page, panel);
     const colours = await colourCount(page, await locator.screenshot());

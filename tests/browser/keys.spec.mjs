@@ -169,7 +169,7 @@ test('every control can be reached by Tab, and shows its focus', async ({ page }
   await ringside.stepToTheEnd();
   await show(page, 'Network and workload');
   await ringside.click('Rare faults');
-  const tabs = await page.getByRole('tablist', { name: 'View' }).getByRole('tab').allInnerTexts();
+  const tabs = await page.getByRole('tablist', { name: 'View' }).getByRole('tab').evaluateAll((tabs) => tabs.map((tab) => tab.firstChild.textContent));
   for (const tab of tabs) {
     await ringside.look(tab);
     await ringside.viewIsComplete();

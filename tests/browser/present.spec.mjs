@@ -115,3 +115,18 @@ test('the room sees the question, the choices and the hands, and the teacher see
   await runUntilText(next, /^Continue$/, { timeout: 30_000 });
   await screenShows(sentence.filter({ hasText: /Ann’s write is confirmed\./ }));
 });
+
+test('the second window keeps playing while the first is hidden', async ({ browser, baseURL }) => {
+  // This test needs real timers.
+  const context = await browser.newContext({ baseURL, storageState: { cookies: [], origins: [] } });
+  const page = await context.newPage();
+  await page.goto('./');
+  const screen = await present(page);
+  await page.evaluate(() => {
+    Object.defineProperty(document, 'hidden', { value: true });
+    window.requestAnimationFrame = () => 0;
+  });
+  await page.getByRole('button', { name: 'Delete', exact: true }).dispatchEvent('click');
+  await expect(screen.locator('.caption-text')).toContainText('delete succeeds');
+  await context.close();
+});

@@ -48,7 +48,7 @@ function watch() {
     const bar = document.querySelector('.caption');
     globalThis.seen.push({
       caption,
-      view: document.querySelector('[role=tab][aria-selected=true]').textContent.trim(),
+      view: document.querySelector('[role=tab][aria-selected=true]').firstChild.textContent,
       height: bar.getBoundingClientRect().height,
       size: Number.parseFloat(getComputedStyle(bar.querySelector('p')).fontSize),
     });

@@ -57,13 +57,19 @@ for (const language of ['en', 'de']) {
   }
 }
 
-test('the ring stays beside the live chart where there is room', async ({ page }) => {
+test('the tabs are tiles where there is room, and describe their state everywhere', async ({ page }) => {
   await page.goto('./');
+  await page.getByRole('button', { name: 'Partition' }).click();
   await page.getByRole('tab', { name: 'Staleness' }).click();
-  for (const [width, height, visible] of [[1366, 768, false], [1920, 1080, true]]) {
+  const ring = page.getByRole('tab', { name: 'Ring', exact: true });
+  for (const [width, height, visible] of [[390, 844, false], [1024, 768, false], [1366, 650, true], [1920, 1080, true]]) {
     await page.setViewportSize({ width, height });
     await settle(page);
-    await expect(page.getByRole('figure', { name: 'Over time' })).toBeVisible();
-    await expect(page.getByRole('img', { name: /^A ring of/ })).toBeVisible({ visible });
+    await expect(ring.locator('svg')).toBeVisible({ visible });
+    await expect(ring).toHaveAccessibleDescription('partitioned');
+    await expect(page.getByRole('switch', { name: 'Traffic' })).toBeVisible();
   }
+  await page.getByRole('button', { name: 'Menu' }).click();
+  await page.getByRole('button', { name: 'Hide the tiles' }).click();
+  await expect(ring.locator('svg')).toBeHidden();
 });

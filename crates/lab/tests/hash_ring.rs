@@ -135,7 +135,8 @@ proptest! {
         let some = hash_ring_data(&lab, most);
         prop_assert_eq!(some.keys.len(), most.min(all.keys.len()));
         prop_assert_eq!(some.key_count, all.key_count);
-        let worth = |point: &hash_ring::KeyPoint| (point.agreement != Agreement::Full, point.request_count);
+        prop_assert!(all.keys.iter().all(|point| !point.stands_out || point.agreement != Agreement::Full));
+        let worth = |point: &hash_ring::KeyPoint| (point.stands_out, point.request_count);
         let least = some.keys.iter().map(worth).min();
         let left: Vec<_> = all.keys.iter().filter(|point| !some.keys.contains(point)).collect();
         prop_assert_eq!(left.len() + some.keys.len(), all.keys.len());

@@ -11,13 +11,14 @@ use ringside_language::translated;
 
 use crate::features::Snapshot;
 use crate::guide::{Guide, Mode, ShownCaption};
+use crate::message::Message;
 use crate::part::{Loading, Part, Parts};
 use crate::session::Session;
 use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::language::Language;
-use crate::state::layout::{DisplayMode, Layout};
+use crate::state::layout::{DisplayMode, Layout, TabStyle};
 use crate::state::notice::Notice;
 use crate::state::request_form::RequestForm;
 use crate::state::selection::Selection;
@@ -90,7 +91,7 @@ impl ViewModel {
             None => translated(&session.run.scenario.title),
         };
         Self {
-            caption: session.guide.caption(&snapshot.caption, title),
+            caption: session.guide.caption(snapshot.shown_caption(), title),
             title: title.to_owned(),
             snapshot,
             scenario: session.run.scenario.clone(),
@@ -113,6 +114,19 @@ impl ViewModel {
             notice: session.notice().cloned(),
             parts: session.parts.clone(),
         }
+    }
+
+    /// Whether the tabs are tiles, if the window has room.
+    pub fn has_tiles(&self) -> bool {
+        self.layout.tabs == TabStyle::Tiles && !self.snapshot.tiles.is_empty()
+    }
+
+    /// Whether traffic is on, or `None` if the user cannot switch it.
+    pub fn traffic(&self) -> Option<bool> {
+        let is_free =
+            self.embedding.is_none() && !self.is_lesson_shown() && self.snapshot.example.is_none();
+        (is_free && self.guide.allows(&Message::SwitchTraffic(true)))
+            .then_some(self.snapshot.frame.workload.on)
     }
 
     /// Whether a lesson fills the side column.

@@ -311,8 +311,10 @@ impl Viewer {
             self.session.observe_run();
             let mut snapshot = Snapshot::new(&mut self.session);
             for (_, feature) in &mut self.features {
-                feature.state.show(&mut self.session, &mut snapshot);
+                feature.state.show(&self.session, &mut snapshot);
+                self.session.effects.extend(feature.state.poll_effect());
             }
+            snapshot.report_to(&mut self.session);
             Rc::new(snapshot)
         };
         self.session.drop_outdated_notice();

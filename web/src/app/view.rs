@@ -41,6 +41,8 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
         "screen",
         (view != ViewKind::Ring).then_some("has-view"),
         (model.layout.panel.is_some() || model.guide.lesson().is_some()).then_some("has-panel"),
+        model.snapshot.is_too_fast.then_some("is-fast"),
+        model.has_tiles().then_some("has-tiles"),
         model.is_lesson_shown().then_some("has-lesson"),
         model.snapshot.has_second_window.then_some("has-second-window"),
         (!model.has_picture() || model.selection.hidden.contains(&RingDetail::Votes))
@@ -54,7 +56,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
             <main>
                 { lesson_caption.unwrap_or_else(|| sentence(runtime, model, story_bar)) }
                 { side(runtime, model) }
-                if has_store && !model.is_lesson_shown() { <ViewTabs {view} /> }
+                if has_store && !model.is_lesson_shown() { <ViewTabs {view} tiles={model.snapshot.tiles.clone()} marks={model.snapshot.value_marks.clone()} /> }
                 <div id={VIEW_BODY} class="view-body" role="tabpanel" tabindex="-1" aria-label={view.title()}>
                     { picture(runtime, model) }
                 </div>

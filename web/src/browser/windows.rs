@@ -38,6 +38,8 @@ pub(crate) enum Signal {
     ReceiverOpened,
     ReceiverClosed,
     SenderClosed,
+    /// The second window is visible, and asks for the next frame.
+    Frame,
     Screen(Screen),
 }
 
@@ -47,6 +49,7 @@ impl Signal {
         match self {
             Self::ReceiverOpened => "receiver opened".into(),
             Self::ReceiverClosed => "receiver closed".into(),
+            Self::Frame => "frame".into(),
             Self::SenderClosed => "sender closed".into(),
             Self::Screen(Screen { html, attributes, styles, pictures }) => Array::of4(
                 &html.into(),
@@ -66,6 +69,7 @@ impl Signal {
         Some(match data.as_string().as_deref() {
             Some("receiver opened") => Self::ReceiverOpened,
             Some("receiver closed") => Self::ReceiverClosed,
+            Some("frame") => Self::Frame,
             Some("sender closed") => Self::SenderClosed,
             _ => Self::Screen(Screen {
                 html: part(0)?.as_string()?,

@@ -58,17 +58,32 @@ impl Runtime {
 
     /// Requests an animation frame. The browser holds it back while the tab is hidden.
     fn request_frame(&self) {
+        if self.0.is_frame_pending.replace(true) {
+            return;
+        }
         let on_frame = self.0.on_frame.get_or_init(|| {
             let runtime = self.clone();
             Closure::new(move |now_ms| {
-                let mut viewer = runtime.0.viewer.borrow_mut();
-                viewer.record_paint_time(runtime.0.paint_ms.take());
-                viewer.tick(now_ms, FRAME_BUDGET_MS);
-                drop(viewer);
-                runtime.flush();
+                runtime.0.is_frame_pending.set(false);
+                runtime.tick(now_ms);
             })
         });
         _ = gloo::utils::window().request_animation_frame(on_frame.as_ref().unchecked_ref());
+    }
+
+    /// Does the work of a frame that the browser is holding back.
+    pub(crate) fn tick_now(&self) {
+        if let Some(clock) = gloo::utils::window().performance() {
+            self.tick(clock.now());
+        }
+    }
+
+    fn tick(&self, now_ms: f64) {
+        let mut viewer = self.0.viewer.borrow_mut();
+        viewer.record_paint_time(self.0.paint_ms.take());
+        viewer.tick(now_ms, FRAME_BUDGET_MS);
+        drop(viewer);
+        self.flush();
     }
 
     fn send_to_worker(&self, kind: WorkerKind, order: Vec<u8>) {

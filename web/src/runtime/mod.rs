@@ -54,6 +54,8 @@ struct RuntimeState {
     painters: RefCell<Vec<Weak<dyn Painter>>>,
     /// The callback for `requestAnimationFrame`.
     on_frame: OnceCell<Closure<dyn FnMut(f64)>>,
+    /// Whether the browser has yet to call `on_frame`.
+    is_frame_pending: Cell<bool>,
     /// The time that painting has taken since the beginning of the last frame, in milliseconds.
     paint_ms: Cell<f64>,
     /// One slot for each of the viewer's timers.

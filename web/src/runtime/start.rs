@@ -45,6 +45,7 @@ impl Runtime {
             subscription: RefCell::default(),
             painters: RefCell::default(),
             on_frame: OnceCell::new(),
+            is_frame_pending: Cell::default(),
             paint_ms: Cell::default(),
             timers: RefCell::default(),
             workers: RefCell::default(),

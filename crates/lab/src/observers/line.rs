@@ -2,7 +2,9 @@
 //!
 //! It counts operations and not seconds, because a write and the read that misses it are milliseconds apart.
 
-use ringside_sim::{Cluster, Entry, EntryKind, Intervention, Outcome};
+use std::ops::Range;
+
+use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Intervention, Outcome};
 use ringside_store::{Instant, Quorum, RequestId, Response, Value};
 
 use super::{Anomalies, Anomaly, MarkKind, Observer, marks};
@@ -11,6 +13,8 @@ use super::{Anomalies, Anomaly, MarkKind, Observer, marks};
 const MAX_COLUMNS: usize = 72;
 /// The number of the latest columns that are never merged.
 const UNMERGED_COLUMNS: usize = 8;
+/// The maximum number of columns in a band of traffic.
+const BAND_COLUMNS: usize = 3;
 
 /// One operation or change of the cluster, or several in a row.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -37,6 +41,8 @@ pub struct Column {
     pub quorum: Option<Quorum>,
     /// The last change to the cluster, if any.
     pub change: Option<ChangeKind>,
+    /// Whether the column is part of a band: it has only requests of a workload, in a run in which people make requests.
+    pub is_traffic: bool,
 }
 
 /// The kinds of changes that the timeline tells apart.
@@ -84,6 +90,7 @@ impl Column {
             self.value = later.value;
         }
         self.events += later.events;
+        self.is_traffic &= later.is_traffic;
         self.reads += later.reads;
         self.stale += later.stale;
         self.failed += later.failed;
@@ -95,7 +102,23 @@ impl Column {
 
 /// The columns of a run, oldest first.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct TimelineColumns(pub(crate) Vec<Column>);
+pub(crate) struct TimelineColumns {
+    pub(crate) columns: Vec<Column>,
+    has_user_requests: bool,
+}
+
+impl TimelineColumns {
+    /// Merges the lightest column in a range with the column before it. Bands shrink before any step of the user is lost.
+    fn merge_lightest(&mut self, range: Range<usize>) {
+        let weight = |index: &usize| {
+            let pair = &self.columns[index - 1..=*index];
+            (!pair.iter().all(|column| column.is_traffic), pair[0].events + pair[1].events)
+        };
+        let lightest = range.min_by_key(weight).expect("the range is not empty");
+        let later = self.columns.remove(lightest);
+        self.columns[lightest - 1].append(later);
+    }
+}
 
 impl Observer for TimelineColumns {
     fn begin(_: &Cluster) -> Self {
@@ -114,6 +137,14 @@ impl Observer for TimelineColumns {
             }
             EntryKind::Returned { request, outcome } => {
                 column.request = Some(*request);
+                let is_user = ClientId::of(*request).is_user();
+                if is_user && !self.has_user_requests {
+                    self.has_user_requests = true;
+                    for earlier in &mut self.columns {
+                        earlier.is_traffic = earlier.change.is_none();
+                    }
+                }
+                column.is_traffic = self.has_user_requests && !is_user;
                 match outcome {
                     Outcome::Answered(Response::Found { .. }) => {
                         column.reads = 1;
@@ -139,13 +170,13 @@ impl Observer for TimelineColumns {
             }
             _ => return,
         }
-        let columns = &mut self.0;
-        if columns.len() == MAX_COLUMNS {
-            let weight = |index: &usize| columns[index - 1].events + columns[*index].events;
-            let lightest = (1..MAX_COLUMNS - UNMERGED_COLUMNS).min_by_key(weight).unwrap_or(1);
-            let later = columns.remove(lightest);
-            columns[lightest - 1].append(later);
+        let count = self.columns.len();
+        let band = self.columns.iter().rev().take_while(|column| column.is_traffic).count();
+        if column.is_traffic && band >= BAND_COLUMNS {
+            self.merge_lightest(count - band + 1..count);
+        } else if count == MAX_COLUMNS {
+            self.merge_lightest(1..MAX_COLUMNS - UNMERGED_COLUMNS);
         }
-        columns.push(column);
+        self.columns.push(column);
     }
 }

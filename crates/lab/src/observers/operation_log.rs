@@ -10,6 +10,7 @@ use ringside_store::{
     Event, Instant, Key, NodeId, Operation, RequestId, Response, Settings, Value,
 };
 
+use super::operations::MAX_OPERATIONS;
 use super::{Anomalies, Observer};
 
 /// The number of operations that are always kept. That is about as many as the journal holds with three replicas.
@@ -212,8 +213,10 @@ impl Observer for OperationLog {
             }
             EntryKind::Invoked { request, .. } => {
                 if self.records.len() == 2 * MIN_RECORDS {
-                    self.records.drain(..MIN_RECORDS);
-                    self.request_ids.drain(..MIN_RECORDS);
+                    let kept = user_records(&self.records[..MIN_RECORDS]);
+                    self.request_ids
+                        .splice(..MIN_RECORDS, kept.iter().map(|record| record.request));
+                    self.records.splice(..MIN_RECORDS, kept);
                 }
                 self.records.extend(OperationRecord::begin(entry, self.rule));
                 self.request_ids.push(*request);
@@ -236,10 +239,27 @@ impl Observer for OperationLog {
 
     fn clone_for_checkpoint(&self) -> Self {
         let first = self.records.len().saturating_sub(CHECKPOINT_RECORDS);
+        let mut records = user_records(&self.records[..first]);
+        records.extend_from_slice(&self.records[first..]);
         Self {
-            records: self.records[first..].to_vec(),
-            request_ids: self.request_ids[first..].to_vec(),
+            request_ids: records.iter().map(|record| record.request).collect(),
+            records,
             rule: self.rule,
         }
     }
+}
+
+/// Returns the user's latest records among those that are about to be dropped, so that traffic does not push them out.
+/// A record goes if a later write of its key goes, because an analysis would take it for the last write.
+fn user_records(dropped: &[OperationRecord]) -> Vec<OperationRecord> {
+    let own = dropped.iter().enumerate().rev().filter(|(_, record)| record.client().is_user());
+    let is_undisturbed = |(index, record): &(usize, &OperationRecord)| {
+        !dropped[*index..]
+            .iter()
+            .any(|other| other.is_write() && other.key == record.key && !other.client().is_user())
+    };
+    let mut kept: Vec<_> =
+        own.take(MAX_OPERATIONS).filter(is_undisturbed).map(|(_, record)| record.clone()).collect();
+    kept.reverse();
+    kept
 }

@@ -9,7 +9,7 @@ use super::{Anomalies, Observer};
 
 /// The number of operations that are kept, and of entries of each. An operation on a hundred replicas has
 /// about six hundred.
-const MAX_OPERATIONS: usize = 64;
+pub(super) const MAX_OPERATIONS: usize = 64;
 const MAX_ENTRIES: usize = 2_000;
 
 /// The journal entries of the user's latest operations. The journal itself keeps a fixed number of entries,

@@ -21,7 +21,7 @@ impl Timeline {
     /// key's next operation.
     ///
     /// If an operation is under way, a copy of the run goes on to its end. The run itself does not move.
-    pub fn messages(&mut self, requests: &[RequestId]) -> MessagesData {
+    pub fn messages(&self, requests: &[RequestId]) -> MessagesData {
         let mut tasks = operation_entries(self.lab(), requests);
         let Some(EntryKind::Invoked { key, .. }) = tasks.first().map(|entries| &entries[0].kind)
         else {
@@ -50,7 +50,7 @@ impl Timeline {
 
     /// Returns the steps of some operations of a typed example, like [`Timeline::messages`]. The reader has typed each
     /// fault and each Merkle exchange, so all of them up to the present moment are included.
-    pub fn example_messages(&mut self, requests: &[RequestId], key: &str) -> MessagesData {
+    pub fn example_messages(&self, requests: &[RequestId], key: &str) -> MessagesData {
         let mut tasks = operation_entries(self.lab(), requests);
         let start = tasks.iter().map(|entries| entries[0].number).min().unwrap_or_default();
         let background = self.lab().journal(start..u64::MAX).filter_map(|entry| {
@@ -88,11 +88,11 @@ impl Timeline {
 
     /// Builds the steps of tasks up to their ends. Faults are included from the entry `start` up to the last step, or
     /// up to the entry `least_end` if that is later.
-    fn foresee(&mut self, mut tasks: Vec<Vec<Entry>>, start: u64, least_end: u64) -> MessagesData {
+    fn foresee(&self, mut tasks: Vec<Vec<Entry>>, start: u64, least_end: u64) -> MessagesData {
         let ids: Vec<RequestId> =
             tasks.iter().filter_map(|entries| entries[0].kind.task()).collect();
         let is_under_way = |lab: &Lab| ids.iter().any(|id| lab.is_under_way(*id));
-        let mut ahead = is_under_way(self.lab()).then(|| self.snapshot());
+        let mut ahead = is_under_way(self.lab()).then(|| self.lab().clone());
         if let Some(ahead) = &mut ahead {
             let stop = ahead.entries_written() + MAX_LOOKAHEAD_ENTRIES;
             while is_under_way(ahead) && ahead.entries_written() < stop {

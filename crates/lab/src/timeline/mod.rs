@@ -204,7 +204,7 @@ impl Timeline {
         if saved_columns_reach_further {
             &self.columns_before_rewind
         } else {
-            &self.lab.observers.timeline_columns.0
+            &self.lab.observers.timeline_columns.columns
         }
     }
 

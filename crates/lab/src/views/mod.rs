@@ -12,5 +12,6 @@ pub mod merkle;
 pub mod messages;
 pub mod ring;
 pub mod staleness;
+pub mod tiles;
 pub mod verdict;
 pub mod versions;

@@ -2,12 +2,17 @@
 //! code calls a colour a [`Hue`], and a shape an [`Outline`].
 //!
 //! Each value has a default mark that depends only on its text, so that it looks the same in every view and in every
-//! run. [`ValueMarks`] picks another mark if two values of one key would have the same shape. Shapes distinguish values
+//! run. [`ValueMarks`] picks another mark if two values of a run would have the same shape. Shapes distinguish values
 //! for people who cannot tell the colours apart.
+
+use std::rc::Rc;
 
 use ringside_lab::story::opening::PROPOSED_VALUES;
 
 use Hue::{Blue, Green, Orange, Pink, Red, Teal, Violet, Yellow};
+
+/// The number of values whose marks are remembered.
+const MAX_MARKS: usize = 128;
 
 /// The colour of a mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -130,10 +135,10 @@ impl ValueMark {
     }
 }
 
-/// The marks of the latest values of one key. No two of these marks have the same shape.
+/// The marks of the values of a run. A value keeps its mark, unless it is shown beside another value of its shape, which
+/// can happen only after all eight shapes have been used.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ValueMarks {
-    key: String,
     /// The values with their marks, in the order of their first appearance.
     assigned_marks: Vec<(String, ValueMark)>,
 }
@@ -151,40 +156,55 @@ impl ValueMarks {
             .map(|(_, mark)| mark)
     }
 
-    /// Whether these marks belong to `key`, and each of `values` has an assigned mark.
-    pub(crate) fn has_all(&self, key: &str, values: &[&str]) -> bool {
-        self.key == key && values.iter().all(|value| self.find(value).is_some())
+    /// Does as [`Self::assign`], and copies the marks only if they change.
+    pub(crate) fn assign_shared(marks: &mut Rc<Self>, shown_values: &[&str]) {
+        if marks.next_to_assign(shown_values).is_some() {
+            Rc::make_mut(marks).assign(shown_values);
+        }
     }
 
-    /// Assigns a mark to each of `shown_values` that has none. When all shapes are taken, the oldest value that is no
-    /// longer shown gives up its mark. If more values are shown than there are shapes, the rest use their default
-    /// marks.
-    pub(crate) fn assign(&mut self, key: &str, shown_values: &[&str]) {
-        if self.key != key {
-            *self = Self { key: key.to_owned(), assigned_marks: Vec::new() };
+    /// Returns a shown value that has no mark, or that shares its shape although another shape is free.
+    fn next_to_assign<'value>(&self, shown_values: &[&'value str]) -> Option<&'value str> {
+        let mut taken: Vec<(&str, Outline)> = Vec::new();
+        let mut clashing = None;
+        for &value in shown_values.iter().take(MAX_MARKS / 2) {
+            let Some(mark) = self.find(value) else { return Some(value) };
+            match taken.iter().find(|(_, outline)| *outline == mark.outline) {
+                Some((other, _)) if *other != value => clashing = Some(value),
+                Some(_) => {}
+                None => taken.push((value, mark.outline)),
+            }
         }
-        for value in shown_values {
-            if self.find(value).is_some() {
-                continue;
+        clashing.filter(|_| taken.len() < NAMED_COLOURS.len())
+    }
+
+    /// Gives each of `shown_values` a mark, with a shape of its own while there are enough shapes.
+    pub(crate) fn assign(&mut self, shown_values: &[&str]) {
+        let shown_values = &shown_values[..shown_values.len().min(MAX_MARKS / 2)];
+        while let Some(value) = self.next_to_assign(shown_values) {
+            let marks = &mut self.assigned_marks;
+            marks.retain(|(other, _)| other != value);
+            if marks.len() == MAX_MARKS
+                && let Some(oldest) =
+                    marks.iter().position(|(other, _)| !shown_values.contains(&other.as_str()))
+            {
+                marks.remove(oldest);
             }
-            if self.assigned_marks.len() == NAMED_COLOURS.len() {
-                let oldest_hidden_index = self
-                    .assigned_marks
-                    .iter()
-                    .position(|(marked_value, _)| !shown_values.contains(&marked_value.as_str()));
-                let Some(oldest_hidden_index) = oldest_hidden_index else { return };
-                self.assigned_marks.remove(oldest_hidden_index);
-            }
-            let mark = self.unused_mark_for(value);
-            self.assigned_marks.push(((*value).to_owned(), mark));
+            let mark = self.unused_mark_for(value, shown_values);
+            self.assigned_marks.push((value.to_owned(), mark));
         }
     }
 
     /// Returns the default mark of a value, but with another shape or colour if an assigned mark already uses that
     /// shape or colour. A value that names a colour always keeps that colour.
-    fn unused_mark_for(&self, value: &str) -> ValueMark {
+    fn unused_mark_for(&self, value: &str, shown_values: &[&str]) -> ValueMark {
         let mut mark = ValueMark::default_for(value);
-        let marks = || self.assigned_marks.iter().map(|(_, mark)| mark);
+        let has_unused_shape = self.assigned_marks.len() < NAMED_COLOURS.len();
+        let rivals = self
+            .assigned_marks
+            .iter()
+            .filter(|(other, _)| has_unused_shape || shown_values.contains(&other.as_str()));
+        let marks = || rivals.clone().map(|(_, mark)| mark);
         let lowercase_value = value.trim().to_ascii_lowercase();
         let is_colour_name = NAMED_COLOURS.iter().any(|(name, ..)| *name == lowercase_value);
         // The request form first proposes "blue", "yellow" and "green". The user may write one of them at any
@@ -300,7 +320,7 @@ mod tests {
         for shown in values.windows(4) {
             let shown: Vec<&str> = shown.iter().map(String::as_str).collect();
             let before = marks.clone();
-            marks.assign("cart", &shown);
+            marks.assign(&shown);
             let outlines: BTreeSet<u8> =
                 shown.iter().map(|value| marks.mark_of(value).outline as u8).collect();
             assert_eq!(outlines.len(), shown.len(), "{shown:?}");

@@ -59,7 +59,7 @@ impl Feature for Explanations {
         self.cached = None;
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         if session.layout.panel != Some(SidePanel::Why) {
             return;
         }

@@ -3,6 +3,7 @@
 use std::any::Any;
 
 use super::Snapshot;
+use crate::effect::Effect;
 use crate::environment::Deadline;
 use crate::message::{FeatureMessage, Message};
 use crate::session::{Change, Session};
@@ -42,8 +43,13 @@ pub trait Feature: Any {
     /// Reacts to the state of the session. It is called before each snapshot.
     fn update(&mut self, _session: &mut Session) {}
 
-    /// Adds the feature's data to a snapshot.
-    fn show(&mut self, _session: &mut Session, _snapshot: &mut Snapshot) {}
+    /// Adds the feature's data to a snapshot. It cannot change the session, so a view cannot choose its own subject.
+    fn show(&mut self, _session: &Session, _snapshot: &mut Snapshot) {}
+
+    /// Returns the effect that the last call of [`Feature::show`] has asked for, if any.
+    fn poll_effect(&mut self) -> Option<Effect> {
+        None
+    }
 }
 
 /// A feature whose code has loaded, in a form that lets the viewer keep features of different types in one list.

@@ -179,7 +179,7 @@ impl Feature for Find {
         }
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         if session.layout.dialog == Some(Dialog::Find) {
             snapshot.find_dialog = Some(self.state.clone());
         }

@@ -231,7 +231,7 @@ impl Feature for Gossip {
         }
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         if session.layout.view != ViewKind::Gossip {
             return;
         }
@@ -256,7 +256,7 @@ impl Feature for Gossip {
             phi_trace: gossip::phi_trace(lab),
         };
         snapshot.caption = caption(&frame);
-        session.add_offers(snapshot, Vec::from_iter(offer(&frame, session.lab())));
+        snapshot.add_offers(session, Vec::from_iter(offer(&frame, session.lab())));
         snapshot.view_frame = ViewFrame::Gossip(Rc::new(frame));
     }
 }

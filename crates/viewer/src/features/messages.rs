@@ -111,7 +111,7 @@ pub struct Messages {
 
 impl Messages {
     /// Returns the messages of an operation and of its related operations, from the cache if it is still valid.
-    fn sequence(&mut self, session: &mut Session, operation: &OperationFrame) -> Rc<MessagesData> {
+    fn sequence(&mut self, session: &Session, operation: &OperationFrame) -> Rc<MessagesData> {
         let cache_key = CacheKey {
             request: operation.request,
             command_count: session.lab().commands().len(),
@@ -134,7 +134,7 @@ impl Messages {
     /// caption, because the example's editor sets one.
     fn show_example(
         &mut self,
-        session: &mut Session,
+        session: &Session,
         snapshot: &mut Snapshot,
         position: ExamplePosition,
     ) {
@@ -152,7 +152,7 @@ impl Messages {
             (cache_key, Rc::new(sequence))
         });
         // Give each value in the picture its own colour and shape.
-        session.assign_value_marks(snapshot, &carried_values(sequence));
+        snapshot.assign_value_marks(&carried_values(sequence));
         let holdings = holdings_of(session.lab(), &key);
         let relevant = holdings.nodes.iter().filter(|held| holdings.is_relevant(held));
         let hint_holders = holdings.hints.iter().map(|hint| hint.holder);
@@ -215,28 +215,20 @@ impl Messages {
     }
 
     /// Shows the selected operation, or else the latest operation that was answered.
-    fn show_operation(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        let latest_answered_operation =
-            || session.run.operation(session.run.timeline.latest_ended_operation(None)?);
-        let operation = snapshot.frame.operation.clone().or_else(latest_answered_operation);
+    fn show_operation(&mut self, session: &Session, snapshot: &mut Snapshot) {
+        let operation = snapshot.frame.operation.clone();
         let sequence = operation
             .as_ref()
             .map(|operation| self.sequence(session, operation))
             .unwrap_or_default();
         let key_frame = snapshot.frame.key.clone();
         // Colours and shapes are assigned only to values of the selected key, so skip an operation on another key.
-        if operation.as_ref().map(|operation| &operation.key)
-            == key_frame.as_ref().map(|key_frame| &key_frame.key)
-        {
-            session.assign_value_marks(snapshot, &carried_values(&sequence));
-        }
-        // If the ring's caption already explains the result of an operation (`ring.answer`), keep that caption, because
-        // it says more than this view's caption.
+        snapshot.assign_value_marks(&carried_values(&sequence));
         if snapshot.ring.answer.is_none() {
             snapshot.caption = caption(operation.as_ref());
         }
         if operation.is_none() && key_frame.is_some() {
-            session.add_offers(snapshot, vec![Offer::Write, Offer::Read]);
+            snapshot.add_offers(session, vec![Offer::Write, Offer::Read]);
         }
         let replicas = key_frame.iter().flat_map(|key_frame| &key_frame.replicas);
         let has_messages = sequence.arrows().next().is_some();
@@ -279,7 +271,7 @@ impl Feature for Messages {
         self.page_position = keeps_paging.then_some(PagePosition::Latest);
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         if session.layout.view != ViewKind::Messages {
             *self = Self { families: self.families, ..Self::default() };
             return;
@@ -297,7 +289,6 @@ impl Feature for Messages {
         }
         if let Some(MenuSubject::Arrow(message)) = session.selection.menu {
             snapshot.message = self.arrow_card(session, &snapshot.view_frame, message).map(Rc::new);
-            session.selection.menu.take_if(|_| snapshot.message.is_none());
         }
     }
 }
@@ -348,7 +339,7 @@ fn reading_hint() -> &'static str {
 fn caption(operation: Option<&OperationFrame>) -> Caption {
     let detail = reading_hint();
     let Some(operation) = operation else {
-        return Caption::new(text!("No request has been answered yet."), detail);
+        return Caption::new(text!("No request for this key is selected."), detail);
     };
     let key = format::short_key(&operation.key);
     let at = format::moment(operation.invoked);

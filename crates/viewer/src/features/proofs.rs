@@ -32,6 +32,7 @@ impl ModelCheckResults {
 /// The feature that asks the worker.
 #[derive(Debug, Default)]
 pub struct Proofs {
+    effect: Option<Effect>,
     /// The latest questions, oldest first.
     asked: VecDeque<Asked>,
     next_number: u32,
@@ -76,7 +77,11 @@ impl Feature for Proofs {
         }
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn poll_effect(&mut self) -> Option<Effect> {
+        self.effect.take()
+    }
+
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         let mut answers = Vec::new();
         let mut open = Vec::new();
         for (quorum, question) in shown_questions(session, snapshot.frame.quorum) {
@@ -90,7 +95,7 @@ impl Feature for Proofs {
         let numbers: Vec<u32> = open.iter().map(|(number, ..)| *number).collect();
         if numbers != self.ordered {
             self.ordered = numbers;
-            session.emit(Effect::SendToWorker(WorkerKind::Prover, encode(&open)));
+            self.effect = Some(Effect::SendToWorker(WorkerKind::Prover, encode(&open)));
         }
         snapshot.model_check_results = Rc::new(ModelCheckResults(answers));
     }

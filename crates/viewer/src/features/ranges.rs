@@ -130,7 +130,7 @@ impl Feature for Ranges {
         *self = Self::default();
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         if !session.layout.shows_ranges() {
             return;
         }
@@ -157,6 +157,10 @@ impl Feature for Ranges {
                 .map(|(key, step)| owner_caption(&key.key, step.token.node)),
             None => None,
         };
+        // The caption of a handover is itself the outcome of a join or a leave.
+        snapshot.action_at.take_if(|at| {
+            ring_frame.handover.as_ref().is_some_and(|handover| handover.change.at == *at)
+        });
         if let Some(caption) = caption {
             snapshot.caption = caption;
         }

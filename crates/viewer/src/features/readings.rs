@@ -11,7 +11,7 @@ use ringside_lab::verdict::Verdict;
 use ringside_lab::{Instant, Lab};
 
 use super::{Feature, Snapshot};
-use crate::effect::Timer;
+use crate::effect::{Effect, Timer};
 use crate::session::{Change, Session};
 use crate::state::layout::SidePanel;
 
@@ -65,6 +65,7 @@ impl KeyVerdict {
 /// The feature that adds the readings to each snapshot.
 #[derive(Debug, Default)]
 pub struct Readings {
+    effect: Option<Effect>,
     slo_status: Rc<SloStatus>,
     last_check: Option<VerdictCheck>,
     audit: Option<Audit>,
@@ -116,11 +117,11 @@ impl Readings {
     }
 
     /// Finds out, a slice at a time, whether the broken invariants were guaranteed when they broke.
-    fn continue_audit(&mut self, session: &mut Session, statuses: &mut [InvariantStatus]) {
+    fn continue_audit(&mut self, session: &Session, statuses: &mut [InvariantStatus]) {
         self.audit.take_if(|audit| !audit.annotate(statuses));
         let audit = self.audit.get_or_insert_with(|| Audit::of(session.lab(), statuses));
         if !audit.advance(AUDITED_ENTRIES) && session.playback.is_paused() {
-            session.start_timer(Timer::Refresh, 1);
+            self.effect = Some(Effect::SetTimer(Timer::Refresh, 1));
         }
         audit.annotate(statuses);
     }
@@ -183,7 +184,11 @@ impl Feature for Readings {
         }
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn poll_effect(&mut self) -> Option<Effect> {
+        self.effect.take()
+    }
+
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         if !Self::are_needed(session) {
             return;
         }

@@ -96,7 +96,7 @@ impl Feature for Share {
         session.emit(Effect::CopyToClipboard { text, done: Notice::info(done), refused });
     }
 
-    fn show(&mut self, _session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, _session: &Session, snapshot: &mut Snapshot) {
         snapshot.share.clone_from(&self.frame);
         if let Some(table) = snapshot.puzzle.as_ref().and_then(|puzzle| puzzle.table()) {
             self.title.clone_from(&table.title);

@@ -10,7 +10,8 @@ use ringside_lab::hash_ring::{KeyPoint, key_sample, overdue_keys};
 use ringside_lab::ring::{Caption, RingFrame};
 use ringside_lab::slo::SloStatus;
 use ringside_lab::story::opening::OpeningStage;
-use ringside_lab::{Command, NodeId};
+use ringside_lab::tiles::Tile;
+use ringside_lab::{Command, Instant, NodeId};
 
 use super::advisor::AdvisorState;
 use super::example::{DiagramFrame, ExampleFrame, HistoryFrame};
@@ -32,10 +33,11 @@ use super::versions::{StatesFrame, VersionsFrame};
 use crate::drawing::Point;
 use crate::drawing::strips::Strips;
 use crate::drawing::values::ValueMarks;
-use crate::session::{Playback, Session};
+use crate::session::{Playback, Remark, Session, shown_values};
 use crate::state::layout::SidePanel;
 use crate::state::offer::Offer;
 use crate::state::pace::{Pace, SkippedTime};
+use crate::state::selection::MenuSubject;
 use crate::state::timeline_position::TimelinePosition;
 use crate::state::view::ViewKind;
 
@@ -50,6 +52,8 @@ pub struct Snapshot {
     pub frame: Frame,
     /// The nodes that hold the selected key, and the caption, as the Ring view shows them.
     pub ring: Rc<RingFrame>,
+    /// The tiles of the five main views, in the order of their tabs. There are none if they could give an answer away.
+    pub tiles: Vec<Rc<Tile>>,
     /// The keys that the ring draws as dots, while the Ring view is open.
     pub key_sample: Vec<KeyPoint>,
     /// For each node, the number of keys whose versions on that node have been stale for longer than the request
@@ -76,6 +80,8 @@ pub struct Snapshot {
     pub client_reads: Option<ClientReads>,
     /// Whether the run keeps up with the chosen speed.
     pub pace: Pace,
+    /// Whether the run is too fast to watch. Changes then appear at once, because they would never finish easing in.
+    pub is_too_fast: bool,
     /// The idle time that playback is skipping, or has skipped a moment ago, if the speed is set to automatic.
     pub skipped_time: Option<SkippedTime>,
     /// The position of the run on its timeline.
@@ -107,6 +113,12 @@ pub struct Snapshot {
     pub view_frame: ViewFrame,
     /// The open view's own caption, or else the ring's caption. The caption that the user sees is built from it.
     pub caption: Caption,
+    /// The caption of a typed example's line, which takes the place of all others.
+    pub(super) line_caption: Option<Caption>,
+    /// The time of the action whose outcome leads the caption. A view clears it if it has later news.
+    pub(super) action_at: Option<Instant>,
+    remark: Option<Remark>,
+    first_view_offer: Option<Offer>,
     /// The editor in which the user types an example script, while it is open.
     pub example: Option<Rc<ExampleFrame>>,
     /// The open lesson.
@@ -162,6 +174,7 @@ impl Snapshot {
     /// Returns a snapshot of the run at the current moment, without the data that features add.
     pub(crate) fn new(session: &mut Session) -> Self {
         let (frame, ring) = session.build_and_record_frames();
+        let tiles = session.tiles(&frame, &ring);
         let lab = session.lab();
         let client_reads = match session.selection.shown_key() {
             Some(key) if session.layout.panel == Some(SidePanel::Request) => {
@@ -173,9 +186,14 @@ impl Snapshot {
         Self {
             offers: session.offers(&frame, &ring),
             caption: ring.caption.clone(),
+            line_caption: None,
+            action_at: ring.action_at.filter(|_| session.guide.example().is_none()),
+            remark: session.remark().cloned(),
+            first_view_offer: None,
+            tiles,
             partition_command: session.partition_command(&frame, &ring.topology),
             ring: Rc::new(ring),
-            value_marks: session.value_marks(),
+            value_marks: session.value_marks.clone(),
             key_sample: if session.layout.view == ViewKind::Ring {
                 key_sample(lab, MAX_KEY_DOTS)
             } else {
@@ -190,6 +208,7 @@ impl Snapshot {
             stale_and_total_reads: lab.current_quorum_read_counts(),
             client_reads,
             pace: session.pace(),
+            is_too_fast: session.is_too_fast_to_watch(),
             skipped_time: session.skipped_time(),
             position: session.timeline_position(),
             replay_progress: match session.playback {
@@ -219,21 +238,50 @@ impl Snapshot {
             has_second_window: session.has_second_window,
         }
     }
-}
 
-impl Session {
     /// Assigns a shape and a colour to each of `values`, which are the selected key's values in the open view.
-    pub(super) fn assign_value_marks(&mut self, snapshot: &mut Snapshot, values: &[&str]) {
-        self.assign_missing_value_marks(&snapshot.frame, &snapshot.ring, values);
-        snapshot.value_marks = self.value_marks();
+    pub(super) fn assign_value_marks(&mut self, values: &[&str]) {
+        let mut all_values = shown_values(&self.frame, &self.ring);
+        all_values.extend(values);
+        ValueMarks::assign_shared(&mut self.value_marks, &all_values);
     }
 
-    /// Adds the current view's offers to the caption, unless the caption already has an offer, such as a step of the
-    /// tour.
-    pub(super) fn add_offers(&mut self, snapshot: &mut Snapshot, offers: Vec<Offer>) {
-        if self.may_offer() && snapshot.offers.is_empty() && !self.run.timeline.is_in_the_past() {
+    /// Adds the open view's offers to the caption, unless the caption already has an offer, such as a step of the tour.
+    pub(super) fn add_offers(&mut self, session: &Session, offers: Vec<Offer>) {
+        if session.may_offer() && self.offers.is_empty() && !session.run.timeline.is_in_the_past() {
             self.first_view_offer = offers.first().copied();
-            snapshot.offers = offers;
+            self.offers = offers;
+        }
+    }
+
+    /// Tells the session what the features have shown.
+    pub(crate) fn report_to(&self, session: &mut Session) {
+        session.first_view_offer = self.first_view_offer;
+        session.value_marks = self.value_marks.clone();
+        session
+            .selection
+            .menu
+            .take_if(|menu| matches!(menu, MenuSubject::Arrow(_)) && self.message.is_none());
+    }
+
+    /// Returns the caption: the outcome of the user's last action, and below it the open view's explanation.
+    pub(crate) fn shown_caption(&self) -> Caption {
+        if let Some(caption) = &self.line_caption {
+            return caption.clone();
+        }
+        let mut caption = self.caption.clone();
+        if self.action_at.is_some() && caption != self.ring.caption {
+            caption = Caption::new(
+                &self.ring.caption.headline,
+                format!("{} {}", caption.headline, caption.detail),
+            );
+        }
+        match &self.remark {
+            Some(Remark::Result(result)) => result.clone(),
+            Some(Remark::SideEffects(effects)) => {
+                Caption { detail: format!("{} {effects}", caption.detail), ..caption }
+            }
+            None => caption,
         }
     }
 }

@@ -338,7 +338,7 @@ impl Feature for Twins {
         self.work(session, &deadline);
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         let (ViewKind::Twins, Some(comparison)) = (session.layout.view, &self.comparison) else {
             return;
         };
@@ -352,7 +352,7 @@ impl Feature for Twins {
         snapshot.view_frame = ViewFrame::Twins(self.last_frame.clone());
         snapshot.caption = caption(&self.last_frame);
         if !session.lab().workload().on {
-            session.add_offers(snapshot, vec![Offer::StartTraffic]);
+            snapshot.add_offers(session, vec![Offer::StartTraffic]);
         }
     }
 }

@@ -55,14 +55,11 @@ impl fmt::Display for ShownCaption {
 
 impl Guide {
     /// Returns the caption to show. `view_caption` describes the open view, and `title` is the scenario's title.
-    pub(crate) fn caption(&self, view_caption: &Caption, title: &str) -> ShownCaption {
+    pub(crate) fn caption(&self, view_caption: Caption, title: &str) -> ShownCaption {
         if let Some(slide) = self.question() {
             return slide_caption(slide);
         }
         match (&self.state, self.story()) {
-            (State::Example(_, Some(line_caption)), _) => {
-                ShownCaption::Picture(line_caption.clone())
-            }
             (State::Lesson(OpenLesson { caption: Some(caption), .. }), _) => {
                 ShownCaption::Title(caption.clone())
             }
@@ -73,7 +70,7 @@ impl Guide {
                     .or_else(|| step_caption(story))
                     .unwrap_or_else(|| ShownCaption::Title(translated(title).to_owned()))
             }
-            _ => ShownCaption::Picture(view_caption.clone()),
+            _ => ShownCaption::Picture(view_caption),
         }
     }
 

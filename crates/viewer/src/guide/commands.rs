@@ -57,6 +57,7 @@ impl Guide {
                 };
                 names.iter().any(|name| challenge.allows_name(name))
             }
+            Message::SwitchTraffic(_) => challenge.allows_name("workload"),
             Message::AddNode => challenge.allows_name("join"),
             Message::SwitchMechanism(..) => challenge.allows_name("settings"),
             _ => true,

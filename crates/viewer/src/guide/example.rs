@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use ringside_lab::ring::Caption;
 use ringside_lab::{Instant, RequestId};
 
 use super::{Guide, State};
@@ -44,7 +43,7 @@ impl Guide {
     /// Returns the position in the typed example, if its editor is open.
     pub(crate) const fn example(&self) -> Option<&ExamplePosition> {
         match &self.state {
-            State::Example(position, _) => Some(position),
+            State::Example(position) => Some(position),
             _ => None,
         }
     }
@@ -55,7 +54,7 @@ impl Guide {
     }
 
     pub(crate) const fn set_figure(&mut self) {
-        if let State::Example(position, _) = &mut self.state {
+        if let State::Example(position) = &mut self.state {
             position.is_figure = true;
         }
     }
@@ -70,7 +69,7 @@ impl Guide {
             hidden_requests: Vec::new(),
             is_figure: false,
         };
-        self.state = State::Example(position, None);
+        self.state = State::Example(position);
     }
 
     pub(crate) fn end_example(&mut self) {
@@ -81,7 +80,7 @@ impl Guide {
 
     /// Goes to a line of the open example. See [`ExamplePosition::requests`] for `requests`.
     pub(crate) fn show_line(&mut self, line: u32, requests: Option<Rc<[RequestId]>>) {
-        if let State::Example(position, _) = &mut self.state {
+        if let State::Example(position) = &mut self.state {
             position.line = line;
             position.requests = requests;
         }
@@ -89,22 +88,15 @@ impl Guide {
 
     /// Sets the [`ExamplePosition::hidden_requests`] of the open example.
     pub(crate) fn set_hidden_requests(&mut self, requests: Vec<(Instant, RequestId)>) {
-        if let State::Example(position, _) = &mut self.state {
+        if let State::Example(position) = &mut self.state {
             position.hidden_requests = requests;
         }
     }
 
     /// Begins or ends the presentation of the open example.
     pub(crate) const fn set_presenting(&mut self, is_presenting: bool) {
-        if let State::Example(position, _) = &mut self.state {
+        if let State::Example(position) = &mut self.state {
             position.is_presenting = is_presenting;
-        }
-    }
-
-    /// Sets the caption of the example's line. With `None`, the caption of the open view is shown.
-    pub(crate) fn set_line_caption(&mut self, caption: Option<Caption>) {
-        if let State::Example(_, line_caption) = &mut self.state {
-            *line_caption = caption;
         }
     }
 }

@@ -25,7 +25,6 @@ mod steps;
 mod story;
 mod tour;
 
-use ringside_lab::ring::Caption;
 use ringside_lab::story::opening::{Opening, OpeningStage};
 use ringside_lab::timeline::Timeline;
 
@@ -58,8 +57,8 @@ enum State {
     Tour(TourPosition),
     Story(StoryState),
     Lesson(OpenLesson),
-    /// The editor of a typed example is open. Its caption, if it has one, replaces the caption of the view.
-    Example(ExamplePosition, Option<Caption>),
+    /// The editor of a typed example is open.
+    Example(ExamplePosition),
     /// The puzzles fill the screen, and the run waits behind them.
     Puzzle(Box<OpenPuzzle>),
 }

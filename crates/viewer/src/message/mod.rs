@@ -37,7 +37,7 @@ use crate::effect::Timer;
 use crate::part::Part;
 use crate::state::disclosures::Disclosure;
 use crate::state::key_settings::KeySettings;
-use crate::state::layout::{Dialog, SidePanel, StalenessChart};
+use crate::state::layout::{Dialog, SidePanel, StalenessChart, TabStyle};
 use crate::state::mechanism::Mechanism;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
@@ -64,6 +64,8 @@ pub enum Message {
     DeliverLate(MessageId, Duration),
     /// Switches a mechanism of the store on or off. Switching it on also switches on its prerequisites.
     SwitchMechanism(Mechanism, bool),
+    /// Switches the requests of other clients on or off.
+    SwitchTraffic(bool),
     /// Adds a node to the cluster. If necessary, the viewer first switches gossip on and adds keys, so that the join
     /// has something to show. The viewer skips these preparations in a challenge, which is a lesson's graded task.
     AddNode,
@@ -281,6 +283,8 @@ pub enum LayoutMessage {
     ToggleDisclosure(Disclosure),
     /// Enters or leaves Stage, the mode for projectors.
     ToggleStage,
+    /// Shows the tabs as tiles, or as a plain row.
+    SetTabs(TabStyle),
     /// Sets the colour theme.
     SetTheme(Theme),
     /// Sets which keyboard shortcuts are on.

@@ -12,6 +12,7 @@ pub mod messages;
 pub mod ring;
 pub mod scene;
 mod states;
+pub mod tiles;
 mod twins;
 mod versions;
 

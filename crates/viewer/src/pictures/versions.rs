@@ -12,7 +12,7 @@
 
 use ringside_lab::format::list;
 use ringside_lab::settings::Order;
-use ringside_lab::versions::{ClockEntry, Lineage, LineageVersion};
+use ringside_lab::versions::{ClockEntry, Lineage, LineageVersion, WriteOutcome};
 use ringside_language::text;
 
 use super::Point;
@@ -121,7 +121,14 @@ impl<'frame> Cards<'frame> {
 
     /// Places each generation in a column, oldest on the left. The oldest generations are left out if there is no room.
     fn place_in_columns(&mut self, size: Size) {
-        let button_room = if self.frame.can_merge { BUTTON_WIDTH + GAP } else { 0.0 };
+        // The button moves below the parent if it would otherwise push the parent out of the picture.
+        let two_columns = 2.0 * (self.value_width.min(150.0) + self.clock_width + GAP);
+        let has_one_parent =
+            self.frame.generations.iter().nth_back(1).is_some_and(|parents| parents.len() == 1);
+        let is_button_below = has_one_parent
+            && (two_columns - GAP..two_columns + BUTTON_WIDTH).contains(&(size.width - 16.0));
+        let is_button_beside = self.frame.can_merge && !is_button_below;
+        let button_room = if is_button_beside { BUTTON_WIDTH + GAP } else { 0.0 };
         // Each column is counted with one gap after it. The last column needs none, so add one gap to the available
         // width.
         let room = size.width - 16.0 - button_room + GAP;
@@ -139,7 +146,7 @@ impl<'frame> Cards<'frame> {
         let gap = GAP + spare.min(50.0);
         let column_pitch = self.width() + gap;
         let whole_width =
-            column_count * column_pitch + if self.frame.can_merge { BUTTON_WIDTH } else { -gap };
+            column_count * column_pitch + if is_button_beside { BUTTON_WIDTH } else { -gap };
         let left = (size.width - whole_width) / 2.0;
         let middle = size.height / 2.0;
         for (column, versions) in generations.iter().enumerate() {
@@ -154,7 +161,11 @@ impl<'frame> Cards<'frame> {
                 self.positions.push((*version, Point::new(x, y)));
             }
         }
-        let button = Point::new(left + column_count * column_pitch + BUTTON_WIDTH / 2.0, middle);
+        let button = if is_button_beside {
+            Point::new(left + column_count * column_pitch + BUTTON_WIDTH / 2.0, middle)
+        } else {
+            Point::new(left + BUTTON_WIDTH / 2.0, middle + 130.0)
+        };
         self.button = self.frame.can_merge.then_some(button);
     }
 
@@ -214,7 +225,8 @@ impl<'frame> Cards<'frame> {
             }
         }
         if let Some(button) = self.button {
-            for from in newest.iter().filter_map(|version| self.centre(*version)) {
+            let centres = newest.iter().filter_map(|version| self.centre(*version));
+            for from in centres.filter(|from| is_narrow || from.x < button.x) {
                 scene.path(Paint::Dashed, curve(from, button, BUTTON_WIDTH / 2.0));
             }
         }
@@ -264,6 +276,23 @@ impl<'frame> Cards<'frame> {
         };
         let left = Point::new(6.0 - self.width() / 2.0, y);
         scene.try_text(Text::note(left, &location).aligned(Align::Start).bad_if(is_lost));
+        let notes = self.frame.notes(version_index).join(", ");
+        if !notes.is_empty() {
+            // The notes stand opposite the location, or else on a line of their own.
+            let has_failed = version.outcome == WriteOutcome::Failed;
+            let note = |y| {
+                Text::note(Point::new(-left.x, y), &notes)
+                    .strong()
+                    .aligned(Align::End)
+                    .bad_if(has_failed)
+            };
+            // The count of hidden siblings needs the first two of these places.
+            let skipped = if self.frame.hidden_newest_count > 0 { 2 } else { 0 };
+            _ = [y, y + 18.0 * y.signum(), -y]
+                .into_iter()
+                .skip(skipped)
+                .any(|y| scene.try_text(note(y)));
+        }
         let state = match is_newest {
             // The location already says "lost".
             _ if is_lost && holders.is_empty() => "",
@@ -272,8 +301,9 @@ impl<'frame> Cards<'frame> {
             true => text!("current"),
             false => text!("replaced"),
         };
-        let facts =
-            [state, &clock_description, &location].into_iter().filter(|fact| !fact.is_empty());
+        let facts = [state, &clock_description, &location, &notes]
+            .into_iter()
+            .filter(|fact| !fact.is_empty());
         scene.describe(&format!("{name}: {}.", facts.collect::<Vec<_>>().join("; ")));
     }
 

@@ -147,7 +147,9 @@ impl Session {
         } else if self.has_real_time_pace() {
             let duration_to_play = Duration::from_us((tempo_scaled_ms * 1e3) as u64);
             self.run_until(self.run.timeline.now() + duration_to_play, deadline);
-        } else if self.can_skip_idle_time() {
+        } else if self.can_skip_idle_time()
+            || (self.lab().workload().on && !self.follows_workload())
+        {
             self.play_key_stretches(tempo_scaled_ms, deadline);
         } else {
             self.play_operation_stretches(tempo_scaled_ms, deadline);
@@ -200,12 +202,13 @@ impl Session {
         self.pacing.is_fast_forwarding
     }
 
-    /// Plays for `remaining_ms` at the automatic pace, in a run in which only the user acts.
+    /// Plays for `remaining_ms` at the automatic pace, for the selected key and request. Traffic does not slow time down.
     fn play_key_stretches(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
-        let key = self.selection.shown_key().unwrap_or_default().to_owned();
-        let request = self.shown_operation();
         let mut has_time = true;
         while has_time {
+            self.follow_schedule();
+            let key = self.selection.key.clone();
+            let request = self.selection.operation.or(self.shown_operation());
             // `next_change_before_rest` returns `None` once nothing more will happen to the key or the request.
             if self.pacing.stops_at_rest
                 && next_change_before_rest(self.lab(), &key, request).is_none()
@@ -225,7 +228,8 @@ impl Session {
     fn play_exchange_stretches(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
         let mut has_time = true;
         while has_time {
-            let stretch = self.pacing.exchange_watcher.stretch(self.run.timeline.lab());
+            let stretch =
+                self.pacing.exchange_watcher.stretch(self.run.timeline.lab(), &self.selection.key);
             let remaining_before_ms = remaining_ms;
             has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
             self.pacing.exchange_watcher.add_elapsed(remaining_before_ms - remaining_ms);
@@ -318,7 +322,11 @@ impl Session {
     /// Returns the operation of the latest notable event after `since`, such as a stale read, or else the latest client
     /// operation. The result includes the operation's key. It is `None` if there was no recent operation.
     pub(super) fn latest_operation(&self, since: Instant) -> Option<(RequestId, String)> {
-        let request = self.run.timeline.latest_operation(since)?;
+        let request = if self.follows_workload() {
+            self.run.timeline.latest_operation(since)?
+        } else {
+            self.last_user_request()?
+        };
         Some((request, self.run.key_of(request)?))
     }
 
@@ -363,6 +371,7 @@ impl Session {
         }
         let target_reads = self.lab().reads_ended() + MEASURED_READS;
         self.set_playback(Playback::Measuring(Box::new(Measurement {
+            before: self.selected_frame().totals,
             target_reads,
             previous_workload,
         })));
@@ -377,6 +386,7 @@ impl Session {
             return;
         }
         let target_reads = measurement.target_reads;
+        let before = measurement.before.clone();
         let timeline = &mut self.run.timeline;
         let is_over = deadline.repeat_until(&mut || {
             let remaining_reads = target_reads.saturating_sub(timeline.lab().reads_ended());
@@ -392,6 +402,7 @@ impl Session {
         });
         if is_over {
             self.set_playback(Playback::Paused);
+            self.report_measurement(&before);
         }
     }
 

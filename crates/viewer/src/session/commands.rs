@@ -12,7 +12,9 @@ use ringside_lab::{
 };
 use ringside_language::text;
 
+use super::remarks::hint_count;
 use super::{Cause, Change, Session};
+use crate::drawing::values::{first_proposed, unused_proposal};
 use crate::guide::{Event, Permission, is_takeover};
 use crate::message::FormMessage;
 use crate::state::embedding::Embedding;
@@ -78,8 +80,24 @@ impl Session {
 
     /// Sends the request in the form as a person, through a node on her side of the partition.
     pub(super) fn send_request_as(&mut self, person: Person, verb: Verb) {
-        let form = RequestForm { person, through: None, ..self.request_form() };
+        let mut form = RequestForm { person, through: None, ..self.request_form() };
+        // A conflict between milk and milk would show nothing.
+        if form.data_type.is_none() && self.form.value.is_used() {
+            let replicas = self.selected_frame().key.into_iter().flat_map(|key| key.replicas);
+            let held: Vec<String> = replicas
+                .flat_map(|replica| replica.versions)
+                .filter_map(|version| version.value)
+                .collect();
+            let is_taken =
+                |value: &str| value == form.value || held.iter().any(|held| held == value);
+            form.value = unused_proposal(first_proposed(), &is_taken);
+        }
         self.send_form(&form, verb);
+    }
+
+    /// Returns the value that the user has typed, unless she has already written it.
+    pub(crate) fn typed_value(&self) -> Option<String> {
+        self.form.value.is_fresh().then(|| self.form.value.text.clone())
     }
 
     fn send_form(&mut self, form: &RequestForm, verb: Verb) {
@@ -121,6 +139,7 @@ impl Session {
         let undo_point = self.undo_point();
         self.dismiss_action_notice();
         self.prepare_for_command(&mut command);
+        let hints_before = hint_count(self.lab());
         let warning_cause = self.overlap_warning_cause(&command);
         // Only a put makes the form propose a new value. After an add to a set, the value stays in the form, so that
         // the user can remove it again.
@@ -141,6 +160,7 @@ impl Session {
             refusal
         })?;
         self.run.undo_points.push(undo_point);
+        self.report_destroyed_hints(hints_before);
         self.pacing.on_user_action();
         self.guide.handle(Event::UserAction);
         if request_id.is_some() {
@@ -178,7 +198,7 @@ impl Session {
         // No messages are drawn while time is fast-forwarded, so deliver the messages that are in flight now. Otherwise
         // the user could restart a node and see a message arrive there that she never saw leave, such as a retried
         // hint.
-        if self.is_fast_forwarding() {
+        if self.is_fast_forwarding() && !self.lab().workload().on {
             let ring_messages = shown_messages(self.lab(), self.selection.shown_key(), None);
             let moving_messages = ring_messages
                 .iter()

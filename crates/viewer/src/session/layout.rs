@@ -21,6 +21,7 @@ impl Session {
             LayoutMessage::ShowDialog(dialog) => self.layout.dialog = dialog,
             LayoutMessage::ShowAdvisor(is_open) => self.layout.is_advisor_open = is_open,
             LayoutMessage::ToggleDisclosure(disclosure) => self.toggle_disclosure(disclosure),
+            LayoutMessage::SetTabs(style) => self.layout.tabs = style,
             LayoutMessage::ToggleStage => self.layout.is_stage_on = !self.layout.is_stage_on,
             LayoutMessage::SetTheme(theme) => {
                 self.layout.theme = theme;

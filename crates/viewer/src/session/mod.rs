@@ -15,6 +15,7 @@ mod notices;
 mod offers;
 mod opening;
 mod playback;
+mod remarks;
 mod run;
 mod second_window;
 mod seek;
@@ -24,11 +25,13 @@ mod shown;
 mod sides;
 mod story;
 mod switches;
+mod tiles;
 mod time;
 mod undo;
 mod url;
 
 use std::collections::VecDeque;
+use std::rc::Rc;
 
 use ringside_lab::timeline::Mark;
 use ringside_lab::{Duration, Lab};
@@ -36,11 +39,14 @@ use ringside_lab::{Duration, Lab};
 pub(crate) use notices::Cause;
 pub(crate) use offers::merge_values;
 pub(crate) use playback::{Playback, Replay};
+pub(crate) use remarks::Remark;
 pub use run::Change;
 pub(crate) use run::Run;
 pub(crate) use seek::{Arrival, Goal};
+pub(crate) use shown::shown_values;
 pub(crate) use url::{PreviousRun, UrlState};
 
+use crate::drawing::values::ValueMarks;
 use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Deadline, Environment};
 use crate::guide::Guide;
@@ -94,6 +100,9 @@ pub struct Session {
     notice: Option<(Notice, Cause)>,
     pub(crate) url_state: UrlState,
     last_shown: LastShown,
+    pub(crate) value_marks: Rc<ValueMarks>,
+    slow_tiles: Option<tiles::SlowTiles>,
+    remark: Option<remarks::DatedRemark>,
     /// The first action that the open view offered below its caption in the last snapshot. A presenter's remote
     /// control triggers this action.
     pub(crate) first_view_offer: Option<Offer>,
@@ -133,6 +142,9 @@ impl Session {
             notice: None,
             url_state: UrlState::new(&environment, Origin::Own),
             last_shown: LastShown::default(),
+            value_marks: Rc::default(),
+            slow_tiles: None,
+            remark: None,
             first_view_offer: None,
             has_second_window: false,
             has_user_interacted: false,
@@ -178,6 +190,7 @@ impl Session {
             Message::DrawPartition(side, line) => self.draw_partition(side, line),
             Message::SwitchMechanism(mechanism, on) => self.switch_mechanism(mechanism, on),
             Message::DeliverLate(message_id, delay) => self.deliver_late(message_id, delay),
+            Message::SwitchTraffic(on) => self.switch_traffic(on),
             Message::AddNode => self.add_node(),
             Message::TakeOffer(offer) => self.take_offer(offer),
             Message::Undo if self.guide.is_in_puzzle() => self.post(PuzzleMessage::Undo),

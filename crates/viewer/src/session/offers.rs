@@ -3,10 +3,10 @@
 //! The offers depend on the state of the run, unless the *guide* has offers of its own. The guide leads the user
 //! through a run, as in a story, a lesson or the tour.
 
-use ringside_lab::frame::Frame;
+use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_lab::pace::next_change_before_rest;
-use ringside_lab::ring::{AnswerFrame, RingFrame, Topic};
-use ringside_lab::{Command, Operation, Person};
+use ringside_lab::ring::{RingFrame, Topic};
+use ringside_lab::{Command, Endpoint, Lab, NodeId, Operation, Person};
 
 use super::advance::has_reads;
 use super::{MAX_SKIP, Session};
@@ -45,9 +45,16 @@ impl Session {
         if let Some(offers) = self.guide.offers(&situation) {
             return offers;
         }
-        // A rewound run gets no offers.
+        if self.layout.view == ViewKind::Staleness && !has_reads(self.lab().workload()) {
+            return vec![Offer::StartTraffic];
+        }
+        // A rewound run gets no other offers.
         if self.run.timeline.is_in_the_past() {
             return Vec::new();
+        }
+        if let Some(write) = frame.operation.as_ref().filter(|write| self.can_repeat(write)) {
+            let rewind = Offer::RewindWithW(write.counted_votes.len() as u16);
+            return vec![rewind, Offer::Heal];
         }
         match self.layout.view {
             ViewKind::Ring => {}
@@ -64,10 +71,11 @@ impl Session {
         match ring.topic {
             // If a workload or scheduled commands are making requests, the app selects each request automatically. The
             // selected key would then change before the user could click, so offer nothing.
-            _ if self.selection_follows_run() && self.lab().has_own_activity() => Vec::new(),
+            _ if self.follows_workload() && self.lab().has_own_activity() => Vec::new(),
+            _ if self.selection_follows_run() && frame.planned_command_count > 0 => Vec::new(),
             Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::CompareTrees],
             _ if self.is_at_rest(frame) => self.offers_at_rest(frame, ring),
-            _ => Vec::new(),
+            _ => Vec::from_iter(lagging_replica(self.lab(), frame, ring).map(Offer::ReadFrom)),
         }
     }
 
@@ -81,11 +89,9 @@ impl Session {
         matches!(self.embedding(), Some(Embedding::ReadOnly | Embedding::SecondWindow))
     }
 
-    /// Returns the offer of the Staleness view: start a workload, and then alternately partition and heal.
+    /// Returns the offer of the Staleness view: alternately partition and heal.
     fn offer_in_staleness(&self) -> Option<Offer> {
-        if !has_reads(self.lab().workload()) {
-            Some(Offer::StartTraffic)
-        } else if self.layout.staleness_chart == StalenessChart::AfterWrite {
+        if self.layout.staleness_chart == StalenessChart::AfterWrite {
             None
         } else if !self.lab().cluster().cuts().is_empty() {
             Some(Offer::Heal)
@@ -108,7 +114,7 @@ impl Session {
         let user_answer = ring.answer.as_ref().filter(|answer| answer.person.is_some());
         let is_read =
             frame.operation.as_ref().is_some_and(|operation| operation.operation == Operation::Get);
-        if user_answer.is_some_and(has_siblings) {
+        if user_answer.is_some() && frame.operation.as_ref().is_some_and(has_siblings) {
             return vec![Offer::Merge];
         }
         // During a partition, the sequence is: Ann (`Person::FIRST`) writes, Ben writes on the other side, and the user
@@ -166,6 +172,7 @@ impl Session {
             Offer::ChangeW(_, w) => {
                 _ = self.execute_user_command(Command::Quorum { n: quorum.n(), r: quorum.r(), w });
             }
+            Offer::RewindWithW(w) => self.repeat_with_w(w),
             Offer::Write => self.send_request(Verb::Put, None),
             Offer::WriteAsBen => self.send_request_as(Person::SECOND, Verb::Put),
             Offer::Read => self.send_request(Verb::Get, None),
@@ -182,7 +189,7 @@ impl Session {
             Offer::Restart(node) => _ = self.execute_user_command(Command::Restart(node)),
             Offer::SwitchOn(mechanism) => self.switch_mechanism(mechanism, true),
             Offer::AddNode => self.add_node(),
-            Offer::StartTraffic => self.start_traffic(),
+            Offer::StartTraffic => self.switch_traffic(true),
             Offer::CompareTrees => self.show_merkle_trees(),
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
             Offer::SkipAhead => self.skip_ahead(),
@@ -202,9 +209,8 @@ impl Session {
     fn merge_read_siblings(&mut self) {
         let Some(read) = self.selected_operation() else { return };
         let (Some(person), Some(outcome)) = (Person::of(read.client), read.outcome) else { return };
-        let value = Some(merge_values(
-            outcome.versions.iter().filter_map(|version| version.value.as_deref()),
-        ));
+        let values = outcome.versions.iter().filter_map(|version| version.value.as_deref());
+        let value = self.typed_value().or_else(|| Some(merge_values(values)));
         let operation = Operation::Put;
         _ = self.execute_user_command(Command::Ask {
             person,
@@ -251,6 +257,21 @@ pub(crate) fn merge_values<'value>(values: impl Iterator<Item = &'value str>) ->
     components.join(MERGE_SEPARATOR)
 }
 
-fn has_siblings(answer: &AnswerFrame) -> bool {
-    answer.values.as_ref().is_some_and(|values| values.len() > 1)
+fn has_siblings(read: &OperationFrame) -> bool {
+    read.outcome.as_ref().is_some_and(|outcome| {
+        outcome.versions.len() > 1 && outcome.versions.iter().any(|version| version.value.is_some())
+    })
+}
+
+/// Returns the replica that the shown write will reach last, once the write has succeeded.
+fn lagging_replica(lab: &Lab, frame: &Frame, ring: &RingFrame) -> Option<NodeId> {
+    let write = frame.operation.as_ref().filter(|write| write.operation != Operation::Get)?;
+    write.outcome.as_ref().filter(|outcome| outcome.ok && frame.cuts.is_empty())?;
+    let running = ring.stale_replicas.iter().copied().filter(|node| frame.nodes[node.index()].up);
+    running.max_by_key(|node| {
+        let flight = lab
+            .in_flight()
+            .find(|flight| flight.request == write.request && flight.to == Endpoint::Node(*node));
+        flight.map(|flight| (flight.held.is_some(), flight.arrives))
+    })
 }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use ringside_lab::frame::Totals;
 use ringside_lab::scenario::Workload;
 use ringside_lab::story::{StepSearch, Story};
 use ringside_lab::{Command, Instant};
@@ -28,6 +29,8 @@ pub(crate) enum Playback {
 
 /// A run at full speed, for a number of reads or to the end of a challenge.
 pub(crate) struct Measurement {
+    /// The counters when the measurement began.
+    pub(super) before: Totals,
     /// The number of ended reads at which the measurement is over.
     pub(super) target_reads: u64,
     /// The workload to return to, if the measurement has changed it.

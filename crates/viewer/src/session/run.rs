@@ -41,6 +41,8 @@ pub(crate) struct Run {
     pub(crate) scenario: Rc<Scenario>,
     /// Where the run came from: a built-in scenario, a link, or the user.
     pub(crate) origin: Origin,
+    /// Whether this is the previous run's cluster with another ring, to which Undo leads back.
+    pub(crate) is_other_ring: bool,
     /// The state before each action of the user on the shown branch, oldest first.
     pub(super) undo_points: Vec<UndoPoint>,
 }
@@ -53,6 +55,7 @@ impl Run {
             branches: Branches::new(),
             origin,
             undo_points: Vec::new(),
+            is_other_ring: false,
         }
     }
 
@@ -119,6 +122,7 @@ impl Session {
             self.continue_replay(&self.deadline(FIRST_REPLAY_MS));
         }
         self.pacing = Pacing::default();
+        self.value_marks = Rc::default();
         self.record_change(Change::Run);
         self.adapt_choices_to_new_run(&previous);
         (previous, unfinished_replay)
@@ -180,11 +184,13 @@ impl Session {
     pub(super) fn record_change(&mut self, change: Change) {
         if change != Change::Seek {
             self.reached_mark = None;
+            self.remark = None;
             self.close_why_card();
             self.selection.highlighted = Rc::default();
             self.pacing.forget_progress();
             self.url_state.mark_outdated();
         }
+        self.slow_tiles = None;
         self.drop_notice_after(change);
         self.changes.push_back(change);
     }

@@ -1,7 +1,7 @@
-//! Changes of the selection, by the user or by a view that follows the run.
+//! Changes of the selection, by the user, or while the session follows a scenario.
 
-use ringside_lab::RequestId;
-use ringside_lab::frame::{Frame, OperationFrame};
+use ringside_lab::frame::{self, Frame, OperationFrame};
+use ringside_lab::{ClientId, Command, RequestId};
 use ringside_language::text;
 
 use super::Session;
@@ -13,6 +13,7 @@ impl Session {
     pub(super) fn handle_selection(&mut self, message: SelectionMessage) {
         match message {
             SelectionMessage::SetKey(key) => {
+                self.remark = None;
                 if key != self.selection.key {
                     self.interrupt_guide();
                 }
@@ -43,6 +44,7 @@ impl Session {
     /// Selects an operation and its key. Returns the key, or `None` if the operation's steps are not known.
     pub(crate) fn select_operation(&mut self, request: RequestId) -> Option<String> {
         let key = self.run.operation(request)?.key;
+        self.remark = None;
         self.interrupt_guide();
         self.selection.stop_following();
         self.selection.operation = Some(request);
@@ -58,6 +60,7 @@ impl Session {
     /// Returns the run at the present moment with the selected key and operation.
     pub(super) fn selected_frame(&self) -> Frame {
         let mut frame = self.run.timeline.frame(&self.selection.focus());
+        frame.operation.take_if(|operation| operation.key != self.selection.key);
         if self.selection.operation.is_none() {
             frame.operation.take_if(|last| Some(last.request) == self.selection.dismissed);
         }
@@ -72,8 +75,7 @@ impl Session {
     /// Shows no operation until the next one, because the last one is no longer of interest.
     pub(crate) fn dismiss_operation(&mut self) {
         self.selection.operation = None;
-        let last = self.lab().frame(&self.selection.focus()).operation;
-        self.selection.dismissed = last.map(|operation| operation.request);
+        self.selection.dismissed = frame::last_user_request(self.lab());
     }
 
     pub(crate) fn select_own_operation(&mut self) {
@@ -91,11 +93,39 @@ impl Session {
         self.following() == Some(true)
     }
 
+    /// Whether the session follows the workload, which it does only in a scenario that has no requests of its own.
+    pub(super) fn follows_workload(&self) -> bool {
+        let scenario = &self.run.scenario;
+        let commands = || scenario.events.iter().map(|event| &event.command);
+        self.selection_follows_run()
+            && (scenario.workload.on
+                || commands().any(|command| matches!(command, Command::Workload(_))))
+            && commands().all(|command| command.request().is_none())
+    }
+
+    /// Returns the last request of a person, unless it has been dismissed.
+    pub(super) fn last_user_request(&self) -> Option<RequestId> {
+        frame::last_user_request(self.lab()).filter(|last| Some(*last) != self.selection.dismissed)
+    }
+
+    /// Shows the last request that the scenario has scheduled, if the session follows the run.
+    pub(super) fn follow_schedule(&mut self) {
+        if self.selection_follows_run()
+            && let Some(request) = self.last_user_request()
+            && ![self.selection.operation, self.shown_operation()].contains(&Some(request))
+            && let Some(key) = self.run.key_of(request)
+        {
+            self.follow(request, key);
+        }
+    }
+
     /// Shows the operation that the run has come to, if the view follows the run.
     pub(super) fn follow(&mut self, request: RequestId, key: String) {
-        if self.selection_follows_run() {
+        if self.follows_workload()
+            || (self.selection_follows_run() && ClientId::of(request).is_user())
+        {
             self.selection.operation = Some(request);
-            self.selection.followed_key = Some(key);
+            self.selection.take_key(key);
             // An operation that is too fast to watch can wait for the next snapshot, which shows it whole.
             self.is_view_model_outdated |= !self.is_too_fast_to_watch();
         }

@@ -29,7 +29,6 @@ pub(super) struct LastShown {
     operation: Option<RequestId>,
     /// The last scheduled command that was refused.
     refusal: Option<Refusal>,
-    value_marks: Rc<ValueMarks>,
 }
 
 impl LastShown {
@@ -45,26 +44,6 @@ impl Session {
     /// Returns the operation that the last snapshot showed.
     pub(crate) const fn shown_operation(&self) -> Option<RequestId> {
         self.last_shown.operation
-    }
-
-    /// Returns the value marks for the selected key.
-    pub(crate) fn value_marks(&self) -> Rc<ValueMarks> {
-        self.last_shown.value_marks.clone()
-    }
-
-    /// Assigns value marks to `values`, so that their shapes differ from each other and from the values on the ring.
-    pub(crate) fn assign_missing_value_marks(
-        &mut self,
-        frame: &Frame,
-        ring: &RingFrame,
-        values: &[&str],
-    ) {
-        let Some(key) = &frame.key else { return };
-        if !self.last_shown.value_marks.has_all(&key.key, values) {
-            let mut all_values = shown_values(frame, ring);
-            all_values.extend(values);
-            Rc::make_mut(&mut self.last_shown.value_marks).assign(&key.key, &all_values);
-        }
     }
 
     /// Reacts to the events since the last snapshot:
@@ -141,12 +120,7 @@ impl Session {
 
     /// Remembers which operation is shown, and assigns value marks to the values on the ring.
     fn record_shown(&mut self, frame: &Frame, ring: &RingFrame) {
-        if let Some(key) = &frame.key {
-            let values = shown_values(frame, ring);
-            if !self.last_shown.value_marks.has_all(&key.key, &values) {
-                Rc::make_mut(&mut self.last_shown.value_marks).assign(&key.key, &values);
-            }
-        }
+        ValueMarks::assign_shared(&mut self.value_marks, &shown_values(frame, ring));
         let request = frame.operation.as_ref().map(|operation| operation.request);
         if request != self.last_shown.operation
             && let Some(value) = frame
@@ -199,7 +173,11 @@ impl Session {
     pub(crate) fn messages_to_draw(&self) -> Vec<ShownMessage> {
         let mut messages =
             shown_messages(self.lab(), self.selection.shown_key(), self.last_shown.operation);
-        if self.are_messages_too_fast()
+        if self.is_fast_forwarding() && self.lab().workload().on {
+            for message in messages.iter_mut().filter(|message| message.flight.held.is_none()) {
+                message.contents = None;
+            }
+        } else if self.are_messages_too_fast()
             || self.is_fast_forwarding()
             || matches!(self.playback, Playback::Measuring(_))
         {
@@ -222,10 +200,12 @@ impl Session {
 }
 
 /// Lists the values of the selected key that the ring shows.
-fn shown_values<'view>(frame: &'view Frame, ring: &'view RingFrame) -> Vec<&'view str> {
+pub(crate) fn shown_values<'view>(frame: &'view Frame, ring: &'view RingFrame) -> Vec<&'view str> {
     let held_versions = ring.holders.iter().flat_map(|holder| &holder.versions);
     let mut values: Vec<&str> =
         held_versions.filter_map(|version| version.value.as_deref()).collect();
+    values
+        .extend(ring.people.iter().flat_map(|person| &person.values).filter_map(Option::as_deref));
     if let Some(answer) = &ring.answer {
         values.extend(answer.values.iter().flatten().map(String::as_str));
         values.extend(answer.missed.iter().chain([&answer.parent]).filter_map(Option::as_deref));

@@ -105,7 +105,7 @@ impl Session {
         self.end_replay();
         self.suspend_guide();
         // Keep the selected key. Otherwise the selection would follow the workload to another key during the skip.
-        self.selection.hold();
+        self.selection.stop_following();
         let from = self.run.timeline.now();
         let limit = self.guide.time_limit().unwrap_or(from + MAX_SKIP);
         while self.lab().is_fault_unnoticed() && self.run.timeline.now() + SUSPICION_STEP < limit {

@@ -18,7 +18,6 @@ impl Session {
     /// Begins a story at the automatic pace. `prepared_story` is `None` until the times of the story's steps are known.
     pub(crate) fn begin_story(&mut self, prepared_story: Option<Rc<PreparedStory>>) {
         self.guide.begin_story(prepared_story, &mut self.speed);
-        self.selection.followed_key = None;
     }
 
     /// Ends the story if there is one, and returns to the speed that was chosen before it.
@@ -67,7 +66,6 @@ impl Session {
         if let Some(key) = timed_step.key.clone().or(operation_key) {
             self.selection.set_key(key);
         }
-        self.selection.followed_key = None;
         self.selection.operation = operation.or(self.selection.operation);
         self.reached_mark = None;
         self.selection.highlighted = Rc::new(timed_step.definition.look.nodes.clone());

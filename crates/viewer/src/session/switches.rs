@@ -1,10 +1,11 @@
-//! The switches of the mechanisms, "Add a node" and "Start traffic". Each turns on whatever it needs, by ordinary commands.
+//! The switches of the mechanisms and of traffic, and "Add a node". Each turns on whatever it needs, by ordinary commands.
 
 use ringside_lab::ring::key_count;
 use ringside_lab::scenario::Workload;
 use ringside_lab::{Command, Duration, EntryKind, NodeId};
 
 use super::Session;
+use super::advance::has_reads;
 use crate::state::mechanism::Mechanism;
 
 /// The number of keys that a cluster is given before a join, if it has fewer. The opening has as many.
@@ -19,7 +20,10 @@ const SETTLING: Duration = Duration::from_ms(500);
 impl Session {
     pub(super) fn switch_mechanism(&mut self, mechanism: Mechanism, on: bool) {
         self.complete_seek();
-        _ = self.execute_user_command(self.switch_command(mechanism, on));
+        let before = self.lab().cluster().settings().clone();
+        if self.execute_user_command(self.switch_command(mechanism, on)).is_ok() {
+            self.report_switches(&before, Some(mechanism));
+        }
     }
 
     pub(crate) fn switch_command(&self, mechanism: Mechanism, on: bool) -> Command {
@@ -28,17 +32,22 @@ impl Session {
         Command::Settings(Box::new(settings))
     }
 
-    /// Switches on a workload that is dense enough for a share of stale reads in each second.
-    pub(super) fn start_traffic(&mut self) {
-        let traffic = Workload {
-            on: true,
-            rate: 200.0,
-            read_share: 0.75,
-            keys: 20,
-            clients: 20,
-            ..Workload::default()
-        };
-        if self.execute_user_command(Command::Workload(traffic)).is_ok() {
+    /// Switches traffic on or off. A scenario keeps its own workload. Any other run gets a workload that is dense enough
+    /// for a share of stale reads in each second.
+    pub(super) fn switch_traffic(&mut self, on: bool) {
+        self.process_due_events();
+        let mut traffic = Workload { on, ..self.lab().workload().clone() };
+        if on && !(self.run.scenario.workload.on && has_reads(&traffic)) {
+            traffic = Workload {
+                on,
+                rate: 200.0,
+                read_share: 0.75,
+                keys: 20,
+                clients: 20,
+                ..Workload::default()
+            };
+        }
+        if self.execute_user_command(Command::Workload(traffic)).is_ok() && on {
             self.set_playing(true);
         }
     }
@@ -47,11 +56,11 @@ impl Session {
     pub(super) fn add_node(&mut self) {
         self.process_due_events();
         let join = Command::Join(NodeId(self.lab().cluster().nodes().count() as u16));
-        let has_gossip = self.lab().cluster().settings().gossip.on;
+        let before = self.lab().cluster().settings().clone();
         let lacks_keys = key_count(self.lab()) < KEYS_FOR_A_JOIN;
         let other_sides = self.lab().sides().into_iter().skip(1);
         // A challenge counts every command, so the student gives only the one that she has asked for.
-        let is_prepared = self.guide.is_in_challenge() || (has_gossip && !lacks_keys);
+        let is_prepared = self.guide.is_in_challenge() || (before.gossip.on && !lacks_keys);
         let first =
             if is_prepared { join.clone() } else { self.switch_command(Mechanism::Gossip, true) };
         if self.execute_user_command(first).is_err() {
@@ -68,6 +77,7 @@ impl Session {
         for side in other_sides {
             _ = self.execute(Command::Partition(side));
         }
+        self.report_switches(&before, None);
     }
 
     /// Lets the clients of a workload write this many new keys, and runs until they have.

@@ -1,6 +1,8 @@
 //! Undo: taking back the user's actions, the last one first.
 
-use ringside_lab::RequestId;
+use ringside_lab::frame::OperationFrame;
+use ringside_lab::{Command, Operation, RequestId};
+use ringside_language::text;
 
 use super::{Change, Playback, Session};
 use crate::guide::Bookmark;
@@ -37,6 +39,45 @@ impl Session {
     pub(crate) fn can_undo(&self) -> bool {
         let previous = self.url_state.previous.as_ref();
         !self.run.undo_points.is_empty() || previous.is_some_and(|previous| previous.is_undoable)
+    }
+
+    /// Whether the user's last action was this write, which failed because too few replicas are on its side.
+    pub(super) fn can_repeat(&self, write: &OperationFrame) -> bool {
+        let cluster = self.lab().cluster();
+        matches!(self.lab().commands().last(), Some((at, Command::Ask { .. })) if *at == write.invoked)
+            && self.run.undo_points.last().is_some_and(|point| point.position.at <= write.invoked)
+            && write.operation != Operation::Get
+            && write.outcome.as_ref().is_some_and(|outcome| !outcome.ok)
+            && (1..cluster.quorum().w().into()).contains(&write.counted_votes.len())
+            && !cluster.cuts().is_empty()
+            && !cluster.settings().quorum.register
+    }
+
+    /// Takes back a person's failed attempts at a write, and lets her write with another W.
+    pub(super) fn repeat_with_w(&mut self, w: u16) {
+        let Some(write) = self.selected_operation().filter(|write| self.can_repeat(write)) else {
+            return;
+        };
+        let last_command = |session: &Self| {
+            session.lab().commands().last().expect("the write is a command").1.clone()
+        };
+        let mut command = last_command(self);
+        while self
+            .selected_operation()
+            .is_some_and(|attempt| attempt.client == write.client && self.can_repeat(&attempt))
+        {
+            command = last_command(self);
+            self.undo();
+        }
+        let quorum = self.lab().cluster().quorum();
+        if self.execute_user_command(Command::Quorum { n: quorum.n(), r: quorum.r(), w }).is_ok()
+            && self.execute_user_command(command).is_ok()
+        {
+            // The user has clicked once, so one Undo takes back both commands.
+            self.run.undo_points.pop();
+            self.add_side_effect(text!("W is now {w}."));
+            self.set_playing(true);
+        }
     }
 
     /// Takes back the last action, and stops time at the moment before it.

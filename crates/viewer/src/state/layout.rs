@@ -42,10 +42,21 @@ pub struct Layout {
     pub is_advisor_open: bool,
     /// Whether Stage mode is on, which shows large text for a projector.
     pub is_stage_on: bool,
+    /// How the tabs look where there is room for tiles.
+    pub tabs: TabStyle,
     /// The colour theme.
     pub theme: Theme,
     /// Which keyboard shortcuts are on.
     pub key_settings: KeySettings,
+}
+
+/// The look of the tabs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TabStyle {
+    /// A column of miniatures.
+    Tiles,
+    /// A row of names.
+    Row,
 }
 
 impl Layout {
@@ -73,6 +84,7 @@ impl Layout {
             staleness_chart: StalenessChart::OverTime,
             is_advisor_open: false,
             is_stage_on: false,
+            tabs: TabStyle::Tiles,
             theme: storage.get(StorageKey::Theme).and_then(Theme::find).unwrap_or(system_theme),
             key_settings: storage
                 .get(StorageKey::KeySettings)

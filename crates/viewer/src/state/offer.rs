@@ -12,6 +12,8 @@ pub enum Offer {
     ChangeR(u16, u16),
     /// Changes W from the first number to the second.
     ChangeW(u16, u16),
+    /// Takes back the write that has just failed, and repeats it with this W.
+    RewindWithW(u16),
     /// Writes the value of the form.
     Write,
     /// Lets Ben write the value of the form.
@@ -66,6 +68,7 @@ impl Offer {
         let label = match self {
             Self::ChangeR(from, to) => return format!("R {from} \u{2192} {to}"),
             Self::ChangeW(from, to) => return format!("W {from} \u{2192} {to}"),
+            Self::RewindWithW(w) => return text!("Rewind and use W = {w}"),
             Self::ReadFrom(node) => return text!("Read from {node}"),
             Self::Crash(node) => return text!("Crash {node}"),
             Self::Restart(node) => return text!("Restart {node}"),

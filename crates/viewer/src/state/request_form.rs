@@ -77,22 +77,34 @@ pub(crate) struct ValueField {
     pub(crate) text: String,
     /// Whether the user has typed the text.
     is_typed: bool,
+    /// Whether the typed text has been written since.
+    is_used: bool,
 }
 
 impl Default for ValueField {
     fn default() -> Self {
-        Self { text: first_proposed(), is_typed: false }
+        Self { text: first_proposed(), is_typed: false, is_used: false }
     }
 }
 
 impl ValueField {
     /// Creates a field with a text that the user has typed.
     pub(crate) fn typed(text: String) -> Self {
-        Self { text, is_typed: true }
+        Self { text, is_typed: true, is_used: false }
+    }
+
+    pub(crate) const fn is_used(&self) -> bool {
+        self.is_used
+    }
+
+    /// Whether the user has typed a text, and has not written it yet.
+    pub(crate) const fn is_fresh(&self) -> bool {
+        self.is_typed && !self.is_used && !self.text.is_empty()
     }
 
     /// Proposes the next value if `value`, which was just written, is the current proposal.
     pub(crate) fn on_written(&mut self, value: &str) {
+        self.is_used |= self.is_typed && self.text == value;
         if !self.is_typed && self.text == value {
             self.text = proposed_after(value);
         }

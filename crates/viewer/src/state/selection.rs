@@ -20,7 +20,7 @@ pub enum MenuSubject {
 /// What is selected.
 #[derive(Clone, Debug)]
 pub struct Selection {
-    /// The text of the key field. Requests go to this key.
+    /// The text of the key field. Requests go to this key, and every view shows it.
     pub key: String,
     /// The key that the user had chosen before an operation with another key was selected.
     pub previous_key: Option<String>,
@@ -40,8 +40,6 @@ pub struct Selection {
     pub hidden: Vec<RingDetail>,
     /// Whether the view follows the run, which it does until the user selects something.
     pub(crate) is_following: bool,
-    /// The key of the operation that the view has followed the run to.
-    pub(crate) followed_key: Option<String>,
 }
 
 impl Default for Selection {
@@ -57,7 +55,6 @@ impl Default for Selection {
             highlighted: Rc::default(),
             hidden: Vec::new(),
             is_following: true,
-            followed_key: None,
         }
     }
 }
@@ -65,26 +62,16 @@ impl Default for Selection {
 impl Selection {
     /// Returns the key that the view shows, or `None` if the key field is empty.
     pub fn shown_key(&self) -> Option<&str> {
-        let key = self.followed_key.as_deref().unwrap_or(&self.key);
-        (!key.is_empty()).then_some(key)
+        (!self.key.is_empty()).then_some(&self.key)
     }
 
     pub(crate) fn focus(&self) -> Focus {
         Focus { key: self.shown_key().map(str::to_owned), operation: self.operation }
     }
 
-    /// Stops following the run, and returns to the key of the key field.
-    pub(crate) fn stop_following(&mut self) {
-        self.is_following = false;
-        self.followed_key = None;
-    }
-
     /// Stops following the run, and keeps the key that is shown.
-    pub(crate) fn hold(&mut self) {
+    pub(crate) const fn stop_following(&mut self) {
         self.is_following = false;
-        if let Some(key) = self.followed_key.take() {
-            self.take_key(key);
-        }
     }
 
     pub(crate) fn set_key(&mut self, key: String) {
@@ -123,7 +110,6 @@ impl Selection {
         self.operation = None;
         self.dismissed = None;
         self.previous_key = None;
-        self.followed_key = None;
         self.menu = None;
         self.highlighted = Rc::default();
         self.hidden.clear();

@@ -94,7 +94,8 @@ fn stored_lesson() -> Tab {
 
 #[test]
 fn skip_goes_to_the_next_question_of_a_lesson_that_plays_by_itself() {
-    let [mut skipping, mut waiting] = [stored_lesson(), stored_lesson()];
+    let mut skipping = stored_lesson();
+    let mut waiting = stored_lesson();
     for tab in [&mut skipping, &mut waiting] {
         tab.wait_until(|model| model.guide.story().is_some_and(|story| story.prepared().is_some()));
     }

@@ -15,6 +15,7 @@ mod guide;
 mod harness;
 mod held_messages;
 mod inspector;
+mod lecture;
 mod lesson_pictures;
 mod lessons;
 mod loading;

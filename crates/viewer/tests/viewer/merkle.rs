@@ -178,7 +178,7 @@ fn a_small_tree_is_drawn_whole_with_its_keys_and_each_node_keeps_its_side() {
     let mut tab = crate::ring::free_play();
     tab.change_settings(|settings| settings.anti_entropy.depth = 3);
     tab.look(ViewKind::Merkle);
-    crate::ring::assert_shows(&tab, &["score"]);
+    crate::ring::assert_shows(&tab, &["colour"]);
     tab.take(Offer::AddKeysAndLoseWrite);
     for _ in 0..60 {
         tab.wait_ms(300);

@@ -147,11 +147,12 @@ fn the_view_follows_the_run_until_the_user_makes_a_request() {
     tab.wait_until(|model| {
         model.snapshot.frame.operation.is_some() && model.snapshot.skipped_time.is_some()
     });
-    assert!(tab.operation().key.starts_with('k'));
-    assert_eq!((tab.model().follows_latest, tab.model().form.key.as_str()), (Some(true), "colour"));
+    let key = tab.operation().key;
+    assert!(key.starts_with('k'));
+    assert_eq!((tab.model().follows_latest, tab.model().form.key.as_str()), (Some(true), &*key));
     tab.click_write();
     tab.wait_ms(10_000);
-    assert_eq!((tab.model().follows_latest, tab.operation().key.as_str()), (Some(false), "colour"));
+    assert_eq!((tab.model().follows_latest, tab.operation().key.as_str()), (Some(false), &*key));
 }
 
 #[test]

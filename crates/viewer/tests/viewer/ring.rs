@@ -71,7 +71,7 @@ fn three_sides_have_three_people_whose_writes_are_three_siblings() {
     tab.set_quorum(3, 3, 1);
     tab.click_partition();
     tab.send(Command::Isolate(A));
-    assert_shows(&tab, &["Ann", "Ben", "Cy", "3 sides"]);
+    assert_shows(&tab, &["Ann read", "Ben read", "Cy", "3 sides"]);
     for person in Person::PLAYED {
         tab.send(Message::RequestAs(person, Verb::Put));
         assert!(tab.outcome().ok);

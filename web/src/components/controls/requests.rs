@@ -9,6 +9,7 @@ use ringside_viewer::{FormMessage, LayoutMessage, Message, SelectionMessage, Vie
 use yew::prelude::*;
 
 use super::text_field::TextField;
+use super::traffic_switch;
 use crate::components::widgets::client_text;
 use crate::components::widgets::glossary::Term;
 use crate::runtime::{Runtime, use_runtime};
@@ -23,7 +24,7 @@ pub(crate) fn requests(model: &ViewModel) -> Html {
         verbs.filter(|verb| model.guide.allows(&Message::Request(*verb))).collect();
     let answer = model.snapshot.ring.answer.as_ref();
     html! {
-        <Requests form={model.form.clone()} {verbs} side_count={model.snapshot.sides.len()}
+        <Requests form={model.form.clone()} {verbs} traffic={model.traffic()} side_count={model.snapshot.sides.len()}
             previous_key={model.selection.previous_key.clone()}
             shown_request={answer.map(|answer| answer.request)} is_waiting={answer.is_some_and(|answer| answer.is_waiting)} />
     }
@@ -34,6 +35,8 @@ struct RequestsProps {
     form: RequestForm,
     /// The operations that are allowed.
     verbs: Vec<Verb>,
+    /// Whether traffic is on, or `None` if it has no switch.
+    traffic: Option<bool>,
     /// The number of sides of the partition, or zero.
     side_count: usize,
     /// The key that the user had selected before she selected an operation on another key.
@@ -82,6 +85,7 @@ fn Requests(props: &RequestsProps) -> Html {
                 <>{ for others.map(|person| other_side(&runtime, props, person)) }</>
                 { props.previous_key.as_deref().map(|key| previous_key_button(&runtime, key)) }
             </div>
+            { traffic_switch(&runtime, props.traffic) }
             if !unusual.is_empty() {
                 <small>{ unusual.join(" \u{b7} ") }</small>
             }

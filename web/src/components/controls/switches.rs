@@ -1,4 +1,4 @@
-//! The switches of the four mechanisms that a lecture needs.
+//! The switches of the four mechanisms that a lecture needs, and the switch of traffic.
 
 use ringside_lab::Settings;
 use ringside_language::text;
@@ -26,4 +26,15 @@ pub(crate) fn switches(runtime: &Runtime, settings: &Settings) -> Html {
             { for Mechanism::MAIN.map(switch) }
         </div>
     }
+}
+
+/// Renders the switch of traffic. The styles show it beside the requests, or in the footer of a low window.
+pub(crate) fn traffic_switch(runtime: &Runtime, is_on: Option<bool>) -> Option<Html> {
+    let is_on = is_on?;
+    Some(html! {
+        <div class="traffic">
+            { named_switch(text!("Traffic"), is_on, runtime.send_callback(Message::SwitchTraffic(!is_on))) }
+            <small>{ text!("requests of other clients") }</small>
+        </div>
+    })
 }

@@ -15,8 +15,10 @@ use crate::graphics::css_number;
 use crate::runtime::{Painter, Runtime, use_runtime};
 
 /// The size from which a scene grows with its room, and the least size that it is laid out for.
-const USUAL: Size = Size { width: 900.0, height: 470.0 };
+const USUAL: Size = Size { width: 800.0, height: 470.0 };
 const LEAST: Size = Size { width: 440.0, height: 360.0 };
+/// The width that the card of a message needs beside the middle of that message, in scene units.
+const CARD_ROOM: f64 = 340.0;
 
 /// The functions that make a picture. They are passed as values, so that the first download has only those of the ring.
 #[derive(Clone, Copy)]
@@ -80,11 +82,17 @@ impl DrawnScene {
     }
 
     /// Renders the card of the open message beside an area. On the ring, the card opens to the left, away from the
-    /// votes. Elsewhere it opens towards the middle of the scene.
+    /// votes, if it has room there. Elsewhere it opens towards the middle of the scene.
     pub(crate) fn message_card(&self, runtime: &Runtime, area: Rect) -> Html {
         let Scene { size, ring, .. } = &*self.scene;
         let at = area.centre;
-        let side = if ring.is_some() { -1.0 } else { (size.width / 2.0 - at.x).signum() };
+        let side = if ring.is_some() && at.x > CARD_ROOM {
+            -1.0
+        } else if ring.is_some() {
+            1.0
+        } else {
+            (size.width / 2.0 - at.x).signum()
+        };
         let [x, y, side] =
             [(at.x + side * area.width / 2.0) * self.unit_px, 100.0 * at.y / size.height, side]
                 .map(svg_number);
@@ -110,7 +118,6 @@ pub(crate) fn use_scene(source: SceneSource, is_strip: bool) -> (NodeRef, Option
             source: *source,
             room: room.cast(),
             is_strip,
-            is_hidden: Cell::default(),
             fit: Cell::default(),
             last: RefCell::default(),
             setter,
@@ -131,8 +138,6 @@ struct ScenePainter {
     source: SceneSource,
     room: Option<Element>,
     is_strip: bool,
-    /// Whether the styles hide the room, as they do beside a narrow chart.
-    is_hidden: Cell<bool>,
     /// The size of the scene, and the length of its unit in CSS pixels.
     fit: Cell<(Size, f64)>,
     /// The scene that is shown, and the snapshot that it was made from.
@@ -147,7 +152,6 @@ impl ScenePainter {
         let style = gloo::utils::window().get_computed_style(room).ok().flatten();
         let least_px =
             style.and_then(|style| css_number(&style.get_property_value("font-size").ok()?));
-        self.is_hidden.set(room.client_width() == 0);
         let width = f64::from(room.client_width().max(1));
         let height = f64::from(room.client_height().max(1));
         let to_fit = |size: Size| (width / size.width).min(height / size.height);
@@ -169,9 +173,7 @@ impl Painter for ScenePainter {
     fn paint(&self, viewer: &Viewer) {
         let snapshot = viewer.model().snapshot.clone();
         let mut last = self.last.borrow_mut();
-        if self.is_hidden.get()
-            || last.as_ref().is_some_and(|(known, scene)| *known == snapshot && !scene.is_animated)
-        {
+        if last.as_ref().is_some_and(|(known, scene)| *known == snapshot && !scene.is_animated) {
             return;
         }
         let (size, unit_px) = self.fit.get();

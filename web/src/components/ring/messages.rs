@@ -3,7 +3,6 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use ringside_lab::Command;
 use ringside_language::text;
 use ringside_viewer::pictures::ring::PlacedMessage;
 use ringside_viewer::pictures::scene::{MovingLayer, Scene};
@@ -112,22 +111,26 @@ fn message(
     } else {
         text!("Hold the message from {from} to {to}: {kind}")
     };
-    // The message could move on before the click ends, so it is held as soon as the pointer goes down. Capturing the
-    // pointer keeps the click on this button if the held message steps aside.
-    let onpointerdown = {
-        let runtime = runtime.clone();
-        move |event: PointerEvent| {
-            if !is_held && let Some(button) = event.target_dyn_into::<Element>() {
-                let _ = button.set_pointer_capture(event.pointer_id());
-                runtime.send(Command::Hold(id));
-            }
+    // The message could move on before the click ends, so it is held and opened as soon as the pointer goes down.
+    // Capturing the pointer keeps the rest of the click away from what lies below.
+    let toggle: Callback<()> = runtime.send_callback(SelectionMessage::ToggleMessageMenu(id));
+    let onpointerdown = toggle.reform(|event: PointerEvent| {
+        if let Some(button) = event.target_dyn_into::<Element>() {
+            let _ = button.set_pointer_capture(event.pointer_id());
+        }
+    });
+    // The card takes the focus. A click without a count comes from the keyboard.
+    let onmousedown = |event: MouseEvent| event.prevent_default();
+    let onclick = move |event: MouseEvent| {
+        if event.detail() == 0 {
+            toggle.emit(());
         }
     };
     html! {
         <button key={id.0} type="button" class={classes!("over", "message", is_held.then_some("is-held"))} {style}
             aria-label={name.clone()} title={name} aria-expanded={has_menu.to_string()}
             tabindex={(props.playing && !is_held).then_some("-1")} disabled={props.is_read_only} {onpointerdown}
-            onclick={runtime.send_callback(SelectionMessage::ToggleMessageMenu(id))}>
+            {onmousedown} {onclick}>
             { &placed.word }{ for placed.values.iter().map(|value| value_mark(value)) }
         </button>
     }

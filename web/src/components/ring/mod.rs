@@ -6,4 +6,4 @@ mod node_name;
 mod picture;
 
 pub(crate) use messages::FlyingMessages;
-pub(crate) use picture::{ring, ring_alone, ring_with_ranges};
+pub(crate) use picture::{ring, ring_with_ranges};

@@ -9,7 +9,6 @@ use ringside_viewer::features::ranges::RangesMessage;
 use ringside_viewer::pictures::ring::{PlacedNode, RingLayout};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Message, SelectionMessage, Snapshot, ViewFrame, ViewModel};
 use yew::prelude::*;
 
@@ -39,11 +38,6 @@ pub(crate) fn ring_with_ranges(runtime: &Runtime, model: &ViewModel) -> Html {
     }
     let tools = html! { <>{ buttons(runtime, tools) }{ details_button(runtime, model, SidePanel::Details) }</> };
     ring_view(runtime, model, SceneSource::ANY_VIEW, tools)
-}
-
-/// Renders the ring without its switches, for the place beside a chart.
-pub(crate) fn ring_alone(model: &ViewModel) -> Html {
-    html! { <div class="ring"><RingScene source={SceneSource::RING} snapshot={model.snapshot.clone()} /></div> }
 }
 
 /// Renders the number of nodes, as a list of the usual numbers.
@@ -142,10 +136,7 @@ fn layers(
                     aria-label={text!("Explain the answer")} title={text!("Why?")}
                     onclick={runtime.send_callback(Message::Explain(request))} />
             }
-            // Beside a chart, time runs too fast for messages.
-            if model.layout.view == ViewKind::Ring {
-                <FlyingMessages {source} drawn={drawn.clone()} playing={model.playing} {is_read_only} />
-            }
+            <FlyingMessages {source} drawn={drawn.clone()} playing={model.playing} {is_read_only} />
         </>
     }
 }

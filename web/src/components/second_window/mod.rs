@@ -9,6 +9,7 @@ mod patch;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
+use gloo::timers::callback::Interval;
 use ringside_language::text;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::{ViewModel, WindowMessage};
@@ -19,6 +20,8 @@ use crate::browser::styles;
 use crate::browser::windows::{ChangeWatcher, Channel, Signal};
 use crate::runtime::{Runtime, use_runtime};
 
+/// The time between two frames while the first window is hidden, in milliseconds.
+const FRAME_INTERVAL_MS: u32 = 33;
 const STYLES: &str = include_str!("../../../../static/styles/second-window.css");
 
 /// Renders the copy in the second window. In the first window, it renders nothing and sends the copy.
@@ -43,7 +46,9 @@ fn Sender() -> Html {
                     channel.post(&copy::of_screen());
                 }
                 Signal::ReceiverClosed => runtime.send(WindowMessage::Connected(false)),
-                Signal::SenderClosed | Signal::Screen(_) => {}
+                // A hidden window gets no animation frames of its own.
+                Signal::Frame if gloo::utils::document().hidden() => runtime.tick_now(),
+                Signal::SenderClosed | Signal::Screen(_) | Signal::Frame => {}
             }
         });
         let runtime = runtime.clone();
@@ -68,15 +73,19 @@ fn Receiver() -> Html {
         let channel = Channel::open(move |_, signal| match signal {
             Signal::Screen(screen) => patch::show(&root, &screen),
             Signal::SenderClosed => root.set_inner_html(""),
-            Signal::ReceiverOpened | Signal::ReceiverClosed => {}
+            Signal::ReceiverOpened | Signal::ReceiverClosed | Signal::Frame => {}
         });
         channel.post(&Signal::ReceiverOpened);
         let farewell = post_when_closing(&channel, Signal::ReceiverClosed);
+        let frames = Interval::new(FRAME_INTERVAL_MS, {
+            let channel = channel.clone();
+            move || channel.post(&Signal::Frame)
+        });
         // A new copy is fitted to the new size.
         let resizing = EventListener::new(&gloo::utils::window(), "resize", move |_| {
             channel.post(&Signal::ReceiverOpened);
         });
-        move || drop((farewell, resizing))
+        move || drop((farewell, resizing, frames))
     });
     html! {
         <>

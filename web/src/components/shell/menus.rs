@@ -5,7 +5,7 @@ use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::share::ShareMessage;
 use ringside_viewer::features::url::UrlMessage;
 use ringside_viewer::state::language::Language;
-use ringside_viewer::state::layout::{Dialog, SidePanel};
+use ringside_viewer::state::layout::{Dialog, SidePanel, TabStyle};
 use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::theme::Theme;
 use ringside_viewer::state::view::ViewKind;
@@ -83,6 +83,10 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
     let theme = model.layout.theme.other();
     let theme_label =
         if theme == Theme::Dark { text!("Dark colours") } else { text!("Light colours") };
+    let (tabs_label, tabs) = match model.layout.tabs {
+        TabStyle::Tiles => (text!("Hide the tiles"), TabStyle::Row),
+        TabStyle::Row => (text!("Show the tiles"), TabStyle::Tiles),
+    };
     let languages = Language::ALL.into_iter().filter(|language| *language != model.language);
     let entries = html! {
         <div>
@@ -92,6 +96,7 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
             { entry(text!("Play the first run again"), RunMessage::ReplayOpening.into()) }
             if shows_run {
                 { entry(text!("Second window"), WindowMessage::Open.into()) }
+                <span class="tiles-entry">{ entry(tabs_label, LayoutMessage::SetTabs(tabs).into()) }</span>
             }
             if offline::is_possible() {
                 { self::entry(MAIN_MENU, text!("Keep for offline use"), runtime.callback(keep_offline)) }

@@ -14,6 +14,9 @@ use crate::runtime::Runtime;
 /// The element id of the place under a question, into which a lesson renders its choices.
 pub(crate) const CHOICES: &str = "caption-choices";
 
+/// A longer second line gets smaller letters, and may wrap.
+const MAX_DETAIL_LETTERS: usize = 72;
+
 /// Renders the sentence, with the actions that it offers. `story_bar` is the way through a story, if one is told.
 pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) -> Html {
     sentence_with(runtime, model, caption_content(model, |text| text.into()), story_bar)
@@ -55,11 +58,16 @@ pub(crate) fn caption_content(model: &ViewModel, narration: fn(&str) -> Html) ->
     match &model.caption {
         ShownCaption::Picture(caption) => {
             // The second line is not bold, and so a sixth narrower.
-            let letters =
-                caption.headline.chars().count().max(caption.detail.chars().count() * 5 / 6);
+            let detail_letters = caption.detail.chars().count();
+            let is_long = detail_letters > MAX_DETAIL_LETTERS;
+            let letters = caption.headline.chars().count().max(if is_long {
+                0
+            } else {
+                detail_letters * 5 / 6
+            });
             html! {
                 <p class="caption-lines" style={format!("--letters:{letters}")}>
-                    <b>{ &caption.headline }</b>{ " " }<span class="caption-detail">{ &caption.detail }</span>
+                    <b>{ &caption.headline }</b>{ " " }<span class={classes!("caption-detail", is_long.then_some("is-long"))}>{ &caption.detail }</span>
                 </p>
             }
         }

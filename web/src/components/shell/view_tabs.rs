@@ -1,15 +1,19 @@
-//! The tabs of the views.
+//! The tabs of the views. Where the styles find room, the first five are tiles with a miniature and a line of state.
 
 use std::cell::Cell;
 use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
+use ringside_lab::tiles::Tile;
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
+use ringside_viewer::pictures::values::ValueMarks;
+use ringside_viewer::pictures::{Point, svg_point, tiles};
 use ringside_viewer::state::view::ViewKind;
 use yew::prelude::*;
 
 use super::menus::{MORE_MENU, more};
+use crate::components::picture::shapes;
 use crate::components::widgets::focus;
 use crate::keys;
 use crate::keys::{KeyScope, ScopedAction};
@@ -23,6 +27,8 @@ pub(crate) const VIEW_BODY: &str = "view-body";
 pub(crate) struct ViewTabsProps {
     /// The open view.
     pub(crate) view: ViewKind,
+    pub(crate) tiles: Vec<Rc<Tile>>,
+    pub(crate) marks: Rc<ValueMarks>,
 }
 
 /// A tab for each of the main views and for the open view, and a menu with everything else.
@@ -41,29 +47,56 @@ pub(crate) fn ViewTabs(props: &ViewTabsProps) -> Html {
             }
         }
     });
+    let menu = use_memo((), |()| more(&runtime));
     let has_tab =
         |(view, index): &(ViewKind, usize)| *index < ViewKind::TAB_COUNT || *view == shown;
-    let tab = |view: ViewKind| {
-        let chosen = view == shown;
-        let on_click = runtime.send_callback(LayoutMessage::ShowView(view));
-        html! {
-            <button key={view.name()} type="button" role="tab" id={view.tab_id()}
-                title={format!("{} ({})", view.tooltip(), view.shortcut_key())}
-                aria-keyshortcuts={format!("Alt+{0} {0}", view.shortcut_key())}
-                aria-selected={chosen.to_string()} aria-controls={VIEW_BODY}
-                tabindex={if chosen { "0" } else { "-1" }} onclick={on_click}>
-                { view.title() }
-            </button>
-        }
+    let tab = |(view, index): (ViewKind, usize)| {
+        html! { <Tab key={view.name()} {view} is_chosen={view == shown} tile={props.tiles.get(index).cloned()} marks={props.marks.clone()} /> }
     };
     html! {
         <div class="view-bar">
             <div role="tablist" aria-label={text!("View")} onkeydown={switch_by_key(&runtime, shown, wanted)}>
-                { for ViewKind::ALL.into_iter().zip(0..).filter(has_tab).map(|(view, _)| tab(view)) }
+                { for ViewKind::ALL.into_iter().zip(0..).filter(has_tab).map(tab) }
             </div>
             <button type="button" popovertarget={MORE_MENU}>{ text!("More") }</button>
-            { more(&runtime) }
+            { (*menu).clone() }
         </div>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct TabProps {
+    view: ViewKind,
+    is_chosen: bool,
+    tile: Option<Rc<Tile>>,
+    marks: Rc<ValueMarks>,
+}
+
+/// One tab. As a component, it is drawn again only when its facts change.
+#[component]
+fn Tab(TabProps { view, is_chosen, tile, marks }: &TabProps) -> Html {
+    let runtime = use_runtime();
+    let line_id = format!("{}-state", view.tab_id());
+    let content = tile.as_ref().map(|tile| {
+        let scene = tiles::draw(&tile.miniature, marks);
+        html! {
+            <>
+                <svg viewBox={format!("0 0 {}", svg_point(Point::new(scene.size.width, scene.size.height)))} aria-hidden="true">
+                    { shapes(&scene.groups[0].shapes) }
+                </svg>
+                <small id={line_id.clone()} aria-hidden="true">{ &tile.line }</small>
+            </>
+        }
+    });
+    let class = tile.as_ref().map(|tile| if tile.is_warning { "tile is-warning" } else { "tile" });
+    html! {
+        <button type="button" role="tab" id={view.tab_id()} {class} title={format!("{} ({})", view.tooltip(), view.shortcut_key())}
+            aria-keyshortcuts={format!("Alt+{0} {0}", view.shortcut_key())} aria-describedby={tile.is_some().then_some(line_id)}
+            aria-selected={is_chosen.to_string()} aria-controls={VIEW_BODY} tabindex={if *is_chosen { "0" } else { "-1" }}
+            onclick={runtime.send_callback(LayoutMessage::ShowView(*view))}>
+            { view.title() }
+            { content }
+        </button>
     }
 }
 

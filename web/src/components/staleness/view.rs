@@ -8,7 +8,6 @@ use super::charts::Charts;
 use super::curve::{CurveDetails, curve};
 use super::live::LiveChart;
 use crate::components::picture::{Tool, buttons, view_frame};
-use crate::components::ring::ring_alone;
 use crate::components::widgets::Panel;
 use crate::runtime::Runtime;
 
@@ -26,7 +25,6 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
             { curve(model) }
         } else if let ViewFrame::Strips(strips) = &model.snapshot.view_frame {
             <div class="live-room">
-                { ring_alone(model) }
                 <LiveChart title={shown.title()} strips={strips.clone()} theme={model.layout.theme} />
             </div>
         }

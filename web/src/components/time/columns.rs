@@ -41,8 +41,9 @@ pub(super) fn Columns(ColumnsProps { line, behind, alerts }: &ColumnsProps) -> H
         <div style={format!("--columns:{};--behind:{behind}", line.len() + 1)}>
             <div class="line-columns" aria-hidden="true">
                 <svg viewBox={format!("-1.5 0 {} 54", line.len() + 1)} preserveAspectRatio="none">
-                    <path d={strokes(line, LOW, |column| (column.reads > 0 && column.stale + column.failed == 0).then_some(0.0))} />
-                    <path d={strokes(line, HIGH, |column| (column.writes > 0 && column.reads == 0 && !has_value(column)).then_some(0.0))} />
+                    <path class="is-traffic" d={bands(line)} />
+                    <path d={strokes(line, LOW, |column| (!column.is_traffic && column.reads > 0 && column.stale + column.failed == 0).then_some(0.0))} />
+                    <path d={strokes(line, HIGH, |column| (!column.is_traffic && column.writes > 0 && column.reads == 0 && !has_value(column)).then_some(0.0))} />
                     <path class="is-stale" d={strokes(line, LOW, stale_height)} />
                 </svg>
                 // Yew matches keys only in a list in which every child has one.
@@ -68,7 +69,7 @@ fn stale_height(column: &Column) -> Option<f64> {
 
 /// Whether a column shows the value of its write. The last value of many would say nothing.
 const fn has_value(column: &Column) -> bool {
-    column.writes == 1 && column.events <= 2
+    !column.is_traffic && column.writes == 1 && column.events <= 2
 }
 
 /// Returns the label of each column that changes N, R or W. A label is left out where it would touch a later one, which
@@ -121,6 +122,14 @@ const fn change_classes(change: ChangeKind) -> &'static str {
         ChangeKind::Leave => "has-change is-leave",
         ChangeKind::Other => "has-change",
     }
+}
+
+/// Returns the path that fills the columns of traffic.
+fn bands(line: &[Column]) -> String {
+    let band = |(index, column): (usize, &Column)| {
+        column.is_traffic.then(|| format!("M{index} {HIGH}m-.5 0h1V{LOW}h-1z"))
+    };
+    line.iter().enumerate().filter_map(band).collect()
 }
 
 fn spoken(column: &Column) -> String {

@@ -10,6 +10,7 @@ use yew::prelude::*;
 
 use super::columns::Columns;
 use super::speed_menu::speed_menu;
+use crate::components::controls::traffic_switch;
 use crate::components::widgets::{Picture, icon};
 use crate::runtime::Runtime;
 
@@ -50,6 +51,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
                 </div>
                 { other_runs(runtime, position) }
             </div>
+            { traffic_switch(runtime, model.traffic()) }
             <p class="line-count">
                 if reads > 0 {
                     <b>{ counted }</b>{ " " }

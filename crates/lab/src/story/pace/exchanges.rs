@@ -15,7 +15,7 @@ const RESULT_MS: f64 = 5_000.0;
 /// The speed meanwhile, in virtual microseconds per real millisecond. It is low, so that the next exchange is not missed.
 const RESULT_SPEED: f64 = 2.0;
 
-/// Shows the exchanges that repair something in slow motion, and the rest of a run in real time.
+/// Shows the exchanges that repair the range of a key in slow motion, and the rest of a run in real time.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct ExchangeWatcher {
     followed: Option<RequestId>,
@@ -41,10 +41,10 @@ impl ExchangeWatcher {
 
     /// Returns the next stretch of the run. Call [`ExchangeWatcher::add_elapsed`] with the real time that the stretch took,
     /// and then ask again.
-    pub fn stretch(&mut self, lab: &Lab) -> Stretch {
+    pub fn stretch(&mut self, lab: &Lab, key: &str) -> Stretch {
         let until = next_event(lab);
         if self.followed.is_none() || self.since_ms >= RESULT_MS {
-            self.followed = repairing_exchange(lab);
+            self.followed = repairing_exchange(lab, key);
             self.since_ms = 0.0;
         }
         let Some(exchange) = self.followed else {

@@ -1,4 +1,4 @@
-//! The watcher plays a run in which only the user acts, and shows what happens to one key.
+//! The watcher plays a run in which the user acts, and shows what happens to one key.
 
 use ringside_sim::Contents;
 use ringside_store::{Duration, Instant, RequestId, Status};
@@ -32,7 +32,7 @@ enum Activity {
     Idle,
 }
 
-/// The pace of a run without a workload and without a schedule. It shows the user's request and the repairs of a key
+/// The pace of a run in which the user acts. It shows the user's request and the repairs of a key
 /// in slow motion, and skips the time in between.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Watcher {
@@ -50,17 +50,20 @@ impl Watcher {
     /// real time that the stretch took, and then ask again.
     pub fn stretch(&mut self, lab: &Lab, key: &str, request: Option<RequestId>) -> Stretch {
         let until = next_event(lab);
+        let real_time = Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, is_skipping: false };
         match activity(lab, key, request) {
             Activity::Messages(stretch) => {
                 self.since_ms = 0.0;
                 stretch.ending_by(until)
             }
             Activity::Streaming(stretch) => stretch.ending_by(until),
+            // Traffic keeps its own speed while nothing of the key is on its way.
+            Activity::Waiting if lab.workload().on => real_time,
             Activity::Waiting if self.since_ms < READING_MS => {
                 Stretch { until, us_per_ms: READING_SPEED, is_skipping: false }
             }
             Activity::Waiting => Stretch { until, us_per_ms: SKIPPING_SPEED, is_skipping: true },
-            Activity::Idle => Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, is_skipping: false },
+            Activity::Idle => real_time,
         }
     }
 }

@@ -257,3 +257,8 @@ fn current_hint_stage(lab: &Lab, key: &Key, hint: &HintFrame) -> HintStage {
     });
     handoff_entries.map(|entry| HintStage::HandedOff(entry.at)).next().unwrap_or(HintStage::Dropped)
 }
+
+/// Returns the last request that the user, or a person of a script, has made.
+pub fn last_user_request(lab: &Lab) -> Option<RequestId> {
+    lab.observers.user_operations.last()
+}

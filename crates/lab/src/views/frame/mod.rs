@@ -14,6 +14,7 @@ pub use crate::observers::{
 };
 pub(crate) use build::FULL_TURN;
 pub use build::Focus;
+pub use build::last_user_request;
 pub use build::planned_event_indices;
 pub use build::planned_request_numbers;
 pub use build::ring_report;
@@ -171,6 +172,15 @@ pub struct KeyFrame {
     pub replicas: Vec<ReplicaFrame>,
     /// Whether all replicas hold the same versions.
     pub agreed: bool,
+}
+
+impl KeyFrame {
+    /// Returns the first replica, and the last one that disagrees with it, or else the last one.
+    pub fn pair_to_compare(&self) -> Option<[NodeId; 2]> {
+        let (first, others) = self.replicas.split_first()?;
+        let differing = others.iter().rfind(|replica| replica.versions != first.versions);
+        Some([first.node, differing.or(others.last())?.node])
+    }
 }
 
 /// The versions of a key at one replica.

@@ -42,6 +42,8 @@ pub struct KeyPoint {
     pub replicas: Vec<NodeId>,
     /// Whether the key's replicas agree.
     pub agreement: Agreement,
+    /// Whether the ring marks the key, because its replicas disagree for more than a moment of traffic.
+    pub stands_out: bool,
     /// The replicas that lack a version that another replica has, in ring order.
     pub lacking: Vec<NodeId>,
     /// The number of requests for the key.
@@ -108,15 +110,18 @@ pub fn key_sample(lab: &Lab, max_keys: usize) -> Vec<KeyPoint> {
     let mut best = Vec::new();
     for status in lab.checker.metrics.key_statuses().filter(KeyStatus::is_held) {
         // The low bytes of the position break ties, so that the sample is spread around the ring.
-        let rank =
-            (status.is_full(), Reverse(status.asked()), status.key().position().swap_bytes());
+        let rank = (
+            !stands_out(lab, &status),
+            Reverse(status.asked()),
+            status.key().position().swap_bytes(),
+        );
         if best.len() < max_keys || best.last().is_some_and(|(worst, _)| rank < *worst) {
             best.insert(best.partition_point(|(other, _)| *other < rank), (rank, status));
             best.truncate(max_keys);
         }
     }
     sort_by_key(&mut best, |(_, status)| status.key().position());
-    best.iter().map(|(_, status)| key_point(status)).collect()
+    best.iter().map(|(_, status)| key_point(lab, status)).collect()
 }
 
 /// Returns the data for "Ranges", with a sample of at most `max_keys` keys.
@@ -155,7 +160,13 @@ fn fetches(lab: &Lab) -> Vec<FetchFrame> {
     running.flat_map(|node| node.fetches().map(|fetch| fetch_frame(node, fetch))).collect()
 }
 
-fn key_point(status: &KeyStatus<'_, RingsideStore>) -> KeyPoint {
+/// Whether a key's replicas disagree. Under traffic, a write on its way does not count, or the dots would blink.
+fn stands_out(lab: &Lab, status: &KeyStatus<'_, RingsideStore>) -> bool {
+    !status.is_full()
+        && (!lab.workload().on || status.debtors().any(|(_, since_us)| is_overdue(lab, since_us)))
+}
+
+fn key_point(lab: &Lab, status: &KeyStatus<'_, RingsideStore>) -> KeyPoint {
     let key = status.key();
     let agreement = status.agreement();
     let lacking = match agreement {
@@ -170,6 +181,7 @@ fn key_point(status: &KeyStatus<'_, RingsideStore>) -> KeyPoint {
         agreement,
         lacking,
         request_count: status.asked(),
+        stands_out: stands_out(lab, status),
     }
 }
 

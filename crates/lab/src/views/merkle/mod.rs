@@ -355,3 +355,12 @@ fn match_counts(record: &ExchangeRecord, message: &SentMessage, arrived_at: Inst
         }
     }
 }
+
+impl RangeSummary {
+    /// Whether the range has a position, which is a fraction of a full turn.
+    pub fn contains(&self, position: f64) -> bool {
+        let [start, end] = self.bounds;
+        // Counted back from the end, because a range includes its end and may be the whole ring.
+        (end - position).rem_euclid(1.0) < 1.0 - (start - end).rem_euclid(1.0)
+    }
+}

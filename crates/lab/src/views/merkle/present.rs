@@ -71,17 +71,20 @@ pub fn current_merkle_trees(
     })
 }
 
-/// Returns a running exchange that is likely to repair a key: its two nodes reach each other, and their trees differ
+/// Returns a running exchange that is likely to repair the range of `key`: its two nodes reach each other, and their trees differ
 /// by more than the writes that are on their way.
-pub fn repairing_exchange(lab: &Lab) -> Option<RequestId> {
+pub fn repairing_exchange(lab: &Lab, key: &str) -> Option<RequestId> {
     let mut running = lab.observers.exchanges.running();
-    running.find(|record| is_repairing(lab, record)).map(ExchangeRecord::id)
+    running.find(|record| is_repairing(lab, record, &lab.key(key))).map(ExchangeRecord::id)
 }
 
-fn is_repairing(lab: &Lab, record: &ExchangeRecord) -> bool {
+fn is_repairing(lab: &Lab, record: &ExchangeRecord, key: &Key) -> bool {
     let [one, other] = record.header.ends;
     let root = |node, range| Some(node_view(lab, node).node?.tree(range)?.root());
-    let differs = record.header.ranges.iter().any(|range| root(one, *range) != root(other, *range));
+    let differs =
+        record.header.ranges.iter().any(|range| {
+            range.contains(key.position()) && root(one, *range) != root(other, *range)
+        });
     // An exchange whose message was lost only waits for its timeout.
     let goes_on = lab.in_flight().any(|flight| flight.request == record.id());
     if !differs || !goes_on || !can_arrive(lab, one, other) || !can_arrive(lab, other, one) {

@@ -127,16 +127,21 @@ impl Votes {
     }
 }
 
-/// Says what the client of an operation does or has done.
-fn verb(operation: &OperationFrame) -> &'static str {
-    let [present, past] = match operation.operation {
+/// Returns the verb of an operation in the present and in the past tense.
+pub(super) fn verbs(operation: Operation) -> [&'static str; 2] {
+    match operation {
         Operation::Get => [text!("reads" in "person"), text!("read" in "person")],
         Operation::Put => [text!("writes" in "person"), text!("wrote" in "person")],
         Operation::Delete => [text!("deletes" in "person"), text!("deleted" in "person")],
         Operation::Add => [text!("adds" in "person"), text!("added" in "person")],
         Operation::Subtract => [text!("subtracts" in "person"), text!("subtracted" in "person")],
         Operation::Remove => [text!("removes" in "person"), text!("removed" in "person")],
-    };
+    }
+}
+
+/// Says what the client of an operation does or has done.
+fn verb(operation: &OperationFrame) -> &'static str {
+    let [present, past] = verbs(operation.operation);
     match &operation.outcome {
         None => present,
         Some(outcome) if outcome.ok => past,

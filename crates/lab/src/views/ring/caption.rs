@@ -4,7 +4,7 @@
 
 use ringside_language::text;
 use ringside_sim::{ClientId, Entry, EntryKind, Intervention};
-use ringside_store::version::Siblings;
+use ringside_store::version::{Siblings, Version};
 use ringside_store::{Instant, NodeId};
 
 use super::changes::change_caption;
@@ -88,6 +88,18 @@ impl CaptionSubject<'_> {
     /// Returns the repair that the operation caused, if the subject is an operation.
     pub(super) const fn caused_repair(&self) -> Option<Repair> {
         if let Self::Operation(_, repair) = self { *repair } else { None }
+    }
+
+    /// Returns the time of a person's request, or of a change that the user has made.
+    pub(super) fn action_time(&self, lab: &Lab) -> Option<Instant> {
+        let changed_at = match self {
+            Self::Operation(operation, _) if operation.client.is_user() => {
+                return Some(operation.outcome.as_ref().map_or(lab.now(), |outcome| outcome.at));
+            }
+            Self::Change(..) | Self::Join(_) => last_change(lab, Instant::ZERO)?.0.at,
+            _ => return None,
+        };
+        lab.commands().iter().rev().map(|(at, _)| *at).find(|at| *at == changed_at)
     }
 
     pub(super) fn topic(&self, lab: &Lab) -> Topic {
@@ -231,10 +243,14 @@ pub(super) fn list_values<'value>(values: impl Iterator<Item = &'value str>) -> 
 /// Lists the values of `siblings`. Returns "the delete" if all the versions are tombstones.
 pub(super) fn list_sibling_values(siblings: &Siblings) -> String {
     if siblings.is_live() || siblings.is_empty() {
-        list_values(siblings.values().map(ringside_store::Value::as_str))
+        list_values(siblings.iter().map(|version| version_name(version)))
     } else {
         text!("the delete").to_owned()
     }
+}
+
+pub(super) fn version_name(version: &Version) -> &str {
+    version.value.as_ref().map_or(text!("the delete"), ringside_store::Value::as_str)
 }
 
 /// Shortens a value or a key for a caption.

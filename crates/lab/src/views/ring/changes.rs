@@ -83,6 +83,7 @@ pub(super) fn change_caption(
             partition_caption(lab, replica_versions)
                 .unwrap_or_else(|| links_caption(frame, replica_versions, links))
         }
+        Intervention::Load(_) => traffic_caption(lab, replica_versions),
         Intervention::Heal => {
             Caption::new(text!("The network is healed."), replica_versions.describe_agreement())
         }
@@ -116,6 +117,18 @@ pub(super) fn change_caption(
             lab.describe_overload().unwrap_or_else(|| replica_versions.describe_agreement()),
         ),
     }
+}
+
+fn traffic_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Caption {
+    let headline = if lab.workload().on {
+        text!("Traffic is on: other clients send requests.")
+    } else {
+        text!("Traffic is off.")
+    };
+    Caption::new(
+        headline,
+        lab.describe_overload().unwrap_or_else(|| replica_versions.describe_agreement()),
+    )
 }
 
 /// Says that the key's last write is gone with a node's disk, if no other disk has that write or a later one.

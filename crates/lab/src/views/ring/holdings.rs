@@ -68,7 +68,7 @@ impl ReplicaVersions {
             )
         } else if self.newest.state().is_some() {
             text!("The replicas hold different states, which merge to {value}.")
-        } else if self.newest.values().count() > 1 {
+        } else if self.newest.len() > 1 && self.newest.is_live() {
             text!("The replicas hold conflicting versions: {value}.")
         } else if let Some((node, holder)) = self.stuck_hint.filter(|(node, _)| stale == [*node]) {
             text!("{node} is stale, and its hint is on {holder}, which is down.")

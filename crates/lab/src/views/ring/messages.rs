@@ -15,7 +15,7 @@ const SHOWN_MAX: usize = 24;
 pub struct ShownMessage {
     /// The message.
     pub flight: InFlight,
-    /// Its contents, or `None` if it is a node's background work on other keys.
+    /// Its contents, or `None` if it is traffic or background work on other keys.
     pub contents: Option<Contents>,
     /// The part of its way that lies behind it, from 0 to 1.
     pub part: f64,
@@ -37,7 +37,7 @@ pub fn shown_messages(
             || flight.held.is_some()
             || matches!(contents, Contents::Keys(_))
             || (about.is_some() && about == key.as_ref());
-        if is_near || ClientId::of(flight.request).is_background() {
+        if is_near || !ClientId::of(flight.request).is_user() {
             let part = flight.progress(lab.now());
             let list = if is_near { &mut near } else { &mut far };
             list.push(ShownMessage { flight, contents: is_near.then_some(contents), part });

@@ -12,6 +12,7 @@ mod holders;
 mod holdings;
 mod join;
 mod messages;
+mod people;
 mod repairs;
 mod requests;
 mod settings;
@@ -26,6 +27,7 @@ pub use join::join_progress;
 pub use join::key_count;
 pub use messages::ShownMessage;
 pub use messages::shown_messages;
+pub use people::LastUse;
 pub(crate) use repairs::can_arrive;
 pub use repairs::is_repair_expected;
 pub use repairs::repair_task;
@@ -33,7 +35,7 @@ pub use repairs::{Repair, RepairKind};
 pub use topology::{Member, RingToken, Side, StepKind, Topology, WalkStep};
 
 use ringside_language::text;
-use ringside_store::{NodeId, Operation};
+use ringside_store::{Instant, NodeId, Operation};
 
 use super::frame::{Frame, OperationFrame};
 use super::guarantees::Strength;
@@ -64,6 +66,10 @@ pub struct RingFrame {
     pub has_conflict: bool,
     /// The topic of the caption.
     pub topic: Topic,
+    /// The time of the action whose outcome the caption gives, or `None` if the caption is about something else.
+    pub action_at: Option<Instant>,
+    /// The people who have used the key last.
+    pub people: Vec<LastUse>,
     /// The two lines of text that explain what the view shows.
     pub caption: Caption,
 }
@@ -83,7 +89,8 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
     let operation = frame.operation.as_ref().filter(|operation| {
         let is_in_journal =
             oldest_entry.is_some_and(|oldest| oldest.number == 0 || oldest.at < operation.invoked);
-        is_in_journal && operation.key == key.key
+        (is_in_journal || lab.observers.user_operations.get(operation.request).is_some())
+            && operation.key == key.key
     });
     // The subject is what the caption describes: the operation, a change to the cluster, or a repair.
     let subject = choose_subject(lab, &replica_versions, operation, narration);
@@ -115,6 +122,8 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
         stale_replicas: replica_versions.stale(),
         has_conflict: replica_versions.newest.len() > 1,
         topic: subject.topic(lab),
+        action_at: subject.action_time(lab),
+        people: people::last_uses(lab, &replica_versions.key),
         caption,
     }
 }

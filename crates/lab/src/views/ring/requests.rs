@@ -11,14 +11,16 @@ use ringside_store::version::{Siblings, Version};
 use ringside_store::{NodeId, Operation};
 
 use super::HolderFrame;
-use super::caption::{Caption, list_nodes, list_sibling_values, list_values, shorten};
+use super::caption::{
+    Caption, list_nodes, list_sibling_values, list_values, shorten, version_name,
+};
 use super::repairs::{Repair, can_arrive};
 use crate::analysis::{AcknowledgedWrite, OperationAnalysis, Unconfirmed};
 use crate::format::{Person, capitalised, failed_write_rule, update_clause};
 use crate::lab::Lab;
 use crate::observers::{Anomaly, describe_anomalies};
 use crate::views::explain::sentences::{coordinator_fault, raised_quorum, sloppy_quorum};
-use crate::views::frame::{OperationFrame, OutcomeFrame, Vote};
+use crate::views::frame::{OperationFrame, Vote};
 
 /// An operation, with the context needed to write its caption.
 pub(super) struct OperationContext<'run> {
@@ -46,9 +48,7 @@ impl OperationContext<'_> {
         let mut caption = match &self.operation.outcome {
             None => self.in_progress_caption(lab),
             Some(outcome) if !outcome.ok => self.failure_caption(lab),
-            Some(outcome) if self.operation.operation == Operation::Get => {
-                self.read_caption(lab, outcome)
-            }
+            Some(_) if self.operation.operation == Operation::Get => self.read_caption(lab),
             Some(_) => self.write_caption(lab),
         };
         // If a fallback's vote counted, keep the `detail` that says so. The `repair` would only add that the fallback
@@ -138,6 +138,12 @@ impl OperationContext<'_> {
             (got, needed) if is_read || nodes_with_write.is_empty() => {
                 text!("It got {got} of the {needed} votes that it needs.")
             }
+            (got, needed) if operation.operation == Operation::Put => count!(
+                nodes_with_write.len() as u64,
+                "It got {got} of {needed} votes, but {nodes} has kept the value.",
+                "It got {got} of {needed} votes, but {nodes} have kept the value.",
+                nodes = list_nodes(&nodes_with_write)
+            ),
             (got, needed) => text!(
                 "It got {got} of {needed} votes. The write is not undone on {nodes}.",
                 nodes = list_nodes(&nodes_with_write)
@@ -184,7 +190,8 @@ impl OperationContext<'_> {
                 let value = list_values(siblings.into_iter());
                 text!("Its writer had not seen {value}, so they are siblings.")
             } else if let Some(previous_result) = self.analysis.previous_read()
-                && previous_result.values().count() > 1
+                && previous_result.len() > 1
+                && previous_result.is_live()
             {
                 // The client's previous operation read several siblings, so this write replaces them.
                 text!(
@@ -209,7 +216,7 @@ impl OperationContext<'_> {
             .into_iter()
             .flat_map(Siblings::iter)
             .filter(|version| version.dot != written.dot);
-        others.filter_map(|version| Some(version.value.as_ref()?.as_str())).collect()
+        others.map(|version| version_name(version)).collect()
     }
 
     /// Describes which replicas formed the quorum of a write, and what happened to the other replicas.
@@ -233,11 +240,10 @@ impl OperationContext<'_> {
         }
     }
 
-    fn read_caption(&self, lab: &Lab, outcome: &OutcomeFrame) -> Caption {
-        let returned_values =
-            || outcome.versions.iter().filter_map(|version| version.value.as_deref());
-        let value = list_values(returned_values());
-        let value_count = returned_values().count();
+    fn read_caption(&self, lab: &Lab) -> Caption {
+        let result = self.analysis.operation.read_result().filter(|result| result.is_live());
+        let value = result.map_or_else(|| text!("nothing").to_owned(), list_sibling_values);
+        let value_count = result.map_or(0, Siblings::len);
         let voters = &self.analysis.voters;
         let nodes = list_nodes(voters);
         // `data_type` is `Some` only for a counter or a set.

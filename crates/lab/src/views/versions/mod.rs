@@ -189,7 +189,12 @@ impl ClockEntry {
         let seen: Vec<String> = counters.map(|counter| format!("{prefix}{counter}")).collect();
         Some([
             format!("{prefix}{latest},"),
-            crate::format::saw(&seen.join(", "), !earlier.is_empty()),
+            // The entry knows only one node, and the writer may have seen the writes of others.
+            if seen.is_empty() && !prefix.is_empty() {
+                text!("not {prefix}1")
+            } else {
+                crate::format::saw(&seen.join(", "), !earlier.is_empty())
+            },
         ])
     }
 }

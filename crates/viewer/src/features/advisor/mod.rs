@@ -217,7 +217,7 @@ impl Feature for Advisor {
         self.handle_answer(session, decode(answer));
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         if session.layout.view != ViewKind::Compare || !session.layout.is_advisor_open {
             return;
         }

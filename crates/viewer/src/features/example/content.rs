@@ -123,7 +123,7 @@ impl Content {
     /// Adds the answers and notes to `frame`, any picture to `snapshot`, and the caption to `session.guide`.
     pub(super) fn show(
         &self,
-        session: &mut Session,
+        session: &Session,
         snapshot: &mut Snapshot,
         frame: &mut ExampleFrame,
     ) {

@@ -120,7 +120,7 @@ impl DiagramSlides {
 
     pub(super) fn show(
         &self,
-        session: &mut Session,
+        session: &Session,
         snapshot: &mut Snapshot,
         frame: &mut ExampleFrame,
     ) {
@@ -146,7 +146,7 @@ impl DiagramSlides {
             frame.notes = self.timestamps_by_process();
         }
         let topic = self.topic(frame);
-        session.guide.set_line_caption(Some(self.caption(&topic, &is_revealed)));
+        snapshot.line_caption = Some(self.caption(&topic, &is_revealed));
         if session.layout.view == ViewKind::Messages {
             let (marked, path) = match topic {
                 Topic::Diagram => (Vec::new(), Vec::new()),

@@ -108,7 +108,7 @@ impl HistorySlides {
 
     pub(super) fn show(
         &self,
-        session: &mut Session,
+        session: &Session,
         snapshot: &mut Snapshot,
         frame: &mut ExampleFrame,
     ) {
@@ -132,7 +132,7 @@ impl HistorySlides {
                 others.map(ExplainedVerdict::headline).collect::<Vec<_>>().join(" "),
             )
         };
-        session.guide.set_line_caption(Some(caption));
+        snapshot.line_caption = Some(caption);
         frame.notes = verdict
             .iter()
             .flat_map(|verdict| &verdict.sentences)

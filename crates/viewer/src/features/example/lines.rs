@@ -337,7 +337,7 @@ impl LinePlayer {
     /// Adds the answers to `frame`, and gives the line's caption to the guide.
     pub(super) fn fill_frame(
         &self,
-        session: &mut Session,
+        session: &Session,
         snapshot: &mut Snapshot,
         frame: &mut ExampleFrame,
     ) {
@@ -354,7 +354,7 @@ impl LinePlayer {
             .collect();
         // The pictures tell values apart by their marks (a colour and a shape). Give distinct marks to the first
         // values that were written to or read from the key.
-        session.assign_value_marks(snapshot, &values);
+        snapshot.assign_value_marks(&values);
         for answer in self.answers.iter().filter(|answer| !frame.is_presenting || answer.at <= now)
         {
             let mut line_answer = LineAnswer {
@@ -402,7 +402,7 @@ impl LinePlayer {
             || (matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring)
                 && !session.layout.shows_ranges());
         let caption = has_caption.then(|| self.caption(snapshot, frame.is_answer_hidden));
-        session.guide.set_line_caption(caption);
+        snapshot.line_caption = caption;
     }
 
     fn add_reports_and_readings(&self, frame: &mut ExampleFrame, now: Instant) {

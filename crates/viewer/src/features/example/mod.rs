@@ -485,7 +485,7 @@ impl Feature for Editor {
         }
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         let (Some(position), Some(parsed)) =
             (session.guide.example().cloned(), &self.last_valid_text)
         else {

@@ -52,7 +52,7 @@ impl PuzzleCheck {
     /// Shows the verdict as the caption, and the shortest solution as the picture.
     pub(super) fn show(
         &self,
-        session: &mut Session,
+        session: &Session,
         snapshot: &mut Snapshot,
         frame: &mut ExampleFrame,
     ) {
@@ -84,7 +84,7 @@ impl PuzzleCheck {
         frame.puzzle = Some(PuzzleNotes {
             scope: is_impossible.then(|| Scope::of_puzzle(self.start.puzzle())),
         });
-        session.guide.set_line_caption(Some(caption));
+        snapshot.line_caption = Some(caption);
         if session.layout.view == ViewKind::Messages {
             snapshot.value_marks = value_marks(shown).into();
             snapshot.view_frame = ViewFrame::Messages(diagram_of(shown).into());

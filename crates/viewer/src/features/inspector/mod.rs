@@ -36,7 +36,7 @@ impl Feature for Inspector {
         }
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         snapshot.node = session
             .selection
             .inspected

@@ -546,7 +546,7 @@ impl Feature for Lessons {
         }
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         let Some(position) = session.guide.lesson().cloned() else { return };
         let lesson = self.load_lesson(&position.name);
         let mut frame = LessonFrame {

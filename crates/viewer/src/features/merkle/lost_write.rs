@@ -1,6 +1,5 @@
 //! A lost write among many keys, which gives anti-entropy something to find. It is made by ordinary commands.
 
-use ringside_lab::hash_ring::key_sample;
 use ringside_lab::ring::key_count;
 use ringside_lab::{
     Command, Duration, Endpoint, Focus, Lab, MessageKind, NodeId, Person, RequestId,
@@ -12,8 +11,6 @@ use crate::state::request_form::{RequestForm, Verb};
 
 /// The number of keys that are added to a cluster with fewer than half as many.
 const KEYS: u64 = 200;
-/// The most keys that are considered for the lost write.
-const CANDIDATES: usize = 400;
 /// The most virtual time for which the write is followed.
 const PATIENCE: Duration = Duration::from_ms(2_000);
 
@@ -22,6 +19,7 @@ pub(super) fn lacks_keys(lab: &Lab) -> bool {
 }
 
 pub(super) fn lose_write(session: &mut Session) {
+    let before = session.lab().cluster().settings().clone();
     // A hint would repair the replica before anti-entropy does.
     if session
         .execute_user_command(session.switch_command(Mechanism::HintedHandoff, false))
@@ -33,9 +31,6 @@ pub(super) fn lose_write(session: &mut Session) {
         session.add_keys(KEYS);
     }
     session.selection.stop_following();
-    if let Some(key) = key_in_fullest_range(session.lab()) {
-        session.selection.take_key(key);
-    }
     let form = session.request_form();
     let focus = Focus { key: Some(form.key.clone()), operation: None };
     let replicas = session.lab().frame(&focus).key.into_iter().flat_map(|key| key.replicas);
@@ -59,18 +54,9 @@ pub(super) fn lose_write(session: &mut Session) {
     if let Err(error) = session.execute(session.switch_command(Mechanism::AntiEntropy, true)) {
         return session.refuse(error.to_string());
     }
+    session.report_switches(&before, None);
     session.select_own_operation();
     session.set_playing(true);
-}
-
-/// Returns a key of the range that has the most keys, whose tree shows best what is skipped.
-fn key_in_fullest_range(lab: &Lab) -> Option<String> {
-    let keys = key_sample(lab, CANDIDATES);
-    let range = |position: f64| lab.cluster().ring().arc_of((position * u64::MAX as f64) as u64);
-    let fullest = keys
-        .chunk_by(|one, next| range(one.position) == range(next.position))
-        .max_by_key(|keys| keys.len())?;
-    Some(fullest[fullest.len() / 2].key.clone())
 }
 
 /// Runs until a write is over, and drops its message to one replica.

@@ -16,10 +16,10 @@ use ringside_lab::merkle;
 use ringside_lab::merkle::current_merkle_trees;
 use ringside_lab::merkle::exchanges;
 use ringside_lab::merkle::repairing_exchange;
-use ringside_lab::merkle::{ExchangeFrame, ExchangeSummary, RangeSummary, TreeNode};
+use ringside_lab::merkle::{ExchangeFrame, ExchangeSummary, TreeNode};
 use ringside_lab::story::Trigger;
 use ringside_lab::timeline::Landmark;
-use ringside_lab::{ClientId, Duration, Lab, NodeId, RequestId};
+use ringside_lab::{ClientId, Duration, Instant, Lab, NodeId, RequestId};
 
 use crate::features::{Feature, Snapshot, ViewFrame};
 use crate::session::{Arrival, Change, Goal, Session};
@@ -89,8 +89,8 @@ impl Merkle {
     /// Chooses the trees to show, from the first of these sources that exists:
     ///
     /// 1. the exchange that the user, the story (a narrated run) or the playback has picked
-    /// 2. an exchange that is repairing a key
-    /// 3. the last exchange that repaired a key
+    /// 2. an exchange that is repairing the selected key's range
+    /// 3. the last repair, if it was about that range
     /// 4. the current state of two replicas
     fn choose_trees(
         &self,
@@ -102,49 +102,47 @@ impl Merkle {
         let is_recent =
             |exchange: &RequestId| recent_exchanges.iter().any(|summary| summary.id == *exchange);
         let story_exchange = exchanges_of_story(session).find(is_recent);
-        let mut picked_exchanges =
-            [self.chosen_exchange, story_exchange, session.followed_exchange()]
-                .into_iter()
-                .flatten();
+        let key_range = |shown: &ExchangeFrame| {
+            shown
+                .ranges
+                .iter()
+                .position(|range| key.is_some_and(|key| range.contains(key.position)))
+        };
+        let differs_in_key_range = |shown: &ExchangeFrame| {
+            key_range(shown).filter(|index| shown.ranges[*index].roots_differ == Some(true))
+        };
+        if let Some(exchange) = self.chosen_exchange.filter(is_recent).or(story_exchange) {
+            let range = self
+                .chosen_range_index
+                .or_else(|| differs_in_key_range(&exchange_trees(lab, exchange, None)?));
+            return exchange_trees(lab, exchange, range);
+        }
         // If the key's replicas disagree, show their current trees instead of a past repair. That applies only while no
         // client is active, because otherwise the disagreement may just be a write in flight.
         let are_clients_idle = !lab.workload().on
             && lab.in_flight().all(|message| !ClientId::of(message.request).is_user());
         let has_lasting_difference = are_clients_idle && key.is_some_and(|key| !key.agreed);
         let last_repair = || {
-            recent_exchanges
+            let summary = recent_exchanges
                 .iter()
-                .find(|summary| summary.has_repaired && !has_lasting_difference)
-                .map(|summary| summary.id)
+                .find(|summary| summary.has_repaired && !has_lasting_difference)?;
+            exchange_trees(lab, summary.id, None)
+                .filter(|shown| differs_in_key_range(shown).is_some())
         };
-        let exchange = picked_exchanges
-            .find(is_recent)
-            .or_else(|| repairing_exchange(lab))
-            .or_else(last_repair);
-        let frame_for_range = |range_index| match exchange {
-            Some(exchange) => exchange_trees(lab, exchange, range_index),
-            None => current_trees(lab, key, range_index),
-        };
-        let exchange_frame = frame_for_range(self.chosen_range_index)?;
-        let contains_key = |range: &RangeSummary| {
-            let [start, end] = range.bounds;
-            key.is_some_and(|key| {
-                (key.position - start).rem_euclid(1.0) <= (end - start).rem_euclid(1.0)
-            })
-        };
-        // Unless the user has chosen a range, switch to the selected key's range if the replicas differ in it.
-        match exchange_frame
-            .ranges
-            .iter()
-            .position(|range| range.roots_differ == Some(true) && contains_key(range))
-        {
-            Some(key_range_index)
-                if self.chosen_range_index.is_none()
-                    && exchange_frame.trees.as_ref()?.index != key_range_index =>
-            {
-                frame_for_range(Some(key_range_index))
-            }
-            _ => Some(exchange_frame),
+        let running = session
+            .followed_exchange()
+            .filter(is_recent)
+            .or_else(|| repairing_exchange(lab, &session.selection.key));
+        let shown = running
+            .and_then(|exchange| exchange_trees(lab, exchange, None))
+            .filter(|shown| key_range(shown).is_some())
+            .or_else(last_repair)
+            .or_else(|| current_trees(lab, key, None))?;
+        let range = self.chosen_range_index.or(key_range(&shown));
+        match &shown.summary {
+            _ if shown.trees.as_ref().map(|trees| trees.index) == range => Some(shown),
+            Some(summary) => exchange_trees(lab, summary.id, range),
+            None => current_trees(lab, key, range),
         }
     }
 
@@ -229,7 +227,7 @@ impl Feature for Merkle {
         }
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         if session.layout.view != ViewKind::Merkle {
             return;
         }
@@ -239,6 +237,10 @@ impl Feature for Merkle {
         let shown_frame = self.choose_trees(session, key, &recent_exchanges);
         let summary =
             shown_frame.as_ref().and_then(|exchange_frame| exchange_frame.summary.as_ref());
+        let is_news = |at: &mut Instant| {
+            summary.is_some_and(|summary| summary.began_at >= *at || self.chosen_exchange.is_some())
+        };
+        snapshot.action_at.take_if(is_news);
         let is_compared = shown_frame
             .iter()
             .flat_map(|exchange_frame| &exchange_frame.ranges)
@@ -256,7 +258,7 @@ impl Feature for Merkle {
             recent_exchanges,
         };
         snapshot.caption = caption::caption(&frame, session.lab());
-        session.add_offers(snapshot, offers(&frame, session.lab()));
+        snapshot.add_offers(session, offers(&frame, session.lab()));
         snapshot.view_frame = ViewFrame::Merkle(Rc::new(frame));
     }
 }
@@ -301,10 +303,8 @@ fn current_trees(
     key: Option<&KeyFrame>,
     range_index: Option<usize>,
 ) -> Option<ExchangeFrame> {
-    let replica_pair = if let Some((first, others)) = key.and_then(|key| key.replicas.split_first())
-    {
-        let differing = others.iter().find(|replica| replica.versions != first.versions);
-        [first.node, differing.or(others.first())?.node]
+    let replica_pair = if let Some(key) = key {
+        key.pair_to_compare()?
     } else {
         // No key is selected, so take the first two replicas of position 0 on the ring.
         let cluster = lab.cluster();

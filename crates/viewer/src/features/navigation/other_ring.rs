@@ -4,7 +4,7 @@ use ringside_lab::scenario::Tokens;
 use ringside_lab::story::opening;
 use ringside_lab::{Duration, Lab, Scenario};
 
-use super::open_with_undo;
+use super::{open_scenario, open_with_undo, return_to_previous_run};
 use crate::session::Session;
 use crate::state::history::Origin;
 
@@ -28,9 +28,7 @@ pub(super) fn set_node_count(session: &mut Session, count: u16) {
     cluster.n = cluster.n.min(count);
     cluster.r = cluster.r.min(count);
     cluster.w = cluster.w.min(count);
-    let has_virtual_nodes =
-        session.lab().tokens().len() > session.lab().cluster().ring().nodes().len();
-    open_with_tokens(session, scenario, has_virtual_nodes);
+    open_with_tokens(session, scenario, has_several_tokens(session.lab()));
 }
 
 fn open_with_tokens(session: &mut Session, mut scenario: Scenario, has_virtual_nodes: bool) {
@@ -38,13 +36,43 @@ fn open_with_tokens(session: &mut Session, mut scenario: Scenario, has_virtual_n
     let is_opening = opening::is_opening_scenario(&scenario);
     let layout = session.layout;
     let key = session.selection.key.clone();
-    if open_with_undo(session, scenario, Origin::Own, session.is_playing() && !is_opening) {
+    let should_play = session.is_playing() && !is_opening;
+    // After any number of other rings, Undo and the first ring lead back to the run that the user has left.
+    let first = session
+        .url_state
+        .previous
+        .take_if(|previous| session.run.is_other_ring && previous.is_undoable);
+    let was_opened = if let Some(mut first) = first {
+        let first_lab = first.run.timeline.lab();
+        if present_scenario(first_lab).cluster.nodes == scenario.cluster.nodes
+            && has_several_tokens(first_lab) == has_virtual_nodes
+        {
+            session.url_state.previous = Some(first);
+            return return_to_previous_run(session);
+        }
+        let was_opened = open_scenario(session, scenario, Origin::Own);
+        first.is_reachable_by_back &= !was_opened;
+        session.url_state.previous = Some(first);
+        session.run.is_other_ring = true;
+        session.set_playing(should_play);
+        was_opened
+    } else {
+        let has_actions = !session.lab().commands().is_empty() && !session.is_untouched_demo();
+        let was_opened = open_with_undo(session, scenario, Origin::Own, should_play);
+        session.run.is_other_ring = was_opened && has_actions;
+        was_opened
+    };
+    if was_opened {
         session.layout = layout;
         session.selection.set_key(key);
         if is_opening {
             session.advance_past_initial_write();
         }
     }
+}
+
+fn has_several_tokens(lab: &Lab) -> bool {
+    lab.tokens().len() > lab.cluster().ring().nodes().len()
 }
 
 /// Returns the run's scenario with the present nodes and settings.

@@ -180,7 +180,7 @@ pub(crate) fn value_marks(position: &Replay) -> ValueMarks {
     let starting = holdings.nodes.iter().flat_map(|held| &held.values);
     let written = puzzle.requests().iter().filter_map(|request| request.value.as_ref());
     let mut marks = ValueMarks::default();
-    marks.assign(puzzle.key(), &starting.chain(written).map(String::as_str).collect::<Vec<_>>());
+    marks.assign(&starting.chain(written).map(String::as_str).collect::<Vec<_>>());
     marks
 }
 

@@ -384,7 +384,7 @@ impl Feature for Puzzles {
         self.follow_guide(session);
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         let table = match &self.screen {
             Screen::Closed => return,
             Screen::List(linked) => {

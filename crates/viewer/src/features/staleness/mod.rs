@@ -43,6 +43,8 @@ const READING_INTERVAL_MS: f64 = 400.0;
 /// The minimum real time between two updates of a live chart, in milliseconds. The chart scrolls by about a pixel in
 /// that time.
 const LIVE_CHART_INTERVAL_MS: f64 = 100.0;
+/// The virtual time after a change by which its first figures are in, in milliseconds.
+const PHASE_MEASURED_MS: f64 = 3_000.0;
 
 /// The staleness measurements at one moment. `PartialEq` compares only `serial_number`, because the contents are too
 /// large to compare on every render.
@@ -199,7 +201,7 @@ impl Feature for Staleness {
         }
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         if session.shows_measurements() {
             snapshot.staleness_readings = self.readings.clone();
             snapshot.predictions = self.predictions.clone();
@@ -217,6 +219,12 @@ impl Feature for Staleness {
                 let live_chart = self.live_chart(session);
                 snapshot.view_frame = ViewFrame::Strips(live_chart.strips.clone());
                 snapshot.caption = live_chart.caption.clone();
+                // A change begins a phase, whose own caption takes over once traffic has measured it.
+                let lab = session.lab();
+                let begins_phase = snapshot.ring.answer.is_none() && lab.workload().on;
+                snapshot
+                    .action_at
+                    .take_if(|at| begins_phase && lab.now().since(*at).as_ms() > PHASE_MEASURED_MS);
             }
             _ => {}
         }

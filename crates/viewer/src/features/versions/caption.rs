@@ -56,6 +56,9 @@ fn one_version(lineage: &Lineage, version: usize) -> Caption {
     let parents = lineage.edges.iter().filter(|(_, child)| *child == version);
     let parents: Vec<String> = parents.map(|(parent, _)| name(lineage, *parent)).collect();
     let point = match &parents[..] {
+        _ if lineage.versions[version].outcome == WriteOutcome::Failed => {
+            text!("The write of {value} failed, but its version stays.")
+        }
         [] => text!(
             "\u{201c}{key}\u{201d} has one version: {value}.",
             key = format::short_key(&lineage.key)

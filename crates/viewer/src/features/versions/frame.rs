@@ -1,6 +1,8 @@
 //! The versions that the picture shows: the current versions, their parents, and the parents' common ancestor.
 
-use ringside_lab::versions::Lineage;
+use ringside_lab::Person;
+use ringside_lab::frame::OperationFrame;
+use ringside_lab::versions::{Lineage, WriteOutcome};
 use ringside_language::text;
 
 /// The maximum number of versions of one generation that are drawn.
@@ -23,6 +25,8 @@ pub struct VersionsFrame {
     pub can_merge: bool,
     /// Whether the picture says how siblings are related. It does not while a lesson asks a question.
     pub compares_clocks: bool,
+    /// The shown request. The versions that it has returned are marked.
+    pub(super) read: Option<OperationFrame>,
 }
 
 impl VersionsFrame {
@@ -63,7 +67,22 @@ impl VersionsFrame {
             lost,
             can_merge: false,
             compares_clocks: true,
+            read: None,
         }
+    }
+
+    /// Says that the write of a version has failed, and that the shown read has returned it.
+    pub fn notes(&self, version: usize) -> Vec<String> {
+        let version = &self.lineage.versions[version];
+        let failed =
+            (version.outcome == WriteOutcome::Failed).then(|| text!("write failed").to_owned());
+        let read = self.read.as_ref().filter(|read| {
+            let mut returned = read.outcome.iter().flat_map(|outcome| &outcome.versions);
+            returned.any(|returned| returned.dot == version.dot.to_string())
+        });
+        let reader = read
+            .map(|read| Person::of(read.client).map_or(text!("client").to_owned(), Person::name));
+        failed.into_iter().chain(reader.map(|who| text!("read by {who}"))).collect()
     }
 
     /// Returns the newest versions that are drawn.

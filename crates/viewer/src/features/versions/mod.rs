@@ -173,11 +173,12 @@ impl Feature for Versions {
     fn handle(&mut self, session: &mut Session, message: VersionsMessage) {
         match message {
             VersionsMessage::Merge => {
+                let typed = session.typed_value();
                 self.start_merge(session, |lineage| {
                     let siblings = lineage.current.iter().map(|index| &lineage.versions[*index]);
                     let values: Vec<&str> =
                         siblings.filter_map(|sibling| sibling.value.as_deref()).collect();
-                    (!values.is_empty()).then(|| merge_values(values.into_iter()))
+                    typed.or_else(|| (!values.is_empty()).then(|| merge_values(values.into_iter())))
                 });
             }
             VersionsMessage::Replace(value) => {
@@ -195,7 +196,7 @@ impl Feature for Versions {
         self.merge = self.merge.take().and_then(|merge| merge.proceed(session));
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         if session.layout.view != ViewKind::Versions {
             return;
         }
@@ -213,18 +214,19 @@ impl Feature for Versions {
         frame.can_merge = frame.lineage.current.len() > 1 && can_user_act && !is_merging;
         // Comparing the clocks could give away the answer to a question.
         frame.compares_clocks = !session.guide.hides_answers();
+        frame.read = snapshot.frame.operation.clone().filter(|_| snapshot.ring.answer.is_some());
         let drawn_versions =
             frame.generations.iter().flatten().map(|index| &frame.lineage.versions[*index]);
         let values: Vec<&str> =
             drawn_versions.filter_map(|version| version.value.as_deref()).collect();
         // Give each value in the picture its own colour and shape.
-        session.assign_value_marks(snapshot, &values);
+        snapshot.assign_value_marks(&values);
 
         let merge_caption_and_offers = self.merge_caption_and_offers(&frame.lineage, snapshot);
         let (view_caption, offers) = merge_caption_and_offers
             .unwrap_or_else(|| (caption::of_versions(&frame), default_offers(&frame, snapshot)));
         snapshot.caption = view_caption;
-        session.add_offers(snapshot, offers);
+        snapshot.add_offers(session, offers);
         snapshot.view_frame = ViewFrame::Versions(Rc::new(frame));
     }
 }
@@ -247,7 +249,7 @@ fn default_offers(frame: &VersionsFrame, snapshot: &Snapshot) -> Vec<Offer> {
 fn make_conflict(session: &mut Session) {
     session.process_due_events();
     // Keep the selected key, so that the selection does not move on to other operations.
-    session.selection.hold();
+    session.selection.stop_following();
     let lineage = selected_lineage(session);
     let key = &lineage.key;
     let is_current_value = |value: &str| {

@@ -73,7 +73,7 @@ impl Cell {
 }
 
 /// Adds the table, its caption and a suggested action to the snapshot.
-pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge) {
+pub(super) fn show(session: &Session, snapshot: &mut Snapshot, merge: &Merge) {
     let mut table = StatesFrame::new(merge);
     snapshot.caption = caption(merge, &table);
     // During a story or a lesson's question, the table must not give the result away. So hide the result until some
@@ -86,7 +86,7 @@ pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge
     let values: Vec<&str> =
         table.inputs.iter().chain(&table.result).map(|row| row.value.as_str()).collect();
     // Give each value in the table its own colour and shape.
-    session.assign_value_marks(snapshot, &values);
+    snapshot.assign_value_marks(&values);
     let operation = snapshot.frame.operation.as_ref();
     let offer = match merge.relation {
         // Suggest nothing while a request of the user is in progress.
@@ -99,7 +99,7 @@ pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge
         Relation::WillMerge => Some(Offer::Heal),
         Relation::Merged | Relation::Updated => Some(Offer::UpdateTwice),
     };
-    session.add_offers(snapshot, Vec::from_iter(offer));
+    snapshot.add_offers(session, Vec::from_iter(offer));
     snapshot.view_frame = ViewFrame::States(Rc::new(table));
 }
 

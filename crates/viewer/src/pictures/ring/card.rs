@@ -16,6 +16,8 @@ pub(super) const ROW_HEIGHT: f64 = 22.0;
 pub(super) const PADDING: f64 = 9.0;
 /// The least distance between two texts in a row.
 const SPACING: f64 = 6.0;
+/// The width to which a value may shrink beside its stamp.
+const MIN_VALUE_WIDTH: f64 = 36.0;
 const MARK_SIZE: f64 = 16.0;
 
 /// The form that all cards of a picture have.
@@ -322,15 +324,14 @@ impl<'view> RingPicture<'view> {
         row.left += MARK_SIZE + 4.0;
     }
 
-    /// Draws a value with its stamp. If both are long, the stamp loses the entries that all holders share.
+    /// Draws a value with its stamp. If both are long, the value is shortened first.
     fn draw_version(&mut self, mut row: Row, version: &HeldVersion, shows_stamp: bool) {
         self.put_mark(&mut row, version);
         let name = version.value.as_deref().unwrap_or(text!("deleted"));
         if shows_stamp {
             let name_width = TextStyle::StrongNote.width(name);
-            let room = row.width() - SPACING - name_width.min(0.33 * row.width());
-            let has_room =
-                TextStyle::Note.width(&version.stamp) + SPACING + name_width <= row.width();
+            let room = row.width() - SPACING - name_width.min(MIN_VALUE_WIDTH);
+            let has_room = TextStyle::Note.width(&version.stamp) <= room;
             let stamp = if has_room { &version.stamp } else { &version.short_stamp };
             self.scene.text(row.put(Align::End, TextStyle::Note, &fit_stamp(stamp, room)));
         }

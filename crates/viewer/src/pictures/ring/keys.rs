@@ -1,6 +1,6 @@
 //! The selected key with its label, and the dots of other keys.
 
-use ringside_lab::hash_ring::{Agreement, KeyPoint};
+use ringside_lab::hash_ring::KeyPoint;
 use ringside_language::text;
 
 use super::layout::KEY_RADIUS;
@@ -40,11 +40,7 @@ impl RingPicture<'_> {
         for point in sample.iter().filter(|point| selected.is_none_or(|key| key.key != point.key)) {
             let at = circle.at(point.position);
             if self.layout.space.covers_nothing(Rect::square(at, DOT_RADIUS)) {
-                let path = if point.agreement == Agreement::Full {
-                    &mut agreeing
-                } else {
-                    &mut disagreeing
-                };
+                let path = if point.stands_out { &mut disagreeing } else { &mut agreeing };
                 path.extend(["M", &svg_point(at), "m-4 0a4 4 0 0 0 8 0a4 4 0 0 0-8 0"]);
                 self.layout.key_dots.push(KeyDot { key: point.key.clone(), at });
             }

@@ -22,6 +22,9 @@ const ROOMS: [Size; 3] = [
     Size { width: 104.0, height: 54.0 },
     Size { width: 54.0, height: 52.0 },
 ];
+/// The places of people without a partition, in radii from the centre. The opening has its replicas on the right, and
+/// their messages need room.
+const PLACES: [Point; 3] = [Point::new(-0.22, -0.3), Point::new(-0.22, 0.3), Point::new(0.4, 0.0)];
 /// The distance by which a text that does not fit below its person may move.
 const NOTE_REACH: f64 = 70.0;
 
@@ -30,6 +33,8 @@ const NOTE_REACH: f64 = 70.0;
 pub struct PlacedPerson {
     /// Her name.
     pub name: String,
+    /// The person, or `None` for a client of the workload.
+    pub person: Option<Person>,
     /// The index of her side, which is zero without a partition.
     pub side: usize,
     /// The area of her figure and her name.
@@ -69,14 +74,34 @@ impl PlacedPerson {
     }
 }
 
-/// Lists the people to draw, all at `centre`. `next` stands alone while no request is shown.
+/// Lists the people to draw, all at `centre`. `next` stands alone while nobody has used the key.
 fn cast(ring: &RingFrame, next: Person, centre: Point) -> Vec<PlacedPerson> {
     let area = Rect::new(centre, ROOMS[2].width, ROOMS[2].height);
+    let place = |side, person: Option<Person>, request| {
+        let name = person.map_or_else(|| text!("client").to_owned(), Person::name);
+        PlacedPerson { name, person, side, area, request, outline: area }
+    };
+    if ring.topology.sides.is_empty() {
+        let asking = ring.answer.as_ref();
+        let mut people =
+            Vec::from_iter(asking.map(|answer| place(0, answer.person, Some(answer.request))));
+        let others = ring
+            .people
+            .iter()
+            .filter(|last| asking.is_none_or(|answer| answer.person != Some(last.person)));
+        people.extend(others.map(|last| place(0, Some(last.person), None)));
+        people.truncate(PLACES.len());
+        if people.is_empty() {
+            people.push(place(0, Some(next), None));
+        }
+        // The order decides who gets a place first, and must not depend on who asks.
+        ringside_sorted::sort_few_by_key(&mut people, |placed| {
+            placed.person.map_or(usize::MAX, Person::side)
+        });
+        return people;
+    }
     let mut by_side: Vec<Option<Person>> =
         ring.topology.sides.iter().map(|side| side.person).collect();
-    if by_side.is_empty() {
-        by_side.push(Some(next));
-    }
     let mut asking = None;
     if let Some(answer) = &ring.answer {
         let own_side =
@@ -90,16 +115,9 @@ fn cast(ring: &RingFrame, next: Person, centre: Point) -> Vec<PlacedPerson> {
     let person_on = |(side, person): (usize, Option<Person>)| {
         let answer =
             asking.filter(|(asking_side, _)| *asking_side == side).map(|(_, answer)| answer);
-        let name = match answer {
-            Some(answer) => answer.person.map_or_else(|| text!("client").to_owned(), Person::name),
-            None => person?.name(),
-        };
-        Some(PlacedPerson {
-            name,
-            side,
-            area,
-            request: answer.map(|answer| answer.request),
-            outline: area,
+        Some(match answer {
+            Some(answer) => place(side, answer.person, Some(answer.request)),
+            None => place(side, Some(person?), None),
         })
     };
     by_side.into_iter().enumerate().filter_map(person_on).collect()
@@ -142,7 +160,7 @@ impl RingLayout {
         let mut space = self.space.clone();
         let mut rooms = Vec::new();
         for person in &self.people {
-            let ideal = self.middle_of_side(person.side);
+            let ideal = self.ideal_place(person);
             let find = |size: &Size, is_inside: bool| {
                 let is_wanted = |area: Rect| {
                     self.ring.contains(area) == is_inside
@@ -169,15 +187,20 @@ impl RingLayout {
         Some(rooms)
     }
 
-    /// Returns the ideal place of the person on a side.
-    fn middle_of_side(&self, side: usize) -> Point {
+    fn ideal_place(&self, placed: &PlacedPerson) -> Point {
+        let side = placed.side;
         let centre = self.ring.centre;
         if let Some(boundary) = self.boundary() {
             return boundary.middle_of_side(side, self.node_circle);
         }
         if !self.has_numbered_sides() {
-            // The opening has its replicas on the right, and their messages need room.
-            return centre.moved(if self.has_band { 0.0 } else { -0.22 * self.ring.radius }, 0.0);
+            if self.has_band && self.people.len() == 1 {
+                return centre;
+            }
+            let place = PLACES[placed.person.map_or(0, Person::side) % PLACES.len()];
+            let radius = self.node_circle.radius;
+            return centre
+                .moved(if self.has_band { 0.0 } else { place.x * radius }, place.y * radius);
         }
         let mut mean = centre;
         for (node, count) in self.nodes.iter().filter(|node| node.side == side).zip(1..) {
@@ -229,10 +252,34 @@ impl RingPicture<'_> {
             let person = &mut people[index];
             match self.ring.answer.as_ref().filter(|_| person.request.is_some()) {
                 Some(answer) => self.draw_request(person, answer, &others),
-                None => self.draw_name(person, &others),
+                None => self.draw_last_use(person, &others),
             }
         }
         self.layout.people = people;
+    }
+
+    /// Draws what a person has last read or written. In little room, her name and the marks of the values stay.
+    fn draw_last_use(&mut self, person: &mut PlacedPerson, others: &[Rect]) {
+        let Some(last) = self.ring.people.iter().find(|last| Some(last.person) == person.person)
+        else {
+            return self.draw_name(person, others);
+        };
+        let values: Vec<Option<&str>> = last.values.iter().map(Option::as_deref).collect();
+        let words = format!("{} {}", person.name, last.verb);
+        self.describe_person(&words, &values);
+        let mut forms = phrases(&words, &values).split_off(1);
+        forms.extend(phrases(&person.name, &values).pop());
+        let placing = Placing { at: person.name_line().centre, reach: 8.0, others, is_bad: false };
+        if !self.draw_first_fitting(person, &forms, placing) {
+            self.draw_name(person, others);
+        }
+    }
+
+    fn describe_person(&mut self, words: &str, values: &[Option<&str>]) {
+        self.scene.describe(&match values {
+            [] => format!("{words}."),
+            _ => format!("{words} {}.", describe_values(values)),
+        });
     }
 
     fn draw_name(&mut self, person: &mut PlacedPerson, others: &[Rect]) {
@@ -264,10 +311,7 @@ impl RingPicture<'_> {
             verb = format!("{verb} {}", text!("nothing"));
         }
         let words = format!("{} {verb}", person.name);
-        self.scene.describe(&match values[..] {
-            [] => format!("{words}."),
-            _ => format!("{words} {}.", describe_values(&values)),
-        });
+        self.describe_person(&words, &values);
         let is_bad = answer.is_warning && answer.values.is_none();
         let placing = Placing { at: person.name_line().centre, reach: 8.0, others, is_bad };
         let below = |person: &PlacedPerson| Placing {

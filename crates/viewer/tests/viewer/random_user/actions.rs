@@ -186,6 +186,7 @@ fn changes() -> BoxedStrategy<Action> {
         2 => (1..=4_u16, 1..=3_u16, 1..=3_u16).prop_map(|(n, r, w)| Action::Send(Command::Quorum { n, r, w }.into())),
         3 => one_of(switches),
         1 => one_of([Message::AddNode]),
+        1 => one_of([true, false].map(Message::SwitchTraffic)),
         2 => one_of([Message::Undo]),
         1 => any::<Index>().prop_map(Action::HoldMessage),
     ]

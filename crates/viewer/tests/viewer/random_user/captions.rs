@@ -54,6 +54,9 @@ pub(super) fn items(list: &str) -> Vec<String> {
 pub(super) fn names_values(named: &str, versions: &[VersionFrame]) -> bool {
     let mut values: Vec<String> =
         versions.iter().filter_map(|version| version.value.clone()).collect();
+    if !values.is_empty() {
+        values.resize(versions.len(), "the delete".to_owned());
+    }
     values.sort();
     match values.len() {
         0 => matches!(named, "nothing" | "the delete"),
@@ -247,8 +250,8 @@ impl Claims<'_> {
     /// Checks a sentence about a change that no main button makes. Returns `None` for any other sentence.
     fn of_change(&self, text: &str) -> Option<bool> {
         let frame = self.frame;
-        Some(if text.starts_with("The workload is o") {
-            frame.workload.on != (text == "The workload is off.")
+        Some(if text.starts_with("Traffic is o") {
+            frame.workload.on != (text == "Traffic is off.")
         } else if let Some([node, _]) =
             parts(text, "The join is not complete, and * hears nothing from *.")
         {

@@ -55,6 +55,7 @@ impl Laws {
         the_answer_shown_is_the_one_in_the_run(tab);
         super::captions::every_caption_agrees_with_the_run(tab);
         super::every_view_caption_agrees_with_its_picture(&tab.model());
+        super::check_linked_views(tab);
         self.no_notice_outlives_its_cause(action, tab);
         every_scene_can_be_read(tab);
         no_guarantee_breaks_while_it_is_given(tab);

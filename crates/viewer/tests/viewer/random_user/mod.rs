@@ -3,6 +3,7 @@
 mod actions;
 mod captions;
 mod laws;
+mod linked_views;
 mod reasons;
 mod view_captions;
 
@@ -11,11 +12,12 @@ use ringside_teaching::lesson::LESSONS;
 use ringside_test_size::size;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, TimeMessage};
+use ringside_viewer::{LayoutMessage, Message, TimeMessage};
 
 use crate::harness::Browser;
 use actions::{Action, action};
 use laws::Laws;
+pub(crate) use linked_views::check_linked_views;
 pub(crate) use view_captions::every_view_caption_agrees_with_its_picture;
 
 fn visit(fragment: &str, is_fixed_speed: bool, reduced_motion: bool, actions: &[Action]) {
@@ -52,7 +54,10 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(size(12, 1_000)))]
 
     #[test]
-    fn on_a_first_visit(is_fixed_speed: bool, reduced_motion: bool, actions in actions()) {
+    fn on_a_first_visit(is_fixed_speed: bool, reduced_motion: bool, has_traffic: bool, mut actions in actions()) {
+        if has_traffic {
+            actions.insert(0, Action::Send(Message::SwitchTraffic(true)));
+        }
         visit("", is_fixed_speed, reduced_motion, &actions);
     }
 

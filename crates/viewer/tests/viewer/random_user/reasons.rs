@@ -65,7 +65,9 @@ impl Claims<'_> {
             for node in lab.cluster().nodes() {
                 let hinted = node.disk.hints().of_key(&key).map(|(_, versions, _)| versions);
                 for versions in hinted.chain(node.disk.get(&key)) {
-                    values.extend(versions.values().flat_map(|value| items(value.as_str())));
+                    values.extend(versions.iter().flat_map(|version| {
+                        items(version.value.as_ref().map_or("the delete", |value| value.as_str()))
+                    }));
                 }
             }
             match parts(named, "* values") {
@@ -127,8 +129,12 @@ impl Claims<'_> {
             |named: [&str; 2]| named.map(str::parse) == votes.map(Ok) && votes[0] < votes[1];
         Some(if let Some(named) = parts(text, "It got * of the * votes that it needs.") {
             is_short(named)
-        } else if let Some([got, needed, nodes]) =
-            parts(text, "It got * of * votes. The write is not undone on *.")
+        } else if let Some([got, needed, nodes]) = parts(
+            text,
+            "It got * of * votes. The write is not undone on *.",
+        )
+        .or(parts(text, "It got * of * votes, but * ha* kept the value.")
+            .map(|[got, needed, nodes, _]| [got, needed, nodes]))
         {
             is_short([got, needed]) && named_nodes(nodes).all(|node| self.held(&node) != Some(&[]))
         } else if let Some([node, _]) = parts(text, "The coordinator * * before it had a quorum.") {

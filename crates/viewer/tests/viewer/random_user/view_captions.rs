@@ -4,7 +4,7 @@
 use ringside_lab::format::{moment, percent};
 use ringside_lab::merkle::ExchangeFrame;
 use ringside_lab::slo::Standing;
-use ringside_lab::versions::{ClockEntry, Lineage, LineageVersion};
+use ringside_lab::versions::{ClockEntry, Lineage, LineageVersion, WriteOutcome};
 use ringside_viewer::features::gossip::{GossipFrame, Opinion};
 use ringside_viewer::features::merkle::MerkleFrame;
 use ringside_viewer::features::messages::MessagesFrame;
@@ -165,6 +165,8 @@ fn of_versions(text: &str, frame: &VersionsFrame) -> Option<bool> {
         frame.lineage.holders.iter().all(|holder| holder.version_count == 0)
     } else if let Some([_, value]) = parts(text, "* has one version: *.") {
         matches!(current_versions[..], [only] if is_version(value, only))
+    } else if let Some([value]) = parts(text, "The write of * failed, but its version stays.") {
+        matches!(current_versions[..], [only] if is_version(value, only) && only.outcome == WriteOutcome::Failed)
     } else if let Some([value, replaced]) = parts(text, "The write of * replaces *.") {
         let parents = edges.iter().filter(|(_, child)| current[..] == [*child]);
         let parents: Vec<&LineageVersion> = parents.map(|(parent, _)| &versions[*parent]).collect();
@@ -335,7 +337,7 @@ fn of_twins(text: &str, frame: &TwinsFrame) -> Option<bool> {
 
 fn of_messages(text: &str, frame: &MessagesFrame, snapshot: &Snapshot) -> Option<bool> {
     let has_arrows = frame.sequence.arrows().next().is_some();
-    Some(if text.starts_with("No request has") {
+    Some(if text.starts_with("No request for") {
         frame.selected_request.is_none() && !has_arrows
     } else if text.starts_with("No message of these kinds") {
         !has_arrows
