@@ -17,6 +17,7 @@ proptest! {
 
 /// Each seed has one of the rarest cases, which about one run in a thousand reaches.
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn the_laws_hold_for_failed_writes_dropped_tombstones_and_keys_that_move() {
     for seed in [1_389, 3_874, 4_564, 5_787, 7_014, 9_403, 9_549, 15_013] {
         assert_eq!(swarm::run(seed, true, &mut |_| {}).failure, None, "seed {seed}");

@@ -279,6 +279,7 @@ fn a_former_replica_that_outlives_a_tombstone_ends_the_guarantee() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn changes_without_faults_keep_overlap_and_durability_throughout() {
     let changes = [
         json!([{"at": "2s", "do": {"join": "G"}}]),

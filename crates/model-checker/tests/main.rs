@@ -104,6 +104,7 @@ const TWO_GETS: [&str; 3] = ["0a", "1", "1"];
 const TWO_PUTS: [&str; 3] = ["0a", "1b", "0!"];
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_put_and_a_get_have_the_same_outcomes_without_any_saving() {
     agree_up_to(size(2, 3), &["0a", "1!"], true);
     agree_up_to(3, &["0a", "1"], false);

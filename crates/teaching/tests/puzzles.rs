@@ -61,6 +61,7 @@ fn each_level_has_its_stored_par_and_its_sentences() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn exactly_the_stored_designs_withstand_the_attack() {
     for level in &LEVELS {
         let Task::Engineer(brief) = &level.task else { continue };

@@ -40,6 +40,7 @@ fn compare_with_prediction(name: &str, changes: &[(&str, &str)]) -> f64 {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn staleness_with_slow_disks_is_as_predicted_and_larger_quorums_reduce_it() {
     let plain = compare_with_prediction("pbs", &[]);
     assert!((0.3..0.5).contains(&plain), "{plain}");

@@ -53,6 +53,7 @@ fn files_without_latencies_are_refused() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn two_files_complete_each_other() {
     let reads = read_text(METRICS).expect("metrics");
     let writes = read_text(&METRICS.replace("read", "write")).expect("metrics");

@@ -261,6 +261,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "a long run: `cargo xtask test --all` includes it"]
     fn all_pairs_have_the_counts_of_single_predictions() {
         let legs = [Preset::LnkdDisk.legs(), Preset::Wan.legs(), table()];
         for (n, legs) in (1..=7).flat_map(|n| legs.clone().map(|legs| (n, legs))) {

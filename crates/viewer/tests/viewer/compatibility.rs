@@ -145,6 +145,7 @@ fn open(fragment: &str) -> Tab {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_link_sets_the_run_before_its_question_mark_and_the_view_after_it() {
     let written =
         "lens=twins&key=colour&operation=281474976710656&twin=R~2&speed=1-30&at=1500000~4711";

@@ -164,6 +164,7 @@ fn after_skip_to_the_outcome() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn after_waiting_for_the_outcome() {
     for name in LESSONS {
         go_through(name, true);

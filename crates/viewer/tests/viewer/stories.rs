@@ -44,6 +44,7 @@ fn check_story(name: &str) {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn each_caption_of_the_first_stories_has_its_moment_its_view_and_its_key() {
     for built_in in BUILT_IN.iter().step_by(2) {
         check_story(built_in.name);

@@ -251,6 +251,7 @@ fn the_code_for_embedding_has_the_link_and_an_escaped_title() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_run_that_is_too_long_for_a_link_says_so_and_stays() {
     let mut tab = Tab::quiet();
     let mut state = 1_u64;

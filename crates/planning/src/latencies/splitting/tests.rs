@@ -132,6 +132,7 @@ fn writes_faster_than_an_answer_leave_no_rest() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn one_kind_of_operation_stands_for_both_and_an_unclear_choice_is_refused() {
     let some = |weight: f64| {
         let bucket = Bucket { from_ms: 1.0, to_ms: 2.0, weight };
