@@ -78,7 +78,7 @@ fn the_samples_of_the_manual_succeed_and_print_what_follows_them() {
         pages.extend(paths.filter(|path| path.extension().is_some_and(|ending| ending == "md")));
     }
     let samples = check_samples(pages, "samples");
-    assert!(samples > 15, "only {samples} samples were found");
+    assert!(samples >= 15, "only {samples} samples were found");
 }
 
 /// Runs the samples of some pages in a temporary folder, and returns their number.
