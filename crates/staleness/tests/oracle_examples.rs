@@ -489,3 +489,15 @@ fn a_wiped_delete_can_be_missed_only_if_a_value_remains() {
         assert_eq!(is_lost_after_wipe, [false, false, does_value_remain]);
     }
 }
+
+#[test]
+fn a_delete_that_ended_before_a_write_began_is_older_than_its_value() {
+    let mut scenario = Scenario::new();
+    let delete = Versions::of(DELETES, []);
+    let value = Versions::of(0, []);
+    let overlapping = scenario.invoke(10, 1, OperationKind::Read);
+    scenario.delete(20, 2, &delete, &[A]);
+    scenario.write(30, 2, &value, &[B]);
+    scenario.answer(40, overlapping, &value);
+    assert!(scenario.read(50, 1, &delete).went_back);
+}

@@ -265,8 +265,7 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         //    write at the very instant at which its read returns.
         let is_newer_than_answer = |seen: &SeenVersion<S::Write>| {
             self.known_at < seen.read_began_at
-                || has_value
-                    && seen.last_read_had_value()
+                || seen.last_read_had_value()
                     && self.history.invoked_at(seen.write) >= Some(self.known_at)
         };
         seen_versions.any(|seen| !self.includes(seen) && is_newer_than_answer(seen))

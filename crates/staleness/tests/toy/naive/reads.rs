@@ -250,7 +250,7 @@ impl Naive {
             Toy::has_value(other.answer) && !is_emptied
         };
         let went_back = expected.clone().any(|(other, write)| {
-            let is_value = has_value && shows_more(other, write);
+            let is_value = shows_more(other, write);
             (since < other.start || is_value && self.invoked_at(write, &read) >= Some(since))
                 && (has_value || shows_more(other, write))
                 && !self.has_seen(&read, write, other.ended)
