@@ -7,6 +7,7 @@ mod by_quorum;
 mod checklist;
 mod commands;
 mod companion;
+mod convergence;
 mod every_fault;
 mod exchanges;
 mod explain;

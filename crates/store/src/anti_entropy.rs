@@ -37,6 +37,18 @@ const TIMEOUT_FACTOR: u64 = 4;
 /// The number of different times within a period at which a round can begin, so that the nodes do not all begin at
 /// once.
 const STAGGER_SLOTS: u64 = 8;
+/// The least time between two batches of the keys that the rate limit has held back.
+const BATCH_INTERVAL: Duration = Duration::from_ms(100);
+
+/// The keys that an exchange has yet to send, because of the rate limit.
+#[derive(Clone, Debug)]
+struct Backlog {
+    peer: NodeId,
+    exchange: RequestId,
+    /// The number of the exchange's last message from this node.
+    step: u32,
+    keys: VecDeque<Key>,
+}
 
 /// For each range, some of its tree nodes as pairs of index and hash. The root has index 1.
 type TreeHashesByRange = Vec<(Range, Vec<(u32, u64)>)>;
@@ -59,6 +71,9 @@ pub(crate) struct Exchanges {
     /// The ranges that the node shares with each peer, or `None` if they must be computed again.
     shared_ranges: Option<SortedMap<NodeId, Vec<Range>>>,
     throttle: Throttle,
+    /// At most one backlog for each peer. They take turns.
+    backlogs: VecDeque<Backlog>,
+    next_batch: Option<Instant>,
     /// The start of the next round, or `None` if anti-entropy is off.
     next_round: Option<Instant>,
 }
@@ -71,6 +86,8 @@ impl Exchanges {
             shared_ranges: None,
             throttle: Throttle::new(settings.anti_entropy.keys_per_second, now),
             next_round: None,
+            backlogs: VecDeque::new(),
+            next_batch: None,
         }
     }
 
@@ -86,11 +103,11 @@ impl Exchanges {
 
     /// Returns the earliest time at which a round begins or an exchange times out.
     pub(crate) fn next_timeout(&self) -> Option<Instant> {
-        if self.active.is_empty() {
+        if self.active.is_empty() && self.next_batch.is_none() {
             return self.next_round;
         }
         let deadline = self.active.values().map(|exchange| exchange.deadline).min();
-        [deadline, self.next_round].into_iter().flatten().min()
+        [deadline, self.next_round, self.next_batch].into_iter().flatten().min()
     }
 }
 
@@ -104,6 +121,7 @@ impl Node {
             self.exchanges.next_round = None;
             self.exchanges.queued_peers.clear();
             self.exchanges.active.clear();
+            self.exchanges.backlogs.clear();
             return;
         }
         self.rebuild_trees();
@@ -153,6 +171,7 @@ impl Node {
 
     /// Abandons exchanges that make no progress, and begins new ones when they are due.
     pub(crate) fn run_exchanges(&mut self, now: Instant) {
+        self.send_next_batch(now);
         let timed_out =
             self.exchanges.active.iter().filter(|(_, exchange)| exchange.deadline <= now);
         let timed_out: Vec<RequestId> = timed_out.map(|(id, _)| *id).collect();
@@ -167,8 +186,12 @@ impl Node {
         let peers = self.exchanges.shared_ranges.iter().flat_map(SortedMap::keys).copied();
         // Only one node of each pair initiates: the node with the lower id if one id is odd and the other is even, and
         // otherwise the node with the higher id. This spreads the work evenly over the nodes.
-        self.exchanges.queued_peers =
-            peers.filter(|peer| (own_id < *peer) == ((own_id.0 ^ peer.0) & 1 == 1)).collect();
+        for peer in peers.filter(|peer| (own_id < *peer) == ((own_id.0 ^ peer.0) & 1 == 1)) {
+            // A peer that still waits from the last round keeps its place, so that every peer gets its turn.
+            if !self.exchanges.queued_peers.contains(&peer) {
+                self.exchanges.queued_peers.push_back(peer);
+            }
+        }
         self.begin_exchanges(now);
     }
 
@@ -371,7 +394,10 @@ impl Node {
                 differing,
             });
         }
-        let versions = self.throttled_versions(now, exchange, keys_to_send);
+        let versions = self.throttled_versions(
+            now,
+            Backlog { peer: from, exchange, step: step + 1, keys: keys_to_send.into() },
+        );
         let is_done = is_active_initiator && wanted.is_empty();
         if !(is_done && versions.is_empty()) {
             let step = step + 1;
@@ -407,7 +433,10 @@ impl Node {
             });
         }
         if !wanted.is_empty() {
-            let versions = self.throttled_versions(now, exchange, wanted.to_vec());
+            let versions = self.throttled_versions(
+                now,
+                Backlog { peer: from, exchange, step: step + 1, keys: wanted.to_vec().into() },
+            );
             let step = step + 1;
             let wanted = Vec::new();
             self.replica
@@ -416,21 +445,46 @@ impl Node {
         self.end_exchange(now, exchange, true);
     }
 
-    /// Returns the versions of as many keys as the rate limit permits. The other keys wait for a later exchange.
-    fn throttled_versions(
-        &mut self,
-        now: Instant,
-        exchange: RequestId,
-        keys: Vec<Key>,
-    ) -> Vec<(Key, Siblings)> {
-        let granted = self.exchanges.throttle.take(keys.len() as u32, now);
-        let deferred_count = keys.len() as u32 - granted;
-        if deferred_count > 0 {
-            self.replica.emit(Event::ExchangeThrottled { exchange, left: deferred_count });
+    /// Returns the versions of as many keys as the rate limit permits now. The other keys follow in batches.
+    fn throttled_versions(&mut self, now: Instant, backlog: Backlog) -> Vec<(Key, Siblings)> {
+        // A new comparison has found all that is left of an earlier one.
+        self.exchanges.backlogs.retain(|earlier| earlier.peer != backlog.peer);
+        let exchange = backlog.exchange;
+        let versions = self.take_batch(now, backlog);
+        if let Some(rest) = self.exchanges.backlogs.back().filter(|rest| rest.exchange == exchange)
+        {
+            self.replica.emit(Event::ExchangeThrottled { exchange, left: rest.keys.len() as u32 });
         }
+        versions
+    }
+
+    /// Takes the next versions of a backlog, and puts its rest at the end of the queue.
+    fn take_batch(&mut self, now: Instant, mut backlog: Backlog) -> Vec<(Key, Siblings)> {
+        let granted = self.exchanges.throttle.take(backlog.keys.len() as u32, now);
         let with_versions =
             |key: Key| self.replica.disk.get(&key).cloned().map(|siblings| (key, siblings));
-        keys.into_iter().take(granted as usize).filter_map(with_versions).collect()
+        let versions = backlog.keys.drain(..granted as usize).filter_map(with_versions).collect();
+        if !backlog.keys.is_empty() {
+            self.exchanges.backlogs.push_back(backlog);
+        }
+        if !self.exchanges.backlogs.is_empty() {
+            let due = self.exchanges.throttle.next_token_at(now).max(now + BATCH_INTERVAL);
+            self.exchanges.next_batch.get_or_insert(due);
+        }
+        versions
+    }
+
+    fn send_next_batch(&mut self, now: Instant) {
+        if self.exchanges.next_batch.take_if(|due| *due <= now).is_some()
+            && let Some(mut backlog) = self.exchanges.backlogs.pop_front()
+        {
+            // The two nodes of an exchange number their messages in turn.
+            backlog.step += 2;
+            let Backlog { peer, exchange, step, .. } = backlog;
+            let items = self.take_batch(now, backlog);
+            self.replica
+                .send(peer, Message::TreeVersions { exchange, step, items, wanted: Vec::new() });
+        }
     }
 }
 

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use crate::disk::Disk;
 use crate::failure_detector::Heartbeats;
 use crate::membership::{Membership, Status};
+use crate::probes::Probes;
 use crate::{Config, Duration, Instant, NodeId, Position, PreferenceList, RequestId, Ring};
 
 /// A node's view of the cluster: its rings, the peers that it believes to be up, and how far
@@ -28,6 +29,8 @@ pub(crate) struct ClusterView {
     pub(crate) peers: SortedMap<NodeId, Heartbeats>,
     /// The peers that this node suspects to be down.
     pub(crate) suspects: SortedSet<NodeId>,
+    /// The peers that have not answered a request of this node, nor anything since.
+    pub(crate) probes: SortedMap<NodeId, Probes>,
     /// The nodes that have left the cluster, or that an administrator has removed.
     pub(crate) gone: SortedSet<NodeId>,
     /// The nodes in `gone` that an administrator has removed.
@@ -54,6 +57,7 @@ impl ClusterView {
             past_rings: Vec::new(),
             peers: SortedMap::new(),
             suspects: SortedSet::new(),
+            probes: SortedMap::new(),
             gone: SortedSet::new(),
             removed: SortedSet::new(),
             informed_peers: SortedSet::new(),
@@ -103,7 +107,13 @@ impl ClusterView {
 
     /// Whether the node believes that a peer is up. It always believes that of itself.
     pub(crate) fn believes_up(&self, peer: NodeId) -> bool {
-        peer == self.own_id || !(self.suspects.contains(&peer) || self.gone.contains(&peer))
+        peer == self.own_id || !(self.is_suspected(peer) || self.gone.contains(&peer))
+    }
+
+    /// Whether a peer's heartbeats have stopped, or the peer keeps failing to answer this node.
+    pub(crate) fn is_suspected(&self, peer: NodeId) -> bool {
+        self.suspects.contains(&peer)
+            || self.probes.get(&peer).is_some_and(|probes| probes.have_failed())
     }
 
     /// Whether key ranges may move between nodes, because `settles_at` has passed.

@@ -26,6 +26,10 @@ pub struct Disk {
     /// The nodes of previous rings that other nodes may still read by: see
     /// [`ClusterView`](crate::cluster_view::ClusterView).
     pub(crate) past_rings: Vec<Vec<NodeId>>,
+    /// The N for which the node last planned its ranges, so that it notices a change while it was down.
+    pub(crate) planned_n: Option<u16>,
+    /// Whether a hint was kept while hinted handoff was on. Such a hint is delivered even if handoff is off by then.
+    pub(crate) owes_hints: bool,
     /// The progress of the streams that bring keys to the node.
     pub(crate) progress: Progress,
     /// The number of background tasks that the node has begun.
@@ -46,6 +50,8 @@ impl Disk {
             membership: Membership::new(members, node, generation),
             held_positions: None,
             past_rings: Vec::new(),
+            planned_n: None,
+            owes_hints: false,
             progress: Progress::default(),
             tasks: 0,
         }

@@ -350,12 +350,12 @@ pub enum Event {
         /// The number of versions of the key that this node holds now.
         siblings: u16,
     },
-    /// The rate limit of anti-entropy allowed the node to send only some of the keys that differ. The other keys wait
-    /// for the next exchange.
+    /// The rate limit of anti-entropy allowed the node to send only some of the keys that differ. The other keys follow
+    /// in batches, at that rate.
     ExchangeThrottled {
         /// The exchange.
         exchange: RequestId,
-        /// The number of keys that are left for the next exchange.
+        /// The number of keys that are left for later batches.
         left: u32,
     },
     /// An exchange that the node had begun is over.

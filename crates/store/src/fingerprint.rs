@@ -22,6 +22,9 @@ impl Node {
         let mut operations: SmallVec<[_; 4]> = self.coordinations.iter().collect();
         sort_few_by_key(&mut operations, |(request, _)| **request);
         operations.hash(into);
+        let mut hints: SmallVec<[_; 4]> = self.unconfirmed_hints.iter().collect();
+        sort_few_by_key(&mut hints, |(request, _)| **request);
+        hints.hash(into);
     }
 }
 
@@ -37,6 +40,7 @@ impl Message {
             Self::Repair { siblings, ack, .. } => (name, siblings, ack).hash(into),
             Self::Hint { target, siblings, ack, .. } => (name, target, siblings, ack).hash(into),
             Self::WriteAck { .. } | Self::Read { .. } | Self::RepairAck { .. } => name.hash(into),
+            Self::HandOffAck { cause } if cause.background_node().is_none() => name.hash(into),
             _ => return false,
         }
         true

@@ -34,6 +34,9 @@ impl Node {
 
     /// Starts or stops gossip, as the settings say.
     pub(crate) fn start_or_stop_gossip(&mut self, now: Instant) {
+        if !(self.config.settings.gossip.on && self.config.settings.quorum.sloppy) {
+            self.cluster_view.probes.clear();
+        }
         if !self.config.settings.gossip.on {
             self.cluster_view.next_round_at = None;
             self.cluster_view.suspects.clear();
@@ -96,6 +99,11 @@ impl Node {
             return;
         };
         // The message carries this ID in its field `cause`, and the peer repeats the ID in its answer.
+        self.send_gossip(to);
+        self.probe_peers(now);
+    }
+
+    pub(crate) fn send_gossip(&mut self, to: NodeId) {
         let exchange_id = self.replica.allocate_task_id();
         let members = self.replica.disk.membership.iter().copied().collect();
         let suspected = self.cluster_view.suspects.contains(&to);
@@ -162,6 +170,7 @@ impl Node {
         if answers_current_gossip {
             self.record_informed_peer(now, from);
         }
+        self.cluster_view.probes.remove(&from);
     }
 
     /// Records that a peer has heard of all status changes that this node knows of.

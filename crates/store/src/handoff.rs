@@ -15,6 +15,11 @@ use crate::throttle::Throttle;
 use crate::version::Siblings;
 use crate::{Duration, Event, Instant, Key, Message, NodeId, PreferenceList, RequestId};
 
+/// The number of hints that may always be on their way to one target.
+const MIN_HINT_LIMIT: usize = 16;
+/// The time after its deadline in which the acknowledgement of a hint still counts.
+const LATE_ACK_WINDOW: Duration = Duration::from_secs(30);
+
 /// A key that was sent to another node and is not acknowledged yet.
 #[derive(Clone, Debug)]
 struct PendingHandoff {
@@ -47,6 +52,11 @@ pub(crate) struct Handoffs {
     pending: SortedMap<RequestId, PendingHandoff>,
     /// The keys of the pending handoffs, to avoid sending a key twice. The key of a hint comes with its target.
     in_flight: SortedSet<(Option<NodeId>, Key)>,
+    /// The hints that have timed out. A busy target may still acknowledge them.
+    overdue: SortedMap<RequestId, PendingHandoff>,
+    /// The number of hints that one check may send to a target that has fallen behind. As in TCP, a timeout halves it, and
+    /// each acknowledgement in time raises it.
+    hint_limits: SortedMap<NodeId, usize>,
     /// Enforces the rate limit for hints.
     hint_throttle: Throttle,
     /// Enforces the rate limit for misplaced keys.
@@ -59,6 +69,8 @@ impl Handoffs {
         Self {
             pending: SortedMap::new(),
             in_flight: SortedSet::new(),
+            overdue: SortedMap::new(),
+            hint_limits: SortedMap::new(),
             hint_throttle: Throttle::new(settings.hints.keys_per_second, now),
             key_throttle: Throttle::new(settings.streaming.keys_per_second, now),
             next_check: None,
@@ -73,6 +85,33 @@ impl Handoffs {
     /// Returns the time of the next check for hints and keys to hand over.
     pub(crate) const fn next_check(&self) -> Option<Instant> {
         self.next_check
+    }
+
+    /// Lets the handoffs that have timed out be sent again, and slows down for their targets.
+    fn time_out(&mut self, now: Instant) {
+        self.overdue.retain(|_, handoff| now < handoff.deadline + LATE_ACK_WINDOW);
+        let mut counts: SortedMap<NodeId, usize> = SortedMap::new();
+        for (id, handoff) in &self.pending {
+            if handoff.deadline <= now && matches!(handoff.kind, HandoffKind::Hint) {
+                *counts.entry(handoff.target).or_default() += 1;
+                self.overdue.insert(*id, handoff.clone());
+            }
+        }
+        for (target, count) in counts.iter().filter(|(_, count)| **count > MIN_HINT_LIMIT) {
+            self.hint_limits.insert(*target, (count / 2).max(MIN_HINT_LIMIT));
+        }
+        self.abandon(&|handoff| handoff.deadline <= now);
+    }
+
+    /// Removes and returns the handoff that an acknowledgement is for.
+    fn acknowledge(&mut self, id: RequestId) -> Option<PendingHandoff> {
+        let Some(pending) = self.pending.remove(&id) else { return self.overdue.remove(&id) };
+        self.in_flight.remove(&pending.subject());
+        self.debug_assert_consistent();
+        if let Some(limit) = self.hint_limits.get_mut(&pending.target) {
+            *limit = limit.saturating_add(1);
+        }
+        Some(pending)
     }
 
     /// Forgets some pending handoffs, so that their acknowledgements are ignored and their keys are sent again.
@@ -102,10 +141,29 @@ impl Handoffs {
 impl Node {
     /// Starts or stops the periodic checks, as the settings say.
     pub(crate) fn start_handoffs(&mut self, now: Instant) {
-        let is_enabled = self.config.settings.hints.on || self.config.settings.gossip.on;
+        let is_enabled = self.needs_handoff_checks(now);
         let period = self.config.settings.hints.period;
         let next = self.handoffs.next_check.map_or(now + period, |next| next.min(now + period));
         self.handoffs.next_check = is_enabled.then_some(next);
+    }
+
+    /// Whether this node delivers its hints: hinted handoff is on, or was on when the node kept one of them.
+    pub fn delivers_hints(&self) -> bool {
+        self.config.settings.hints.on || self.replica.disk.owes_hints
+    }
+
+    /// Without gossip and hints, the checks run only until the keys have followed a change of N.
+    fn needs_handoff_checks(&self, now: Instant) -> bool {
+        let disk = &self.replica.disk;
+        let has_misplaced_keys = |own: &RangeSet| {
+            own.gaps().into_iter().any(|gap| disk.storage.within(gap).next().is_some())
+        };
+        let has_keys_to_move =
+            |settles_at| now < settles_at || self.own_positions().is_some_and(has_misplaced_keys);
+        self.delivers_hints()
+            || self.config.settings.gossip.on
+            || (self.config.settings.streaming.on
+                && self.cluster_view.settles_at.is_some_and(has_keys_to_move))
     }
 
     /// Stores versions as a hint for a replica. Returns `false` if there is no room for the hint.
@@ -117,6 +175,7 @@ impl Node {
         target: NodeId,
         siblings: &Siblings,
     ) -> bool {
+        self.replica.disk.owes_hints |= self.config.settings.hints.on;
         let max_hints = self.config.settings.hints.most_per_target;
         let hints = &mut self.replica.disk.hints;
         let is_kept = hints.keep(target, key, siblings, now, max_hints, self.replica.order);
@@ -136,10 +195,12 @@ impl Node {
         if self.handoffs.next_check.is_none_or(|next| now < next) {
             return;
         }
-        self.handoffs.next_check = Some(now + self.config.settings.hints.period);
-        self.handoffs.abandon(&|handoff| handoff.deadline <= now);
+        self.handoffs.next_check = None;
+        self.start_handoffs(now);
+        self.handoffs.time_out(now);
+        self.replica.disk.owes_hints &= !self.replica.disk.hints.is_empty();
         // With `holds_hints`, delivery is manual: the code that drives the node calls `deliver_hints`.
-        if self.config.settings.hints.on && !self.config.holds_hints {
+        if self.delivers_hints() && !self.config.holds_hints {
             self.deliver_hints(now);
         }
         // Keep misplaced keys until all peers have heard of the last change of membership, because a peer with an old
@@ -147,8 +208,7 @@ impl Node {
         // not wait.
         let is_member = self.replica.disk.membership.get(self.replica.id).is_some();
         let is_settled = !is_member || self.cluster_view.is_settled(now);
-        let Settings { gossip, streaming, .. } = &*self.config.settings;
-        if gossip.on && streaming.on && is_settled {
+        if self.config.settings.streaming.on && is_settled {
             self.hand_over_misplaced_keys(now);
         }
     }
@@ -197,6 +257,7 @@ impl Node {
             .hints
             .for_target(target)
             .filter(|(key, _)| !self.handoffs.in_flight.contains(&(Some(target), (*key).clone())))
+            .take(self.handoffs.hint_limits.get(&target).copied().unwrap_or(usize::MAX))
             .map(|(key, hint)| (key.clone(), hint.siblings.clone()))
             .collect();
         let granted = self.handoffs.hint_throttle.take(unsent.len() as u32, now);
@@ -336,9 +397,11 @@ impl Node {
     /// the key if no owner is left. The hint or key is kept if newer versions have arrived since the handoff was sent.
     /// A misplaced key is also kept if this node owns it again.
     pub(crate) fn complete_handoff(&mut self, now: Instant, from: NodeId, handoff_id: RequestId) {
-        let Some(pending) = self.handoffs.pending.remove(&handoff_id) else { return };
-        self.handoffs.in_flight.remove(&pending.subject());
-        self.handoffs.debug_assert_consistent();
+        // The ID of a client's request means that `from` has kept a hint of that write.
+        if handoff_id.background_node().is_none() {
+            return self.confirm_hint(handoff_id, from);
+        }
+        let Some(pending) = self.handoffs.acknowledge(handoff_id) else { return };
         let PendingHandoff { target, key, siblings, kind, .. } = pending;
         assert_eq!(from, target, "only the target acknowledges a handoff");
         let order = self.replica.order;

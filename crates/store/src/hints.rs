@@ -19,6 +19,8 @@ pub(crate) struct Hint {
     pub(crate) siblings: Siblings,
     /// The time at which the hint was first kept.
     pub(crate) first_kept_at: Instant,
+    /// The time of the latest write in the hint, from which its window counts.
+    last_kept_at: Instant,
 }
 
 /// The hints that a node keeps, by their *target*: the replica that they are for. There is at most one hint for each
@@ -57,7 +59,12 @@ impl HintStore {
         if !has_room && !self.has(target, key) {
             return false;
         }
-        self.insert(target, key, siblings, now, order);
+        self.insert(
+            target,
+            key,
+            &Hint { siblings: siblings.clone(), first_kept_at: now, last_kept_at: now },
+            order,
+        );
         true
     }
 
@@ -68,24 +75,18 @@ impl HintStore {
 
     /// Merges versions into the hint for a target and key. If there is no such hint, creates one with the time
     /// `first_kept_at`.
-    fn insert(
-        &mut self,
-        target: NodeId,
-        key: &Key,
-        siblings: &Siblings,
-        first_kept_at: Instant,
-        order: Order,
-    ) {
+    fn insert(&mut self, target: NodeId, key: &Key, new: &Hint, order: Order) {
         let hints = self.by_target.entry(target).or_default();
         if let Some(hint) = hints.get_mut(key) {
             let old_bytes = size_bytes(key, &hint.siblings);
-            hint.siblings.merge(siblings, order);
+            hint.siblings.merge(&new.siblings, order);
+            hint.last_kept_at = hint.last_kept_at.max(new.last_kept_at);
             self.bytes = self.bytes + size_bytes(key, &hint.siblings) - old_bytes;
         } else {
-            self.bytes += size_bytes(key, siblings);
+            self.bytes += size_bytes(key, &new.siblings);
             self.total_kept += 1;
-            self.by_age.insert((first_kept_at, target, key.clone()));
-            hints.insert(key.clone(), Hint { siblings: siblings.clone(), first_kept_at });
+            self.by_age.insert((new.first_kept_at, target, key.clone()));
+            hints.insert(key.clone(), new.clone());
         }
         self.note_change(key);
     }
@@ -109,7 +110,7 @@ impl HintStore {
             self.total_kept -= 1;
         }
         for new_target in new_targets {
-            self.insert(*new_target, key, &hint.siblings, hint.first_kept_at, order);
+            self.insert(*new_target, key, &hint, order);
         }
         Some(hint)
     }
@@ -177,7 +178,7 @@ impl HintStore {
     pub(crate) fn drop_expired(&mut self, target: NodeId, max_age: Duration, now: Instant) -> u32 {
         let hints = self.by_target.get(&target);
         let expired =
-            hints.into_iter().flatten().filter(|(_, hint)| now.since(hint.first_kept_at) > max_age);
+            hints.into_iter().flatten().filter(|(_, hint)| now.since(hint.last_kept_at) > max_age);
         let expired: Vec<Key> = expired.map(|(key, _)| key.clone()).collect();
         expired.iter().for_each(|key| _ = self.take(target, key));
         expired.len() as u32
@@ -324,6 +325,7 @@ mod tests {
             let window = Duration::from_us(10);
             let mut store = HintStore::default();
             let mut list: Vec<(u16, u8, Vec<u64>, u64)> = Vec::new();
+            let mut last_kept = BTreeMap::new();
             for (time, step) in (0_u64..).zip(steps) {
                 let now = Instant::from_us(time);
                 match step {
@@ -332,6 +334,7 @@ mod tests {
                         let room = list.iter().filter(|hint| hint.0 == target).count() < MAX_HINTS as usize;
                         let found = list.iter_mut().find(|hint| (hint.0, hint.1) == (target, key));
                         let kept = found.is_some() || room;
+                        last_kept.insert((target, key), time);
                         match found {
                             Some(hint) if !hint.2.contains(&counter) => hint.2.push(counter),
                             None if room => list.push((target, key, vec![counter], time)),
@@ -351,7 +354,7 @@ mod tests {
                     }
                     Step::Age { target } => {
                         let before = list.len();
-                        list.retain(|hint| hint.0 != target || time - hint.3 <= 10);
+                        list.retain(|hint| hint.0 != target || time - last_kept[&(target, hint.1)] <= 10);
                         let expired = store.drop_expired(NodeId(target), window, now);
                         prop_assert_eq!(expired as usize, before - list.len());
                     }

@@ -43,6 +43,7 @@ mod output;
 mod ownership_change;
 mod partitioning;
 mod placement;
+mod probes;
 mod quorum;
 mod range;
 mod range_set;

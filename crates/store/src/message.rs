@@ -78,7 +78,7 @@ pub enum Message {
         target: NodeId,
         /// The versions to merge.
         siblings: Siblings,
-        /// Whether the fallback must acknowledge the hint, because the hint counts towards W.
+        /// Whether the fallback's acknowledgement counts towards W.
         ack: bool,
     },
     /// A node hands over the versions of a key: either a hint, or a key that the receiver now owns.
@@ -90,7 +90,7 @@ pub enum Message {
         /// The versions to merge.
         siblings: Siblings,
     },
-    /// A node acknowledges a handoff.
+    /// A node acknowledges a handoff, or a hint that is no vote.
     HandOffAck {
         /// The background task that caused the message.
         cause: RequestId,

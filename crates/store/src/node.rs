@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::anti_entropy::Exchanges;
 use crate::cluster_view::ClusterView;
-use crate::coordinator::{Coordination, ReadAnswer, Write, WriteRequest};
+use crate::coordinator::{Coordination, ReadAnswer, UnconfirmedHints, Write, WriteRequest};
 use crate::deadlines::Deadlines;
 use crate::disk::Disk;
 use crate::failure_detector::{HeartbeatStats, Heartbeats};
@@ -54,6 +54,7 @@ pub struct Node {
     pub(crate) replica: Replica,
     /// The operations that this node is coordinating.
     pub(crate) coordinations: HashTable<RequestId, Box<Coordination>>,
+    pub(crate) unconfirmed_hints: HashTable<RequestId, UnconfirmedHints>,
     /// The times at which the operations in `coordinations` time out.
     pub(crate) timeout_deadlines: Deadlines,
     /// The times at which slow reads ask one more replica.
@@ -82,6 +83,7 @@ impl Node {
             config,
             replica,
             coordinations: HashTable::default(),
+            unconfirmed_hints: HashTable::default(),
             timeout_deadlines: Deadlines::default(),
             speculation_deadlines: Deadlines::default(),
             latencies: LatencyWindow::new(),
@@ -116,6 +118,7 @@ impl Node {
 
     /// Starts the mechanisms that the settings switch on, and stops those that they switch off.
     fn start_mechanisms(&mut self, now: Instant) {
+        self.follow_n(now);
         self.start_or_stop_gossip(now);
         self.start_handoffs(now);
         self.start_anti_entropy(now);
@@ -210,8 +213,14 @@ impl Node {
             }
             Message::RepairAck { request } => self.handle_repair_ack(now, request, from),
             Message::Hint { request, key, target, siblings, ack } => {
-                if self.keep_hint(now, request, &key, target, &siblings) && ack {
-                    self.replica.send(from, Message::WriteAck { request });
+                if self.keep_hint(now, request, &key, target, &siblings) {
+                    // Only the first of these confirmations is a vote.
+                    let answer = if ack {
+                        Message::WriteAck { request }
+                    } else {
+                        Message::HandOffAck { cause: request }
+                    };
+                    self.replica.send(from, answer);
                 }
             }
             Message::HandOff { cause, key, siblings } => {
@@ -261,16 +270,13 @@ impl Node {
 
     /// Replaces the settings. Operations in progress keep the quorum that they began with.
     pub fn reconfigure(&mut self, now: Instant, config: Config) {
-        let old_config = std::mem::replace(&mut self.config, config);
+        self.config = config;
         let settings = Arc::clone(&self.config.settings);
         self.replica.order = self.config.order();
         self.replica.settings = Arc::clone(&settings);
         self.handoffs.set_rates(&settings, now);
         self.exchanges.set_rate(&settings, now);
         self.streams.update_throttle_rate(&settings, now);
-        if old_config.quorum.n() != self.config.quorum.n() && settings.gossip.on {
-            self.change_rings(now, old_config.quorum.n());
-        }
         self.start_mechanisms(now);
     }
 

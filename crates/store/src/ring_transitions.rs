@@ -27,6 +27,27 @@ use crate::streaming::{FetchJob, part_timeout};
 use crate::{Instant, Message, NodeId, Range};
 
 impl Node {
+    /// Whether this node still writes to the replicas of an earlier ring, because a peer may not know the current ring.
+    pub const fn has_past_rings(&self) -> bool {
+        !self.cluster_view.past_rings.is_empty()
+    }
+
+    /// Plans to fetch and hand over keys if N has changed.
+    pub(crate) fn follow_n(&mut self, now: Instant) {
+        let n = self.config.quorum.n();
+        let has_gossip = self.config.settings.gossip.on;
+        let old_n = *self.replica.disk.planned_n.get_or_insert(n);
+        if old_n != n && (has_gossip || self.config.settings.streaming.on) {
+            self.replica.disk.planned_n = Some(n);
+            self.change_rings(now, old_n);
+        }
+        // Every node is told of N, so without gossip a node waits only for the requests that are under way.
+        let has_stable_members = self.cluster_view.other_rings().next().is_none();
+        if !has_gossip && has_stable_members && self.replica.disk.held_positions.is_some() {
+            self.cluster_view.settles_at.get_or_insert(now + self.config.request_timeout);
+        }
+    }
+
     /// Returns the ring positions that this node replicates now or will replicate after a pending transition. Returns
     /// `None` if the ring has never changed.
     pub(crate) const fn own_positions(&self) -> Option<&RangeSet> {

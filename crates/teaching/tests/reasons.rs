@@ -113,3 +113,13 @@ fn an_add_replaces_the_earlier_adds_of_its_member() {
         "nothing | ",
     )]);
 }
+
+#[test]
+fn a_request_succeeds_where_enough_replicas_are_up() {
+    for lines in [
+        "nodes 5 / x on A B C / x is a counter / crash A / Ann adds 1 to x via D",
+        "nodes A at 10, B at 20, C at 30, D at 40 / x at 5 / x = v0 / leave C / crash C / crash A / Ann writes x = v1",
+    ] {
+        assert!(last(lines).starts_with("ok"), "{lines}");
+    }
+}

@@ -463,6 +463,17 @@ impl Cluster {
         {
             candidates[..=index].rotate_right(1);
         }
+        // Under a sloppy quorum, any node can take the place of the replicas (Dynamo, section 4.6).
+        if self.config.settings.quorum.sloppy
+            && candidates.iter().any(|node| self.hosts[*node].node().is_none())
+        {
+            let rest = self.ring().walk(
+                key.position(),
+                |node| !candidates.contains(&node),
+                self.ring().nodes().len(),
+            );
+            candidates.extend(rest);
+        }
         candidates
     }
 

@@ -68,7 +68,9 @@ impl Cluster {
         for request in freed {
             self.start_client_timeout(request);
             for id in self.hosts.ids() {
-                if self.hosts[id].node().is_some_and(|node| node.is_coordinating(request)) {
+                if self.hosts[id].node().is_some_and(|node| {
+                    node.is_coordinating(request) || node.is_placing_hints(request)
+                }) {
                     self.call_node(id, |node, now| node.start_timeout(now, request));
                 }
             }

@@ -285,6 +285,12 @@ impl Cluster {
         self.lose(packet.envelope, why);
         if matches!(packet.payload, Payload::Request(_)) {
             self.ask_next_candidate(packet.envelope.request);
+        } else if let Payload::Node(message @ Message::Forward { .. }) = &packet.payload
+            && let Envelope { from: Endpoint::Node(from), to: Endpoint::Node(to), .. } =
+                packet.envelope
+            && self.node(from).is_some_and(|sender| sender.up && !sender.paused)
+        {
+            self.call_node(from, |node, now| node.handle_refusal(now, to, message.clone()));
         }
     }
 

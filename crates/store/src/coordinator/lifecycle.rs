@@ -111,6 +111,7 @@ impl Node {
         from: NodeId,
         handle_answer: impl FnOnce(&mut Self, &mut Coordination),
     ) {
+        self.cluster_view.probes.remove(&from);
         let Some(mut operation) = self.coordinations.swap_remove(&request) else {
             return self.replica.emit(Event::Ignored { request, from });
         };
@@ -180,18 +181,23 @@ impl Node {
             }
         }
         while let Some(request) = self.timeout_deadlines.pop_due(now) {
+            self.retry_hints(now, request);
             if let Some(mut operation) = self.coordinations.swap_remove(&request) {
                 self.fail(&mut operation, UnavailableReason::Timeout);
                 self.hint_silent_replicas(now, &operation);
+                self.doubt(operation.tally.waiting());
             }
+            self.await_hints(now, request);
         }
         self.drop_finished_deadlines();
     }
 
     /// Drops the deadlines of finished operations from the front of the queues.
-    fn drop_finished_deadlines(&mut self) {
+    pub(super) fn drop_finished_deadlines(&mut self) {
         let coordinations = &self.coordinations;
-        self.timeout_deadlines.drop_front_until(|request| coordinations.contains_key(&request));
+        self.timeout_deadlines.drop_front_until(|request| {
+            coordinations.contains_key(&request) || self.unconfirmed_hints.contains_key(&request)
+        });
         self.speculation_deadlines.drop_front_until(|request| coordinations.contains_key(&request));
     }
 }

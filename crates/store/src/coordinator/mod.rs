@@ -8,19 +8,22 @@
 //!       lifecycle         `impl Node`: opening, settling, deadlines
 //! ```
 //!
-//! `update` applies a change to a counter or a set, and replicates the new state as a put.
+//! `update` applies a change to a counter or a set, and replicates the new state as a put. `hinting` finds a holder
+//! for each hint of a put.
 //!
 //! An answer removes its operation from the table of operations in progress, and passes it on. If the operation is not
 //! finished afterwards, it goes back into the table.
 
 mod get;
 mod get_core;
+mod hinting;
 mod lifecycle;
 mod put;
 mod put_core;
 mod update;
 
 pub(crate) use get::ReadAnswer;
+pub(crate) use hinting::UnconfirmedHints;
 pub(crate) use put::WriteRequest;
 pub(crate) use put_core::Write;
 

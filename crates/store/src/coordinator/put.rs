@@ -8,12 +8,13 @@
 
 use smallvec::SmallVec;
 
+use super::hinting::Fallback;
 use super::put_core::{PutCore, Write};
 use super::{Coordination, Core};
 use crate::event::{HintCause, HintRefusal};
 use crate::node::Node;
 use crate::quorum::{Needed, QuorumState, Tally};
-use crate::settings::{Holder, Order};
+use crate::settings::Order;
 use crate::version::{Context, Siblings};
 use crate::{
     Duration, Event, Instant, Key, Message, NodeId, Operation, PreferenceList, RequestId,
@@ -27,13 +28,6 @@ struct Recipients {
     asked: PreferenceList,
     /// The fallbacks for the primaries that are believed to be down.
     fallbacks: SmallVec<[Fallback; 2]>,
-}
-
-/// A fallback: the node `holder` keeps a write as a hint for the primary `target`.
-#[derive(Clone, Copy, Debug)]
-struct Fallback {
-    target: NodeId,
-    holder: NodeId,
 }
 
 /// A client's put or delete.
@@ -110,20 +104,12 @@ impl Node {
         self.send_write(now, operation, recipients);
     }
 
-    /// Whether a fallback's acknowledgement is a vote. A fallback outside its target's data centre does not count,
-    /// because reads do not ask that fallback.
-    fn counts_towards_quorum(&self, fallback: Fallback) -> bool {
-        self.config.settings.quorum.sloppy
-            && self.config.settings.hints.count
-            && self.config.are_in_same_centre(fallback.target, fallback.holder)
-    }
-
     /// Creates the version of a put and sends it to the replicas.
     fn send_write(&mut self, now: Instant, operation: &mut Coordination, recipients: Recipients) {
         let Recipients { asked, fallbacks } = recipients;
         let write = self.create_write(now, operation);
         operation.tally.ask(&asked);
-        for fallback in fallbacks.iter().filter(|fallback| self.counts_towards_quorum(**fallback)) {
+        for fallback in fallbacks.iter().filter(|fallback| fallback.votes) {
             operation.tally.ask(&[fallback.holder]);
         }
         if let Core::Put(put) = &mut operation.core {
@@ -152,13 +138,11 @@ impl Node {
             }
         }
         for fallback in fallbacks {
-            let counts_towards_quorum = self.counts_towards_quorum(fallback);
-            let is_kept_here =
-                self.send_hint(now, &write, fallback, HintCause::Suspected, counts_towards_quorum);
+            let is_kept_here = self.send_hint(now, &write, fallback, HintCause::Suspected);
             // If this node keeps the hint itself, count its acknowledgement now, unless the tally has counted it
             // already. A node counts only once, even if it is also a primary or keeps two hints.
             if is_kept_here
-                && counts_towards_quorum
+                && fallback.votes
                 && !operation.is_over
                 && operation.tally.waiting().contains(&fallback.holder)
             {
@@ -169,6 +153,7 @@ impl Node {
 
     /// Counts the acknowledgement of a node that has stored a write or keeps it as a hint.
     pub(crate) fn handle_write_ack(&mut self, now: Instant, request: RequestId, from: NodeId) {
+        self.confirm_hint(request, from);
         self.with_operation(request, from, |node, operation| {
             node.count_write_ack(now, operation, from);
         });
@@ -250,7 +235,6 @@ impl Node {
         let extra_recipients =
             self.cluster_view.extra_write_recipients(key.position(), &primaries, n);
         let mut needed = self.needed_answers(Operation::Put, options);
-        extra_recipients.iter().for_each(|node| needed.require_one_more(*node));
         let mut recipients =
             Recipients { asked: PreferenceList::new(), fallbacks: SmallVec::new() };
         let mut used_nodes = PreferenceList::from_slice(&primaries);
@@ -265,99 +249,46 @@ impl Node {
             if is_up || !(sloppy || hint_settings.on) {
                 continue;
             }
-            // No hint is kept for a primary that has been silent for longer than the hint window.
-            if hint_settings.on && self.cluster_view.silence(primary, now) > hint_settings.window {
-                let key = key.clone();
-                let target = primary;
-                let why = HintRefusal::Window;
-                self.replica.emit(Event::HintRefused { request, key, target, why });
-                continue;
-            }
             let holder = self.hint_holder(key, primary, &used_nodes);
-            if let Some(holder) = holder {
+            // A fallback outside its target's data centre has no vote, because reads do not ask that fallback.
+            let votes = sloppy
+                && hint_settings.count
+                && holder.is_some_and(|holder| self.config.are_in_same_centre(primary, holder));
+            // After the hint window, a primary gets a hint only from a fallback that votes.
+            if hint_settings.on
+                && !votes
+                && self.cluster_view.silence(primary, now) > hint_settings.window
+            {
+                self.replica.emit(Event::HintRefused {
+                    request,
+                    key: key.clone(),
+                    target: primary,
+                    why: HintRefusal::Window,
+                });
+            } else if let Some(holder) = holder.or(hint_settings.on.then_some(self.replica.id)) {
                 used_nodes.push(holder);
-                recipients.fallbacks.push(Fallback { target: primary, holder });
+                recipients.fallbacks.push(Fallback { target: primary, holder, votes });
             }
         }
-        recipients.asked.extend_from_slice(&extra_recipients);
+        for node in extra_recipients {
+            // A sloppy quorum does not wait for a suspected node, whether it is a replica already or not.
+            if !(sloppy && self.cluster_view.is_suspected(node)) {
+                needed.require_one_more(node);
+                recipients.asked.push(node);
+            } else if hint_settings.on {
+                recipients.fallbacks.push(Fallback {
+                    target: node,
+                    holder: self.replica.id,
+                    votes: false,
+                });
+            }
+        }
         debug_assert!(
             are_distinct(&recipients.asked),
             "a write must go to each node once, but {request:?} goes to {:?}",
             recipients.asked
         );
         (recipients, needed)
-    }
-
-    /// Chooses the node that keeps a hint for the primary `target`. If the settings say so, this is the coordinator.
-    /// Otherwise it is the next node on the ring that is up and not in `used_nodes`, preferably in the data centre of
-    /// `target`. Returns `None` if no such node is left.
-    fn hint_holder(&self, key: &Key, target: NodeId, used_nodes: &[NodeId]) -> Option<NodeId> {
-        if self.config.settings.hints.holder == Holder::Coordinator {
-            return Some(self.replica.id);
-        }
-        let ring = self.cluster_view.ring();
-        let view = &self.cluster_view;
-        let is_unused = |node: &NodeId| !used_nodes.contains(node);
-        if self.config.placement.is_some() {
-            // The cluster has data centres. Prefer a node that a sloppy read would ask, so that reads find the hint.
-            let n = usize::from(self.config.quorum.n());
-            let sloppy_read_nodes = ring.walk(key.position(), |node| view.believes_up(node), n);
-            let is_unused_in_target_centre =
-                |node: &NodeId| is_unused(node) && self.config.are_in_same_centre(*node, target);
-            if let Some(holder) = sloppy_read_nodes.into_iter().find(is_unused_in_target_centre) {
-                return Some(holder);
-            }
-        }
-        let is_eligible = |node| is_unused(&node) && view.believes_up(node);
-        ring.walk(key.position(), is_eligible, 1).first().copied()
-    }
-
-    /// Asks a fallback to keep a write as a hint, and to acknowledge the hint if `needs_ack` is set. Returns `true`
-    /// only if the fallback is this node and has kept the hint.
-    fn send_hint(
-        &mut self,
-        now: Instant,
-        write: &Write,
-        fallback: Fallback,
-        why: HintCause,
-        needs_ack: bool,
-    ) -> bool {
-        let Write { request, key, siblings, .. } = write;
-        let request = *request;
-        let Fallback { target, holder } = fallback;
-        self.replica.emit(Event::Hinting { request, key: key.clone(), target, holder, why });
-        if holder == self.replica.id {
-            return self.keep_hint(now, request, key, target, siblings);
-        }
-        let key = key.clone();
-        let siblings = siblings.clone();
-        self.replica.send(holder, Message::Hint { request, key, target, siblings, ack: needs_ack });
-        false
-    }
-
-    /// Creates hints for the primaries that did not acknowledge a write before its deadline.
-    pub(super) fn hint_silent_replicas(&mut self, now: Instant, operation: &Coordination) {
-        let Coordination { request, key, core: Core::Put(put), tally, .. } = operation else {
-            return;
-        };
-        let hint_settings = self.config.settings.hints;
-        if !hint_settings.on || put.is_reading() {
-            return;
-        }
-        let primaries =
-            self.cluster_view.ring().preference_list(key.position(), self.config.quorum.n());
-        let mut used_nodes = primaries.clone();
-        let write = put.to_write(*request, key);
-        for &target in tally.waiting() {
-            let is_past_window = self.cluster_view.silence(target, now) > hint_settings.window;
-            if is_past_window || put.hinted.contains(&target) || !primaries.contains(&target) {
-                continue;
-            }
-            if let Some(holder) = self.hint_holder(key, target, &used_nodes) {
-                used_nodes.push(holder);
-                self.send_hint(now, &write, Fallback { target, holder }, HintCause::Silent, false);
-            }
-        }
     }
 }
 

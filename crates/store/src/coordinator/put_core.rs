@@ -30,7 +30,7 @@ pub(super) struct PutCore {
 }
 
 /// A write on its way to the replicas.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 pub(crate) struct Write {
     pub(crate) request: RequestId,
     pub(crate) key: Key,

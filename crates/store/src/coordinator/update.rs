@@ -21,9 +21,33 @@ impl Node {
         update: Update,
         options: RequestOptions,
     ) {
+        self.forward_or_apply(now, request, (key, update), options, None);
+    }
+
+    /// Tells the node that `peer` has refused a message, as a stopped process refuses a connection. A forwarded update
+    /// then goes to the next replica. A timeout would not allow that, because the update could be applied twice.
+    pub fn handle_refusal(&mut self, now: Instant, peer: NodeId, message: Message) {
+        if let Message::Forward { request, update, options } = message
+            && let Request::Update { key, update } = *update
+            && !self.is_coordinating(request)
+            && (self.config.settings.quorum.sloppy
+                || self.forward_target(&key, Some(peer)).is_some())
+        {
+            self.forward_or_apply(now, request, (key, update), options, Some(peer));
+        }
+    }
+
+    fn forward_or_apply(
+        &mut self,
+        now: Instant,
+        request: RequestId,
+        (key, update): (Key, Update),
+        options: RequestOptions,
+        refused_by: Option<NodeId>,
+    ) {
         // Views of the ring may differ, so an update is forwarded only once.
         if options.forwarder.is_none()
-            && let Some(replica) = self.forward_target(&key)
+            && let Some(replica) = self.forward_target(&key, refused_by)
         {
             let update = Box::new(Request::Update { key, update });
             return self.replica.send(replica, Message::Forward { request, update, options });
@@ -60,14 +84,18 @@ impl Node {
         }
     }
 
-    /// Returns the first replica that is believed to be up. Returns `None` if this node applies the update: it is a replica,
+    /// Returns the next replica that is believed to be up. Returns `None` if this node applies the update: it is a replica,
     /// or it is a fallback because all replicas are down.
-    fn forward_target(&self, key: &Key) -> Option<NodeId> {
+    fn forward_target(&self, key: &Key, refused_by: Option<NodeId>) -> Option<NodeId> {
         let view = &self.cluster_view;
         let replicas = view.ring().preference_list(key.position(), self.config.quorum.n());
         if replicas.contains(&self.replica.id) {
             return None;
         }
-        replicas.into_iter().find(|replica| view.believes_up(*replica))
+        let tried = replicas
+            .iter()
+            .position(|replica| Some(*replica) == refused_by)
+            .map_or(0, |index| index + 1);
+        replicas.into_iter().skip(tried).find(|replica| view.believes_up(*replica))
     }
 }

@@ -142,7 +142,8 @@ pub struct Hints {
     pub holder: Holder,
     /// Whether hints count towards W: if true, the acknowledgement of a hint counts like that of a replica.
     pub count: bool,
-    /// The lifetime of a hint. Also, no new hints are kept for a replica that has been down for longer than this.
+    /// The lifetime of a hint, from its last write. For a replica that has been down for longer than this, only hints
+    /// that count towards W are kept.
     pub window: Duration,
     /// The maximum number of hints that a node keeps for one target, which is the replica that a hint is meant for.
     pub most_per_target: u32,

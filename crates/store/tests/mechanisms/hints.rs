@@ -107,24 +107,30 @@ fn a_replica_silent_during_a_write_gets_a_hint_at_the_deadline() {
 }
 
 #[test]
-fn no_hints_are_kept_for_a_node_away_longer_than_the_window() {
-    let mut cluster = with_three_down(|settings| {
-        settings.quorum.sloppy = true;
-        settings.hints.window = Duration::from_secs(30);
-    });
-    let all = keys(&cluster);
-    let coordinator = primary(&cluster, &all[0]);
-    cluster.complete(coordinator, put(&all[0], "v"));
-    assert_eq!(held(&cluster), 1);
-    cluster.run(Duration::from_secs(40));
-    assert_eq!(held(&cluster), 0, "hints older than the window are dropped");
-    assert_eq!(cluster.count(|event| matches!(event, Event::HintsExpired { dropped: 1, .. })), 1);
-    let coordinator = primary(&cluster, &all[1]);
-    cluster.complete(coordinator, put(&all[1], "v"));
-    cluster.run(Duration::from_secs(1));
-    let refused =
-        |event: &Event| matches!(event, Event::HintRefused { why: HintRefusal::Window, .. });
-    assert_eq!((cluster.count(refused), held(&cluster)), (1, 0));
+fn after_the_window_a_node_gets_hints_only_from_fallbacks_that_vote() {
+    for (is_sloppy, refused_and_held) in [(false, (1, 0)), (true, (0, 1))] {
+        let mut cluster = with_three_down(|settings| {
+            settings.quorum.sloppy = is_sloppy;
+            settings.hints.window = Duration::from_secs(30);
+        });
+        let all = keys(&cluster);
+        let coordinator = primary(&cluster, &all[0]);
+        cluster.complete(coordinator, put(&all[0], "v"));
+        cluster.run(Duration::from_ms(100));
+        assert_eq!(held(&cluster), 1);
+        cluster.run(Duration::from_secs(40));
+        assert_eq!(held(&cluster), 0, "hints older than the window are dropped");
+        assert_eq!(
+            cluster.count(|event| matches!(event, Event::HintsExpired { dropped: 1, .. })),
+            1
+        );
+        let coordinator = primary(&cluster, &all[1]);
+        cluster.complete(coordinator, put(&all[1], "v"));
+        cluster.run(Duration::from_secs(1));
+        let refused =
+            |event: &Event| matches!(event, Event::HintRefused { why: HintRefusal::Window, .. });
+        assert_eq!((cluster.count(refused), held(&cluster)), refused_and_held);
+    }
 }
 
 /// A strict write is sent to a node that is down as well, and is not hinted for its silence past
@@ -216,7 +222,11 @@ fn a_sloppy_quorum_without_fallbacks_uses_the_nodes_that_are_up() {
         cluster.run(Duration::from_secs(20));
         assert_eq!(cluster.complete(0, put("k", "v")).is_ok(), works, "W = {w}");
         assert_eq!(cluster.read(1, "k").len(), usize::from(works));
-        assert_eq!(held(&cluster), 0);
+        assert_eq!(
+            held(&cluster),
+            works.into(),
+            "the coordinator keeps the hint, without a second vote"
+        );
     }
 }
 

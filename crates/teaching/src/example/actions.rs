@@ -498,6 +498,7 @@ fn is_ring_settled(lab: &Lab) -> bool {
     let mut running = staying.filter_map(|view| view.node);
     running.all(|node| {
         node.ring().nodes() == cluster.ring().nodes()
+            && !node.has_past_rings()
             && node.fetching() == 0
             && node.members().all(|member| !member.status.is_moving())
     })
