@@ -94,7 +94,7 @@ pub struct ExchangeCounters {
     pub keys_differing: u64,
     /// Received keys that changed the receiving replica.
     pub keys_fixed: u64,
-    /// Differing keys that were postponed to a later exchange, because repair is throttled (rate-limited).
+    /// Differing keys that were postponed to a later batch, because repair is throttled (rate-limited).
     pub throttled: u64,
 }
 

@@ -1,5 +1,6 @@
 //! Faults as a class sees them: the sides of a partition, and whether the nodes have noticed a fault.
 
+use std::cell::LazyCell;
 use std::cmp::Reverse;
 
 use ringside_language::text;
@@ -70,11 +71,35 @@ impl Lab {
         }
         let running = cluster.nodes().filter(|view| !view.paused && !view.disk.status().is_gone());
         running.filter_map(|view| view.node).any(|node| {
-            cluster.nodes().any(|peer| {
-                let is_silent = !peer.up || cluster.cuts().contains(&(peer.id, node.id()));
-                is_silent && node.believes_up(peer.id) && node.ring().nodes().contains(&peer.id)
-            })
+            let heard = LazyCell::new(|| self.heard_by(node.id()));
+            cluster
+                .nodes()
+                .filter(|peer| node.believes_up(peer.id) && node.ring().nodes().contains(&peer.id))
+                .any(|peer| {
+                    let is_cut = |from, to| cluster.cuts().contains(&(from, to));
+                    !peer.up
+                        || (is_cut(peer.id, node.id()) && !heard.contains(&peer.id))
+                        || (node.is_probing(peer.id)
+                            && (is_cut(peer.id, node.id()) || is_cut(node.id(), peer.id)))
+                })
         })
+    }
+
+    /// Lists the nodes whose heartbeats reach a node, directly or through others.
+    fn heard_by(&self, node: NodeId) -> Vec<NodeId> {
+        let cluster = self.cluster();
+        let mut unheard: Vec<NodeId> = cluster
+            .nodes()
+            .filter(|view| view.up && !view.paused && !view.disk.status().is_gone())
+            .map(|view| view.id)
+            .collect();
+        let mut heard = vec![node];
+        let mut index = 0;
+        while let Some(&relay) = heard.get(index) {
+            heard.extend(unheard.extract_if(.., |peer| !cluster.cuts().contains(&(*peer, relay))));
+            index += 1;
+        }
+        heard
     }
 }
 

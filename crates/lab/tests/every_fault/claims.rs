@@ -94,6 +94,19 @@ const VOTES: &[Claim] = &[
     ("It got * of the * votes that it needs|It got * of * votes", |facts, parts| {
         is(parts[0], facts.voters.len()) && is(parts[1], facts.needed)
     }),
+    ("It got * of * votes, but * ha* kept the value", |facts, parts| {
+        is(parts[0], facts.voters.len())
+            && is(parts[1], facts.needed)
+            && all(parts[2], |node| facts.keeps_yellow(node))
+    }),
+    ("No fallback voted for *, which the coordinator did not suspect yet", |facts, parts| {
+        let was_asked = |node| {
+            facts.entries.iter().any(|entry| matches!(entry.kind, EntryKind::Sent { message, .. } if message.to == Endpoint::Node(node)))
+        };
+        !facts.has_quorum()
+            && all(parts[0], |node| was_asked(node) && !facts.voters.contains(&node))
+    }),
+    ("Too few fallbacks were left that could vote", |facts, _| facts.asked.len() < facts.needed),
     ("* needed * vote*, but too few replicas could be asked", |facts, parts| {
         is(parts[1], facts.needed) && facts.asked.len() < facts.needed
     }),
@@ -354,6 +367,13 @@ const REPAIRS: &[Claim] = &[
     }),
     ("Every replica has *", |facts, parts| {
         facts.replicas().into_iter().all(|node| facts.value_at(node) == parts[0])
+    }),
+    ("* is stale, and no node has a hint for it", |facts, parts| {
+        let stale = node(parts[0]);
+        facts.value_at(stale) != "yellow"
+            && nodes().all(|holder| {
+                facts.node(holder).disk.hints().targets().all(|(target, _)| target != stale)
+            })
     }),
     ("* is stale, and its hint is on *, which is down", |facts, parts| {
         let holder = facts.node(node(parts[1]));

@@ -325,7 +325,7 @@ fn caption(frame: &GossipFrame) -> Caption {
             } else {
                 text!("All other running nodes suspect {subject}.")
             },
-            text!("{subject} is running, but its heartbeats have not arrived."),
+            text!("{subject} is running, but its heartbeats or answers have not arrived."),
         ),
         (false, 0) => Caption::new(
             text!("{subject} is silent, and no node suspects it yet."),

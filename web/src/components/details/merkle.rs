@@ -69,7 +69,7 @@ fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
                 { text_table(text!("Keys that differ"), &key_headings, frame.differing_keys.iter().map(key_row).collect()) }
             }
             if frame.deferred_key_count > 0 {
-                <p>{ text!("Postponed to a later exchange by the rate limit: {keys}.", keys = count!(frame.deferred_key_count, "# key", "# keys")) }</p>
+                <p>{ text!("Sent later because of the rate limit: {keys}.", keys = count!(frame.deferred_key_count, "# key", "# keys")) }</p>
             }
             if frame.summary.is_some() {
                 { text_table(text!("Messages of the exchange"), &message_headings, frame.messages.iter().map(message_row).collect()) }

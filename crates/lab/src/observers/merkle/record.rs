@@ -29,7 +29,7 @@ pub(crate) struct ExchangeRecord {
     pub(crate) differing_keys: Vec<KeyDifference>,
     /// The number of keys that were found to differ, including any that did not fit into `differing_keys`.
     pub(crate) differing_key_count: u32,
-    /// The number of keys that were deferred to a later exchange, because a node had reached its rate limit.
+    /// The number of keys that were deferred to a later batch, because a node had reached its rate limit.
     pub(crate) deferred_key_count: u32,
     /// The total number of hash pairs that are kept in `hash_comparisons`.
     kept_pair_count: usize,

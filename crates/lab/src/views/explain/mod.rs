@@ -20,6 +20,7 @@ use crate::format::client_name;
 use crate::lab::Lab;
 use crate::observers::Anomaly;
 use crate::views::frame::{OperationFrame, operation_frame};
+use crate::views::ring::{repair_obstacle, sloppy_obstacle};
 use names::{operation_title, result_name};
 
 /// The explanation of an operation's outcome.
@@ -64,6 +65,14 @@ pub fn explain(lab: &Lab, request: RequestId) -> Option<Explanation> {
     };
     // The most important reasons come first, and the details have the rest.
     reasons.truncate(Explanation::MAX_REASONS);
+    let has_missed_replica =
+        explainer.analysis.is_stale() || (operation.is_write() && operation.has_succeeded());
+    let obstacle = sloppy_obstacle(lab, &explainer.frame)
+        .or_else(|| has_missed_replica.then(|| repair_obstacle(lab, &operation.key))?);
+    match (obstacle, reasons.get_mut(Explanation::MAX_REASONS - 1)) {
+        (Some(obstacle), Some(last)) => last.extend([" ", &obstacle]),
+        (obstacle, _) => reasons.extend(obstacle),
+    }
     Some(Explanation {
         request,
         heading: explainer.heading(),

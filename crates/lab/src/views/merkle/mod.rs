@@ -62,7 +62,7 @@ pub struct ExchangeFrame {
     pub differing_keys: Vec<DifferingKeyFrame>,
     /// The bytes that the exchange sent, and the bytes that a comparison without Merkle trees would send.
     pub bytes: BytesFrame,
-    /// The number of keys that were deferred to a later exchange because of anti-entropy's rate limit.
+    /// The number of keys that were deferred to a later batch because of anti-entropy's rate limit.
     pub deferred_key_count: u32,
 }
 

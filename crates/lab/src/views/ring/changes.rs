@@ -68,33 +68,37 @@ pub(super) fn change_caption(
             text!("{node} is down. Its disk stays."),
             quorum_warning()
                 .or_else(|| describe_suspicion(lab, *node))
-                .unwrap_or_else(|| replica_versions.describe_agreement()),
+                .unwrap_or_else(|| replica_versions.describe_agreement(lab)),
         ),
         Intervention::Wipe(node) => Caption::new(
             text!("{node} is down, and its disk is empty."),
             describe_destroyed_write(lab, replica_versions, *node)
                 .or_else(quorum_warning)
-                .unwrap_or_else(|| replica_versions.describe_agreement()),
+                .unwrap_or_else(|| replica_versions.describe_agreement(lab)),
         ),
         Intervention::Restart(node) => {
-            Caption::new(text!("{node} is back."), replica_versions.describe_agreement())
+            Caption::new(text!("{node} is back."), replica_versions.describe_agreement(lab))
         }
         Intervention::Cut(links) if !frame.cuts.is_empty() => {
             partition_caption(lab, replica_versions)
-                .unwrap_or_else(|| links_caption(frame, replica_versions, links))
+                .unwrap_or_else(|| links_caption(lab, frame, replica_versions, links))
         }
         Intervention::Load(_) => traffic_caption(lab, replica_versions),
         Intervention::Heal => {
-            Caption::new(text!("The network is healed."), replica_versions.describe_agreement())
+            Caption::new(text!("The network is healed."), replica_versions.describe_agreement(lab))
         }
         Intervention::Settings(settings)
             if let Some(caption) = settings_caption(lab, entry, settings) =>
         {
-            caption
+            Caption {
+                detail: replica_versions.repair_obstacle(lab).unwrap_or(caption.detail),
+                ..caption
+            }
         }
         Intervention::Slow { node, by } if *by > Duration::ZERO => Caption::new(
             text!("{node} takes {time} longer for each message.", time = configured_duration(*by)),
-            lab.describe_overload().unwrap_or_else(|| describe_slowness(frame, replica_versions)),
+            lab.describe_overload()
+                .unwrap_or_else(|| describe_slowness(lab, frame, replica_versions)),
         ),
         Intervention::Clock { node, skew } if skew.skew_us != 0 && skew.drift_ppm == 0 => {
             clock_caption(frame, *node, skew.skew_us)
@@ -114,7 +118,7 @@ pub(super) fn change_caption(
         ),
         _ => Caption::new(
             format!("{}.", capitalised(&summarise_intervention(change))),
-            lab.describe_overload().unwrap_or_else(|| replica_versions.describe_agreement()),
+            lab.describe_overload().unwrap_or_else(|| replica_versions.describe_agreement(lab)),
         ),
     }
 }
@@ -127,7 +131,7 @@ fn traffic_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Caption {
     };
     Caption::new(
         headline,
-        lab.describe_overload().unwrap_or_else(|| replica_versions.describe_agreement()),
+        lab.describe_overload().unwrap_or_else(|| replica_versions.describe_agreement(lab)),
     )
 }
 
@@ -154,14 +158,14 @@ fn describe_destroyed_write(
 }
 
 /// Says that the fast replicas are enough for a quorum, if they are.
-fn describe_slowness(frame: &Frame, replica_versions: &ReplicaVersions) -> String {
+fn describe_slowness(lab: &Lab, frame: &Frame, replica_versions: &ReplicaVersions) -> String {
     let replicas = replica_versions.replicas.iter().map(|(node, _)| &frame.nodes[node.index()]);
     let fast_count =
         replicas.filter(|node| node.up && !node.paused && node.slow_by == Duration::ZERO).count();
     if frame.cuts.is_empty() && fast_count >= usize::from(frame.quorum.r().max(frame.quorum.w())) {
         text!("A quorum does not wait for a slow replica.").to_owned()
     } else {
-        replica_versions.describe_agreement()
+        replica_versions.describe_agreement(lab)
     }
 }
 
@@ -200,15 +204,19 @@ fn departure_caption(
 
 /// Returns the caption for cut links that do not split the cluster. `links` are those that were cut last.
 fn links_caption(
+    lab: &Lab,
     frame: &Frame,
     replica_versions: &ReplicaVersions,
     links: &[(NodeId, NodeId)],
 ) -> Caption {
     let [(from, to)] = *links else {
-        return Caption::new(text!("Some links are cut."), replica_versions.describe_agreement());
+        return Caption::new(
+            text!("Some links are cut."),
+            replica_versions.describe_agreement(lab),
+        );
     };
     let detail = if frame.cuts.contains(&(to, from)) || frame.clogs.contains(&(to, from)) {
-        replica_versions.describe_agreement()
+        replica_versions.describe_agreement(lab)
     } else {
         text!("The link from {to} to {from} still works.")
     };
@@ -223,7 +231,7 @@ pub(super) fn idle_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Cap
     let replica_count = replicas.len() as u64;
     let nodes = list_nodes(&replicas);
     let detail = if !replica_versions.stale().is_empty() {
-        replica_versions.describe_agreement()
+        replica_versions.describe_agreement(lab)
     } else if cluster.placement().is_some() {
         text!("The walk clockwise picks its replicas by data centre and rack: {nodes}.")
     } else if lab.tokens().len() > cluster.ring().nodes().len() {
@@ -306,7 +314,7 @@ fn partition_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Option<Ca
     {
         text!("Both have read {value}.", value = list_sibling_values(&replica_versions.newest))
     } else {
-        replica_versions.describe_agreement()
+        replica_versions.describe_agreement(lab)
     };
     Some(Caption::new(headline, detail))
 }

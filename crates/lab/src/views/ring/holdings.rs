@@ -15,8 +15,6 @@ pub(super) struct ReplicaVersions {
     pub(super) replicas: Vec<(NodeId, Siblings)>,
     /// The result of merging the versions of all replicas.
     pub(super) newest: Siblings,
-    /// A replica whose hint cannot be delivered, and the node that keeps the hint and is down.
-    stuck_hint: Option<(NodeId, NodeId)>,
     order: Order,
 }
 
@@ -31,11 +29,7 @@ pub(super) fn replica_versions(lab: &Lab, key: &Key) -> ReplicaVersions {
         newest.merge(&held, order);
         replicas.push((view.id, held));
     }
-    let stuck_hint = cluster.nodes().filter(|view| !view.up).find_map(|view| {
-        let (target, ..) = view.disk.hints().of_key(key).next()?;
-        Some((target, view.id))
-    });
-    ReplicaVersions { key: key.clone(), replicas, newest, stuck_hint, order }
+    ReplicaVersions { key: key.clone(), replicas, newest, order }
 }
 
 impl ReplicaVersions {
@@ -56,7 +50,7 @@ impl ReplicaVersions {
     }
 
     /// Describes whether the replicas agree, in a sentence.
-    pub(super) fn describe_agreement(&self) -> String {
+    pub(super) fn describe_agreement(&self, lab: &Lab) -> String {
         let stale = self.stale();
         let value = list_sibling_values(&self.newest);
         if stale.is_empty() && self.newest.is_live() {
@@ -70,8 +64,8 @@ impl ReplicaVersions {
             text!("The replicas hold different states, which merge to {value}.")
         } else if self.newest.len() > 1 && self.newest.is_live() {
             text!("The replicas hold conflicting versions: {value}.")
-        } else if let Some((node, holder)) = self.stuck_hint.filter(|(node, _)| stale == [*node]) {
-            text!("{node} is stale, and its hint is on {holder}, which is down.")
+        } else if let Some(obstacle) = self.repair_obstacle(lab) {
+            obstacle
         } else {
             let nodes = list_nodes(&stale);
             count!(

@@ -74,7 +74,8 @@ pub fn is_repair_expected(lab: &Lab, key: &str) -> bool {
         // coordinates their requests and can keep hints too. `nodes_and_people` includes those hidden nodes.
         cluster.nodes_and_people().any(|node| {
             let mut hints = node.disk.hints().of_key(&replica_versions.key);
-            node.up && hints.any(|(target, ..)| can_arrive(lab, node.id, target))
+            node.node.is_some_and(ringside_store::Node::delivers_hints)
+                && hints.any(|(target, ..)| can_arrive(lab, node.id, target))
         })
     };
     let can_anti_entropy_repair = || {
@@ -88,7 +89,7 @@ pub fn is_repair_expected(lab: &Lab, key: &str) -> bool {
     };
     let settings = cluster.settings();
     let delivers_hints_only_on_request = cluster.holds_hints();
-    (settings.hints.on && !delivers_hints_only_on_request && can_deliver_hint())
+    (!delivers_hints_only_on_request && can_deliver_hint())
         || (settings.anti_entropy.on && can_anti_entropy_repair())
 }
 

@@ -10,11 +10,11 @@ use ringside_sim::{Endpoint, Outcome};
 use ringside_store::version::{Siblings, Version};
 use ringside_store::{NodeId, Operation};
 
-use super::HolderFrame;
 use super::caption::{
     Caption, list_nodes, list_sibling_values, list_values, shorten, version_name,
 };
 use super::repairs::{Repair, can_arrive};
+use super::{HolderFrame, sloppy_obstacle};
 use crate::analysis::{AcknowledgedWrite, OperationAnalysis, Unconfirmed};
 use crate::format::{Person, capitalised, failed_write_rule, update_clause};
 use crate::lab::Lab;
@@ -57,6 +57,9 @@ impl OperationContext<'_> {
             && self.operation.voting_fallbacks().is_empty()
         {
             caption.detail = repair.describe(lab, &lab.key(&self.operation.key));
+        }
+        if let Some(obstacle) = sloppy_obstacle(lab, self.operation) {
+            caption.detail = format!("{} {obstacle}", caption.detail);
         }
         let fault = self.analysis.coordinator_fault(lab).map(coordinator_fault);
         if let Some(sentence) = fault.or(news) {

@@ -36,7 +36,7 @@ pub(super) fn settings_caption(lab: &Lab, entry: &Entry, settings: &Settings) ->
                 text!("If a replica misses a write, another node keeps it as a hint."),
             )
         } else {
-            (text!("Hinted handoff is off."), text!("No node delivers a write later."))
+            (text!("Hinted handoff is off."), text!("Only earlier hints are still delivered."))
         }
     } else if settings.anti_entropy.on != previous.anti_entropy.on {
         if settings.anti_entropy.on {

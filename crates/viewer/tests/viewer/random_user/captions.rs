@@ -20,7 +20,8 @@ pub(super) fn every_caption_agrees_with_the_run(tab: &Tab) {
     };
     let check = |text: &str| claims.of_request(text).or_else(|| claims.of_cluster(text));
     assert_eq!(check(&sentence.headline), Some(true), "{sentence:?} is unknown or untrue");
-    let reason = claims.of_reason(&sentence.detail).or_else(|| check(&sentence.detail));
+    let detail = claims.without_sloppy_obstacle(&sentence.detail);
+    let reason = claims.of_reason(detail).or_else(|| check(detail));
     assert_eq!(reason, Some(true), "the reason in {sentence:?} is unknown or untrue");
 }
 

@@ -11,7 +11,7 @@ const RULES: [(&str, &str); 20] = [
     ("A fallback node votes in place of a suspected replica.", "is sloppy"),
     ("Only the replicas of a key can vote.", "is strict"),
     ("If a replica misses a write, another node keeps it as a hint.", "handoff is on"),
-    ("No node delivers a write later.", "handoff is off"),
+    ("Only earlier hints are still delivered.", "handoff is off"),
     ("Replicas compare their Merkle trees in the background.", "entropy is on"),
     ("Replicas do not compare their keys.", "entropy is off"),
     ("A read updates the stale replicas that it finds.", "repair is on"),
@@ -45,7 +45,47 @@ impl Claims<'_> {
                 .or_else(|| self.of_failure(text, operation))
                 .or_else(|| self.of_answer(text, operation))
         });
-        about_request.or_else(|| self.of_replicas(text)).or_else(|| self.of_conditions(text))
+        about_request
+            .or_else(|| self.of_obstacle(text))
+            .or_else(|| self.of_replicas(text))
+            .or_else(|| self.of_conditions(text))
+    }
+
+    /// Checks and removes the sentence that says why a sloppy quorum has not saved a write.
+    pub(super) fn without_sloppy_obstacle<'text>(&self, text: &'text str) -> &'text str {
+        let starts = [" No fallback voted for", " Too few fallbacks", " Without gossip, nobody"];
+        let Some(start) = starts.iter().find_map(|start| text.find(start)) else { return text };
+        let write = self.frame.operation.as_ref().expect("the caption is about a write");
+        assert!(write.counted_votes.len() < write.needed.into(), "{text}");
+        if let Some([nodes, _]) = parts(&text[start..], " No fallback voted for *, which *") {
+            assert!(named_nodes(nodes).all(|node| !voters(write).contains(&node)), "{text}");
+        }
+        &text[..start]
+    }
+
+    fn of_obstacle(&self, text: &str) -> Option<bool> {
+        let frame = self.frame;
+        let (name, why) = text.split_once(" is stale")?;
+        let node = self.node(name).id;
+        let key = frame.key.as_ref()?;
+        let has_no_hint = |lab: &Lab| {
+            lab.cluster().nodes().all(|view| {
+                view.disk.hints().of_key(&lab.key(&key.key)).all(|(target, ..)| target != node)
+            })
+        };
+        let is_true = match why {
+            ", and no node has a hint for it." | ": hinted handoff was off during the write." => {
+                self.in_run(has_no_hint)
+            }
+            ", and anti-entropy reaches no newer replica from there." => {
+                !frame.cuts.is_empty() || frame.nodes.iter().any(|node| !node.up || node.paused)
+            }
+            _ => {
+                let [holder] = parts(why, ", and its hint on * cannot reach it.")?;
+                frame.cuts.iter().any(|(from, to)| from.to_string() == holder && *to == node)
+            }
+        };
+        Some(is_true && !key.agreed)
     }
 
     fn in_run(&self, holds: impl FnOnce(&Lab) -> bool) -> bool {

@@ -296,8 +296,8 @@ fn describe_exchange(node: NodeId, event: &Event) -> Option<(Tone, String)> {
         }
         Event::ExchangeThrottled { left, .. } => count!(
             *left,
-            "{node} is throttled, and leaves # key for the next exchange",
-            "{node} is throttled, and leaves # keys for the next exchange"
+            "{node} is throttled, and leaves # key for later",
+            "{node} is throttled, and leaves # keys for later"
         ),
         Event::ExchangeEnded { peer, complete: false, .. } => {
             text!("{node} abandons the exchange with {peer}, which does not answer")

@@ -1,0 +1,105 @@
+//! Why a mechanism is on, and yet cannot help. The caption and "Why?" share these sentences.
+
+use ringside_language::text;
+use ringside_sim::{EntryKind, Intervention};
+use ringside_store::{Instant, Key, NodeId, Operation, Settings};
+
+use super::caption::list_nodes;
+use super::holdings::{ReplicaVersions, replica_versions};
+use super::repairs::can_arrive;
+use crate::lab::Lab;
+use crate::views::frame::{OperationFrame, Vote};
+
+/// Says why no repair reaches a stale replica of a key, if hinted handoff or anti-entropy is on.
+pub(crate) fn repair_obstacle(lab: &Lab, key: &Key) -> Option<String> {
+    replica_versions(lab, key).repair_obstacle(lab)
+}
+
+impl ReplicaVersions {
+    pub(super) fn repair_obstacle(&self, lab: &Lab) -> Option<String> {
+        let cluster = lab.cluster();
+        let settings = cluster.settings();
+        let can_talk = |one, other| can_arrive(lab, one, other) && can_arrive(lab, other, one);
+        let is_up = |node: &NodeId| cluster.node(*node).is_some_and(|view| view.up);
+        self.stale().into_iter().filter(is_up).find_map(|node| {
+            let mut sources = self.replicas.iter().filter(|(other, _)| self.lacks(node, *other));
+            if settings.anti_entropy.on && sources.any(|(other, _)| can_talk(node, *other)) {
+                return None;
+            }
+            let holders = cluster.nodes_and_people().filter(|view| {
+                view.disk.hints().of_key(&self.key).any(|(target, ..)| target == node)
+            });
+            let holders: Vec<NodeId> = holders.map(|view| view.id).collect();
+            if holders.iter().any(|holder| is_up(holder) && can_arrive(lab, *holder, node)) {
+                return None;
+            }
+            match holders.first() {
+                Some(holder) if is_up(holder) => {
+                    Some(text!("{node} is stale, and its hint on {holder} cannot reach it."))
+                }
+                Some(holder) => {
+                    Some(text!("{node} is stale, and its hint is on {holder}, which is down."))
+                }
+                None if settings.anti_entropy.on => Some(text!(
+                    "{node} is stale, and anti-entropy reaches no newer replica from there."
+                )),
+                None if settings.hints.on => self.missing_hint(lab, node),
+                None => None,
+            }
+        })
+    }
+
+    /// Says why a stale replica has no hint, unless the key's last write may still get one.
+    fn missing_hint(&self, lab: &Lab, node: NodeId) -> Option<String> {
+        let write = lab
+            .observers
+            .operation_log
+            .records()
+            .iter()
+            .rfind(|write| write.key == self.key && write.dot.is_some())?;
+        let mut nodes = lab.cluster().nodes_and_people().filter_map(|view| view.node);
+        if nodes.any(|other| {
+            other.is_coordinating(write.request) || other.is_placing_hints(write.request)
+        }) {
+            return None;
+        }
+        Some(if settings_at(lab, write.invoked.at).hints.on {
+            text!("{node} is stale, and no node has a hint for it.")
+        } else {
+            text!("{node} is stale: hinted handoff was off during the write.")
+        })
+    }
+}
+
+fn settings_at(lab: &Lab, at: Instant) -> &Settings {
+    let mut earlier = lab.interventions().rev().filter(|entry| entry.at <= at);
+    let changed = earlier.find_map(|entry| match &entry.kind {
+        EntryKind::Intervention(Intervention::Settings(settings)) => Some(&**settings),
+        _ => None,
+    });
+    changed.unwrap_or(&lab.scenario().store)
+}
+
+/// Says why a sloppy quorum has not saved a write that its coordinator gave up.
+pub(crate) fn sloppy_obstacle(lab: &Lab, write: &OperationFrame) -> Option<String> {
+    let has_failed = write.decided_at.is_some() && write.counted_votes.len() < write.needed.into();
+    let settings = settings_at(lab, write.invoked);
+    if !has_failed || !settings.quorum.sloppy || write.operation == Operation::Get {
+        return None;
+    }
+    let silent = write.replicas.iter().filter(|replica| {
+        replica.asked_at.is_some_and(|at| Some(at) < write.decided_at)
+            && !matches!(replica.vote, Vote::Counted(_))
+    });
+    let silent: Vec<NodeId> = silent.map(|replica| replica.node).collect();
+    Some(if !settings.gossip.on {
+        text!("Without gossip, nobody is suspected, so no fallback votes.").to_owned()
+    } else if silent.is_empty() {
+        text!("Too few fallbacks were left that could vote.").to_owned()
+    } else {
+        text!(
+            "No fallback voted for {nodes}, which the coordinator did not suspect yet.",
+            nodes = list_nodes(&silent)
+        )
+    })
+}
