@@ -3,6 +3,7 @@
 #![cfg(not(target_family = "wasm"))]
 
 mod alerts;
+mod availability;
 mod compatibility;
 mod course;
 mod data_types;
