@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_viewer::Message;
 use ringside_viewer::features::lessons::{LessonMessage, QuestionStage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::puzzles::{CourseFrame, PuzzleFrame, PuzzleMessage};
@@ -175,15 +176,42 @@ fn damaged_progress_gives_a_course_that_has_not_begun() {
     assert!(!learn(&mut browser.open("")).has_begun);
 }
 
-#[test]
-fn the_progress_that_b3ebeb0b_stored_opens_whole() {
-    let file = include_str!("../../../../tests/compatibility/browser.json");
+fn open_with_progress(file: &str) -> Tab {
     let stored: serde_json::Value = serde_json::from_str(file).expect("valid JSON");
     let storage = ["ringside.course", "ringside.puzzles"]
         .map(|key| (key, stored["local_storage"][key].as_str().expect("a text").to_owned()));
     let mut browser = Browser::default();
     browser.storage.extend(storage);
-    let mut tab = browser.open("");
+    browser.open("")
+}
+
+#[test]
+fn the_progress_that_8cce56bc_stored_opens_whole() {
+    let file = include_str!("../../../../tests/compatibility/browser-8cce56bc.json");
+    let stored: serde_json::Value = serde_json::from_str(file).expect("valid JSON");
+    let course = learn(&mut open_with_progress(file));
+    let cards = course.chapters.iter().flat_map(|chapter| &chapter.cards);
+    let lessons: Vec<_> = cards.filter(|card| !card.is_puzzle).collect();
+    assert_eq!(lessons.len(), 17);
+    for card in lessons {
+        let Message::Lesson(LessonMessage::Resume(name)) = &card.message else {
+            panic!("{} does not open a lesson", card.title);
+        };
+        let challenge = match &card.challenge {
+            Some(action) if action.label.ends_with("solved") => ", challenge solved",
+            Some(_) => ", challenge open",
+            None => "",
+        };
+        let result = card.result.as_ref().expect("a result").replace('\u{2713}', "done,");
+        assert_eq!(result + challenge, stored["learn_shows"][name]);
+    }
+    let puzzles = "\u{2605} 3 moves | \u{2713} 2 moves | \u{2605} 4 moves | \u{2605} solved";
+    assert_says(results(&course), puzzles);
+}
+
+#[test]
+fn the_progress_that_b3ebeb0b_stored_opens_whole() {
+    let mut tab = open_with_progress(include_str!("../../../../tests/compatibility/browser.json"));
     let shown = results(&learn(&mut tab));
     assert_eq!(shown, "begun | \u{2605} 2 moves | \u{2713} 4 of 5 right, Challenge");
 
