@@ -156,7 +156,7 @@ impl ValueMarks {
             .map(|(_, mark)| mark)
     }
 
-    /// Does as [`Self::assign`], and replicas the marks only if they change.
+    /// Does as [`Self::assign`], and clones the marks only if they change.
     pub(crate) fn assign_shared(marks: &mut Rc<Self>, shown_values: &[&str]) {
         if marks.next_to_assign(shown_values).is_some() {
             Rc::make_mut(marks).assign(shown_values);
