@@ -52,7 +52,7 @@ pub use observers::{Anomaly, Interest};
 pub use ringside_checker as checker;
 pub use ringside_sim::{
     ClientId, Contents, CoordinatorChoice, Digest, Endpoint, Entry, EntryKind, InFlight,
-    LinkImpairment, Loss, MAX_NODES, MessageId, MessageKind, Outcome, Regions,
+    Intervention, LinkImpairment, Loss, MAX_NODES, MessageId, MessageKind, Outcome, Regions,
 };
 pub use ringside_sorted as sorted;
 pub use ringside_staleness::{pbs, slo};

@@ -224,20 +224,20 @@ pub fn merkle(lab: &Lab, frame: &Frame) -> Tile {
     Tile { line, is_warning: false, miniature: Miniature::Tree(leaves) }
 }
 
-/// Returns the tile of the Staleness view: the last seconds of traffic, or else the reads under the present R and W.
+/// Returns the tile of the Staleness view: the last seconds of traffic, or else the reads since N, R or W changed.
 pub fn staleness(lab: &Lab) -> Tile {
     if let Some(tile) = lab.workload().on.then(|| traffic(lab)).flatten() {
         return tile;
     }
     let columns = lab.observers.timeline_columns.columns.iter().rev();
-    let reads =
+    let columns =
         columns.take_while(|column| column.quorum.is_none()).filter(|column| column.reads > 0);
-    let mut bars: Vec<bool> = reads.take(MAX_READS).map(|column| column.stale > 0).collect();
+    let reads: u64 = columns.clone().map(|column| column.reads).sum();
+    let stale: u64 = columns.clone().map(|column| column.stale).sum();
+    let mut bars: Vec<bool> = columns.take(MAX_READS).map(|column| column.stale > 0).collect();
     bars.reverse();
-    let (stale, reads) = lab.current_quorum_read_counts();
-    let quorum = lab.cluster().quorum();
     let line = match reads {
-        0 => text!("no read with R {r}, W {w}", r = quorum.r(), w = quorum.w()),
+        0 => text!("no reads to count").to_owned(),
         _ => count!(
             reads,
             "{stale} of # read stale",
@@ -245,11 +245,7 @@ pub fn staleness(lab: &Lab) -> Tile {
             stale = thousands(stale)
         ),
     };
-    Tile {
-        line,
-        is_warning: stale > 0 && bars.last() == Some(&true),
-        miniature: Miniature::Reads(bars),
-    }
+    Tile { line, is_warning: bars.last() == Some(&true), miniature: Miniature::Reads(bars) }
 }
 
 fn traffic(lab: &Lab) -> Option<Tile> {

@@ -199,3 +199,14 @@ fn a_measurement_gives_its_own_result_also_under_traffic() {
     let stale = tab.cluster().totals.stale_reads - before;
     assert_says(tab.caption(), &format!("000 reads, {stale} got a stale value"));
 }
+
+#[test]
+fn the_staleness_tile_counts_every_read_since_the_quorum_changed() {
+    let mut tab = after_one_write();
+    tab.set_quorum(3, 3, 2);
+    assert_says(tiles(&tab), "no reads to count");
+    click(&mut tab, Message::Request(Verb::Get), "The read gets");
+    assert_says(tiles(&tab), "0 of 1 read stale");
+    click(&mut tab, Message::SwitchMechanism(Mechanism::HintedHandoff, true), "handoff is on");
+    assert_says(tiles(&tab), "0 of 1 read stale");
+}

@@ -1,12 +1,13 @@
 //! The laws that link the views: they have one subject, the tiles tell the truth, and every view answers a request.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use ringside_lab::format::share_of;
 use ringside_lab::frame::Frame;
 use ringside_lab::ring::Topic;
 use ringside_lab::versions::{WriteOutcome, lineage};
-use ringside_lab::{EntryKind, Focus, Instant, Lab, Operation};
+use ringside_lab::{EntryKind, Focus, Instant, Intervention, Lab, Operation, Outcome, Response};
 use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::{ViewFrame, ViewModel};
 
@@ -171,21 +172,39 @@ fn merkle_line(line: &str, lab: &Lab, frame: &Frame) -> Option<bool> {
     })
 }
 
+/// Counts the answered reads since N, R or W changed. If the journal has forgotten that moment, there can be more.
+fn reads_under_quorum(lab: &Lab) -> RangeInclusive<u64> {
+    let mut reads = 0;
+    for entry in lab.journal(0..u64::MAX).rev() {
+        match entry.kind {
+            EntryKind::Intervention(Intervention::Quorum(_)) => return reads..=reads,
+            EntryKind::Returned { outcome: Outcome::Answered(Response::Found { .. }), .. } => {
+                reads += 1;
+            }
+            _ if entry.number == 0 => return reads..=reads,
+            _ => {}
+        }
+    }
+    reads..=lab.reads_ended()
+}
+
 fn staleness_line(line: &str, lab: &Lab, frame: &Frame) -> Option<bool> {
     let seconds = lab.recent_seconds();
     let recent = seconds.iter().rev().take(2);
     let reads = recent.clone().map(|second| second.reads).sum();
-    let (stale, all) = lab.current_quorum_read_counts();
     Some(if let Some([share]) = parts(line, "* of reads stale") {
         share == share_of(recent.map(|second| second.stale).sum(), reads)
     } else if let Some([share]) = parts(line, "* of requests fail") {
         let failed = recent.clone().map(|second| second.failed).sum();
         share == share_of(failed, reads + failed + recent.map(|second| second.writes).sum::<u64>())
     } else if line.starts_with("no read") {
-        all == 0
+        reads_under_quorum(lab).contains(&0)
     } else {
         let [part, whole, _] = parts(line, "* of * read* stale")?;
         let number = |text: &str| text.replace(|digit: char| !digit.is_ascii_digit(), "").parse();
-        [part, whole].map(number) == [Ok(stale), Ok(all)] && stale <= frame.totals.stale_reads
+        let (stale, all): (u64, u64) = (number(part).ok()?, number(whole).ok()?);
+        let earlier_reads = lab.reads_ended().checked_sub(all)?;
+        reads_under_quorum(lab).contains(&all)
+            && (stale..=stale + earlier_reads).contains(&frame.totals.stale_reads)
     })
 }
