@@ -92,6 +92,10 @@ pub(crate) fn sloppy_obstacle(lab: &Lab, write: &OperationFrame) -> Option<Strin
             && !matches!(replica.vote, Vote::Counted(_))
     });
     let silent: Vec<NodeId> = silent.map(|replica| replica.node).collect();
+    if silent.is_empty() && write.counted_votes.is_empty() {
+        // The coordinator was too slow to give even its own vote, which no fallback can make up for.
+        return None;
+    }
     Some(if !settings.gossip.on {
         text!("Without gossip, nobody is suspected, so no fallback votes.").to_owned()
     } else if silent.is_empty() {
