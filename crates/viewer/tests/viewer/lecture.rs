@@ -7,7 +7,7 @@ use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{FormMessage, LayoutMessage, Mechanism, Message, TimeMessage};
+use ringside_viewer::{FormMessage, LayoutMessage, Mechanism, Message, TimeMessage, ViewFrame};
 
 use crate::harness::{Tab, assert_says};
 use crate::random_user::check_linked_views;
@@ -117,6 +117,10 @@ fn go_on_under_traffic(tab: &mut Tab) {
     tab.look(ViewKind::Versions);
     click(tab, Offer::MakeConflict, "the writes are concurrent");
     tab.look(ViewKind::Merkle);
+    let model = tab.model();
+    let ViewFrame::Merkle(trees) = &model.snapshot.view_frame else { panic!("no trees") };
+    let ends = trees.exchange_frame.as_ref().expect("two replicas").ends;
+    assert!(!ends.contains(&C), "C has handed the key over, so its old exchange is not shown");
     click(tab, Message::SwitchTraffic(false), "Traffic is off");
 }
 

@@ -90,15 +90,16 @@ impl Merkle {
     ///
     /// 1. the exchange that the user, the story (a narrated run) or the playback has picked
     /// 2. an exchange that is repairing the selected key's range
-    /// 3. the last repair, if it was about that range
+    /// 3. the last repair, if it was about that range and no action of the user has followed it
     /// 4. the current state of two replicas
     fn choose_trees(
         &self,
         session: &Session,
-        key: Option<&KeyFrame>,
+        snapshot: &Snapshot,
         recent_exchanges: &[ExchangeSummary],
     ) -> Option<ExchangeFrame> {
         let lab = session.lab();
+        let key = snapshot.frame.key.as_ref();
         let is_recent =
             |exchange: &RequestId| recent_exchanges.iter().any(|summary| summary.id == *exchange);
         let story_exchange = exchanges_of_story(session).find(is_recent);
@@ -122,10 +123,19 @@ impl Merkle {
         let are_clients_idle = !lab.workload().on
             && lab.in_flight().all(|message| !ClientId::of(message.request).is_user());
         let has_lasting_difference = are_clients_idle && key.is_some_and(|key| !key.agreed);
+        let is_replica = |node: &NodeId| {
+            key.iter().flat_map(|key| &key.replicas).any(|replica| replica.node == *node)
+        };
+        let is_current = |summary: &&ExchangeSummary| {
+            let precedes_action =
+                summary.ended.is_some_and(|(at, _)| Some(at) < snapshot.action_at);
+            !precedes_action && summary.ends.iter().all(is_replica)
+        };
         let last_repair = || {
             let summary = recent_exchanges
                 .iter()
-                .find(|summary| summary.has_repaired && !has_lasting_difference)?;
+                .find(|summary| summary.has_repaired && !has_lasting_difference)
+                .filter(is_current)?;
             exchange_trees(lab, summary.id, None)
                 .filter(|shown| differs_in_key_range(shown).is_some())
         };
@@ -234,7 +244,7 @@ impl Feature for Merkle {
         let recent_exchanges = exchanges(session.lab());
         let key = snapshot.frame.key.as_ref();
         let anti_entropy = snapshot.frame.settings.anti_entropy;
-        let shown_frame = self.choose_trees(session, key, &recent_exchanges);
+        let shown_frame = self.choose_trees(session, snapshot, &recent_exchanges);
         let summary =
             shown_frame.as_ref().and_then(|exchange_frame| exchange_frame.summary.as_ref());
         let is_news = |at: &mut Instant| {
