@@ -47,7 +47,7 @@ struct Backlog {
     exchange: RequestId,
     /// The number of the exchange's last message from this node.
     step: u32,
-    keys: VecDeque<Key>,
+    keys: Vec<Key>,
 }
 
 /// For each range, some of its tree nodes as pairs of index and hash. The root has index 1.
@@ -72,7 +72,7 @@ pub(crate) struct Exchanges {
     shared_ranges: Option<SortedMap<NodeId, Vec<Range>>>,
     throttle: Throttle,
     /// At most one backlog for each peer. They take turns.
-    backlogs: VecDeque<Backlog>,
+    backlogs: Vec<Backlog>,
     next_batch: Option<Instant>,
     /// The start of the next round, or `None` if anti-entropy is off.
     next_round: Option<Instant>,
@@ -86,7 +86,7 @@ impl Exchanges {
             shared_ranges: None,
             throttle: Throttle::new(settings.anti_entropy.keys_per_second, now),
             next_round: None,
-            backlogs: VecDeque::new(),
+            backlogs: Vec::new(),
             next_batch: None,
         }
     }
@@ -396,7 +396,7 @@ impl Node {
         }
         let versions = self.throttled_versions(
             now,
-            Backlog { peer: from, exchange, step: step + 1, keys: keys_to_send.into() },
+            Backlog { peer: from, exchange, step: step + 1, keys: keys_to_send },
         );
         let is_done = is_active_initiator && wanted.is_empty();
         if !(is_done && versions.is_empty()) {
@@ -435,7 +435,7 @@ impl Node {
         if !wanted.is_empty() {
             let versions = self.throttled_versions(
                 now,
-                Backlog { peer: from, exchange, step: step + 1, keys: wanted.to_vec().into() },
+                Backlog { peer: from, exchange, step: step + 1, keys: wanted.to_vec() },
             );
             let step = step + 1;
             let wanted = Vec::new();
@@ -451,7 +451,7 @@ impl Node {
         self.exchanges.backlogs.retain(|earlier| earlier.peer != backlog.peer);
         let exchange = backlog.exchange;
         let versions = self.take_batch(now, backlog);
-        if let Some(rest) = self.exchanges.backlogs.back().filter(|rest| rest.exchange == exchange)
+        if let Some(rest) = self.exchanges.backlogs.last().filter(|rest| rest.exchange == exchange)
         {
             self.replica.emit(Event::ExchangeThrottled { exchange, left: rest.keys.len() as u32 });
         }
@@ -465,7 +465,7 @@ impl Node {
             |key: Key| self.replica.disk.get(&key).cloned().map(|siblings| (key, siblings));
         let versions = backlog.keys.drain(..granted as usize).filter_map(with_versions).collect();
         if !backlog.keys.is_empty() {
-            self.exchanges.backlogs.push_back(backlog);
+            self.exchanges.backlogs.push(backlog);
         }
         if !self.exchanges.backlogs.is_empty() {
             let due = self.exchanges.throttle.next_token_at(now).max(now + BATCH_INTERVAL);
@@ -476,8 +476,9 @@ impl Node {
 
     fn send_next_batch(&mut self, now: Instant) {
         if self.exchanges.next_batch.take_if(|due| *due <= now).is_some()
-            && let Some(mut backlog) = self.exchanges.backlogs.pop_front()
+            && !self.exchanges.backlogs.is_empty()
         {
+            let mut backlog = self.exchanges.backlogs.remove(0);
             // The two nodes of an exchange number their messages in turn.
             backlog.step += 2;
             let Backlog { peer, exchange, step, .. } = backlog;

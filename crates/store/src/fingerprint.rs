@@ -22,9 +22,7 @@ impl Node {
         let mut operations: SmallVec<[_; 4]> = self.coordinations.iter().collect();
         sort_few_by_key(&mut operations, |(request, _)| **request);
         operations.hash(into);
-        let mut hints: SmallVec<[_; 4]> = self.unconfirmed_hints.iter().collect();
-        sort_few_by_key(&mut hints, |(request, _)| **request);
-        hints.hash(into);
+        self.unconfirmed_hints.hash(into);
     }
 }
 

@@ -98,12 +98,12 @@ impl Node {
         let Some(&to) = peers.get(((random_bits * peers.len() as u128) >> 64) as usize) else {
             return;
         };
-        // The message carries this ID in its field `cause`, and the peer repeats the ID in its answer.
         self.send_gossip(to);
         self.probe_peers(now);
     }
 
     pub(crate) fn send_gossip(&mut self, to: NodeId) {
+        // The message carries this ID in its field `cause`, and the peer repeats the ID in its answer.
         let exchange_id = self.replica.allocate_task_id();
         let members = self.replica.disk.membership.iter().copied().collect();
         let suspected = self.cluster_view.suspects.contains(&to);

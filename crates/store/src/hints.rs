@@ -73,8 +73,7 @@ impl HintStore {
         self.by_target.get(&target).is_some_and(|hints| hints.contains_key(key))
     }
 
-    /// Merges versions into the hint for a target and key. If there is no such hint, creates one with the time
-    /// `first_kept_at`.
+    /// Merges versions into the hint for a target and key. If there is no such hint, `new` becomes it.
     fn insert(&mut self, target: NodeId, key: &Key, new: &Hint, order: Order) {
         let hints = self.by_target.entry(target).or_default();
         if let Some(hint) = hints.get_mut(key) {

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use ringside_sorted::SortedMap;
+
 use crate::anti_entropy::Exchanges;
 use crate::cluster_view::ClusterView;
 use crate::coordinator::{Coordination, ReadAnswer, UnconfirmedHints, Write, WriteRequest};
@@ -54,7 +56,7 @@ pub struct Node {
     pub(crate) replica: Replica,
     /// The operations that this node is coordinating.
     pub(crate) coordinations: HashTable<RequestId, Box<Coordination>>,
-    pub(crate) unconfirmed_hints: HashTable<RequestId, UnconfirmedHints>,
+    pub(crate) unconfirmed_hints: SortedMap<RequestId, Box<UnconfirmedHints>>,
     /// The times at which the operations in `coordinations` time out.
     pub(crate) timeout_deadlines: Deadlines,
     /// The times at which slow reads ask one more replica.
@@ -83,7 +85,7 @@ impl Node {
             config,
             replica,
             coordinations: HashTable::default(),
-            unconfirmed_hints: HashTable::default(),
+            unconfirmed_hints: SortedMap::new(),
             timeout_deadlines: Deadlines::default(),
             speculation_deadlines: Deadlines::default(),
             latencies: LatencyWindow::new(),

@@ -3,8 +3,6 @@
 //! The coordinator remembers a hint until its holder confirms it. After a request timeout it asks the next node on the
 //! walk, and finally keeps the hint itself. Only the first holder can vote.
 
-use smallvec::SmallVec;
-
 use super::{Coordination, Core, Write};
 use crate::settings::Holder;
 use crate::{Event, HintCause, Instant, Key, Message, Node, NodeId, PreferenceList, RequestId};
@@ -26,7 +24,7 @@ pub(super) struct Fallback {
 #[derive(Clone, Debug, Hash)]
 pub(crate) struct UnconfirmedHints {
     write: Write,
-    fallbacks: SmallVec<[Fallback; 2]>,
+    fallbacks: Vec<Fallback>,
     /// The nodes that have been asked to keep a hint of this write.
     asked: PreferenceList,
     timeout_count: u8,
@@ -83,11 +81,13 @@ impl Node {
         }
         self.replica.send(holder, Message::Hint { request, key, target, siblings, ack: votes });
         if self.config.settings.hints.on {
-            let hints = self.unconfirmed_hints.entry(request).or_insert_with(|| UnconfirmedHints {
-                write: write.clone(),
-                fallbacks: SmallVec::new(),
-                asked: PreferenceList::new(),
-                timeout_count: 0,
+            let hints = self.unconfirmed_hints.entry(request).or_insert_with(|| {
+                Box::new(UnconfirmedHints {
+                    write: write.clone(),
+                    fallbacks: Vec::new(),
+                    asked: PreferenceList::new(),
+                    timeout_count: 0,
+                })
             });
             hints.fallbacks.push(fallback);
             hints.asked.push(holder);
@@ -100,7 +100,7 @@ impl Node {
         let Some(hints) = self.unconfirmed_hints.get_mut(&request) else { return };
         hints.fallbacks.retain(|fallback| fallback.holder != from && fallback.target != from);
         if hints.fallbacks.is_empty() {
-            self.unconfirmed_hints.swap_remove(&request);
+            self.unconfirmed_hints.remove(&request);
             self.drop_finished_deadlines();
         }
     }
@@ -139,7 +139,7 @@ impl Node {
         if self.unconfirmed_hints.get(&request).is_some_and(|hints| !hints.fallbacks.is_empty()) {
             self.start_timeout(now, request);
         } else {
-            self.unconfirmed_hints.swap_remove(&request);
+            self.unconfirmed_hints.remove(&request);
         }
     }
 

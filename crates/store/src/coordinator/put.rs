@@ -6,8 +6,6 @@
 //! In *register mode*, which makes keys linearizable, a put reads a quorum before it writes. An operation's `tally`
 //! records which nodes were asked and which have answered.
 
-use smallvec::SmallVec;
-
 use super::hinting::Fallback;
 use super::put_core::{PutCore, Write};
 use super::{Coordination, Core};
@@ -27,7 +25,7 @@ struct Recipients {
     /// The nodes that are sent the write.
     asked: PreferenceList,
     /// The fallbacks for the primaries that are believed to be down.
-    fallbacks: SmallVec<[Fallback; 2]>,
+    fallbacks: Vec<Fallback>,
 }
 
 /// A client's put or delete.
@@ -235,8 +233,7 @@ impl Node {
         let extra_recipients =
             self.cluster_view.extra_write_recipients(key.position(), &primaries, n);
         let mut needed = self.needed_answers(Operation::Put, options);
-        let mut recipients =
-            Recipients { asked: PreferenceList::new(), fallbacks: SmallVec::new() };
+        let mut recipients = Recipients { asked: PreferenceList::new(), fallbacks: Vec::new() };
         let mut used_nodes = PreferenceList::from_slice(&primaries);
         used_nodes.extend_from_slice(&extra_recipients);
         // A strict quorum sends the write even to a primary that is believed to be down, and a sloppy quorum does not.
