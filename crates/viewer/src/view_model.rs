@@ -23,6 +23,7 @@ use crate::state::notice::Notice;
 use crate::state::request_form::RequestForm;
 use crate::state::selection::Selection;
 use crate::state::speed::SpeedChoice;
+use crate::state::view::ViewKind;
 
 /// Everything that the app shows. It is derived from the viewer's state, and the viewer's state never depends on it.
 #[derive(Debug)]
@@ -116,9 +117,10 @@ impl ViewModel {
         }
     }
 
-    /// Whether the tabs are tiles, if the window has room.
+    /// Whether the tabs are tiles, if the window has room. The advisor's table needs the whole width.
     pub fn has_tiles(&self) -> bool {
-        self.layout.tabs == TabStyle::Tiles && !self.snapshot.tiles.is_empty()
+        let shows_advisor = self.layout.view == ViewKind::Compare && self.layout.is_advisor_open;
+        self.layout.tabs == TabStyle::Tiles && !shows_advisor && !self.snapshot.tiles.is_empty()
     }
 
     /// Whether traffic is on, or `None` if the user cannot switch it.

@@ -77,26 +77,25 @@ struct TabProps {
 fn Tab(TabProps { view, is_chosen, tile, marks }: &TabProps) -> Html {
     let runtime = use_runtime();
     let line_id = format!("{}-state", view.tab_id());
-    let content = tile.as_ref().map(|tile| {
-        let scene = tiles::draw(&tile.miniature, marks);
-        html! {
-            <>
-                <svg viewBox={format!("0 0 {}", svg_point(Point::new(scene.size.width, scene.size.height)))} aria-hidden="true">
-                    { shapes(&scene.groups[0].shapes) }
-                </svg>
-                <small id={line_id.clone()} aria-hidden="true">{ &tile.line }</small>
-            </>
-        }
-    });
-    let class = tile.as_ref().map(|tile| if tile.is_warning { "tile is-warning" } else { "tile" });
-    html! {
-        <button type="button" role="tab" id={view.tab_id()} {class} title={format!("{} ({})", view.tooltip(), view.shortcut_key())}
-            aria-keyshortcuts={format!("Alt+{0} {0}", view.shortcut_key())} aria-describedby={tile.is_some().then_some(line_id)}
+    let button = html! {
+        <button type="button" role="tab" id={view.tab_id()} title={format!("{} ({})", view.tooltip(), view.shortcut_key())}
+            aria-keyshortcuts={format!("Alt+{0} {0}", view.shortcut_key())} aria-describedby={tile.is_some().then(|| line_id.clone())}
             aria-selected={is_chosen.to_string()} aria-controls={VIEW_BODY} tabindex={if *is_chosen { "0" } else { "-1" }}
             onclick={runtime.send_callback(LayoutMessage::ShowView(*view))}>
             { view.title() }
-            { content }
         </button>
+    };
+    let Some(tile) = tile else { return button };
+    let scene = tiles::draw(&tile.miniature, marks);
+    // The line describes the tab and is no part of its label, which stays the same for voice control.
+    html! {
+        <div class={if tile.is_warning { "tile is-warning" } else { "tile" }}>
+            { button }
+            <svg viewBox={format!("0 0 {}", svg_point(Point::new(scene.size.width, scene.size.height)))} aria-hidden="true">
+                { shapes(&scene.groups[0].shapes) }
+            </svg>
+            <small id={line_id} aria-hidden="true">{ &tile.line }</small>
+        </div>
     }
 }
 
