@@ -29,7 +29,7 @@ const STEPS = {
   'a partition': '.hands > :first-child',
   'a node': '.ring .handle',
   'a long panel': '#more-menu div:last-child button:last-child',
-  'the live chart': '[role=tab]:nth-child(5)',
+  'the live chart': '#tab-staleness',
 };
 
 for (const language of ['en', 'de']) {
@@ -65,11 +65,11 @@ test('the tabs are tiles where there is room, and describe their state everywher
   for (const [width, height, visible] of [[390, 844, false], [1024, 768, false], [1366, 650, true], [1920, 1080, true]]) {
     await page.setViewportSize({ width, height });
     await settle(page);
-    await expect(ring.locator('svg')).toBeVisible({ visible });
+    await expect(ring.locator('+ svg')).toBeVisible({ visible });
     await expect(ring).toHaveAccessibleDescription('partitioned');
     await expect(page.getByRole('switch', { name: 'Traffic' })).toBeVisible();
   }
   await page.getByRole('button', { name: 'Menu' }).click();
   await page.getByRole('button', { name: 'Hide the tiles' }).click();
-  await expect(ring.locator('svg')).toBeHidden();
+  await expect(ring.locator('+ svg')).toBeHidden();
 });
