@@ -68,9 +68,7 @@ impl Cluster {
         for request in freed {
             self.start_client_timeout(request);
             for id in self.hosts.ids() {
-                if self.hosts[id].node().is_some_and(|node| {
-                    node.is_coordinating(request) || node.is_placing_hints(request)
-                }) {
+                if self.hosts[id].node().is_some_and(|node| node.is_working_on(request)) {
                     self.call_node(id, |node, now| node.start_timeout(now, request));
                 }
             }

@@ -31,9 +31,9 @@ pub(crate) struct UnconfirmedHints {
 }
 
 impl Node {
-    /// Whether this node still looks for a holder of a hint of this write.
-    pub fn is_placing_hints(&self, request: RequestId) -> bool {
-        self.unconfirmed_hints.contains_key(&request)
+    /// Whether this node still coordinates a request, or looks for a holder of one of its hints.
+    pub fn is_working_on(&self, request: RequestId) -> bool {
+        self.is_coordinating(request) || self.unconfirmed_hints.contains_key(&request)
     }
 
     /// Chooses the node that keeps a hint for the primary `target`. If the settings say so, this is the coordinator.

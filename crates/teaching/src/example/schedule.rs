@@ -183,11 +183,9 @@ impl Scheduler<'_> {
         // client has its answer. So with hints, a request is in progress for as long as any node still coordinates it.
         let may_create_hints = |request: RequestId| {
             cluster.settings().hints.on
-                && cluster.nodes_and_people().any(|view| {
-                    view.node.is_some_and(|node| {
-                        node.is_coordinating(request) || node.is_placing_hints(request)
-                    })
-                })
+                && cluster
+                    .nodes_and_people()
+                    .any(|view| view.node.is_some_and(|node| node.is_working_on(request)))
         };
         // A request has a deadline only until it ends.
         let must_wait_for = |request: &RequestId| {

@@ -112,10 +112,7 @@ fn activity(lab: &Lab, key: &str, request: Option<RequestId>) -> Activity {
     // A coordinator asks for hints when its time for the silent replicas is up.
     let awaits_hint = cluster.settings().hints.on
         && request.is_some_and(|request| {
-            cluster
-                .nodes()
-                .filter_map(|view| view.node)
-                .any(|node| node.is_coordinating(request) || node.is_placing_hints(request))
+            cluster.nodes().filter_map(|view| view.node).any(|node| node.is_working_on(request))
         });
     // A newcomer owns its keys only when the news of its join has spread.
     let awaits_owner = cluster.nodes().any(|view| {

@@ -58,9 +58,7 @@ impl ReplicaVersions {
             .iter()
             .rfind(|write| write.key == self.key && write.dot.is_some())?;
         let mut nodes = lab.cluster().nodes_and_people().filter_map(|view| view.node);
-        if nodes.any(|other| {
-            other.is_coordinating(write.request) || other.is_placing_hints(write.request)
-        }) {
+        if nodes.any(|other| other.is_working_on(write.request)) {
             return None;
         }
         Some(if settings_at(lab, write.invoked.at).hints.on {
