@@ -81,7 +81,7 @@ test('a teacher gives the whole demo by mouse', { tag: '@quick' }, async ({ page
   await reset();
   await control('Add a node');
   await runUntilText(page.getByRole('button', { name: /to F: stream batch \(\d keys?\)$/ }).first(), /\d keys?/, SLOWLY);
-  await says(/F joins, and becomes a replica of 4 of 7 keys\. Streaming is complete\./);
+  await says(/F joins, and becomes a replica of 9 of 16 keys\. Streaming is complete\./);
 });
 
 test('a remote alone gives the tour on Stage, and all of the side column stays in sight', async ({ page }) => {

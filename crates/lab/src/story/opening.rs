@@ -6,7 +6,7 @@
 
 use ringside_language::{Label, label};
 use ringside_sim::ClientId;
-use ringside_store::{Duration, Instant, NodeId, Operation};
+use ringside_store::{Duration, Instant, NodeId, Operation, Settings};
 
 use super::pace::{Attention, Stretch};
 use crate::format::Person;
@@ -15,20 +15,31 @@ use crate::scenario::{
     Cluster, Command, Event, LatencyModel, Network, Planned, Scenario, Tokens, Workload,
 };
 use crate::story::pace::pace;
+use crate::views::merkle::SMALL_TREE_DEPTH;
 
 /// The key that the clients write and read.
 pub const KEY: &str = "colour";
 /// The values that the opening writes, in order. The app also proposes these values for the user's own writes.
 pub const PROPOSED_VALUES: [&str; 7] =
     ["blue", "yellow", "green", "violet", "orange", "pink", "teal"];
-/// Further keys with their values, so that the ring has other keys to select, and a new node has keys to take over.
-pub const OTHER_KEYS: [(&str, &str); 6] = [
+/// Further keys with their values, so that the ring has other keys to select, and a new node has keys to take over. The
+/// last six lie in the range of [`KEY`], each under another leaf of its Merkle tree.
+pub const OTHER_KEYS: [(&str, &str); 15] = [
     ("book", "atlas"),
-    ("coupon", "spring"),
+    ("name", "Kim"),
+    ("job", "cook"),
+    ("sky", "clear"),
+    ("shop", "open"),
     ("title", "draft"),
     ("size", "large"),
     ("fruit", "apple"),
     ("score", "42"),
+    ("city", "Oslo"),
+    ("car", "van"),
+    ("mail", "sent"),
+    ("cat", "Tom"),
+    ("toy", "kite"),
+    ("cap", "wool"),
 ];
 /// The virtual time from which the run is shown. By then, all replicas have the first value.
 pub const SHOWN_FROM: Instant = Instant::from_us(200_000);
@@ -67,6 +78,8 @@ pub fn scenario() -> Scenario {
     let preloads = OTHER_KEYS
         .map(|(key, value)| Command::Preload { key: key.to_owned(), value: value.to_owned() });
     let commands = preloads.into_iter().chain([put(0)]);
+    let mut store = Settings::default();
+    store.anti_entropy.depth = SMALL_TREE_DEPTH;
     Scenario {
         title: TITLE.english().to_owned(),
         description: label!(
@@ -76,6 +89,7 @@ pub fn scenario() -> Scenario {
         .english()
         .to_owned(),
         seed: SEED,
+        store,
         cluster: Cluster {
             nodes: NODES,
             tokens: Tokens::evenly_spaced(NODES),

@@ -13,9 +13,8 @@ use super::ring::RingFrame;
 use crate::analysis::entries_of;
 use crate::format::{client_text, share_of, shortened, thousands};
 use crate::lab::Lab;
+use crate::views::merkle::SMALL_TREE_DEPTH;
 
-/// The number of levels below the root of the miniature tree.
-pub const TREE_DEPTH: u8 = 3;
 /// The number of seconds in the miniature chart.
 pub const CHART_SECONDS: usize = 30;
 /// The number of seconds that the line of the chart covers.
@@ -197,17 +196,17 @@ pub fn versions(lab: &Lab, frame: &Frame) -> Tile {
 }
 
 /// Returns the tile of the Merkle trees view, which compares two disks over the range of the selected key.
-pub fn merkle(lab: &Lab, frame: &Frame) -> Tile {
+pub fn merkle(lab: &Lab, frame: &Frame, pair: Option<[NodeId; 2]>) -> Tile {
     let mut leaves = Vec::new();
     let line = frame.key.as_ref().and_then(|key| {
-        let [a, b] = key.pair_to_compare()?;
+        let [a, b] = key.pair_to_compare(pair)?;
         let range = lab.cluster().ring().arc_of(lab.key(&key.key).position())?;
         let [one, other] = [lab.cluster().node(a)?.disk, lab.cluster().node(b)?.disk];
         let digest = |versions: &Siblings| versions.digest(frame.settings.order());
         let unequal =
             one.keys_in(range).filter(|key| one.get(key).map(digest) != other.get(key).map(digest));
         let lacking = other.keys_in(range).filter(|key| one.get(key).is_none());
-        let tree = Tree::new(range, TREE_DEPTH);
+        let tree = Tree::new(range, SMALL_TREE_DEPTH);
         let mut differing = 0_u64;
         for leaf in unequal.chain(lacking).map(|key| tree.leaf_at(key.position())) {
             differing += 1;

@@ -33,9 +33,14 @@ pub enum MerkleMessage {
     StepBack(RequestId),
     /// Replays this exchange. The `Instant` is the time at which it began.
     WatchAgain(RequestId, Instant),
-    /// Creates a difference for anti-entropy to repair: drops one write on its way to a replica, and switches
-    /// anti-entropy on. If the cluster has few keys, it adds some first.
+    /// Shows the trees of these two replicas.
+    ChoosePair([NodeId; 2]),
+    /// Begins one exchange between the two nodes that are shown.
+    Compare,
+    /// Drops one write on its way to one of these nodes.
     LoseWrite,
+    /// Adds many keys, deepens the trees, and then loses a write.
+    AddKeysAndLoseWrite,
 }
 
 /// A choice in the details panel of the Gossip view. The choice lasts until the panel is closed.

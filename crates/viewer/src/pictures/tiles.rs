@@ -1,6 +1,7 @@
 //! The miniatures of the tiles. They have no text, so they can be shown at any size.
 
-use ringside_lab::tiles::{CHART_SECONDS, Lane, Miniature, RingNode, TREE_DEPTH};
+use ringside_lab::merkle::SMALL_TREE_DEPTH;
+use ringside_lab::tiles::{CHART_SECONDS, Lane, Miniature, RingNode};
 
 use super::scene::{Paint, Scene, Size};
 use super::values::ValueMarks;
@@ -139,13 +140,13 @@ fn draw_tree(scene: &mut Scene, leaves: &[u32]) {
         svg_point(Point::new(SIZE.width * across, 7.0 + 17.0 * f64::from(level)))
     };
     let differs =
-        |node: u32| leaves.iter().any(|leaf| (0..=TREE_DEPTH).any(|up| leaf >> up == node));
+        |node: u32| leaves.iter().any(|leaf| (0..=SMALL_TREE_DEPTH).any(|up| leaf >> up == node));
     for (is_dark, paints) in
         [(false, [Paint::Rule, Paint::Dots]), (true, [Paint::Strong, Paint::InkDots])]
     {
         let mut edges = String::new();
         let mut dots = String::new();
-        for node in (1..2 << TREE_DEPTH).filter(|node| differs(*node) == is_dark) {
+        for node in (1..2 << SMALL_TREE_DEPTH).filter(|node| differs(*node) == is_dark) {
             edges.extend(["M", &place(node), "L", &place((node / 2).max(1))]);
             dots.extend(["M", &place(node), "h0"]);
         }

@@ -223,13 +223,17 @@ impl Session {
         }
     }
 
-    /// Plays for `remaining_ms` at the automatic pace of the Merkle trees view, which slows down for anti-entropy
-    /// exchanges that repair a key.
+    /// Plays for `remaining_ms` at the automatic pace of the Merkle trees view.
     fn play_exchange_stretches(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
         let mut has_time = true;
         while has_time {
-            let stretch =
-                self.pacing.exchange_watcher.stretch(self.run.timeline.lab(), &self.selection.key);
+            let request = self.shown_operation().filter(|_| !self.follows_workload());
+            let stretch = self.pacing.exchange_watcher.stretch(
+                self.run.timeline.lab(),
+                &self.selection.key,
+                self.selection.pair,
+                request,
+            );
             let remaining_before_ms = remaining_ms;
             has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
             self.pacing.exchange_watcher.add_elapsed(remaining_before_ms - remaining_ms);

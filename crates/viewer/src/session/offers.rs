@@ -73,7 +73,7 @@ impl Session {
             // selected key would then change before the user could click, so offer nothing.
             _ if self.follows_workload() && self.lab().has_own_activity() => Vec::new(),
             _ if self.selection_follows_run() && frame.planned_command_count > 0 => Vec::new(),
-            Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::CompareTrees],
+            Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::ShowTrees],
             _ if self.is_at_rest(frame) => self.offers_at_rest(frame, ring),
             _ => Vec::from_iter(lagging_replica(self.lab(), frame, ring).map(Offer::ReadFrom)),
         }
@@ -143,7 +143,7 @@ impl Session {
             };
         }
         match ring.stale_replicas.first() {
-            Some(stale_node) => vec![Offer::ReadFrom(*stale_node), Offer::CompareTrees],
+            Some(stale_node) => vec![Offer::ReadFrom(*stale_node), Offer::ShowTrees],
             None => Vec::new(),
         }
     }
@@ -182,7 +182,9 @@ impl Session {
             }
             Offer::Merge => self.merge_read_siblings(),
             Offer::MakeConflict | Offer::UpdateTwice => self.post(VersionsMessage::MakeConflict),
-            Offer::LoseWrite | Offer::AddKeysAndLoseWrite => self.post(MerkleMessage::LoseWrite),
+            Offer::LoseWrite => self.post(MerkleMessage::LoseWrite),
+            Offer::AddKeysAndLoseWrite => self.post(MerkleMessage::AddKeysAndLoseWrite),
+            Offer::CompareTrees => self.post(MerkleMessage::Compare),
             Offer::Partition => self.partition_selected_or_default(),
             Offer::Heal => _ = self.execute_user_command(Command::Heal),
             Offer::Crash(node) => _ = self.execute_user_command(Command::Crash(node)),
@@ -190,7 +192,7 @@ impl Session {
             Offer::SwitchOn(mechanism) => self.switch_mechanism(mechanism, true),
             Offer::AddNode => self.add_node(),
             Offer::StartTraffic => self.switch_traffic(true),
-            Offer::CompareTrees => self.show_merkle_trees(),
+            Offer::ShowTrees => self.show_merkle_trees(),
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
             Offer::SkipAhead => self.skip_ahead(),
             Offer::TourPart(part) => return self.post(RunMessage::OpenTour(part)),
@@ -230,6 +232,8 @@ impl Session {
         {
             self.follow_exchange(repair.task);
         }
+        // The view chooses two replicas that differ.
+        self.selection.pair = None;
         self.show_view(ViewKind::Merkle);
     }
 

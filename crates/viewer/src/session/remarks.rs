@@ -37,7 +37,7 @@ impl Session {
             Some(DatedRemark { remark, at: lab.now(), command_count: lab.commands().len() });
     }
 
-    pub(super) fn add_side_effect(&mut self, mut sentence: String) {
+    pub(crate) fn add_side_effect(&mut self, mut sentence: String) {
         if let Some(Remark::SideEffects(earlier)) = self.remark() {
             sentence = format!("{earlier} {sentence}");
         }

@@ -8,7 +8,7 @@ use super::Session;
 use super::advance::has_reads;
 use crate::state::mechanism::Mechanism;
 
-/// The number of keys that a cluster is given before a join, if it has fewer. The opening has as many.
+/// The number of keys that a cluster is given before a join, if it has fewer.
 const KEYS_FOR_A_JOIN: u64 = 7;
 
 /// The rate at which these keys are written, per second. It leaves slow nodes time for each write.

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::NodeId;
 use ringside_lab::frame::Frame;
 use ringside_lab::ring::RingFrame;
 use ringside_lab::tiles::{self, Tile};
@@ -15,6 +16,7 @@ const SLOW_TILE_INTERVAL_MS: f64 = 500.0;
 pub(super) struct SlowTiles {
     tiles: [Rc<Tile>; 2],
     key: String,
+    pair: Option<[NodeId; 2]>,
     entry_count: u64,
     built_at_ms: f64,
 }
@@ -33,11 +35,15 @@ impl Session {
         let is_playing = self.is_playing();
         self.slow_tiles.take_if(|slow| {
             let is_due = !is_playing || now_ms - slow.built_at_ms >= SLOW_TILE_INTERVAL_MS;
-            slow.key != self.selection.key || (is_due && slow.entry_count != lab.entries_written())
+            slow.key != self.selection.key
+                || slow.pair != self.selection.pair
+                || (is_due && slow.entry_count != lab.entries_written())
         });
         let slow = self.slow_tiles.get_or_insert_with(|| SlowTiles {
-            tiles: [tiles::merkle(lab, frame), tiles::staleness(lab)].map(Rc::new),
+            tiles: [tiles::merkle(lab, frame, self.selection.pair), tiles::staleness(lab)]
+                .map(Rc::new),
             key: self.selection.key.clone(),
+            pair: self.selection.pair,
             entry_count: lab.entries_written(),
             built_at_ms: now_ms,
         });

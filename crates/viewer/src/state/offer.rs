@@ -28,7 +28,7 @@ pub enum Offer {
     MakeConflict,
     /// Does the same to a counter or a set, which has no conflicts.
     UpdateTwice,
-    /// Loses one write on its way to a replica, and switches anti-entropy on.
+    /// Loses one write on its way to a replica.
     LoseWrite,
     /// Fills the cluster with keys, and then does as [`Offer::LoseWrite`].
     AddKeysAndLoseWrite,
@@ -45,6 +45,8 @@ pub enum Offer {
     /// Lets a new node join.
     AddNode,
     /// Opens the Merkle trees of the replicas that differ.
+    ShowTrees,
+    /// Begins an exchange between the two replicas whose trees are shown.
     CompareTrees,
     /// Switches a workload on.
     StartTraffic,
@@ -87,7 +89,8 @@ impl Offer {
             Self::Partition => text!("Partition"),
             Self::Heal => text!("Heal"),
             Self::AddNode => text!("Add a node"),
-            Self::CompareTrees => text!("Compare Merkle trees"),
+            Self::ShowTrees => text!("Show the Merkle trees"),
+            Self::CompareTrees => text!("Compare the trees"),
             Self::StartTraffic => text!("Start traffic"),
             Self::SkipToSuspicion => text!("Skip until they suspect it"),
             Self::SkipAhead => text!("Skip ahead"),

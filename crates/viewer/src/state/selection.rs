@@ -30,6 +30,8 @@ pub struct Selection {
     pub(crate) dismissed: Option<RequestId>,
     /// The nodes that Partition cuts off, in order.
     pub nodes: Rc<Vec<NodeId>>,
+    /// The two replicas whose Merkle trees are shown, or `None` until the view or the user has chosen them.
+    pub(crate) pair: Option<[NodeId; 2]>,
     /// The node whose panel is open.
     pub inspected: Option<NodeId>,
     /// The subject of the open menu, if any.
@@ -50,6 +52,7 @@ impl Default for Selection {
             operation: None,
             dismissed: None,
             nodes: Rc::default(),
+            pair: None,
             inspected: None,
             menu: None,
             highlighted: Rc::default(),
@@ -108,6 +111,7 @@ impl Selection {
     /// Forgets what belongs to the previous run. Selected nodes stay if the new cluster has them.
     pub(crate) fn reset(&mut self, node_count: usize) {
         self.operation = None;
+        self.pair = None;
         self.dismissed = None;
         self.previous_key = None;
         self.menu = None;

@@ -281,12 +281,9 @@ fn anti_entropy_repairs_the_key_on_the_ring_and_the_merkle_view_shows_that_excha
         seen.assert_read(&["Anti-entropy is on.", "compare their Merkle trees.", &repaired]);
         seen.assert_flew("yellow", node);
         assert!(seen.payloads.iter().any(|(contents, _)| *contents == Contents::Hashes));
-        take(&mut tab, Offer::CompareTrees);
+        take(&mut tab, Offer::ShowTrees);
         assert_eq!(tab.model().layout.view, ViewKind::Merkle);
-        assert_says(
-            tab.caption(),
-            "Only the key colour was sent. Here the hashes cost more than they save",
-        );
+        assert_says(tab.caption(), "had the newer “colour”. Only 1 key of this range was sent.");
     }
 }
 
@@ -297,7 +294,7 @@ fn the_merkle_view_stays_with_the_key_until_it_is_repaired() {
         write(&mut tab);
         take(&mut tab, Offer::Restart(node));
         tab.look(ViewKind::Merkle);
-        assert_says(tab.caption(), "have different roots");
+        assert_says(tab.caption(), &format!("{node} missed the write"));
         tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
         for _ in 0..1_200 {
             tab.frame();
@@ -306,18 +303,19 @@ fn the_merkle_view_stays_with_the_key_until_it_is_repaired() {
                 &format!(" {node}"),
             );
         }
-        assert_says(tab.caption(), "Only the key colour was sent.");
+        assert_eq!(tab.values_at(node), ["yellow"]);
+        assert_says(tab.scene().description, "Level 0: both have");
     }
 }
 
 #[test]
-fn a_new_node_takes_over_some_of_seven_keys_and_a_link_repeats_that() {
+fn a_new_node_takes_over_some_of_the_keys_and_a_link_repeats_that() {
     for mut tab in after_reset() {
         let seen = click(&mut tab, Message::AddNode);
         let Topic::Join(join) = tab.model().snapshot.ring.topic else {
             panic!("{}", tab.caption())
         };
-        let point = format!("F joins, and becomes a replica of {} of 7 keys.", join.keys_to_fetch);
+        let point = format!("F joins, and becomes a replica of {} of 16 keys.", join.keys_to_fetch);
         assert!(
             seen.captions.iter().all(|(caption, _)| caption.starts_with(&point)),
             "{:#?}",
@@ -326,7 +324,7 @@ fn a_new_node_takes_over_some_of_seven_keys_and_a_link_repeats_that() {
         seen.assert_read(&["Streaming from", "Streaming is complete."]);
         assert!(seen.payloads.iter().any(|(contents, _)| matches!(contents, Contents::Keys(_))));
         assert!(
-            join.keys_to_fetch == 4
+            join.keys_to_fetch == 9
                 && join.keys_to_fetch == u64::from(tab.cluster().nodes[5].key_count)
         );
         tab.pause();

@@ -87,12 +87,15 @@ fn merge_and_repair(tab: &mut Tab) {
     click(tab, Message::Request(Verb::Put), "write succeeds");
     click(tab, Command::Restart(C), "C is back");
     tab.look(ViewKind::Merkle);
-    click(tab, Offer::SwitchOn(Mechanism::AntiEntropy), "Only the key colour was sent");
-    tab.wait_ms(100);
-    click(tab, Message::SwitchMechanism(Mechanism::AntiEntropy, false), "Anti-entropy is off");
-    tab.play_for_ms(200);
-    click(tab, Offer::AddKeysAndLoseWrite, "Only the key colour was sent");
-    assert_says(tab.caption(), "Anti-entropy is now on.");
+    compare_trees(tab);
+    click(tab, Offer::AddKeysAndLoseWrite, "C missed the write. The trees now have 32 leaves.");
+    compare_trees(tab);
+}
+
+fn compare_trees(tab: &mut Tab) {
+    tab.take(Offer::CompareTrees);
+    tab.wait_ms(15_000);
+    assert_says(tab.caption(), "A had the newer “colour”. Only 1 key of this range was sent.");
 }
 
 /// Steps 13 to 19: traffic, other quorums, the SLOs, and then the teacher's key again.

@@ -2,16 +2,20 @@
 
 use std::rc::Rc;
 
-use ringside_lab::{Command, Instant};
+use proptest::prelude::RngExt;
+use proptest::test_runner::{RngAlgorithm, TestRng};
+use ringside_lab::{Command, Instant, Person};
 use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
 use ringside_viewer::pictures::scene::TextStyle;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Mechanism, Message, ViewFrame};
 
-use crate::harness::{Browser, C, Tab, assert_says, at_ms};
+use crate::harness::{A, B, Browser, C, Tab, assert_says, at_ms};
 use crate::pictures::assert_readable;
+use crate::random_user::every_view_caption_agrees_with_its_picture;
 
 fn merkle(tab: &Tab) -> Rc<MerkleFrame> {
     let ViewFrame::Merkle(frame) = &tab.model().snapshot.view_frame else {
@@ -32,7 +36,7 @@ fn watch_repair(tab: &mut Tab) -> Vec<(String, f64)> {
             assert_readable(tab, &caption);
             seen.push((caption.clone(), tab.real_time_ms()));
         }
-        if caption.ends_with("Now both trees have the same root.") {
+        if caption.contains("Now both trees have the same root.") {
             return seen;
         }
         tab.frame();
@@ -40,11 +44,25 @@ fn watch_repair(tab: &mut Tab) -> Vec<(String, f64)> {
     panic!("the trees stay different: {seen:#?}");
 }
 
+fn lose(tab: &mut Tab, offer: Offer) {
+    tab.take(offer);
+    tab.wait_ms(8_000);
+    assert_says(tab.caption(), "C missed the write.");
+}
+
+fn in_free_play() -> Tab {
+    let mut tab = crate::ring::free_play();
+    tab.look(ViewKind::Merkle);
+    tab
+}
+
 fn with_lost_write() -> Tab {
     let mut tab = Tab::first_visit();
     tab.look(ViewKind::Merkle);
     tab.wait_until(|model| !model.playing);
-    tab.take(Offer::AddKeysAndLoseWrite);
+    lose(&mut tab, Offer::AddKeysAndLoseWrite);
+    assert_says(tab.caption(), "The trees now have 32 leaves.");
+    tab.take(Offer::CompareTrees);
     tab
 }
 
@@ -58,18 +76,19 @@ fn a_lost_write_is_found_one_level_a_second_and_only_its_key_is_sent() {
         found.unwrap_or_else(|| panic!("{part:?} is not in {seen:#?}")).1
     };
     let levels = [
-        "the root of each",
+        "the root of its tree",
         "the roots: different",
         "to level 1",
         "to level 2",
         "to level 3",
+        "to level 4",
         "the leaves",
     ];
     for pair in levels.windows(2) {
         let took_ms = came_ms(pair[1]) - came_ms(pair[0]);
         assert!((800.0..1_300.0).contains(&took_ms), "{pair:?}: {took_ms}");
     }
-    assert!(came_ms(&format!("Only the key {key} is different.")) < came_ms("from the leaf up"));
+    assert!(came_ms(&format!("A had the newer “{key}”")) < came_ms("from the leaf up"));
     let shown = merkle(&tab).exchange_frame.clone().expect("the exchange is shown");
     assert!(shown.bytes.sent < shown.bytes.all_versions_bytes / 2, "{:?}", shown.bytes);
 
@@ -79,8 +98,9 @@ fn a_lost_write_is_found_one_level_a_second_and_only_its_key_is_sent() {
         Some(shown.summary),
         "the view stays"
     );
-    tab.take(Offer::LoseWrite);
-    assert_says(tab.caption(), "different roots");
+    assert!(!tab.cluster().settings.anti_entropy.on);
+    lose(&mut tab, Offer::LoseWrite);
+    tab.take(Offer::CompareTrees);
     watch_repair(&mut tab);
 }
 
@@ -106,16 +126,16 @@ fn the_buttons_step_through_an_exchange_and_play_it_again() {
 fn an_exchange_over_one_key_says_that_trees_need_many() {
     let mut tab = Tab::quiet();
     tab.send(Command::Isolate(C));
-    tab.write_at(crate::harness::A, "green");
+    tab.write_at(A, "green");
     tab.play_for_ms(1_000);
     tab.send(Command::Heal);
     tab.look(ViewKind::Merkle);
-    assert_says(tab.caption(), "Anti-entropy is off");
+    assert_says(tab.caption(), "C missed the write");
     assert_says(tab.scene().description, "This leaf has the key colour.");
-    tab.take(Offer::SwitchOn(Mechanism::AntiEntropy));
+    tab.take(Offer::CompareTrees);
     tab.play_for_ms(6_000);
-    assert_says(tab.caption(), "trees pay off only with many keys");
-    assert_eq!(tab.model().snapshot.offers, [Offer::AddKeysAndLoseWrite]);
+    assert_says(tab.caption(), "Trees pay off only with many keys");
+    assert_eq!(tab.model().snapshot.offers, [Offer::AddKeysAndLoseWrite, Offer::CompareTrees]);
 }
 
 #[test]
@@ -133,8 +153,11 @@ fn forty_differing_keys_open_two_paths_at_most() {
     tab.play_to(at_ms(8_900));
     tab.set_speed("auto");
     tab.look(ViewKind::Merkle);
-    tab.play();
-    tab.wait_until(|model| model.snapshot.frame.now > at_ms(9_000));
+    tab.type_key("k208");
+    tab.send(Command::Heal);
+    let with_c = merkle(&tab).pairs.iter().copied().find(|pair| pair.contains(&C));
+    tab.send(MerkleMessage::ChoosePair(with_c.expect("C is a replica")));
+    tab.send(MerkleMessage::Compare);
     watch_repair(&mut tab);
     let shown = merkle(&tab).exchange_frame.clone().expect("the exchange is shown");
     assert!(shown.differing_keys.len() >= 40, "{}", shown.differing_keys.len());
@@ -168,18 +191,18 @@ fn an_exchange_that_is_chosen_in_the_details_is_shown_until_they_close() {
         .cloned()
         .expect("an exchange");
     tab.send(MerkleMessage::ChooseExchange(Some(line.id)));
-    assert_says(tab.caption(), "found no key that differs");
+    assert_says(tab.caption(), "found the roots equal");
+    assert_eq!(merkle(&tab).exchange(), Some(&line));
     tab.open_panel(SidePanel::Log);
-    assert_says(tab.caption(), "The roots are equal");
+    assert_ne!(merkle(&tab).exchange(), Some(&line));
 }
 
 #[test]
 fn a_small_tree_is_drawn_whole_with_its_keys_and_each_node_keeps_its_side() {
-    let mut tab = crate::ring::free_play();
-    tab.change_settings(|settings| settings.anti_entropy.depth = 3);
-    tab.look(ViewKind::Merkle);
-    crate::ring::assert_shows(&tab, &["colour"]);
-    tab.take(Offer::AddKeysAndLoseWrite);
+    let mut tab = in_free_play();
+    crate::ring::assert_shows(&tab, &["colour", "city", "car", "mail", "cat", "toy", "cap", "–"]);
+    lose(&mut tab, Offer::LoseWrite);
+    tab.take(Offer::CompareTrees);
     for _ in 0..60 {
         tab.wait_ms(300);
         let scene = tab.scene();
@@ -195,5 +218,150 @@ fn a_small_tree_is_drawn_whole_with_its_keys_and_each_node_keeps_its_side() {
         assert_eq!(names[0].content < names[1].content, names[0].at.x < names[1].at.x);
         crate::pictures::assert_no_text_is_hidden(&scene, "a whole tree");
     }
-    assert_says(tab.scene().description, "hashes compared");
+    assert_says(tab.scene().description, "7 hashes compared.");
+    let signs = tab
+        .scene()
+        .texts()
+        .filter(|(text, _)| text.content == "=" && text.style != TextStyle::Huge)
+        .count();
+    assert_eq!(signs, 2 * 7);
+}
+
+#[test]
+fn a_write_ripples_up_each_tree_when_it_arrives() {
+    let mut tab = in_free_play();
+    let before = merkle(&tab).trees.clone().expect("trees");
+    tab.request_through(A, Verb::Put);
+    let mut changed = Vec::new();
+    for _ in 0..600 {
+        tab.frame();
+        let trees = merkle(&tab).trees.clone().expect("trees");
+        for (node, earlier) in trees.nodes.iter().zip(&before.nodes) {
+            for side in [0, 1] {
+                if node.hashes[side] != earlier.hashes[side]
+                    && !changed.contains(&(side, node.level()))
+                {
+                    changed.push((side, node.level()));
+                }
+            }
+        }
+    }
+    assert_eq!(changed[0], (0, 3), "the coordinator is first");
+    changed.sort_by_key(|(side, _)| *side);
+    assert_eq!(changed, [0, 1].map(|side| [3, 2, 1, 0].map(|level| (side, level))).concat());
+    assert_says(tab.caption(), "The roots are equal, so");
+}
+
+#[test]
+fn a_comparison_fails_across_a_partition_and_then_keeps_both_siblings() {
+    let mut tab = in_free_play();
+    tab.set_quorum(3, 1, 1);
+    tab.click_partition();
+    for person in Person::ANN_AND_BEN {
+        tab.send(Message::RequestAs(person, Verb::Put));
+        tab.wait_ms(8_000);
+    }
+    tab.take(Offer::CompareTrees);
+    tab.wait_ms(10_000);
+    assert_says(tab.caption(), "has failed. Its message did not get across the partition.");
+    crate::ring::assert_shows(&tab, &["lost →"]);
+    tab.take(Offer::Heal);
+    tab.take(Offer::CompareTrees);
+    watch_repair(&mut tab);
+    assert_says(tab.caption(), "are concurrent: the versions stay as siblings.");
+    assert_eq!([A, B, C].map(|node| tab.values_at(node).len()), [2, 1, 2]);
+}
+
+#[test]
+fn the_chosen_pair_stays_and_equal_trees_show_their_cost() {
+    let mut tab = in_free_play();
+    lose(&mut tab, Offer::LoseWrite);
+    tab.send(MerkleMessage::ChoosePair([A, B]));
+    assert_says(tab.caption(), "The roots are equal, but the tree of C differs.");
+    tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
+    for _ in 0..100 {
+        tab.wait_ms(200);
+        assert_eq!(merkle(&tab).trees.as_ref().map(|trees| trees.ends), Some([A, B]));
+    }
+    assert_says(tab.scene().description, "1 hash compared + 1 in other ranges.");
+}
+
+#[test]
+fn after_a_wipe_the_moral_is_that_few_keys_should_differ() {
+    let mut tab = with_lost_write();
+    watch_repair(&mut tab);
+    tab.send(Command::Wipe(C));
+    tab.take(Offer::Restart(C));
+    tab.take(Offer::CompareTrees);
+    watch_repair(&mut tab);
+    assert_says(tab.caption(), "Trees pay off only if few keys differ.");
+}
+
+/// Builds both trees anew from the disks, and compares every hash of the frame and of the picture with them.
+fn assert_hashes_are_those_of_the_disks(tab: &Tab) {
+    let lab = tab.viewer.lab();
+    let settings = lab.cluster().settings();
+    let trees = merkle(tab).trees.clone().expect("trees");
+    let range = merkle(tab)
+        .exchange_frame
+        .as_ref()
+        .and_then(|shown| Some(shown.trees.as_ref()?.range))
+        .expect("a range");
+    assert!(range.contains(lab.key("colour").position()));
+    let scene = tab.scene();
+    for (side, end) in trees.ends.into_iter().enumerate() {
+        let tree = lab.cluster().node(end).expect("a node").disk.build_tree(
+            range,
+            settings.anti_entropy.depth,
+            settings.order(),
+        );
+        let mut expected = Vec::new();
+        for node in &trees.nodes {
+            assert_eq!(node.hashes[side], tree.hash(node.number), "{end}, {node:?}");
+            expected.push(if node.hashes[side] == 0 {
+                "–".to_owned()
+            } else {
+                format!("{:03x}", node.hashes[side] >> 52)
+            });
+        }
+        let drawn = scene.texts().filter(|(text, _)| {
+            text.style == TextStyle::Hash && usize::from(text.at.x > scene.size.width / 2.0) == side
+        });
+        let drawn: Vec<String> = drawn.map(|(text, _)| text.content.clone()).collect();
+        let whole = if trees.depth == 3 { 15 } else { 7 };
+        assert_eq!(drawn[..whole], expected[..whole]);
+        assert!(drawn.iter().all(|hash| expected.contains(hash)));
+    }
+}
+
+#[test]
+fn every_drawn_hash_is_that_of_the_moment_across_joins_wipes_and_rewinds() {
+    let mut exchange_count = 0;
+    for seed in 0..ringside_test_size::size(4, 40) {
+        let mut random = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);
+        let mut tab = in_free_play();
+        for step in 0..30 {
+            match random.random_range(0..10) {
+                _ if step == 20 => tab.send(MerkleMessage::AddKeysAndLoseWrite),
+                0 => tab.send(Message::AddNode),
+                1 => {
+                    tab.send(Command::Wipe(C));
+                    tab.send(Command::Restart(C));
+                }
+                2 => tab.scrub_to(Instant::from_us(random.random_range(0..=tab.now().as_us()))),
+                3 => tab.send(Message::SwitchTraffic(random.random())),
+                4 => tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, random.random())),
+                5 => tab.click_write(),
+                6 => tab.send(MerkleMessage::LoseWrite),
+                _ => tab.send(MerkleMessage::Compare),
+            }
+            tab.wait_ms(random.random_range(100..7_000));
+            tab.pause();
+            assert_hashes_are_those_of_the_disks(&tab);
+            assert_readable(&tab, &format!("seed {seed}, step {step}"));
+            every_view_caption_agrees_with_its_picture(&tab.model());
+            exchange_count += u32::from(merkle(&tab).is_compared());
+        }
+    }
+    assert!(exchange_count > 10, "{exchange_count}");
 }

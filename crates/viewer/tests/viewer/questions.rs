@@ -110,7 +110,7 @@ fn what_moves_when_a_node_leaves_is_removed_or_joins() {
     }
     let mut tab = free_play();
     tab.send(Message::AddNode);
-    assert_says(tab.caption(), "F joins, and becomes a replica of 4 of 7 keys.");
+    assert_says(tab.caption(), "F joins, and becomes a replica of 9 of 16 keys.");
     write(&mut tab);
     assert_eq!(
         tab.caption().contains("needs 3 votes instead of W = 2"),

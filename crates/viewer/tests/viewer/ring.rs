@@ -123,7 +123,7 @@ fn a_new_node_stands_at_its_token_from_the_start_and_takes_the_place_of_a_replic
         |tab: &Tab| tab.scene().ring.and_then(|ring| Some(ring.node(NodeId(5))?.disc.centre));
     tab.send(Message::AddNode);
     let place = place_of_new_node(&tab).expect("F is drawn");
-    assert_says(tab.caption(), "F joins, and becomes a replica of 4 of 7 keys.");
+    assert_says(tab.caption(), "F joins, and becomes a replica of 9 of 16 keys.");
     assert_shows(&tab, &["joining", "hands over to F"]);
     tab.show_ranges();
     assert_shows(&tab, &["F: 10%", "10%", "83%", "4 of 7"]);

@@ -45,7 +45,7 @@ fn the_remote_alone_gives_the_tour_whether_the_teacher_waits_or_not() {
             "Hinted handoff has updated C",
             "the fallback D counts as a vote",
             "Anti-entropy has updated C",
-            "of 7 keys. Streaming is complete",
+            "of 16 keys. Streaming is complete",
         ];
         assert_eq!(captions.len(), ends.len());
         for (caption, end) in captions.iter().zip(ends) {

@@ -2,12 +2,12 @@
 //! Merkle trees for each range of keys that they share. The panel has selectors for an exchange and a range, and tables
 //! of the keys that differ and of the exchange's messages.
 
-use ringside_lab::MessageKind;
 use ringside_lab::frame::VersionFrame;
 use ringside_lab::merkle::{
     DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeMessage, ExchangeSummary, Fate,
     RangeSummary,
 };
+use ringside_lab::{MessageKind, NodeId};
 use ringside_language::{count, text};
 use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
 use ringside_viewer::format;
@@ -21,9 +21,20 @@ use crate::runtime::Runtime;
 /// some of its keys differ or if it is selected.
 const ALWAYS_LISTED_RANGES: usize = 60;
 
+/// Renders the selector for the two replicas whose trees are shown.
+pub(crate) fn pair_select(runtime: &Runtime, frame: &MerkleFrame) -> Html {
+    let Some(trees) = frame.trees.as_ref().filter(|trees| frame.pairs.contains(&trees.ends)) else {
+        return Html::default();
+    };
+    let name = |pair: [NodeId; 2]| format::joined(&pair.map(|node| node.to_string()));
+    let options =
+        frame.pairs.iter().map(|pair| (name(*pair), MerkleMessage::ChoosePair(*pair).into()));
+    select(runtime, text!("Trees of"), options.collect(), &name(trees.ends))
+}
+
 /// Renders the selector for an anti-entropy exchange, and the details of the selected exchange.
 pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
-    let automatic_label = text!("An exchange that repairs a key");
+    let automatic_label = text!("The latest of the two nodes");
     let mut exchange_options =
         vec![(automatic_label.to_owned(), MerkleMessage::ChooseExchange(None).into())];
     exchange_options.extend(frame.recent_exchanges.iter().map(|summary| {

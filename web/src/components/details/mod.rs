@@ -6,6 +6,7 @@ mod ranges;
 mod twins;
 mod versions;
 
+pub(crate) use merkle::pair_select;
 pub(crate) use twins::comparison_selects;
 
 use ringside_viewer::state::layout::SidePanel;

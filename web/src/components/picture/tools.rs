@@ -18,7 +18,7 @@ use yew::prelude::*;
 
 use super::frame::{Tool, buttons, view_frame};
 use super::scene::ScenePicture;
-use crate::components::details::comparison_selects;
+use crate::components::details::{comparison_selects, pair_select};
 use crate::runtime::Runtime;
 
 /// Renders the open view.
@@ -54,6 +54,9 @@ pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
     let selects = match &model.snapshot.view_frame {
         ViewFrame::Twins(frame) if !tools.is_empty() => {
             comparison_selects(runtime, frame, &model.snapshot.position)
+        }
+        ViewFrame::Merkle(frame) if !model.is_lesson_shown() && model.embedding.is_none() => {
+            pair_select(runtime, frame)
         }
         _ => Html::default(),
     };
@@ -138,7 +141,7 @@ fn paging_buttons(runtime: &Runtime, paging: Paging) -> Html {
 }
 
 fn merkle_tools(model: &ViewModel, frame: &MerkleFrame) -> Vec<Tool> {
-    let Some(line) = frame.exchange_frame.as_ref().and_then(|shown| shown.summary.as_ref()) else {
+    let Some(line) = frame.exchange() else {
         let is_small = model.snapshot.frame.settings.anti_entropy.depth == SMALL_TREE_DEPTH;
         let depth = if is_small {
             model.scenario.store.anti_entropy.depth.max(SMALL_TREE_DEPTH + 1)
@@ -153,16 +156,16 @@ fn merkle_tools(model: &ViewModel, frame: &MerkleFrame) -> Vec<Tool> {
     vec![
         Tool::action(
             text!("Previous"),
-            frame.is_compared.then(|| MerkleMessage::StepBack(line.id).into()),
+            frame.is_compared().then(|| MerkleMessage::StepBack(line.id).into()),
         ),
-        Tool::action(
-            text!("Next comparison"),
-            (!is_over).then(|| MerkleMessage::StepForward(line.id).into()),
-        ),
-        Tool::action(
-            text!("Watch again"),
-            Some(MerkleMessage::WatchAgain(line.id, line.began_at).into()),
-        ),
+        if is_over {
+            Tool::action(
+                text!("Watch again"),
+                Some(MerkleMessage::WatchAgain(line.id, line.began_at).into()),
+            )
+        } else {
+            Tool::action(text!("Next comparison"), Some(MerkleMessage::StepForward(line.id).into()))
+        },
     ]
 }
 

@@ -175,11 +175,16 @@ pub struct KeyFrame {
 }
 
 impl KeyFrame {
-    /// Returns the first replica, and the last one that disagrees with it, or else the last one.
-    pub fn pair_to_compare(&self) -> Option<[NodeId; 2]> {
+    /// Returns the `chosen` nodes if both are replicas, or else two replicas that disagree, or else the first and the last.
+    pub fn pair_to_compare(&self, chosen: Option<[NodeId; 2]>) -> Option<[NodeId; 2]> {
+        let is_replica = |node: &NodeId| self.replicas.iter().any(|replica| replica.node == *node);
+        if chosen.is_some_and(|pair| pair.iter().all(is_replica)) {
+            return chosen;
+        }
         let (first, others) = self.replicas.split_first()?;
         let differing = others.iter().rfind(|replica| replica.versions != first.versions);
-        Some([first.node, differing.or(others.last())?.node])
+        let other = differing.or(others.last())?;
+        Some([first.node.min(other.node), first.node.max(other.node)])
     }
 }
 

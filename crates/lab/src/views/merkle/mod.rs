@@ -5,22 +5,23 @@
 //! *ends*. A *bucket* is the set of keys under one leaf of a tree. A `*Frame` type is a snapshot that the view draws.
 
 mod present;
+mod shown;
 mod trees;
 
 pub use crate::observers::merkle::{ExchangeEnding, Fate};
 pub use present::current_merkle_trees;
-pub use present::repairing_exchange;
-pub use trees::{LeafKey, SMALL_TREE_DEPTH, TreeNode, TreesFrame};
+pub use shown::{LeafKey, ShownNode, ShownTrees, WriteProgress, write_progress};
+pub use trees::{SMALL_TREE_DEPTH, TreeNode, TreesFrame};
 
 use ringside_sim::{MessageKind, NodeView};
 use ringside_store::merkle::Tree;
+use ringside_store::version::Siblings;
 use ringside_store::{BucketSize, Instant, NodeId, PayloadSize, Range, RequestId};
 
 use crate::lab::Lab;
 use crate::observers::merkle::{ExchangeRecord, SentMessage};
 use crate::views::frame::{FULL_TURN, VersionFrame, version_frames};
 use present::held_at;
-use present::trees_at;
 
 /// A summary of an exchange, for a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,11 +68,16 @@ pub struct ExchangeFrame {
 }
 
 impl ExchangeFrame {
-    /// Returns the number of tree hashes that the exchange has compared so far, in all its ranges.
+    /// Returns the number of hashes that the exchange has compared so far, in all its ranges.
     pub fn compared_hash_count(&self) -> u32 {
         let with_hashes =
             self.messages.iter().filter(|message| message.kind == MessageKind::TreeHashes);
         with_hashes.filter_map(|message| message.match_counts).flatten().sum()
+    }
+
+    /// Returns the message whose loss has stopped the exchange.
+    pub fn lost_message(&self) -> Option<&ExchangeMessage> {
+        self.messages.iter().find(|message| matches!(message.fate, Fate::Lost(..)))
     }
 }
 
@@ -123,6 +129,8 @@ pub struct DifferingKeyFrame {
     pub at: Instant,
     /// The versions that each node held at that time.
     pub held_when_compared: [Vec<VersionFrame>; 2],
+    /// The node whose versions replace those of the other node, or `None` if each has something that the other lacks.
+    pub winner: Option<NodeId>,
     /// The versions that each node holds now.
     pub held_now: [Vec<VersionFrame>; 2],
     /// Each delivery of versions by the exchange: the receiver, the time, and whether the receiver's versions changed.
@@ -181,14 +189,12 @@ pub fn exchange(
     let trees = selected.map(|index| {
         let compared_hashes = record.compared(header.ranges[index]);
         let selected_bucket_sizes = [&bucket_sizes[0][index][..], &bucket_sizes[1][index][..]];
-        let current_trees = trees_at(lab, header.ends, header.ranges[index], header.depth);
         TreesFrame::new(
             index,
             header.depth,
             &compared_hashes,
             selected_bucket_sizes,
-            [&current_trees[0], &current_trees[1]],
-            header.ends.map(|end| present::node_view(lab, end).disk),
+            header.ranges[index],
         )
     });
     Some(ExchangeFrame {
@@ -272,9 +278,8 @@ fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingKeyFrame> 
     let keys = record.differing_keys.iter().filter_map(|differing_key| {
         let position = differing_key.key.position();
         let range_index = header.ranges.iter().position(|range| range.contains(position))?;
-        let mut held = [0, 1].map(|end| version_frames(&differing_key.versions[end]));
-        // `held` starts with the versions of the node that found the difference, `differing_key.by`. The frame
-        // must start with the initiator's versions.
+        let mut held = differing_key.versions.each_ref();
+        // The record begins with the node that found the difference, and the frame with the initiator.
         if differing_key.by != header.ends[0] {
             held.swap(0, 1);
         }
@@ -283,12 +288,19 @@ fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingKeyFrame> 
             range_index,
             leaf: Tree::new(header.ranges[range_index], header.depth).leaf_at(position),
             at: differing_key.at,
-            held_when_compared: held,
+            held_when_compared: held.map(version_frames),
+            winner: winner(lab, header.ends, held),
             held_now: held_at(lab, header.ends, &differing_key.key),
             deliveries: differing_key.transfers.clone(),
         })
     });
     keys.collect()
+}
+
+/// Returns the node whose versions a merge leaves unchanged.
+fn winner(lab: &Lab, ends: [NodeId; 2], held: [&Siblings; 2]) -> Option<NodeId> {
+    let order = lab.cluster().settings().order();
+    (0..2).find(|side| !held[*side].clone().merge(held[1 - side], order)).map(|side| ends[side])
 }
 
 /// Describes the messages of an exchange, in the order in which they were sent.

@@ -2,22 +2,19 @@
 
 use std::borrow::Cow;
 
-use ringside_sim::{MessageKind, NodeView};
+use ringside_sim::NodeView;
 use ringside_sorted::sort_few_by_key;
 use ringside_store::merkle::Tree;
-use ringside_store::{Key, NodeId, Range, RequestId};
+use ringside_store::{Key, NodeId, Range};
 
 use super::bucket_sizes;
 use super::trees::compare;
 use super::{
     DifferingKeyFrame, ExchangeFrame, RangeSummary, TreesFrame, bytes_frame, range_summary,
-    select_range,
+    select_range, winner,
 };
 use crate::lab::Lab;
-use crate::observers::merkle::ExchangeRecord;
 use crate::views::frame::{VersionFrame, version_frames};
-use crate::views::hash_ring::overdue_keys;
-use crate::views::ring::can_arrive;
 
 /// The maximum number of differing keys that are listed.
 const MAX_KEYS: usize = 128;
@@ -49,14 +46,7 @@ pub fn current_merkle_trees(
         let held = [&holdings[0][index][..], &holdings[1][index][..]];
         let [one, other] = trees_at(lab, ends, shared[index], depth);
         let trees = [&*one, &*other];
-        TreesFrame::new(
-            index,
-            depth,
-            &compare(trees, depth),
-            held,
-            trees,
-            ends.map(|end| node_view(lab, end).disk),
-        )
+        TreesFrame::new(index, depth, &compare(trees, depth), held, shared[index])
     });
     Some(ExchangeFrame {
         summary: None,
@@ -69,32 +59,6 @@ pub fn current_merkle_trees(
         bytes: bytes_frame(0, &holdings, lab.now()),
         deferred_key_count: 0,
     })
-}
-
-/// Returns a running exchange that is likely to repair the range of `key`: its two nodes reach each other, and their trees differ
-/// by more than the writes that are on their way.
-pub fn repairing_exchange(lab: &Lab, key: &str) -> Option<RequestId> {
-    let mut running = lab.observers.exchanges.running();
-    running.find(|record| is_repairing(lab, record, &lab.key(key))).map(ExchangeRecord::id)
-}
-
-fn is_repairing(lab: &Lab, record: &ExchangeRecord, key: &Key) -> bool {
-    let [one, other] = record.header.ends;
-    let root = |node, range| Some(node_view(lab, node).node?.tree(range)?.root());
-    let differs =
-        record.header.ranges.iter().any(|range| {
-            range.contains(key.position()) && root(one, *range) != root(other, *range)
-        });
-    // An exchange whose message was lost only waits for its timeout.
-    let goes_on = lab.in_flight().any(|flight| flight.request == record.id());
-    if !differs || !goes_on || !can_arrive(lab, one, other) || !can_arrive(lab, other, one) {
-        return false;
-    }
-    if lab.in_flight().all(|flight| flight.kind != MessageKind::Write) {
-        return true;
-    }
-    let overdue = overdue_keys(lab);
-    overdue[one.index()] + overdue[other.index()] > 0
 }
 
 pub(super) fn node_view(lab: &Lab, node: NodeId) -> NodeView<'_> {
@@ -158,6 +122,7 @@ fn find_differing_keys(
         for key in keys {
             if disks[0].get(key) != disks[1].get(key) && found.len() < MAX_KEYS {
                 let held = held_at(lab, ends, key);
+                let versions = disks.map(|disk| disk.get(key).cloned().unwrap_or_default());
                 found.push(DifferingKeyFrame {
                     key: key.name().to_owned(),
                     range_index: range,
@@ -165,6 +130,7 @@ fn find_differing_keys(
                     at: lab.now(),
                     held_now: held.clone(),
                     held_when_compared: held,
+                    winner: winner(lab, ends, versions.each_ref()),
                     deliveries: Vec::new(),
                 });
             }

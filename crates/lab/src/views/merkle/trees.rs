@@ -2,15 +2,12 @@
 
 use ringside_sorted::SortedMap;
 use ringside_store::merkle::Tree;
-use ringside_store::{BucketSize, Disk, HashPair, Range};
+use ringside_store::{BucketSize, HashPair, Range};
 
 use crate::observers::merkle::ExchangeRecord;
-use crate::views::frame::{VersionFrame, version_frames};
 
 /// The greatest depth of a tree that is drawn whole. Such a tree has eight leaves.
 pub const SMALL_TREE_DEPTH: u8 = 3;
-/// The maximum number of keys that are listed for a leaf.
-const MAX_LEAF_KEYS: usize = 4;
 
 /// The compared parts of both ends' trees of one range.
 #[derive(Clone, Debug, PartialEq)]
@@ -22,19 +19,8 @@ pub struct TreesFrame {
     /// The compared nodes in depth-first order, each before its children, clockwise. The nodes under an equal
     /// node were not compared.
     pub nodes: Vec<TreeNode>,
-    /// In a tree of up to eight leaves, the nodes that were not compared, with their present hashes.
-    pub other_nodes: Vec<TreeNode>,
-    /// In a tree of up to eight leaves, the first keys of each leaf at each end. A larger tree has none.
-    pub leaf_keys: Vec<[Vec<LeafKey>; 2]>,
-}
-
-/// A key under a leaf, as one node holds it now.
-#[derive(Clone, Debug, PartialEq)]
-pub struct LeafKey {
-    /// The key.
-    pub key: String,
-    /// Its versions.
-    pub versions: Vec<VersionFrame>,
+    /// The range.
+    pub range: Range,
 }
 
 /// A compared node of both trees.
@@ -46,8 +32,6 @@ pub struct TreeNode {
     pub level: u8,
     /// The hash of the node at each end.
     pub hashes: [u64; 2],
-    /// The hash of the node at each end now, which a repair or a write may have changed since the comparison.
-    pub hashes_now: [u64; 2],
     /// The number of leaves under the node, or one for a leaf.
     pub leaves: u32,
     /// The number of keys under the node at each end.
@@ -71,10 +55,9 @@ impl TreesFrame {
         depth: u8,
         compared: &Compared,
         holdings: [&[BucketSize]; 2],
-        trees_now: [&Tree; 2],
-        disks: [&Disk; 2],
+        range: Range,
     ) -> Self {
-        let tree_node = |number: u32| {
+        let tree_node = |number: u32, hashes: [u64; 2]| {
             let level = level(number);
             let below = depth.saturating_sub(level);
             let key_counts = holdings.map(|held| {
@@ -83,38 +66,18 @@ impl TreesFrame {
                     .map(|bucket| bucket.keys)
                     .sum()
             });
-            let hashes_now = trees_now.map(|tree| tree.hash(number));
-            let hashes = compared.get(&number).copied().unwrap_or(hashes_now);
-            TreeNode { number, level, hashes, hashes_now, leaves: 1 << below, key_counts }
+            TreeNode { number, level, hashes, leaves: 1 << below, key_counts }
         };
         let mut nodes = Vec::with_capacity(compared.len());
         let mut waiting = vec![1_u32];
         while let Some(node) = waiting.pop() {
-            if compared.contains_key(&node) {
-                nodes.push(tree_node(node));
+            if let Some(hashes) = compared.get(&node) {
+                nodes.push(tree_node(node, *hashes));
                 waiting.extend([node.saturating_mul(2).saturating_add(1), node.saturating_mul(2)]);
             }
         }
-        let leaves = if depth <= SMALL_TREE_DEPTH { 1 << depth..2 << depth } else { 0..0 };
-        let others = (1..leaves.end).filter(|node| !compared.contains_key(node));
-        let leaf_keys =
-            leaves.map(|leaf| disks.map(|disk| keys_in(disk, trees_now[0].leaf_range(leaf))));
-        Self {
-            index,
-            depth,
-            nodes,
-            other_nodes: others.map(tree_node).collect(),
-            leaf_keys: leaf_keys.collect(),
-        }
+        Self { index, depth, nodes, range }
     }
-}
-
-fn keys_in(disk: &Disk, bucket: Option<Range>) -> Vec<LeafKey> {
-    let keys = bucket.into_iter().flat_map(|bucket| disk.keys_in(bucket)).take(MAX_LEAF_KEYS);
-    keys.filter_map(|key| {
-        Some(LeafKey { key: key.name().to_owned(), versions: version_frames(disk.get(key)?) })
-    })
-    .collect()
 }
 
 /// Returns the level of a node, from 0 for the root.

@@ -1,148 +1,278 @@
-//! The captions of the Merkle trees.
+//! The captions of the Merkle trees. Their counts are of the range that is drawn.
 
-use ringside_lab::Lab;
-use ringside_lab::merkle::{ExchangeEnding, ExchangeFrame, ExchangeSummary, TreesFrame};
+use ringside_lab::frame::KeyFrame;
+use ringside_lab::merkle::{
+    DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeSummary, Fate, ShownNode, ShownTrees,
+    WriteProgress,
+};
 use ringside_lab::ring::Caption;
+use ringside_lab::settings::Order;
+use ringside_lab::{ClientId, Endpoint, InFlight, Lab, Loss, MessageKind};
 use ringside_language::{count, text};
 
 use super::{MerkleFrame, end_that_is_down};
-use crate::format;
+use crate::format::{configured_duration, short_key};
 
-pub(super) fn caption(frame: &MerkleFrame, lab: &Lab) -> Caption {
-    let Some((shown, trees)) =
-        frame.exchange_frame.as_ref().and_then(|shown| Some((shown, shown.trees.as_ref()?)))
-    else {
+/// What a caption describes.
+struct Subject<'frame> {
+    lab: &'frame Lab,
+    frame: &'frame MerkleFrame,
+    shown: &'frame ExchangeFrame,
+    trees: &'frame ShownTrees,
+}
+
+pub(super) fn caption(frame: &MerkleFrame, lab: &Lab, key: Option<&KeyFrame>) -> Caption {
+    let (Some(shown), Some(trees)) = (&frame.exchange_frame, &frame.trees) else {
         return Caption::new(
             text!("No two nodes hold the same keys."),
             text!("Merkle trees compare replicas, so they need an N of 2 or more."),
         );
     };
-    let [a, b] = shown.ends;
+    let subject = Subject { lab, frame, shown, trees };
     match &shown.summary {
-        None => present(frame, shown, lab),
-        Some(line) if line.has_repaired => repaired(frame, shown, line),
-        Some(ExchangeSummary {
-            ended: Some((_, ExchangeEnding::TimedOut | ExchangeEnding::Interrupted)),
-            ..
-        }) => Caption::new(
-            text!("The exchange between {a} and {b} was interrupted."),
-            text!("It has repaired nothing."),
-        ),
-        Some(line @ ExchangeSummary { ended: Some(_), differing_key_count: 0, .. }) => {
-            Caption::new(
-                text!("{a} and {b} have compared their trees, and found no key that differs."),
-                shared_ranges(line),
+        Some(exchange) => subject.of_exchange(exchange),
+        None => subject.of_write(key).unwrap_or_else(|| subject.of_trees(key)),
+    }
+}
+
+impl Subject<'_> {
+    fn is_rippling(&self) -> bool {
+        self.frame.ripple_levels != [0; 2]
+    }
+
+    fn of_write(&self, key: Option<&KeyFrame>) -> Option<Caption> {
+        let progress = self.frame.write.as_ref()?.progress;
+        let side = progress.iter().position(|progress| *progress == WriteProgress::Stored)?;
+        let node = self.trees.ends[side];
+        let other = self.trees.ends[1 - side];
+        let headline = text!("One leaf of {node} has changed, and each hash above it.");
+        Some(match progress[1 - side] {
+            WriteProgress::Coming => {
+                Caption::new(headline, text!("The write has not reached {other} yet."))
+            }
+            WriteProgress::Missed => Caption::new(headline, text!("{other} missed the write.")),
+            WriteProgress::Stored => Caption::new(
+                text!("One leaf of each tree has changed, and each hash above it."),
+                if self.is_rippling() {
+                    String::new()
+                } else if self.frame.do_roots_differ() {
+                    text!("The roots differ because of other writes.").to_owned()
+                } else {
+                    self.describe_equal_roots(key)
+                },
+            ),
+        })
+    }
+
+    fn describe_equal_roots(&self, key: Option<&KeyFrame>) -> String {
+        let replicas =
+            key.filter(|_| self.trees.selected_leaf.is_some()).map_or(&[][..], |key| &key.replicas);
+        let shown = replicas.iter().find(|replica| replica.node == self.trees.ends[0]);
+        match replicas
+            .iter()
+            .find(|replica| shown.is_some_and(|shown| shown.versions != replica.versions))
+        {
+            Some(other) => {
+                text!("The roots are equal, but the tree of {node} differs.", node = other.node)
+            }
+            None => text!("The roots are equal, so the keys are equal too.").to_owned(),
+        }
+    }
+
+    fn of_trees(&self, key: Option<&KeyFrame>) -> Caption {
+        let [a, b] = self.trees.ends;
+        if self.is_rippling() {
+            return Caption::new(text!("The hashes change from the leaf up."), "");
+        }
+        if !self.frame.do_roots_differ() {
+            return Caption::new(
+                text!("{a} and {b} each hash the keys of a range into a Merkle tree."),
+                self.describe_equal_roots(key),
+            );
+        }
+        let cluster = self.lab.cluster();
+        let settings = cluster.settings().anti_entropy;
+        let is_blocked = |(from, to)| {
+            cluster.cuts().contains(&(from, to)) || cluster.node(to).is_some_and(|view| view.paused)
+        };
+        let is_coming_write = |flight: InFlight| {
+            flight.kind == MessageKind::Write
+                && ClientId::of(flight.request).is_user()
+                && [a, b].map(Endpoint::Node).contains(&flight.to)
+        };
+        let detail = if let Some(node) = end_that_is_down(self.shown, self.lab) {
+            text!("{node} is down, so the nodes cannot compare them.")
+        } else if self.lab.in_flight().any(is_coming_write) {
+            text!("A write is still on its way.").to_owned()
+        } else if settings.on && [(a, b), (b, a)].into_iter().any(is_blocked) {
+            text!("The nodes compare them once they can reach each other.").to_owned()
+        } else if settings.on {
+            text!(
+                "Anti-entropy compares the trees every {period}.",
+                period = configured_duration(settings.period)
             )
-        }
-        Some(line) if !frame.is_compared => Caption::new(
-            text!("Anti-entropy: {a} sends {b} the root of each Merkle tree."),
-            shared_ranges(line),
-        ),
-        Some(line) => descending(frame, shown, line, trees),
+        } else {
+            text!("Anti-entropy is off, so the nodes do not compare them.").to_owned()
+        };
+        Caption::new(text!("The Merkle trees of {a} and {b} have different roots."), detail)
     }
-}
 
-fn shared_ranges(line: &ExchangeSummary) -> String {
-    count!(
-        line.range_count,
-        "They share # range of the ring.",
-        "They share # ranges of the ring, with one tree each."
-    )
-}
-
-fn present(frame: &MerkleFrame, shown: &ExchangeFrame, lab: &Lab) -> Caption {
-    let [a, b] = shown.ends;
-    if !frame.do_roots_differ() {
-        return Caption::new(
-            text!("{a} and {b} each hash the keys of a range into a Merkle tree."),
-            text!("The roots are equal, so the keys are equal too."),
-        );
+    fn of_exchange(&self, exchange: &ExchangeSummary) -> Caption {
+        let [a, b] = exchange.ends;
+        let failure = match (self.shown.lost_message().map(|message| message.fate), exchange.ended)
+        {
+            (Some(Fate::Lost(_, Loss::Cut)), _) => {
+                Some(text!("Its message did not get across the partition."))
+            }
+            (Some(_), _) => Some(text!("One of its messages was lost.")),
+            (_, Some((_, ExchangeEnding::TimedOut | ExchangeEnding::Interrupted))) => {
+                Some(text!("It was broken off before its end."))
+            }
+            _ => None,
+        };
+        if let Some(reason) = failure {
+            return Caption::new(text!("The exchange between {a} and {b} has failed."), reason);
+        }
+        let range_index = self.shown.trees.as_ref().map(|trees| trees.index);
+        let keys: Vec<&DifferingKeyFrame> = self
+            .shown
+            .differing_keys
+            .iter()
+            .filter(|key| Some(key.range_index) == range_index)
+            .collect();
+        let is_over = exchange.ended.is_some() && !self.lab.is_under_way(exchange.id);
+        match self.trees.root().differed {
+            None => Caption::new(
+                text!("{a} sends {b} the root of its tree."),
+                text!("One hash stands for all keys of the range."),
+            ),
+            Some(false) => Caption::new(
+                text!("{a} and {b} found the roots equal."),
+                if self.frame.do_roots_differ() {
+                    self.describe_result()
+                } else {
+                    text!("One comparison was enough, and no key of this range is sent.")
+                },
+            ),
+            Some(true)
+                if exchange.differing_key_count as usize > self.shown.differing_keys.len() =>
+            {
+                Caption::new(
+                    text!(
+                        "They found {number} keys that differ, in all their ranges.",
+                        number = exchange.differing_key_count
+                    ),
+                    if is_over { self.describe_end(exchange) } else { self.describe_skips() },
+                )
+            }
+            Some(true) if !keys.is_empty() => self.of_keys(exchange, &keys, is_over),
+            Some(true) if is_over => Caption::new(
+                text!("The roots differed, but no key had to be sent."),
+                text!("The missing versions arrived during the exchange."),
+            ),
+            Some(true) => self.of_descent(),
+        }
     }
-    let cluster = lab.cluster();
-    let settings = cluster.settings().anti_entropy;
-    let is_blocked = |(from, to)| {
-        cluster.cuts().contains(&(from, to)) || cluster.node(to).is_some_and(|view| view.paused)
-    };
-    let detail = if let Some(node) = end_that_is_down(shown, lab) {
-        text!("{node} is down, so the nodes cannot compare them.")
-    } else if settings.on && [(a, b), (b, a)].into_iter().any(is_blocked) {
-        text!("The nodes compare them once they can reach each other.").to_owned()
-    } else if settings.on {
-        text!(
-            "Anti-entropy compares the trees every {period}.",
-            period = format::configured_duration(settings.period)
-        )
-    } else {
-        text!("Anti-entropy is off, so the nodes do not compare them.").to_owned()
-    };
-    Caption::new(text!("The Merkle trees of {a} and {b} have different roots."), detail)
-}
 
-fn descending(
-    frame: &MerkleFrame,
-    shown: &ExchangeFrame,
-    line: &ExchangeSummary,
-    trees: &TreesFrame,
-) -> Caption {
-    let [a, b] = shown.ends;
-    let equal = trees.nodes.iter().filter(|node| !node.differs());
-    let skipped: u32 = equal.map(|node| node.key_counts[0]).sum();
-    let skips = if skipped == 0 {
-        text!("They skip every subtree whose hashes are equal.").to_owned()
-    } else {
-        count!(
-            skipped,
-            "Equal hashes let them skip # key of this range.",
-            "Equal hashes let them skip # keys of this range."
-        )
-    };
-    let level = trees.nodes.iter().map(|node| node.level).max().unwrap_or_default();
-    match &shown.differing_keys[..] {
-        [only] if line.differing_key_count == 1 => Caption::new(
-            text!("Only the key {key} is different.", key = format::short_key(&only.key)),
-            skips,
-        ),
-        [_, ..] => Caption::new(
-            count!(line.differing_key_count, "# key is different.", "# keys are different."),
-            skips,
-        ),
-        [] if !frame.do_roots_differ() => {
-            Caption::new(text!("{a} and {b} compare the roots of this range: equal."), skips)
-        }
-        [] if level == 0 => Caption::new(
-            text!("{a} and {b} compare the roots: different."),
-            text!("So some key below them differs."),
-        ),
-        [] if level == trees.depth => {
-            Caption::new(text!("They have reached the leaves, and compare the keys there."), skips)
-        }
-        [] => Caption::new(text!("They follow the difference down, to level {level}."), skips),
+    fn of_descent(&self) -> Caption {
+        let [a, b] = self.trees.ends;
+        let deepest = self.trees.nodes.iter().rfind(|node| node.differed.is_some());
+        let headline = match deepest.map_or(0, ShownNode::level) {
+            0 => {
+                return Caption::new(
+                    text!("{a} and {b} compare the roots: different."),
+                    text!("So some key below them differs."),
+                );
+            }
+            level if level == self.trees.depth => {
+                text!("They have reached the leaves, and compare the keys there.").to_owned()
+            }
+            level => text!("They follow the difference down, to level {level}."),
+        };
+        Caption::new(headline, self.describe_skips())
     }
-}
 
-fn repaired(frame: &MerkleFrame, shown: &ExchangeFrame, line: &ExchangeSummary) -> Caption {
-    let sent: Vec<_> =
-        shown.differing_keys.iter().filter(|key| !key.deliveries.is_empty()).collect();
-    let point = match sent[..] {
-        [only] if line.differing_key_count == 1 => {
-            text!("Only the key {key} was sent.", key = format::short_key(&only.key))
+    fn describe_skips(&self) -> String {
+        let equal = self.trees.nodes.iter().filter(|node| node.differed == Some(false));
+        match equal.map(|node| node.key_counts[0]).sum::<u32>() {
+            0 => text!("They skip every subtree whose hashes are equal.").to_owned(),
+            skipped => count!(
+                skipped,
+                "Equal hashes let them skip # key of this range.",
+                "Equal hashes let them skip # keys of this range."
+            ),
         }
-        _ if sent.len() == line.differing_key_count as usize => {
-            text!("Only the {number} keys that differ were sent.", number = sent.len())
+    }
+
+    fn of_keys(
+        &self,
+        exchange: &ExchangeSummary,
+        keys: &[&DifferingKeyFrame],
+        is_over: bool,
+    ) -> Caption {
+        let key = keys.iter().find(|key| key.key == self.frame.selected_key).unwrap_or(&keys[0]);
+        let number = keys.len() as u64;
+        let detail = if is_over && keys.iter().all(|key| !key.deliveries.is_empty()) {
+            let sent = count!(
+                number,
+                "Only # key of this range was sent.",
+                "# keys of this range were sent."
+            );
+            format!("{sent} {}", self.describe_end(exchange))
+        } else {
+            count!(
+                number,
+                "Only # key of this range is different.",
+                "# keys of this range are different."
+            )
+        };
+        Caption::new(self.describe_decision(key), detail)
+    }
+
+    /// Says how two nodes decide between their versions of a key. The hashes only tell that the versions differ.
+    fn describe_decision(&self, differing: &DifferingKeyFrame) -> String {
+        let key = short_key(&differing.key);
+        match differing.winner {
+            Some(node) if differing.held_when_compared.iter().any(Vec::is_empty) => {
+                text!("Only {node} had a version of \u{201c}{key}\u{201d}.")
+            }
+            _ if self.lab.key(&differing.key).data_type().is_some() => {
+                text!("The two states of \u{201c}{key}\u{201d} are merged.")
+            }
+            Some(node) if self.lab.cluster().settings().order() == Order::LastWriteWins => {
+                text!("The timestamps show that {node} had the later \u{201c}{key}\u{201d}.")
+            }
+            Some(node) => text!("The clocks show that {node} had the newer \u{201c}{key}\u{201d}."),
+            None => text!(
+                "The clocks of \u{201c}{key}\u{201d} are concurrent: the versions stay as siblings."
+            ),
         }
-        _ => text!(
-            "{number} keys differed, and only keys that differ are sent.",
-            number = line.differing_key_count
-        ),
-    };
-    let detail = if frame.updated_level != Some(0) {
-        text!("The hashes change from the leaf up.")
-    } else if shown.bytes.sent > shown.bytes.all_versions_bytes {
-        text!("Here the hashes cost more than they save: trees pay off only with many keys.")
-    } else if frame.do_roots_differ() {
-        text!("The roots still differ, because this exchange has not delivered all keys.")
-    } else {
-        text!("Now both trees have the same root.")
-    };
-    Caption::new(point, detail)
+    }
+
+    fn describe_result(&self) -> &'static str {
+        if self.is_rippling() {
+            text!("The hashes change from the leaf up.")
+        } else if !self.frame.do_roots_differ() {
+            text!("Now both trees have the same root.")
+        } else if self.shown.deferred_key_count > 0 {
+            text!("The rate limit has delayed some keys.")
+        } else {
+            text!("The roots differ now, because the trees have changed meanwhile.")
+        }
+    }
+
+    /// Gives the result, and the reason if the trees cost more than they saved.
+    fn describe_end(&self, exchange: &ExchangeSummary) -> String {
+        let bytes = &self.shown.bytes;
+        let moral = if self.is_rippling() || bytes.sent <= bytes.all_versions_bytes {
+            return self.describe_result().to_owned();
+        } else if exchange.differing_key_count > 1
+            && 4 * u64::from(exchange.differing_key_count) > bytes.key_count
+        {
+            text!("Trees pay off only if few keys differ.")
+        } else {
+            text!("Trees pay off only with many keys.")
+        };
+        format!("{} {moral}", self.describe_result())
+    }
 }

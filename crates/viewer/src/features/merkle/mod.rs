@@ -1,4 +1,4 @@
-//! The Merkle trees view: an anti-entropy exchange that repairs a key, or the current trees of two replicas.
+//! The Merkle trees view: the present trees of two replicas, with the marks of a write or of an exchange.
 //!
 //! An *exchange* is one round of anti-entropy, in which two replicas compare their Merkle trees. They have one pair of
 //! trees for each range of the ring that they share. Levels count from 0 at the root. The playback can *follow*
@@ -6,72 +6,78 @@
 
 mod caption;
 mod lost_write;
+mod ripple;
 
 pub use crate::message::MerkleMessage;
 
 use std::rc::Rc;
 
-use ringside_lab::frame::KeyFrame;
-use ringside_lab::merkle;
-use ringside_lab::merkle::current_merkle_trees;
-use ringside_lab::merkle::exchanges;
-use ringside_lab::merkle::repairing_exchange;
-use ringside_lab::merkle::{ExchangeFrame, ExchangeSummary, TreeNode};
+use ringside_lab::merkle::{
+    self, ExchangeFrame, ExchangeSummary, ShownTrees, WriteProgress, current_merkle_trees,
+    exchanges, write_progress,
+};
+use ringside_lab::ring::Topic;
 use ringside_lab::story::Trigger;
 use ringside_lab::timeline::Landmark;
-use ringside_lab::{ClientId, Duration, Instant, Lab, NodeId, RequestId};
+use ringside_lab::{
+    ClientId, Command, Duration, EntryKind, Instant, Intervention, Lab, NodeId, RequestId,
+};
 
 use crate::features::{Feature, Snapshot, ViewFrame};
 use crate::session::{Arrival, Change, Goal, Session};
-use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
+use ripple::Ripples;
 
 /// How far ahead to search for the next step of an exchange, in virtual time.
 const SEARCH_AHEAD: Duration = Duration::from_ms(10_000);
-/// After a repair, the new hashes are animated level by level from the leaf up to the root. This is the real time that
-/// the animation takes, in milliseconds.
-const REPAIR_ANIMATION_MS: f64 = 1_600.0;
 
 /// The data that the Merkle trees view draws.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MerkleFrame {
     /// The exchange or the current trees, or `None` if no two nodes hold the same keys.
     pub exchange_frame: Option<ExchangeFrame>,
-    /// Whether the picture highlights the hashes that differ. In an exchange, it does so once the root hashes have
-    /// arrived.
-    pub is_compared: bool,
-    /// The deepest level that is shown.
-    pub deepest_level: u8,
-    /// The level up to which the animation of a repair has updated the hashes, or `None` before a repair. From this
-    /// level down to the leaves, the trees show their current hashes instead of the hashes that were compared.
-    pub updated_level: Option<u8>,
+    /// The trees as they are drawn. While a change ripples up, the hashes above it are still the earlier ones.
+    pub trees: Option<ShownTrees>,
+    /// For each tree, the level that a change has reached on its way up. It is 0 once the root has changed.
+    pub ripple_levels: [u8; 2],
+    /// For each tree, the numbers and earlier hashes of the nodes that the view has last seen change.
+    pub earlier_hashes: [Vec<(u32, u64)>; 2],
+    /// The user's write, while no exchange is shown.
+    pub write: Option<ShownWrite>,
     /// The selected key.
-    pub selected_key: Option<String>,
+    pub selected_key: String,
+    /// The pairs of that key's replicas.
+    pub pairs: Vec<[NodeId; 2]>,
     /// The exchange that the user has chosen in the details panel.
     pub chosen_exchange: Option<RequestId>,
     /// The latest exchanges, newest first.
     pub recent_exchanges: Vec<ExchangeSummary>,
 }
 
-impl MerkleFrame {
-    /// Returns the hashes to show for a tree node, one for each of the two replicas.
-    pub fn hashes(&self, node: &TreeNode) -> [u64; 2] {
-        if self.updated_level.is_some_and(|level| node.level >= level) {
-            node.hashes_now
-        } else {
-            node.hashes
-        }
-    }
+/// A write of the selected key.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ShownWrite {
+    /// Its value, or `None` for a delete.
+    pub value: Option<String>,
+    /// How far it has come towards each tree.
+    pub progress: [WriteProgress; 2],
+}
 
+impl MerkleFrame {
     /// Whether the two root hashes in the picture differ.
     pub fn do_roots_differ(&self) -> bool {
-        let root = self
-            .exchange_frame
-            .iter()
-            .flat_map(|exchange_frame| &exchange_frame.trees)
-            .find_map(|trees| trees.nodes.first());
-        root.map(|root| self.hashes(root)).is_some_and(|[one, other]| one != other)
+        self.trees.as_ref().is_some_and(|trees| trees.root().differs())
+    }
+
+    /// Whether the shown exchange has compared the roots.
+    pub fn is_compared(&self) -> bool {
+        self.trees.as_ref().is_some_and(|trees| trees.root().differed.is_some())
+    }
+
+    /// Returns the exchange that is shown.
+    pub fn exchange(&self) -> Option<&ExchangeSummary> {
+        self.exchange_frame.as_ref()?.summary.as_ref()
     }
 }
 
@@ -80,103 +86,130 @@ impl MerkleFrame {
 pub struct Merkle {
     chosen_exchange: Option<RequestId>,
     chosen_range_index: Option<usize>,
-    /// The exchange that was most recently drawn while it had not yet repaired anything, and the real time of that
-    /// drawing, in milliseconds. The repair animation starts at that time.
-    last_drawn_before_repair: Option<(RequestId, f64)>,
+    /// The pair that the user has chosen. Any other pair is given up when the view closes, so that the tile can show a difference.
+    chosen_pair: Option<[NodeId; 2]>,
+    /// The journal entry of the last `sync` command whose two nodes were made the pair.
+    last_sync: Option<u64>,
+    ripples: Ripples,
 }
 
 impl Merkle {
-    /// Chooses the trees to show, from the first of these sources that exists:
-    ///
-    /// 1. the exchange that the user, the story (a narrated run) or the playback has picked
-    /// 2. an exchange that is repairing the selected key's range
-    /// 3. the last repair, if it was about that range and no action of the user has followed it
-    /// 4. the current state of two replicas
-    fn choose_trees(
+    /// Keeps the pair while both nodes are replicas of the key, unless the user or a guide turns to an exchange of other nodes.
+    fn update_pair(&mut self, session: &mut Session) {
+        let lab = session.lab();
+        let mut pair = session.selection.pair;
+        if let Some(entry) = lab.interventions().next_back()
+            && let EntryKind::Intervention(Intervention::Sync(one, other)) = entry.kind
+            && self.last_sync.replace(entry.number) != Some(entry.number)
+        {
+            pair = Some([one, other]);
+        }
+        if let Some(followed) = session.followed_exchange() {
+            pair = exchanges(lab)
+                .iter()
+                .find(|summary| summary.id == followed)
+                .map(|summary| summary.ends)
+                .or(pair);
+        }
+        let pair = pair.map(|[one, other]| [one.min(other), one.max(other)]);
+        session.selection.pair = match lab.frame(&session.selection.focus()).key {
+            Some(key) => key.pair_to_compare(pair),
+            None => lab.cluster().preference_list(&lab.key("")).first_chunk().copied(),
+        };
+    }
+
+    /// Chooses what the trees are marked with: the exchange that the user or the story has picked, or else a current exchange
+    /// of the pair, or else nothing.
+    fn choose_frame(
         &self,
         session: &Session,
         snapshot: &Snapshot,
-        recent_exchanges: &[ExchangeSummary],
+        recent: &[ExchangeSummary],
     ) -> Option<ExchangeFrame> {
         let lab = session.lab();
-        let key = snapshot.frame.key.as_ref();
-        let is_recent =
-            |exchange: &RequestId| recent_exchanges.iter().any(|summary| summary.id == *exchange);
-        let story_exchange = exchanges_of_story(session).find(is_recent);
         let key_range = |shown: &ExchangeFrame| {
-            shown
-                .ranges
-                .iter()
-                .position(|range| key.is_some_and(|key| range.contains(key.position)))
+            let position = snapshot.frame.key.as_ref()?.position;
+            shown.ranges.iter().position(|range| range.contains(position))
         };
-        let differs_in_key_range = |shown: &ExchangeFrame| {
-            key_range(shown).filter(|index| shown.ranges[*index].roots_differ == Some(true))
+        let exchange = |id: RequestId, range: Option<usize>| {
+            merkle::exchange(lab, id, range)
+                .filter(|shown| shown.depth == snapshot.frame.settings.anti_entropy.depth)
         };
-        if let Some(exchange) = self.chosen_exchange.filter(is_recent).or(story_exchange) {
-            let range = self
-                .chosen_range_index
-                .or_else(|| differs_in_key_range(&exchange_trees(lab, exchange, None)?));
-            return exchange_trees(lab, exchange, range);
+        let mut picked = self.chosen_exchange.into_iter().chain(exchanges_of_story(session));
+        if let Some((id, shown)) = picked.find_map(|id| Some((id, exchange(id, None)?))) {
+            let is_quiet = shown.ranges.iter().all(|range| range.roots_differ != Some(true));
+            let range = key_range(&shown)
+                .filter(|index| is_quiet || shown.ranges[*index].roots_differ == Some(true));
+            return exchange(id, self.chosen_range_index.or(range));
         }
-        // If the key's replicas disagree, show their current trees instead of a past repair. That applies only while no
-        // client is active, because otherwise the disagreement may just be a write in flight.
-        let are_clients_idle = !lab.workload().on
-            && lab.in_flight().all(|message| !ClientId::of(message.request).is_user());
-        let has_lasting_difference = are_clients_idle && key.is_some_and(|key| !key.agreed);
-        let is_replica = |node: &NodeId| {
-            key.iter().flat_map(|key| &key.replicas).any(|replica| replica.node == *node)
-        };
-        let is_current = |summary: &&ExchangeSummary| {
-            let precedes_action =
-                summary.ended.is_some_and(|(at, _)| Some(at) < snapshot.action_at);
-            !precedes_action && summary.ends.iter().all(is_replica)
-        };
-        let last_repair = || {
-            let summary = recent_exchanges
-                .iter()
-                .find(|summary| summary.has_repaired && !has_lasting_difference)
-                .filter(is_current)?;
-            exchange_trees(lab, summary.id, None)
-                .filter(|shown| differs_in_key_range(shown).is_some())
-        };
-        let running = session
-            .followed_exchange()
-            .filter(is_recent)
-            .or_else(|| repairing_exchange(lab, &session.selection.key));
-        let shown = running
-            .and_then(|exchange| exchange_trees(lab, exchange, None))
-            .filter(|shown| key_range(shown).is_some())
-            .or_else(last_repair)
-            .or_else(|| current_trees(lab, key, None))?;
-        let range = self.chosen_range_index.or(key_range(&shown));
-        match &shown.summary {
-            _ if shown.trees.as_ref().map(|trees| trees.index) == range => Some(shown),
-            Some(summary) => exchange_trees(lab, summary.id, range),
-            None => current_trees(lab, key, range),
-        }
+        let pair = session.selection.pair?;
+        let current =
+            session.followed_exchange().or_else(|| current_exchange(session, pair, recent));
+        let marked = current.and_then(|id| {
+            exchange(id, Some(self.chosen_range_index.or(key_range(&exchange(id, None)?))?))
+        });
+        marked.or_else(|| {
+            let shown = current_merkle_trees(lab, pair, self.chosen_range_index)?;
+            let range = self.chosen_range_index.or(key_range(&shown));
+            if shown.trees.as_ref().map(|trees| trees.index) == range {
+                Some(shown)
+            } else {
+                current_merkle_trees(lab, pair, range)
+            }
+        })
     }
+}
 
-    /// Advances the animation of a repair, and returns the value for `MerkleFrame::updated_level`. While the run is
-    /// paused, or if the view did not show the exchange before its repair, the animation is already complete.
-    fn advance_repair_animation(
-        &mut self,
-        session: &Session,
-        exchange_frame: &ExchangeFrame,
-    ) -> Option<u8> {
-        let summary = exchange_frame.summary.as_ref()?;
-        if !summary.has_repaired {
-            self.last_drawn_before_repair = Some((summary.id, session.now_ms()));
-            return None;
+/// Returns the pair's exchange since the last action, preferring one that repaired something. Traffic soon outdates an exchange.
+fn current_exchange(
+    session: &Session,
+    pair: [NodeId; 2],
+    recent: &[ExchangeSummary],
+) -> Option<RequestId> {
+    let lab = session.lab();
+    let last_change = lab.interventions().next_back().map(|entry| entry.at);
+    let last_request = session.selected_operation().map(|operation| operation.invoked);
+    let last_action = lab.commands().last().map(|(at, _)| *at).max(last_change).max(last_request);
+    let is_current = |summary: &&ExchangeSummary| {
+        // An exchange that is not slowed down would only flash.
+        if lab.is_under_way(summary.id) {
+            return !session.is_playing()
+                || !session.speed.is_automatic
+                || session.guide.is_in_control()
+                || session.guide.example().is_some();
         }
-        let animation_start = self
-            .last_drawn_before_repair
-            .filter(|(exchange, _)| *exchange == summary.id && session.is_playing());
-        let progress = animation_start
-            .map_or(1.0, |(_, at_ms)| (session.now_ms() - at_ms) / REPAIR_ANIMATION_MS);
-        Some(
-            exchange_frame.depth.saturating_sub((progress * f64::from(exchange_frame.depth)) as u8),
-        )
+        Some(summary.began_at) >= last_action && !lab.workload().on
+    };
+    let of_pair =
+        recent.iter().filter(|summary| pair.iter().all(|node| summary.ends.contains(node)));
+    of_pair.filter(is_current).min_by_key(|summary| !summary.has_repaired).map(|summary| summary.id)
+}
+
+/// Begins an exchange between the two shown nodes, and plays it.
+fn compare(session: &mut Session, [one, other]: [NodeId; 2]) {
+    if session.execute_user_command(Command::Sync(one, other)).is_ok()
+        && let Some(begun) =
+            exchanges(session.lab()).iter().find(|summary| summary.ends == [one, other])
+    {
+        session.follow_exchange(begun.id);
+        session.set_playing(true);
     }
+}
+
+fn shown_write(lab: &Lab, snapshot: &Snapshot, trees: &ShownTrees) -> Option<ShownWrite> {
+    let write =
+        snapshot.frame.operation.as_ref().filter(|write| {
+            ClientId::of(write.request).is_user() && trees.selected_leaf.is_some()
+        })?;
+    let [one, other] = trees.ends.map(|end| write_progress(lab, write.request, end));
+    Some(ShownWrite { value: write.value.clone(), progress: [one?, other?] })
+}
+
+fn replica_pairs(snapshot: &Snapshot) -> Vec<[NodeId; 2]> {
+    let replicas =
+        snapshot.frame.key.iter().flat_map(|key| &key.replicas).map(|replica| replica.node);
+    let pairs = replicas.clone().flat_map(|one| replicas.clone().map(move |other| [one, other]));
+    pairs.filter(|[one, other]| one < other).collect()
 }
 
 impl Feature for Merkle {
@@ -190,7 +223,27 @@ impl Feature for Merkle {
                 return self.chosen_exchange = exchange;
             }
             MerkleMessage::ChooseRange(range) => return self.chosen_range_index = Some(range),
-            MerkleMessage::LoseWrite => return lost_write::lose_write(session),
+            MerkleMessage::ChoosePair(pair) => {
+                *self =
+                    Self { chosen_pair: Some(pair), last_sync: self.last_sync, ..Self::default() };
+                session.selection.pair = Some(pair);
+                return session.unfollow_exchange();
+            }
+            MerkleMessage::Compare
+            | MerkleMessage::LoseWrite
+            | MerkleMessage::AddKeysAndLoseWrite => {
+                self.chosen_exchange = None;
+                self.update_pair(session);
+                return match (message, session.selection.pair) {
+                    (_, None) => {}
+                    (MerkleMessage::Compare, Some(pair)) => compare(session, pair),
+                    (_, Some(pair)) => lost_write::lose_write(
+                        session,
+                        pair,
+                        matches!(message, MerkleMessage::AddKeysAndLoseWrite),
+                    ),
+                };
+            }
             MerkleMessage::StepForward(exchange) => (
                 exchange,
                 Goal::NextLandmark(
@@ -215,8 +268,9 @@ impl Feature for Merkle {
     }
 
     fn on_change(&mut self, _session: &mut Session, change: Change) {
+        self.ripples = Ripples::default();
         if change != Change::Seek {
-            *self = Self::default();
+            *self = Self { chosen_pair: self.chosen_pair, ..Self::default() };
         }
     }
 
@@ -224,6 +278,12 @@ impl Feature for Merkle {
         if !session.shows_details() {
             self.chosen_exchange = None;
             self.chosen_range_index = None;
+        }
+        if session.layout.view == ViewKind::Merkle {
+            self.update_pair(session);
+        } else {
+            session.selection.pair.take_if(|pair| Some(*pair) != self.chosen_pair);
+            self.ripples = Ripples::default();
         }
         // Stop following an exchange that has ended. The exception is when this view is open and the speed is
         // automatic: the playback then shows the exchange's result first, and stops following it afterwards.
@@ -241,33 +301,35 @@ impl Feature for Merkle {
         if session.layout.view != ViewKind::Merkle {
             return;
         }
-        let recent_exchanges = exchanges(session.lab());
-        let key = snapshot.frame.key.as_ref();
-        let anti_entropy = snapshot.frame.settings.anti_entropy;
-        let shown_frame = self.choose_trees(session, snapshot, &recent_exchanges);
-        let summary =
-            shown_frame.as_ref().and_then(|exchange_frame| exchange_frame.summary.as_ref());
-        let is_news = |at: &mut Instant| {
-            summary.is_some_and(|summary| summary.began_at >= *at || self.chosen_exchange.is_some())
-        };
-        snapshot.action_at.take_if(is_news);
-        let is_compared = shown_frame
-            .iter()
-            .flat_map(|exchange_frame| &exchange_frame.ranges)
-            .any(|range| range.roots_differ.is_some());
-        let frame = MerkleFrame {
-            is_compared,
-            // If anti-entropy is on but no exchange is shown yet, show only the roots. Otherwise show all levels.
-            deepest_level: if summary.is_none() && anti_entropy.on { 0 } else { u8::MAX },
-            updated_level: shown_frame
+        let lab = session.lab();
+        let recent_exchanges = exchanges(lab);
+        let exchange_frame = self.choose_frame(session, snapshot, &recent_exchanges);
+        let selected_key = session.selection.key.clone();
+        let mut frame = MerkleFrame {
+            trees: exchange_frame
                 .as_ref()
-                .and_then(|exchange_frame| self.advance_repair_animation(session, exchange_frame)),
-            selected_key: key.map(|key| key.key.clone()),
+                .and_then(|shown| ShownTrees::new(lab, shown, &selected_key)),
+            ripple_levels: [0; 2],
+            earlier_hashes: Default::default(),
+            write: None,
+            selected_key,
+            pairs: replica_pairs(snapshot),
             chosen_exchange: self.chosen_exchange,
-            exchange_frame: shown_frame,
+            exchange_frame,
             recent_exchanges,
         };
-        snapshot.caption = caption::caption(&frame, session.lab());
+        if let Some(exchange) = frame.exchange() {
+            let is_news =
+                |at: &mut Instant| exchange.began_at >= *at || self.chosen_exchange.is_some();
+            snapshot.action_at.take_if(is_news);
+        } else if matches!(snapshot.ring.topic, Topic::Repair(_)) {
+            // Another node or mechanism changes the trees, and the ring's caption says which.
+            snapshot.action_at = Some(lab.now());
+        } else {
+            frame.write = frame.trees.as_ref().and_then(|trees| shown_write(lab, snapshot, trees));
+        }
+        self.ripples.apply(session, &mut frame);
+        snapshot.caption = caption::caption(&frame, lab, snapshot.frame.key.as_ref());
         snapshot.add_offers(session, offers(&frame, session.lab()));
         snapshot.view_frame = ViewFrame::Merkle(Rc::new(frame));
     }
@@ -288,62 +350,31 @@ fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
     exchange_steps.filter_map(|step| step.request)
 }
 
-/// Returns the trees of an exchange. Until the exchange's root hashes have arrived, each tree consists only of its
-/// current root.
-fn exchange_trees(
-    lab: &Lab,
-    exchange: RequestId,
-    range_index: Option<usize>,
-) -> Option<ExchangeFrame> {
-    let mut exchange_frame = merkle::exchange(lab, exchange, range_index)?;
-    if exchange_frame.trees.as_ref().is_none_or(|trees| trees.nodes.is_empty()) {
-        // `ends` holds the two replicas of the exchange.
-        exchange_frame.trees = current_merkle_trees(lab, exchange_frame.ends, range_index)
-            .and_then(|current| current.trees);
-        if let Some(trees) = &mut exchange_frame.trees {
-            trees.other_nodes.extend(trees.nodes.drain(1..));
-        }
-    }
-    Some(exchange_frame)
-}
-
-/// Returns the current trees of two replicas of a key, preferring two replicas that disagree on the key.
-fn current_trees(
-    lab: &Lab,
-    key: Option<&KeyFrame>,
-    range_index: Option<usize>,
-) -> Option<ExchangeFrame> {
-    let replica_pair = if let Some(key) = key {
-        key.pair_to_compare()?
-    } else {
-        // No key is selected, so take the first two replicas of position 0 on the ring.
-        let cluster = lab.cluster();
-        *cluster.ring().preference_list(0, cluster.quorum().n()).first_chunk()?
-    };
-    current_merkle_trees(lab, replica_pair, range_index)
-}
-
 fn end_that_is_down(exchange: &ExchangeFrame, lab: &Lab) -> Option<NodeId> {
     exchange.ends.into_iter().find(|end| lab.cluster().node(*end).is_some_and(|view| !view.up))
 }
 
-/// Lists the actions that the caption suggests. It suggests none while an exchange is running or about to repair a
-/// difference.
+/// Lists the actions that the caption suggests. It suggests none while an exchange or a write is on its way.
 fn offers(frame: &MerkleFrame, lab: &Lab) -> Vec<Offer> {
-    let Some(exchange_frame) = &frame.exchange_frame else { return Vec::new() };
-    let is_anti_entropy_on = Mechanism::AntiEntropy.is_on(lab.cluster().settings());
+    let Some(shown) = &frame.exchange_frame else { return Vec::new() };
+    let is_writing =
+        frame.write.as_ref().is_some_and(|write| write.progress.contains(&WriteProgress::Coming));
     let lose_write =
         if lost_write::lacks_keys(lab) { Offer::AddKeysAndLoseWrite } else { Offer::LoseWrite };
-    match &exchange_frame.summary {
-        Some(summary) if lab.is_under_way(summary.id) => Vec::new(),
-        _ if !lab.cluster().cuts().is_empty() => vec![Offer::Heal],
-        None if let Some(node) = end_that_is_down(exchange_frame, lab) => {
-            vec![Offer::Restart(node)]
+    let is_cut = !lab.cluster().cuts().is_empty();
+    match frame.exchange() {
+        Some(exchange) if lab.is_under_way(exchange.id) => Vec::new(),
+        _ if is_writing => Vec::new(),
+        _ if let Some(node) = end_that_is_down(shown, lab) => vec![Offer::Restart(node)],
+        Some(_) if is_cut => vec![Offer::Heal],
+        None if is_cut => vec![Offer::CompareTrees, Offer::Heal],
+        _ if frame.do_roots_differ() && frame.write.is_some() => vec![Offer::CompareTrees],
+        _ if frame.do_roots_differ() => vec![Offer::CompareTrees, lose_write],
+        Some(exchange) if exchange.has_repaired => vec![lose_write, Offer::CompareTrees],
+        _ => {
+            let mut offers = vec![Offer::LoseWrite, lose_write, Offer::CompareTrees];
+            offers.dedup();
+            offers
         }
-        None if frame.do_roots_differ() && is_anti_entropy_on => Vec::new(),
-        None if frame.do_roots_differ() => {
-            vec![Offer::SwitchOn(Mechanism::AntiEntropy), lose_write]
-        }
-        _ => vec![lose_write],
     }
 }

@@ -1,163 +1,127 @@
-//! The layout of a Merkle tree: the root on top, and at most two open paths down to the keys that differ.
-//! A small tree is drawn whole.
+//! The layout of a Merkle tree. A small tree is drawn whole. Of a larger tree, the top levels are drawn, and below them at most
+//! two open paths: those of an exchange, or else the path of the selected key.
 
-use ringside_lab::merkle::{TreeNode, TreesFrame};
+use ringside_lab::merkle::{SMALL_TREE_DEPTH, ShownNode, ShownTrees};
 
 use crate::pictures::Point;
 
 /// The size of the box of a hash.
-pub(super) const BOX_WIDTH: f64 = 58.0;
-pub(super) const BOX_HEIGHT: f64 = 30.0;
-/// The most paths that are open.
-const MAX_PATHS: usize = 2;
+pub(super) const BOX_WIDTH: f64 = 40.0;
+pub(super) const BOX_HEIGHT: f64 = 26.0;
+/// The deepest level of a large tree that is drawn whole.
+const TOP_DEPTH: u8 = 2;
+/// The height of a row in these levels, and of a row below them, which also holds a closed subtree and its count.
+const TOP_ROW_HEIGHT: f64 = 42.0;
+const PATH_ROW_HEIGHT: f64 = 66.0;
+const MAX_ROW_HEIGHT: f64 = 105.0;
+/// The distance between two siblings on an open path.
+const SIBLING_DISTANCE: f64 = 84.0;
 /// The least width in which a path can go on.
-const LEAST_LANE: f64 = 2.0 * BOX_WIDTH + 30.0;
-
-/// What is drawn below a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Below {
-    /// Its children.
-    Children,
-    /// A closed subtree that is equal at both ends.
-    Equal,
-    /// A subtree that the exchange has not reached yet.
-    Unreached,
-    /// A closed subtree that differs.
-    Different,
-    /// The keys of a leaf that differs.
-    Keys,
-    /// The keys of any other leaf, in a tree that is drawn whole.
-    OtherKeys,
-}
+const LEAST_LANE: f64 = 2.0 * SIBLING_DISTANCE;
 
 /// A node with its place. The place is measured from the root.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Placed {
-    pub(super) node: TreeNode,
+pub(super) struct Placed<'trees> {
+    pub(super) node: &'trees ShownNode,
     pub(super) at: Point,
-    /// The place of the ancestor that it is joined to, with the number of levels between them that are folded away.
-    pub(super) parent: Option<(Point, u8)>,
-    pub(super) below: Below,
-    /// Whether the exchange has come to this node.
-    pub(super) is_reached: bool,
+    /// The index of the nearest ancestor that is drawn. Levels in between are folded away.
+    pub(super) parent: Option<usize>,
 }
 
-/// The room of a tree.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Room {
-    pub(super) width: f64,
-    /// The number of rows. The last one has the deepest level that was compared.
-    pub(super) rows: u8,
-    pub(super) row_height: f64,
-}
+/// Places the nodes within a width and a height, each after its parent.
+pub(super) fn place_nodes(
+    trees: &ShownTrees,
+    is_exchange: bool,
+    width: f64,
+    height: f64,
+) -> Vec<Placed<'_>> {
+    let whole_depth = if trees.depth <= SMALL_TREE_DEPTH { trees.depth } else { TOP_DEPTH };
+    let fitting_rows = ((height - f64::from(TOP_DEPTH) * TOP_ROW_HEIGHT) / PATH_ROW_HEIGHT) as u8;
+    let path_rows = fitting_rows.max(1).min(trees.depth - whole_depth);
+    let top_height = height - f64::from(path_rows) * PATH_ROW_HEIGHT;
+    let row_height =
+        (top_height / f64::from(whole_depth.max(1))).clamp(BOX_HEIGHT + 4.0, MAX_ROW_HEIGHT);
+    let top = trees.nodes.iter().take_while(|node| node.level() <= whole_depth);
+    let mut placed: Vec<Placed<'_>> = top
+        .map(|node| {
+            let share = (f64::from(node.number) + 0.5) / f64::from(1_u32 << node.level()) - 1.5;
+            let at = Point::new(share * width, f64::from(node.level()) * row_height);
+            Placed { node, at, parent: (node.number as usize / 2).checked_sub(1) }
+        })
+        .collect();
 
-/// Places the compared nodes down to a level, each before its children.
-pub(super) fn place_nodes(trees: &TreesFrame, deepest: u8, room: Room) -> Vec<Placed> {
-    let mut layout = TreeLayout { trees, deepest, room, paths: 1, placed: Vec::new() };
-    if let Some(root) = trees.nodes.first() {
-        let lane = [-room.width / 2.0, room.width / 2.0];
-        layout.add(*root, Point::default(), None, Some(lane));
+    let paths = Paths { trees, is_exchange };
+    let mut open: Vec<usize> = (placed.len() / 2..placed.len())
+        .filter(|index| paths.children(placed[*index].node).is_some())
+        .collect();
+    while open.len() > if width >= 2.0 * LEAST_LANE { 2 } else { 1 } {
+        let closed = open.iter().rposition(|index| !paths.is_selected(placed[*index].node));
+        open.remove(closed.expect("only one path leads to the selected key"));
     }
-    layout.placed
+    let lane_width = width / open.len() as f64;
+    for (lane, first) in open.into_iter().enumerate() {
+        let middle = (lane as f64 + 0.5) * lane_width - width / 2.0;
+        let leeway = (lane_width - LEAST_LANE).max(0.0) / 2.0;
+        paths.descend(&mut placed, first, path_rows, [middle - leeway, middle + leeway]);
+    }
+    placed
 }
 
-/// Places all nodes of a small tree, the root first. The exchange has reached the compared nodes down to `deepest`.
-pub(super) fn place_whole_tree(trees: &TreesFrame, deepest: u8, room: Room) -> Vec<Placed> {
-    let position = |number: u32| {
-        let level = number.ilog2();
-        let share = (f64::from(number) + 0.5) / f64::from(1_u32 << level) - 1.5;
-        Point::new(share * room.width, f64::from(level) * room.row_height)
-    };
-    let place = |node: &TreeNode| {
-        let is_reached = node.level <= deepest && trees.nodes.contains(node);
-        let below = match node.level {
-            level if level < trees.depth => Below::Children,
-            _ if is_reached && node.differs() => Below::Keys,
-            _ => Below::OtherKeys,
+struct Paths<'trees> {
+    trees: &'trees ShownTrees,
+    is_exchange: bool,
+}
+
+impl<'trees> Paths<'trees> {
+    fn is_selected(&self, node: &ShownNode) -> bool {
+        self.trees.selected_leaf.is_some_and(|leaf| node.leads_to(leaf))
+    }
+
+    /// Returns the children of a node that is on an open path.
+    fn children(&self, parent: &ShownNode) -> Option<[&'trees ShownNode; 2]> {
+        let children =
+            [self.trees.node(2 * parent.number)?, self.trees.node(2 * parent.number + 1)?];
+        let is_open = if self.is_exchange {
+            children[0].differed.is_some()
+        } else {
+            self.is_selected(parent)
         };
-        let parent = (node.level > 0).then(|| (position(node.number / 2), 0));
-        Placed { node: *node, at: position(node.number), parent, below, is_reached }
-    };
-    trees.nodes.iter().chain(&trees.other_nodes).map(place).collect()
-}
-
-struct TreeLayout<'frame> {
-    trees: &'frame TreesFrame,
-    deepest: u8,
-    room: Room,
-    /// The number of open paths.
-    paths: usize,
-    placed: Vec<Placed>,
-}
-
-impl TreeLayout<'_> {
-    fn children(&self, parent: TreeNode) -> Option<[TreeNode; 2]> {
-        let find = |number| self.trees.nodes.iter().find(|node| node.number == number).copied();
-        let children = [find(2 * parent.number)?, find(2 * parent.number + 1)?];
-        (parent.level < self.deepest).then_some(children)
+        is_open.then_some(children)
     }
 
-    /// Adds a node. If it is on an open path, `lane` has the left and the right edge for its subtree.
-    fn add(
-        &mut self,
-        node: TreeNode,
-        at: Point,
-        parent: Option<(Point, u8)>,
-        lane: Option<[f64; 2]>,
-    ) {
-        let open = lane.zip(self.children(node));
-        let below = match lane {
-            _ if !node.differs() => Below::Equal,
-            _ if open.is_some() => Below::Children,
-            Some(_) if node.level == self.trees.depth => Below::Keys,
-            Some(_) => Below::Unreached,
-            None => Below::Different,
-        };
-        self.placed.push(Placed { node, at, parent, below, is_reached: true });
-        let Some((lane, mut children)) = open else { return };
-        let mut folded = 0;
-        if node.level + 2 >= self.room.rows {
-            let next = |children: [TreeNode; 2]| {
-                self.children(children.into_iter().find(TreeNode::differs)?)
-            };
-            while let Some(deeper) = next(children) {
-                children = deeper;
-                folded += 1;
-            }
-        }
-        let positions = self.child_positions(children, at.x, lane);
-        for (child, (x, lane)) in children.into_iter().zip(positions) {
-            self.add(child, Point::new(x, at.y + self.room.row_height), Some((at, folded)), lane);
-        }
+    /// Returns the side of the sibling through which a path goes on, and that sibling's children.
+    fn next(&self, siblings: [&ShownNode; 2]) -> Option<(usize, [&'trees ShownNode; 2])> {
+        let open = (0..2).filter_map(|side| Some((side, self.children(siblings[side])?)));
+        open.min_by_key(|(side, _)| !self.is_selected(siblings[*side]))
     }
 
-    /// Returns where two children stand, each with its lane if its path is open.
-    fn child_positions(
-        &mut self,
-        children: [TreeNode; 2],
-        x: f64,
+    /// Places a path below `parent`. Its last row has the deepest open level. The middle of each row stays within `lane`.
+    fn descend(
+        &self,
+        placed: &mut Vec<Placed<'trees>>,
+        mut parent: usize,
+        rows: u8,
         lane: [f64; 2],
-    ) -> [(f64, Option<[f64; 2]>); 2] {
-        let [left, right] = lane;
-        let middle = f64::midpoint(left, right);
-        if children.iter().all(TreeNode::differs)
-            && self.paths < MAX_PATHS
-            && middle - left >= LEAST_LANE
-        {
-            self.paths += 1;
-            return [[left, middle], [middle, right]]
-                .map(|half| (f64::midpoint(half[0], half[1]), Some(half)));
+    ) {
+        let Some(mut siblings) = self.children(placed[parent].node) else { return };
+        for row in 1..=rows {
+            while row == rows
+                && let Some((_, deeper)) = self.next(siblings)
+            {
+                siblings = deeper;
+            }
+            let above = placed[parent].at;
+            let middle = Point::new(above.x.clamp(lane[0], lane[1]), above.y + PATH_ROW_HEIGHT);
+            for (node, share) in siblings.into_iter().zip([-0.5, 0.5]) {
+                placed.push(Placed {
+                    node,
+                    at: middle.moved(share * SIBLING_DISTANCE, 0.0),
+                    parent: Some(parent),
+                });
+            }
+            let Some((side, children)) = self.next(siblings) else { return };
+            parent = placed.len() - 2 + side;
+            siblings = children;
         }
-        let open = children.iter().position(TreeNode::differs);
-        let apart = (right - left - BOX_WIDTH - 14.0).min(124.0);
-        // The open path stays nearer to the middle than its closed sibling.
-        let share = match open {
-            Some(0) => 0.35,
-            Some(_) => 0.65,
-            None => 0.5,
-        };
-        let margin = BOX_WIDTH / 2.0 + 7.0;
-        let first = (x - share * apart).min(right - margin - apart).max(left + margin);
-        [0, 1].map(|side| (first + side as f64 * apart, (open == Some(side)).then_some(lane)))
     }
 }

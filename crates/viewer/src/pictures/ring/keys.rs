@@ -11,7 +11,7 @@ use crate::pictures::{Point, svg_point};
 
 const DOT_RADIUS: f64 = 4.0;
 /// With more dots than this, none has its name beside it.
-const MAX_NAMED_KEYS: usize = 8;
+const MAX_NAMED_KEYS: usize = 16;
 /// The distance by which the key's label may move before it tries the inside of the ring.
 const NEAR: f64 = 70.0;
 const LABEL_HEIGHT: f64 = 24.0;
@@ -92,7 +92,12 @@ impl RingPicture<'_> {
         {
             return;
         }
-        for dot in self.layout.key_dots.clone() {
+        let dots = self.layout.key_dots.clone();
+        // A name among dots that stand close together would not tell which dot it means.
+        let stands_alone = |dot: &&KeyDot| {
+            dots.iter().filter(|other| other.at.distance(dot.at) < LABEL_HEIGHT).count() == 1
+        };
+        for dot in dots.iter().filter(stands_alone) {
             let at = dot.at.stepped(self.layout.ring.centre, 22.0);
             self.label_near(Text::note(at, TextStyle::Note.fit(&dot.key, 70.0)), 24.0);
         }

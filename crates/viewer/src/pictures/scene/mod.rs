@@ -224,23 +224,6 @@ impl Scene {
         }
     }
 
-    /// Adds the icon for a message's contents, unless the icon would cover something.
-    pub(crate) fn try_message_icon(
-        &mut self,
-        marks: &ValueMarks,
-        contents: &Contents,
-        centre: Point,
-    ) {
-        const SIZE: f64 = 22.0;
-        let area = Rect::square(centre, SIZE);
-        if self.is_free(area) {
-            if !matches!(contents, Contents::Value(_) | Contents::Siblings(..)) {
-                self.rect(Paint::Sign, area, SIZE / 2.0);
-            }
-            self.contents(marks, contents, centre, SIZE);
-        }
-    }
-
     /// Adds the marks of a message's values, or the symbol for its other contents. `size` is the width of one mark.
     pub(crate) fn contents(
         &mut self,

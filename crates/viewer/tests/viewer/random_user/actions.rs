@@ -239,7 +239,7 @@ fn views() -> BoxedStrategy<Action> {
             VersionsMessage::Replace(Some("merged".to_owned())).into(),
             VersionsMessage::Merge.into(),
             VersionsMessage::MakeConflict.into(),
-            MerkleMessage::LoseWrite.into(),
+            MerkleMessage::LoseWrite.into(),MerkleMessage::AddKeysAndLoseWrite.into(), MerkleMessage::Compare.into(), MerkleMessage::ChoosePair([NodeId(1), NodeId(2)]).into(),
             GossipViewMessage::SetSubject(NodeId(1)).into(),
             TwinsMessage::Compare(CompareWith::Setting(TwinSetting::W(1))).into(),
             TwinsMessage::Compare(CompareWith::Run(1)).into(),

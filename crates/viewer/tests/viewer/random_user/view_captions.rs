@@ -2,7 +2,7 @@
 //! beside the caption, or in the cluster.
 
 use ringside_lab::format::{moment, percent};
-use ringside_lab::merkle::ExchangeFrame;
+use ringside_lab::merkle::{ExchangeEnding, ExchangeFrame, ShownNode, ShownTrees};
 use ringside_lab::slo::Standing;
 use ringside_lab::versions::{ClockEntry, Lineage, LineageVersion, WriteOutcome};
 use ringside_viewer::features::gossip::{GossipFrame, Opinion};
@@ -261,59 +261,87 @@ fn of_ranges(text: &str, frame: &RangesFrame, snapshot: &Snapshot) -> Option<boo
 }
 
 fn of_merkle(text: &str, frame: &MerkleFrame, snapshot: &Snapshot) -> Option<bool> {
-    let Some(shown @ ExchangeFrame { trees: Some(_), .. }) = &frame.exchange_frame else {
+    let (Some(shown), Some(trees)) = (&frame.exchange_frame, &frame.trees) else {
         return text.starts_with("No two nodes").then_some(true);
     };
-    let are_ends = |named: [&str; 2]| named == shown.ends.map(|node| node.to_string());
+    let are_ends =
+        |named: [&str; 2]| trees.ends.iter().all(|node| named.contains(&node.to_string().as_str()));
+    let has_write = |name: &str| {
+        let write = snapshot.frame.operation.as_ref()?;
+        let replica = snapshot
+            .frame
+            .key
+            .as_ref()?
+            .replicas
+            .iter()
+            .find(|replica| replica.node.to_string() == name)?;
+        Some(
+            write.operation.is_update()
+                || replica.versions.iter().any(|version| version.value == write.value),
+        )
+    };
     Some(
         if let Some(ends) = parts(text, "* and * each hash the keys of a range into a Merkle tree.")
         {
             are_ends(ends)
         } else if let Some(ends) = parts(text, "The Merkle trees of * and * have different roots.")
-            .or(parts(text, "* and * compare the roots: different."))
         {
             are_ends(ends) && frame.do_roots_differ()
-        } else if let Some(ends) = parts(text, "* and * compare the roots of this range: equal.") {
-            are_ends(ends) && !frame.do_roots_differ()
-        } else if text.starts_with("The roots are equal") || text.ends_with("have the same root.") {
+        } else if let Some(ends) = parts(text, "* and * compare the roots: different.") {
+            are_ends(ends) && trees.root().differed == Some(true)
+        } else if let Some(ends) = parts(text, "* and * found the roots equal.") {
+            are_ends(ends) && trees.root().differed == Some(false)
+        } else if text.starts_with("One leaf of each tree") {
+            trees.ends.iter().all(|node| has_write(&node.to_string()) == Some(true))
+        } else if let Some([node]) =
+            parts(text, "One leaf of * has changed, and each hash above it.")
+        {
+            has_write(node)?
+        } else if text.ends_with("from the leaf up.") {
+            frame.ripple_levels != [0; 2]
+        } else if text.starts_with("The roots are equal") || text.contains("have the same root.") {
             !frame.do_roots_differ()
-        } else if text.starts_with("The roots still differ") {
+        } else if text.contains("The roots differ ") {
             frame.do_roots_differ()
         } else if text.starts_with("Anti-entropy is off") {
             !snapshot.frame.settings.anti_entropy.on
-        } else if let Some(ends) =
-            parts(text, "Anti-entropy: * sends * the root of each Merkle tree.")
-        {
-            are_ends(ends) && !frame.is_compared
+        } else if let Some(ends) = parts(text, "* sends * the root of its tree.") {
+            are_ends(ends) && !frame.is_compared()
         } else {
-            return of_exchange(text, shown);
+            return of_exchange(text, shown, trees);
         },
     )
 }
 
-fn of_exchange(text: &str, shown: &ExchangeFrame) -> Option<bool> {
+fn of_exchange(text: &str, shown: &ExchangeFrame, trees: &ShownTrees) -> Option<bool> {
     let summary = shown.summary.as_ref()?;
-    let is_count = |number: &str| number.parse() == Ok(summary.differing_key_count);
-    let deepest = shown.trees.as_ref()?.nodes.iter().map(|node| node.level).max()?;
-    Some(if text.ends_with("found no key that differs.") {
-        shown.differing_keys.is_empty() && summary.ended.is_some()
-    } else if text.ends_with("was interrupted.") {
-        summary.ended.is_some() && !summary.has_repaired
-    } else if let Some([key]) =
-        parts(text, "Only the key * is different.").or(parts(text, "Only the key * was sent."))
+    let key_count = shown.ranges[shown.trees.as_ref()?.index].differing_key_count;
+    let deepest =
+        trees.nodes.iter().filter(|node| node.differed.is_some()).map(ShownNode::level).max();
+    let key = |name: &str| shown.differing_keys.iter().find(|key| is_named(name, &key.key));
+    Some(if text.ends_with("no key had to be sent.") {
+        key_count == 0 && summary.ended.is_some()
+    } else if text.ends_with("has failed.") {
+        shown.lost_message().is_some() || summary.ended?.1 != ExchangeEnding::Complete
+    } else if let Some([node, _, name]) = parts(text, "* had * \u{201c}*\u{201d}.") {
+        node.ends_with(&key(name)?.winner?.to_string())
+    } else if let Some([name, _]) = parts(text, "The clocks of \u{201c}*\u{201d} are concurrent*") {
+        key(name)?.winner.is_none()
+    } else if let Some([name]) = parts(text, "The two states of \u{201c}*\u{201d} are merged.") {
+        key(name).is_some()
+    } else if let Some([number, _]) =
+        parts(text, "Only * key of this range *").or(parts(text, "* keys of this range *"))
     {
-        matches!(&shown.differing_keys[..], [only] if is_named(key, &only.key))
-    } else if let Some([number]) = parts(text, "Only the * keys that differ were sent.") {
-        is_count(number) && shown.differing_keys.iter().all(|key| !key.deliveries.is_empty())
-    } else if let Some([number]) = parts(text, "* keys are different.")
-        .or(parts(text, "* keys differed, and only keys that differ are sent."))
+        number.parse() == Ok(key_count)
+    } else if let Some([number]) =
+        parts(text, "They found * keys that differ, in all their ranges.")
     {
-        is_count(number)
+        number.parse() == Ok(summary.differing_key_count)
     } else if text.starts_with("They have reached the leaves") {
-        deepest == shown.depth
+        deepest == Some(shown.depth)
     } else {
         let [level] = parts(text, "They follow the difference down, to level *.")?;
-        level.parse() == Ok(deepest)
+        level.parse().ok() == deepest
     })
 }
 
