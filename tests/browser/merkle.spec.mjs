@@ -7,9 +7,11 @@ test('a lost write is found level by level, and the details have the key and the
   const ringside = await Ringside.open(page);
   await page.keyboard.press('h');
   await ringside.click('Add 200 keys and lose a write');
+  await runUntilText(ringside.sentence, 'missed the write');
+  await ringside.click('Compare the trees');
   await runUntilText(ringside.sentence, 'Now both trees have the same root.', { timeout: 90_000 });
   await ringside.pause();
-  await expect(ringside.picture).toHaveAccessibleName(/Level 0: both have \w{4}.*This leaf has the key/);
+  await expect(ringside.picture).toHaveAccessibleName(/Level 0: both have \w{3}.*This leaf has the key/);
 
   // The clock stands still, so the replay is paused at the very beginning of the exchange.
   await ringside.click('Watch again');
@@ -20,7 +22,7 @@ test('a lost write is found level by level, and the details have the key and the
   }
   await ringside.click('Previous');
   await expect(ringside.sentence).toContainText('to level 1');
-  await expect(ringside.picture).toHaveAccessibleName(/Level 0: \w{4} and \w{4}/);
+  await expect(ringside.picture).toHaveAccessibleName(/Level 0: \w{3} and \w{3}/);
 
   await page.keyboard.press('End');
   await ringside.click('Details');

@@ -58,21 +58,23 @@ test('traffic starts at a click, and a partition shows in the live chart', async
   await ringside.click('Start traffic');
   await ringside.click('Partition');
   const chart = figure(page, 'Over time');
-  await expect(chart.getByRole('term')).toHaveText(['Stale reads', 'Failed requests', 'Read latency, p99', 'Stale replicas']);
+  const figures = chart.getByRole('paragraph');
+  await expect(figures).toHaveText([/of reads are stale/, /of requests fail/, /median read/, /stale replicas/]);
   await ringside.setSpeed('3×');
   await runUntilText(ringside.sentence, 'gives up availability', { timeout: 20_000 });
-  await runUntilText(chart.getByRole('definition').nth(1), /^[1-9]\d%\s*last \d\ss$/);
-  await expect(chart.getByRole('img')).toHaveAccessibleName(/Failed requests: at most [1-9].*A partition from/);
+  await runUntilText(figures.nth(1), /^[1-9]\d% of requests fail$/);
+  await runFor(page, 1000);
+  await expect(chart.getByRole('img')).toHaveAccessibleName(/[1-9]\d% fail.*A partition from/);
   await expectNoViolations(page);
 });
 
 test('the SLOs are drawn, and a partition raises an alert with a runbook', async ({ page }) => {
   test.slow();
   await openDetails(await openScenario(page, 'A partition'), 'SLOs');
-  const values = figure(page, 'SLOs').getByRole('definition');
+  const values = figure(page, 'SLOs').getByRole('paragraph');
   // Nothing was measured yet, which is not the same as fine.
   await expect(values).toHaveText([/no data/, /no data/, /no data/]);
-  for (const value of await values.all()) await expect(value).not.toContainText(/fine|%/);
+  for (const value of await values.all()) await expect(value).not.toContainText(/met|%/);
   const panel = page.getByRole('region', { name: 'SLOs and alerts' });
   await expect(page.getByRole('switch', { name: 'Compressed window' })).toHaveAttribute(
     'aria-checked',
@@ -81,7 +83,9 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   await expect(panel).toContainText('1 min of the run represents 1 h (60×)');
   await expect(panel).toContainText('None yet');
   await runTo(page, 8);
-  await expect(values.last()).toContainText(/warning|urgent alert/);
+  await ringside.click('Tune anti-entropy');
+  await expect(page.getByRole('slider', { name: 'Sends' })).toBeInViewport();
+  await page.getByRole('button', { name: /^Alert, until/ }).last().click();
   await expect(panel.locator('.slo-budget')).toHaveCount(4);
   await expect(panel.locator('.slo-budget').first()).toContainText(/\d%/);
   const alert = page

@@ -125,6 +125,16 @@ pub fn share_of(part: u64, cases: u64) -> String {
     percent(part as f64 / cases as f64)
 }
 
+/// Formats a share that is still being counted, so that it changes seldom: `15%`, `0.3%`, or `3 of 41`.
+pub fn rough_share_of(part: u64, cases: u64) -> String {
+    if cases < READS_FOR_A_RATE {
+        return share_of(part, cases);
+    }
+    let steps = if 100 * part < cases { 1e3 } else { 1e2 };
+    // Rounding must not hide the only bad case.
+    percent((part as f64 / cases as f64 * steps).round().max(part.min(1) as f64) / steps)
+}
+
 /// Formats a number with at most `decimals` decimals, without trailing zeros: `2.5`, `12`.
 pub fn rounded(value: f64, decimals: u8) -> String {
     let scale = f64::from(10_u32.pow(decimals.into()));

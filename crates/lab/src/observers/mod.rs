@@ -15,6 +15,7 @@ pub(crate) mod merkle;
 pub(crate) mod metrics;
 mod operation_log;
 mod operations;
+mod phases;
 pub(crate) mod ring;
 mod run_checker;
 pub(crate) mod verdict;
@@ -30,6 +31,8 @@ pub use mechanisms::{
     ReadStrategyCounters, RepairCounters, SiblingCounters, StreamCounters, TombstoneCounters,
 };
 pub(crate) use operation_log::{OperationRecord, VersionRule};
+pub use phases::Phase;
+use phases::Phases;
 pub(crate) use run_checker::RunChecker;
 
 use ringside_sim::{Cluster, Entry, Observation};
@@ -108,6 +111,7 @@ observers! {
     timeline_columns: TimelineColumns,
     lineages: VersionLogs,
     operation_log: OperationLog,
+    phases: Phases,
     phi: Option<PhiRecorder>,
     user_operations: UserOperations,
 }

@@ -4,6 +4,7 @@
 
 use ringside_language::{count, text};
 use ringside_sim::EntryKind;
+use ringside_staleness::slo::READS_FOR_A_RATE;
 use ringside_store::merkle::Tree;
 use ringside_store::version::Siblings;
 use ringside_store::{NodeId, Value};
@@ -11,14 +12,13 @@ use ringside_store::{NodeId, Value};
 use super::frame::{Frame, Vote};
 use super::ring::RingFrame;
 use crate::analysis::entries_of;
-use crate::format::{client_text, share_of, shortened, thousands};
+use crate::format::{client_text, rough_share_of, shortened, thousands};
 use crate::lab::Lab;
+use crate::observers::Phase;
 use crate::views::merkle::SMALL_TREE_DEPTH;
 
 /// The number of seconds in the miniature chart.
 pub const CHART_SECONDS: usize = 30;
-/// The number of seconds that the line of the chart covers.
-const RECENT_SECONDS: usize = 2;
 const MAX_LANES: usize = 5;
 const MAX_READS: usize = 8;
 const MAX_VALUE_CHARACTERS: usize = 7;
@@ -223,9 +223,9 @@ pub fn merkle(lab: &Lab, frame: &Frame, pair: Option<[NodeId; 2]>) -> Tile {
     Tile { line, is_warning: false, miniature: Miniature::Tree(leaves) }
 }
 
-/// Returns the tile of the Staleness view: the last seconds of traffic, or else the reads since N, R or W changed.
+/// Returns the tile of the Staleness view: the present phase of traffic, or else the reads since N, R or W changed.
 pub fn staleness(lab: &Lab) -> Tile {
-    if let Some(tile) = lab.workload().on.then(|| traffic(lab)).flatten() {
+    if let Some(tile) = traffic(lab) {
         return tile;
     }
     let columns = lab.observers.timeline_columns.columns.iter().rev();
@@ -235,7 +235,12 @@ pub fn staleness(lab: &Lab) -> Tile {
     let stale: u64 = columns.clone().map(|column| column.stale).sum();
     let mut bars: Vec<bool> = columns.take(MAX_READS).map(|column| column.stale > 0).collect();
     bars.reverse();
-    let line = match reads {
+    let line = describe_reads(stale, reads);
+    Tile { line, is_warning: bars.last() == Some(&true), miniature: Miniature::Reads(bars) }
+}
+
+fn describe_reads(stale: u64, reads: u64) -> String {
+    match reads {
         0 => text!("no reads to count").to_owned(),
         _ => count!(
             reads,
@@ -243,26 +248,24 @@ pub fn staleness(lab: &Lab) -> Tile {
             "{stale} of # reads stale",
             stale = thousands(stale)
         ),
-    };
-    Tile { line, is_warning: bars.last() == Some(&true), miniature: Miniature::Reads(bars) }
+    }
 }
 
 fn traffic(lab: &Lab) -> Option<Tile> {
+    let Phase { reads, stale, failed, requests, .. } = lab.traffic_phase()?;
     let seconds = lab.recent_seconds();
-    let last = |count: usize| seconds[seconds.len().saturating_sub(count)..].iter();
-    let reads: u64 = last(RECENT_SECONDS).map(|second| second.reads).sum();
-    let writes: u64 = last(RECENT_SECONDS).map(|second| second.writes).sum();
-    let stale: u64 = last(RECENT_SECONDS).map(|second| second.stale).sum();
-    let failed: u64 = last(RECENT_SECONDS).map(|second| second.failed).sum();
-    let line = if failed > stale {
-        text!("{share} of requests fail", share = share_of(failed, reads + writes + failed))
+    let line = if reads.max(failed) < READS_FOR_A_RATE {
+        describe_reads(stale, reads)
+    } else if failed > stale {
+        text!("{share} of requests fail", share = rough_share_of(failed, requests))
     } else {
-        (reads > 0).then(|| text!("{share} of reads stale", share = share_of(stale, reads)))?
+        text!("{share} of reads stale", share = rough_share_of(stale, reads))
     };
     let percent = |part: u64, all: u64| (100 * part).div_ceil(all.max(1)) as u8;
     // A single stale read before the traffic began would set the scale to 100%.
-    let busy =
-        last(CHART_SECONDS).skip_while(|second| second.reads + second.writes + second.failed < 3);
+    let busy = seconds[seconds.len().saturating_sub(CHART_SECONDS)..]
+        .iter()
+        .skip_while(|second| second.reads + second.writes + second.failed < 3);
     let points = busy.map(|second| {
         [
             percent(second.stale, second.reads),

@@ -383,7 +383,7 @@ impl Cluster {
         });
         let candidates = match coordinator {
             Some(node) => PreferenceList::from_slice(&[node]),
-            None => self.candidates(id, &key),
+            None => self.candidates(self.coordinator_choice, id, &key),
         };
         self.journal
             .write(self.now, EntryKind::Invoked { request: id, operation, key, value, ttl });
@@ -429,11 +429,22 @@ impl Cluster {
         self.schedule_client_deadline();
     }
 
+    /// Returns the running node that would coordinate a client's next request under `choice`.
+    pub fn next_coordinator(
+        &self,
+        choice: CoordinatorChoice,
+        client: ClientId,
+        key: &Key,
+    ) -> Option<NodeId> {
+        let candidates = self.candidates(choice, self.clients.peek_request_id(client), key);
+        candidates.iter().copied().find(|node| self.hosts[*node].node().is_some())
+    }
+
     /// Returns the nodes that may coordinate a request, in the order in which the client tries them.
-    fn candidates(&self, id: RequestId, key: &Key) -> PreferenceList {
+    fn candidates(&self, choice: CoordinatorChoice, id: RequestId, key: &Key) -> PreferenceList {
         let request_seed = self.seed.child(purpose::COORDINATOR).child(id.0);
         let all_nodes = || PreferenceList::from_slice(self.ring().nodes());
-        let (mut candidates, seed) = match self.coordinator_choice {
+        let (mut candidates, seed) = match choice {
             CoordinatorChoice::Replica | CoordinatorChoice::Fastest => {
                 (self.preference_list(key), request_seed)
             }
@@ -457,7 +468,7 @@ impl Cluster {
             candidates.rotate_left(first_index);
         }
         // The fastest replica of this client's last read becomes the first candidate.
-        if self.coordinator_choice == CoordinatorChoice::Fastest
+        if choice == CoordinatorChoice::Fastest
             && let Some(fastest) = self.clients.fastest_replica(ClientId::of(id), key)
             && let Some(index) = candidates.iter().position(|&node| node == fastest)
         {

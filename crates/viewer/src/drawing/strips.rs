@@ -1,24 +1,20 @@
 //! A live chart: strips of values on one time axis that scrolls.
 
-use ringside_lab::axis::{Axis, Scale, Tick, Unit};
+use ringside_lab::Duration;
+use ringside_lab::axis::{Axis, Scale, Tick, Unit, format_value, round_step};
 use ringside_lab::format::configured_duration_ms;
-use ringside_lab::slo::Standing;
-use ringside_lab::{Duration, Instant};
-use ringside_language::text;
+use ringside_lab::staleness::Phase;
 
-/// The span of virtual time that the chart shows.
+/// The longest span of virtual time that the chart shows.
 pub const SPAN: Duration = Duration::from_secs(60);
 
-/// The distance between two ticks of the time axis, in seconds.
-const TICK_S: u64 = 20;
-
-/// The least distance between two labels of a vertical axis, as a share of its height.
-const LEAST_LABEL_DISTANCE: f64 = 0.3;
+/// The step by which the time axis grows, in milliseconds.
+const GROWTH_MS: f64 = 20_000.0;
 
 /// A chart of the last minute.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Strips {
-    /// The time axis, in milliseconds.
+    /// The time axis, in milliseconds. In a chart of the user's reads, it counts these reads instead.
     pub time: Axis,
     /// The strips, from the top.
     pub strips: Vec<Strip>,
@@ -26,29 +22,73 @@ pub struct Strips {
     pub partitions: Vec<TimeSpan>,
     /// The changes of the cluster, oldest first.
     pub marks: Vec<Mark>,
+    /// The phases of traffic, oldest first, including those that have left the chart.
+    pub phases: Vec<NamedPhase>,
+}
+
+/// A phase with the name of the change that began it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct NamedPhase {
+    /// The change, such as `Partition` or `R 2, W 2`.
+    pub name: String,
+    /// Its beginning and its end.
+    pub span: TimeSpan,
+    /// Its requests.
+    pub counts: Phase,
+}
+
+/// One plot of the chart.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Strip {
+    /// The vertical axis, which is linear.
+    pub axis: Axis,
+    /// The lines. The first is solid, and a second is dashed.
+    pub lines: Vec<Series>,
+    /// The SLO that the strip is about.
+    pub slo: Option<SloRow>,
 }
 
 /// One quantity over time.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Strip {
-    /// The vertical axis, which has the name of the quantity. It holds still, unless a value exceeds it.
-    pub axis: Axis,
-    /// The end of each second in milliseconds, with its value or `None` if nothing was measured in it.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Series {
+    /// The middle of each second in milliseconds, with its value or `None` if nothing was measured in it.
     pub values: Vec<(f64, Option<f64>)>,
-    /// The figure beside the strip, or `None` if nothing was measured.
-    pub current_value: Option<String>,
-    /// The length of the latest period that the figure covers, in milliseconds.
-    pub period_ms: f64,
-    /// Whether any value above zero is bad, and so drawn in red.
+    /// The large figure beside the line, or `None` if nothing was measured.
+    pub figure: Option<String>,
+    /// The words below that figure.
+    pub name: String,
+    /// Whether the line is red.
     pub is_harm: bool,
-    /// Whether the figure is bad.
+    /// Whether the figure is red.
     pub is_alarming: bool,
-    /// The threshold of the SLO, if the quantity has one.
-    pub threshold: Option<f64>,
-    /// The standing against that SLO, in a chart of SLOs.
-    pub standing: Option<Standing>,
-    /// The alerts on that SLO.
+    /// The figure of each phase.
+    pub labels: Vec<PhaseLabel>,
+}
+
+/// The figure of a phase, which stands at its line.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PhaseLabel {
+    /// The phase's beginning and end.
+    pub span: TimeSpan,
+    /// The value above which the label stands.
+    pub value: f64,
+    /// The figure.
+    pub text: String,
+}
+
+/// The state of an SLO.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SloRow {
+    /// The SLO in words.
+    pub objective: String,
+    /// Its threshold.
+    pub threshold: Tick,
+    /// Whether it is met, in a word.
+    pub verdict: &'static str,
+    /// The times in which an alert was firing.
     pub alerts: Vec<TimeSpan>,
+    /// What will clear the alert, while one is firing.
+    pub clearing: Option<String>,
 }
 
 /// A span of the time axis, in milliseconds.
@@ -69,105 +109,47 @@ pub struct Mark {
     pub label: String,
 }
 
-/// Returns the first moment that the chart shows now.
-pub(crate) fn first_shown_instant(now: Instant) -> Instant {
-    Instant::from_us(now.as_us().saturating_sub(SPAN.as_us()))
-}
-
-/// Returns a moment in milliseconds.
-pub(crate) fn ms(moment: Instant) -> f64 {
-    moment.since(Instant::ZERO).as_ms()
-}
-
-/// Returns the time axis. It stands still for the first minute, and then ends at the present.
-pub(crate) fn time_axis(now: Instant) -> Axis {
-    let from = ms(first_shown_instant(now));
-    let to = from + SPAN.as_ms();
-    let first_s = (from / 1e3).ceil() as u64;
-    let seconds = first_s.next_multiple_of(TICK_S)..=(to / 1e3) as u64;
+/// Returns the time axis. It begins with the traffic, grows in steps to a minute, and then ends at the present.
+pub(crate) fn time_axis(start_ms: f64, now_ms: f64) -> Axis {
+    let from = start_ms.max(now_ms - SPAN.as_ms());
+    let length = (((now_ms - from) / GROWTH_MS).ceil() * GROWTH_MS).clamp(GROWTH_MS, SPAN.as_ms());
+    let to = from + length;
+    let step_s = if length > GROWTH_MS { 10 } else { 5 };
+    let seconds = ((from / 1e3).ceil() as u64).next_multiple_of(step_s)..=(to / 1e3) as u64;
     let tick = |second: u64| Tick { value: second as f64 * 1e3, text: format!("{second} s") };
-    let ticks = seconds.step_by(TICK_S as usize).map(tick).collect();
+    let ticks = seconds.step_by(step_s as usize).map(tick).collect();
     Axis { name: String::new(), scale: Scale::Linear, unit: Unit::Moment, from, to, ticks }
 }
 
-/// Returns a vertical axis from zero, with one tick at its top.
-pub(crate) fn value_axis(name: impl Into<String>, unit: Unit, scale: Scale, to: f64) -> Axis {
-    let text = tick_text(unit, to);
-    Axis { name: name.into(), scale, unit, from: 0.0, to, ticks: vec![Tick { value: to, text }] }
-}
-
-fn tick_text(unit: Unit, value: f64) -> String {
-    if unit == Unit::Ms {
-        configured_duration_ms(value)
-    } else {
-        ringside_lab::axis::format_value(unit, value)
-    }
-}
-
-/// Returns the axis of a share. It is logarithmic above a thousandth, so that a few stale reads are visible.
-pub(crate) fn share_axis(name: &str) -> Axis {
-    let mut axis = value_axis(name, Unit::Share, Scale::LinearThenLog(0.001), 1.0);
-    axis.ticks.extend(
-        [0.1, 0.01].map(|value| Tick { value, text: ringside_lab::format::percent(value) }),
-    );
-    axis
-}
-
 impl Strip {
-    /// Creates a strip without an SLO, whose figure is the value of the last second.
-    pub(crate) fn new(mut axis: Axis, values: Vec<(f64, Option<f64>)>, is_harm: bool) -> Self {
-        let highest = values.iter().filter_map(|(_, value)| *value).fold(0.0, f64::max);
-        // The top grows in large steps, so that the axis rarely changes.
-        while axis.to < highest {
-            axis = value_axis(axis.name, axis.unit, axis.scale, 5.0 * axis.to.max(1.0));
-        }
-        let last = values.last().and_then(|(_, value)| *value);
-        let strip = Self {
-            current_value: None,
-            period_ms: 0.0,
-            is_alarming: false,
-            axis,
-            values,
-            is_harm,
-            threshold: None,
-            standing: None,
-            alerts: Vec::new(),
-        };
-        strip.with_figure(last, 1_000.0)
-    }
-
-    /// Sets the figure to `value`, which was measured over the last `period_ms`.
-    pub(crate) fn with_figure(self, value: Option<f64>, period_ms: f64) -> Self {
-        let axis = &self.axis;
-        let write = |value: f64| match axis.unit {
-            // Below one percent, rounding would hide that anything is wrong.
-            Unit::Share if value < 0.01 => axis.format_value((value * 1e3).ceil() / 1e3),
-            Unit::Share => axis.format_value((value * 100.0).round() / 100.0),
-            _ => axis.format_value(value),
-        };
-        let current_value = value.map(write);
-        Self { current_value, period_ms, is_alarming: self.is_harm && value > Some(0.0), ..self }
-    }
-
-    /// Lists the labels of the axis, each with its height from 0 to 1. In a chart of SLOs, the target has a label too.
-    pub fn axis_labels(&self) -> Vec<(f64, String)> {
-        let target = self
-            .threshold
-            .filter(|_| self.standing.is_some())
-            .map(|value| (self.axis.position(value), tick_text(self.axis.unit, value)));
-        let ticks =
-            self.axis.ticks.iter().map(|tick| (self.axis.position(tick.value), tick.text.clone()));
-        let mut labels = Vec::from_iter(target);
-        for (height, text) in ticks {
-            if labels.iter().all(|(other, _)| (other - height).abs() >= LEAST_LABEL_DISTANCE) {
-                labels.push((height, text));
+    /// Creates a strip whose axis runs from zero to a round value, which holds the lines and is at least `least_top`.
+    pub(crate) fn new(name: &str, unit: Unit, least_top: f64, lines: Vec<Series>) -> Self {
+        let values = lines.iter().flat_map(|line| &line.values).filter_map(|(_, value)| *value);
+        let highest = values.fold(least_top, f64::max);
+        let to = match unit {
+            Unit::Share if highest >= 0.05 => {
+                [0.05, 0.25, 0.5].into_iter().find(|top| highest <= *top).unwrap_or(1.0)
             }
-        }
-        labels
-    }
-
-    /// Names the period that the figure covers: `last 5 s`.
-    pub fn period_label(&self) -> String {
-        text!("last {period}", period = configured_duration_ms(self.period_ms))
+            _ => round_step(highest),
+        };
+        let step_count = if lines.len() > 1 { 5 } else { 1 };
+        let ticks = (0..=step_count).map(|step| {
+            let value = to * f64::from(step) / f64::from(step_count);
+            let text = match unit {
+                Unit::Ms if step == 0 => "0".to_owned(),
+                Unit::Ms => configured_duration_ms(value),
+                _ => format_value(unit, value),
+            };
+            Tick { value, text }
+        });
+        let axis = Axis {
+            name: name.to_owned(),
+            scale: Scale::Linear,
+            unit,
+            from: 0.0,
+            to,
+            ticks: ticks.collect(),
+        };
+        Self { axis, lines, slo: None }
     }
 }

@@ -9,6 +9,7 @@ use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::hash_ring::{KeyPoint, key_sample, overdue_keys};
 use ringside_lab::ring::{Caption, RingFrame};
 use ringside_lab::slo::SloStatus;
+use ringside_lab::staleness::Phase;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::tiles::Tile;
 use ringside_lab::{Command, Instant, NodeId};
@@ -76,6 +77,10 @@ pub struct Snapshot {
     pub opening: Option<OpeningStage>,
     /// The counts `(stale reads, all reads)` under the current N, R and W.
     pub stale_and_total_reads: (u64, u64),
+    /// The requests of traffic since the last change.
+    pub traffic_phase: Option<Phase>,
+    /// Whether an alert of an SLO is firing.
+    pub is_alert_firing: bool,
     /// The reads of the selected key by the person chosen in the request form, while that form is open.
     pub client_reads: Option<ClientReads>,
     /// Whether the run keeps up with the chosen speed.
@@ -206,6 +211,12 @@ impl Snapshot {
             frame,
             opening: session.guide.opening_stage(&session.run.timeline),
             stale_and_total_reads: lab.current_quorum_read_counts(),
+            traffic_phase: lab.traffic_phase(),
+            is_alert_firing: lab
+                .slo_status(session.layout.timescale)
+                .alerts
+                .first()
+                .is_some_and(|alert| alert.until_ms.is_none()),
             client_reads,
             pace: session.pace(),
             is_too_fast: session.is_too_fast_to_watch(),

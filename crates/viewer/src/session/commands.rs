@@ -216,6 +216,15 @@ impl Session {
                 self.skip_to_suspicion();
             }
             (*person, *through) = self.person_and_coordinator(key, *person, *through);
+            if through.is_none()
+                && let Some(choice) = self.choice_before_traffic()
+            {
+                *through = self.lab().cluster().next_coordinator(
+                    choice,
+                    person.client(),
+                    &self.lab().key(key),
+                );
+            }
         }
     }
 

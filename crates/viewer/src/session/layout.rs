@@ -14,6 +14,9 @@ use crate::state::view::{RANGES_NAME, ViewKind};
 
 impl Session {
     pub(super) fn handle_layout(&mut self, message: LayoutMessage) {
+        if matches!(message, LayoutMessage::ShowView(_) | LayoutMessage::ShowChart(_)) {
+            self.dismiss_result();
+        }
         match message {
             LayoutMessage::ShowView(view) => self.show_picture(view, self.layout.is_ranges_on),
             LayoutMessage::ShowRanges(is_on) => self.show_picture(ViewKind::Ring, is_on),

@@ -31,6 +31,11 @@ impl Session {
         (*at <= self.lab().now() && *command_count == self.lab().commands().len()).then_some(remark)
     }
 
+    /// Takes the result of a measurement out of the caption, because another picture has its own.
+    pub(super) fn dismiss_result(&mut self) {
+        self.remark.take_if(|dated| matches!(dated.remark, Remark::Result(_)));
+    }
+
     pub(super) fn set_remark(&mut self, remark: Remark) {
         let lab = self.lab();
         self.remark =

@@ -1,8 +1,8 @@
 //! The switches of the mechanisms and of traffic, and "Add a node". Each turns on whatever it needs, by ordinary commands.
 
 use ringside_lab::ring::key_count;
-use ringside_lab::scenario::Workload;
-use ringside_lab::{Command, Duration, EntryKind, NodeId};
+use ringside_lab::scenario::{Distribution, Workload};
+use ringside_lab::{Command, CoordinatorChoice, Duration, EntryKind, NodeId};
 
 use super::Session;
 use super::advance::has_reads;
@@ -32,24 +32,54 @@ impl Session {
         Command::Settings(Box::new(settings))
     }
 
-    /// Switches traffic on or off. A scenario keeps its own workload. Any other run gets a workload that is dense enough
-    /// for a share of stale reads in each second.
+    /// Switches traffic on or off. A scenario keeps its own workload. In any other run, each client keeps to one node, and so to one
+    /// side of a partition, and most keys are seldom used, so that they stay stale until they are repaired.
     pub(super) fn switch_traffic(&mut self, on: bool) {
         self.process_due_events();
         let mut traffic = Workload { on, ..self.lab().workload().clone() };
+        let mut choice = self.choice_before_traffic().filter(|_| !on);
         if on && !(self.run.scenario.workload.on && has_reads(&traffic)) {
+            let distribution = Distribution::Hotspot { key_share: 0.02, operation_share: 0.9 };
             traffic = Workload {
                 on,
                 rate: 200.0,
                 read_share: 0.75,
-                keys: 20,
+                keys: 500,
                 clients: 20,
+                distribution,
                 ..Workload::default()
             };
+            choice = Some(CoordinatorChoice::Fixed);
         }
-        if self.execute_user_command(Command::Workload(traffic)).is_ok() && on {
+        choice.take_if(|choice| {
+            *choice == self.lab().cluster().coordinator() || self.guide.is_in_challenge()
+        });
+        let is_switched = match choice {
+            Some(choice) => {
+                self.execute_user_command(Command::Coordinator(choice)).is_ok()
+                    && self.execute(Command::Workload(traffic)).is_ok()
+            }
+            None => self.execute_user_command(Command::Workload(traffic)).is_ok(),
+        };
+        if is_switched && on {
             self.set_playing(true);
         }
+    }
+
+    /// Returns how clients chose their coordinators before traffic fixed them, or `None` if it has not. People go on choosing so.
+    pub(super) fn choice_before_traffic(&self) -> Option<CoordinatorChoice> {
+        let mut choice = self.run.scenario.cluster.coordinator;
+        let mut before_traffic = None;
+        let commands = self.lab().commands();
+        for (index, (at, command)) in commands.iter().enumerate() {
+            if let Command::Coordinator(new) = command {
+                let starts_traffic = matches!(commands.get(index + 1), Some((then, Command::Workload(traffic))) if then == at && traffic.on);
+                before_traffic =
+                    (starts_traffic && *new == CoordinatorChoice::Fixed).then_some(choice);
+                choice = *new;
+            }
+        }
+        before_traffic
     }
 
     /// Lets the next node join. During a partition, it joins on Ann's side.

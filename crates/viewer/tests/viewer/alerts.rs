@@ -1,6 +1,5 @@
 //! SLO alerts on the timeline: they appear only where a workload runs, or where the SLOs are the subject.
 
-use ringside_lab::slo::Standing;
 use ringside_lab::timeline::MarkKind;
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::view::ViewKind;
@@ -86,10 +85,9 @@ fn only_the_lesson_about_slos_shows_alerts() {
 #[test]
 fn the_captions_of_the_lesson_about_slos_agree_with_its_figure_and_its_alert() {
     let mut tab = Browser::default().open("?lesson=slo");
-    for (caption, standing, is_above_target) in [
-        ("The shop sets a target", Standing::Fine, false),
-        ("The alert has fired", Standing::Page, true),
-    ] {
+    for (caption, verdict, is_above_target) in
+        [("The shop sets a target", "met", false), ("The alert has fired", "missed", true)]
+    {
         while !tab.caption().contains(caption) {
             assert!(tab.model().is_lesson_shown(), "no step says {caption:?}");
             tab.send(Shortcut::RemoteKey { forward: true });
@@ -98,7 +96,12 @@ fn the_captions_of_the_lesson_about_slos_agree_with_its_figure_and_its_alert() {
         }
         let ViewFrame::Strips(chart) = &tab.model().snapshot.view_frame else { panic!("no chart") };
         let strip = &chart.strips[0];
-        assert_eq!(strip.standing, Some(standing), "{caption}");
-        assert_eq!(strip.is_alarming, is_above_target, "{caption}: {:?}", strip.current_value);
+        let slo = strip.slo.as_ref().expect("an SLO");
+        assert_eq!((slo.verdict, slo.clearing.is_some()), (verdict, is_above_target), "{caption}");
+        assert_eq!(
+            strip.lines[0].is_alarming, is_above_target,
+            "{caption}: {:?}",
+            strip.lines[0].figure
+        );
     }
 }

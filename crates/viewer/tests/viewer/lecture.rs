@@ -103,7 +103,7 @@ fn go_on_under_traffic(tab: &mut Tab) {
     tab.look(ViewKind::Staleness);
     click(tab, Message::SwitchTraffic(true), "Traffic is on");
     tab.play_for_ms(6_000);
-    assert_says(tab.caption(), "some reads were stale");
+    assert_says(tab.caption(), "% of the reads are stale");
     tab.set_quorum(3, 2, 2);
     tab.play_for_ms(6_000);
     assert_says(tiles(tab), "0% of reads stale");

@@ -2,22 +2,27 @@
 
 use std::rc::Rc;
 
-use ringside_lab::Command;
-use ringside_lab::axis::Axis;
-use ringside_lab::scenario::Workload;
-use ringside_viewer::pictures::strips::{Strip, Strips};
+use ringside_lab::format::rough_share_of;
+use ringside_lab::scenario::{Scenario, Workload};
+use ringside_lab::settings::ReadRepair;
+use ringside_lab::story::opening;
+use ringside_lab::{Anomaly, Command, Duration, EntryKind, Focus, Outcome, Response, Settings};
+use ringside_viewer::pictures::strips::Strips;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Mechanism, Message, ViewFrame};
 
-use crate::harness::{Tab, assert_says};
+use crate::harness::{C, Tab, assert_says, at_ms};
 use crate::random_user::every_view_caption_agrees_with_its_picture;
 
+/// The lines of "Over time" and of "SLOs", from the top.
 const STALE: usize = 0;
 const FAILED: usize = 1;
 const LATENCY: usize = 2;
 const BEHIND: usize = 3;
+const AGE: usize = 0;
+const OLDEST_WRITE: usize = 2;
 
 /// Opens the view on a first visit, and takes its offer.
 fn with_traffic() -> Tab {
@@ -40,21 +45,19 @@ fn chart(tab: &Tab) -> Rc<Strips> {
     strips.clone()
 }
 
-fn last(tab: &Tab, strip: usize) -> f64 {
-    let value = chart(tab).strips[strip].values.last().and_then(|(_, value)| *value);
-    value.expect("the last second has a value")
-}
-
-fn axes(tab: &Tab) -> Vec<Axis> {
-    chart(tab).strips.iter().map(|strip| strip.axis.clone()).collect()
+fn last(tab: &Tab, line: usize) -> f64 {
+    let chart = chart(tab);
+    let line = chart.strips.iter().flat_map(|strip| &strip.lines).nth(line).expect("a line");
+    line.values.last().and_then(|(_, value)| *value).expect("the last second has a value")
 }
 
 #[test]
 fn two_partitions_explain_cap() {
     let mut tab = with_traffic();
-    tab.set_quorum(3, 1, 1);
+    // With N = 5, both sides of a partition have a replica of every key.
+    tab.set_quorum(5, 1, 1);
     tab.wait_ms(5_000);
-    let first_axes = axes(&tab);
+
     let stale = last(&tab, STALE);
     let latency = last(&tab, LATENCY);
     assert!(stale > 0.0);
@@ -64,12 +67,13 @@ fn two_partitions_explain_cap() {
     assert!(last(&tab, STALE) > 1.5 * stale && last(&tab, BEHIND) > 10.0);
     assert_says(tab.caption(), "stays available, and gives up consistency");
     take(&mut tab, Offer::Heal);
-    tab.wait_ms(5_000);
+    tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
+    tab.wait_ms(7_000);
 
-    tab.set_quorum(3, 2, 1);
-    tab.set_quorum(3, 2, 2);
+    tab.set_quorum(5, 3, 1);
+    tab.set_quorum(5, 3, 3);
     tab.wait_ms(5_000);
-    assert_says(tab.caption(), "no read was stale, and no request failed.");
+    assert_says(tab.caption(), "R 3, W 3: stale reads fell from");
     assert!(last(&tab, LATENCY) > latency);
     take(&mut tab, Offer::Partition);
     tab.wait_ms(2_000);
@@ -79,9 +83,9 @@ fn two_partitions_explain_cap() {
 
     let chart = chart(&tab);
     let labels: Vec<&str> = chart.marks.iter().map(|mark| mark.label.as_str()).collect();
-    assert_eq!(labels, ["R 1, W 2", "R 1, W 1", "R 2, W 2"]);
+    assert_eq!(labels, ["R 1, W 1", "Anti-entropy on", "R 3, W 3"]);
     assert_eq!(chart.partitions.len(), 2);
-    assert_eq!(axes(&tab), first_axes);
+    assert!((chart.time.to - chart.time.from - 40e3).abs() < 1.0, "the axis has grown");
 }
 
 #[test]
@@ -107,8 +111,8 @@ fn the_chart_keeps_a_point_for_each_second_of_a_long_run() {
     for virtual_ms in [590_000, 30_000, 700_000] {
         tab.play_for_ms(virtual_ms);
         let chart = chart(&tab);
-        let Strip { values, .. } = &chart.strips[STALE];
-        assert!(values.len() >= 60 && values.iter().all(|(_, value)| value.is_some()));
+        let values = &chart.strips[0].lines[STALE].values;
+        assert!(values.len() >= 59 && values.iter().all(|(_, value)| value.is_some()));
         assert!(values.windows(2).all(|pair| (pair[1].0 - pair[0].0 - 1e3).abs() < 1e-6));
         assert!((0.0..2e3).contains(&(chart.time.to - values[values.len() - 1].0)));
     }
@@ -122,10 +126,10 @@ fn a_partition_raises_alerts_in_the_chart_of_the_slos() {
     tab.wait_ms(20_000);
     let chart = chart(&tab);
     assert_eq!(chart.strips.len(), 3);
-    for strip in &chart.strips {
-        let value = strip.values.last().and_then(|(_, value)| *value);
-        assert!(value > strip.threshold && strip.is_alarming, "{}", strip.axis.name);
-        assert!(!strip.alerts.is_empty(), "{}", strip.axis.name);
+    for (index, strip) in chart.strips.iter().enumerate() {
+        let slo = strip.slo.as_ref().expect("an SLO");
+        assert!(last(&tab, index) > slo.threshold.value && slo.verdict == "missed", "{slo:?}");
+        assert!(!slo.alerts.is_empty() && slo.clearing.is_some(), "{slo:?}");
     }
     assert_says(tab.caption(), "Alerts are firing for 3 SLOs.");
 }
@@ -152,30 +156,7 @@ fn the_figures_agree_with_the_caption_before_during_and_after_a_partition() {
 }
 
 #[test]
-fn the_caption_and_each_figure_name_their_periods() {
-    let labels =
-        |tab: &Tab| -> Vec<String> { chart(tab).strips.iter().map(Strip::period_label).collect() };
-    let mut tab = with_traffic();
-    tab.wait_ms(8_000);
-    assert_says(tab.caption(), "In the last 5 s, ");
-    assert_eq!(labels(&tab), ["last 5 s", "last 5 s", "last 1 s", "last 1 s"]);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
-    assert_eq!(labels(&tab), ["last 1 min"; 3]);
-}
-
-#[test]
-fn the_axis_of_stale_replicas_has_room_for_all_replicas() {
-    let mut tab = with_traffic();
-    tab.set_quorum(5, 1, 1);
-    take(&mut tab, Offer::Partition);
-    tab.wait_ms(6_000);
-    let stale_replicas = last(&tab, BEHIND);
-    assert!(stale_replicas > 2.0 * tab.cluster().workload.keys as f64, "{stale_replicas}");
-    assert!(stale_replicas <= axes(&tab)[BEHIND].to);
-}
-
-#[test]
-fn a_small_share_is_visible_and_no_line_is_cut_off() {
+fn no_line_is_cut_off_and_no_axis_has_only_one_label() {
     let mut tab = with_traffic();
     let workload = Workload { keys: 300, ..tab.cluster().workload };
     tab.set_quorum(3, 1, 1);
@@ -184,8 +165,207 @@ fn a_small_share_is_visible_and_no_line_is_cut_off() {
     tab.wait_ms(8_000);
     tab.send(Command::Workload(Workload { keys: 5, ..workload }));
     tab.wait_ms(2_000);
-    assert!(last(&tab, BEHIND) > 60.0 && chart(&tab).strips[STALE].axis.position(0.02) > 0.3);
+    assert!(last(&tab, BEHIND) > 20.0);
     for strip in &chart(&tab).strips {
-        assert!(strip.values.iter().all(|(_, value)| *value <= Some(strip.axis.to)), "{strip:?}");
+        let mut values = strip.lines.iter().flat_map(|line| &line.values);
+        assert!(
+            values.all(|(_, value)| *value <= Some(strip.axis.to)) && strip.axis.ticks.len() > 1,
+            "{strip:?}"
+        );
     }
+}
+
+/// Starts traffic in free play for each of several seeds, without read repair.
+fn seeded(r: u16, w: u16) -> impl Iterator<Item = Tab> {
+    (1..=ringside_test_size::size(2, 8)).map(move |seed| {
+        let mut tab = Tab::first_visit();
+        tab.drop_file("run.json", &Scenario { seed, ..opening::scenario() }.to_json());
+        tab.look(ViewKind::Staleness);
+        tab.set_quorum(3, r, w);
+        tab.send(Message::SwitchMechanism(Mechanism::ReadRepair, false));
+        tab.send(Message::SwitchTraffic(true));
+        tab.set_speed("10");
+        tab.play_for_ms(5_000);
+        tab
+    })
+}
+
+#[test]
+fn larger_quorums_have_fewer_stale_reads() {
+    for (r, w, expected) in [(1, 1, 0.02..=0.07), (1, 2, 0.000_1..=0.008), (2, 2, 0.0..=0.0)] {
+        for mut tab in seeded(r, w) {
+            tab.play_for_ms(15_000);
+            let phase = chart(&tab).phases[0].counts;
+            assert!(
+                expected.contains(&(phase.stale as f64 / phase.reads as f64)),
+                "R {r}, W {w}: {phase:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_stale_read_after_a_switch_to_overlapping_quorums_is_blamed_on_earlier_writes() {
+    for mut tab in seeded(1, 1) {
+        tab.click_partition();
+        tab.play_for_ms(10_000);
+        tab.set_quorum(3, 2, 2);
+        tab.play_for_ms(10_000);
+        assert_says(
+            tab.caption(),
+            "The stale reads missed earlier writes, which needed only W = 1.",
+        );
+    }
+}
+
+#[test]
+fn ages_climb_until_the_partition_heals() {
+    for mut tab in seeded(1, 1) {
+        tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+        tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
+        tab.click_partition();
+        for least_ms in [7e3, 17e3, 27e3] {
+            tab.play_for_ms(10_000);
+            assert!(last(&tab, AGE) > least_ms && last(&tab, OLDEST_WRITE) > least_ms);
+        }
+        tab.send(Command::Heal);
+        tab.play_for_ms(10_000);
+        assert!(last(&tab, AGE) < 200.0 && last(&tab, OLDEST_WRITE) < 200.0);
+    }
+}
+
+#[test]
+fn stale_replicas_stay_after_a_partition_until_something_repairs_them() {
+    // For each seed, the stale replicas at the heal, 8 s later, and 32 s later.
+    let counts = |change: &dyn Fn(&mut Settings)| -> Vec<[f64; 3]> {
+        seeded(1, 1)
+            .map(|mut tab| {
+                tab.change_settings(change);
+                tab.click_partition();
+                tab.play_for_ms(25_000);
+                let at_heal = last(&tab, BEHIND);
+                tab.send(Command::Heal);
+                let [soon, later] = [8_000, 24_000].map(|virtual_ms| {
+                    tab.play_for_ms(virtual_ms);
+                    last(&tab, BEHIND)
+                });
+                [at_heal, soon, later]
+            })
+            .collect()
+    };
+    let without = counts(&|_| {});
+    let read_repair = counts(&|settings| settings.read_repair = ReadRepair::Asynchronous);
+    let hints = counts(&|settings| settings.hints.on = true);
+    let [quick, slow] = [5, 30].map(|seconds| {
+        counts(&|settings| {
+            settings.anti_entropy.on = true;
+            settings.anti_entropy.period = Duration::from_secs(seconds);
+        })
+    });
+    // Without faults, only the replicas that a write has yet to reach are stale.
+    let usual = 12.0;
+    for (seed, [at_heal, _, later]) in without.iter().enumerate() {
+        assert!(
+            *later >= at_heal / 2.0 && read_repair[seed][2] < 0.8 * later,
+            "{without:?} {read_repair:?}"
+        );
+        assert!(hints[seed][2] < usual && slow[seed][2] < usual, "{hints:?} {slow:?}");
+        assert!(quick[seed][1] < usual && slow[seed][1] > 4.0 * usual, "{quick:?} {slow:?}");
+    }
+}
+
+#[test]
+fn the_figure_of_each_phase_is_a_count_from_the_journal() {
+    for mut tab in seeded(1, 1) {
+        for change in [Command::Isolate(C), Command::Quorum { n: 3, r: 1, w: 2 }, Command::Heal] {
+            tab.set_speed("1");
+            tab.send(change);
+            let mut next_entry = tab.viewer.lab().entries_written();
+            let mut begun = Vec::new();
+            let [mut requests, mut failed, mut reads, mut stale] = [0; 4];
+            for _ in 0..15 {
+                tab.play_for_ms(200);
+                let lab = tab.viewer.lab();
+                for entry in lab.journal(next_entry..u64::MAX) {
+                    match &entry.kind {
+                        EntryKind::Invoked { request, .. } => begun.push(*request),
+                        EntryKind::Returned { request, outcome } if begun.contains(request) => {
+                            let operation = outcome.is_ok().then(|| {
+                                lab.frame(&Focus { key: None, operation: Some(*request) })
+                                    .operation
+                                    .expect("it is recent")
+                            });
+                            requests += 1;
+                            failed += u64::from(!outcome.is_ok());
+                            reads += u64::from(matches!(
+                                outcome,
+                                Outcome::Answered(Response::Found { .. })
+                            ));
+                            stale += u64::from(
+                                operation
+                                    .iter()
+                                    .flat_map(|operation| &operation.anomalies)
+                                    .any(|anomaly| matches!(anomaly, Anomaly::Stale { .. })),
+                            );
+                        }
+                        _ => {}
+                    }
+                }
+                next_entry = lab.entries_written();
+            }
+            let chart = chart(&tab);
+            let phase = chart.phases.last().expect("a phase").counts;
+            assert_eq!(
+                [phase.requests, phase.failed, phase.reads, phase.stale],
+                [requests, failed, reads, stale]
+            );
+            let label = chart.strips[0].lines[STALE].labels.last().expect("a label");
+            assert_eq!(label.text, format!("{} stale", rough_share_of(stale, reads)));
+        }
+    }
+}
+
+#[test]
+fn the_convergence_alert_fires_and_clears_within_two_minutes() {
+    let mut tab = Tab::first_visit();
+    tab.wait_until(|model| !model.playing);
+    tab.set_quorum(3, 2, 2);
+    tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
+    tab.send(Message::SwitchTraffic(true));
+    tab.look(ViewKind::Staleness);
+    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    tab.wait_ms(5_000);
+    assert_says(tab.caption(), "It counts stale reads from before this chart.");
+    tab.wait_ms(12_000);
+    assert_says(tab.caption(), "All SLOs are met, and no alert");
+    take(&mut tab, Offer::Partition);
+    tab.wait_ms(15_000);
+    assert_says(tab.caption(), "An alert is firing: convergence");
+    take(&mut tab, Offer::Heal);
+    tab.wait_ms(18_000);
+    let caption = tab.caption();
+    let end_s = caption
+        .split("by about ")
+        .nth(1)
+        .and_then(|rest| rest.strip_suffix(" s.")?.parse::<u64>().ok())
+        .expect(&caption);
+    assert!(end_s < 120);
+    tab.play_to(at_ms(end_s * 1_000));
+    assert_says(tab.caption(), "All SLOs are met, and no alert");
+}
+
+#[test]
+fn traffic_leaves_the_coordinators_of_people_as_they_were() {
+    let [without, with] = [false, true].map(|on| {
+        let mut tab = crate::ring::free_play();
+        tab.send(Message::SwitchTraffic(on));
+        let coordinators = [(); 8].map(|()| {
+            tab.click_read();
+            tab.outcome();
+            tab.operation().coordinator
+        });
+        tab.send(Message::SwitchTraffic(false));
+        (coordinators, tab.cluster().coordinator_choice)
+    });
+    assert_eq!(without, with);
 }

@@ -16,9 +16,6 @@ use crate::components::widgets::{DetentSlider, TIME_AFTER_WRITE, label_text};
 use crate::graphics::charts::Freshness;
 use crate::runtime::use_runtime;
 
-/// The end of the time axis in milliseconds, if PBS has predicted nothing.
-const UNPREDICTED_MS: f64 = 100.0;
-
 /// Renders the curve with its legend.
 pub(super) fn curve(model: &ViewModel) -> Html {
     let predictions = &model.snapshot.predictions;
@@ -30,8 +27,7 @@ pub(super) fn curve(model: &ViewModel) -> Html {
     let previous =
         predictions.previous_curve.as_ref().map(|(quorum, forecast)| (name(*quorum), &**forecast));
     let previous = previous.as_ref().map(|(name, forecast)| (name.as_str(), *forecast));
-    let slowest_ms = predictions.slowest_visibility_ms(quorum.n()).unwrap_or(UNPREDICTED_MS);
-    let plot = Rc::new(freshness.plot(&name(shown), previous, slowest_ms));
+    let plot = Rc::new(freshness.plot(&name(shown), previous));
     let reads: u64 = details.curve.iter().map(|point| point.reads).sum();
     let line = match &predictions.curve {
         Some(Ok(_)) if exceptions(details, quorum).is_empty() => {

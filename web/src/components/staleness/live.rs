@@ -2,16 +2,19 @@
 
 use std::rc::Rc;
 
+use ringside_lab::axis::Tick;
 use ringside_language::text;
-use ringside_viewer::pictures::strips::{Strip, Strips};
+use ringside_viewer::LayoutMessage;
+use ringside_viewer::pictures::strips::{Series, SloRow, Strip, Strips, TimeSpan};
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::theme::Theme;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
 use super::chart::use_canvas_layout;
-use super::slo::badge;
 use crate::components::widgets::glossary::Term;
 use crate::graphics::charts::paint_strips;
+use crate::runtime::use_runtime;
 
 /// The share of the time axis below which a label is left out, because no word of it could be read.
 const LEAST_LABEL_PERCENT: f64 = 6.0;
@@ -29,6 +32,7 @@ pub(super) struct LiveChartProps {
 pub(super) fn LiveChart(props: &LiveChartProps) -> Html {
     let LiveChartProps { title, strips, theme } = props;
     let canvas = use_node_ref();
+    let open_runbook = use_runtime().send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Slos)));
     let visibility = use_canvas_layout(&canvas);
     use_effect_with(
         (canvas.clone(), strips.clone(), *theme, visibility),
@@ -55,7 +59,7 @@ pub(super) fn LiveChart(props: &LiveChartProps) -> Html {
             <div class="live-marks" aria-hidden="true">{ for marks }</div>
             <canvas ref={canvas} role="img" aria-label={summary(strips)} />
             <div class="live-partitions" aria-hidden="true">{ for partitions }</div>
-            <dl class="live-values">{ for strips.strips.iter().map(present_value) }</dl>
+            <div class="live-strips">{ for strips.strips.iter().map(|shown| strip(strips, shown, &open_runbook)) }</div>
             <div class="live-ticks" aria-hidden="true">{ for ticks }</div>
         </div></figure>
     }
@@ -71,35 +75,64 @@ fn label(strips: &Strips, text: &str, from_ms: f64, to_ms: Option<f64>) -> Html 
     html! { <span style={format!("left:{left:.2}%;max-width:{width:.2}%")}>{ text }</span> }
 }
 
-fn present_value(strip: &Strip) -> Html {
+fn strip(strips: &Strips, strip: &Strip, open_runbook: &Callback<MouseEvent>) -> Html {
+    let at_height = |class: &'static str, tick: &Tick| {
+        html! { <span {class} style={format!("bottom:{:.1}%", strip.axis.position(tick.value) * 100.0)}>{ &tick.text }</span> }
+    };
+    let figure = |line: &Series| {
+        html! {
+            <p class={classes!(line.is_alarming.then_some("is-alarming"))}>
+                <b>{ line.figure.as_deref().unwrap_or("\u{2013}") }</b>{ " " }
+                <small>
+                    if let Some(slo) = &strip.slo { <strong>{ slo.verdict }</strong>{ ", " } }
+                    { &line.name }
+                </small>
+            </p>
+        }
+    };
     html! {
-        <div>
-            <dt data-term={strip.standing.map(|_| Term::Slo.english_name())}>{ &strip.axis.name }</dt>
-            <dd class={classes!(strip.is_alarming.then_some("is-alarming"))}>
-                <b>{ strip.current_value.as_deref().unwrap_or("\u{2013}") }</b>
-                if strip.current_value.is_some() {
-                    <small>{ strip.period_label() }</small>
+        <div class={classes!("live-strip", (strip.lines.len() > 1).then_some("is-large"))}>
+            { strip.slo.as_ref().map(|slo| slo_head(strips, slo, open_runbook)) }
+            <div class="live-figures">{ for strip.lines.iter().map(figure) }</div>
+            <div class="live-plot" aria-hidden="true">
+                { for strip.axis.ticks.iter().map(|tick| at_height("live-tick", tick)) }
+                if let Some(slo) = &strip.slo {
+                    <span class="live-name">{ &strip.axis.name }</span>
+                    { at_height("live-limit", &slo.threshold) }
                 }
-                { strip.standing.map(badge) }
-            </dd>
-            <dd class="live-axis" aria-hidden="true">
-                { for strip.axis_labels().iter().map(|(height, text)| html! { <span style={format!("bottom:{:.1}%", height * 100.0)}>{ text }</span> }) }
-            </dd>
+            </div>
         </div>
     }
 }
 
-/// Describes the last minute for screen readers: the highest value of each strip, the partitions and the changes.
+/// Renders an SLO in words, and its alerts as bands above the scale.
+fn slo_head(strips: &Strips, slo: &SloRow, open_runbook: &Callback<MouseEvent>) -> Html {
+    let band = |span: &TimeSpan| {
+        let [from, to] =
+            [span.from_ms, span.to_ms].map(|at_ms| strips.time.position(at_ms) * 100.0);
+        let word = (to - from > 2.0 * LEAST_LABEL_PERCENT).then(|| text!("alert"));
+        html! { <span style={format!("left:{from:.2}%;width:{:.2}%", to - from)}>{ word }</span> }
+    };
+    html! {
+        <>
+            <div class="live-head">
+                <b data-term={Term::Slo.english_name()}>{ &slo.objective }</b>
+                if let Some(clearing) = &slo.clearing {
+                    <button type="button" class="link" title={text!("Runbook")} onclick={open_runbook}>{ clearing }</button>
+                }
+            </div>
+            <div class="live-alerts" aria-hidden="true">{ for slo.alerts.iter().map(band) }</div>
+        </>
+    }
+}
+
+/// Describes the chart for screen readers: the figures of the phases, the partitions and the changes.
 fn summary(strips: &Strips) -> String {
     let time = &strips.time;
-    let highest = strips.strips.iter().filter_map(|strip| {
-        let most = strip.values.iter().filter_map(|(_, value)| *value).reduce(f64::max)?;
-        Some(text!(
-            "{name}: at most {most}.",
-            name = strip.axis.name,
-            most = strip.axis.format_value(most)
-        ))
-    });
+    let lines = strips.strips.iter().flat_map(|strip| &strip.lines);
+    let figures = lines
+        .flat_map(|line| &line.labels)
+        .map(|label| format!("{}: {}.", time.format_value(label.span.from_ms), label.text));
     let partitions = strips.partitions.iter().map(|band| {
         text!(
             "A partition from {from} to {to}.",
@@ -111,6 +144,6 @@ fn summary(strips: &Strips) -> String {
         .marks
         .iter()
         .map(|mark| format!("{}: {}.", time.format_value(mark.at_ms), mark.label));
-    let sentences: Vec<String> = highest.chain(partitions).chain(marks).collect();
-    text!("The last minute. {facts}", facts = sentences.join(" "))
+    let sentences: Vec<String> = figures.chain(partitions).chain(marks).collect();
+    text!("A chart. {facts}", facts = sentences.join(" "))
 }

@@ -50,12 +50,12 @@ pub(crate) fn SloPanel(props: &SloPanelProps) -> Html {
         |(index, status): (usize, &TargetStatus)| slo_target(index, status, slo_status.compression);
     html! {
         <Panel name="slos" title={SidePanel::Slos.title()}>
+            <Alerts snapshot={snapshot.clone()} />
             { window_switch }
             <p id="window-words" class="sentence">
                 { describe_window(slo_status.window_ms, slo_status.compression, *speed) }
             </p>
             <ul class="slo-list">{ for slo_status.objectives.iter().enumerate().map(row) }</ul>
-            <Alerts snapshot={snapshot.clone()} />
         </Panel>
     }
 }

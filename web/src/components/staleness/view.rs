@@ -1,14 +1,17 @@
 //! The Staleness view as a whole, and its panel of details.
 
+use ringside_language::text;
+use ringside_viewer::pictures::strips::NamedPhase;
+use ringside_viewer::state::disclosures::{Disclosure, MechanismGroup};
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
-use ringside_viewer::{LayoutMessage, ViewFrame, ViewModel};
+use ringside_viewer::{LayoutMessage, ViewFrame, ViewModel, format};
 use yew::prelude::*;
 
 use super::charts::Charts;
 use super::curve::{CurveDetails, curve};
 use super::live::LiveChart;
 use crate::components::picture::{Tool, buttons, view_frame};
-use crate::components::widgets::Panel;
+use crate::components::widgets::{Panel, text_table};
 use crate::runtime::Runtime;
 
 /// Renders the chosen chart under the buttons that choose it.
@@ -29,13 +32,15 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
             </div>
         }
     };
-    view_frame(
-        runtime,
-        model,
-        buttons(runtime, StalenessChart::ALL.map(choice).into()),
-        Some(details),
-        chart,
-    )
+    let tools = html! {
+        <>
+            { buttons(runtime, StalenessChart::ALL.map(choice).into()) }
+            if shown == StalenessChart::Slos && !model.is_lesson_shown() && model.embedding.is_none() {
+                { anti_entropy_button(runtime) }
+            }
+        </>
+    };
+    view_frame(runtime, model, tools, Some(details), chart)
 }
 
 /// Renders the details of the open chart: the figures of the curve, or the charts of the whole run.
@@ -48,8 +53,37 @@ pub(crate) fn measurements_panel(_: &Runtime, model: &ViewModel) -> Html {
                 <CurveDetails readings={snapshot.staleness_readings.clone()} predictions={snapshot.predictions.clone()}
                     read_out_ms={model.layout.selected_curve_time_ms} quorum={snapshot.frame.quorum} />
             } else {
+                if let ViewFrame::Strips(strips) = &snapshot.view_frame { { phase_table(&strips.phases) } }
                 <Charts readings={snapshot.staleness_readings.clone()} theme={model.layout.theme} playing={model.playing} />
             }
         </Panel>
     }
+}
+
+/// Renders a button that opens the period and the rate of anti-entropy.
+fn anti_entropy_button(runtime: &Runtime) -> Html {
+    let runtime = runtime.clone();
+    let onclick = move |_| {
+        let group = Disclosure::Group(MechanismGroup::AntiEntropy);
+        if !runtime.model().layout.disclosures.is_open(group) {
+            runtime.send(LayoutMessage::ToggleDisclosure(group));
+        }
+        runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Mechanisms)));
+    };
+    html! { <button type="button" class="live-tune" {onclick}>{ text!("Tune anti-entropy") }</button> }
+}
+
+/// Renders the figures of all phases, the latest first.
+fn phase_table(phases: &[NamedPhase]) -> Option<Html> {
+    let row = |NamedPhase { name, counts, .. }: &NamedPhase| {
+        let count = |part: u64, cases: u64| text!("{part} of {cases}");
+        vec![
+            format!("{}: {name}", format::seconds(counts.from)),
+            count(counts.stale, counts.reads),
+            count(counts.failed, counts.requests),
+        ]
+    };
+    let heads = [text!("Phase"), text!("Stale reads"), text!("Failed requests")];
+    (!phases.is_empty())
+        .then(|| text_table(text!("Phases"), &heads, phases.iter().rev().map(row).collect()))
 }

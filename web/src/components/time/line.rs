@@ -23,15 +23,21 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
     } else {
         (Picture::Play, text!("Play"))
     };
-    let (old, reads) = snapshot.stale_and_total_reads;
+    let (old, reads) = snapshot
+        .traffic_phase
+        .map_or(snapshot.stale_and_total_reads, |phase| (phase.stale, phase.reads));
     let quorum = snapshot.frame.quorum;
+    let scope = match snapshot.traffic_phase {
+        Some(phase) => text!("stale since {time}", time = format::seconds(phase.from)),
+        None => text!("stale with R {r}, W {w}", r = quorum.r(), w = quorum.w()),
+    };
     let [whole, milli, micro] = format::clock(snapshot.frame.now);
     let counted = if reads < READS_FOR_A_RATE {
         count!(reads, "{old} of # read", "{old} of # reads")
     } else {
         text!(
             "{share} of {reads}",
-            share = format::share_of(old, reads),
+            share = ringside_lab::format::rough_share_of(old, reads),
             reads = format::thousands(reads)
         )
     };
@@ -55,9 +61,9 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
             <p class="line-count">
                 if reads > 0 {
                     <b>{ counted }</b>{ " " }
-                    <small>{ text!("stale with R {r}, W {w}", r = quorum.r(), w = quorum.w()) }</small>
+                    <small>{ scope }</small>
                 }
-                { legend(position) }
+                { legend(position, snapshot.is_alert_firing) }
             </p>
             <p class="line-clock">
                 { format::seconds(snapshot.frame.now) }
@@ -81,12 +87,16 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
 }
 
 /// Says what the red signs on the timeline stand for, if it has any.
-fn legend(position: &TimelinePosition) -> Html {
+fn legend(position: &TimelinePosition, is_alert_firing: bool) -> Html {
     let failed: u64 = position.columns.iter().map(|column| column.failed).sum();
     let failed =
         (failed > 0).then(|| text!("\u{d7} {number} failed", number = format::thousands(failed)));
-    let alert = (!position.alert_columns.is_empty()).then(|| text!("! SLO alert").to_owned());
-    let signs: Vec<String> = failed.into_iter().chain(alert).collect();
+    let alert = if is_alert_firing {
+        Some(text!("! SLO alert"))
+    } else {
+        (!position.alert_columns.is_empty()).then(|| text!("! no alert now"))
+    };
+    let signs: Vec<String> = failed.into_iter().chain(alert.map(str::to_owned)).collect();
     html! { <small class="line-legend">{ signs.join(" \u{b7} ") }</small> }
 }
 

@@ -15,6 +15,9 @@ use ringside_viewer::workers::forecast::Forecast;
 /// a percentage.
 const MIN_RELIABLE_READS: u64 = 30;
 
+/// The end of the time axis in milliseconds, if no read is stale.
+const FLAT_CURVE_MS: f64 = 100.0;
+
 /// The staleness curve, predicted and measured.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Freshness<'a> {
@@ -92,19 +95,23 @@ impl Freshness<'_> {
 
     /// Builds the plot of stale reads. `name` labels the forecast's line. `previous_forecast` is an earlier forecast
     /// with its own label, which is drawn in grey.
-    ///
-    /// `worst_case_visibility_ms` is the time after which nearly all reads are fresh even with R = W = 1. The time axis
-    /// depends only on that value, so it does not move when R or W changes.
-    pub(crate) fn plot(
-        &self,
-        name: &str,
-        previous_forecast: Option<(&str, &Forecast)>,
-        worst_case_visibility_ms: f64,
-    ) -> Plot {
+    /// Both axes fit the curves.
+    pub(crate) fn plot(&self, name: &str, previous_forecast: Option<(&str, &Forecast)>) -> Plot {
+        let forecasts =
+            self.forecast.into_iter().chain(previous_forecast.map(|(_, forecast)| forecast));
+        let predicted = forecasts
+            .flat_map(|forecast| &forecast.fresh)
+            .map(|(at, share)| (*at, 1.0 - share.value));
+        let reliable = self.measured.iter().filter(|point| point.reads >= MIN_RELIABLE_READS);
+        let all = predicted.chain(reliable.map(|point| (point.mean_ms, 1.0 - point.fresh.value)));
+        let highest = all.clone().map(|(_, stale)| stale).fold(0.0, f64::max);
+        let last_visible_ms =
+            all.filter(|(_, stale)| *stale > highest / 50.0).map(|(at, _)| at).reduce(f64::max);
         // Round up to 1, 2 or 5 times a power of ten. The axis ends no later than the last time that the user can
         // select.
-        let axis_end_ms = round_step(worst_case_visibility_ms.max(1.0))
+        let axis_end_ms = round_step(last_visible_ms.unwrap_or(FLAT_CURVE_MS).max(1.0))
             .min(SELECTABLE_TIMES_MS[SELECTABLE_TIMES_MS.len() - 1]);
+        let y_axis = Axis::shares(text!("Stale reads"), highest.max(0.01));
         let visible_points = |forecast: &Forecast| -> Vec<(f64, Share)> {
             // The tolerance of 0.1% prevents a rounding error from dropping a point that lies at the very end of the
             // axis.
@@ -124,8 +131,11 @@ impl Freshness<'_> {
             previous_forecast
                 .map(|(name, forecast)| stale_line(name, Stroke::Grey, &visible_points(forecast))),
         );
-        let points =
-            self.measured.iter().filter(|point| point.mean_ms <= axis_end_ms).map(|point| Point {
+        let points = self
+            .measured
+            .iter()
+            .filter(|point| point.mean_ms <= axis_end_ms && 1.0 - point.fresh.value <= y_axis.to)
+            .map(|point| Point {
                 at: point.mean_ms,
                 value: 1.0 - point.fresh.value,
                 // `low` and `high` bound the confidence interval. They swap places, because stale is 1 minus fresh.
@@ -143,7 +153,7 @@ impl Freshness<'_> {
                 stroke: Stroke::Solid,
                 points: points.collect(),
             }],
-            ..Plot::of_lines(x_axis, Axis::shares(text!("Stale reads"), 1.0), lines)
+            ..Plot::of_lines(x_axis, y_axis, lines)
         }
     }
 
@@ -283,20 +293,16 @@ mod tests {
     fn the_axes_hold_still_and_the_previous_curve_is_grey() {
         let forecast = forecast();
         let measured = [point(4.0, 0.7)];
-        let before =
-            Freshness { forecast: Some(&forecast), measured: &measured }.plot("R 1", None, 62.0);
+        let before = Freshness { forecast: Some(&forecast), measured: &measured }.plot("R 1", None);
         assert!((before.point_series[0].points[0].value - 0.3).abs() < 1e-9);
         assert_eq!(before.lines[0].values.len(), before.band.len());
 
         let fresh = curve_times_ms().into_iter().map(|ms| (ms, share(1.0))).collect();
         let strict = Forecast { fresh, ..Forecast::default() };
-        let after = Freshness { forecast: Some(&strict), measured: &[] }.plot(
-            "R 2",
-            Some(("R 1", &forecast)),
-            62.0,
-        );
+        let after = Freshness { forecast: Some(&strict), measured: &[] }
+            .plot("R 2", Some(("R 1", &forecast)));
         assert_eq!((&after.x_axis, &after.y_axis), (&before.x_axis, &before.y_axis));
         assert_eq!(after.lines[1], Line { stroke: Stroke::Grey, ..before.lines[0].clone() });
-        assert!(Freshness { forecast: None, measured: &[] }.plot("", None, 0.0).is_empty());
+        assert!(Freshness { forecast: None, measured: &[] }.plot("", None).is_empty());
     }
 }

@@ -1,5 +1,6 @@
 //! Text on a chart.
 
+use plotters::style::RGBColor;
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
@@ -17,7 +18,7 @@ pub(super) enum Anchor {
 }
 
 /// A writer of text on a canvas, in device pixels.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct TextWriter {
     context: CanvasRenderingContext2d,
     colour: String,
@@ -38,6 +39,11 @@ impl TextWriter {
         let colour = palette.text_colour.clone();
         let ground = palette.ground.clone();
         Some(Self { context, colour, ground, size, rim: 3.0 * density })
+    }
+
+    /// Returns a writer of the same canvas with another colour.
+    pub(super) fn in_colour(&self, RGBColor(red, green, blue): RGBColor) -> Self {
+        Self { colour: format!("rgb({red} {green} {blue})"), ..self.clone() }
     }
 
     /// Clears the canvas.

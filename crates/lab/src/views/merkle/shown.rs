@@ -142,7 +142,9 @@ pub fn write_progress(lab: &Lab, request: RequestId, node: NodeId) -> Option<Wri
     };
     let held = node_view(lab, node).disk.get(&write.key);
     if write.had_reached(node, u64::MAX) {
-        return held?.contains(dot).then_some(WriteProgress::Stored);
+        let version = held?.iter().find(|version| version.dot == dot)?;
+        let has_expired = version.value.is_none() && write.value.is_some();
+        return (!has_expired).then_some(WriteProgress::Stored);
     }
     if held.is_some_and(|held| held.context().contains(dot)) {
         return None;

@@ -4,6 +4,7 @@ mod changes;
 mod model;
 pub mod runbook;
 
+pub use crate::observers::Phase;
 pub use crate::observers::metrics::{
     AlertMetrics, Buckets, COMPRESSION, MessageReport, OperationReport, Quantiles, QuorumFigures,
     RingReport, SECOND_US, Summary, SummaryReport, Updates,
@@ -20,6 +21,7 @@ use ringside_staleness::slo::SloStatus;
 use ringside_store::Instant;
 
 use crate::lab::Lab;
+use crate::observers::Anomaly;
 
 impl Lab {
     /// Returns all measurements of the run so far.
@@ -46,6 +48,23 @@ impl Lab {
     /// Lists the seconds of the last minute that are over, oldest first.
     pub fn recent_seconds(&self) -> Vec<Window> {
         self.checker.metrics.monitor.recent_seconds()
+    }
+
+    /// Lists the latest phases, oldest first. The last one is not over.
+    pub fn phases(&self) -> &[Phase] {
+        &self.observers.phases.list
+    }
+
+    /// Returns the present phase of traffic, or the last one if nothing has followed it. The chart, its tile and the footer all
+    /// give the figures of this phase.
+    pub fn traffic_phase(&self) -> Option<Phase> {
+        match *self.phases() {
+            [.., present] if self.workload().on => Some(present),
+            [.., last, present] if last.has_traffic && last.reads > 0 && present.requests == 0 => {
+                Some(last)
+            }
+            _ => None,
+        }
     }
 
     /// Returns the status of the run against its SLO.
@@ -102,4 +121,19 @@ impl Lab {
     pub fn pending_within(&self, limit_ms: f64, end: Instant) -> u64 {
         self.checker.metrics.pending_within(limit_ms, end)
     }
+}
+
+/// Lists the latest answered reads of people, oldest first: when each began, and whether it was stale.
+pub fn user_reads(lab: &Lab) -> Vec<(Instant, bool)> {
+    let records = lab.observers.operation_log.records().iter();
+    let reads =
+        records.filter(|record| record.client().is_user() && record.read_result().is_some());
+    reads
+        .map(|read| {
+            (
+                read.invoked.at,
+                lab.checker.anomalies.for_request(read.request).iter().any(Anomaly::is_stale),
+            )
+        })
+        .collect()
 }

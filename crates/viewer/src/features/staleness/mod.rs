@@ -5,7 +5,10 @@
 //! one row for each choice of N, R and W.
 
 mod live;
+mod over_time;
+mod phase_caption;
 mod predictions;
+mod slos;
 
 use std::convert::Infallible;
 use std::rc::Rc;
@@ -18,7 +21,7 @@ use ringside_lab::ring::Caption;
 use ringside_lab::slo::SloStatus;
 use ringside_lab::staleness;
 use ringside_lab::staleness::{
-    CurvePoint, Measured, ModelError, ModelParameters, Timescale, Window,
+    CurvePoint, Measured, ModelError, ModelParameters, SECOND_US, Timescale, Window,
 };
 use ringside_lab::{Lab, Quorum};
 use ringside_language::text;
@@ -145,19 +148,27 @@ impl Staleness {
         self.live_chart.take_if(|live_chart| {
             let is_due = session.playback.is_paused()
                 || now_ms - live_chart.built_at_ms >= LIVE_CHART_INTERVAL_MS;
+            // The SLOs change at the end of each second, and the footer shows that at once.
+            let is_due = is_due
+                || live_chart.position.at.as_us() / SECOND_US != position.at.as_us() / SECOND_US
+                || session
+                    .lab()
+                    .phases()
+                    .last()
+                    .is_some_and(|phase| phase.from >= live_chart.position.at);
             live_chart.chart_choice != chart_choice || (live_chart.position != position && is_due)
         });
         self.live_chart.get_or_insert_with(|| {
             let lab = session.lab();
-            let slo_status = lab.slo_status(session.layout.timescale);
+
             let (strips, caption) = if session.layout.staleness_chart == StalenessChart::Slos {
-                (live::slos_chart(lab, &slo_status), live::slos_caption(&slo_status))
+                slos::chart(lab, &lab.slo_status(session.layout.timescale))
             } else {
                 let shows_writes = session
                     .guide
                     .challenge()
                     .is_some_and(|challenge| challenge.limits(Figure::WriteP50Ms));
-                live::over_time_chart(lab, &slo_status, shows_writes)
+                over_time::chart(lab, shows_writes)
             };
             LiveChart {
                 strips: Rc::new(strips),

@@ -73,15 +73,6 @@ impl Predictions {
         self.curve_quorum
     }
 
-    /// Returns the time after a write, in milliseconds, from which nearly all reads are fresh even with R = W = 1.
-    /// Returns `None` until the row for R = W = 1 is predicted. That setting stays stale longest, so a time axis of
-    /// this length fits the curve of every R and W.
-    pub fn slowest_visibility_ms(&self, n: u16) -> Option<f64> {
-        let weakest = Quorum::new(n, 1, 1).ok()?;
-        let (_, forecast) = self.rows.iter().find(|(quorum, _)| *quorum == weakest)?;
-        Some(forecast.as_ref().ok()?.t_visibility_ms.last()?.value_ms)
-    }
-
     /// Returns the forecast for an N, R and W, or `None` if there is none. The curve's forecast is preferred, because
     /// it has more trials.
     pub fn row(&self, quorum: Quorum) -> Option<&Forecast> {

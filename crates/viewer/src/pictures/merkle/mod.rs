@@ -210,13 +210,13 @@ impl Picture<'_> {
         }
         let top = self.position(side, placed).moved(0.0, BOX_HEIGHT / 2.0);
         let is_dark = placed.node.differed.is_some() && placed.node.differs();
-        scene.path(if is_dark { Paint::Ink } else { Paint::Shade }, triangle(top, BOX_WIDTH, 13.0));
+        scene.path(if is_dark { Paint::Ink } else { Paint::Shade }, triangle(top, BOX_WIDTH, 8.0));
         let label = if scene.size.is_narrow() {
             key_count.to_string()
         } else {
             count!(key_count, "# key", "# keys")
         };
-        scene.try_text_over_lines(Text::note(top.moved(0.0, 23.0), label));
+        scene.try_text_over_lines(Text::note(top.moved(0.0, 16.5), label));
     }
 
     /// Names one key of a leaf, and counts the others. The selected key and a key that differs also show their values.

@@ -253,6 +253,12 @@ impl Claims<'_> {
         let frame = self.frame;
         Some(if text.starts_with("Traffic is o") {
             frame.workload.on != (text == "Traffic is off.")
+        } else if text == "Anti-entropy: a setting has changed." {
+            // Only "Add 200 keys" changes such a setting.
+            frame.settings.anti_entropy.depth == 5
+        } else if text.starts_with("Clients ask ") {
+            text.contains("always the same")
+                == (frame.coordinator_choice == ringside_lab::CoordinatorChoice::Fixed)
         } else if let Some([node, _]) =
             parts(text, "The join is not complete, and * hears nothing from *.")
         {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use ringside_lab::format::share_of;
+use ringside_lab::format::rough_share_of;
 use ringside_lab::frame::Frame;
 use ringside_lab::ring::Topic;
 use ringside_lab::versions::{WriteOutcome, lineage};
@@ -189,14 +189,12 @@ fn reads_under_quorum(lab: &Lab) -> RangeInclusive<u64> {
 }
 
 fn staleness_line(line: &str, lab: &Lab, frame: &Frame) -> Option<bool> {
-    let seconds = lab.recent_seconds();
-    let recent = seconds.iter().rev().take(2);
-    let reads = recent.clone().map(|second| second.reads).sum();
-    Some(if let Some([share]) = parts(line, "* of reads stale") {
-        share == share_of(recent.map(|second| second.stale).sum(), reads)
-    } else if let Some([share]) = parts(line, "* of requests fail") {
-        let failed = recent.clone().map(|second| second.failed).sum();
-        share == share_of(failed, reads + failed + recent.map(|second| second.writes).sum::<u64>())
+    // Another test compares the phases with the journal.
+    Some(if let Some(phase) = lab.traffic_phase() {
+        line == format!("{} of reads stale", rough_share_of(phase.stale, phase.reads))
+            || line == format!("{} of requests fail", rough_share_of(phase.failed, phase.requests))
+            || line.starts_with(&format!("{} of {} read", phase.stale, phase.reads))
+            || line.starts_with("no read") && phase.reads == 0
     } else if line.starts_with("no read") {
         reads_under_quorum(lab).contains(&0)
     } else {

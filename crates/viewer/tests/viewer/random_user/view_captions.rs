@@ -1,9 +1,11 @@
 //! The law about the captions of the views other than the ring. It looks each claim up in the picture and the figures
 //! beside the caption, or in the cluster.
 
-use ringside_lab::format::{moment, percent};
+use std::cmp::Ordering;
+
+use ringside_lab::format::{moment, rough_share_of};
 use ringside_lab::merkle::{ExchangeEnding, ExchangeFrame, ShownNode, ShownTrees};
-use ringside_lab::slo::Standing;
+use ringside_lab::staleness::Phase;
 use ringside_lab::versions::{ClockEntry, Lineage, LineageVersion, WriteOutcome};
 use ringside_viewer::features::gossip::{GossipFrame, Opinion};
 use ringside_viewer::features::merkle::MerkleFrame;
@@ -11,7 +13,7 @@ use ringside_viewer::features::messages::MessagesFrame;
 use ringside_viewer::features::ranges::RangesFrame;
 use ringside_viewer::features::twins::TwinsFrame;
 use ringside_viewer::features::versions::{StatesFrame, VersionsFrame};
-use ringside_viewer::pictures::strips::{Strip, Strips};
+use ringside_viewer::pictures::strips::Strips;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Snapshot, ViewFrame, ViewModel};
@@ -29,9 +31,9 @@ pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
     }
     let check = |text: &str| match &snapshot.view_frame {
         ViewFrame::Strips(chart) if model.layout.staleness_chart == StalenessChart::Slos => {
-            of_slos(text, chart)
+            of_slos(text, chart, snapshot)
         }
-        ViewFrame::Strips(chart) => of_over_time(text, chart),
+        ViewFrame::Strips(chart) => of_over_time(text, chart, snapshot),
         ViewFrame::Versions(frame) => of_versions(text, frame),
         ViewFrame::States(frame) => of_states(text, frame),
         ViewFrame::Gossip(frame) => of_gossip(text, frame),
@@ -62,56 +64,87 @@ fn is_named(named: &str, value: &str) -> bool {
     named == value || named.strip_suffix('\u{2026}').is_some_and(|start| value.starts_with(start))
 }
 
-fn of_over_time(text: &str, chart: &Strips) -> Option<bool> {
-    let is_above_zero = |strip: &Strip| {
-        let is_above_zero =
-            strip.current_value.as_ref().is_some_and(|shown| *shown != percent(0.0));
-        assert_eq!(strip.is_alarming, is_above_zero, "the colour of {:?}", strip.current_value);
-        is_above_zero
+fn of_over_time(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option<bool> {
+    if text == "There is no traffic." {
+        return Some(!snapshot.frame.workload.on);
+    }
+    if text.starts_with("Measuring") {
+        return Some(
+            chart.strips[0].lines[0].figure.as_ref().is_none_or(|figure| !figure.contains('%')),
+        );
+    }
+    let (present, earlier) = chart.phases.split_last()?;
+    let Phase { stale, reads, failed, .. } = present.counts;
+    let is_figure =
+        |line: usize, figure: &str| chart.strips[0].lines[line].figure.as_deref() == Some(figure);
+    let is_change = |old: &str, new: &str, order: Option<Ordering>| {
+        is_figure(0, new)
+            && earlier.iter().any(|phase| {
+                let before = phase.counts;
+                rough_share_of(before.stale, before.reads) == old
+                    && order.is_none_or(|order| {
+                        (stale * before.reads).cmp(&(before.stale * reads)) == order
+                    })
+            })
     };
-    let has_stale_reads = is_above_zero(&chart.strips[0]);
-    let has_failures = is_above_zero(&chart.strips[1]);
-    let text = text.to_lowercase();
-    Some(if text.contains("stale, ") {
-        text.contains("some reads") == has_stale_reads
-            && text.contains("some requests") == has_failures
-    } else if text.contains("partition costs both") {
-        has_stale_reads && has_failures
-    } else if text.contains("gives up consistency") {
-        has_stale_reads && !has_failures
-    } else if text.contains("gives up availability") {
-        !has_stale_reads && has_failures
-    } else if text.starts_with("every request reaches") {
-        !has_failures
-    } else if text == "there is no traffic." || text.starts_with("measuring") {
-        !has_stale_reads && !has_failures
-    } else {
-        return None;
-    })
+    if let Some(claim) = text.strip_prefix(&format!("{}: ", present.name)) {
+        return Some(if let Some([old, new]) = parts(claim, "stale reads fell from * to *.") {
+            is_change(old, new, Some(Ordering::Less))
+        } else if let Some([old, new]) = parts(claim, "stale reads rose from * to *.") {
+            is_change(old, new, Some(Ordering::Greater))
+        } else if let Some([new, old]) = parts(claim, "stale reads are at *, and were at *.") {
+            is_change(old, new, None)
+        } else if let Some([new]) = parts(claim, "stale reads stay at *.") {
+            is_change(new, new, None)
+        } else if let Some([new]) = parts(claim, "* of the reads are stale.") {
+            is_figure(0, new)
+        } else {
+            claim == "no read gets an answer." && reads == 0
+        });
+    }
+    let claims = [
+        ("costs both", stale > 0 && failed > 0),
+        ("gives up consistency", stale > 0 && failed == 0),
+        ("gives up availability", stale == 0 && failed > 0),
+        ("Every request reaches", failed == 0),
+        ("No request fails", failed == 0),
+        (
+            " of requests fail",
+            text.contains(&format!(
+                "{} of requests fail",
+                rough_share_of(failed, present.counts.requests)
+            )),
+        ),
+    ];
+    claims.into_iter().filter(|(words, _)| text.contains(words)).map(|(_, is_true)| is_true).min()
 }
 
-fn of_slos(text: &str, chart: &Strips) -> Option<bool> {
-    for strip in &chart.strips {
-        let is_zero = strip.current_value.as_ref().is_some_and(|shown| {
-            shown.chars().filter(char::is_ascii_digit).all(|digit| digit == '0')
-        });
-        assert!(!(is_zero && strip.is_alarming), "{} is zero and red", strip.axis.name);
+fn of_slos(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option<bool> {
+    let rows = chart.strips.iter().filter_map(|strip| strip.slo.as_ref());
+    for (strip, row) in chart.strips.iter().zip(rows.clone()) {
+        assert_eq!(strip.lines[0].is_alarming, row.verdict == "missed", "{strip:?}");
     }
-    let firing: Vec<&Strip> = (chart.strips.iter())
-        .filter(|strip| matches!(strip.standing, Some(Standing::Warning | Standing::Page)))
-        .collect();
+    let firing = rows.clone().filter(|row| row.clearing.is_some()).count();
     // The SLO on lost writes has no strip.
-    Some(if text == "No alert is firing." {
-        firing.is_empty()
+    Some(if text.to_lowercase().ends_with("no alert is firing.") {
+        firing == 0
+            && !snapshot.is_alert_firing
+            && text.contains("missed") == rows.clone().any(|row| row.verdict == "missed")
+            && (!text.contains("are met") || rows.clone().all(|row| row.verdict == "met"))
     } else if let Some([name]) = parts(text, "An alert is firing: *.") {
-        match firing[..] {
-            [strip] => strip.axis.name.eq_ignore_ascii_case(name),
-            _ => firing.is_empty() && name.contains("lost"),
-        }
-    } else if let Some([number]) = parts(text, "Alerts are firing for * SLOs.") {
-        [firing.len(), firing.len() + 1].contains(&number.parse().ok()?)
+        let words = [
+            ("staleness age", "out of date"),
+            ("stale-read", "are stale"),
+            ("convergence", "all replicas"),
+        ];
+        let is_named = |objective: &str| {
+            words.iter().any(|(start, part)| name.starts_with(start) && objective.contains(part))
+        };
+        snapshot.is_alert_firing
+            && rows.clone().all(|row| row.clearing.is_some() == is_named(&row.objective))
     } else {
-        return None;
+        let [number] = parts(text, "Alerts are firing for * SLOs.")?;
+        snapshot.is_alert_firing && [firing, firing + 1].contains(&number.parse().ok()?)
     })
 }
 

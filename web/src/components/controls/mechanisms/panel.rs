@@ -4,7 +4,8 @@ use std::rc::Rc;
 
 use ringside_viewer::Snapshot;
 use ringside_viewer::state::disclosures::{Disclosure, Disclosures, MechanismGroup};
-use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::layout::{SidePanel, StalenessChart};
+use ringside_viewer::state::view::ViewKind;
 use yew::prelude::*;
 
 use super::catalog::{GROUPS, spec_of};
@@ -26,6 +27,19 @@ pub(crate) struct MechanismsPanelProps {
 #[component]
 pub(crate) fn MechanismsPanel(props: &MechanismsPanelProps) -> Html {
     let runtime = use_runtime();
+    let layout = runtime.model().layout;
+    // "Tune anti-entropy" leads here from the SLOs.
+    use_effect_with(
+        layout.view == ViewKind::Staleness && layout.staleness_chart == StalenessChart::Slos,
+        |is_beside_slos| {
+            let id = format!("mechanism-{}-body", MechanismGroup::AntiEntropy as u8);
+            if let Some(sliders) =
+                gloo::utils::document().get_element_by_id(&id).filter(|_| *is_beside_slos)
+            {
+                sliders.scroll_into_view_with_bool(false);
+            }
+        },
+    );
     let MechanismsPanelProps { snapshot, disclosures } = props;
     let frame = &snapshot.frame;
     let handle = SettingsHandle { runtime, in_force: Rc::new(InForce::of(frame)) };

@@ -1,0 +1,189 @@
+//! The chart "SLOs" and its caption.
+//!
+//! An *SLO* (service level objective, `objective` in field names) consists of an *indicator*, which is a measured quantity,
+//! and a *target*, which is the limit for that quantity. A `TargetStatus` is the status of one SLO.
+
+use ringside_lab::Lab;
+use ringside_lab::axis::{Tick, Unit};
+use ringside_lab::format::{indicator_name, indicator_value, standing_name};
+use ringside_lab::ring::Caption;
+use ringside_lab::slo::{Indicator, Lasting, Severity, SloStatus, Standing, TargetStatus};
+use ringside_lab::staleness::Window;
+use ringside_language::{count, text};
+
+use super::live::{empty_chart, points, share};
+use crate::drawing::strips::{Series, SloRow, Strip, Strips, TimeSpan};
+use crate::format::{configured_duration_ms, percent};
+
+/// The maximum number of SLOs that get a strip in the chart.
+const MAX_STRIPS: usize = 4;
+/// The time without a bad second after which the caption expects the alerts to end, in milliseconds.
+const CALM_MS: f64 = 10_000.0;
+
+/// Builds one strip for each SLO. The line is measured second by second, and the figure over the SLO's whole window.
+pub(super) fn chart(lab: &Lab, slos: &SloStatus) -> (Strips, Caption) {
+    let (chart, seconds) = empty_chart(lab);
+    let strips = (0..slos.objectives.len())
+        .filter_map(|index| strip(slos, index, &seconds, lab.now().as_ms()));
+    let chart = Strips { strips: strips.take(MAX_STRIPS).collect(), ..chart };
+    (chart, caption(lab, slos, &seconds))
+}
+
+/// Whether an SLO is met, or `None` if too little was measured. An alert can fire before a target is missed.
+fn is_met(status: &TargetStatus) -> Option<bool> {
+    status.value.filter(|_| !status.has_few_reads()).map(|value| value <= status.objective.target)
+}
+
+/// Returns the strip of an SLO, or `None` if its indicator has no value for each second.
+fn strip(slos: &SloStatus, index: usize, seconds: &[Window], now_ms: f64) -> Option<Strip> {
+    let status = &slos.objectives[index];
+    let indicator = status.objective.indicator;
+    let target = status.objective.target;
+    let limit = indicator_value(indicator, target);
+    let (objective, line_name) = match indicator {
+        Indicator::StaleReadRate => {
+            (text!("At most {limit} of reads are stale"), indicator_name(indicator))
+        }
+        Indicator::StalenessAge { quantile } => (
+            text!("{share} of reads are at most {limit} out of date", share = percent(quantile)),
+            indicator_name(indicator),
+        ),
+        Indicator::Convergence { quantile } => (
+            text!("{share} of writes reach all replicas within {limit}", share = percent(quantile)),
+            text!("oldest write that has not converged").to_owned(),
+        ),
+        Indicator::LostWrites => return None,
+    };
+    let line = Series {
+        values: points(seconds, &|second| line_value(indicator, second)),
+        figure: status.value.map(|value| indicator_value(indicator, value)),
+        name: text!("last {period}", period = configured_duration_ms(slos.window_ms)),
+        is_alarming: is_met(status) == Some(false),
+        ..Series::default()
+    };
+    let slo = SloRow {
+        objective,
+        threshold: Tick { value: target, text: text!("limit {limit}") },
+        verdict: match is_met(status) {
+            Some(true) => text!("met" in "SLO"),
+            Some(false) => text!("missed" in "SLO"),
+            None if status.events + status.unjudged == 0 => standing_name(Standing::NoData),
+            None => standing_name(Standing::Measuring),
+        },
+        alerts: alert_spans(slos, index, now_ms),
+        clearing: (status.state != Severity::Fine).then(|| describe_clearing(slos, status)),
+    };
+    let unit = if indicator == Indicator::StaleReadRate { Unit::Share } else { Unit::Ms };
+    Some(Strip {
+        slo: Some(slo),
+        ..Strip::new(&line_name, unit, 2.0 * target.max(1e-4), vec![line])
+    })
+}
+
+fn line_value(indicator: Indicator, second: &Window) -> Option<f64> {
+    match indicator {
+        Indicator::StaleReadRate => share(second.stale, second.reads),
+        Indicator::StalenessAge { quantile } => staleness_age(second, quantile),
+        // A percentile of the writes that have converged would hide those that wait behind a partition.
+        Indicator::Convergence { .. } => Some(second.oldest_pending_ms.unwrap_or(0.0)),
+        Indicator::LostWrites => None,
+    }
+}
+
+/// Returns a quantile of how stale the reads of one second were, in milliseconds. Only some quantiles are recorded, so
+/// `quantile` is rounded up: 0.9 gives p95, for example.
+fn staleness_age(second: &Window, quantile: f64) -> Option<f64> {
+    match quantile {
+        ..=0.5 => second.age_ms.p50,
+        ..=0.95 => second.age_ms.p95,
+        ..=0.99 => second.age_ms.p99,
+        _ => second.age_ms.max,
+    }
+}
+
+/// Lists the times in which any alert of an SLO was firing. A warning and an urgent alert that overlap share one span.
+fn alert_spans(slos: &SloStatus, index: usize, now_ms: f64) -> Vec<TimeSpan> {
+    let mut spans: Vec<TimeSpan> = Vec::new();
+    // The alerts are sorted by their ends, the latest first.
+    for alert in slos.alerts.iter().filter(|alert| alert.objective == index) {
+        let to_ms = alert.until_ms.unwrap_or(now_ms);
+        match spans.last_mut() {
+            Some(later) if to_ms >= later.from_ms => {
+                later.from_ms = later.from_ms.min(alert.since_ms);
+            }
+            _ => spans.push(TimeSpan { from_ms: alert.since_ms, to_ms }),
+        }
+    }
+    spans
+}
+
+/// Says what will end the warning, which outlasts an urgent alert.
+fn describe_clearing(slos: &SloStatus, status: &TargetStatus) -> String {
+    let rule = status.objective.warning;
+    let limit = indicator_value(status.objective.indicator, rule.above);
+    let window = configured_duration_ms(slos.window_ms);
+    match rule.lasting {
+        Lasting::AtOnce => text!("Alert, until the figure is below its warning at {limit}"),
+        Lasting::Within { ms } => text!(
+            "Alert, until less than {time} of the last {window} exceed {limit}",
+            time = configured_duration_ms(ms / slos.compression)
+        ),
+        Lasting::Running { .. } => text!("Alert, until the line is within {limit}"),
+    }
+}
+
+fn caption(lab: &Lab, slos: &SloStatus, seconds: &[Window]) -> Caption {
+    let firing: Vec<&TargetStatus> =
+        slos.objectives.iter().filter(|status| status.state != Severity::Fine).collect();
+    let missed =
+        slos.objectives.iter().filter(|status| is_met(status) == Some(false)).count() as u64;
+    let headline = match firing[..] {
+        [] if slos.objectives.iter().all(|status| is_met(status) == Some(true)) => {
+            text!("All SLOs are met, and no alert is firing.").to_owned()
+        }
+        [] if missed > 0 => count!(
+            missed,
+            "# SLO is missed, but no alert is firing.",
+            "# SLOs are missed, but no alert is firing."
+        ),
+        [] => text!("No alert is firing.").to_owned(),
+        [status] => {
+            text!("An alert is firing: {name}.", name = indicator_name(status.objective.indicator))
+        }
+        _ => text!("Alerts are firing for {number} SLOs.", number = firing.len()),
+    };
+    let window = configured_duration_ms(slos.window_ms);
+    let is_bad = |second: &&Window| {
+        firing.iter().any(|status| {
+            line_value(status.objective.indicator, second) > Some(status.objective.warning.above)
+        })
+    };
+    let are_all = |indicator| firing.iter().all(|status| status.objective.indicator == indicator);
+    let detail = match seconds.iter().rfind(is_bad) {
+        _ if firing.is_empty() => {
+            text!("An SLO is judged over the last {window}. Each line shows single seconds.")
+        }
+        _ if firing.iter().any(|status| status.objective.indicator == Indicator::LostWrites) => {
+            text!("Acknowledged writes were lost in the last {window}.")
+        }
+        None if are_all(Indicator::StaleReadRate) => {
+            text!("It counts stale reads from before this chart. Enough fresh reads will clear it.")
+                .to_owned()
+        }
+        Some(last) if lab.now().as_ms() - last.to_ms >= CALM_MS => text!(
+            "The lines are low again. If they stay so, no alert is left by about {time} s.",
+            time = ((last.to_ms + slos.window_ms) / 1e3).round() + 1.0
+        ),
+        Some(last) if lab.cluster().cuts().is_empty() && seconds.last() != Some(last) => {
+            text!("Bad seconds count until they have left the last {window}.")
+        }
+        _ if missed == 0 => {
+            text!("An alert can fire before its target is missed over the last {window}.")
+        }
+        _ if !lab.cluster().cuts().is_empty() => {
+            text!("Writes cannot reach the replicas beyond the partition.").to_owned()
+        }
+        _ => text!("An SLO is judged over the last {window}. Each line shows single seconds."),
+    };
+    Caption::new(headline, detail)
+}
