@@ -137,8 +137,7 @@ fn built_in_texts() -> BTreeSet<String> {
         for run in &lesson.runs {
             texts.extend(scenario_texts(&run.scenario(&lesson.text).expect("a scenario")));
         }
-        texts.extend(scenario_texts(&lesson.free_scenario.scenario().expect("a scenario")));
-        if let Some(challenge) = &lesson.challenge {
+        for challenge in lesson.challenge.iter().chain(&lesson.former_challenge) {
             texts.extend(scenario_texts(&challenge.scenario().expect("a scenario")));
         }
     }

@@ -40,7 +40,7 @@ fn no_lesson_uses_a_term_before_the_lesson_that_introduces_it() {
     for name in LESSONS {
         for text in student_texts(&lesson(name)) {
             let later_terms = split_at_terms(text).into_iter().filter_map(|(words, term)| {
-                (position(term?.lesson) > position(name)).then_some(words)
+                (position(term?.lesson?) > position(name)).then_some(words)
             });
             let unknown_terms =
                 never_introduced.iter().copied().filter(|term| text.contains(&format!(" {term}")));
@@ -63,7 +63,7 @@ fn each_term_is_in_a_caption_of_its_lesson_and_has_the_meaning_of_the_glossary()
     let letters = |text: &str| text.replace(|letter: char| !letter.is_alphanumeric(), "");
     let glossary = letters(&GLOSSARY.replace("(counters-and-sets.md)", ""));
     for term in &TERMS {
-        let lesson = lesson(term.lesson);
+        let Some(lesson) = term.lesson.map(lesson) else { continue };
         let steps = lesson.runs.iter().flat_map(|run| &run.steps);
         let mut pieces = steps.flat_map(|step| split_at_terms(lesson.text.get(&step.caption_key)));
         assert!(
@@ -201,4 +201,39 @@ fn each_wrong_reason_of_a_puzzle_has_an_objection() {
     for reason in reasons.filter(|reason| !reason.is_right) {
         assert!(objection_to(&reason.text).is_some(), "{}", reason.text);
     }
+}
+
+#[test]
+fn a_late_message_brings_a_value_back_although_every_replica_had_the_tombstone() {
+    let example = "nodes A B C / with tombstones kept for 10 days / Ann writes photo = beach via A, late to C / Ann deletes photo via A / wait 11 days / deliver / Ben reads photo via C -> beach";
+    assert_needs_condition("deletes", "rule.2", "no late message or hint", example);
+}
+
+#[test]
+fn a_stale_cart_is_merged_if_the_read_misses_its_successor() {
+    let example = "nodes A B C / R=1 W=1 / Ann writes cart = book via A / Ann writes cart = tea via A, lost to C / Ben writes cart = pen via C / Cy reads cart via C -> book and pen";
+    assert_needs_condition("carts", "rule.2", "if the read also reaches", example);
+}
+
+#[test]
+fn one_coordinator_can_make_siblings() {
+    let example = "cart = empty / Ann writes cart = milk via A / Ben writes cart = eggs via A / Cy reads cart -> milk and eggs";
+    assert_needs_condition("siblings", "rule.3", "through one node can be concurrent", example);
+}
+
+#[test]
+fn timestamps_break_a_tie_between_ranks() {
+    for (first, second) in [("A", "C"), ("C", "A")] {
+        let example = format!(
+            "R=1 W=1 / with linearizable registers / Ann writes x = 1 via {first}, only to {first} / Ben writes x = 2 via {second}, only to {second} / Cy reads x, R=3 -> 2"
+        );
+        assert_needs_condition("linearizable", "rule.3", "timestamps then break the tie", &example);
+    }
+}
+
+#[test]
+fn replicas_do_not_agree_by_waiting() {
+    let example =
+        "R=1 W=1 / x = 0 / Ann writes x = 1, lost to C / wait 10 days / Ben reads x via C -> 0";
+    assert_needs_condition("stale", "rule.3", "must repair", example);
 }

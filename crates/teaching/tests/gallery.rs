@@ -59,7 +59,7 @@ fn the_manual_lists_each_card_with_its_picture() {
             let title = card.built_in().unwrap().scenario().unwrap().title;
             writeln!(
                 text,
-                "| <img src=\"../static/gallery/{name}.svg\" alt=\"\" width=\"320\"> \
+                "| <img src=\"gallery/{name}.svg\" alt=\"\" width=\"320\"> \
                  | **{title}**<br>{shows}<br>`ringside tell {name}` |"
             )
             .unwrap();
@@ -72,7 +72,7 @@ fn the_manual_lists_each_card_with_its_picture() {
     }
     assert_eq!(fs::read_to_string(manual).unwrap(), text, "RINGSIDE_BLESS=1 writes it");
 
-    let files = fs::read_dir(root.join("static/gallery")).unwrap();
+    let files = fs::read_dir(root.join("docs/gallery")).unwrap();
     let files: BTreeSet<_> =
         files.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect();
     let wanted = cards().into_iter().map(|card| format!("{}.svg", card.scenario)).collect();

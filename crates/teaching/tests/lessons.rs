@@ -89,7 +89,7 @@ fn what_makes_a_lesson_hard_to_take_alone_is_a_warning() {
     let warnings = warnings_after("stale", &[("/challenge/look/key", json!("hat"))]);
     assert!(warnings.contains("the key \"hat\", which its run never writes"), "{warnings}");
     let warnings = warnings_after("quorums", &[("/challenge/best", json!(100))]);
-    assert!(warnings.contains("the solution scores 69.887"), "{warnings}");
+    assert!(warnings.contains("the solution scores 63"), "{warnings}");
 }
 
 #[test]
@@ -167,7 +167,6 @@ fn each_best_score_is_reached_by_a_run() {
         let solution = &mut file["challenge"]["solution"];
         // The lessons' own solutions are the ones to teach, which need not score best.
         match *name {
-            "quorums" => *solution = quorum(4, 3, 1),
             "slo" => *solution = quorum(2, 2, 1),
             "repair" => *solution = json!([read("cart"), read("colour")]),
             "merkle" => *solution = json!([{ "at": "18s", "do": { "settings": settings } }]),
@@ -204,7 +203,7 @@ const HANDED_IN: &str = include_str!("homework_of_before.txt");
 
 #[test]
 fn homework_is_graded_after_a_correction_of_texts_and_defaults() {
-    let mut lesson = lesson("quorums");
+    let mut lesson = lesson("quorums").with_former_challenge().expect("the challenge of the link");
     let handed_in = |lesson: &Lesson| grade(&Arc::new(lesson.clone()), HANDED_IN);
     assert!(handed_in(&lesson).expect("it is graded").passed());
     let set = &mut challenge(&mut lesson).overrides;
@@ -225,7 +224,7 @@ fn homework_is_graded_after_a_correction_of_texts_and_defaults() {
 
 #[test]
 fn homework_is_graded_by_the_present_criteria() {
-    let mut lesson = lesson("quorums");
+    let mut lesson = lesson("quorums").with_former_challenge().expect("the challenge of the link");
     let failed = |lesson: &Lesson| {
         let grading = grade(&Arc::new(lesson.clone()), HANDED_IN).expect("it is graded");
         grading.first_failure().map(|verdict| verdict.description.clone())

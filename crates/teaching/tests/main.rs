@@ -23,4 +23,5 @@ mod reasons;
 mod rings;
 #[cfg(not(target_arch = "wasm32"))]
 mod suggestions;
+mod winning_settings;
 mod wordings;

@@ -94,9 +94,6 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
         push_section(&mut lines, "Acting it out", cards);
     }
     lines.extend(challenge_section(lesson)?);
-    let simplifications_link =
-        "[What is simplified](simplified.md) lists how this store differs from a production store.";
-    lines.extend([String::new(), simplifications_link.to_owned()]);
     Ok(lines.join("\n") + "\n")
 }
 
@@ -126,15 +123,10 @@ pub(super) fn find_correct_answers<'a>(
     run: &'a LessonRun,
 ) -> Result<Vec<AnsweredQuestion<'a>>> {
     let error_context = || lesson.name.clone();
-    let scenario = run.scenario(&lesson.text).with_context(error_context)?;
-    // A story is the list of captioned steps that narrate a run. `time_story` finds the virtual time of each step.
-    let timed_story =
-        scenario.time_story().with_context(error_context)?.context("the run has no story")?;
     let answer_question = |question: &'a Question| {
         // Each choice has a condition on the run, and is correct if that condition holds. `evaluation.findings` says
         // for each choice whether its condition holds.
-        let evaluation =
-            question.ask(scenario.clone(), &timed_story).with_context(error_context)?.answer();
+        let evaluation = run.answer(question, &lesson.text).with_context(error_context)?;
         let no_single_answer = || {
             format!(
                 "{}: the run does not make exactly one choice of {} correct",

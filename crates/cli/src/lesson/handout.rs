@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use anyhow::Result;
-use ringside_teaching::lesson::Lesson;
+use ringside_teaching::lesson::{Lesson, challenge_parameter_value};
 
 use super::guide::find_correct_answers;
 
@@ -48,9 +48,8 @@ pub(super) fn handout(lesson: &Lesson, has_key: bool) -> Result<String> {
             .iter()
             .map(|goal| ["<li>", &text(&goal.description_key), "</li>"].concat());
         format!(
-            "<section><h2>Challenge</h2><p>{}</p><ul>{}</ul></section>",
-            text("challenge"),
-            goals.collect::<String>()
+            "<section><h2>Challenge</h2><p>{}</p><ul>{}</ul>\
+             <p>To open it, append <code>#?lesson={}</code> to the address of Ringside.</p></section>", text("challenge"), goals.collect::<String>(), challenge_parameter_value(&lesson.name)
         )
     });
     let title = text("title");

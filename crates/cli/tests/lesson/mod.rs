@@ -42,8 +42,11 @@ fn lessons_are_listed_with_their_length() {
 fn a_handout_has_its_key_on_a_page_of_its_own() {
     let handout = text(&["lesson", "handout", "stale"]);
     let (questions, key) = handout.split_once("class=\"key\"").expect("a key");
-    assert!(questions.contains("What does he get?") && !questions.contains("One answer is enough"));
-    assert!(key.contains("<strong>10</strong> One answer is enough"));
+    assert!(
+        questions.contains("Through which node") && !questions.contains("One answer is enough")
+    );
+    assert!(key.contains("<strong>C</strong> One answer is enough"));
+    assert!(questions.contains("#?lesson=stale~challenge"));
 }
 
 #[test]

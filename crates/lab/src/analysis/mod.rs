@@ -238,6 +238,25 @@ impl<'run> OperationAnalysis<'run> {
     fn is_last_write_wins(&self, rule: VersionRule) -> bool {
         rule.order == Order::LastWriteWins || self.operation.rule.order == Order::LastWriteWins
     }
+
+    /// Returns an unconfirmed write that an earlier read has returned, and in place of which this read returns older versions.
+    pub(crate) fn write_read_earlier(&self) -> Option<&'run OperationRecord> {
+        let result =
+            self.operation.read_result().filter(|result| !result.is_empty() && !self.is_stale())?;
+        let earlier = self
+            .others
+            .iter()
+            .filter(|other| other.precedes(&self.operation))
+            .filter_map(|other| other.read_result())
+            .next_back()?;
+        let newer = earlier.iter().find(|version| {
+            result.iter().all(|older| older.dot != version.dot && version.past.contains(older.dot))
+        })?;
+        self.others
+            .iter()
+            .copied()
+            .find(|write| write.dot == Some(newer.dot) && !write.operation.is_update())
+    }
 }
 
 /// Lists the journal entries of an operation that are still kept, oldest first.

@@ -3,7 +3,7 @@
 mod glossary;
 mod progress;
 
-pub use glossary::{TERMS, Term, split_at_terms};
+pub use glossary::{TERMS, Term, meaning_of, split_at_terms};
 pub use progress::{CourseProgress, LessonRecord, Score};
 
 use ringside_language::{Label, label, translated};

@@ -70,6 +70,9 @@ pub struct LessonRecord {
     pub place: Option<(usize, usize)>,
     /// The IDs of the questions that she has ever answered correctly.
     pub right: Vec<String>,
+    /// The IDs of the questions whose first answer was wrong, until the student has finished the lesson and may try them again.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub wrong: Vec<String>,
     /// Whether she has ever reached the end.
     pub is_finished: bool,
     /// Whether she has solved the challenge.
@@ -77,8 +80,20 @@ pub struct LessonRecord {
 }
 
 impl LessonRecord {
+    /// Records an answer, unless the question already has a wrong one.
+    pub fn add_first_answer(&mut self, question_id: &str, is_right: bool) {
+        if self.wrong.iter().any(|id| id == question_id) {
+            return;
+        }
+        if is_right {
+            self.add_right_answer(question_id);
+        } else {
+            self.wrong.push(question_id.to_owned());
+        }
+    }
+
     /// Records a correct answer.
-    pub fn add_right_answer(&mut self, question_id: &str) {
+    fn add_right_answer(&mut self, question_id: &str) {
         if !self.right.iter().any(|id| id == question_id) {
             self.right.push(question_id.to_owned());
         }

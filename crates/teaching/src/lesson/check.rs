@@ -103,7 +103,12 @@ impl Lesson {
             run.check_fields().map_err(within_run)?;
             run.scenario(&self.text).map_err(within_run)?;
         }
-        self.free_scenario.scenario().map_err(|error| error.within("free"))?;
+        if let Some(free) = &self.free_scenario {
+            free.scenario().map_err(|error| error.within("free"))?;
+        }
+        if let Some(former) = &self.former_challenge {
+            former.check_fields().map_err(|error| error.within("former_challenge"))?;
+        }
         self.challenge
             .as_ref()
             .map_or(Ok(()), Challenge::check_fields)
@@ -144,11 +149,8 @@ impl Lesson {
                     &scenario,
                     &timed_story,
                 )?);
-                // Each choice has a condition. `ask` returns a trial: a run that finds out which conditions hold. The
-                // trial's answer has one finding for each choice.
-                match question.ask(scenario.clone(), &timed_story) {
-                    Ok(trial) => {
-                        let answer = trial.answer();
+                match run.answer(question, &self.text) {
+                    Ok(answer) => {
                         let correct_ids: Vec<&str> =
                             (question.choices.iter().zip(&answer.findings))
                                 .filter(|(_, finding)| finding.holds)
@@ -173,6 +175,9 @@ impl Lesson {
             }
         }
         self.examine_challenge(&mut report)?;
+        if let Some(former) = self.with_former_challenge() {
+            former.examine_challenge(&mut report)?;
+        }
         Ok(report)
     }
 
@@ -237,7 +242,7 @@ impl Lesson {
                 }
             }
         }
-        if let Some(challenge) = &self.challenge {
+        for challenge in self.challenge.iter().chain(&self.former_challenge) {
             required_keys.insert("challenge".to_owned());
             required_keys.extend(challenge.goals.iter().map(|goal| goal.description_key.clone()));
         }
@@ -247,7 +252,7 @@ impl Lesson {
         for key in self.text.keys() {
             // Keys such as `rule.2` are entries of numbered lists, which may have any length. Such keys never count as
             // unused.
-            let is_numbered = ["rule.", "note.", "wrong.", "hint.", "role."]
+            let is_numbered = ["rule.", "note.", "wrong.", "hint.", "role.", "former."]
                 .iter()
                 .any(|prefix| key.starts_with(prefix));
             let owner =
@@ -279,6 +284,38 @@ impl Text {
 }
 
 impl super::LessonRun {
+    fn check_choice_lines(&self, question: &super::Question) -> Result<(), ScenarioError> {
+        let fail = |reason: &str| Err(ScenarioError::new("line", reason));
+        if question.choices.iter().any(|choice| {
+            choice.line.as_ref().is_some_and(|line| !line.contains('\n')) != question.line.is_some()
+        }) {
+            return fail(text!(
+                "the question and each of its choices need one line, or none of them"
+            ));
+        }
+        let Some(number) = question.line else { return Ok(()) };
+        let asked = question.step_index();
+        let played =
+            self.steps.iter().take(asked + 1).filter_map(|step| step.line).max().unwrap_or(0);
+        let shown = self.steps.get(asked + 1).and_then(|step| step.line);
+        if number <= played
+            || Some(number) > shown
+            || question.answer_step_index().is_some_and(|step| step != asked + 1)
+        {
+            return fail(text!(
+                "must be played on the way to the next step, which shows the answer"
+            ));
+        }
+        let explained =
+            question.choices.iter().find(|choice| choice.id == question.explained_choice_id);
+        if explained.and_then(|choice| choice.line.as_ref())
+            != self.example.get(number as usize - 1)
+        {
+            return fail(text!("must be the line of the choice that the text explains"));
+        }
+        Ok(())
+    }
+
     fn check_steps(&self) -> Result<(), ScenarioError> {
         let mut last_line = None;
         for (index, step) in self.steps.iter().enumerate() {
@@ -348,6 +385,7 @@ impl super::LessonRun {
             if !question.choices.iter().any(|choice| choice.id == question.explained_choice_id) {
                 return fail("explains", text!("is not one of the choices"));
             }
+            self.check_choice_lines(question).map_err(within_question)?;
             for (choice_index, choice) in question.choices.iter().enumerate() {
                 let within_choice = |error: ScenarioError| {
                     within_question(error.within(format!("choices[{choice_index}]")))

@@ -21,6 +21,8 @@ pub enum Condition {
     Happens(Trigger),
     /// No event that matches the `Trigger` happens during the interval.
     Never(Trigger),
+    /// An event of the journal that matches the `Trigger` happens while a link is cut.
+    InPartition(Trigger),
     /// The last successful read returns exactly these values.
     Returns(ExpectedRead),
     /// At the end, a node holds exactly these values of a key.
@@ -46,6 +48,15 @@ pub enum Condition {
         /// The key.
         key: String,
     },
+    /// Every request has run under settings that guarantee an invariant for a key, so that no luck was needed.
+    Guaranteed {
+        /// The invariant.
+        invariant: Invariant,
+        /// The key.
+        key: String,
+    },
+    /// At the end, this hash differs between the Merkle trees of the first two nodes. The root is 1, and the children of i are 2i and 2i + 1.
+    HashDiffers(u32),
     /// At the end, a [`Figure`], which is a number measured on the run, is within bounds.
     Figure(Bounds),
     /// Two vector clocks have this relation. This does not depend on the run.
@@ -215,6 +226,14 @@ impl Condition {
             Self::KeepsInvariant { invariant, key } => {
                 text!("\u{201c}{invariant}\u{201d} holds for {key}", invariant = invariant.name())
             }
+            Self::InPartition(trigger) => {
+                text!("in a partition, {moment}", moment = trigger.describe())
+            }
+            Self::Guaranteed { invariant, .. } => text!(
+                "the settings guarantee \u{201c}{invariant}\u{201d}",
+                invariant = invariant.name()
+            ),
+            Self::HashDiffers(number) => text!("the trees differ in hash {number}"),
             Self::Figure(bounds) => bounds.describe(),
             Self::Clocks { first, second, relation } => match relation {
                 Relation::Before => text!("{first} is before {second}"),

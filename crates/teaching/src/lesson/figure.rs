@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
 use ringside_lab::format::rounded;
-use ringside_lab::{Lab, merkle};
+use ringside_lab::{Lab, Quorum, merkle};
 
 /// A number that is measured on a run. Counts and percentiles cover the whole run so far.
 ///
@@ -75,6 +75,8 @@ pub enum Figure {
     Messages,
     /// The smallest N that was in force while time ran.
     SmallestN,
+    /// The smallest W that was in force while time ran.
+    SmallestW,
     /// The number of hashes that differ between the Merkle trees of the first two nodes, in a range that differs.
     DifferingHashes,
     /// The number of hashes that the latest Merkle exchange has compared.
@@ -99,12 +101,9 @@ impl Figure {
             Self::RingMoved => Some(placement_at_question.moved_share(&Placement::from_lab(lab))),
             Self::RingImbalance => Some(1.0 / Placement::balance_efficiency(lab)),
             Self::Messages => count(lab.cluster().journal().messages().sent.iter().sum()),
-            Self::SmallestN => Some(smallest_n(lab).into()),
-            Self::DifferingHashes => {
-                let trees =
-                    merkle::current_merkle_trees(lab, [NodeId(0), NodeId(1)], None)?.trees?;
-                count(trees.nodes.iter().filter(|node| node.differs()).count() as u64)
-            }
+            Self::SmallestN => Some(smallest(lab, lab.scenario().cluster.n, Quorum::n).into()),
+            Self::SmallestW => Some(smallest(lab, lab.scenario().cluster.w, Quorum::w).into()),
+            Self::DifferingHashes => count(differing_hashes(lab)?.len() as u64),
             Self::ComparedHashes => {
                 let latest = merkle::exchanges(lab).first()?.id;
                 Some(merkle::exchange(lab, latest, None)?.compared_hash_count().into())
@@ -184,22 +183,30 @@ impl Figure {
             Self::RingImbalance => text!("the largest node\u{2019}s share, divided by the mean,"),
             Self::Messages => text!("the number of messages"),
             Self::SmallestN => text!("the smallest N"),
+            Self::SmallestW => text!("the smallest W"),
             Self::DifferingHashes => text!("the number of hashes that differ"),
             Self::ComparedHashes => text!("the number of compared hashes"),
         }
     }
 }
 
-fn smallest_n(lab: &Lab) -> u16 {
-    let mut smallest = lab.cluster().quorum().n();
-    let mut n = lab.scenario().cluster.n;
+/// Lists the hashes in which the Merkle trees of the first two nodes differ, in a range that differs.
+pub(super) fn differing_hashes(lab: &Lab) -> Option<Vec<u32>> {
+    let trees = merkle::current_merkle_trees(lab, [NodeId(0), NodeId(1)], None)?.trees?;
+    Some(trees.nodes.iter().filter(|node| node.differs()).map(|node| node.number).collect())
+}
+
+/// Returns the smallest N or W that was in force while time ran.
+fn smallest(lab: &Lab, initial: u16, size_of: fn(Quorum) -> u16) -> u16 {
+    let mut smallest = size_of(lab.cluster().quorum());
+    let mut size = initial;
     let mut since = Instant::ZERO;
     for entry in lab.interventions() {
         if let EntryKind::Intervention(Intervention::Quorum(quorum)) = entry.kind {
             if entry.at > since {
-                smallest = smallest.min(n);
+                smallest = smallest.min(size);
             }
-            n = quorum.n();
+            size = size_of(quorum);
             since = entry.at;
         }
     }

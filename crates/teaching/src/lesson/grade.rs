@@ -10,6 +10,7 @@ use ringside_language::{text, translated};
 use ringside_store::Instant;
 use thiserror::Error;
 
+use super::Condition;
 use super::Lesson;
 use super::trial::Trial;
 use ringside_lab::Lab;
@@ -44,6 +45,8 @@ pub struct Grading {
     pub score: Option<String>,
     /// The value of the scored quantity, if it was measured.
     pub score_value: Option<f64>,
+    /// Whether the run has met every criterion, except that its settings do not guarantee the result.
+    pub was_lucky: bool,
 }
 
 /// The verdict on one criterion of a challenge.
@@ -147,8 +150,10 @@ impl Grader {
     /// # Errors
     ///
     /// Returns an error if the link cannot be opened or was not made for this challenge.
-    pub fn new(lesson: Arc<Lesson>, link: &str) -> Result<Self, GradeError> {
-        let challenge = lesson.challenge.as_ref().ok_or(GradeError::NoChallenge)?;
+    pub fn new(lesson: &Arc<Lesson>, link: &str) -> Result<Self, GradeError> {
+        if lesson.challenge.is_none() {
+            return Err(GradeError::NoChallenge);
+        }
         // Undo what mail programs do to a link, such as escaping it or wrapping it in a redirect.
         let link = clean_link(link);
         let linked_lesson = lesson_of(&link);
@@ -158,6 +163,8 @@ impl Grader {
             return Err(GradeError::OtherLesson { found, wanted });
         }
         let (lab, link_time) = Lab::open_link(&link)?;
+        let lesson = lesson.for_scenario(lab.scenario());
+        let challenge = lesson.challenge.as_ref().ok_or(GradeError::NoChallenge)?;
         let challenge_scenario = challenge.scenario();
         let challenge_scenario =
             challenge_scenario.map_err(|error| GradeError::InvalidChallenge(error.to_string()))?;
@@ -237,7 +244,18 @@ impl Grader {
         let score = challenge.score.map(|figure| {
             format!("{}: {}", capitalised(figure.describe()), figure.format(score_value))
         });
-        Grading { verdicts, score, score_value }
+        let first_goal = verdicts.len() - challenge.goals.len();
+        let guarantee = challenge
+            .goals
+            .iter()
+            .position(|goal| matches!(goal.condition, Condition::Guaranteed { .. }))
+            .map(|index| first_goal + index);
+        let was_lucky = guarantee.is_some()
+            && verdicts
+                .iter()
+                .enumerate()
+                .all(|(index, verdict)| verdict.met != (Some(index) == guarantee));
+        Grading { verdicts, score, score_value, was_lucky }
     }
 }
 
@@ -247,7 +265,7 @@ impl Grader {
 ///
 /// Returns an error if the link cannot be opened or was not made for this challenge.
 pub fn grade(lesson: &Arc<Lesson>, link: &str) -> Result<Grading, GradeError> {
-    let mut grader = Grader::new(Arc::clone(lesson), link)?;
+    let mut grader = Grader::new(lesson, link)?;
     while !grader.advance(u64::MAX) {}
     Ok(grader.grading())
 }

@@ -32,7 +32,9 @@ pub enum Illustration {
 impl Question {
     /// Returns the picture that replaces the run, or `None` if the run is shown or the choices have nothing in common
     /// to draw. Before the answer, it has only what all choices share.
-    pub fn illustration(&self, is_answered: bool) -> Option<Illustration> {
+    /// `shown` is the ID of the choice to draw, once the question is answered.
+    pub fn illustration(&self, shown: Option<&str>) -> Option<Illustration> {
+        let is_answered = shown.is_some();
         if self.has_picture() {
             return None;
         }
@@ -43,7 +45,7 @@ impl Question {
             choice.when.collect_leaves(&mut leaves);
             match leaves.first()? {
                 Condition::Quorum(claim) => {
-                    claims.push((claim, choice.id == self.explained_choice_id));
+                    claims.push((claim, choice.id == shown.unwrap_or(&self.explained_choice_id)));
                 }
                 Condition::Clocks { first, second, .. } => {
                     let pair = Clocks::parse(first, second).ok()?;
@@ -57,13 +59,13 @@ impl Question {
         if claims.is_empty() {
             return Some(Illustration::Clocks { pairs, is_answered });
         }
-        let (right, _) = claims.iter().find(|(_, is_right)| *is_right)?;
+        let (drawn, _) = claims.iter().find(|(_, is_drawn)| *is_drawn)?;
         let all = || claims.iter().map(|(claim, _)| claim);
-        let has_one_n = all().all(|claim| claim.n == right.n);
-        (pairs.is_empty() && has_one_n && right.n <= MAX_REPLICAS).then(|| Illustration::Quorums {
-            n: right.n,
-            r: (is_answered || all().all(|claim| claim.r == right.r)).then_some(right.r),
-            w: (is_answered || all().all(|claim| claim.w == right.w)).then_some(right.w),
+        let has_one_n = all().all(|claim| claim.n == drawn.n);
+        (pairs.is_empty() && has_one_n && drawn.n <= MAX_REPLICAS).then(|| Illustration::Quorums {
+            n: drawn.n,
+            r: (is_answered || all().all(|claim| claim.r == drawn.r)).then_some(drawn.r),
+            w: (is_answered || all().all(|claim| claim.w == drawn.w)).then_some(drawn.w),
             is_answered,
         })
     }

@@ -17,6 +17,7 @@
 mod built_in;
 mod check;
 mod condition;
+mod demo;
 mod evidence;
 mod figure;
 mod grade;
@@ -27,11 +28,13 @@ mod simplified;
 mod source;
 mod text;
 mod trial;
+mod used_settings;
 mod warnings;
 
 pub use built_in::{LESSONS, built_in};
 pub use check::{Flaw, Report};
 pub use condition::Condition;
+pub use demo::{DEMOS, Demo};
 pub use evidence::Finding;
 pub use figure::Figure;
 pub use grade::{
@@ -50,10 +53,13 @@ use ringside_store::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use std::sync::Arc;
+
 use ringside_lab::Command;
 use ringside_lab::Lab;
 use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
+use ringside_lab::guarantees::Invariant;
 use ringside_lab::scenario::Event;
 use ringside_lab::story::Look;
 
@@ -76,12 +82,15 @@ pub struct Lesson {
     pub prerequisites: Vec<String>,
     /// The runs, in order.
     pub runs: Vec<LessonRun>,
-    /// A scenario that the student can explore freely after the lesson.
-    #[serde(rename = "free")]
-    pub free_scenario: Source,
+    /// A scenario that the student can explore freely after the lesson. Without one, she continues the last run.
+    #[serde(default, rename = "free", skip_serializing_if = "Option::is_none")]
+    pub free_scenario: Option<Source>,
     /// The challenge at the end, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub challenge: Option<Challenge>,
+    /// An earlier challenge with another scenario, by which the links that were made for it are still graded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub former_challenge: Option<Challenge>,
     /// The lesson's texts, by key.
     #[serde(default)]
     pub text: Text,
@@ -144,10 +153,43 @@ pub struct Goal {
     pub condition: Condition,
 }
 
+impl Lesson {
+    /// Returns the lesson with its former challenge and that challenge's texts in place of the present ones, if it has one.
+    pub fn with_former_challenge(&self) -> Option<Self> {
+        Some(Self {
+            challenge: Some(self.former_challenge.clone()?),
+            former_challenge: None,
+            text: self.text.former(),
+            ..self.clone()
+        })
+    }
+
+    /// Returns the lesson with the challenge that a run of this scenario was made for.
+    pub fn for_scenario(self: &Arc<Self>, scenario: &Scenario) -> Arc<Self> {
+        let is_former = self
+            .former_challenge
+            .iter()
+            .flat_map(Challenge::scenario)
+            .any(|former| former.has_same_run(scenario));
+        is_former
+            .then(|| self.with_former_challenge())
+            .flatten()
+            .map_or_else(|| self.clone(), Arc::new)
+    }
+}
+
 impl Challenge {
     /// Returns the puzzle that the course offers in place of the challenge, if there is one.
     pub fn replacing_puzzle(&self) -> Option<&str> {
         self.puzzle.as_deref().filter(|_| self.needs_quick_clicks)
+    }
+
+    /// Returns the invariant that the student's settings must guarantee, if a goal asks for that.
+    pub fn required_guarantee(&self) -> Option<Invariant> {
+        self.goals.iter().find_map(|goal| match goal.condition {
+            Condition::Guaranteed { invariant, .. } => Some(invariant),
+            _ => None,
+        })
     }
 
     /// Whether one of the goals is a bound on this figure.

@@ -1,9 +1,10 @@
 //! Questions of a lesson. The run decides which answer is right.
 
 use ringside_language::text;
-use ringside_store::{Duration, Instant};
+use ringside_store::{Duration, Instant, NodeId};
 use serde::{Deserialize, Serialize};
 
+use super::Illustration;
 use super::condition::Condition;
 use super::evidence::Finding;
 use super::trial::Trial;
@@ -32,6 +33,9 @@ pub struct Question {
     /// run, that is the step that shows the answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub within: Option<Duration>,
+    /// The line of the example that each choice replaces with its own, starting at 1. The store then plays the student's choice.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub line: Option<u32>,
     /// The possible answers.
     pub choices: Vec<Choice>,
     /// The ID of the choice that the lesson's text explains as correct. If the run contradicts it, the lesson is
@@ -46,6 +50,15 @@ pub struct Question {
 pub struct Choice {
     /// The key of the choice in the lesson's texts.
     pub id: String,
+    /// The node that the student can tap to give this answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<NodeId>,
+    /// The hash of the left Merkle tree that she can tap instead, numbered as in [`Condition::HashDiffers`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hash: Option<u32>,
+    /// The text that takes the place of the question's line. The choice's condition is then about its own run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub line: Option<String>,
     /// The condition on the run under which the choice is right.
     pub when: Condition,
     /// The built-in scenario that refutes a wrong choice, or `None` if the question's own run refutes it.
@@ -75,9 +88,14 @@ impl Question {
         self.choices.iter().any(|choice| choice.when.is_about_run())
     }
 
+    /// Whether the picture shows the student's own choice, so that she can try another.
+    pub fn shows_own_choice(&self) -> bool {
+        self.line.is_some() || matches!(self.illustration(None), Some(Illustration::Quorums { .. }))
+    }
+
     /// Whether a picture of the run is shown with the question.
     pub fn has_picture(&self) -> bool {
-        self.look.view.is_some() || self.is_about_run()
+        self.look.view.is_some() || self.line.is_some() || self.is_about_run()
     }
 
     /// Returns the index of the step that shows the answer, if the question specifies that step.

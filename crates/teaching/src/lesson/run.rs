@@ -9,7 +9,7 @@ use ringside_language::text;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use super::{Question, Text, source};
+use super::{Answer, Choice, Question, Text, source};
 use crate::example::{Example, ExampleError, Expectation, Script};
 
 /// One run of a lesson, with its steps and questions.
@@ -103,6 +103,44 @@ impl LessonRun {
         scenario.example.take_if(|_| !self.example.is_empty());
         scenario.check()?;
         Ok(scenario)
+    }
+
+    /// Returns the run up to the answer of a question, with the line of a choice in its place.
+    #[must_use]
+    pub fn with_choice(&self, question: &Question, choice: &Choice) -> Self {
+        let mut run = self.clone();
+        if let (Some(number), Some(line)) = (question.line, &choice.line) {
+            run.example[number as usize - 1].clone_from(line);
+            // Later lines may make no sense after this choice.
+            run.steps.truncate(question.step_index() + 2);
+            run.example
+                .truncate(run.steps.last().and_then(|step| step.line).unwrap_or(number) as usize);
+        }
+        run
+    }
+
+    /// Finds out which choices of a question are right. A choice that has a line is checked by its own run.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error that names the invalid field.
+    pub fn answer(&self, question: &Question, text: &Text) -> Result<Answer, ScenarioError> {
+        let answer_in = |run: &Self| {
+            let scenario = run.scenario(text)?;
+            let Some(story) = scenario.time_story()? else {
+                unreachable!("the scenario of a run has a story")
+            };
+            Ok(question.ask(scenario, &story)?.answer())
+        };
+        if question.line.is_none() {
+            return answer_in(self);
+        }
+        let findings = question.choices.iter().enumerate().map(|(index, choice)| {
+            let answer = answer_in(&self.with_choice(question, choice))
+                .map_err(|error| error.within(format!("choices[{index}]")))?;
+            Ok(answer.findings[index])
+        });
+        Ok(Answer { findings: findings.collect::<Result<_, ScenarioError>>()? })
     }
 
     /// Lists the lines of the example that get another answer than they expect.

@@ -46,6 +46,17 @@ impl Text {
         (1..).map_while(move |number| self.find(&format!("{name}.{number}")))
     }
 
+    /// Returns these texts with each `former.KEY` in place of `KEY`.
+    pub(super) fn former(&self) -> Self {
+        let mut texts = self.0.clone();
+        for (key, text) in &self.0 {
+            if let Some(key) = key.strip_prefix("former.") {
+                texts.insert(key.to_owned(), text.clone());
+            }
+        }
+        Self(texts)
+    }
+
     /// Lists the keys, in alphabetical order.
     pub fn keys(&self) -> impl Iterator<Item = &str> {
         self.0.keys().map(String::as_str)

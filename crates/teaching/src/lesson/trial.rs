@@ -15,8 +15,10 @@ use ringside_store::{Duration, Instant, NodeId, RequestId, Response};
 
 use super::condition::{Condition, ExpectedRead, ExpectedValues, quoted};
 use super::evidence::Finding;
+use super::figure::differing_hashes;
 use super::figure::{Figure, Placement};
 use super::question::Answer;
+use super::used_settings::UsedSettings;
 use ringside_lab::Focus;
 use ringside_lab::Lab;
 use ringside_lab::Scenario;
@@ -24,6 +26,7 @@ use ringside_lab::ScenarioError;
 use ringside_lab::frame::KeyFrame;
 use ringside_lab::guarantees;
 use ringside_lab::guarantees::Invariant;
+use ringside_lab::staleness::partitions_since;
 use ringside_lab::story::{Trigger, WatchedOperation, WatchedOperations};
 
 /// The approximate number of journal entries that are collected before they are examined.
@@ -41,6 +44,7 @@ pub struct Trial {
     leaves: Vec<Leaf>,
     /// The key, value and kind of each operation that has begun. Conditions use this data to filter events.
     watched_operations: WatchedOperations,
+    used_settings: UsedSettings,
     from: Instant,
     until: Instant,
     /// The next time at which to sample the figures, or `None` if no condition uses a figure.
@@ -101,6 +105,7 @@ impl Trial {
         let next_sample_at = uses_figures.then_some(from + SAMPLE_INTERVAL);
         let watched_operations = WatchedOperations::default();
         Self {
+            used_settings: UsedSettings::new(lab.scenario()),
             lab,
             conditions,
             leaves,
@@ -219,8 +224,12 @@ impl Trial {
                 "Reached: {value}.",
                 value = bounds.figure.format(self.value_of(bounds.figure))
             ),
-            Condition::Happens(_) if finding.holds => text!("It happened at {at}."),
-            Condition::Happens(_) => text!("It did not happen.").to_owned(),
+            Condition::Happens(_) | Condition::InPartition(_) if finding.holds => {
+                text!("It happened at {at}.")
+            }
+            Condition::Happens(_) | Condition::InPartition(_) => {
+                text!("It did not happen.").to_owned()
+            }
             Condition::Never(_) | Condition::KeepsInvariant { .. } if finding.holds => {
                 text!("It held to the end.").to_owned()
             }
@@ -237,6 +246,9 @@ impl Trial {
                 let nodes: Vec<NodeId> =
                     self.key_frame(key)?.replicas.iter().map(|replica| replica.node).collect();
                 text!("It is stored on {nodes}.", nodes = list(&nodes))
+            }
+            Condition::Guaranteed { invariant, key } => {
+                self.used_settings.first_without(*invariant, key, self.until)?.1
             }
             Condition::Agreed { .. } if finding.holds => text!("They are equal.").to_owned(),
             Condition::Agreed { .. } => text!("They still differ.").to_owned(),
@@ -256,13 +268,20 @@ impl Trial {
         for entry in entries {
             // Note the start of each operation even before `from`, because the operation may end within the interval.
             let request = self.watched_operations.observe(entry);
+            self.used_settings.observe(entry);
             // The interval excludes `from` itself, unless the interval starts at time zero.
             if entry.at <= self.from && self.from > Instant::ZERO {
                 continue;
             }
             let operation = self.watched_operations.get(request);
             for leaf in &mut self.leaves {
-                leaf.examine(entry, request, operation);
+                if !matches!(leaf.condition, Condition::InPartition(_))
+                    || partitions_since(&self.lab, entry.at)
+                        .iter()
+                        .any(|span| span.from <= entry.at)
+                {
+                    leaf.examine(entry, request, operation);
+                }
             }
         }
         for mark in marks.iter().filter(|mark| mark.at > self.from) {
@@ -300,7 +319,7 @@ impl Trial {
                 let must_happen = matches!(leaf.condition, Condition::Happens(_));
                 return Finding::new(happens == must_happen, at.min(end));
             }
-            Condition::Happens(_) => leaf.evidence_at.is_some(),
+            Condition::Happens(_) | Condition::InPartition(_) => leaf.evidence_at.is_some(),
             Condition::Never(_) | Condition::Figure(_) => leaf.evidence_at.is_none(),
             Condition::Returns(ExpectedRead { values, .. }) => leaf
                 .last_read_values
@@ -316,6 +335,13 @@ impl Trial {
             Condition::KeepsInvariant { invariant, key } => {
                 let violated_at = self.violation_time(*invariant, key);
                 return Finding::new(violated_at.is_none(), violated_at.unwrap_or(end));
+            }
+            Condition::Guaranteed { invariant, key } => {
+                let failure = self.used_settings.first_without(*invariant, key, end);
+                return Finding::new(failure.is_none(), failure.map_or(end, |(at, _)| at));
+            }
+            Condition::HashDiffers(number) => {
+                differing_hashes(&self.lab).is_some_and(|numbers| numbers.contains(number))
             }
             Condition::Agreed { key } => self.key_frame(key).is_some_and(|frame| frame.agreed),
             Condition::Clocks { first, second, relation: expected_relation } => {
@@ -364,7 +390,10 @@ impl Leaf {
         operation: Option<&WatchedOperation>,
     ) {
         if self.evidence_at.is_none()
-            && self.trigger().is_some_and(|trigger| trigger.matches_entry(entry, operation))
+            && let Condition::Happens(trigger)
+            | Condition::Never(trigger)
+            | Condition::InPartition(trigger) = &self.condition
+            && trigger.matches_entry(entry, operation)
         {
             self.evidence_at = Some(entry.at);
             self.request = request.filter(|_| matches!(entry.kind, EntryKind::Returned { .. }));

@@ -108,7 +108,7 @@ impl Lesson {
                 format!("the question has no setup; add the text \"{}.setup\"", question.id);
             warnings.push(Flaw::new(path, reason));
         }
-        let shown = match question.illustration(true) {
+        let shown = match question.illustration(Some(&question.explained_choice_id)) {
             Some(Illustration::Quorums { n, r, w, .. }) => Shown {
                 node_names: (0..n).map(|node| NodeId(node).to_string()).collect(),
                 quorums: vec![[Some(n), r, w]],

@@ -24,6 +24,7 @@ pub use centres::centres_guarantee;
 pub use invariants::invariants;
 pub use invariants::invariants_from_verdicts;
 pub use invariants::invariants_of_all_keys;
+pub use invariants::why_key_lacks;
 pub use invariants::{Audit, Coverage, Finding, Invariant, InvariantStatus, Outcome, Violation};
 pub use needs::{DependentSetting, UnmetDependency, unmet_dependencies};
 pub use quorum_facts::{QuorumFacts, p_stale_at_once};

@@ -31,6 +31,8 @@ pub struct AnswerFrame {
     pub values: Option<Vec<String>>,
     /// The value of an acknowledged write that a read has missed; `None` stands for a delete. It has one entry at most.
     pub missed: Vec<Option<String>>,
+    /// The newer value that the read before has returned, if this read goes back behind it without being stale.
+    pub read_earlier: Option<String>,
     /// The value that all siblings of a read have replaced, if the journal still has it.
     pub parent: Option<String>,
     /// Whether the figures count it as failed or stale.
@@ -185,6 +187,10 @@ impl OperationContext<'_> {
                 missed.map(|write| Some(write.version.value.as_ref()?.as_str().to_owned())),
             ),
             parent: parent.map(|value| value.as_str().to_owned()),
+            read_earlier: self
+                .analysis
+                .write_read_earlier()
+                .and_then(|write| Some(write.value.as_ref()?.as_str().to_owned())),
             is_stale: self.analysis.is_stale(),
         }
     }

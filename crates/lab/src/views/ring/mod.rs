@@ -180,10 +180,12 @@ fn mark_operation(
 fn mark_read(read: &OperationFrame, analysis: &OperationAnalysis<'_>, holders: &mut [HolderFrame]) {
     // If the read returns a write that has no acknowledgement, the marks are about that write.
     let unconfirmed = analysis.unconfirmed_write().filter(|_| !analysis.is_stale());
-    let last_write =
-        unconfirmed.map(|(write, _)| write).or_else(|| Some(analysis.last_write()?.record));
+    let read_earlier = analysis.write_read_earlier();
+    let last_write = read_earlier
+        .or(unconfirmed.map(|(write, _)| write))
+        .or_else(|| Some(analysis.last_write()?.record));
     let invoked_entry_number = analysis.operation.invoked.number;
-    let is_stale = analysis.is_stale();
+    let has_missed = analysis.is_stale() || read_earlier.is_some();
     let returned_versions = read.outcome.as_ref().map_or(&[][..], |outcome| &outcome.versions);
     for holder in holders {
         holder.counted_for_read = analysis.voters.contains(&holder.node);
@@ -197,6 +199,6 @@ fn mark_read(read: &OperationFrame, analysis: &OperationAnalysis<'_>, holders: &
         let had_last_write =
             last_write.is_some_and(|write| write.had_reached(holder.node, invoked_entry_number));
         holder.has_write =
-            !(is_stale && holder.counted_for_read) && (has_returned_version || had_last_write);
+            !(has_missed && holder.counted_for_read) && (has_returned_version || had_last_write);
     }
 }

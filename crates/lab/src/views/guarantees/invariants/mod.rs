@@ -338,3 +338,8 @@ impl Finding {
         }
     }
 }
+
+/// Returns the reason why an invariant is not guaranteed now for a key, or `None` if it is.
+pub fn why_key_lacks(lab: &Lab, invariant: Invariant, key: &str) -> Option<String> {
+    why_not_guaranteed(lab, invariant, KeyKind::of(lab, key), &OnceCell::new())
+}

@@ -1,0 +1,99 @@
+//! Ready demos: runs of the lessons, told without their questions.
+
+use ringside_lab::story::View;
+use ringside_language::{Label, label};
+
+use super::{Lesson, LessonRun};
+
+/// A run of a built-in lesson that a teacher can show by itself.
+#[derive(Clone, Copy, Debug)]
+pub struct Demo {
+    /// The name of the lesson.
+    pub lesson: &'static str,
+    /// The topic.
+    pub title: Label,
+    /// The index of the run.
+    run: usize,
+    /// The index of the step that the demo's card shows.
+    pub step: usize,
+    /// The view whose miniature stands on the card, beside the ring's.
+    pub view: View,
+}
+
+/// The demos, in the order of the course.
+pub const DEMOS: [Demo; 12] = [
+    Demo { lesson: "keys", title: label!("Consistent hashing"), run: 0, step: 5, view: View::Ring },
+    Demo { lesson: "stale", title: label!("A stale read"), run: 0, step: 6, view: View::OverTime },
+    Demo {
+        lesson: "quorums",
+        title: label!("Overlapping quorums"),
+        run: 0,
+        step: 1,
+        view: View::Diagram,
+    },
+    Demo { lesson: "repair", title: label!("Read repair"), run: 0, step: 2, view: View::Versions },
+    Demo {
+        lesson: "siblings",
+        title: label!("Vector clocks and siblings"),
+        run: 0,
+        step: 3,
+        view: View::Versions,
+    },
+    Demo {
+        lesson: "partition",
+        title: label!("Writes in a partition"),
+        run: 0,
+        step: 2,
+        view: View::Diagram,
+    },
+    Demo {
+        lesson: "handoff",
+        title: label!("Sloppy quorums and hints"),
+        run: 0,
+        step: 2,
+        view: View::Diagram,
+    },
+    Demo {
+        lesson: "clocks",
+        title: label!("Last write wins"),
+        run: 0,
+        step: 2,
+        view: View::Versions,
+    },
+    Demo {
+        lesson: "carts",
+        title: label!("Merging two carts"),
+        run: 0,
+        step: 2,
+        view: View::Versions,
+    },
+    Demo { lesson: "merkle", title: label!("Merkle trees"), run: 0, step: 2, view: View::Merkle },
+    Demo { lesson: "deletes", title: label!("Tombstones"), run: 0, step: 1, view: View::Versions },
+    Demo {
+        lesson: "slo",
+        title: label!("Staleness and an SLO"),
+        run: 1,
+        step: 5,
+        view: View::OverTime,
+    },
+];
+
+impl Lesson {
+    /// Returns the lesson's entry in the list of demos.
+    pub fn demo(&self) -> Option<Demo> {
+        DEMOS.into_iter().find(|demo| demo.lesson == self.name)
+    }
+
+    /// Returns the run of the lesson's demo. It has no questions, and ends with the last step in which something happens.
+    pub fn demo_run(&self) -> LessonRun {
+        let listed = self.demo().and_then(|demo| self.runs.get(demo.run));
+        let mut run =
+            LessonRun { questions: Vec::new(), ..listed.unwrap_or(&self.runs[0]).clone() };
+        if let Some(last) =
+            run.steps.iter().rposition(|step| step.line.is_some() || step.when.is_some())
+        {
+            run.steps.truncate(last + 1);
+        }
+        run
+    }
+}
