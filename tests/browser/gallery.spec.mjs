@@ -1,4 +1,4 @@
-// The gallery: its cards have pictures, open their scenarios and tell their stories.
+// The gallery: its demos have miniatures, and its scenarios tell their stories.
 import { violationsInBothThemes } from './axe.mjs';
 import { expect, runUntilText, settle, test } from './clock.mjs';
 
@@ -8,7 +8,7 @@ test.use({ storageState: { cookies: [], origins: [] } });
 test('the gallery opens by keyboard, and a card tells the story of its run', { tag: '@release' }, async ({ page }) => {
   const pictures = [];
   page.on('request', (request) => {
-    if (request.url().includes('split_gallery')) pictures.push(request.url());
+    if (request.url().includes('split_lessons')) pictures.push(request.url());
   });
   await page.goto('./');
   const button = page.getByRole('button', { name: 'Runs', exact: true });
@@ -21,15 +21,10 @@ test('the gallery opens by keyboard, and a card tells the story of its run', { t
   await expect(gallery).toBeVisible();
   expect(await violationsInBothThemes(page, { part: 'dialog[open]' })).toEqual([]);
 
-  const cards = gallery.getByRole('region', { name: /^See/ }).getByRole('listitem');
-  await expect(cards.first()).toBeVisible();
-  expect(await cards.count()).toBeGreaterThan(20);
-  for (const card of await cards.all()) {
-    await card.scrollIntoViewIfNeeded();
-    const picture = card.locator('img');
-    await expect.poll(() => picture.evaluate((image) => image.naturalWidth)).toBeGreaterThan(100);
-  }
-
+  const demos = gallery.getByRole('region', { name: 'Ready demos' }).getByRole('listitem');
+  await expect(demos).toHaveCount(12);
+  for (const card of await demos.all()) await expect(card.locator('svg').first()).toBeVisible();
+  await expect(gallery.getByRole('region', { name: 'More scenarios' }).getByRole('listitem')).toHaveCount(51);
   await page.keyboard.press('Escape');
   await expect(gallery).toBeHidden();
   await expect(button).toBeFocused();
@@ -41,4 +36,14 @@ test('the gallery opens by keyboard, and a card tells the story of its run', { t
   await expect(gallery).toBeHidden();
   const story = page.getByRole('status', { name: 'What happens' });
   await runUntilText(story, 'Each key has three replicas.');
+});
+
+test('a demo plays with all controls at hand, and opens as text', async ({ page }) => {
+  await page.goto('./#?lesson=handoff.demo');
+  await page.getByRole('button', { name: 'Crash B and C' }).click();
+  await runUntilText(page.getByRole('status', { name: 'What happens' }), 'This store has a sloppy quorum');
+  await expect(page.getByRole('button', { name: 'Partition', exact: true })).toBeEnabled();
+  expect(await violationsInBothThemes(page)).toEqual([]);
+  await page.getByRole('button', { name: 'Edit as text' }).click();
+  await expect(page.getByRole('textbox', { name: 'The text of the example' })).toHaveValue(/crash B C/);
 });

@@ -1,5 +1,5 @@
 // Lessons: each is gone through by keyboard, and the run gives the answer that the text explains.
-import { violationsInBothThemes } from './axe.mjs';
+import { expectNoViolations, violationsInBothThemes } from './axe.mjs';
 import { expect, runFor, runUntilText, test } from './clock.mjs';
 import { ringside } from './command.mjs';
 import { goOnTo } from './placement.mjs';
@@ -126,4 +126,21 @@ test('a lesson is found in the course, and axe finds nothing on any of its scree
   await page.getByRole('button', { name: 'Challenge: Who is still there?' }).click();
   await runUntilText(page.getByRole('list', { name: 'The goals so far' }), 'D is suspected');
   await check();
+});
+
+test('a tap on a hash or a node answers, and a wrong answer can be tried again', async ({ page }) => {
+  const outcome = page.locator('.lesson-outcome');
+  await page.goto('./#?lesson=merkle.1');
+  await goOnTo(page.locator('#lesson-question'));
+  await expectNoViolations(page);
+  await page.getByRole('button', { name: 'That of the left half' }).click();
+  await runUntilText(outcome, 'Right.');
+
+  await page.goto('./#?lesson=replicas.2');
+  await goOnTo(page.locator('#lesson-question'));
+  await page.getByRole('button', { name: /^(Node )?B\b/ }).click();
+  await runUntilText(outcome, 'Not quite.');
+  await expectNoViolations(page);
+  await page.getByRole('button', { name: 'Try again' }).click();
+  await expect(page.getByRole('radio', { checked: false })).toHaveCount(3);
 });

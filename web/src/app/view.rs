@@ -40,7 +40,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     let class = classes!(
         "screen",
         (view != ViewKind::Ring).then_some("has-view"),
-        (model.layout.panel.is_some() || model.guide.lesson().is_some()).then_some("has-panel"),
+        (model.layout.panel.is_some() || model.guide.has_lesson_card()).then_some("has-panel"),
         model.snapshot.is_too_fast.then_some("is-fast"),
         model.has_tiles().then_some("has-tiles"),
         model.is_lesson_shown().then_some("has-lesson"),
@@ -56,7 +56,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
             <main>
                 { lesson_caption.unwrap_or_else(|| sentence(runtime, model, story_bar)) }
                 { side(runtime, model) }
-                if has_store && !model.is_lesson_shown() { <ViewTabs {view} tiles={model.snapshot.tiles.clone()} marks={model.snapshot.value_marks.clone()} /> }
+                if has_store && (!model.is_lesson_shown() || model.has_tiles()) { <ViewTabs {view} tiles={model.snapshot.tiles.clone()} marks={model.snapshot.value_marks.clone()} /> }
                 <div id={VIEW_BODY} class="view-body" role="tabpanel" tabindex="-1" aria-label={view.title()}>
                     { picture(runtime, model) }
                 </div>
@@ -131,7 +131,7 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
                 { fault_buttons(runtime, snapshot) }
                 if panel != Some(SidePanel::Mechanisms) { { switches(runtime, &frame.settings) } }
             }
-            if model.guide.lesson().is_some() {
+            if model.guide.has_lesson_card() {
                 <div class="card side-panel lesson-card" hidden={panel.is_some()}>{ part(runtime, model, Part::Lessons) }</div>
             }
             if let Some(panel) = panel {

@@ -80,7 +80,7 @@ pub struct PhaseLabel {
 #[derive(Clone, Debug, PartialEq)]
 pub struct SloRow {
     /// The SLO in words.
-    pub objective: String,
+    pub statement: String,
     /// Its threshold.
     pub threshold: Tick,
     /// Whether it is met, in a word.

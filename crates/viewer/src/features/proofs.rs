@@ -113,6 +113,13 @@ fn shown_questions(session: &Session, in_force: Quorum) -> Vec<(Quorum, Question
     if session.presentation() == DisplayMode::Window && !session.guide.is_lesson_shown() {
         add((in_force, Question::StaleRead));
     }
+    if let Some(question) = session
+        .guide
+        .challenge()
+        .and_then(|challenge| Question::of_invariant(challenge.required_guarantee()?))
+    {
+        add((in_force, question));
+    }
     if session.layout.panel == Some(SidePanel::Guarantees) {
         for question in Invariant::ALL.into_iter().filter_map(Question::of_invariant) {
             add((in_force, question));

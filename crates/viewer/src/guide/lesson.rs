@@ -43,6 +43,11 @@ impl Guide {
         self.lesson().is_some_and(LessonPosition::fills_side_column)
     }
 
+    /// Whether the side column has a lesson's card.
+    pub fn has_lesson_card(&self) -> bool {
+        self.lesson().is_some_and(LessonPosition::has_card)
+    }
+
     /// Goes to a position in a lesson, or ends the lesson for `None`. An open story continues. The lesson has no
     /// question and no challenge until they are set again.
     pub(crate) fn set_lesson(&mut self, position: Option<LessonPosition>) {
@@ -66,6 +71,7 @@ impl Guide {
             .is_some_and(|story| story.prepared().is_none() || story.has_original_run());
         Some(match position.section {
             Section::Run(_) if !is_unchanged => position.at(Section::Goal),
+            Section::Demo if !is_unchanged => return None,
             _ => position.clone(),
         })
     }
@@ -113,7 +119,7 @@ impl Guide {
         }
     }
 
-    pub(super) const fn is_asking(&self) -> bool {
+    pub(crate) const fn is_asking(&self) -> bool {
         matches!(
             self.state,
             State::Lesson(OpenLesson { exercise: Some(Exercise::Question(_)), .. })

@@ -90,7 +90,12 @@ impl Guide {
             }
             State::Tour(tour) => (!tour.has_user_deviated()).then_some(Mode::Tour),
             State::Story(_) => Some(Mode::Story),
-            State::Lesson(_) if self.is_lesson_shown() => Some(Mode::Lesson),
+            State::Lesson(_)
+                if self.is_lesson_shown()
+                    || (self.story().is_some() && !self.has_lesson_card()) =>
+            {
+                Some(Mode::Lesson)
+            }
             State::Lesson(_) => self.story().map(|_| Mode::Story),
             State::Example(..) => Some(Mode::Example),
         }

@@ -78,7 +78,8 @@ impl Guide {
 
     /// Whether the mode leaves the user free to choose an action, so that actions may be offered.
     pub(crate) fn allows_offers(&self) -> bool {
-        !matches!(self.state, State::Lesson(_) | State::Example(..) | State::Puzzle(_))
+        !self.has_lesson_card()
+            && !matches!(self.state, State::Example(..) | State::Puzzle(_))
             && !self.is_in_control()
     }
 
@@ -112,7 +113,7 @@ impl Guide {
 
     /// Whether the caption has a row for offers. A lesson and a typed example have buttons of their own instead.
     pub fn has_row_of_offers(&self) -> bool {
-        self.lesson().is_none() && self.example().is_none()
+        !self.has_lesson_card() && self.example().is_none()
     }
 
     /// Returns the words that lead to the offers, if the mode has any.

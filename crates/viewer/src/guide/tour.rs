@@ -7,17 +7,18 @@ use ringside_language::{Label, label, text};
 
 use super::{Guide, State};
 use crate::message::{Message, RunMessage};
-use crate::state::mechanism::Mechanism::{AntiEntropy, HintedHandoff, SloppyQuorum};
+use crate::state::mechanism::Mechanism::{HintedHandoff, SloppyQuorum};
 use crate::state::offer::Offer::{
     self, AddNode, ChangeR, ChangeW, Crash, Heal, Merge, Partition, Read, ReadFrom, Restart,
     SwitchOn, Write, WriteAsBen,
 };
+use crate::state::view::ViewKind;
 
 /// The last replica of the key in the run of a first visit.
 const C: NodeId = NodeId(2);
 
 /// The parts, each with its title. Each begins with a reset.
-const PARTS: [(Label, &[Offer]); 8] = [
+const PARTS: [(Label, &[Offer]); 9] = [
     (label!("Quorum votes"), &[Write]),
     (label!("CAP"), &[Partition, Write, WriteAsBen]),
     (
@@ -27,8 +28,9 @@ const PARTS: [(Label, &[Offer]); 8] = [
     (label!("Read repair"), &[Crash(C), Write, Restart(C), ReadFrom(C)]),
     (label!("Hinted handoff"), &[SwitchOn(HintedHandoff), Crash(C), Write, Restart(C)]),
     (label!("Sloppy quorum"), &[SwitchOn(SloppyQuorum), Partition, WriteAsBen]),
-    (label!("Anti-entropy"), &[Crash(C), Write, Restart(C), SwitchOn(AntiEntropy)]),
+    (label!("Anti-entropy"), &[Crash(C), Write, Restart(C), Offer::ShowTrees, Offer::CompareTrees]),
     (label!("A node joins"), &[AddNode]),
+    (label!("Staleness"), &[Offer::StartTraffic, Partition, ChangeR(1, 2), Heal]),
 ];
 
 /// A position in the tour.
@@ -41,6 +43,15 @@ pub struct TourPosition {
 }
 
 impl TourPosition {
+    /// Returns the view in which the part begins.
+    pub(crate) fn view(self) -> ViewKind {
+        if PARTS[self.part].1[0] == Offer::StartTraffic {
+            ViewKind::Staleness
+        } else {
+            ViewKind::Ring
+        }
+    }
+
     /// Returns the index of the part.
     pub const fn part(self) -> usize {
         self.part

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::{Scenario, ScenarioError};
+use ringside_lab::{Command, NodeId, Scenario, ScenarioError};
 use ringside_teaching::ordering::Consistency;
 
 /// An action that moves through a story.
@@ -47,6 +47,18 @@ pub enum LessonMessage {
     CountHands(usize, u32),
     /// Ends the lesson, and opens its scenario for free play.
     OpenFreePlay,
+    /// Opens the demo of the lesson with this name.
+    OpenDemo(String),
+    /// Opens the text of the demo's example in the editor.
+    EditAsText,
+    /// Answers with the choice that has this index, because its part of the picture was tapped.
+    Tap(usize),
+    /// Answers with a node.
+    TapNode(NodeId),
+    /// Plays the step that waits for this command, or else executes the command.
+    Act(Command),
+    /// Asks the question again after a wrong choice has been shown.
+    TryAgain,
     /// Runs the challenge to its end, grades it, and then puts its link on the clipboard.
     GradeAndShare,
     /// Ends the lesson, and opens this scenario in the Versions view. The scenario comes from the clock calculator, a

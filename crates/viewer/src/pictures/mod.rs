@@ -2,6 +2,7 @@
 
 pub mod board;
 pub mod cuts;
+pub mod demos;
 mod diagram;
 mod gossip;
 mod history;

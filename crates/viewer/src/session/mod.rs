@@ -50,7 +50,10 @@ use crate::drawing::values::ValueMarks;
 use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Deadline, Environment};
 use crate::guide::Guide;
-use crate::message::{BrowserMessage, CompareWith, Message, PuzzleMessage, RunMessage, UrlMessage};
+use crate::message::{
+    BrowserMessage, CompareWith, LayoutMessage, LessonMessage, Message, PuzzleMessage, RunMessage,
+    SelectionMessage, UrlMessage,
+};
 use crate::part::{Loading, Part, Parts};
 use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
@@ -182,6 +185,18 @@ impl Session {
     /// unhandled, with the part that contains the feature.
     pub(crate) fn handle(&mut self, message: Message) -> Option<(Part, Message)> {
         match message {
+            Message::Selection(SelectionMessage::InspectNode(node)) if self.guide.is_asking() => {
+                self.post(LessonMessage::TapNode(node));
+            }
+            // Nothing else in the picture may hide a question or give its answer away.
+            Message::Selection(_)
+            | Message::Explain(_)
+            | Message::DrawPartition(..)
+            | Message::Layout(LayoutMessage::ShowView(_))
+                if self.guide.is_asking() => {}
+            Message::Command(command) if self.guide.is_lesson_shown() => {
+                self.post(LessonMessage::Act(command));
+            }
             Message::Request(verb) => self.send_request(verb, None),
             Message::Command(command) => {
                 _ = self.execute_user_command(command);

@@ -22,12 +22,9 @@ pub(super) struct SlowTiles {
 }
 
 impl Session {
-    /// Lists the tiles in the order of their tabs. A lesson or a typed example gets none, because it asks questions.
+    /// Lists the tiles in the order of their tabs. A typed example gets none, and a lesson removes those that it has not introduced.
     pub(crate) fn tiles(&mut self, frame: &Frame, ring: &RingFrame) -> Vec<Rc<Tile>> {
-        if self.guide.is_lesson_shown()
-            || self.guide.example().is_some()
-            || self.embedding().is_some()
-        {
+        if self.guide.example().is_some() || self.embedding().is_some() {
             return Vec::new();
         }
         let lab = self.run.timeline.lab();

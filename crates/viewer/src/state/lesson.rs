@@ -24,6 +24,10 @@ pub enum Section {
     Rules,
     /// The challenge.
     Challenge,
+    /// Free experiments in the last run, with the task above the picture.
+    Practice,
+    /// The demo of the lesson: one of its runs without questions, with all controls.
+    Demo,
 }
 
 impl LessonPosition {
@@ -38,9 +42,14 @@ impl LessonPosition {
         Self { name: self.name.clone(), section }
     }
 
-    /// Whether the lesson fills the side column. During a challenge, that column shows the controls instead.
+    /// Whether the lesson fills the side column. In other sections, that column shows the controls instead.
     pub const fn fills_side_column(&self) -> bool {
-        !matches!(self.section, Section::Challenge)
+        matches!(self.section, Section::Goal | Section::Run(_) | Section::Rules)
+    }
+
+    /// Whether the side column has the lesson's card, alone or below the controls.
+    pub const fn has_card(&self) -> bool {
+        !matches!(self.section, Section::Practice | Section::Demo)
     }
 
     /// Reads the value of a URL's parameter.
@@ -49,6 +58,8 @@ impl LessonPosition {
             return Self::goal(name).at(Section::Challenge);
         }
         let section = text.split_once('.').and_then(|(name, part)| match part {
+            "free" => Some((name, Section::Practice)),
+            "demo" => Some((name, Section::Demo)),
             "end" => Some((name, Section::Rules)),
             number => Some((name, Section::Run(number.parse::<usize>().ok()?.checked_sub(1)?))),
         });
@@ -61,6 +72,8 @@ impl LessonPosition {
             Section::Challenge => challenge_parameter_value(&self.name),
             Section::Goal => self.name.to_string(),
             Section::Run(index) => format!("{}.{}", self.name, index + 1),
+            Section::Practice => format!("{}.free", self.name),
+            Section::Demo => format!("{}.demo", self.name),
             Section::Rules => format!("{}.end", self.name),
         }
     }

@@ -301,19 +301,21 @@ fn check(tab: &mut Tab) -> Vec<bool> {
 #[test]
 fn a_check_runs_to_the_end_and_another_quorum_begins_the_challenge_again() {
     let mut tab = challenge("quorums");
-    // The criteria are: allowed commands, the length, no stale read, and quick writes.
-    assert_eq!(check(&mut tab), [true, true, false, true]);
-    assert_eq!(tab.now(), at_ms(30_000));
+    // The criteria are: allowed commands, the length, Ann's write, Ben's read, and the guarantee.
+    assert_eq!(check(&mut tab), [true, true, false, false, true]);
+    assert_eq!(tab.now(), at_ms(8_000));
 
-    tab.set_quorum(3, 2, 1);
-    tab.set_quorum(3, 3, 1);
+    tab.set_quorum(4, 2, 2);
+    assert_eq!(check(&mut tab), [true, true, true, true, false]);
+    assert!(grade(&tab).is_some_and(|grading| grading.was_lucky));
+    tab.set_quorum(4, 3, 2);
     assert_eq!((tab.now(), tab.model().playing, grade(&tab)), (at_ms(0), false, None));
-    assert_eq!(check(&mut tab), [true; 4]);
+    assert_eq!(check(&mut tab), [true; 5]);
 
     tab.send(RunMessage::Reset);
     assert_eq!(
         (tab.now(), tab.cluster().quorum.r(), section(&tab)),
-        (at_ms(0), 1, Section::Challenge)
+        (at_ms(0), 2, Section::Challenge)
     );
 }
 
@@ -331,4 +333,18 @@ fn a_challenge_opens_with_what_its_text_says_and_waits_while_the_student_thinks(
     tab.click_read();
     tab.wait_until(|model| !model.playing);
     assert_eq!(check(&mut tab), [true; 4]);
+}
+
+#[test]
+fn a_link_to_a_former_challenge_opens_that_challenge() {
+    for line in include_str!("../../../../tests/compatibility/homework.txt").lines() {
+        let (name, link) = line.split_once("\t#").expect("a name and a link");
+        if ["quorums", "carts", "crdts", "linearizable"].contains(&name) {
+            let mut tab = Browser::default().open(link);
+            tab.wait_ms(1_000);
+            assert!(!check(&mut tab).contains(&false), "{name}");
+            let shown = lesson(&tab).lesson.clone().expect("a lesson");
+            assert_eq!(shown.text.get("challenge"), shown.text.get("former.challenge"));
+        }
+    }
 }

@@ -17,6 +17,7 @@ mod harness;
 mod held_messages;
 mod inspector;
 mod lecture;
+mod lesson_hands;
 mod lesson_pictures;
 mod lessons;
 mod loading;

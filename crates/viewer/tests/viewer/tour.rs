@@ -44,8 +44,9 @@ fn the_remote_alone_gives_the_tour_whether_the_teacher_waits_or_not() {
             "Read repair has updated C",
             "Hinted handoff has updated C",
             "the fallback D counts as a vote",
-            "Anti-entropy has updated C",
+            "A had the newer “colour”",
             "of 16 keys. Streaming is complete",
+            "The network is healed",
         ];
         assert_eq!(captions.len(), ends.len());
         for (caption, end) in captions.iter().zip(ends) {

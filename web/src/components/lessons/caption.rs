@@ -1,20 +1,27 @@
-//! The caption of a lesson: its terms can be tapped, and the goals of a challenge stand under it.
+//! The caption of a lesson: its terms can be tapped, and the goals, the task or the buttons of a demo stand under it.
 
 use ringside_language::{text, translated};
 use ringside_teaching::course::{Term, split_at_terms};
 use ringside_teaching::lesson::Goal;
 use ringside_viewer::ViewModel;
-use ringside_viewer::features::lessons::LessonFrame;
+use ringside_viewer::features::lessons::{LessonFrame, LessonMessage};
+use ringside_viewer::features::navigation::StoryMessage;
 use ringside_viewer::state::lesson::Section;
 use yew::prelude::*;
 
+use super::styles::add_styles;
 use crate::components::shell::{caption_content, sentence_with};
 use crate::runtime::Runtime;
 
 /// Renders the caption while a lesson is open.
 pub(crate) fn lesson_caption(runtime: &Runtime, model: &ViewModel) -> Html {
-    let goals = model.snapshot.lesson.as_deref().and_then(goals).unwrap_or_default();
-    sentence_with(runtime, model, caption_content(model, with_terms), goals)
+    add_styles();
+    let below = model.snapshot.lesson.as_deref().and_then(|frame| match frame.position.section {
+        Section::Practice => task(runtime, frame),
+        Section::Demo => demo_bar(runtime, model, frame),
+        _ => goals(frame),
+    });
+    sentence_with(runtime, model, caption_content(model, with_terms), below.unwrap_or_default())
 }
 
 /// Renders a text in the user's language, in which each term of the course explains itself.
@@ -46,4 +53,29 @@ fn goals(frame: &LessonFrame) -> Option<Html> {
     Some(
         html! { <ul class="lesson-goals" aria-label={text!("The goals so far")}>{ for goals }</ul> },
     )
+}
+
+fn task(runtime: &Runtime, frame: &LessonFrame) -> Option<Html> {
+    let task = translated(frame.lesson.as_ref()?.text.get("try"));
+    Some(html! {
+        <p class="lesson-task">
+            <b>{ text!("Things to try") }{ ": " }</b>{ task }{ " " }
+            <button type="button" class="link" onclick={runtime.send_callback(LessonMessage::Next)}>{ text!("Back to the lesson") }</button>
+        </p>
+    })
+}
+
+fn demo_bar(runtime: &Runtime, model: &ViewModel, frame: &LessonFrame) -> Option<Html> {
+    let has_text = !frame.lesson.as_ref()?.demo_run().example.is_empty();
+    Some(html! {
+        <div class="lesson-demo">
+            <button type="button" disabled={!model.has_step(false)} onclick={runtime.send_callback(StoryMessage::Previous)}>{ text!("Back") }</button>
+            <button type="button" class="primary" disabled={model.guide.story()?.is_at_end()} onclick={runtime.send_callback(LessonMessage::Next)}>
+                { frame.awaited_action.as_deref().unwrap_or(text!("Next step")) }
+            </button>
+            if has_text {
+                <button type="button" class="link" onclick={runtime.send_callback(LessonMessage::EditAsText)}>{ text!("Edit as text") }</button>
+            }
+        </div>
+    })
 }

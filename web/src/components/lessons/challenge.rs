@@ -1,5 +1,6 @@
 //! The challenge of a lesson, with the verdict that a teacher's command would give.
 
+use ringside_lab::model_checking::{ModelCheckResult, Question};
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Challenge, CriterionVerdict, Figure, Grading, Lesson};
 use ringside_teaching::puzzle::Level;
@@ -10,6 +11,7 @@ use ringside_viewer::{LayoutMessage, SelectionMessage, ViewModel};
 use yew::prelude::*;
 
 use super::panel::{NEXT_ID, way_on};
+use crate::components::model_checking::Proof;
 use crate::components::widgets::{Picture, icon};
 use crate::runtime::Runtime;
 
@@ -31,7 +33,7 @@ pub(super) fn challenge(
                 if frame.is_grading {
                     <p class="lesson-hint">{ text!("Running to the end \u{2026}") }</p>
                 }
-                { grade.map(|grade| verdict(challenge, grade)) }
+                { grade.map(|grade| verdict(model, challenge, grade)) }
             </div>
             if !is_solved {
                 <div class="run-buttons">{ tools(runtime, challenge) }</div>
@@ -127,7 +129,11 @@ fn tools(runtime: &Runtime, challenge: &Challenge) -> Html {
     }
 }
 
-fn verdict(challenge: &Challenge, grade: &Result<Grading, ChallengeError>) -> Html {
+fn verdict(
+    model: &ViewModel,
+    challenge: &Challenge,
+    grade: &Result<Grading, ChallengeError>,
+) -> Html {
     let grading = match grade {
         Ok(grading) => grading,
         Err(error) => return html! { <h3>{ error.to_string() }</h3> },
@@ -141,13 +147,22 @@ fn verdict(challenge: &Challenge, grade: &Result<Grading, ChallengeError>) -> Ht
         .filter(|(index, verdict)| *index >= first_goal || !verdict.met);
     html! {
         <>
-            <h3 class="lesson-grade">{ if grading.passed() { text!("Solved!") } else { text!("Not yet.") } }</h3>
+            <h3 class="lesson-grade">{ if grading.passed() { text!("Solved!") } else if grading.was_lucky { text!("Not yet: this run was only lucky.") } else { text!("Not yet.") } }</h3>
+            if grading.was_lucky { { counterexample(model, challenge) } }
             <ul class="lesson-criteria">{ for criteria.map(|(_, verdict)| criterion(verdict)) }</ul>
             if let (Some(score), Some(figure)) = (&grading.score, challenge.score.filter(|_| grading.passed())) {
                 <p class="lesson-hint">{ score }{ ". " }{ challenge.best.map(|best| best_known(figure, best)) }</p>
             }
         </>
     }
+}
+
+/// Renders the way to a run in which the student's settings fail, if the model checker has found one.
+fn counterexample(model: &ViewModel, challenge: &Challenge) -> Option<Html> {
+    let question = Question::of_invariant(challenge.required_guarantee()?)?;
+    let answer = model.snapshot.model_check_results.get(model.snapshot.frame.quorum, question)?;
+    matches!(**answer, ModelCheckResult::Possible { .. })
+        .then(|| html! { <p><Proof answer={answer.clone()} {question} /></p> })
 }
 
 fn criterion(result: &CriterionVerdict) -> Html {

@@ -28,6 +28,9 @@ pub(super) fn outcome(
         explanation(text, &question.choices[index], Some(index) == picked, Some(index) == right)
     };
     let picked = picked.filter(|picked| *picked < question.choices.len());
+    if let Some(choice_id) = &frame.wrong_choice {
+        return wrong_try(runtime, text, question, choice_id);
+    }
     let others: Vec<usize> = (0..question.choices.len())
         .filter(|index| ![picked, right].contains(&Some(*index)))
         .collect();
@@ -53,6 +56,23 @@ pub(super) fn outcome(
                 if let Some(request) = solution.and_then(|solution| solution.request) {
                     <button type="button" onclick={runtime.send_callback(Message::Explain(request))}>{ text!("Why?") }</button>
                 }
+            </div>
+        </div>
+    }
+}
+
+/// Renders a wrong choice that the picture shows and the caption explains.
+fn wrong_try(runtime: &Runtime, text: &Text, question: &Question, choice_id: &str) -> Html {
+    html! {
+        <div class="lesson-body lesson-outcome">
+            <h3>{ with_terms(translated(text.get(&question.id))) }</h3>
+            <div class="lesson-idea is-picked" role="status">
+                <p><span class="lesson-verdict">{ text!("\u{2717} Not quite. You chose:") }</span>{ " " }<b>{ translated(text.get(choice_id)) }</b></p>
+                <p>{ text!("The picture shows what your answer does.") }</p>
+            </div>
+            <div class="lesson-buttons">
+                <button type="button" id={NEXT_ID} class="primary" onclick={runtime.send_callback(LessonMessage::TryAgain)}>{ text!("Try again") }</button>
+                <button type="button" onclick={runtime.send_callback(LessonMessage::Next)}>{ text!("Continue with the answer") }</button>
             </div>
         </div>
     }

@@ -3,6 +3,7 @@
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Question, Text};
 use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, Progress, QuestionStage};
+use ringside_viewer::features::navigation::StoryMessage;
 use web_sys::{HtmlInputElement, SubmitEvent};
 use yew::prelude::*;
 
@@ -36,6 +37,8 @@ pub(super) fn question(
         QuestionStage::Choose => text!("See what happens"),
         QuestionStage::Await | QuestionStage::Explain => text!("Skip to the outcome"),
     };
+    let model = runtime.model();
+    let quorum = model.snapshot.frame.quorum;
     let count = question.choices.len();
     let shift = usize::from(frame.is_retry && !frame.is_before_class);
     let needs_pick = stage == QuestionStage::Choose
@@ -48,7 +51,13 @@ pub(super) fn question(
     };
     html! {
         <form id={FORM} class="lesson-body" onsubmit={on_submit}>
-            <p class="lesson-number">{ number }</p>
+            <p class="lesson-number">
+                { number }
+                if frame.question_to_answer().is_some() && question.choices.iter().any(|choice| choice.node.is_some() || choice.hash.is_some()) {
+                    { " \u{b7} " }<b>{ text!("tap the picture") }</b>
+                }
+                <span class="lesson-quorum">{ format!(" \u{b7} N {}, R {}, W {}", quorum.n(), quorum.r(), quorum.w()) }</span>
+            </p>
             // Before a class, the question stands above the picture until the run goes on.
             <h3 id="lesson-question" tabindex="-1" class={(frame.is_before_class && stage != QuestionStage::Await).then_some("visually-hidden")}
                 aria-live={(!frame.is_before_class).then_some("polite")}>{ with_terms(translated(text.get(&question.id))) }</h3>
@@ -67,6 +76,9 @@ pub(super) fn question(
             { earlier_captions(frame) }
             <div class="lesson-buttons">
                 <button type="submit" id={NEXT_ID} class="primary" disabled={needs_pick}>{ word }</button>
+                if stage != QuestionStage::Await && model.has_step(false) {
+                    <button type="button" class="lesson-back" onclick={runtime.send_callback(StoryMessage::Previous)}>{ text!("Back") }</button>
+                }
             </div>
         </form>
     }

@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
-use ringside_language::text;
+use ringside_language::{text, translated};
 use ringside_viewer::features::example::ExampleMessage;
+use ringside_viewer::features::lessons::{LessonFrame, LessonMessage};
 use ringside_viewer::pictures::scene::{ArrowButton, EventButton, Rect};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::selection::MenuSubject;
@@ -19,6 +20,9 @@ use crate::runtime::{Runtime, use_runtime};
 pub(crate) struct ScenePictureProps {
     /// Whether time runs.
     pub(crate) playing: bool,
+    /// The open lesson.
+    #[prop_or_default]
+    pub(crate) lesson: Option<Rc<LessonFrame>>,
     /// Whether the picture is a low strip, which takes its scale from its width and its font alone.
     #[prop_or_default]
     pub(crate) is_strip: bool,
@@ -30,7 +34,7 @@ pub(crate) struct ScenePictureProps {
 /// The picture of the open view.
 #[component]
 pub(crate) fn ScenePicture(
-    ScenePictureProps { playing, is_strip, menu }: &ScenePictureProps,
+    ScenePictureProps { playing, is_strip, menu, lesson }: &ScenePictureProps,
 ) -> Html {
     let runtime = use_runtime();
     let source = SceneSource::ANY_VIEW;
@@ -45,6 +49,7 @@ pub(crate) fn ScenePicture(
                 if !drawn.scene.arrow_buttons.is_empty() {
                     { arrow_buttons(&runtime, drawn, menu.as_ref().map(|(subject, _)| *subject)) }
                 }
+                { lesson.as_ref().and_then(|frame| lesson_buttons(&runtime, frame, drawn)) }
                 { drawn.scene.merge_button.map(|bounds| merge_button(&runtime, bounds, drawn)) }
                 <>{ for drawn.scene.event_buttons.iter().map(|button| event_button(&runtime, button, drawn)) }</>
             }
@@ -87,4 +92,35 @@ fn merge_button(runtime: &Runtime, bounds: Rect, drawn: &DrawnScene) -> Html {
             <b>{ text!("Merge them") }</b>{ " " }{ text!("read them, then write") }
         </button>
     }
+}
+
+/// Renders the parts of the picture that a student can tap in a lesson: the hashes that answer a question, and the nodes.
+fn lesson_buttons(runtime: &Runtime, frame: &LessonFrame, drawn: &DrawnScene) -> Option<Html> {
+    let model = runtime.model();
+
+    let text = &frame.lesson.as_ref()?.text;
+    let button = |class: &'static str, area: Rect, label: String, onclick: Callback<MouseEvent>| {
+        html! { <button type="button" {class} style={drawn.style_over(area)} aria-label={label} {onclick} /> }
+    };
+    let choices = frame.question_to_answer().into_iter().flat_map(|question| &question.choices);
+    let hashes = choices.enumerate().filter_map(|(index, choice)| {
+        let (_, area) =
+            drawn.scene.hashes.iter().find(|(number, _)| Some(*number) == choice.hash)?;
+        Some(button(
+            "over handle is-choice",
+            *area,
+            translated(text.get(&choice.id)).to_owned(),
+            runtime.send_callback(LessonMessage::Tap(index)),
+        ))
+    });
+    let nodes = model.snapshot.members.iter().filter_map(|&node| {
+        let area = drawn.scene.ring.as_ref()?.node(node)?.disc.bounds();
+        Some(button(
+            "over handle",
+            area,
+            text!("Node {node}"),
+            runtime.send_callback(SelectionMessage::InspectNode(node)),
+        ))
+    });
+    Some(hashes.chain(nodes).collect())
 }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_viewer::pictures::scene::{Align, Scene, Shape, Text, TextColour, TextStyle};
-use ringside_viewer::pictures::{svg_number, svg_point};
+use ringside_viewer::pictures::{Point, svg_number, svg_point};
 use yew::prelude::*;
 
 use crate::components::widgets::Picture;
@@ -84,5 +84,14 @@ fn text(key: usize, text: &Text) -> Html {
     html! {
         <text {key} class={classes!(letters, tone)} x={svg_number(text.at.x)} y={svg_number(text.at.y)} text-anchor={anchor}
             font-size={svg_number(text.style.size())}>{ &text.content }</text>
+    }
+}
+
+/// Renders the miniature of a tile.
+pub(crate) fn miniature(scene: &Scene) -> Html {
+    html! {
+        <svg class="miniature" viewBox={format!("0 0 {}", svg_point(Point::new(scene.size.width, scene.size.height)))} aria-hidden="true">
+            { shapes(&scene.groups[0].shapes) }
+        </svg>
     }
 }

@@ -47,7 +47,8 @@ pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
     };
     let picture = html! {
         <>
-            <ScenePicture playing={model.playing} menu={model.selection.menu.map(|subject| (subject, model.snapshot.clone()))} />
+            <ScenePicture playing={model.playing} lesson={model.snapshot.lesson.clone()}
+                menu={model.selection.menu.map(|subject| (subject, model.snapshot.clone()))} />
             { paging.map(|paging| paging_buttons(runtime, paging)) }
         </>
     };

@@ -4,13 +4,18 @@ use ringside_lab::{BUILT_IN, BuiltIn};
 use ringside_language::{text, translated};
 use ringside_teaching::gallery::themes;
 use ringside_teaching::keywords::Keywords;
+use ringside_teaching::lesson::{self, DEMOS, Demo};
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::features::example::ExampleMessage;
+use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::pictures::demos::demo_miniatures;
+use ringside_viewer::pictures::scene::Scene;
+use ringside_viewer::state::lesson::{LessonPosition, Section};
 use yew::prelude::*;
 
-use super::pictures::Thumbnails;
 use crate::browser::url::with_fragment;
+use crate::components::picture::miniature;
 use crate::runtime::Runtime;
 
 /// What a card opens.
@@ -18,6 +23,7 @@ use crate::runtime::Runtime;
 enum Opens {
     Example,
     Tour,
+    Demo,
     Scenario(BuiltIn),
 }
 
@@ -28,42 +34,70 @@ pub(super) struct Card {
     note: String,
     keywords: Keywords,
     opens: Opens,
-    has_picture: bool,
+    miniatures: Vec<Scene>,
 }
 
 /// Lists all cards under their headings: the editor and the tour, the runs worth knowing, and the other scenarios.
 pub(super) fn sections() -> [(&'static str, Vec<Card>); 3] {
     let shown: Vec<_> =
         themes().unwrap_or_default().into_iter().flat_map(|theme| theme.cards).collect();
-    let pictured =
+    let recommended =
         shown.iter().filter_map(|card| Card::of_run(card.built_in()?, Some(&card.shows)));
     let others = BUILT_IN
         .into_iter()
         .filter(|built_in| shown.iter().all(|card| card.scenario != built_in.name));
     [
+        (text!("Ready demos"), DEMOS.into_iter().filter_map(Card::of_demo).collect()),
         (
             text!("Teach: with a presenter\u{2019}s remote"),
             vec![Card::of_example(), Card::of_tour()],
         ),
-        (text!("See: runs worth knowing"), pictured.collect()),
-        (text!("More runs"), others.filter_map(|built_in| Card::of_run(built_in, None)).collect()),
+        (
+            text!("More scenarios"),
+            recommended.chain(others.filter_map(|built_in| Card::of_run(built_in, None))).collect(),
+        ),
     ]
 }
 
 impl Card {
+    fn of_demo(demo: Demo) -> Option<Self> {
+        let name = demo.lesson;
+        let lesson = lesson::built_in(name)?.ok()?;
+        let title = demo.title.text().to_owned();
+        let note = translated(lesson.text.get("goal")).to_owned();
+        let rules: Vec<&str> = lesson.text.list("rule").map(translated).collect();
+        let keywords = Keywords::new(&format!("demo {name} {title} {note} {}", rules.join(" ")));
+        Some(Self {
+            name,
+            title,
+            note,
+            keywords,
+            opens: Opens::Demo,
+            miniatures: demo_miniatures(demo, &lesson)?,
+        })
+    }
+
     fn of_example() -> Self {
         let title = text!("My example").to_owned();
         let note = text!("Type the example from your slide, and the store answers it.").to_owned();
         let keywords = Keywords::new(&format!("example editor history {title} {note}"));
-        Self { name: "example", title, note, keywords, opens: Opens::Example, has_picture: false }
+        Self {
+            name: "example",
+            title,
+            note,
+            keywords,
+            opens: Opens::Example,
+            miniatures: Vec::new(),
+        }
     }
 
     fn of_tour() -> Self {
         let title = text!("The ten-minute tour").to_owned();
         let note =
-            text!("Votes, CAP, a conflict, three repairs, a sloppy quorum and a join.").to_owned();
+            text!("Votes, CAP, a conflict, three repairs, a sloppy quorum, a join and staleness.")
+                .to_owned();
         let keywords = Keywords::new(&format!("tour demo {title} {note}"));
-        Self { name: "tour", title, note, keywords, opens: Opens::Tour, has_picture: false }
+        Self { name: "tour", title, note, keywords, opens: Opens::Tour, miniatures: Vec::new() }
     }
 
     /// Returns the card of a scenario; `shows` is what its picture shows, if it has one.
@@ -80,7 +114,7 @@ impl Card {
             note,
             keywords,
             opens: Opens::Scenario(built_in),
-            has_picture: shows.is_some(),
+            miniatures: Vec::new(),
         })
     }
 
@@ -90,7 +124,7 @@ impl Card {
     }
 
     /// Renders the card as a link, which another tab can open as well.
-    pub(super) fn render(&self, runtime: &Runtime, pictures: &Thumbnails) -> Html {
+    pub(super) fn render(&self, runtime: &Runtime) -> Html {
         let &Self { name, opens, .. } = self;
         let runtime = runtime.clone();
         let onclick = move |event: MouseEvent| {
@@ -101,21 +135,22 @@ impl Card {
             runtime.send(LayoutMessage::ShowDialog(None));
             match opens {
                 Opens::Example => runtime.send(ExampleMessage::Open),
+                Opens::Demo => runtime.send(LessonMessage::OpenDemo(name.to_owned())),
                 Opens::Tour => runtime.send(RunMessage::OpenTour(0)),
                 Opens::Scenario(built_in) => runtime.send(RunMessage::OpenBuiltIn(built_in)),
             }
         };
         let href = with_fragment(&match opens {
             Opens::Example => "?example=0".to_owned(),
+            Opens::Demo => {
+                format!("?lesson={}", LessonPosition::goal(name).at(Section::Demo).encode())
+            }
             Opens::Tour => "?tour=1".to_owned(),
             Opens::Scenario(_) => format!("?scenario={name}"),
         });
         html! {
             <li key={name} class="gallery-card">
-                if self.has_picture {
-                    // The sentence says what the picture shows.
-                    <img loading="lazy" src={pictures.url(name)} width="330" height="260" alt="" />
-                }
+                if !self.miniatures.is_empty() { <div class="gallery-miniatures">{ for self.miniatures.iter().map(miniature) }</div> }
                 <h4><a {href} {onclick}>{ &self.title }</a></h4>
                 <p>{ &self.note }</p>
             </li>

@@ -8,7 +8,6 @@ use web_sys::{HtmlDialogElement, HtmlInputElement};
 use yew::prelude::*;
 
 use super::card::{Card, sections};
-use super::pictures::use_pictures;
 use crate::components::lessons::{ClockCalculator, add_styles};
 use crate::components::widgets::{Picture, icon};
 use crate::runtime::use_runtime;
@@ -20,7 +19,7 @@ pub(crate) fn RunsDialog() -> Html {
     let runtime = use_runtime();
     let dialog = use_node_ref();
     let sections = use_memo((), |()| sections());
-    let pictures = use_pictures();
+
     let search = use_state(String::new);
     use_effect_with(dialog.clone(), |dialog| {
         // This fails only for a dialog that is not in the document.
@@ -38,7 +37,7 @@ pub(crate) fn RunsDialog() -> Html {
         let found: Vec<Html> = cards
             .iter()
             .filter(|card| card.has(&search))
-            .map(|card| card.render(&runtime, &pictures))
+            .map(|card| card.render(&runtime))
             .collect();
         html! {
             <section aria-label={*heading} hidden={found.is_empty()}><h3>{ heading }</h3><ul>{ found }</ul></section>

@@ -2,6 +2,5 @@
 
 mod card;
 mod dialog;
-mod pictures;
 
 pub(crate) use dialog::RunsDialog;

@@ -7,13 +7,13 @@ use gloo::timers::callback::Timeout;
 use ringside_lab::tiles::Tile;
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
+use ringside_viewer::pictures::tiles;
 use ringside_viewer::pictures::values::ValueMarks;
-use ringside_viewer::pictures::{Point, svg_point, tiles};
 use ringside_viewer::state::view::ViewKind;
 use yew::prelude::*;
 
 use super::menus::{MORE_MENU, more};
-use crate::components::picture::shapes;
+use crate::components::picture::miniature;
 use crate::components::widgets::focus;
 use crate::keys;
 use crate::keys::{KeyScope, ScopedAction};
@@ -91,9 +91,7 @@ fn Tab(TabProps { view, is_chosen, tile, marks }: &TabProps) -> Html {
     html! {
         <div class={if tile.is_warning { "tile is-warning" } else { "tile" }}>
             { button }
-            <svg viewBox={format!("0 0 {}", svg_point(Point::new(scene.size.width, scene.size.height)))} aria-hidden="true">
-                { shapes(&scene.groups[0].shapes) }
-            </svg>
+            { miniature(&scene) }
             <small id={line_id} aria-hidden="true">{ &tile.line }</small>
         </div>
     }

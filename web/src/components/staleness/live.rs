@@ -116,7 +116,7 @@ fn slo_head(strips: &Strips, slo: &SloRow, open_runbook: &Callback<MouseEvent>) 
     html! {
         <>
             <div class="live-head">
-                <b data-term={Term::Slo.english_name()}>{ &slo.objective }</b>
+                <b data-term={Term::Slo.english_name()}>{ &slo.statement }</b>
                 if let Some(clearing) = &slo.clearing {
                     <button type="button" class="link" title={text!("Runbook")} onclick={open_runbook}>{ clearing }</button>
                 }

@@ -79,7 +79,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
             }
             if !model.is_lesson_shown() {
                 <button type="button" class="line-measure" onclick={runtime.send_callback(TimeMessage::RunToMeasure)}>
-                    { if model.guide.lesson().is_some() { text!("Run to the end") } else { text!("Measure 1,000 reads") } }
+                    { if model.guide.has_lesson_card() { text!("Run to the end") } else { text!("Measure 1,000 reads") } }
                 </button>
             }
         </footer>

@@ -8,6 +8,7 @@ use ringside_lab::format::configured_duration;
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::Strength;
 use ringside_language::{Label, count, label, number, text};
+use ringside_teaching::course::meaning_of;
 
 /// The attribute of an element that names the term to explain.
 pub(crate) const TERM_ATTRIBUTE: &str = "data-term";
@@ -55,227 +56,37 @@ pub(crate) enum Term {
 /// format arguments. The texts use this character instead, and `Term::explain` replaces it with `{}`.
 const EMPTY_BRACES_PLACEHOLDER: char = '\u{2205}';
 
-/// Each term with its name and its meaning. The entries must be in the same order as the variants of [`Term`], because
-/// a term's discriminant is used as the index.
-const ENTRIES: [(Term, Label, Label); 29] = [
-    (
-        Term::SelectedKey,
-        label!("Selected key"),
-        label!(
-            "The key that all views show: its position on the ring, its replicas and its \
-             versions. Write and Read use it."
-        ),
-    ),
-    (
-        Term::Through,
-        label!("Through"),
-        label!(
-            "The node that coordinates your request and asks the replicas. Your write replaces \
-             the versions that you have read."
-        ),
-    ),
-    (
-        Term::Expiry,
-        label!("Expires after"),
-        label!(
-            "The time to live of the value that you write. After this time, reads no longer find \
-             the value."
-        ),
-    ),
-    (
-        Term::N,
-        label!("N"),
-        label!(
-            "The number of replicas. A replica is a node that stores a key, and each key has N of \
-             them."
-        ),
-    ),
-    (
-        Term::R,
-        label!("R"),
-        label!("The number of replicas that must answer before a read returns."),
-    ),
-    (
-        Term::W,
-        label!("W"),
-        label!("The number of replicas that must acknowledge before a write succeeds."),
-    ),
-    (
-        Term::Overlap,
-        label!("R + W \u{2212} N"),
-        label!(
-            "The smallest number of replicas that a read quorum and a write quorum share. If it \
-             is above zero, a read sees the last write."
-        ),
-    ),
-    (
-        Term::Sloppy,
-        label!("Sloppy quorum"),
-        label!(
-            "If replicas are suspected to be down, the next nodes on the ring act as fallbacks, so \
-             that writes still succeed. The price is that a read can miss the last write."
-        ),
-    ),
-    (
-        Term::Workload,
-        label!("Workload"),
-        label!("Other clients that read and write while you watch."),
-    ),
-    (
-        Term::WorkingSet,
-        label!("Working set"),
-        label!("The number of different keys that the workload uses."),
-    ),
-    (
-        Term::Popularity,
-        label!("Popularity"),
-        label!(
-            "How often each key is requested. Under a Zipf distribution, a few keys get most \
-             requests, as on real sites. A larger exponent means fewer popular keys."
-        ),
-    ),
-    (
-        Term::Latency,
-        label!("Latency"),
-        label!(
-            "How long a message between two nodes takes. Each leg can have its own delay: W \
-             carries a write, A its acknowledgement, R a read, and S its answer."
-        ),
-    ),
-    (
-        Term::LossRate,
-        label!("Loss"),
-        label!("The share of messages between nodes that never arrive."),
-    ),
-    (
-        Term::QuorumVotes,
-        label!("Quorum votes"),
-        label!(
-            "A vote is a replica\u{2019}s answer that counts towards the quorum. Once the \
-             operation has enough votes, the client gets its reply."
-        ),
-    ),
-    (
-        Term::Answers,
-        label!("Answers"),
-        label!(
-            "The coordinator asks the replicas and counts their answers. Late answers arrive \
-             after the decision, and some replicas can no longer reply."
-        ),
-    ),
-    (
-        Term::ReplicaDigest,
-        label!("Digest of a replica"),
-        label!(
-            "A short hash of a replica\u{2019}s versions. If two digests differ, the coordinator \
-             asks for the full versions."
-        ),
-    ),
-    (
-        Term::HintsAndRepairs,
-        label!("Hints and repairs"),
-        label!(
-            "A hint is a write that another node keeps for an unreachable replica. A repair sends \
-             a replica a version that a read found missing there."
-        ),
-    ),
-    (
-        Term::Version,
-        label!("Version"),
-        label!(
-            "A value with the name of its write. A2 is the second write to this key that node A \
-             numbered. The braces list the writes that it replaces; \u{2205} means none."
-        ),
-    ),
-    (
-        Term::Siblings,
-        label!("Siblings"),
-        label!(
-            "Versions whose writers had not seen each other\u{2019}s writes. The store keeps all \
-             of them until a client reads them and writes a replacement."
-        ),
-    ),
-    (
-        Term::Tombstone,
-        label!("Deleted"),
-        label!(
-            "A tombstone: the version that a delete writes. Without it, a replica that missed the \
-             delete would bring the value back."
-        ),
-    ),
-    (
-        Term::PreferenceList,
-        label!("Preference list"),
-        label!(
-            "The different nodes clockwise from a key\u{2019}s position. The first N are its \
-             replicas, and the next ones can take their place."
-        ),
-    ),
-    (
-        Term::Clock,
-        label!("Clock"),
-        label!(
-            "A vector clock counts, for each node, the writes that a version includes. A version \
-             replaces another if it includes all of that version\u{2019}s writes. Otherwise the \
-             two are siblings."
-        ),
-    ),
-    (
-        Term::LastWriteWins,
-        label!("Last write wins"),
-        label!(
-            "A simple rule for conflicts: the store keeps the version with the latest timestamp \
-             and drops the others, even if they were acknowledged."
-        ),
-    ),
-    (
-        Term::RunDigest,
-        label!("Digest"),
-        label!(
-            "A fingerprint of everything that has happened. Two runs with the same digest are \
-             equal, event for event."
-        ),
-    ),
-    (
-        Term::Slo,
-        label!("SLO"),
-        label!(
-            "A service level objective (SLO) is a measurement with a target. p95 is the value \
-             that 95 of 100 reads stay within. It is checked after each second of virtual time."
-        ),
-    ),
-    (
-        Term::ErrorBudget,
-        label!("Error budget"),
-        label!(
-            "The share of an SLO\u{2019}s allowed violations that is left. At 100% none of the \
-             budget is spent, and at 0% all of it is."
-        ),
-    ),
-    (
-        Term::Verdict,
-        label!("Verdict"),
-        label!(
-            "Whether the key is linearizable: each request seems to take effect at one instant \
-             between its start and its end."
-        ),
-    ),
-    (
-        Term::Phi,
-        label!("Phi"),
-        label!(
-            "How unlikely a node\u{2019}s silence is, given its past heartbeats. At 3, one \
-             suspicion in a thousand would be wrong."
-        ),
-    ),
-    (
-        Term::Pbs,
-        label!("PBS"),
-        label!(
-            "Probabilistically bounded staleness. This model uses message delays to predict how \
-             likely a read is to see a write after a given time."
-        ),
-    ),
+/// The name of each term, in the order of [`Term`]. The glossary of `teaching` has the meanings.
+const ENTRIES: [(Term, Label); 29] = [
+    (Term::SelectedKey, label!("Selected key")),
+    (Term::Through, label!("Through")),
+    (Term::Expiry, label!("Expires after")),
+    (Term::N, label!("N")),
+    (Term::R, label!("R")),
+    (Term::W, label!("W")),
+    (Term::Overlap, label!("R + W \u{2212} N")),
+    (Term::Sloppy, label!("Sloppy quorum")),
+    (Term::Workload, label!("Workload")),
+    (Term::WorkingSet, label!("Working set")),
+    (Term::Popularity, label!("Popularity")),
+    (Term::Latency, label!("Latency")),
+    (Term::LossRate, label!("Loss")),
+    (Term::QuorumVotes, label!("Quorum votes")),
+    (Term::Answers, label!("Answers")),
+    (Term::ReplicaDigest, label!("Digest of a replica")),
+    (Term::HintsAndRepairs, label!("Hints and repairs")),
+    (Term::Version, label!("Version")),
+    (Term::Siblings, label!("Siblings")),
+    (Term::Tombstone, label!("Tombstone")),
+    (Term::PreferenceList, label!("Preference list")),
+    (Term::Clock, label!("Vector clock")),
+    (Term::LastWriteWins, label!("Last write wins")),
+    (Term::RunDigest, label!("Digest")),
+    (Term::Slo, label!("SLO")),
+    (Term::ErrorBudget, label!("Error budget")),
+    (Term::Verdict, label!("Linearizable")),
+    (Term::Phi, label!("Phi")),
+    (Term::Pbs, label!("PBS")),
 ];
 
 /// The explanation of a term.
@@ -302,7 +113,10 @@ impl Term {
 
     /// Explains the term, using the run's settings in `frame`.
     pub(crate) fn explain(self, frame: &Frame) -> Explanation {
-        let (_, name, meaning) = ENTRIES[self as usize];
+        let (_, name) = ENTRIES[self as usize];
+        let Some(meaning) = meaning_of(name.english()) else {
+            unreachable!("a test finds each term in the glossary")
+        };
         let meaning = meaning.text().replace(EMPTY_BRACES_PLACEHOLDER, "{}");
         Explanation { name: name.text(), meaning, current_settings: self.describe_settings(frame) }
     }

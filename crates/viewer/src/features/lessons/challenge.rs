@@ -118,7 +118,7 @@ impl Lessons {
         // The grader reads the lesson's name from the link's `lesson` parameter.
         let grader = session.run.timeline.link().map_err(ChallengeError::Link).and_then(|link| {
             let link = format!("{link}?lesson={}", challenge_parameter_value(&lesson.name));
-            Grader::new(lesson, &link).map_err(ChallengeError::Grade)
+            Grader::new(&lesson, &link).map_err(ChallengeError::Grade)
         });
         match grader {
             Ok(grader) => self.grader = Some((grader, after_grading)),

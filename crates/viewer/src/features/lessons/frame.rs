@@ -4,12 +4,13 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use ringside_lab::LinkError;
-use ringside_teaching::lesson::{GradeError, Grading, Illustration, Lesson};
+use ringside_teaching::lesson::{GradeError, Grading, Illustration, Lesson, Question};
 use thiserror::Error;
 
+use super::QuestionStage;
 use super::{GoalStanding, Progress, Solution};
 use crate::message::Message;
-use crate::state::lesson::LessonPosition;
+use crate::state::lesson::{LessonPosition, Section};
 
 /// The open lesson.
 #[derive(Debug)]
@@ -28,6 +29,8 @@ pub struct LessonFrame {
     pub awaited_action: Option<String>,
     /// Whether a missed question is being asked again. Its choices then have another order.
     pub is_retry: bool,
+    /// The ID of the wrong choice that the picture shows. The right answer is not given away then.
+    pub wrong_choice: Option<String>,
     /// How the goals of the challenge stand. It is empty until time has moved.
     pub goals: Vec<GoalStanding>,
     /// The picture that replaces the run during a question of arithmetic.
@@ -57,4 +60,23 @@ pub enum ChallengeError {
     /// The grader refused the run's link.
     #[error(transparent)]
     Grade(GradeError),
+}
+
+/// A frame equals only itself, as its snapshot does.
+impl PartialEq for LessonFrame {
+    fn eq(&self, other: &Self) -> bool {
+        std::ptr::eq(self, other)
+    }
+}
+
+impl LessonFrame {
+    /// Returns the question whose choices can be picked now.
+    pub fn question_to_answer(&self) -> Option<&Question> {
+        let Section::Run(index) = self.position.section else { return None };
+        let progress = self
+            .progress
+            .as_ref()
+            .filter(|progress| progress.stage == Some(QuestionStage::Choose))?;
+        self.lesson.as_ref()?.runs.get(index)?.questions.get(progress.open_question()?)
+    }
 }

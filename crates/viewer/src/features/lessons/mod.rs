@@ -2,13 +2,15 @@
 //!
 //! A lesson has up to four sections, in this order: its *goal*; one or more *runs*, which each play a story and ask
 //! questions; the *rules* that sum up what was shown; and a *challenge*, in which the student acts and is graded. A
-//! *story* is a sequence of steps, each with a caption.
+//! *story* is a sequence of steps, each with a caption. Its *practice* and its *demo* show a run with all controls.
 
 mod challenge;
 mod frame;
+mod free_runs;
 mod goals;
 mod progress;
 mod quiz;
+mod runs;
 mod self_paced;
 
 pub use crate::message::LessonMessage;
@@ -17,11 +19,10 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use ringside_lab::scenario::duplicate_field_warnings;
+use ringside_lab::tiles::{Miniature, Tile};
 use ringside_lab::{BuiltIn, Lab, Scenario, ScenarioError};
 use ringside_language::{text, translated};
-use ringside_teaching::lesson::{
-    Challenge, Grader, Grading, Lesson, LessonRun, Question, built_in,
-};
+use ringside_teaching::lesson::{Challenge, Grader, Grading, LESSONS, Lesson, built_in};
 
 pub use frame::{ChallengeError, LessonFrame};
 pub use goals::GoalStanding;
@@ -37,9 +38,8 @@ use super::files::refuse_file;
 use super::navigation::RunMessage;
 use super::navigation::{open_scenario, open_with_undo};
 use crate::environment::Deadline;
-use crate::features::navigation::stories::{go_to_story_position, tell_story};
+use crate::features::navigation::stories::tell_story;
 use crate::features::{Feature, Snapshot};
-use crate::guide::{Phase, StoryPosition, StoryState};
 use crate::message::Message;
 use crate::session::{Change, Run, Session};
 use crate::state::history::Origin;
@@ -48,10 +48,13 @@ use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
 use challenge::{begin_challenge, select_challenge_key};
 use quiz::is_before_class;
-use self_paced::{has_animation_ahead, play_to_next_step, preview};
+use self_paced::{play_to_next_step, preview};
 
 /// The number of journal entries that the grader examines between two deadline checks.
 const ENTRIES_PER_DEADLINE_CHECK: u64 = 4_000;
+
+/// The lesson that introduces each tile. The ring needs no tile until there is a second view.
+const TILE_LESSONS: [&str; 5] = ["stale", "stale", "siblings", "merkle", "slo"];
 
 /// What happens when the grade of a challenge is ready.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -65,6 +68,8 @@ enum AfterGrading {
 pub struct Lessons {
     /// The lessons that were opened from files, and the built-in lessons that have been parsed so far.
     loaded: Vec<Arc<Lesson>>,
+    /// The open lesson with the challenge that the run's scenario belongs to, which may be a former challenge.
+    challenged: Option<Arc<Lesson>>,
     /// The state of the questions in the lesson's current run.
     quiz: Option<Quiz>,
     /// While missed questions are asked again: the run and the step of each that is still to come.
@@ -94,7 +99,16 @@ impl Lessons {
     /// Returns the open lesson and the position in it, or `None` if no lesson is open or the lesson does not exist.
     fn current_lesson(&mut self, session: &Session) -> Option<(Arc<Lesson>, LessonPosition)> {
         let position = session.guide.lesson().cloned()?;
-        Some((self.load_lesson(&position.name)?, position))
+        let lesson = self.load_lesson(&position.name)?;
+        if position.section != Section::Challenge {
+            return Some((lesson, position));
+        }
+        Some((
+            self.challenged
+                .get_or_insert_with(|| lesson.for_scenario(&session.run.scenario))
+                .clone(),
+            position,
+        ))
     }
 
     fn open_file(&mut self, session: &mut Session, file_name: &str, text: &str) {
@@ -149,14 +163,20 @@ impl Lessons {
         let run_index = if let Section::Run(index) = position.section { index } else { 0 };
         // A part that is gone opens the lesson's start.
         let run_index = if run_index < lesson.runs.len() { run_index } else { 0 };
-        let scenario = challenge
-            .map_or_else(|| lesson.runs[run_index].scenario(&lesson.text), Challenge::scenario);
+        let scenario = match (challenge, &position.section) {
+            (Some(challenge), _) => challenge.scenario(),
+            (_, Section::Practice) => free_runs::practice_scenario(&lesson),
+            (_, Section::Demo) => lesson.demo_run().scenario(&lesson.text),
+            _ => lesson.runs[run_index].scenario(&lesson.text),
+        };
         let Ok(lab) = scenario.and_then(Lab::open) else { return };
         session.replace_run(Run::new(lab, Origin::Own), None);
         session.show_panel(None);
         session.guide.set_lesson(Some(position.clone()));
         if let Some(challenge) = challenge {
             begin_challenge(session, challenge);
+        } else if position.section == Section::Practice {
+            free_runs::begin_practice(session, &lesson);
         } else if position.section == Section::Run(run_index) {
             let place = course_progress(session).lesson(&lesson.name).place;
             let step = place.filter(|(run, _)| *run == run_index).map_or(0, |(_, step)| step);
@@ -178,6 +198,7 @@ impl Lessons {
         session.show_panel(None);
         session.guide.set_lesson(position);
         self.quiz = None;
+        self.challenged = None;
         self.forget_grade();
     }
 
@@ -228,6 +249,7 @@ impl Lessons {
         change_course_progress(session, |progress| {
             let record = progress.work_on(&lesson.name);
             record.is_finished = true;
+            record.wrong.clear();
             record.place = None;
         });
     }
@@ -248,10 +270,13 @@ impl Lessons {
         let Some((lesson, position)) = self.current_lesson(session) else { return };
         match position.section {
             Section::Goal => self.begin_run(session, &lesson, (0, 0)),
-            Section::Run(_)
+            Section::Practice => self.go_to(session, Some(position.at(Section::Rules))),
+            Section::Demo => play_to_next_step(session),
+            Section::Run(index)
                 if self.questions_to_retry.is_some()
                     && self.quiz.as_ref().is_some_and(|quiz| {
                         quiz.progress.stage == Some(QuestionStage::Explain)
+                            && quiz.wrong_choice(&lesson.runs[index].questions).is_none()
                     }) =>
             {
                 self.retry_next(session, &lesson);
@@ -280,142 +305,21 @@ impl Lessons {
             None => self.begin_run(session, &lesson, (index + 1, 0)),
         }
     }
-
-    /// Ends the lesson, and opens the lesson's scenario for free experiments.
-    fn open_free_play(&mut self, session: &mut Session) {
-        if let Some((lesson, _)) = self.current_lesson(session)
-            && self.open_scenario_at(session, lesson.free_scenario.scenario(), None)
-        {
-            session.show_view(ViewKind::Ring);
-        }
-    }
-
-    /// Performs the main button's action in the lesson's run with this index. Returns the index of a run that the
-    /// caller must begin: the next run if this run is over, or this run again if its story was closed. Otherwise
-    /// returns `None`.
-    fn advance_in_run(
-        &mut self,
-        session: &mut Session,
-        lesson: &Lesson,
-        index: usize,
-    ) -> Option<usize> {
-        // Finish any seek first. The seek may end at a story step with a question, which must not be skipped.
-        session.complete_seek();
-        self.update(session);
-        let quiz = self.quiz.as_mut()?;
-        let run = &lesson.runs[index];
-        let questions = &run.questions;
-        let play = |session: &mut Session| {
-            if run.is_self_paced() {
-                play_to_next_step(session);
-            } else {
-                session.set_playing(true);
-            }
-        };
-        let is_story_over = session.guide.story().is_some_and(StoryState::is_at_end);
-        // `neighbour(true)` is the story position after the current one.
-        let next_story_position = session.guide.story().and_then(|story| story.neighbour(true));
-        match quiz.progress.stage {
-            Some(QuestionStage::Think) => quiz.progress.apply(Event::ShowChoices),
-            Some(QuestionStage::Choose)
-                if quiz.open_question(questions).is_some_and(Question::has_picture)
-                    && (!run.is_self_paced() || has_animation_ahead(session)) =>
-            {
-                quiz.progress.apply(Event::Reveal);
-                play(session);
-            }
-            // There is nothing to watch, or the user has clicked again while the run plays. Jump straight to the
-            // story step that shows the answer.
-            Some(QuestionStage::Choose | QuestionStage::Await) => {
-                quiz.continue_solving(&session.deadline(f64::INFINITY));
-                let story_position = quiz
-                    .answering_step(session, questions)
-                    .map(StoryPosition::Step)
-                    .or(next_story_position);
-                quiz.progress.apply(Event::Reveal);
-                quiz.progress.apply(Event::Answered);
-                session.set_playing(false);
-                go_to_story_position(session, story_position?, false);
-            }
-            Some(QuestionStage::Explain) => {
-                quiz.progress.apply(Event::Continue);
-                if is_story_over && quiz.progress.next_question_step().is_none() {
-                    return Some(index + 1);
-                }
-                let step = session.guide.story().and_then(StoryState::step_index);
-                let has_more = quiz.progress.next_question_step() == step
-                    || action_key(session, run).is_some();
-                if !is_story_over && !has_more {
-                    play(session);
-                }
-            }
-            None if session.guide.story().is_none() => return Some(index),
-            None if is_story_over => return Some(index + 1),
-            None if run.is_self_paced() => play(session),
-            // `true` makes the run continue to play from the new position.
-            None => go_to_story_position(session, next_story_position?, true),
-        }
-        None
-    }
-
-    /// Asks the questions of a run as its story reaches them, and records how far the student has come.
-    fn follow_run(&mut self, session: &mut Session, lesson: &Lesson, index: usize) {
-        let questions = &lesson.runs[index].questions;
-        let Some(quiz) = &mut self.quiz else { return };
-        quiz.follow_story(session, questions);
-        let slide = quiz.slide(lesson, questions).filter(|_| is_before_class(session));
-        session.guide.set_question(quiz.is_asking(), slide);
-        let is_led = session.guide.story().is_some_and(|story| story.phase() != Phase::Suspended);
-        let caption = quiz.caption(lesson, questions).filter(|_| is_led);
-        session.guide.set_lesson_caption(caption.map(|caption| translated(caption).to_owned()));
-        let step = quiz.place(session, questions).unwrap_or(0);
-        let is_retry = self.questions_to_retry.is_some();
-        change_course_progress(session, |progress| {
-            let record = progress.work_on(&lesson.name);
-            record.place = (!is_retry).then_some((index, step));
-            if let (Some(question), Some(true)) =
-                (quiz.open_question(questions), quiz.is_answer_right())
-            {
-                record.add_right_answer(&question.id);
-            }
-        });
-    }
-
-    /// Fills in what a run shows: the picture of an arithmetic question, and the captions that have been replaced.
-    fn show_run(&self, session: &Session, lesson: &Lesson, index: usize, frame: &mut LessonFrame) {
-        let Some(quiz) = &self.quiz else { return };
-        let questions = &lesson.runs[index].questions;
-        frame.awaited_action = action_key(session, &lesson.runs[index])
-            .filter(|_| quiz.progress.stage.is_none() && !session.is_playing())
-            .map(|key| translated(lesson.text.get(key)).to_owned());
-        let is_answered = quiz.progress.stage == Some(QuestionStage::Explain);
-        frame.illustration =
-            quiz.open_question(questions).and_then(|question| question.illustration(is_answered));
-        let Some(story) = session.guide.story().filter(|_| frame.illustration.is_none()) else {
-            return;
-        };
-        let (Some(prepared), Some(shown)) = (story.prepared(), story.step_index()) else { return };
-        let step_caption =
-            |step: usize| prepared.timed_story.steps[step].definition.caption.as_str();
-        let mut captions: Vec<&str> = (0..shown).map(step_caption).collect();
-        // Before a class, the question has taken the place of its setup.
-        if frame.is_before_class && quiz.is_asking() {
-            captions.push(quiz.caption(lesson, questions).unwrap_or_else(|| step_caption(shown)));
-        }
-        frame.earlier_captions =
-            captions.into_iter().map(|caption| translated(caption).to_owned()).collect();
-    }
-
-    fn apply_to_quiz(&mut self, event: Event) {
-        if let Some(quiz) = &mut self.quiz {
-            quiz.progress.apply(event);
-        }
-    }
 }
 
-/// Returns the key of the text of the shown step's action, if the step has one.
-fn action_key<'run>(session: &Session, run: &'run LessonRun) -> Option<&'run str> {
-    run.steps.get(session.guide.story()?.step_index()?)?.action_key.as_deref()
+/// Keeps the tiles of the views that the course has introduced by this lesson. They are blank while they could answer a question.
+fn keep_introduced_tiles(session: &Session, frame: &LessonFrame, snapshot: &mut Snapshot) {
+    let place = |name: &str| LESSONS.iter().position(|other| *other == name);
+    snapshot.tiles.truncate(
+        TILE_LESSONS.iter().filter(|first| place(first) <= place(&frame.position.name)).count(),
+    );
+    if session.guide.is_asking() || frame.illustration.is_some() {
+        snapshot.tiles.fill(Rc::new(Tile {
+            line: String::new(),
+            is_warning: false,
+            miniature: Miniature::Messages(Vec::new(), None),
+        }));
+    }
 }
 
 impl Feature for Lessons {
@@ -447,6 +351,12 @@ impl Feature for Lessons {
                 self.apply_to_quiz(Event::Count(choice, hands));
             }
             LessonMessage::OpenFreePlay => self.open_free_play(session),
+            LessonMessage::OpenDemo(name) => self.open_demo(session, &name),
+            LessonMessage::EditAsText => self.edit_as_text(session),
+            LessonMessage::Tap(choice) => self.tap(session, choice),
+            LessonMessage::TapNode(node) => self.tap_node(session, node),
+            LessonMessage::Act(command) => self.act(session, command),
+            LessonMessage::TryAgain => self.try_again(session),
             LessonMessage::GradeAndShare => {
                 self.grade_challenge(session, AfterGrading::ShowGradeAndCopyLink);
             }
@@ -472,6 +382,7 @@ impl Feature for Lessons {
         if change != Change::Run {
             return;
         }
+        self.challenged = None;
         if session.guide.story().is_none() {
             self.quiz = None;
         }
@@ -531,6 +442,8 @@ impl Feature for Lessons {
                 }
                 self.follow_run(session, &lesson, *index);
             }
+            (Section::Demo, _) => self.follow_demo(session, &lesson, position),
+            (Section::Practice, _) => {}
             (Section::Rules, _) if session.guide.story().is_some() => {}
             (Section::Rules, _) => session
                 .guide
@@ -548,7 +461,7 @@ impl Feature for Lessons {
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         let Some(position) = session.guide.lesson().cloned() else { return };
-        let lesson = self.load_lesson(&position.name);
+        let lesson = self.current_lesson(session).map(|(lesson, _)| lesson);
         let mut frame = LessonFrame {
             title: lesson
                 .as_ref()
@@ -559,6 +472,7 @@ impl Feature for Lessons {
             prerequisites: Vec::new(),
             progress: self.quiz.as_ref().map(|quiz| quiz.progress.clone()),
             awaited_action: None,
+            wrong_choice: None,
             is_retry: self.questions_to_retry.is_some(),
             goals: self.goals.standings.clone(),
             illustration: None,
@@ -571,7 +485,13 @@ impl Feature for Lessons {
             is_grading: self.pending_grading.is_some() || self.grader.is_some(),
         };
         match (&lesson, position.section) {
-            (None, _) => {}
+            (None, _) | (_, Section::Practice) => {}
+            (Some(lesson), Section::Demo) => {
+                frame.title =
+                    lesson.demo().map_or(frame.title, |demo| demo.title.text().to_owned());
+                frame.awaited_action = runs::action_key(session, &lesson.demo_run())
+                    .map(|key| translated(lesson.text.get(key)).to_owned());
+            }
             (Some(lesson), Section::Goal) => {
                 frame.prerequisites =
                     lesson.prerequisites.iter().filter_map(|name| self.load_lesson(name)).collect();
@@ -587,6 +507,9 @@ impl Feature for Lessons {
                     self.way_on.get_or_insert_with(|| (position.name, way_on(&lesson.name)));
                 frame.way_on = Some(button.clone());
             }
+        }
+        if frame.position.fills_side_column() {
+            keep_introduced_tiles(session, &frame, snapshot);
         }
         snapshot.lesson = Some(Rc::new(frame));
     }

@@ -47,6 +47,8 @@ pub(super) enum Event {
     Answered,
     /// The student has read the explanation.
     Continue,
+    /// The student wants to answer the question again.
+    TryAgain,
 }
 
 impl Progress {
@@ -122,6 +124,10 @@ impl Progress {
                 self.hands[choice] = hands;
             }
             (Event::Reveal, Some(QuestionStage::Choose)) => self.stage = Some(QuestionStage::Await),
+            (Event::TryAgain, Some(QuestionStage::Explain)) => {
+                self.stage = Some(QuestionStage::Choose);
+                self.picked_choice = None;
+            }
             (Event::Continue, Some(QuestionStage::Explain)) => self.stage = None,
             _ => {}
         }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::{Instant, RequestId};
-use ringside_teaching::lesson::{Answer, Lesson, LessonRun, Question, Trial};
+use ringside_teaching::lesson::{Answer, Choice, Lesson, LessonRun, Question, Text, Trial};
 
 use super::ENTRIES_PER_DEADLINE_CHECK;
 use super::progress::{Event, Progress, QuestionStage};
@@ -39,6 +39,8 @@ pub(super) struct Quiz {
     pub(super) progress: Progress,
     /// The copy of the run that goes ahead to answer the open question, while the student thinks.
     trial: Option<Trial>,
+    /// The answer to an open question whose choices each have a run of their own.
+    own_runs_answer: Option<Answer>,
     pub(super) solution: Option<Rc<Solution>>,
     /// The step to which the story goes as soon as it is prepared.
     pending_step: Option<usize>,
@@ -57,6 +59,7 @@ impl Quiz {
             position,
             progress,
             trial: None,
+            own_runs_answer: None,
             solution: None,
             pending_step: Some(first_step).filter(|step| *step > 0 || is_self_paced),
             is_self_paced,
@@ -76,7 +79,8 @@ impl Quiz {
     }
 
     /// Follows the story: opens the question of its step, and explains the answer once the run has shown it.
-    pub(super) fn follow_story(&mut self, session: &mut Session, questions: &[Question]) {
+    pub(super) fn follow_story(&mut self, session: &mut Session, run: &LessonRun, text: &Text) {
+        let questions = &run.questions;
         if let Some(step) = self.pending_step {
             let step_count = session.guide.story().map_or(0, StoryState::step_count);
             if step_count == 0 {
@@ -104,6 +108,13 @@ impl Quiz {
         let is_other_question = self.progress.open_question() != open_before;
         if is_other_question {
             self.begin_trial(session, questions);
+            let with_lines =
+                self.open_question(questions).filter(|question| question.line.is_some());
+            self.own_runs_answer = with_lines.and_then(|question| {
+                run.answer(question, text)
+                    .inspect_err(|error| session.refuse(error.to_string()))
+                    .ok()
+            });
         }
         let shown = session.guide.story().and_then(StoryState::step_index);
         if self
@@ -162,11 +173,18 @@ impl Quiz {
         matches!(self.progress.stage, Some(QuestionStage::Think | QuestionStage::Choose))
     }
 
-    /// Whether the student has picked the right choice, once the answer is shown.
+    /// Whether the student's choice is right, once she has given one as her answer.
     pub(super) fn is_answer_right(&self) -> Option<bool> {
         let right = self.solution.as_ref()?.answer.correct_index()?;
-        (self.progress.stage == Some(QuestionStage::Explain))
-            .then_some(self.progress.picked_choice == Some(right))
+        self.progress.picked_choice.filter(|_| !self.is_asking()).map(|picked| picked == right)
+    }
+
+    /// Returns the student's choice if it is wrong, and the question shows it in the picture.
+    pub(super) fn wrong_choice<'run>(&self, questions: &'run [Question]) -> Option<&'run Choice> {
+        let question =
+            self.open_question(questions).filter(|question| question.shows_own_choice())?;
+        let right = self.solution.as_ref()?.answer.correct_index()?;
+        question.choices.get(self.progress.picked_choice.filter(|picked| *picked != right)?)
     }
 
     /// Returns the open question's own caption for the present stage, if it has one.
@@ -179,6 +197,9 @@ impl Quiz {
         match self.progress.stage? {
             QuestionStage::Think | QuestionStage::Choose => lesson.text.setup(question),
             QuestionStage::Await => None,
+            QuestionStage::Explain if let Some(choice) = self.wrong_choice(questions) => {
+                lesson.text.find(&format!("{}.why", choice.id))
+            }
             QuestionStage::Explain => lesson.text.shown(question),
         }
     }
@@ -205,7 +226,10 @@ impl Quiz {
         if let Some(trial) = self.trial.take_if(|trial| {
             deadline.repeat_until(&mut || trial.advance(ENTRIES_PER_DEADLINE_CHECK))
         }) {
-            let answer = Answer { findings: trial.findings() };
+            let answer = self
+                .own_runs_answer
+                .take()
+                .unwrap_or_else(|| Answer { findings: trial.findings() });
             let request = answer.correct_index().and_then(|right| trial.deciding_request(right));
             self.solution = Some(Rc::new(Solution { answer, until: trial.until(), request }));
         }

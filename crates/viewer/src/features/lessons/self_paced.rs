@@ -1,7 +1,7 @@
 //! Playing a run in which each step waits for the student.
 
-use ringside_lab::Instant;
 use ringside_lab::story::{TimedStep, View};
+use ringside_lab::{Command, Instant};
 use ringside_teaching::lesson::LessonRun;
 
 use crate::features::navigation::stories::go_to_story_position;
@@ -60,4 +60,18 @@ pub(super) fn preview(session: &mut Session, run: &LessonRun) {
     if let Some(key) = &look.key {
         session.selection.set_key(key.clone());
     }
+}
+
+/// Whether the run itself gives this command on the way to the next step.
+pub(super) fn is_awaited(session: &Session, command: &Command) -> bool {
+    let shown = session.guide.story().and_then(StoryState::step);
+    shown.zip(next_story_step(session)).is_some_and(|(shown, next)| {
+        let span = shown.at.since_start()..=next.at.since_start();
+        session
+            .run
+            .scenario
+            .events
+            .iter()
+            .any(|event| event.command == *command && span.contains(&event.at))
+    })
 }

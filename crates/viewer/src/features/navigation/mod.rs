@@ -21,6 +21,7 @@ use crate::effect::{Effect, HistoryEffect};
 use crate::environment::Deadline;
 use crate::features::Feature;
 use crate::format;
+use crate::guide::TourPosition;
 use crate::message::{FeatureMessage, Message};
 use crate::session::{PreviousRun, Replay, Run, Session};
 use crate::state::history::{HistoryEntry, Origin};
@@ -142,11 +143,11 @@ fn open_tour(session: &mut Session, part: usize) {
 /// Begins a part of the tour. The caller must have just opened `opening::scenario()`.
 fn begin_tour(session: &mut Session, part: usize) {
     session.show_panel(None);
-    session.show_view(ViewKind::Ring);
     session.speed = session.speed.with_automatic(true);
     session.reset_form();
     session.advance_past_initial_write();
     session.guide.begin_tour(part);
+    session.show_view(session.guide.tour().map_or(ViewKind::Ring, TourPosition::view));
 }
 
 /// Opens the puzzles in a new entry of the browser's history. The current run carries the text of a user's own

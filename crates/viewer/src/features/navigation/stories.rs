@@ -55,7 +55,7 @@ pub(crate) fn tell_story(session: &mut Session) {
 }
 
 /// Continues the search for the moments of a story, and plays the story once they are known.
-pub(super) fn continue_preparing_story(session: &mut Session, deadline: &Deadline) {
+pub(crate) fn continue_preparing_story(session: &mut Session, deadline: &Deadline) {
     let Playback::PreparingStory(_, search) = &mut session.playback else { return };
     if !deadline.repeat_until(&mut || search.advance(1)) {
         return;
@@ -108,13 +108,7 @@ pub(crate) fn go_to_story_position(
 
 /// Cancels the rest of the scenario's schedule, so that only the user acts from now on.
 fn cancel_story_plans(session: &mut Session) {
-    if session.run.timeline.is_in_the_past() {
-        return;
-    }
-    let mut cancelled = 0_u64;
-    for number in planned_event_indices(session.lab()) {
-        cancelled += u64::from(session.execute(Command::Cancel(number)).is_ok());
-    }
+    let cancelled = cancel_planned_events(session);
     if cancelled > 0 {
         session.notify(Notice::info(count!(
             cancelled,
@@ -122,4 +116,13 @@ fn cancel_story_plans(session: &mut Session) {
             "The story is closed. Its # remaining actions are cancelled."
         )));
     }
+}
+
+/// Cancels the scenario's events that are still to come, unless the run is rewound. Returns their number.
+pub(crate) fn cancel_planned_events(session: &mut Session) -> u64 {
+    if session.run.timeline.is_in_the_past() {
+        return 0;
+    }
+    let planned = planned_event_indices(session.lab()).into_iter();
+    planned.filter(|number| session.execute(Command::Cancel(*number)).is_ok()).count() as u64
 }

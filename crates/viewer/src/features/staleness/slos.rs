@@ -40,7 +40,7 @@ fn strip(slos: &SloStatus, index: usize, seconds: &[Window], now_ms: f64) -> Opt
     let indicator = status.objective.indicator;
     let target = status.objective.target;
     let limit = indicator_value(indicator, target);
-    let (objective, line_name) = match indicator {
+    let (statement, line_name) = match indicator {
         Indicator::StaleReadRate => {
             (text!("At most {limit} of reads are stale"), indicator_name(indicator))
         }
@@ -62,7 +62,7 @@ fn strip(slos: &SloStatus, index: usize, seconds: &[Window], now_ms: f64) -> Opt
         ..Series::default()
     };
     let slo = SloRow {
-        objective,
+        statement,
         threshold: Tick { value: target, text: text!("limit {limit}") },
         verdict: match is_met(status) {
             Some(true) => text!("met" in "SLO"),
@@ -161,7 +161,7 @@ fn caption(lab: &Lab, slos: &SloStatus, seconds: &[Window]) -> Caption {
     let are_all = |indicator| firing.iter().all(|status| status.objective.indicator == indicator);
     let detail = match seconds.iter().rfind(is_bad) {
         _ if firing.is_empty() => {
-            text!("An SLO is judged over the last {window}. Each line shows single seconds.")
+            text!("An SLO is measured over the last {window}. Each line shows single seconds.")
         }
         _ if firing.iter().any(|status| status.objective.indicator == Indicator::LostWrites) => {
             text!("Acknowledged writes were lost in the last {window}.")
@@ -183,7 +183,7 @@ fn caption(lab: &Lab, slos: &SloStatus, seconds: &[Window]) -> Caption {
         _ if !lab.cluster().cuts().is_empty() => {
             text!("Writes cannot reach the replicas beyond the partition.").to_owned()
         }
-        _ => text!("An SLO is judged over the last {window}. Each line shows single seconds."),
+        _ => text!("An SLO is measured over the last {window}. Each line shows single seconds."),
     };
     Caption::new(headline, detail)
 }

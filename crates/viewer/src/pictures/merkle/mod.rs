@@ -187,6 +187,9 @@ impl Picture<'_> {
             _ => Paint::Sign,
         };
         scene.rect(paint, Rect::new(at, width, BOX_HEIGHT), 7.0);
+        scene.hashes.extend(
+            (side == 0).then(|| (node.number, Rect::new(at, width, BOX_HEIGHT).grown(5.0))),
+        );
         let hash =
             short_hash(node.hashes[side], if is_leaf && self.has_slim_leaves() { 2 } else { 3 });
         scene.text(Text::new(TextStyle::Hash, at, hash).inverse_if(paint == Paint::Ink));

@@ -330,6 +330,9 @@ impl RingPicture<'_> {
             (Some(missed), _) if answer.is_stale => {
                 (text!("stale: missed"), vec![missed.as_deref()])
             }
+            _ if answer.read_earlier.is_some() => {
+                (text!("older than"), vec![answer.read_earlier.as_deref()])
+            }
             (Some(missed), _) => (text!("missed" in "value"), vec![missed.as_deref()]),
             _ if answer.is_stale => (text!("stale"), Vec::new()),
             (None, Some(parent)) => (text!("parent" in "version"), vec![Some(parent.as_str())]),
@@ -345,7 +348,10 @@ impl RingPicture<'_> {
             self.draw_first_fitting(
                 person,
                 &notes,
-                Placing { is_bad: answer.is_warning, ..below(person) },
+                Placing {
+                    is_bad: answer.is_warning || answer.read_earlier.is_some(),
+                    ..below(person)
+                },
             );
         }
         if let Some(node) = answer.coordinator.and_then(|node| self.layout.node(node)) {

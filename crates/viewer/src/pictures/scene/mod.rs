@@ -105,6 +105,8 @@ pub struct Scene {
     pub event_buttons: Vec<EventButton>,
     /// The buttons over the arrows of Messages.
     pub arrow_buttons: Vec<ArrowButton>,
+    /// The hashes of the left Merkle tree, each with its number, for a question that is answered by a tap.
+    pub hashes: Vec<(u32, Rect)>,
     /// The ring on which the app animates messages, if the scene has one.
     pub ring: Option<Rc<RingLayout>>,
     /// The bars that fill while a node's suspicion grows, each as that node and the bar's left end.
@@ -124,6 +126,7 @@ impl Scene {
             merge_button: None,
             event_buttons: Vec::new(),
             arrow_buttons: Vec::new(),
+            hashes: Vec::new(),
             ring: None,
             suspicion_bars: Vec::new(),
             is_animated: false,

@@ -8,11 +8,13 @@ use ringside_lab::frame::Frame;
 use ringside_lab::ring::Topic;
 use ringside_lab::versions::{WriteOutcome, lineage};
 use ringside_lab::{EntryKind, Focus, Instant, Intervention, Lab, Operation, Outcome, Response};
+use ringside_viewer::features::lessons::QuestionStage;
 use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::{ViewFrame, ViewModel};
 
 use super::captions::parts;
 use crate::harness::Tab;
+use crate::lessons::stage;
 
 pub(crate) fn check_linked_views(tab: &Tab) {
     let model = tab.model();
@@ -27,6 +29,12 @@ pub(crate) fn check_linked_views(tab: &Tab) {
     // While time runs, the last two tiles may be half a second old.
     let current_count = if model.playing { 3 } else { checks.len() };
     for (tile, is_true) in model.snapshot.tiles.iter().zip(checks).take(current_count) {
+        if !model.has_picture()
+            || matches!(stage(&model), Some(QuestionStage::Think | QuestionStage::Choose))
+        {
+            assert_eq!(tile.line, "", "a tile could give the answer away");
+            continue;
+        }
         assert_eq!(is_true(&tile.line, lab, frame), Some(true), "{tile:?} is unknown or untrue");
     }
 }

@@ -137,11 +137,11 @@ fn of_slos(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option<bool> {
             ("stale-read", "are stale"),
             ("convergence", "all replicas"),
         ];
-        let is_named = |objective: &str| {
-            words.iter().any(|(start, part)| name.starts_with(start) && objective.contains(part))
+        let is_named = |statement: &str| {
+            words.iter().any(|(start, part)| name.starts_with(start) && statement.contains(part))
         };
         snapshot.is_alert_firing
-            && rows.clone().all(|row| row.clearing.is_some() == is_named(&row.objective))
+            && rows.clone().all(|row| row.clearing.is_some() == is_named(&row.statement))
     } else {
         let [number] = parts(text, "Alerts are firing for * SLOs.")?;
         snapshot.is_alert_firing && [firing, firing + 1].contains(&number.parse().ok()?)

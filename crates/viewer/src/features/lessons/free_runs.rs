@@ -1,0 +1,109 @@
+//! A lesson's runs with all controls at hand: the practice after the lesson, and its demo.
+
+use ringside_lab::{Command, Scenario, ScenarioError};
+use ringside_teaching::lesson::Lesson;
+
+use super::Lessons;
+use super::quiz::Quiz;
+use super::runs::tell_story_from;
+use crate::features::navigation::open_with_undo;
+use crate::features::navigation::stories::cancel_planned_events;
+use crate::message::ExampleMessage;
+use crate::session::{Playback, Session};
+use crate::state::history::Origin;
+use crate::state::lesson::{LessonPosition, Section};
+use crate::state::view::ViewKind;
+
+pub(super) fn practice_scenario(lesson: &Lesson) -> Result<Scenario, ScenarioError> {
+    match &lesson.free_scenario {
+        Some(free) => free.scenario(),
+        None => lesson.runs[lesson.runs.len() - 1].scenario(&lesson.text),
+    }
+}
+
+/// Goes to the end of the lesson's last run, which has just been opened, and leaves it to the student.
+pub(super) fn begin_practice(session: &mut Session, lesson: &Lesson) {
+    if lesson.free_scenario.is_some() {
+        return session.show_view(ViewKind::Ring);
+    }
+    tell_story_from(session, usize::MAX);
+    session.close_story();
+    session.selection.stop_following();
+    session.selection.operation = None;
+    release_hints(session);
+}
+
+/// Lets hints go their usual way. A typed example keeps them back until one of its lines delivers them.
+fn release_hints(session: &mut Session) {
+    if session.run.scenario.events.iter().any(|event| event.command == Command::HoldHints) {
+        _ = session.execute(Command::DeliverHints);
+    }
+}
+
+impl Lessons {
+    pub(super) fn open_free_play(&mut self, session: &mut Session) {
+        if let Some((lesson, position)) = self.current_lesson(session)
+            && self.open_scenario_at(
+                session,
+                practice_scenario(&lesson),
+                Some(position.at(Section::Practice)),
+            )
+        {
+            begin_practice(session, &lesson);
+        }
+    }
+
+    pub(super) fn open_demo(&mut self, session: &mut Session, name: &str) {
+        if let Some(lesson) = self.load_lesson(name)
+            && let Ok(scenario) = lesson.demo_run().scenario(&lesson.text)
+            && open_with_undo(session, scenario, Origin::Own, false)
+        {
+            session.reset_form();
+            self.go_to(session, Some(LessonPosition::goal(name).at(Section::Demo)));
+        }
+    }
+
+    /// Tells the story of a demo. After a reload, it begins at the step that the run has reached, unless the
+    /// teacher has changed the run.
+    pub(super) fn follow_demo(
+        &mut self,
+        session: &mut Session,
+        lesson: &Lesson,
+        position: LessonPosition,
+    ) {
+        let run = lesson.demo_run();
+        if self.quiz.is_none() {
+            if matches!(session.playback, Playback::Replaying(..))
+                || !session.lab().commands().is_empty()
+            {
+                return;
+            }
+            let reached = session.lab().now();
+            // A link has the run without its story.
+            self.show_own_run(session);
+            tell_story_from(session, 0);
+            let story = session.guide.story().and_then(|story| story.prepared());
+            let step = story.and_then(|story| {
+                story.timed_story.steps.iter().position(|step| step.at >= reached)
+            });
+            self.quiz = Some(Quiz::new(position, &run, step.unwrap_or(0)));
+        }
+        // The rest of the demo would run into the teacher's own action. Her next step returns to the demo's run.
+        let has_acted = session.guide.story().is_some_and(|story| !story.has_original_run());
+        if has_acted && cancel_planned_events(session) > 0 {
+            release_hints(session);
+        }
+        if let Some(quiz) = &mut self.quiz {
+            quiz.follow_story(session, &run, &lesson.text);
+        }
+    }
+
+    pub(super) fn edit_as_text(&mut self, session: &mut Session) {
+        if let Some((lesson, _)) = self.current_lesson(session) {
+            session.post(ExampleMessage::OpenFile(
+                format!("{}.txt", lesson.text.get("title")),
+                lesson.demo_run().example.join("\n"),
+            ));
+        }
+    }
+}
