@@ -1,4 +1,4 @@
-// The pictures of the gallery and the preview of links: `cargo xtask picture` runs this with the folder to write to.
+// The pictures of the gallery and the preview of links: `cargo xtask picture` runs this with the repository's root.
 //
 //   node picture/gallery.mjs FOLDER
 //
@@ -51,8 +51,8 @@ async function exportCard(page, card) {
   const download = page.waitForEvent('download');
   await ringside.click('Save as SVG');
   const picture = readFileSync(await (await download).path(), 'utf8');
-  mkdirSync(join(folder, 'gallery'), { recursive: true });
-  writeFileSync(join(folder, 'gallery', `${card.scenario}.svg`), await withSmallChart(page, withoutTexts(picture)));
+  mkdirSync(join(folder, 'docs/gallery'), { recursive: true });
+  writeFileSync(join(folder, 'docs/gallery', `${card.scenario}.svg`), await withSmallChart(page, withoutTexts(picture)));
 }
 
 /** Returns a saved picture without its caption and its settings, because a card has a text of its own. */
@@ -93,5 +93,5 @@ await headless(async (browser, baseURL) => {
   const page = await open(1333, 700, 0.9);
   await page.goto('./');
   await expect(new Ringside(page).sentence).toContainText('a stale value');
-  await page.screenshot({ path: join(folder, 'preview.png') });
+  await page.screenshot({ path: join(folder, 'static/preview.png') });
 });

@@ -12,7 +12,7 @@ use crate::site;
 const SCRIPTS: [(&str, &str); 3] = [
     ("picture/film.mjs", "docs/ringside.gif"),
     ("picture/manual.mjs", "docs/pictures"),
-    ("picture/gallery.mjs", "static"),
+    ("picture/gallery.mjs", "."),
 ];
 
 /// Builds the app, and takes all pictures of it.
