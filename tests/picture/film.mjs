@@ -2,8 +2,8 @@
 //
 //   node picture/film.mjs FILE
 //
-// A tour of the five animations (the ring with its votes, a conflict, a Merkle diff and the live chart), and a puzzle.
-// The app's window is small, so that its letters can be read in the README.
+// One lecture on one run: a stale read, a conflict, a Merkle exchange and the live chart. The window is the smallest
+// that has the tiles, so that its letters can be read in the README.
 import { writeFileSync } from 'node:fs';
 import { expect } from '@playwright/test';
 import gifenc from 'gifenc';
@@ -14,13 +14,11 @@ import { Ringside } from '../browser/ringside.mjs';
 const [file] = process.argv.slice(2);
 if (!file) throw new Error('Name the file to write.');
 
-const [width, height] = [1024, 680];
+const [width, height] = [1200, 700];
 /** The time on the app's clock between two frames. */
 const STEP_MS = 160;
 /** The time for which a frame is shown. It is shorter than a step, to keep the film short. */
 const FRAME_MS = 80;
-/** The time for which a move of the puzzle is shown. */
-const MOVE_MS = 900;
 /** The time for which the result of a scene is shown. */
 const STILL_MS = 2_200;
 const LONGEST_MS = 40_000;
@@ -28,8 +26,6 @@ const MOST_FRAMES = 700;
 const MOST_BYTES = 2_000_000;
 /** The colour of a pixel that stays as it was. */
 const SAME = 255;
-
-const PUZZLE_MOVES = [/^Ann: Write/, /^Start Ann’s write at A/, /^Ben: Read/, /^Start Ben’s read at C/];
 
 const frames = [];
 await headless(async (browser, baseURL) => {
@@ -74,25 +70,18 @@ await headless(async (browser, baseURL) => {
   await click('button', 'Merge them');
   await filmUntil('so one version is left');
   await click('tab', 'Merkle trees');
-  await click('button', 'lose a write');
+  await filmFor(1_000);
+  await click('button', /^Lose a write$/);
+  await filmUntil('succeeds');
+  await click('button', 'Compare the trees');
   await filmUntil('the same root');
   await click('tab', 'Staleness');
   await click('button', 'Start traffic');
-  // After a minute, the marks of the earlier scenes have left the chart.
-  await page.clock.runFor(55_000);
   await filmFor(8_000, 500);
   await click('button', /^Partition$/);
-  await filmFor(16_000, 500);
-  await shoot(STILL_MS);
-
-  await page.evaluate(() => (location.hash = '?puzzle=old-news'));
-  for (const move of PUZZLE_MOVES) {
-    await expect.poll(() => page.clock.runFor(200).then(() => page.getByRole('button', { name: move }).count())).toBeGreaterThan(0);
-    await shoot(move === PUZZLE_MOVES[0] ? STILL_MS : MOVE_MS);
-    await click('button', move);
-  }
-  await page.clock.runFor(1_000);
-  await expect(page.locator('.puzzle.is-solved')).toBeVisible();
+  await filmFor(12_000, 500);
+  await click('button', 'Increase R');
+  await filmFor(12_000, 500);
   await shoot(STILL_MS);
 });
 

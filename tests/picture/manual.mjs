@@ -55,8 +55,10 @@ const PICTURES = {
   }],
   merkle: ['', async (ringside) => {
     await afterOpening(ringside, 'Merkle trees');
-    await click(ringside.page, 'lose a write');
-    await captionSays(ringside, 'leaf');
+    await click(ringside.page, /^Play$/);
+    await click(ringside.page, /^Lose a write$/);
+    await click(ringside.page, 'Compare the trees');
+    await captionSays(ringside, 'the newer');
   }],
   staleness: ['', async (ringside) => {
     await afterOpening(ringside, 'Staleness');
@@ -99,7 +101,9 @@ const PICTURES = {
 
 await headless(async (browser, baseURL) => {
   for (const [name, [fragment, prepare]] of Object.entries(PICTURES)) {
-    const page = await browser.newPage({ viewport: { width: 1100, height: 700 }, colorScheme: 'light', baseURL });
+    // The labels of the ring are placed for a window without tiles.
+    const width = name === 'ring' ? 1100 : 1280;
+    const page = await browser.newPage({ viewport: { width, height: 700 }, colorScheme: 'light', baseURL });
     await page.addInitScript(installClock);
     await page.goto(fragment ? `./#${fragment}` : './');
     await expect(page.getByRole('main')).toBeVisible(WAIT);
