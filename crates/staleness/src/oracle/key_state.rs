@@ -51,7 +51,11 @@ pub(super) struct KeyState<S: StoreModel> {
     chains: SmallVec<[WriteChain<S>; 1]>,
     /// Whether a write was lost because the disks that held it were wiped, and no write has replaced it since.
     pub(super) has_unrecovered_loss: bool,
-    /// Whether an intended replica has dropped a tombstone while another node still held the deleted value.
+    /// A delete that was wiped with its last disk while a value remained, until all replicas have it again.
+    pub(super) lost_delete: Option<S::Write>,
+    /// The tombstones that an intended replica has dropped last.
+    dropped_tombstones: S::Copy,
+    /// Whether a disk or a hint has held a deleted value after an intended replica dropped its tombstone.
     pub(super) has_outlived_tombstone: bool,
     /// The number of operations on the key.
     pub(super) operation_count: u32,
@@ -86,6 +90,8 @@ impl<S: StoreModel> KeyState<S> {
             overwrites: Overwrites::new(),
             chains: SmallVec::new(),
             has_unrecovered_loss: false,
+            lost_delete: None,
+            dropped_tombstones: S::Copy::default(),
             has_outlived_tombstone: false,
             operation_count: 0,
             wake_at: NEVER,
@@ -105,11 +111,20 @@ impl<S: StoreModel> KeyState<S> {
         self.holders.iter().find(|holder| holder.node == node).map(|holder| &holder.versions)
     }
 
-    /// Whether some node holds a value that these tombstones replace.
-    fn holds_deleted_value(&self, tombstones: &S::Copy) -> bool {
+    /// Lists the versions on all disks and in all hints.
+    pub(super) fn held_and_hinted(&self) -> impl Iterator<Item = &S::Copy> {
+        let hinted = self.hints.iter().map(|(_, versions)| versions);
+        self.holders.iter().map(|holder| &holder.versions).chain(hinted)
+    }
+
+    /// Whether some node holds a value that the dropped tombstones replace.
+    fn holds_deleted_value(&self) -> bool {
+        let tombstones = &self.dropped_tombstones;
         let is_deleted = |write| S::has(tombstones, write) && !contains::<S>(tombstones, write);
-        let mut held = self.holders.iter().map(|holder| &holder.versions);
-        held.any(|versions| S::has_value(versions) && S::writes(versions).any(is_deleted))
+        !is_empty::<S>(tombstones)
+            && self
+                .held_and_hinted()
+                .any(|versions| S::has_value(versions) && S::writes(versions).any(is_deleted))
     }
 
     /// Records the versions that a node now holds.
@@ -146,8 +161,14 @@ impl<S: StoreModel> KeyState<S> {
             // deleting client never got an answer, so the deleted writes vanish now.
             self.chains.iter_mut().for_each(|chain| chain.schedule_vanishing(&old_versions, at));
             self.frontier.vanish(&old_versions, at);
-            self.has_outlived_tombstone |= slot < self.n && self.holds_deleted_value(&old_versions);
+            if slot < self.n {
+                self.dropped_tombstones = old_versions;
+            }
         }
+        self.has_outlived_tombstone |= self.holds_deleted_value();
+        let replicas = &self.holders[..self.n];
+        self.lost_delete
+            .take_if(|delete| replicas.iter().all(|replica| S::has(&replica.versions, *delete)));
         let changed_slot = (slot < self.n).then_some(slot);
         let has_overwritten_writes = self.remove_overwritten(at, ledger);
         // Fast path: nothing was pending or divergent, and the replica still has the whole frontier.
@@ -184,6 +205,7 @@ impl<S: StoreModel> KeyState<S> {
         self.hints.retain(|(hint_holder, _)| *hint_holder != node);
         if !is_empty::<S>(versions) {
             self.hints.push((node, versions.clone()));
+            self.has_outlived_tombstone |= self.holds_deleted_value();
         }
         if self.remove_overwritten(at, ledger) {
             self.reexamine_all(at, ledger);
@@ -201,7 +223,7 @@ impl<S: StoreModel> KeyState<S> {
         let had_versions = !is_empty::<S>(&wiped);
         if had_versions {
             self.hints.retain(|(hint_holder, _)| *hint_holder != node);
-            self.has_unrecovered_loss |= self.has_lost_needed_delete(at, &wiped);
+            self.lost_delete = self.needed_delete_among(at, &wiped).or(self.lost_delete);
             self.set_versions(at, node, &no_versions, ledger);
         } else if had_hints {
             self.set_hints(at, node, &no_versions, ledger);
@@ -209,12 +231,13 @@ impl<S: StoreModel> KeyState<S> {
         had_versions || had_hints
     }
 
-    /// Whether the `wiped` versions were the last copy of a delete, while a value remains that reads can return instead.
-    fn has_lost_needed_delete(&self, at: u64, wiped: &S::Copy) -> bool {
+    /// Returns a delete that was only among the `wiped` versions, if a value remains that reads can return instead.
+    fn needed_delete_among(&self, at: u64, wiped: &S::Copy) -> Option<S::Write> {
         let held = || self.holders.iter().map(|holder| &holder.versions);
         let is_lost = |write| S::has(wiped, write) && !held().any(|other| S::has(other, write));
-        self.frontier.writes_at(at).any(|(write, has_vanished)| has_vanished && is_lost(write))
-            && held().chain(self.hints.iter().map(|(_, versions)| versions)).any(S::has_value)
+        let mut writes = self.frontier.writes_at(at);
+        let (delete, _) = writes.find(|(write, has_vanished)| *has_vanished && is_lost(*write))?;
+        self.held_and_hinted().any(S::has_value).then_some(delete)
     }
 
     /// Records an acknowledged write. `committed_at` is the time at which the write reached its quorum at the
@@ -233,6 +256,7 @@ impl<S: StoreModel> KeyState<S> {
             self.frontier.add(request.into(), write.write, versions, write.vanishes_at);
         // A new value replaces a lost value, but an update of a counter or a set replaces no other update.
         self.has_unrecovered_loss &= self.updates.is_some();
+        self.lost_delete = None;
         let AcknowledgedWrite { acknowledged_at: at, vanishes_at: own_vanishing, .. } = write;
         let request = request.into();
         // `overwrites` guards the write, which means that it watches whether the write gets overwritten.

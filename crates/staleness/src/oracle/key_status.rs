@@ -46,6 +46,13 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
         version_sets.all(|versions| S::same_versions(first, versions))
     }
 
+    /// Whether the intended replicas agree, and no other node and no hint has a version that they lack.
+    pub fn is_settled(&self) -> bool {
+        let Some((_, agreed, _)) = self.state.replicas().next() else { return true };
+        self.is_full()
+            && self.state.held_and_hinted().flat_map(S::writes).all(|write| S::has(agreed, write))
+    }
+
     /// Returns how far the intended replicas agree.
     pub fn agreement(&self) -> Agreement {
         if self.is_full() {
@@ -105,7 +112,7 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
         })
     }
 
-    /// Whether a replica has ever dropped a tombstone while another node still held the deleted value.
+    /// Whether a replica has ever dropped a tombstone while a disk, a hint or a message still held the deleted value.
     pub const fn has_outlived_tombstone(&self) -> bool {
         self.state.has_outlived_tombstone
     }
@@ -113,7 +120,7 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
     /// Whether reads can miss a write that was lost with its disks: the last acknowledged write, or any acknowledged
     /// update of a counter or a set.
     pub const fn is_lost(&self) -> bool {
-        self.state.has_unrecovered_loss
+        self.state.has_unrecovered_loss || self.state.lost_delete.is_some()
     }
 
     /// Whether a version set has everything that any intended replica has.

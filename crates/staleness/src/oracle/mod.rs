@@ -75,7 +75,7 @@ mod version_times;
 mod write_chain;
 mod write_history;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 pub use key_status::{Agreement, KeyStatus};
 pub use limits::OracleLimits;
@@ -94,6 +94,8 @@ use self::write_history::{AcknowledgedWrite, Comparison, NEVER};
 use crate::report::Sessions;
 use crate::{Finding, Gauges, OperationKind, Read, Write};
 
+const MAX_ABANDONED_WRITES: usize = 256;
+
 /// The number of entries in each chunk of `Oracle::key_of_each_write`. Clones of an oracle share these chunks, which
 /// makes cloning cheap.
 const CHUNK_LEN: usize = 256;
@@ -109,6 +111,8 @@ pub struct Oracle<S: StoreModel> {
     keys: Vec<KeyState<S>>,
     /// The operations that clients have invoked and that have not ended yet.
     operations: OpenOperations<S>,
+    /// The request, key index and start of the latest failed writes. A slow node may still coordinate them.
+    abandoned_writes: VecDeque<(u64, u32, u64)>,
     sessions: SessionTable<S>,
     /// The key index of each acknowledged write that the oracle still remembers, oldest write first. It tells which key
     /// must forget a write when there are more than `limits.writes`.
@@ -129,6 +133,7 @@ impl<S: StoreModel> Oracle<S> {
             key_indices: KeyIndex::new(),
             keys: Vec::new(),
             operations: OpenOperations::new(),
+            abandoned_writes: VecDeque::new(),
             sessions: SessionTable::new(limits.sessions),
             key_of_each_write: ChunkedQueue::new(),
             hint_totals: Hints::new(),
@@ -286,6 +291,11 @@ impl<S: StoreModel> Oracle<S> {
                 let history = &mut self.keys[operation.key_index as usize].history;
                 history.announced.add(name, operation.start);
             }
+        } else if let Some(name) = name
+            && let Some(&(_, key_index, start)) =
+                self.abandoned_writes.iter().find(|(other, ..)| *other == request.into())
+        {
+            self.keys[key_index as usize].history.announced.add(name, start);
         }
         self.finish_call();
     }
@@ -374,6 +384,12 @@ impl<S: StoreModel> Oracle<S> {
             let state = &mut self.keys[operation.key_index as usize];
             if operation.kind == OperationKind::Write {
                 state.overwrites.causality.close_failed_write(request.into());
+                self.abandoned_writes.truncate(MAX_ABANDONED_WRITES - 1);
+                self.abandoned_writes.push_front((
+                    request.into(),
+                    operation.key_index,
+                    operation.start,
+                ));
             }
             let vanishing_writes = &mut state.history.vanishing_writes;
             // A failed delete or expiring write may still take effect at any time, unless `has_no_effect` rules it out.
