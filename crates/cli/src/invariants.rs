@@ -5,7 +5,7 @@ use clap::Args;
 use ringside_lab::Duration;
 use ringside_lab::guarantees::invariants;
 use ringside_lab::guarantees::invariants_of_all_keys;
-use ringside_lab::guarantees::{Audit, Finding, Invariant, InvariantStatus, Outcome};
+use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus, Outcome};
 use serde::Serialize;
 
 use crate::arguments::ChosenRun;
@@ -67,7 +67,6 @@ pub(crate) fn list(arguments: &Invariants) -> Result<()> {
         }
         None => invariants_of_all_keys(&lab),
     };
-    let list = Audit::complete(&lab, list);
     if arguments.json {
         let rows: Vec<InvariantRow> = list.iter().map(row).collect();
         return print_json(&rows);

@@ -7,6 +7,7 @@ use ringside_sorted::SortedSet;
 use ringside_store::{Instant, Key, RequestId, Token};
 
 use crate::observers::checklist::Task;
+use crate::observers::hazards::Hazards;
 use crate::observers::metrics::Summary;
 use crate::observers::ring::Shares;
 use crate::observers::{Interest, Mark, Observers, RunChecker};
@@ -39,6 +40,7 @@ pub struct Lab {
     pub(crate) checker: RunChecker,
     /// The observers that collect details for the app's views. They are on only if `interest` asks for details.
     pub(crate) observers: Observers,
+    pub(crate) hazards: Hazards,
     /// The fraction of the ring that each node owns.
     pub(crate) shares: Shares,
     /// The number of journal entries that the checker and the observers have read.
@@ -75,6 +77,7 @@ impl Lab {
         Self {
             checker: RunChecker::begin(cluster, run.scenario.slo.clone()),
             observers: Observers::begin(cluster),
+            hazards: Hazards::begin(cluster),
             shares: Shares::of(cluster.ring(), cluster.quorum().n()),
             run,
             observed_entry_count: 0,
@@ -233,7 +236,7 @@ impl Lab {
             }
             let target = command_at.map_or(until, |at| at.min(until));
             let has_reached_target =
-                self.run.cluster.advance(target, ENTRIES_PER_SLICE.min(entry_limit - written));
+                self.advance_cluster(target, ENTRIES_PER_SLICE.min(entry_limit - written));
             self.observe(sink);
             if !has_reached_target {
                 continue;
@@ -241,8 +244,7 @@ impl Lab {
             if command_at.is_none_or(|at| at > until) {
                 return true;
             }
-            self.execute_next_command();
-            self.observe(sink);
+            self.execute_next_command(sink);
         }
     }
 
@@ -256,7 +258,8 @@ impl Lab {
             // If the cluster has no event before the next command, go to that command and execute it.
             if !self.run.cluster.step(at) {
                 self.run.cluster.advance(at, u64::MAX);
-                self.execute_next_command();
+                self.observe(&mut |_| {});
+                self.execute_next_command(&mut |_| {});
             }
             true
         } else {
@@ -279,11 +282,13 @@ impl Lab {
         self.advance_to(self.now());
         command.check(self.run.cluster.nodes().count() as u16)?;
         self.scenario().check_type(&command)?;
+        self.review_hazards(true);
         let request = self.run.execute(&command)?;
         // The command may complete a task on the checklist.
         self.observers.checklist.note(&command, request);
         self.run.add_command(command);
         self.observe(&mut |_| {});
+        self.review_hazards(true);
         Ok(request)
     }
 
@@ -344,6 +349,7 @@ impl Lab {
             run: self.run.clone_with_journal_from(first_entry),
             checker: self.checker.clone_for_checkpoint(),
             observers: self.observers.clone_for_checkpoint(),
+            hazards: self.hazards.clone(),
             shares: self.shares.clone(),
             observed_entry_count: self.observed_entry_count,
             interest: self.interest,
@@ -360,9 +366,30 @@ impl Lab {
     }
 
     /// Executes the next command that is scheduled or waiting to be replayed.
-    fn execute_next_command(&mut self) {
+    fn execute_next_command(&mut self, sink: &mut dyn FnMut(&Entry)) {
+        self.review_hazards(true);
         if let Some(UserCommand { command, request }) = self.run.execute_next() {
             self.observers.checklist.note(&command, request);
+        }
+        self.observe(sink);
+        self.review_hazards(true);
+    }
+
+    /// Advances the cluster, but stops where the observer of hazards must see it. Returns whether it reached `target`.
+    fn advance_cluster(&mut self, target: Instant, max_entries: u64) -> bool {
+        let stop =
+            if self.interest.has_details() { self.hazards.unwatched_until() } else { target };
+        let cluster = &mut self.run.cluster;
+        cluster.advance(target.min(stop), max_entries)
+            && (target <= stop || cluster.advance(target, 1))
+    }
+
+    fn review_hazards(&mut self, is_at_command: bool) {
+        if let Some((operation, size)) = self.run.own_quorum.take() {
+            self.hazards.on_own_quorum(operation, size);
+        }
+        if self.interest.has_details() {
+            self.hazards.review(&self.run.cluster, &self.checker.metrics, is_at_command);
         }
     }
 
@@ -386,6 +413,7 @@ impl Lab {
             self.checker.on_entry(entry);
             if has_details {
                 self.observers.observe(entry, &self.checker.anomalies);
+                self.hazards.on_entry(entry, &self.run.cluster);
             }
             sink(entry);
         }
@@ -395,6 +423,7 @@ impl Lab {
         let capacity = if has_details { JOURNAL_CAPACITY } else { 0 };
         journal.forget_before(self.observed_entry_count.saturating_sub(capacity));
         *self.run.cluster.journal_mut() = journal;
+        self.review_hazards(false);
         self.shares.recompute_if_changed(self.run.cluster.ring(), self.run.cluster.quorum().n());
     }
 

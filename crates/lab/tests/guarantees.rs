@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ringside_lab::guarantees;
 use ringside_lab::guarantees::guarantee_under;
-use ringside_lab::guarantees::{Exception, ReadGuarantee, Strength};
+use ringside_lab::guarantees::{Cause, Exception, Hazard, ReadGuarantee, Strength};
 use ringside_lab::{
     BuiltIn, Command, Duration, Focus, Instant, Lab, Level, NodeId, Operation, Placement, Regions,
     RequestId, Scenario,
@@ -224,7 +224,9 @@ fn stale_reads_despite_an_overlap_have_a_reason() {
     );
     let deletes = broken_in("resurrection", |_| ());
     assert!(
-        deletes.iter().any(|exception| matches!(exception, Exception::TombstonesDropped(_))),
+        deletes
+            .iter()
+            .any(|exception| matches!(exception, Exception::Open(Hazard::TombstoneDropped))),
         "{deletes:?}"
     );
 }
@@ -242,7 +244,7 @@ fn writes_under_a_weaker_quorum_are_guaranteed_only_once_they_are_repaired() {
     run.command(Command::Heal);
     run.command(Command::Quorum { n: 3, r: 2, w: 2 });
     let guarantee = guarantees::read_guarantee(&run.lab);
-    let [Exception::UnderReplicated(keys)] = guarantee.exceptions[..] else {
+    let [Exception::UnderReplicated(keys, Cause::SmallerW)] = guarantee.exceptions[..] else {
         panic!("{guarantee:?}")
     };
     assert!((5..=20).contains(&keys), "{keys} of 20 keys");
@@ -342,7 +344,10 @@ fn the_last_write_wins_only_by_clocks_that_are_right() {
     let read = answers(&mut lab, &[("first", 2), ("second", 0), ("", 0)]);
     assert_eq!(read, ["first"], "the second write was acknowledged, and is lost");
     lab.command(clock("0ms")).expect("a clock");
-    assert_eq!(guarantees::read_guarantee(&lab).exceptions, [Exception::ClocksWereWrong]);
+    assert_eq!(
+        guarantees::read_guarantee(&lab).exceptions,
+        [Exception::Open(Hazard::WrongTimestamps)]
+    );
     assert_eq!(answers(&mut lab, &[("third", 0), ("", 0)]), ["first"], "its timestamp still wins");
 }
 
@@ -352,10 +357,15 @@ fn a_register_that_may_have_lost_its_ranks_has_no_overlap() {
     scenario.store.quorum.register = true;
     [scenario.cluster.n, scenario.cluster.r, scenario.cluster.w] = [3, 2, 2];
     let mut lab = Lab::open(scenario).expect("a valid scenario");
+    answers(&mut lab, &[("v", 0)]);
     lab.command(Command::Wipe(NodeId(0))).expect("a node");
     assert_eq!(guarantees::read_guarantee(&lab).exceptions, []);
-    lab.command(Command::Wipe(NodeId(1))).expect("a node");
-    assert_eq!(guarantees::read_guarantee(&lab).exceptions, [Exception::RanksLost]);
+    for node in 1..lab.scenario().cluster.nodes {
+        lab.command(Command::Wipe(NodeId(node))).expect("a node");
+    }
+    assert!(
+        guarantees::read_guarantee(&lab).exceptions.contains(&Exception::Open(Hazard::RanksLost))
+    );
 }
 
 #[test]
@@ -369,7 +379,9 @@ fn a_register_loses_a_rank_with_its_tombstone_although_all_replicas_had_it() {
     lab.advance_to(lab.now() + Duration::from_secs(1));
     assert_eq!(guarantees::read_guarantee(&lab).exceptions, []);
     lab.advance_to(lab.now() + Duration::from_secs(5));
-    assert_eq!(guarantees::read_guarantee(&lab).exceptions, [Exception::RanksLost]);
+    assert!(
+        guarantees::read_guarantee(&lab).exceptions.contains(&Exception::Open(Hazard::RanksLost))
+    );
 }
 
 #[test]
@@ -378,10 +390,7 @@ fn values_that_expire_need_clocks_that_are_right() {
     let mut lab = Lab::open(scenario).expect("a run");
     assert_eq!(guarantees::read_guarantee(&lab).strength(), Strength::Kept, "no value expires yet");
     lab.advance_to(Instant::from_us(7_500_000));
-    assert_eq!(
-        guarantees::read_guarantee(&lab).exceptions,
-        [Exception::WrongClocksWithExpiry(vec![NodeId(2), NodeId(4)])]
-    );
+    assert_eq!(guarantees::read_guarantee(&lab).exceptions, [Exception::Open(Hazard::Expiry)]);
     let answers = answers(&mut lab, &[("", 2), ("", 0)]);
     assert_eq!(answers, ["", "milk"]);
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ringside_lab::guarantees::invariants;
-use ringside_lab::guarantees::{Audit, Finding, Invariant, InvariantStatus, Outcome, Violation};
+use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus, Outcome, Violation, audit};
 use ringside_lab::settings::Order;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
 use ringside_lab::verdict::Verdict;
@@ -266,13 +266,13 @@ fn with_stale_read() -> Lab {
 }
 
 #[test]
-fn only_an_audit_says_that_a_guarantee_was_not_given() {
+fn the_audit_says_when_a_guarantee_was_not_given() {
     let lab = with_stale_read();
     let list = invariants(&lab, None);
-    assert_eq!(status(&list, Invariant::Overlap).describe_guarantee(), "Guaranteed from now on.");
-    let list = Audit::complete(&lab, list);
     let text = status(&list, Invariant::Overlap).describe_guarantee();
-    assert!(text.starts_with("Guaranteed now, but not at 2.000 s: “R + W is 3,"), "{text}");
+    let at =
+        ringside_lab::format::moment(evidence(&list, Invariant::Overlap).expect("a stale read").at);
+    assert!(text.starts_with(&format!("Guaranteed now, but not at {at}: “R + W is 3,")), "{text}");
 }
 
 #[test]
@@ -291,7 +291,7 @@ fn a_violation_under_a_guarantee_is_a_bug_even_if_its_damage_ends_the_guarantee(
     lab.command(Command::Wipe(NodeId(0))).expect("A exists");
     let mut overlap = status(&invariants(&lab, None), Invariant::Overlap).clone();
     assert!(overlap.why_not_guaranteed.is_some());
-    overlap.finding = Finding::Broken(violation);
-    let text = Audit::complete(&lab, vec![overlap])[0].describe_guarantee();
+    overlap.coverage = Some(audit(&lab, Invariant::Overlap, &violation));
+    let text = overlap.describe_guarantee();
     assert!(text.contains("Ringside has a bug") && text.contains("link"), "{text}");
 }

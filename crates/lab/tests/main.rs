@@ -13,6 +13,7 @@ mod exchanges;
 mod explain;
 mod guarantees;
 mod hash_ring;
+mod hazards;
 mod informed;
 mod interventions;
 mod invariants;

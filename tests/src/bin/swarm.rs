@@ -22,7 +22,8 @@ mod sweep {
 
     use clap::Parser;
     use indicatif::{ProgressBar, ProgressStyle};
-    use ringside_tests::swarm::membership::InForceCounts;
+    use ringside_tests::swarm::in_force::InForceCounts;
+    use ringside_tests::swarm::membership;
     use ringside_tests::swarm::sometimes::CaseCounts;
     use ringside_tests::swarm::{self, SeedReport};
 
@@ -67,6 +68,7 @@ mod sweep {
     struct SweepResults {
         case_counts: CaseCounts,
         in_force_counts: InForceCounts,
+        in_force_after_toggles: InForceCounts,
         /// Each seed that failed, with a description of its failure.
         failures: Vec<(u64, String)>,
         /// The number of events that the simulators took from their event queues.
@@ -172,6 +174,7 @@ mod sweep {
         let mut results = results.lock().expect("no thread panicked");
         results.case_counts.add(&report.case_counts);
         results.in_force_counts.add(&report.in_force_counts);
+        results.in_force_after_toggles.add(&report.in_force_after_toggles);
         results.handled_events += report.handled_events;
         results.seeds_run += 1;
         if let Some(failure) = &report.failure {
@@ -189,14 +192,24 @@ mod sweep {
         println!(
             "{seeds_run} seeds from {from} in {seconds:.0} s, {million_events:.1} million queue events\n"
         );
-        let mut unreached_cases = results.in_force_counts.rare_count(seeds_run);
+        let mut unreached_cases = 0;
         for (case, count) in results.case_counts.iter() {
             println!("{count:>10}  {case}");
             unreached_cases += usize::from(count == 0);
         }
-        println!("\nin force during a change of membership with a fault:");
-        for (invariant, count) in results.in_force_counts.iter() {
-            println!("{count:>10}  {}", invariant.name());
+        for (when, counts, exempt) in [
+            (
+                "during a change of membership with a fault",
+                &results.in_force_counts,
+                &membership::NEVER_IN_FORCE[..],
+            ),
+            ("after a toggle", &results.in_force_after_toggles, &[]),
+        ] {
+            println!("\nin force {when}:");
+            for (invariant, count) in counts.iter() {
+                println!("{count:>10}  {}", invariant.name());
+            }
+            unreached_cases += counts.rare_count(seeds_run, exempt);
         }
         println!();
         for (seed, failure) in &results.failures {

@@ -10,7 +10,7 @@ use ringside_lab::checker::{Datum, read, updates};
 use ringside_lab::export::Transcript;
 use ringside_lab::frame::Focus;
 use ringside_lab::guarantees::invariants_of_all_keys;
-use ringside_lab::guarantees::{Audit, Finding, Invariant, InvariantStatus, Violation};
+use ringside_lab::guarantees::{Coverage, Finding, Invariant, InvariantStatus, Violation, audit};
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Entry, Interest, Lab, RequestId};
 use ringside_sim::EntryKind;
@@ -182,7 +182,7 @@ pub(super) fn unguaranteed_invariants(lab: &Lab) -> Vec<Invariant> {
     unguaranteed.map(|status| status.invariant).collect()
 }
 
-/// Checks the first violation of each invariant, and every stale read and lost write. The first violation alone is not
+/// Checks the first violation of each invariant, and every anomalous read and lost write. The first violation alone is not
 /// enough, because an excused one would hide all later ones.
 pub(super) fn check_guarantees(lab: &mut Lab, statuses: &[InvariantStatus]) -> Result<()> {
     let first_violations = statuses.iter().filter_map(|status| match &status.finding {
@@ -193,6 +193,7 @@ pub(super) fn check_guarantees(lab: &mut Lab, statuses: &[InvariantStatus]) -> R
         let invariant = match mark.kind {
             MarkKind::StaleRead => Invariant::Overlap,
             MarkKind::MissedOwnWrite => Invariant::ReadYourWrites,
+            MarkKind::BackwardRead => Invariant::MonotonicReads,
             MarkKind::LostWrite => Invariant::Durable,
             _ => return None,
         };
@@ -213,9 +214,10 @@ pub(super) fn check_none_was_guaranteed(
     lab: &mut Lab,
     violations: Vec<(Invariant, Violation)>,
 ) -> Result<()> {
-    let mut audit = Audit::new(lab, violations);
-    audit.advance(u64::MAX);
-    if let Some((invariant, Violation { at, why, .. })) = audit.bugs().next() {
+    let bug = violations
+        .into_iter()
+        .find(|(invariant, violation)| audit(lab, *invariant, violation) == Coverage::Given);
+    if let Some((invariant, Violation { at, why, .. })) = bug {
         bail!(
             "{}: it was guaranteed until it broke at {at}: {why} #{}",
             invariant.name(),

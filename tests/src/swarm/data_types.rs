@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use ringside_lab::crdt::{DataType, State};
 use ringside_lab::guarantees::invariants;
-use ringside_lab::guarantees::{Finding, Invariant, Violation};
+use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::scenario::DeclaredKey;
 use ringside_lab::{
     ClientId, Command, Dot, Entry, EntryKind, Instant, Lab, NodeId, Operation, Outcome, RequestId,
@@ -60,8 +60,6 @@ struct Model {
     seen: BTreeMap<(ClientId, Key, Option<String>), VersionVector>,
     stale_read_count: u64,
     read_rules: ReadRules,
-    /// The violations that may have happened while their invariants were guaranteed.
-    unexcused: Vec<(Invariant, Violation)>,
 }
 
 /// Runs the plan of a seed on counters and sets.
@@ -100,28 +98,13 @@ pub fn check(seed: u64) -> Result<()> {
         result = quiescence::check(lab.cluster()).and_then(|()| model.check(&lab, &plan));
     }
     result
-        .and_then(|()| check_none_was_guaranteed(&mut lab, model.unexcused))
+        .and_then(|()| check_none_was_guaranteed(&mut lab, model.read_rules.take_violations()))
         .context("with counters and sets")
 }
 
 impl Model {
-    /// Runs until `until`. Most violations are of invariants that are guaranteed neither a moment earlier nor a
-    /// moment later. They are excused here, which saves a replay of the run.
     fn advance(&mut self, lab: &mut Lab, until: Instant) {
-        let mut before = unguaranteed_invariants(lab);
-        loop {
-            let step_end = until.min(lab.now() + lab.scenario().network.client_timeout);
-            lab.advance_with(step_end, u64::MAX, &mut |entry| self.observe(entry));
-            let violations = self.read_rules.take_violations().into_iter();
-            let after = unguaranteed_invariants(lab);
-            self.unexcused.extend(violations.filter(|(invariant, _)| {
-                !(before.contains(invariant) && after.contains(invariant))
-            }));
-            before = after;
-            if step_end == until {
-                return;
-            }
-        }
+        lab.advance_with(until, u64::MAX, &mut |entry| self.observe(entry));
     }
 
     /// Executes a command, and passes the resulting journal entries to the model.

@@ -11,39 +11,14 @@ use ringside_lab::settings::{Deletes, ReadRepair, Versions};
 use ringside_lab::{Command, DirectedLink, Duration, Instant, Lab, Level, NodeId, Scenario};
 use ringside_random::Draws;
 
-use super::checkers::{check_guarantees, unguaranteed_invariants};
+use super::checkers::check_guarantees;
+use super::in_force::InForceCounts;
 use super::plan::{Plan, draw_duration_ms, membership_draws, one_of};
 
-/// The guarantees that end for good with the first change of membership.
-const NEVER_IN_FORCE: [Invariant; 2] = [Invariant::MonotonicReads, Invariant::Linearizable];
-/// Every other guarantee must be in force for at least one seed in this many.
-const RAREST: u64 = 10;
+/// The guarantees that are never given while keys move.
+pub const NEVER_IN_FORCE: [Invariant; 2] = [Invariant::MonotonicReads, Invariant::Linearizable];
 /// The number of keys in the workload.
 const KEYS: u32 = 12;
-
-/// For each guarantee, the number of runs in which it was in force while ranges moved during a fault.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct InForceCounts([u64; Invariant::ALL.len()]);
-
-impl InForceCounts {
-    /// Adds the counts of another run.
-    pub fn add(&mut self, other: &Self) {
-        for (mine, theirs) in self.0.iter_mut().zip(other.0) {
-            *mine += theirs;
-        }
-    }
-
-    /// Iterates over the guarantees with their counts.
-    pub fn iter(&self) -> impl Iterator<Item = (Invariant, u64)> {
-        Invariant::ALL.into_iter().zip(self.0)
-    }
-
-    /// Counts the guarantees that were in force too rarely for a sweep of this many seeds.
-    pub fn rare_count(&self, seeds: u64) -> usize {
-        let expected = self.iter().filter(|(invariant, _)| !NEVER_IN_FORCE.contains(invariant));
-        expected.filter(|(_, count)| count * RAREST < seeds).count()
-    }
-}
 
 /// Runs a seed's changes of membership.
 ///
@@ -63,15 +38,13 @@ pub fn check(seed: u64) -> Result<InForceCounts> {
         let _ = lab.command(command);
         probe_reads(&lab).context("with reads through the nodes that have another ring")?;
         if counts.is_none() && has_fault(&lab) && read_guarantee(&lab).are_ranges_moving {
-            let unguaranteed = unguaranteed_invariants(&lab);
-            counts =
-                Some(Invariant::ALL.map(|invariant| u64::from(!unguaranteed.contains(&invariant))));
+            counts = Some(InForceCounts::of(&lab));
         }
     }
     lab.advance_to(lab.now() + Duration::from_ms(500));
     let statuses = invariants_of_all_keys(&lab);
     check_guarantees(&mut lab, &statuses).context("while the members change")?;
-    Ok(InForceCounts(counts.unwrap_or_default()))
+    Ok(counts.unwrap_or_default())
 }
 
 /// On a branch of the run, reads every key through each node that has another ring. The workload seldom does that.
@@ -113,7 +86,7 @@ fn has_fault(lab: &Lab) -> bool {
 }
 
 /// Returns the seed's ordinary scenario, with settings that give the guarantees and repair little.
-fn draw_scenario(seed: u64, draws: &mut Draws) -> Scenario {
+pub(super) fn draw_scenario(seed: u64, draws: &mut Draws) -> Scenario {
     let mut scenario = Plan::draw(seed).scenario;
     let Scenario { cluster, store, .. } = &mut scenario;
     cluster.w = cluster.w.max(2).min(cluster.n);

@@ -4,7 +4,8 @@
 //! Like the model checker Stateright, the swarm checks three kinds of property:
 //!
 //! - *Always*: no journal entry may break a rule in [`rules`], and the checks in [`accounts`] (an audit of the
-//!   metrics), [`checkers`], [`membership`], [`proofs`] (the tests of the model checker) and [`data_types`] must pass.
+//!   metrics), [`checkers`], [`membership`], [`toggles`], [`proofs`] (the tests of the model checker) and
+//!   [`data_types`] must pass.
 //! - *Eventually*: after the faults, the cluster must reach [`quiescence`], which means that all replicas agree and no
 //!   repair is pending. Each hint must have come to one of the ends that [`hints`] allows.
 //! - *Sometimes*: each rare situation (*case*) in [`sometimes`] must occur for at least one of many seeds. Otherwise
@@ -15,12 +16,14 @@ pub mod checkers;
 mod data_type_reads;
 pub mod data_types;
 pub mod hints;
+pub mod in_force;
 pub mod membership;
 pub mod plan;
 pub mod proofs;
 pub mod quiescence;
 pub mod rules;
 pub mod sometimes;
+pub mod toggles;
 
 use anyhow::{Context, Result, anyhow};
 use ringside_lab::{Command, Digest, Duration, Entry, Instant, Lab};
@@ -28,7 +31,7 @@ use ringside_lab::{Command, Digest, Duration, Entry, Instant, Lab};
 use accounts::MetricsAudit;
 use checkers::Checkers;
 use hints::HintAudit;
-use membership::InForceCounts;
+use in_force::InForceCounts;
 use plan::Plan;
 use rules::Rules;
 use sometimes::CaseCounts;
@@ -53,6 +56,8 @@ pub struct SeedReport {
     pub case_counts: CaseCounts,
     /// The guarantees that were in force during a change of membership with a fault.
     pub in_force_counts: InForceCounts,
+    /// The guarantees that were in force after settings had changed.
+    pub in_force_after_toggles: InForceCounts,
     /// The digest of the run's journal.
     pub digest: Digest,
     /// The number of events that the simulator took from its event queue.
@@ -75,6 +80,10 @@ pub fn run(seed: u64, includes_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) 
     }
     if report.failure.is_none() {
         let result = membership::check(seed).map(|counts| report.in_force_counts = counts);
+        report.failure = describe_failure(result);
+    }
+    if report.failure.is_none() {
+        let result = toggles::check(seed).map(|counts| report.in_force_after_toggles = counts);
         report.failure = describe_failure(result);
     }
     if includes_slow_checks && report.failure.is_none() {
@@ -122,6 +131,7 @@ fn run_once(
         failure,
         case_counts: run.case_counts,
         in_force_counts: InForceCounts::default(),
+        in_force_after_toggles: InForceCounts::default(),
         digest,
         handled_events,
     }

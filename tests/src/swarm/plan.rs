@@ -26,6 +26,7 @@ mod stream {
     pub(super) const RUN: u64 = 5;
     pub(super) const PLACEMENT: u64 = 6;
     pub(super) const MEMBERSHIP: u64 = 7;
+    pub(super) const TOGGLES: u64 = 8;
 }
 
 /// A random cluster and its faults, drawn from one seed.
@@ -138,6 +139,11 @@ pub(super) fn membership_draws(seed: u64) -> Draws {
     Seed::new(seed).child(stream::PLAN).child(stream::MEMBERSHIP).draws()
 }
 
+/// Returns the random numbers for a seed's run in [`super::toggles`].
+pub(super) fn toggle_draws(seed: u64) -> Draws {
+    Seed::new(seed).child(stream::PLAN).child(stream::TOGGLES).draws()
+}
+
 /// Draws one of `values`, each with the same probability. Callers repeat a value to make it more likely.
 pub(super) fn one_of<T: Clone>(draws: &mut Draws, values: &[T]) -> T {
     values[draws.below(values.len() as u64) as usize].clone()
@@ -248,7 +254,7 @@ fn draw_clock(draws: &mut Draws, node: NodeId) -> Clock {
     Clock { node, skew: Skew(skew_us), drift_ppm: (draws.below(2_000) as i32) - 1_000 }
 }
 
-fn draw_settings(draws: &mut Draws) -> Settings {
+pub(super) fn draw_settings(draws: &mut Draws) -> Settings {
     let order = one_of(
         draws,
         &[Order::Dotted, Order::Dotted, Order::Dotted, Order::Plain, Order::LastWriteWins],

@@ -7,7 +7,7 @@ pub enum Interest {
     #[default]
     Everything,
     /// The summary, the measurements and the marks, and every entry of the journal while it is written. Frames, logs,
-    /// explanations, versions, exchanges and verdicts stay empty.
+    /// explanations, versions, exchanges, hazards and verdicts stay empty.
     Journal,
     /// As [`Interest::Journal`], but without the entries about messages, and about single answers to coordinators,
     /// unless they belong to a request of the user.

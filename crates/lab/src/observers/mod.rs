@@ -6,6 +6,7 @@
 mod anomalies;
 pub(crate) mod checklist;
 pub(crate) mod gossip;
+pub(crate) mod hazards;
 mod interest;
 mod interventions;
 mod line;

@@ -1,7 +1,7 @@
 //! Executes commands on a run's cluster. [`Command`] documents the effect of each command.
 
 use ringside_sim::Regions;
-use ringside_store::{Instant, Levels, Operation, RequestId, Value};
+use ringside_store::{Instant, Levels, RequestId, Value};
 
 use super::Run;
 use crate::format::{Person, Reason};
@@ -121,15 +121,7 @@ impl Run {
                 through,
                 detailed.handling(),
             );
-            // Remember the smallest R and the smallest W that any request has set for itself.
-            if let (Ok(_), Some(quorum)) = (&result, detailed.quorum) {
-                let min_quorum = if operation == Operation::Get {
-                    &mut self.min_request_r
-                } else {
-                    &mut self.min_request_w
-                };
-                *min_quorum = quorum.min(*min_quorum);
-            }
+            self.own_quorum = result.is_ok().then_some(operation).zip(detailed.quorum);
             (result?, Command::Request(Box::new(detailed.clone().without_faults())))
         } else {
             (

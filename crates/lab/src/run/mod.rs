@@ -27,7 +27,7 @@ pub use schedule::Refusal;
 
 use ringside_sim::{Cluster, Regions};
 use ringside_sorted::SortedMap;
-use ringside_store::{Instant, RequestId};
+use ringside_store::{Instant, Operation, RequestId};
 
 use crate::format::{Person, Reason};
 use crate::scenario::ScenarioError;
@@ -60,10 +60,8 @@ pub(crate) struct Run {
     all_commands: Vec<(Instant, Command)>,
     /// The number of commands at the start of `all_commands` that have been executed.
     executed_count: usize,
-    /// The lowest R that a request has used in place of the cluster's R, or `u16::MAX` if no request has done so.
-    pub(crate) min_request_r: u16,
-    /// The lowest W that a request has used in place of the cluster's W, or `u16::MAX` if no request has done so.
-    pub(crate) min_request_w: u16,
+    /// The R or W that the latest request has chosen for itself, until the observer of hazards takes it.
+    pub(crate) own_quorum: Option<(Operation, u16)>,
     /// For each person (a named client, such as Ann), the command that repeats that person's last request.
     last_requests: SortedMap<Person, Command>,
 }
@@ -100,8 +98,7 @@ impl Run {
             all_commands: Vec::new(),
             journal_translations: JournalTranslations::default(),
             executed_count: 0,
-            min_request_r: u16::MAX,
-            min_request_w: u16::MAX,
+            own_quorum: None,
             last_requests: SortedMap::new(),
         })
     }

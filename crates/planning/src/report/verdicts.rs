@@ -1,6 +1,6 @@
 //! The section with the verdicts: the invariants of the runs, and the checkers' verdicts on single keys.
 
-use ringside_lab::guarantees::{Audit, invariants_from_verdicts};
+use ringside_lab::guarantees::invariants_from_verdicts;
 use ringside_sorted::sort_by_key;
 
 use super::document::Block;
@@ -14,9 +14,7 @@ const MAX_KEYS: usize = 20;
 
 /// Returns the section with the verdicts.
 pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
-    let lists = runs
-        .iter()
-        .map(|run| Audit::complete(run.lab, invariants_from_verdicts(run.lab, &run.verdicts)));
+    let lists = runs.iter().map(|run| invariants_from_verdicts(run.lab, &run.verdicts));
     let lists: Vec<Vec<InvariantStatus>> = lists.collect();
     // A run without requests has no verdicts, so its list is shorter.
     let longest = lists.iter().max_by_key(|list| list.len()).map(Vec::as_slice).unwrap_or_default();

@@ -5,18 +5,16 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use ringside_lab::frame::LogLine;
-use ringside_lab::guarantees::{Audit, InvariantStatus, invariants};
+use ringside_lab::guarantees::invariants;
 use ringside_lab::slo::SloStatus;
 use ringside_lab::verdict::Verdict;
 use ringside_lab::{Instant, Lab};
 
 use super::{Feature, Snapshot};
-use crate::effect::{Effect, Timer};
+use crate::effect::Timer;
 use crate::session::{Change, Session};
 use crate::state::layout::SidePanel;
 
-/// The number of journal entries that the audit of broken guarantees replays for each snapshot.
-const AUDITED_ENTRIES: u64 = 10_000;
 /// The number of log lines in a snapshot while time runs. The number is small, because all lines are rendered again for
 /// every snapshot.
 const LOG_LINES_PLAYING: usize = 20;
@@ -65,10 +63,8 @@ impl KeyVerdict {
 /// The feature that adds the readings to each snapshot.
 #[derive(Debug, Default)]
 pub struct Readings {
-    effect: Option<Effect>,
     slo_status: Rc<SloStatus>,
     last_check: Option<VerdictCheck>,
-    audit: Option<Audit>,
 }
 
 /// The latest verdict, with the part of the run that it covers.
@@ -116,16 +112,6 @@ impl Readings {
             .then_some(check.real_time_ms + interval_ms - now_ms)
     }
 
-    /// Finds out, a slice at a time, whether the broken invariants were guaranteed when they broke.
-    fn continue_audit(&mut self, session: &Session, statuses: &mut [InvariantStatus]) {
-        self.audit.take_if(|audit| !audit.annotate(statuses));
-        let audit = self.audit.get_or_insert_with(|| Audit::of(session.lab(), statuses));
-        if !audit.advance(AUDITED_ENTRIES) && session.playback.is_paused() {
-            self.effect = Some(Effect::SetTimer(Timer::Refresh, 1));
-        }
-        audit.annotate(statuses);
-    }
-
     /// Returns the verdict of the key's last check, labelled with whether it is up to date.
     fn cached_verdict(&self, lab: &Lab, key: &str) -> KeyVerdict {
         let current_revision = lab.history_revision(key);
@@ -152,7 +138,6 @@ impl Feature for Readings {
     fn on_change(&mut self, _session: &mut Session, change: Change) {
         if change != Change::Seek {
             self.last_check = None;
-            self.audit = None;
         }
     }
 
@@ -184,10 +169,6 @@ impl Feature for Readings {
         }
     }
 
-    fn poll_effect(&mut self) -> Option<Effect> {
-        self.effect.take()
-    }
-
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         if !Self::are_needed(session) {
             return;
@@ -204,8 +185,7 @@ impl Feature for Readings {
         }
         snapshot.slo_status = self.slo_status.clone();
         if session.layout.panel == Some(SidePanel::Guarantees) {
-            let mut statuses = invariants(lab, snapshot.verdict.latest());
-            self.continue_audit(session, &mut statuses);
+            let statuses = invariants(lab, snapshot.verdict.latest());
             snapshot.invariant_statuses = Some(Rc::new(statuses));
         }
     }

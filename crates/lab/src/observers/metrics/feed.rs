@@ -45,7 +45,6 @@ impl MetricsObserver {
             }
             ObservationKind::Ring { ring, n } => {
                 self.n = n;
-                self.fewest_replicas = self.fewest_replicas.min(ring.preference_list(0, n).len());
                 self.feed_oracle(at, |oracle, at| oracle.assigned(at, Replicas { ring, n }));
             }
             ObservationKind::ExchangeBegun(_)

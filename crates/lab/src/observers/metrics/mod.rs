@@ -60,8 +60,6 @@ pub(crate) struct MetricsObserver {
     workload: Option<Workload>,
     /// The current N: the number of replicas of a key.
     n: u16,
-    /// The smallest number of replicas that keys have had. It is below N if the ring has had too few nodes.
-    pub(crate) fewest_replicas: usize,
     /// The store's settings that affect the oracle's findings.
     oracle_rules: OracleRules,
     /// The anomalies that were found since the last call of `take_anomalies`.
@@ -99,7 +97,6 @@ impl MetricsObserver {
     ) -> Self {
         let n = replicas.n;
         Self {
-            fewest_replicas: replicas.ring.preference_list(0, n).len(),
             monitor: Monitor::new(replicas, OracleLimits::default(), slo, COMPRESSION),
             quorum_meter: QuorumMeter::new(quorum),
             update_meter: UpdateMeter::default(),

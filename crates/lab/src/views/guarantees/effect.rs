@@ -48,14 +48,12 @@ mod tests {
 
     fn effect((n, r, w): (u16, u16, u16), exceptions: Vec<Exception>) -> String {
         let quorum = Quorum::new(n, r, w).expect("possible sizes");
-        let shared = quorum.overlap();
-        let is_moving = false;
-        let has_levels = false;
+
         ReadGuarantee {
-            overlap: shared,
+            overlap: quorum.overlap(),
             exceptions,
-            are_ranges_moving: is_moving,
-            has_levels,
+            are_ranges_moving: false,
+            has_levels: false,
             is_sloppy: false,
         }
         .effect(quorum)
@@ -81,7 +79,7 @@ mod tests {
 
     #[test]
     fn a_broken_guarantee_is_not_repeated() {
-        let effect = effect((3, 2, 2), vec![Exception::PerRequestQuorums]);
+        let effect = effect((3, 2, 2), vec![Exception::Fallbacks(Vec::new())]);
         assert!(effect.starts_with("a read can miss the last write now"), "{effect}");
     }
 }

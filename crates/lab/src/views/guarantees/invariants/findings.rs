@@ -4,7 +4,6 @@ use ringside_checker::sessions::Guarantee;
 use ringside_language::text;
 use ringside_sim::ClientId;
 
-use super::table::KeyKind;
 use super::{Finding, Invariant, Violation};
 use crate::format::Person;
 use crate::lab::Lab;
@@ -25,7 +24,7 @@ pub(super) fn finding(lab: &Lab, invariant: Invariant, verdict: Option<&Verdict>
         Invariant::MonotonicReads => broken(measured(|anomaly| anomaly == Anomaly::BackwardRead)),
         // A counter or a set has no siblings.
         Invariant::Siblings
-            if verdict.is_some_and(|verdict| KeyKind::of(lab, &verdict.key) == KeyKind::Crdt) =>
+            if verdict.is_some_and(|verdict| lab.key(&verdict.key).data_type().is_some()) =>
         {
             Finding::Holds
         }
@@ -57,8 +56,7 @@ fn agreement(lab: &Lab, selected: Option<&str>) -> Finding {
 /// Returns the evidence that the replicas of a counter or a set agree on a state which its updates do not explain. After
 /// a lost write that is to be expected.
 fn false_value(lab: &Lab) -> Option<Violation> {
-    if lab.checker.anomalies.find_first(|anomaly| matches!(anomaly, Anomaly::Lost { .. })).is_some()
-    {
+    if finding(lab, Invariant::Durable, None) != Finding::Holds {
         return None;
     }
     let cluster = lab.cluster();
@@ -110,10 +108,8 @@ fn violation(verdict: &Verdict, guarantee: Guarantee) -> Option<Violation> {
 
 fn evidence(verdict: &Verdict, violation: ViolatingAnswer, why: &str) -> Violation {
     let ViolatingAnswer { request, at, entry } = violation;
-    let request = Some(request);
     let key = Some(verdict.key.clone());
-    let why = why.to_owned();
-    Violation { at, entry, request, key, why }
+    Violation { at, entry, request: Some(request), key, why: why.to_owned() }
 }
 
 impl From<FirstAnomaly> for Violation {

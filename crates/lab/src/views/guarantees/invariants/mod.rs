@@ -1,29 +1,28 @@
 //! Invariants: what a configuration guarantees, and what has held in the run so far.
 //!
-//! The current settings and the current state of the cluster decide whether an invariant is guaranteed. The whole run
+//! The current settings and the open hazards decide whether an invariant is guaranteed. The whole run
 //! so far decides whether it has held. So a guaranteed invariant may have been broken under earlier settings, and an
 //! invariant can hold without being guaranteed. No invariant orders the operations on different keys.
 
 mod audit;
 mod findings;
-mod reasons;
+mod requirements;
 mod table;
-
-use std::cell::OnceCell;
 
 use ringside_language::{count, text};
 use ringside_store::{Instant, RequestId};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
-pub use audit::{Audit, Coverage};
-pub(super) use reasons::why_all_disks_can_be_lost;
+pub use audit::{Coverage, audit};
+pub(super) use table::{KeyKind, tolerates};
 
+use super::exceptions::open_hazards;
 use crate::format::{client_text, moment};
 use crate::lab::Lab;
 use crate::views::verdict::Verdict;
 use findings::finding;
-use table::{KeyKind, why_not_guaranteed};
+use table::why_not_guaranteed;
 
 /// A property of a run that a configuration can guarantee.
 #[derive(
@@ -148,7 +147,7 @@ pub struct InvariantStatus {
     pub why_not_guaranteed: Option<String>,
     /// Whether the invariant has held so far.
     pub finding: Finding,
-    /// Whether a broken invariant was guaranteed when it broke, or `None` until an [`Audit`] has checked that.
+    /// Whether a broken invariant was guaranteed when it broke, or `None` if it has not broken.
     #[serde(skip)]
     pub coverage: Option<Coverage>,
 }
@@ -244,25 +243,24 @@ impl InvariantStatus {
 
     /// Describes whether the invariant is guaranteed now, in a sentence or two.
     pub fn describe_guarantee(&self) -> String {
-        let text = match (&self.why_not_guaranteed, &self.finding) {
+        let text = match &self.why_not_guaranteed {
             _ if self.is_bug() => text!(
                 "It broke while it was guaranteed, so Ringside has a bug. Please report it, with the link to this run."
             ),
-            (Some(reason), _) => return text!("Not guaranteed here. {reason}"),
+            Some(reason) => return text!("Not guaranteed here. {reason}"),
             _ if let Some(Coverage::Withdrawn { at, reason }) = &self.coverage => {
                 return text!(
                     "Guaranteed now, but not at {at}: \u{201c}{reason}\u{201d}",
                     at = moment(*at)
                 );
             }
-            (None, Finding::Broken(_)) => text!("Guaranteed from now on."),
-            (None, _) if self.invariant == Invariant::Agreement => {
+            None if self.invariant == Invariant::Agreement => {
                 text!("Guaranteed once writes stop and the replicas can reach each other.")
             }
-            (None, _) if self.invariant.is_about_order() => {
+            None if self.invariant.is_about_order() => {
                 text!("Guaranteed for each key, but not across keys.")
             }
-            (None, _) => text!("Guaranteed."),
+            None => text!("Guaranteed."),
         };
         text.to_owned()
     }
@@ -271,26 +269,8 @@ impl InvariantStatus {
 /// Lists the current status of each invariant, in the order of [`Invariant::ALL`]. `verdict` is the result of
 /// checking one key's operations. The per-key invariants are taken from `verdict`, and are left out if it is
 /// `None`.
-///
-/// The call visits every key once, which takes a few tenths of a millisecond for a few thousand keys.
 pub fn invariants(lab: &Lab, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
-    let read_guarantee = OnceCell::new();
-    let kind_of_run = KeyKind::of_run(lab);
-    let listed =
-        Invariant::ALL.into_iter().filter(|invariant| verdict.is_some() || !invariant.is_per_key());
-    let status_of = |invariant: Invariant| {
-        let kind = match verdict {
-            Some(verdict) if invariant.is_per_key() => KeyKind::of(lab, &verdict.key),
-            _ => kind_of_run,
-        };
-        InvariantStatus {
-            invariant,
-            why_not_guaranteed: why_not_guaranteed(lab, invariant, kind, &read_guarantee),
-            finding: finding(lab, invariant, verdict),
-            coverage: None,
-        }
-    };
-    listed.map(status_of).collect()
+    invariants_from_verdicts(lab, verdict.map_or(&[], std::slice::from_ref))
 }
 
 /// Like [`invariants`], but checks the operations of every key. An invariant is broken if any key has broken
@@ -303,24 +283,25 @@ pub fn invariants_of_all_keys(lab: &Lab) -> Vec<InvariantStatus> {
 
 /// Like [`invariants_of_all_keys`], for a caller that already has the verdicts on all keys.
 pub fn invariants_from_verdicts(lab: &Lab, verdicts: &[Verdict]) -> Vec<InvariantStatus> {
-    let Some((first, others)) = verdicts.split_first() else { return invariants(lab, None) };
-    let mut statuses = invariants(lab, Some(first));
-    let first_kind = KeyKind::of(lab, &first.key);
-    if let Some(other) = others.iter().find(|other| KeyKind::of(lab, &other.key) != first_kind) {
-        for (status, other_status) in statuses.iter_mut().zip(invariants(lab, Some(other))) {
-            if status.why_not_guaranteed.is_none() {
-                status.why_not_guaranteed = other_status.why_not_guaranteed;
-            }
-        }
-    }
-    for status in &mut statuses {
-        // The finding on `Agreement` already covers all keys and is expensive, so it is not computed again.
-        for verdict in others.iter().filter(|_| status.invariant != Invariant::Agreement) {
-            let so_far = std::mem::replace(&mut status.finding, Finding::Holds);
-            status.finding = so_far.combine(finding(lab, status.invariant, Some(verdict)));
-        }
-    }
-    statuses
+    let setup = lab.hazards.setup();
+    let open = open_hazards(lab, setup);
+    let status_of = |invariant: Invariant| {
+        let why_not =
+            |key| why_not_guaranteed(invariant, KeyKind::of(lab, setup, key), setup, &open);
+        let (why_not_guaranteed, finding) = if invariant.is_per_key() {
+            let findings = verdicts.iter().map(|verdict| finding(lab, invariant, Some(verdict)));
+            let reason = verdicts.iter().find_map(|verdict| why_not(Some(verdict.key.as_str())));
+            (reason, findings.reduce(Finding::combine)?)
+        } else {
+            (why_not(None), finding(lab, invariant, verdicts.first()))
+        };
+        let coverage = match &finding {
+            Finding::Broken(violation) => Some(audit(lab, invariant, violation)),
+            _ => None,
+        };
+        Some(InvariantStatus { invariant, why_not_guaranteed, finding, coverage })
+    };
+    Invariant::ALL.into_iter().filter_map(status_of).collect()
 }
 
 impl Finding {
@@ -341,5 +322,7 @@ impl Finding {
 
 /// Returns the reason why an invariant is not guaranteed now for a key, or `None` if it is.
 pub fn why_key_lacks(lab: &Lab, invariant: Invariant, key: &str) -> Option<String> {
-    why_not_guaranteed(lab, invariant, KeyKind::of(lab, key), &OnceCell::new())
+    let setup = lab.hazards.setup();
+    let kind = KeyKind::of(lab, setup, Some(key));
+    why_not_guaranteed(invariant, kind, setup, &open_hazards(lab, setup))
 }

@@ -1,130 +1,105 @@
-//! The table of guarantees: the conditions under which each invariant is guaranteed, for each kind of key.
+//! The table of guarantees: the settings that each invariant requires, and the hazards that it tolerates.
 //!
 //! The app, `ringside invariants`, reports and the swarm all use this table. `docs/guarantees.md` explains it.
 
-use std::cell::OnceCell;
-
 use super::Invariant;
-use super::reasons::why_unmet;
+use super::requirements::Requirement;
 use crate::lab::Lab;
-use crate::views::guarantees::ReadGuarantee;
-use crate::views::guarantees::exceptions::has_ordinary_keys;
+use crate::observers::hazards::{Hazard, Setup};
+use crate::views::guarantees::Exception;
 
 /// A kind of key. Keys of one kind have the same guarantees.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum KeyKind {
-    /// A key whose values the store does not interpret.
+pub(crate) enum KeyKind {
     Ordinary,
+    /// A key whose writes are each ordered by a read.
+    Register,
     /// A counter or a set.
     Crdt,
 }
 
 impl KeyKind {
-    /// Returns the kind of a key.
-    pub(super) fn of(lab: &Lab, key: &str) -> Self {
-        if lab.key(key).data_type().is_some() { Self::Crdt } else { Self::Ordinary }
-    }
-
-    /// Returns the kind that decides an invariant over all keys. For these invariants, an ordinary key needs every
-    /// condition that a counter or a set needs.
-    pub(super) fn of_run(lab: &Lab) -> Self {
-        if has_ordinary_keys(lab) { Self::Ordinary } else { Self::Crdt }
-    }
-}
-
-/// A property of the settings, or of the run so far, that a guarantee needs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Condition {
-    /// Every read asks a replica that has the last acknowledged write.
-    QuorumsOverlap,
-    /// Once a read has returned an unacknowledged write, every later read finds that write.
-    ReadsStayVisible,
-    /// A write does not replace a concurrent write.
-    ConcurrentWritesKept,
-    /// The order of versions can tell which sibling a writer had seen.
-    ExactSiblings,
-    /// Vector clocks are not truncated.
-    NoTruncation,
-    /// Every write carries all versions that its client has written or read.
-    WritersReportAllTheySaw,
-    /// The clocks are right, if their timestamps order the versions.
-    TimestampsAreRight,
-    /// If keys are registers, the read that begins a write finds every version that a client has seen.
-    RegisterReadsAreFresh,
-    /// Only replicas count towards a quorum.
-    StrictQuorum,
-    /// Tombstones are kept forever, or an acknowledged delete is on all replicas.
-    DeletesReachAllReplicas,
-    /// Tombstones are kept forever. Whatever W is, a read can see a failed delete that reached only some replicas.
-    TombstonesKept,
-    /// Fewer disks were lost than a write needs acknowledgements.
-    EnoughDisks,
-    /// Anti-entropy is on.
-    AntiEntropy,
-    /// Tombstones are kept, or clocks are not truncated.
-    DeletesSettle,
-    /// Keys are linearizable registers.
-    Register,
-    /// An update of a counter or a set includes all that its client has written or read. No setting provides this.
-    OrderedUpdates,
-}
-
-/// Lists the conditions that together guarantee an invariant for one kind of key. The user is told of the first
-/// condition that is not met.
-const fn conditions(invariant: Invariant, kind: KeyKind) -> &'static [Condition] {
-    use Condition as C;
-    use Invariant as I;
-    use KeyKind::{Crdt, Ordinary};
-    match (invariant, kind) {
-        (I::Durable, Ordinary) => &[
-            C::ConcurrentWritesKept,
-            C::NoTruncation,
-            C::RegisterReadsAreFresh,
-            C::StrictQuorum,
-            C::DeletesReachAllReplicas,
-            C::EnoughDisks,
-        ],
-        (I::Durable, Crdt) => &[C::StrictQuorum, C::EnoughDisks],
-        (I::Overlap, _) | (I::ReadYourWrites, Crdt) => &[C::QuorumsOverlap],
-        (I::ReadYourWrites, Ordinary) => &[C::QuorumsOverlap, C::RegisterReadsAreFresh],
-        (I::Agreement, Ordinary) => &[C::AntiEntropy, C::DeletesSettle],
-        (I::Agreement, Crdt) => &[C::AntiEntropy],
-        (I::MonotonicReads, Ordinary) => {
-            &[C::QuorumsOverlap, C::ReadsStayVisible, C::TombstonesKept]
+    /// Returns the kind of a key. For all keys together, that is `Crdt` only until a client uses another key.
+    pub(crate) fn of(lab: &Lab, setup: &Setup, key: Option<&str>) -> Self {
+        let mut types = lab.checker.metrics.key_statuses().map(|used| used.key().data_type());
+        let is_crdt = match key {
+            Some(key) => lab.key(key).data_type().is_some(),
+            None => lab.scenario().has_data_types() && types.all(|kind| kind.is_some()),
+        };
+        match (is_crdt, setup.settings.quorum.register) {
+            (true, _) => Self::Crdt,
+            (false, true) => Self::Register,
+            (false, false) => Self::Ordinary,
         }
-        (I::MonotonicReads, Crdt) => &[C::QuorumsOverlap, C::ReadsStayVisible],
-        (I::MonotonicWrites | I::WritesFollowReads, Ordinary) => &[
-            C::NoTruncation,
-            C::WritersReportAllTheySaw,
-            C::TimestampsAreRight,
-            C::RegisterReadsAreFresh,
-        ],
-        (I::Siblings, Ordinary) => &[C::ExactSiblings, C::NoTruncation, C::WritersReportAllTheySaw],
+    }
+}
+
+/// Lists the settings that an invariant requires. The user is told of the first one that is missing.
+const fn requirements(invariant: Invariant, kind: KeyKind) -> &'static [Requirement] {
+    use Invariant as I;
+    use KeyKind::{Crdt, Ordinary, Register};
+    use Requirement as R;
+    match (invariant, kind) {
+        (I::Durable, Ordinary) => &[R::NoTimestamps, R::ExactVectors, R::Strict, R::SafeDeletes],
+        (I::Durable, Register) => &[R::NoTruncation, R::Overlap, R::RightClocks, R::SafeDeletes],
+        (I::Durable, Crdt) => &[R::Strict],
+        (I::Overlap | I::ReadYourWrites, Crdt) => &[R::Overlap],
+        (I::Overlap | I::ReadYourWrites, _) => &[R::Overlap, R::RightClocks],
+        (I::Agreement, Crdt) => &[R::Repairs],
+        (I::Agreement, _) => &[R::Repairs, R::DeletesSettle],
+        (I::MonotonicReads, Crdt) => &[R::Overlap, R::StableReads],
+        (I::MonotonicReads, _) => &[R::Overlap, R::RightClocks, R::StableReads, R::Tombstones],
         // A counter or a set has no siblings.
         (I::Siblings, Crdt) => &[],
-        (I::Linearizable, Ordinary) => {
-            &[C::Register, C::QuorumsOverlap, C::ReadsStayVisible, C::TombstonesKept]
+        (I::Siblings, _) => &[R::ExactVectors, R::Contexts],
+        (_, Crdt) => &[R::OrderedUpdates],
+        (I::Linearizable, _) => &[R::Register, R::Overlap, R::RightClocks, R::Tombstones],
+        (I::MonotonicWrites | I::WritesFollowReads, Ordinary) => {
+            &[R::NoTruncation, R::Contexts, R::RightClocks]
         }
-        (I::MonotonicWrites | I::WritesFollowReads | I::Linearizable, Crdt) => &[C::OrderedUpdates],
+        (I::MonotonicWrites | I::WritesFollowReads, Register) => {
+            &[R::NoTruncation, R::Contexts, R::RightClocks, R::Overlap]
+        }
     }
 }
 
-/// Returns the reason why an invariant is not guaranteed now for one kind of key, or `None` if it is guaranteed.
-/// `guarantee` caches the guarantee for reads between calls at one moment.
-pub(super) fn why_not_guaranteed(
-    lab: &Lab,
-    invariant: Invariant,
-    kind: KeyKind,
-    guarantee: &OnceCell<ReadGuarantee>,
-) -> Option<String> {
-    conditions(invariant, kind).iter().find_map(|condition| why_unmet(lab, *condition, guarantee))
+/// Whether an invariant holds despite a hazard. What this does not list withholds the guarantee.
+pub(crate) fn tolerates(invariant: Invariant, kind: KeyKind, hazard: Hazard) -> bool {
+    use Hazard as H;
+    use Invariant as I;
+    let is_crdt = kind == KeyKind::Crdt;
+    // Only a register reads in order to write.
+    let needs_no_read = kind != KeyKind::Register;
+    let needs_only_contexts = invariant == I::Siblings
+        || (needs_no_read && matches!(invariant, I::MonotonicWrites | I::WritesFollowReads));
+    let is_kept_on_disk = needs_only_contexts || (needs_no_read && invariant == I::Durable);
+    let needs_only_acknowledged_writes = is_kept_on_disk
+        || invariant == I::Overlap
+        || (needs_no_read && invariant == I::ReadYourWrites);
+    match hazard {
+        H::Fallbacks => needs_only_contexts,
+        _ if invariant == I::Agreement => true,
+        H::BelowW => true,
+        H::FewReplicas(_) => is_kept_on_disk,
+        H::UnstableReads(_) | H::SeenVersionLost | H::StaleRanks => needs_only_acknowledged_writes,
+        H::DisksLost(..) => needs_only_acknowledged_writes && invariant != I::Durable,
+        H::Expiry => is_crdt || is_kept_on_disk,
+        H::TombstoneDropped | H::RanksLost => is_crdt || needs_only_contexts,
+        H::PartialContexts => is_crdt || !invariant.is_per_key() || invariant == I::Linearizable,
+        H::WrongTimestamps => is_crdt || invariant == I::Siblings,
+        H::InexactVectors | H::RanksBegan => is_crdt || invariant == I::Overlap,
+        H::OtherOrder | H::RanksEnded => is_crdt,
+    }
 }
 
-/// Like [`why_not_guaranteed`], but returns only a cause, such as a setting or a lost disk. It leaves out the conditions
-/// that look at what the replicas lack, because after a violation they would merely describe the damage.
-pub(super) fn cause_against(lab: &Lab, invariant: Invariant, kind: KeyKind) -> Option<String> {
-    let mut causes = conditions(invariant, kind).iter().filter(|condition| {
-        !matches!(condition, Condition::QuorumsOverlap | Condition::RegisterReadsAreFresh)
-    });
-    causes.find_map(|condition| why_unmet(lab, *condition, &OnceCell::new()))
+/// Returns the reason why an invariant is not guaranteed, or `None` if it is.
+pub(super) fn why_not_guaranteed(
+    invariant: Invariant,
+    kind: KeyKind,
+    setup: &Setup,
+    open: &[Exception],
+) -> Option<String> {
+    let unmet = requirements(invariant, kind).iter().find_map(|required| required.why_unmet(setup));
+    let harmful = open.iter().find(|exception| !tolerates(invariant, kind, exception.hazard()));
+    unmet.or_else(|| harmful.map(Exception::describe))
 }

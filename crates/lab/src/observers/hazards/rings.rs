@@ -5,10 +5,13 @@
 //! others have gone on without it.
 
 use ringside_language::{count, text};
+use ringside_sim::Cluster;
 use ringside_store::{Member, Node, NodeId, Ring, Status};
 
 use crate::format::list;
-use crate::lab::Lab;
+
+/// The maximum number of nodes that a sentence lists by name.
+pub(crate) const MAX_LISTED: usize = 3;
 
 /// A change of the ring that some nodes have not heard of.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,7 +25,7 @@ pub struct MissedChange {
 }
 
 impl MissedChange {
-    pub(super) fn describe(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         let node = self.member;
         let change = match self.status {
             Status::Normal | Status::Leaving => text!("{node} has joined" in "after that"),
@@ -31,7 +34,7 @@ impl MissedChange {
             Status::Removed => text!("{node} was removed" in "after that"),
         };
         let number = self.uninformed.len() as u64;
-        let nodes = if self.uninformed.len() > super::MAX_LISTED {
+        let nodes = if self.uninformed.len() > MAX_LISTED {
             count!(number, "# node", "# nodes")
         } else {
             list(&self.uninformed)
@@ -45,17 +48,16 @@ impl MissedChange {
 }
 
 /// Lists the running nodes that coordinate requests. A former member does so only if a client still asks it.
-fn coordinators(lab: &Lab) -> impl Iterator<Item = &Node> {
-    let cluster = lab.cluster();
+fn coordinators(cluster: &Cluster) -> impl Iterator<Item = &Node> {
     cluster.nodes_and_people().filter_map(|view| view.node).filter(|node| {
         !node.disk().status().is_gone() || node.id().person().is_some() || node.coordinating() > 0
     })
 }
 
 /// Lists the different rings that nodes read by. The first is the ring that observers see.
-pub(super) fn rings_in_use(lab: &Lab) -> Vec<&Ring> {
-    let mut rings: Vec<&Ring> = vec![lab.cluster().ring()];
-    for node in coordinators(lab) {
+pub(super) fn rings_in_use(cluster: &Cluster) -> Vec<&Ring> {
+    let mut rings: Vec<&Ring> = vec![cluster.ring()];
+    for node in coordinators(cluster) {
         if rings.iter().all(|ring| ring.nodes() != node.ring().nodes()) {
             rings.push(node.ring());
         }
@@ -64,19 +66,29 @@ pub(super) fn rings_in_use(lab: &Lab) -> Vec<&Ring> {
 }
 
 /// Finds a change because of which one node reads from replicas that another node does not write to.
-pub(super) fn missed_change(lab: &Lab, rings: &[&Ring]) -> Option<MissedChange> {
-    let member = coordinators(lab).find_map(|writer| {
+pub(crate) fn missed_change(cluster: &Cluster) -> Option<MissedChange> {
+    let rings = rings_in_use(cluster);
+    let member = coordinators(cluster).find_map(|writer| {
         let read = rings.iter().find(|ring| !writer.writes_to(ring))?.nodes();
         let written = writer.ring().nodes();
         let mut members = read.iter().chain(written).copied();
         members.find(|member| read.contains(member) != written.contains(member))
     })?;
-    let running = lab.cluster().nodes_and_people().filter_map(|view| view.node);
+    let running = cluster.nodes_and_people().filter_map(|view| view.node);
     let entries = running.flat_map(Node::members).filter(|entry| entry.node == member);
     let &Member { status, .. } = entries.max_by_key(|entry| (entry.epoch, entry.status))?;
-    let uninformed: Vec<NodeId> = coordinators(lab)
+    let uninformed: Vec<NodeId> = coordinators(cluster)
         .filter(|node| node.ring().nodes().contains(&member) != status.is_read())
         .map(Node::id)
         .collect();
     (!uninformed.is_empty()).then_some(MissedChange { uninformed, member, status })
+}
+
+/// Whether a member is joining or leaving, or has still to fetch a range and does so.
+pub(crate) fn are_ranges_moving(cluster: &Cluster) -> bool {
+    let streams = cluster.settings().streaming.on;
+    cluster.nodes().filter(|view| !view.disk.status().is_gone()).any(|view| {
+        let fetches = streams && view.node.is_some_and(|node| node.fetching() > 0);
+        view.disk.status().is_moving() || fetches
+    })
 }

@@ -1,10 +1,9 @@
 //! Guarantees across data centres: which writes a read sees, and whether writes survive the loss of a data centre.
 
 use ringside_language::text;
+use ringside_sim::Cluster;
 use ringside_store::{Needed, NodeId, Operation, Placement};
 use serde::Serialize;
-
-use crate::lab::Lab;
 
 /// The guarantees of a cluster with data centres, derived from the answers that its reads and writes need. Later
 /// repairs add no guarantee, because nobody waits for them.
@@ -21,7 +20,7 @@ pub struct CentresGuarantee {
 
 impl CentresGuarantee {
     /// Returns the least number of replicas that a read shares with a write, wherever they are coordinated.
-    pub(super) fn shared(&self) -> i32 {
+    pub(crate) fn shared(&self) -> i32 {
         self.shared_within.min(self.shared_between)
     }
 
@@ -49,26 +48,24 @@ impl CentresGuarantee {
     }
 }
 
-/// Returns the current guarantees across data centres, or `None` if there are no data centres.
-pub fn centres_guarantee(lab: &Lab) -> Option<CentresGuarantee> {
-    lab.run.cluster.placement().map(|placement| guarantee_between_centres(lab, placement))
-}
-
 /// Returns, for each data centre, the answers that an operation needs if it is coordinated there.
 pub(super) fn needed_by_centre(
-    lab: &Lab,
+    cluster: &Cluster,
     placement: &Placement,
     operation: Operation,
 ) -> Vec<Needed> {
     // The first nodes are in the data centres of their numbers.
     let coordinators = (0..placement.replicas.len() as u16).map(NodeId);
-    coordinators.map(|node| lab.run.cluster.needed(operation, node)).collect()
+    coordinators.map(|node| cluster.needed(operation, node)).collect()
 }
 
-pub(super) fn guarantee_between_centres(lab: &Lab, placement: &Placement) -> CentresGuarantee {
+pub(crate) fn guarantee_between_centres(
+    cluster: &Cluster,
+    placement: &Placement,
+) -> CentresGuarantee {
     let replicas = &placement.replicas[..];
-    let reads = needed_by_centre(lab, placement, Operation::Get);
-    let writes = needed_by_centre(lab, placement, Operation::Put);
+    let reads = needed_by_centre(cluster, placement, Operation::Get);
+    let writes = needed_by_centre(cluster, placement, Operation::Put);
     let shared = |is_one: bool| {
         let pairs = reads.iter().enumerate().flat_map(|(at, read)| {
             let writes =

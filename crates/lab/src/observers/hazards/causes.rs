@@ -1,0 +1,209 @@
+//! The hazards, and the causes that open them.
+
+use ringside_sim::{ClientId, ClockSkew, Cluster, Entry, EntryKind, Intervention};
+use ringside_store::settings::Order;
+use ringside_store::{Event, NodeId, Operation};
+
+use super::{Hazards, Moment, Setup, missed_change};
+
+/// Something that has happened in a run, and may still do harm.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Hazard {
+    /// An acknowledged write may be on so few replicas that a read misses it.
+    FewReplicas(Cause),
+    /// A read may have returned an unacknowledged write that a later read misses.
+    UnstableReads(Cause),
+    /// A write may be on fewer than W replicas. That matters when disks are lost or keys move.
+    BelowW,
+    /// A write may be only on fallbacks.
+    Fallbacks,
+    /// This many disks were lost, and a write may have been on only that many.
+    DisksLost(u16, u16),
+    /// A deleted value may return.
+    TombstoneDropped,
+    /// A wrong clock may let a value expire at the wrong time.
+    Expiry,
+    /// Versions were written under another order.
+    OtherOrder,
+    /// Writers did not report all that they had seen.
+    PartialContexts,
+    /// A version that a client has seen may be gone.
+    SeenVersionLost,
+    /// Versions have plain or truncated vectors.
+    InexactVectors,
+    /// Timestamps from wrong clocks order versions.
+    WrongTimestamps,
+    /// Registers were switched on after writes without ranks.
+    RanksBegan,
+    /// Registers were switched off, and their ranks may hide later writes.
+    RanksEnded,
+    /// A register has ranked a write after a read that may have been stale.
+    StaleRanks,
+    /// A register may have lost its highest rank, which can return from another node.
+    RanksLost,
+}
+
+/// A reason why replicas may lack a write that the present quorums rely on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cause {
+    /// Writes have used a smaller W.
+    SmallerW,
+    /// R was lowered.
+    SmallerR,
+    /// N, the levels or the rules for reads have changed.
+    OtherQuorums,
+    /// A request has chosen its own R or W.
+    OwnQuorum,
+    /// A node has lost its disk, or was removed with it.
+    DiskLost(NodeId),
+    /// A node has joined or left.
+    Members,
+    /// Nodes have coordinated requests by different rings.
+    RingsDiffered,
+}
+
+impl Hazards {
+    /// Reads an entry of the journal. `cluster` may be ahead of it, but not after a command or while rings change.
+    pub(crate) fn on_entry(&mut self, entry: &Entry, cluster: &Cluster) {
+        self.now = Moment { at: entry.at, entry: entry.number };
+        match &entry.kind {
+            EntryKind::Invoked { request, operation, ttl, .. } => {
+                self.use_setup();
+                self.requests.insert(*request, entry.number);
+                self.on_request(*operation, ttl.is_some());
+            }
+            EntryKind::Returned { request, .. } => _ = self.requests.swap_remove(request),
+            EntryKind::Node { event, .. } => self.on_event(event, cluster),
+            EntryKind::Intervention(intervention) => self.on_intervention(intervention, cluster),
+            _ => {}
+        }
+    }
+
+    fn on_request(&mut self, operation: Operation, has_ttl: bool) {
+        if operation == Operation::Get {
+            return;
+        }
+        let w = self.used.quorum.w();
+        self.fewest_acks = Some(self.fewest_acks.unwrap_or(w).min(w));
+        let expires = has_ttl || self.used.settings.deletes.default_ttl.is_some();
+        self.has_expiry |= expires;
+        self.has_wrong_timestamps |= !self.used.wrong_clocks.is_empty();
+        if expires && !self.used.wrong_clocks.is_empty() {
+            self.open(Hazard::Expiry);
+        }
+    }
+
+    /// Notes that the request which has just begun has its own R or W.
+    pub(crate) fn on_own_quorum(&mut self, operation: Operation, size: u16) {
+        let is_read = operation == Operation::Get;
+        let usual = if is_read { self.used.quorum.r() } else { self.used.quorum.w() };
+        if size < usual || self.used.centres.is_some() {
+            self.open(Hazard::FewReplicas(Cause::OwnQuorum));
+        }
+        if !is_read {
+            self.fewest_acks = self.fewest_acks.min(Some(size));
+        }
+    }
+
+    fn on_event(&mut self, event: &Event, cluster: &Cluster) {
+        let is_for_client = event.request().is_some_and(|id| !ClientId::of(id).is_background());
+        if is_for_client || matches!(event, Event::Exchanged { .. } | Event::Streamed { .. }) {
+            self.use_setup();
+        }
+        let has_fallbacks = self.used.is_sloppy() || self.is_open(Hazard::Fallbacks);
+        let can_be_stale = || has_fallbacks || self.used.overlap() <= 0 || !self.open.is_empty();
+        match event {
+            Event::Coordinating { operation, .. } => {
+                self.on_request(*operation, false);
+                if self.are_rings_changing && missed_change(cluster).is_some() {
+                    self.open(Hazard::FewReplicas(Cause::RingsDiffered));
+                }
+            }
+            Event::Ranked { .. } if can_be_stale() => self.open(Hazard::StaleRanks),
+            Event::Truncated { .. } => self.open(Hazard::InexactVectors),
+            Event::TombstoneCollected { .. } => self.lose_versions(Hazard::TombstoneDropped),
+            Event::HintsExpired { .. } if has_fallbacks => self.lose_versions(Hazard::Fallbacks),
+            _ => {}
+        }
+    }
+
+    fn on_intervention(&mut self, intervention: &Intervention, cluster: &Cluster) {
+        use Intervention as I;
+        self.last_cause_entry = self.now.entry;
+        match *intervention {
+            I::Quorum(_) | I::Levels { .. } | I::Settings(_) | I::Load(_) => {
+                self.change_setup(Setup::new(cluster, cluster.quorum(), cluster.levels()));
+            }
+            I::Clock { node, skew } => {
+                let mut setup = self.setup().clone();
+                setup.wrong_clocks.retain(|other| *other != node);
+                setup.wrong_clocks.extend((skew != ClockSkew::default()).then_some(node));
+                self.change_setup(setup);
+                if self.has_expiry {
+                    self.open(Hazard::Expiry);
+                }
+            }
+            I::Wipe(node) | I::Remove { node, .. } => self.lose_disk(node),
+            I::Restart(node) => self.nodes_without_disk.retain(|other| *other != node),
+            I::Join(_) | I::Leave(_) => {
+                self.use_setup();
+                self.open(Hazard::UnstableReads(Cause::Members));
+            }
+            _ => {}
+        }
+    }
+
+    fn lose_disk(&mut self, node: NodeId) {
+        self.use_setup();
+        self.open(Hazard::FewReplicas(Cause::DiskLost(node)));
+        let Some(fewest_acks) = self.fewest_acks else { return };
+        if !self.nodes_without_disk.contains(&node) {
+            self.nodes_without_disk.push(node);
+            self.lost_disks = self.lost_disks.saturating_add(1);
+        }
+        self.open(Hazard::SeenVersionLost);
+        if self.lost_disks >= fewest_acks {
+            self.lose_versions(Hazard::DisksLost(self.lost_disks, fewest_acks));
+        }
+    }
+
+    /// Opens a hazard by which a version may have left the cluster for good.
+    fn lose_versions(&mut self, hazard: Hazard) {
+        self.open(Hazard::SeenVersionLost);
+        if self.used.settings.quorum.register {
+            self.open(Hazard::RanksLost);
+        }
+        self.open(hazard);
+    }
+
+    /// Lists the hazards of going on under `new`, after the setup that was used last.
+    pub(super) fn hazards_of_change(&self, new: &Setup) -> Vec<Hazard> {
+        let Some(fewest_acks) = self.fewest_acks else { return Vec::new() };
+        let old = &*self.used;
+        let either_orders_by = |order| old.orders_by(order) || new.orders_by(order);
+        let [was_ranked, is_ranked] = [old, new].map(|setup| setup.settings.quorum.register);
+        let has_other_order =
+            !old.orders_by(new.settings.versions.order) || was_ranked != is_ranked;
+        let uses_timestamps = either_orders_by(Order::LastWriteWins) || was_ranked != is_ranked;
+        // Quorums can also come to overlap because nodes leave.
+        let has_other_replicas = (old.quorum.n(), old.levels) != (new.quorum.n(), new.levels)
+            || (old.replicas != new.replicas && old.overlap() <= 0);
+        let has_larger_w = new.quorum.w() > old.quorum.w().max(fewest_acks);
+        let read_rules = |setup: &Setup| (setup.quorum, setup.has_stable_reads, setup.is_sloppy());
+        let hides_context = |setup: &Setup| setup.has_blind_writes || setup.has_read_modify_writes;
+        let hazards = [
+            (Hazard::UnstableReads(Cause::OtherQuorums), read_rules(old) != read_rules(new)),
+            (Hazard::FewReplicas(Cause::SmallerR), new.quorum.r() < old.quorum.r()),
+            (Hazard::FewReplicas(Cause::SmallerW), has_larger_w),
+            (Hazard::FewReplicas(Cause::OtherQuorums), has_other_replicas),
+            (Hazard::Fallbacks, old.is_sloppy() && !new.is_sloppy()),
+            (Hazard::PartialContexts, hides_context(old) && !hides_context(new)),
+            (Hazard::OtherOrder, has_other_order),
+            (Hazard::InexactVectors, has_other_order && either_orders_by(Order::Plain)),
+            (Hazard::WrongTimestamps, self.has_wrong_timestamps && uses_timestamps),
+            (Hazard::RanksBegan, is_ranked && !was_ranked),
+            (Hazard::RanksEnded, was_ranked && !is_ranked),
+        ];
+        hazards.into_iter().filter(|(_, opens)| *opens).map(|(hazard, _)| hazard).collect()
+    }
+}
