@@ -18,9 +18,7 @@ async function openEditor(page) {
 test('an example is typed, corrected and presented by keyboard', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.button('Runs').press('Enter');
-  const first = page.getByRole('dialog', { name: 'Runs' }).getByRole('link').first();
-  await expect(first).toHaveText('My example');
-  await first.press('Enter');
+  await page.getByRole('dialog', { name: 'Runs' }).getByRole('link', { name: 'My example' }).press('Enter');
   await area(page).press('ControlOrMeta+a');
   await page.keyboard.type(TEXT.replace('reads', 'raeds'));
   await expect(page.getByText(/line 4, at “raeds”/i)).toBeVisible();

@@ -51,7 +51,7 @@ test('all questions of a lesson are answered by keyboard alone, rightly and wron
       await expect(lesson.panel.getByRole('heading', { level: 3 })).toHaveText(question);
     });
   }
-  await pressEnterUntil(page.getByRole('heading', { name: 'Your score: 2 of 3 right.' }));
+  await pressEnterUntil(page.getByRole('heading', { name: 'Your best score: 2 of 3 right.' }));
 });
 
 test('a term explains itself, and Escape closes the menu', async ({ page }) => {

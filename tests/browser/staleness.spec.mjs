@@ -70,7 +70,8 @@ test('traffic starts at a click, and a partition shows in the live chart', async
 
 test('the SLOs are drawn, and a partition raises an alert with a runbook', async ({ page }) => {
   test.slow();
-  await openDetails(await openScenario(page, 'A partition'), 'SLOs');
+  const ringside = await openScenario(page, 'A partition');
+  await openDetails(ringside, 'SLOs');
   const values = figure(page, 'SLOs').getByRole('paragraph');
   // Nothing was measured yet, which is not the same as fine.
   await expect(values).toHaveText([/no data/, /no data/, /no data/]);

@@ -9,7 +9,7 @@ import { expect } from '@playwright/test';
 const VIEWS = {
   Messages: /Ann reads green pear/,
   Versions: /green pear/,
-  'Merkle trees': /[\da-f]{4}/,
+  'Merkle trees': /\b[\da-f]{3,4}\b/,
   Gossip: /“[A-E] is up”/,
   Twins: /reads were stale/,
   Staleness: /Stale replicas/,

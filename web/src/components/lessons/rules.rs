@@ -23,7 +23,7 @@ pub(super) fn rules(runtime: &Runtime, lesson: &Lesson, frame: &LessonFrame) -> 
     html! {
         <div class="lesson-body">
             if all > 0 && !frame.is_before_class {
-                <h3>{ text!("Your score: {right} of {all} right.", right = all - missed) }</h3>
+                <h3>{ text!("Your best score: {right} of {all} right.", right = all - missed) }</h3>
                 if missed > 0 {
                     <button type="button" onclick={runtime.send_callback(LessonMessage::RetryMissed)}>
                         { count!(missed as u64, "Try the missed question again", "Try the # missed questions again") }

@@ -126,7 +126,7 @@ fn slo_head(strips: &Strips, slo: &SloRow, open_runbook: &Callback<MouseEvent>) 
     }
 }
 
-/// Describes the chart for screen readers: the figures of the phases, the partitions and the changes.
+/// Describes the chart for screen readers: its plots, the figures of the phases, the partitions and the changes.
 fn summary(strips: &Strips) -> String {
     let time = &strips.time;
     let lines = strips.strips.iter().flat_map(|strip| &strip.lines);
@@ -144,6 +144,9 @@ fn summary(strips: &Strips) -> String {
         .marks
         .iter()
         .map(|mark| format!("{}: {}.", time.format_value(mark.at_ms), mark.label));
-    let sentences: Vec<String> = figures.chain(partitions).chain(marks).collect();
+    let names = strips.strips.iter().map(|strip| {
+        format!("{}.", strip.slo.as_ref().map_or(&strip.axis.name, |slo| &slo.statement))
+    });
+    let sentences: Vec<String> = names.chain(figures).chain(partitions).chain(marks).collect();
     text!("A chart. {facts}", facts = sentences.join(" "))
 }

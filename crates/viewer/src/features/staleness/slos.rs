@@ -41,16 +41,14 @@ fn strip(slos: &SloStatus, index: usize, seconds: &[Window], now_ms: f64) -> Opt
     let target = status.objective.target;
     let limit = indicator_value(indicator, target);
     let (statement, line_name) = match indicator {
-        Indicator::StaleReadRate => {
-            (text!("At most {limit} of reads are stale"), indicator_name(indicator))
-        }
+        Indicator::StaleReadRate => (text!("At most {limit} of reads are stale"), ""),
         Indicator::StalenessAge { quantile } => (
             text!("{share} of reads are at most {limit} out of date", share = percent(quantile)),
-            indicator_name(indicator),
+            "",
         ),
         Indicator::Convergence { quantile } => (
             text!("{share} of writes reach all replicas within {limit}", share = percent(quantile)),
-            text!("oldest write that has not converged").to_owned(),
+            text!("oldest unconverged write"),
         ),
         Indicator::LostWrites => return None,
     };
@@ -76,7 +74,7 @@ fn strip(slos: &SloStatus, index: usize, seconds: &[Window], now_ms: f64) -> Opt
     let unit = if indicator == Indicator::StaleReadRate { Unit::Share } else { Unit::Ms };
     Some(Strip {
         slo: Some(slo),
-        ..Strip::new(&line_name, unit, 2.0 * target.max(1e-4), vec![line])
+        ..Strip::new(line_name, unit, 2.0 * target.max(1e-4), vec![line])
     })
 }
 
@@ -123,7 +121,7 @@ fn describe_clearing(slos: &SloStatus, status: &TargetStatus) -> String {
     let limit = indicator_value(status.objective.indicator, rule.above);
     let window = configured_duration_ms(slos.window_ms);
     match rule.lasting {
-        Lasting::AtOnce => text!("Alert, until the figure is below its warning at {limit}"),
+        Lasting::AtOnce => text!("Alert, until it is below its warning at {limit}"),
         Lasting::Within { ms } => text!(
             "Alert, until less than {time} of the last {window} exceed {limit}",
             time = configured_duration_ms(ms / slos.compression)
