@@ -59,6 +59,16 @@ impl Lab {
         Run::open(scenario).map(Self::with_observers)
     }
 
+    /// Like [`Self::open`], for a scenario that is known to be valid. The app's first screen opens no others, so it
+    /// need not load the checks.
+    ///
+    /// # Errors
+    ///
+    /// Finds only some of the faults of an invalid scenario.
+    pub fn open_valid(scenario: Scenario) -> Result<Self, ScenarioError> {
+        Run::open_valid(scenario).map(Self::with_observers)
+    }
+
     /// Opens the run that a shared link encodes, at time zero. Also returns the virtual time at which the link was
     /// made. Advancing to that time replays all of the link's commands.
     ///
@@ -337,9 +347,8 @@ impl Lab {
     #[must_use]
     pub fn at_start(&self) -> Self {
         // The scenario was valid when this run was opened, so the fallback is never used.
-        let start =
-            self.restart_with_scenario(self.run.scenario.clone()).unwrap_or_else(|_| self.clone());
-        start.for_interest(self.interest)
+        let start = Self::open_valid(self.run.scenario.clone()).unwrap_or_else(|_| self.clone());
+        start.with_commands_of(self).for_interest(self.interest)
     }
 
     /// Returns a checkpoint: a clone from which the run can continue. The clone keeps only the latest journal entries.

@@ -80,7 +80,13 @@ impl Run {
     ///
     /// Returns an error that names the invalid field of the scenario.
     pub(crate) fn open(scenario: Scenario) -> Result<Self, ScenarioError> {
-        let config = scenario.to_config()?;
+        scenario.check()?;
+        Self::open_valid(scenario)
+    }
+
+    /// Like [`Self::open`], for a scenario that is known to be valid.
+    pub(crate) fn open_valid(scenario: Scenario) -> Result<Self, ScenarioError> {
+        let config = scenario.to_config_unchecked()?;
         // Only the workload can still be invalid at this point. Scenario files call the workload `load`.
         let cluster =
             Cluster::new(config).map_err(|error| ScenarioError::new("load", error.reason()))?;

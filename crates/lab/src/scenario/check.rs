@@ -111,6 +111,11 @@ impl Scenario {
     /// Fails in the same cases as [`Scenario::check`].
     pub fn to_config(&self) -> Result<Config, ScenarioError> {
         self.check()?;
+        self.to_config_unchecked()
+    }
+
+    /// Like [`Self::to_config`], for a scenario that is known to pass [`Self::check`].
+    pub(crate) fn to_config_unchecked(&self) -> Result<Config, ScenarioError> {
         let Cluster { nodes, partitions, request_timeout, coordinator, .. } = self.cluster;
         let equal_partitions =
             partitions.map(|partitions| Partitioning::EqualPartitions { partitions });

@@ -60,7 +60,7 @@ impl Run {
     }
 
     pub(crate) fn for_first_visit() -> Self {
-        let Ok(lab) = Lab::open(opening::scenario()) else {
+        let Ok(lab) = Lab::open_valid(opening::scenario()) else {
             unreachable!("the scenario of a first visit is valid");
         };
         Self::new(lab, Origin::Own)
