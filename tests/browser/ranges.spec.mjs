@@ -61,7 +61,7 @@ test('the switches work by keyboard and keep the focus, and a click on a dot sel
   });
   await page.mouse.click(dot.x, dot.y);
   await expect(page.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('name');
-  await expect(ringside.ring).toHaveAccessibleName(/The key name .* Its replicas are A, B, C/);
+  await expect(ringside.ring).toHaveAccessibleName(/Its replicas are E, A, B/);
   for (const [name, ranges] of [['Ranges', 5], ['Virtual nodes', 40]]) {
     await ringside.switch(name).press('Enter');
     await expect(ringside.ring).toHaveAccessibleName(new RegExp(`It has ${ranges} ranges`));

@@ -25,12 +25,14 @@ pub(super) struct LiveChartProps {
     pub(super) title: &'static str,
     pub(super) strips: Rc<Strips>,
     pub(super) theme: Theme,
+    /// A button for the row of the last SLO.
+    pub(super) remedy: Option<Html>,
 }
 
 /// The strips of the last minute, each with its name and its present value.
 #[component]
 pub(super) fn LiveChart(props: &LiveChartProps) -> Html {
-    let LiveChartProps { title, strips, theme } = props;
+    let LiveChartProps { title, strips, theme, remedy } = props;
     let canvas = use_node_ref();
     let open_runbook = use_runtime().send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Slos)));
     let visibility = use_canvas_layout(&canvas);
@@ -54,12 +56,17 @@ pub(super) fn LiveChart(props: &LiveChartProps) -> Html {
         label(strips, text!("partition"), band.from_ms, next.map(|next| next.from_ms))
     });
     let ticks = time.ticks.iter().map(|tick| label(strips, &tick.text, tick.value, None));
+    let rows = strips.strips.iter().enumerate().map(|(index, shown)| {
+        let remedy = remedy.clone().filter(|_| index + 1 == strips.strips.len());
+        let head = shown.slo.as_ref().map(|slo| slo_head(strips, slo, &open_runbook, remedy));
+        strip(shown, head)
+    });
     html! {
         <figure class="live" aria-label={*title}><div>
             <div class="live-marks" aria-hidden="true">{ for marks }</div>
             <canvas ref={canvas} role="img" aria-label={summary(strips)} />
             <div class="live-partitions" aria-hidden="true">{ for partitions }</div>
-            <div class="live-strips">{ for strips.strips.iter().map(|shown| strip(strips, shown, &open_runbook)) }</div>
+            <div class="live-strips">{ for rows }</div>
             <div class="live-ticks" aria-hidden="true">{ for ticks }</div>
         </div></figure>
     }
@@ -75,7 +82,7 @@ fn label(strips: &Strips, text: &str, from_ms: f64, to_ms: Option<f64>) -> Html 
     html! { <span style={format!("left:{left:.2}%;max-width:{width:.2}%")}>{ text }</span> }
 }
 
-fn strip(strips: &Strips, strip: &Strip, open_runbook: &Callback<MouseEvent>) -> Html {
+fn strip(strip: &Strip, head: Option<Html>) -> Html {
     let at_height = |class: &'static str, tick: &Tick| {
         html! { <span {class} style={format!("bottom:{:.1}%", strip.axis.position(tick.value) * 100.0)}>{ &tick.text }</span> }
     };
@@ -92,7 +99,7 @@ fn strip(strips: &Strips, strip: &Strip, open_runbook: &Callback<MouseEvent>) ->
     };
     html! {
         <div class={classes!("live-strip", (strip.lines.len() > 1).then_some("is-large"))}>
-            { strip.slo.as_ref().map(|slo| slo_head(strips, slo, open_runbook)) }
+            { head }
             <div class="live-figures">{ for strip.lines.iter().map(figure) }</div>
             <div class="live-plot" aria-hidden="true">
                 { for strip.axis.ticks.iter().map(|tick| at_height("live-tick", tick)) }
@@ -106,7 +113,12 @@ fn strip(strips: &Strips, strip: &Strip, open_runbook: &Callback<MouseEvent>) ->
 }
 
 /// Renders an SLO in words, and its alerts as bands above the scale.
-fn slo_head(strips: &Strips, slo: &SloRow, open_runbook: &Callback<MouseEvent>) -> Html {
+fn slo_head(
+    strips: &Strips,
+    slo: &SloRow,
+    open_runbook: &Callback<MouseEvent>,
+    remedy: Option<Html>,
+) -> Html {
     let band = |span: &TimeSpan| {
         let [from, to] =
             [span.from_ms, span.to_ms].map(|at_ms| strips.time.position(at_ms) * 100.0);
@@ -117,6 +129,7 @@ fn slo_head(strips: &Strips, slo: &SloRow, open_runbook: &Callback<MouseEvent>) 
         <>
             <div class="live-head">
                 <b data-term={Term::Slo.english_name()}>{ &slo.statement }</b>
+                { remedy }
                 if let Some(clearing) = &slo.clearing {
                     <button type="button" class="link" title={text!("Runbook")} onclick={open_runbook}>{ clearing }</button>
                 }

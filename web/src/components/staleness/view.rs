@@ -23,23 +23,19 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
     };
     let details =
         if shown == StalenessChart::Slos { SidePanel::Slos } else { SidePanel::Measurements };
+    let can_tune =
+        shown == StalenessChart::Slos && !model.is_lesson_shown() && model.embedding.is_none();
+    let remedy = can_tune.then(|| anti_entropy_button(runtime));
     let chart = html! {
         if shown == StalenessChart::AfterWrite {
             { curve(model) }
         } else if let ViewFrame::Strips(strips) = &model.snapshot.view_frame {
             <div class="live-room">
-                <LiveChart title={shown.title()} strips={strips.clone()} theme={model.layout.theme} />
+                <LiveChart title={shown.title()} strips={strips.clone()} theme={model.layout.theme} {remedy} />
             </div>
         }
     };
-    let tools = html! {
-        <>
-            { buttons(runtime, StalenessChart::ALL.map(choice).into()) }
-            if shown == StalenessChart::Slos && !model.is_lesson_shown() && model.embedding.is_none() {
-                { anti_entropy_button(runtime) }
-            }
-        </>
-    };
+    let tools = buttons(runtime, StalenessChart::ALL.map(choice).into());
     view_frame(runtime, model, tools, Some(details), chart)
 }
 
@@ -70,7 +66,7 @@ fn anti_entropy_button(runtime: &Runtime) -> Html {
         }
         runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Mechanisms)));
     };
-    html! { <button type="button" class="live-tune" {onclick}>{ text!("Tune anti-entropy") }</button> }
+    html! { <button type="button" class="link live-tune" {onclick}>{ text!("Tune anti-entropy") }</button> }
 }
 
 /// Renders the figures of all phases, the latest first.

@@ -26,6 +26,10 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
     let (old, reads) = snapshot
         .traffic_phase
         .map_or(snapshot.stale_and_total_reads, |phase| (phase.stale, phase.reads));
+    // The course explains SLOs only in its last lesson, which has traffic.
+    let knows_slos = model.guide.lesson().is_none()
+        || snapshot.traffic_phase.is_some()
+        || !position.alert_columns.is_empty();
     let quorum = snapshot.frame.quorum;
     let scope = match snapshot.traffic_phase {
         Some(phase) => text!("stale since {time}", time = format::seconds(phase.from)),
@@ -63,7 +67,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
                     <b>{ counted }</b>{ " " }
                     <small>{ scope }</small>
                 }
-                { legend(position, snapshot.is_alert_firing) }
+                { legend(position, snapshot.is_alert_firing && knows_slos) }
             </p>
             <p class="line-clock">
                 { format::seconds(snapshot.frame.now) }
