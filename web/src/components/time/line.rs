@@ -26,10 +26,6 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
     let (old, reads) = snapshot
         .traffic_phase
         .map_or(snapshot.stale_and_total_reads, |phase| (phase.stale, phase.reads));
-    // The course explains SLOs only in its last lesson, which has traffic.
-    let knows_slos = model.guide.lesson().is_none()
-        || snapshot.traffic_phase.is_some()
-        || !position.alert_columns.is_empty();
     let quorum = snapshot.frame.quorum;
     let scope = match snapshot.traffic_phase {
         Some(phase) => text!("stale since {time}", time = format::seconds(phase.from)),
@@ -67,7 +63,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
                     <b>{ counted }</b>{ " " }
                     <small>{ scope }</small>
                 }
-                { legend(position, snapshot.is_alert_firing && knows_slos) }
+                { legend(model) }
             </p>
             <p class="line-clock">
                 { format::seconds(snapshot.frame.now) }
@@ -91,11 +87,17 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
 }
 
 /// Says what the red signs on the timeline stand for, if it has any.
-fn legend(position: &TimelinePosition, is_alert_firing: bool) -> Html {
+fn legend(model: &ViewModel) -> Html {
+    let snapshot = &model.snapshot;
+    let position = &snapshot.position;
+    // The course explains SLOs only in its last lesson, which has traffic.
+    let knows_slos = model.guide.lesson().is_none()
+        || snapshot.traffic_phase.is_some()
+        || !position.alert_columns.is_empty();
     let failed: u64 = position.columns.iter().map(|column| column.failed).sum();
     let failed =
         (failed > 0).then(|| text!("\u{d7} {number} failed", number = format::thousands(failed)));
-    let alert = if is_alert_firing {
+    let alert = if snapshot.is_alert_firing && knows_slos {
         Some(text!("! SLO alert"))
     } else {
         (!position.alert_columns.is_empty()).then(|| text!("! no alert now"))
