@@ -312,6 +312,11 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
 }
 
 impl<S: StoreModel> SessionState<S> {
+    fn found_gone(&self, write: S::Write) -> Option<SeenValue> {
+        let seen = self.seen_versions.iter().find(|seen| seen.write == write)?;
+        matches!(seen.value, SeenValue::Gone(_)).then_some(seen.value)
+    }
+
     /// Records the answer to a read. `state_at_start` is the session's state when the read began. If `went_back` is
     /// true, the answer is older than what the client had read, so no version is marked as superseded.
     pub(super) fn record_answer(
@@ -340,8 +345,14 @@ impl<S: StoreModel> SessionState<S> {
             }
         };
         let returned: SmallVec<[SeenVersion<S::Write>; 1]> = if has_value {
+            // A value stays gone if an overlapping read has found it gone, because this read may be the earlier one.
+            let seen_value_of = |write| {
+                self.found_gone(write)
+                    .filter(|_| state_at_start.found_gone(write).is_none())
+                    .unwrap_or(SeenValue::Present)
+            };
             S::values(answer.versions)
-                .map(|write| seen_version_of(write, SeenValue::Present))
+                .map(|write| seen_version_of(write, seen_value_of(write)))
                 .collect()
         } else {
             let seen_value_of = |write| {
