@@ -4,7 +4,7 @@ use ringside_sim::{ClientId, ClockSkew, Cluster, Entry, EntryKind, Intervention}
 use ringside_store::settings::Order;
 use ringside_store::{Event, NodeId, Operation};
 
-use super::{Hazards, Moment, Setup, missed_change};
+use super::{Hazards, Moment, Setup, rings::may_miss_change};
 
 /// Something that has happened in a run, and may still do harm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,7 +58,7 @@ pub enum Cause {
     DiskLost(NodeId),
     /// A node has joined or left.
     Members,
-    /// Nodes have coordinated requests by different rings.
+    /// A change of members has not waited for a node.
     RingsDiffered,
 }
 
@@ -73,7 +73,7 @@ impl Hazards {
                 self.on_request(*operation, ttl.is_some());
             }
             EntryKind::Returned { request, .. } => _ = self.requests.swap_remove(request),
-            EntryKind::Node { event, .. } => self.on_event(event, cluster),
+            EntryKind::Node { node, event } => self.on_event(*node, event, cluster),
             EntryKind::Intervention(intervention) => self.on_intervention(intervention, cluster),
             _ => {}
         }
@@ -105,7 +105,7 @@ impl Hazards {
         }
     }
 
-    fn on_event(&mut self, event: &Event, cluster: &Cluster) {
+    fn on_event(&mut self, node: NodeId, event: &Event, cluster: &Cluster) {
         let is_for_client = event.request().is_some_and(|id| !ClientId::of(id).is_background());
         if is_for_client || matches!(event, Event::Exchanged { .. } | Event::Streamed { .. }) {
             self.use_setup();
@@ -115,7 +115,7 @@ impl Hazards {
         match event {
             Event::Coordinating { operation, .. } => {
                 self.on_request(*operation, false);
-                if self.are_rings_changing && missed_change(cluster).is_some() {
+                if self.are_rings_changing && may_miss_change(cluster, node) {
                     self.open(Hazard::FewReplicas(Cause::RingsDiffered));
                 }
             }
@@ -198,6 +198,7 @@ impl Hazards {
             (Hazard::FewReplicas(Cause::OtherQuorums), has_other_replicas),
             (Hazard::Fallbacks, old.is_sloppy() && !new.is_sloppy()),
             (Hazard::PartialContexts, hides_context(old) && !hides_context(new)),
+            (Hazard::SeenVersionLost, has_other_order && new.orders_by(Order::LastWriteWins)),
             (Hazard::OtherOrder, has_other_order),
             (Hazard::InexactVectors, has_other_order && either_orders_by(Order::Plain)),
             (Hazard::WrongTimestamps, self.has_wrong_timestamps && uses_timestamps),

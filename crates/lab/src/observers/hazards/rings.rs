@@ -84,6 +84,13 @@ pub(crate) fn missed_change(cluster: &Cluster) -> Option<MissedChange> {
     (!uninformed.is_empty()).then_some(MissedChange { uninformed, member, status })
 }
 
+/// Whether a change of members has gone on, or may go on, without a coordinator. It waits for no suspected node.
+pub(super) fn may_miss_change(cluster: &Cluster, coordinator: NodeId) -> bool {
+    let suspects = |node: &Node| coordinator.person().is_none() && !node.believes_up(coordinator);
+    let is_changing = cluster.nodes().any(|view| view.disk.status().is_moving());
+    (is_changing && coordinators(cluster).any(suspects)) || missed_change(cluster).is_some()
+}
+
 /// Whether a member is joining or leaving, or has still to fetch a range and does so.
 pub(crate) fn are_ranges_moving(cluster: &Cluster) -> bool {
     let streams = cluster.settings().streaming.on;

@@ -121,7 +121,7 @@ fn describe_hazard(hazard: Hazard) -> String {
             text!("Earlier writes did not say all that their writers had seen.")
         }
         Hazard::SeenVersionLost => text!(
-            "A version that a client has seen may be gone with a disk, a hint or a tombstone."
+            "A version that a client has seen may be gone with a disk, a hint, a tombstone or a change of order."
         ),
         Hazard::InexactVectors => {
             text!("Plain or truncated vectors have lost what writers had seen.")
@@ -148,7 +148,7 @@ fn describe_cause(cause: Cause) -> String {
         Cause::OwnQuorum => text!("A request has chosen its own R or W"),
         Cause::DiskLost(node) => &text!("The disk of {node} was lost"),
         Cause::Members => text!("The members have changed"),
-        Cause::RingsDiffered => text!("Nodes have used different rings"),
+        Cause::RingsDiffered => text!("A node may have missed a change of the ring"),
     };
     words.to_owned()
 }

@@ -40,17 +40,11 @@ fn agreement(lab: &Lab, selected: Option<&str>) -> Finding {
         // All replicas may agree and still lack a write that only a fallback holds.
         !status.is_full() || status.debtors().next().is_some()
     });
-    let mut names = differing.map(|status| status.key().name());
-    let Some(first) = names.next() else {
-        return false_value(lab).map_or(Finding::Holds, Finding::Broken);
-    };
-    let mut keys = 1;
-    let mut key = first;
-    for name in names {
-        keys += 1;
-        key = if Some(name) == selected { name } else { key };
+    let names: Vec<&str> = differing.map(|status| status.key().name()).collect();
+    match selected.filter(|key| names.contains(key)).or(names.first().copied()) {
+        Some(key) => Finding::Differs { key_count: names.len() as u64, key: key.to_owned() },
+        None => false_value(lab).map_or(Finding::Holds, Finding::Broken),
     }
-    Finding::Differs { key_count: keys, key: key.to_owned() }
 }
 
 /// Returns the evidence that the replicas of a counter or a set agree on a state which its updates do not explain. After

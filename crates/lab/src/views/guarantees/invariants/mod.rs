@@ -273,10 +273,8 @@ pub fn invariants(lab: &Lab, verdict: Option<&Verdict>) -> Vec<InvariantStatus> 
     invariants_from_verdicts(lab, verdict.map_or(&[], std::slice::from_ref))
 }
 
-/// Like [`invariants`], but checks the operations of every key. An invariant is broken if any key has broken
-/// it, and guaranteed only if it is guaranteed for every key.
-///
-/// The cost grows with the total number of operations.
+/// Like [`invariants`], but checks all operations of every key, which takes longer. An invariant is broken if any key
+/// has broken it, and guaranteed only if it is guaranteed for every key.
 pub fn invariants_of_all_keys(lab: &Lab) -> Vec<InvariantStatus> {
     invariants_from_verdicts(lab, &lab.verdicts())
 }
