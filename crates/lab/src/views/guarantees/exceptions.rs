@@ -132,7 +132,7 @@ fn describe_hazard(hazard: Hazard) -> String {
         Hazard::RanksBegan | Hazard::RanksEnded => {
             text!("Registers were switched on or off, and earlier versions follow another order.")
         }
-        Hazard::StaleRanks => text!("A register has ranked a write while reads could be stale."),
+        Hazard::StaleRanks => text!("A register has ranked a write without this guarantee."),
         Hazard::RanksLost => text!(
             "After the loss of a disk or a tombstone, a register may rank a new write below an older one."
         ),
