@@ -278,10 +278,7 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     fn has_only_outdated_values(&self, state: &SessionState<S>) -> bool {
         let is_outdated = |write| {
             let mut same_write = state.seen_versions.iter().filter(|seen| seen.write == write);
-            same_write.any(|seen| {
-                seen.is_superseded
-                    || matches!(seen.value, SeenValue::Gone(at) if self.known_at < at)
-            })
+            same_write.any(|seen| seen.is_superseded) || state.has_found_gone(write, self.known_at)
         };
         S::has_value(self.versions) && S::writes(self.versions).all(is_outdated)
     }
@@ -312,9 +309,10 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
 }
 
 impl<S: StoreModel> SessionState<S> {
-    fn found_gone(&self, write: S::Write) -> Option<SeenValue> {
-        let seen = self.seen_versions.iter().find(|seen| seen.write == write)?;
-        matches!(seen.value, SeenValue::Gone(_)).then_some(seen.value)
+    /// Whether a read that began after `known_at` has found the value of a write gone.
+    fn has_found_gone(&self, write: S::Write, known_at: u64) -> bool {
+        let mut same_write = self.seen_versions.iter().filter(|seen| seen.write == write);
+        same_write.any(|seen| matches!(seen.value, SeenValue::Gone(at) if known_at < at))
     }
 
     /// Records the answer to a read. `state_at_start` is the session's state when the read began. If `went_back` is
@@ -345,15 +343,12 @@ impl<S: StoreModel> SessionState<S> {
             }
         };
         let returned: SmallVec<[SeenVersion<S::Write>; 1]> = if has_value {
-            // A value stays gone if an overlapping read has found it gone, because this read may be the earlier one.
-            let seen_value_of = |write| {
-                self.found_gone(write)
-                    .filter(|_| state_at_start.found_gone(write).is_none())
-                    .unwrap_or(SeenValue::Present)
+            // A value stays outdated if an overlapping read has found it gone.
+            let present = |write| SeenVersion {
+                is_superseded: !went_back && self.has_found_gone(write, answer.known_at),
+                ..seen_version_of(write, SeenValue::Present)
             };
-            S::values(answer.versions)
-                .map(|write| seen_version_of(write, seen_value_of(write)))
-                .collect()
+            S::values(answer.versions).map(present).collect()
         } else {
             let seen_value_of = |write| {
                 self.seen_versions
