@@ -191,3 +191,19 @@ fn the_ring_marks_a_read_that_goes_back_and_the_one_replica_that_has_the_write()
         tab.model().snapshot.ring.holders.iter().map(|holder| holder.has_write).collect();
     assert_eq!(written, [true, false, false]);
 }
+
+#[test]
+fn a_restarted_node_gets_its_hint_in_practice_and_in_the_demo() {
+    for address in ["handoff.free", "handoff.demo"] {
+        let mut tab = open(address);
+        let do_replicas_agree =
+            |tab: &Tab| tab.model().snapshot.frame.key.as_ref().is_some_and(|key| key.agreed);
+        tab.send(Command::Crash(B));
+        tab.click_write();
+        tab.wait_ms(20_000);
+        assert!(!do_replicas_agree(&tab), "{address}");
+        tab.send(Command::Restart(B));
+        tab.wait_ms(20_000);
+        assert!(do_replicas_agree(&tab), "{address}: {} {:?}", tab.caption(), tab.now());
+    }
+}

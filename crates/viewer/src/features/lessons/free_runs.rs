@@ -30,12 +30,32 @@ pub(super) fn begin_practice(session: &mut Session, lesson: &Lesson) {
     session.close_story();
     session.selection.stop_following();
     session.selection.operation = None;
-    release_hints(session);
 }
 
-/// Lets hints go their usual way. A typed example keeps them back until one of its lines delivers them.
-fn release_hints(session: &mut Session) {
-    if session.run.scenario.events.iter().any(|event| event.command == Command::HoldHints) {
+/// Delivers the hints when the user has ended a fault. A typed example keeps them back until it is told to.
+pub(super) fn deliver_hints_after_recovery(session: &mut Session) {
+    let lab = session.lab();
+    let mut since_delivery = lab
+        .commands()
+        .iter()
+        .rev()
+        .map(|(_, command)| command)
+        .take_while(|command| **command != Command::DeliverHints);
+    let has_recovered = since_delivery
+        .any(|command| matches!(command, Command::Restart(_) | Command::Resume(_) | Command::Heal));
+    // A node sends no hint to a replica that it still suspects.
+    let is_up = |node| lab.cluster().node(node).is_some_and(|view| view.up);
+    let holders = || lab.cluster().nodes_and_people().filter_map(|view| view.node);
+    let is_noticed = !holders().any(|holder| {
+        holder
+            .disk()
+            .hints()
+            .targets()
+            .any(|(target, _)| is_up(target) && !holder.believes_up(target))
+    });
+    let is_live = !session.run.timeline.is_in_the_past()
+        && !matches!(session.playback, Playback::Replaying(_));
+    if has_recovered && is_noticed && is_live && lab.cluster().holds_hints() {
         _ = session.execute(Command::DeliverHints);
     }
 }
@@ -71,6 +91,7 @@ impl Lessons {
         lesson: &Lesson,
         position: LessonPosition,
     ) {
+        deliver_hints_after_recovery(session);
         let run = lesson.demo_run();
         if self.quiz.is_none() {
             if matches!(session.playback, Playback::Replaying(..))
@@ -90,8 +111,8 @@ impl Lessons {
         }
         // The rest of the demo would run into the teacher's own action. Her next step returns to the demo's run.
         let has_acted = session.guide.story().is_some_and(|story| !story.has_original_run());
-        if has_acted && cancel_planned_events(session) > 0 {
-            release_hints(session);
+        if has_acted {
+            cancel_planned_events(session);
         }
         if let Some(quiz) = &mut self.quiz {
             quiz.follow_story(session, &run, &lesson.text);

@@ -443,7 +443,7 @@ impl Feature for Lessons {
                 self.follow_run(session, &lesson, *index);
             }
             (Section::Demo, _) => self.follow_demo(session, &lesson, position),
-            (Section::Practice, _) => {}
+            (Section::Practice, _) => free_runs::deliver_hints_after_recovery(session),
             (Section::Rules, _) if session.guide.story().is_some() => {}
             (Section::Rules, _) => session
                 .guide

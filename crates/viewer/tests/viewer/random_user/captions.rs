@@ -256,6 +256,9 @@ impl Claims<'_> {
         } else if text == "Anti-entropy: a setting has changed." {
             // Only "Add 200 keys" changes such a setting.
             frame.settings.anti_entropy.depth == 5
+        } else if text == "Hinted handoff: a setting has changed." {
+            // Only the lesson about SLOs changes such a setting.
+            frame.settings.hints.keys_per_second == 100
         } else if text.starts_with("Clients ask ") {
             text.contains("always the same")
                 == (frame.coordinator_choice == ringside_lab::CoordinatorChoice::Fixed)
