@@ -394,10 +394,11 @@ impl Lab {
     }
 
     fn review_hazards(&mut self, is_at_command: bool) {
-        if let Some((operation, size)) = self.run.own_quorum.take() {
-            self.hazards.on_own_quorum(operation, size);
-        }
+        let own_quorum = self.run.own_quorum.take();
         if self.interest.has_details() {
+            if let Some((operation, size)) = own_quorum {
+                self.hazards.on_own_quorum(operation, size);
+            }
             self.hazards.review(&self.run.cluster, &self.checker.metrics, is_at_command);
         }
     }

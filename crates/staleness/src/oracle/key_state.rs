@@ -165,7 +165,7 @@ impl<S: StoreModel> KeyState<S> {
                 self.dropped_tombstones = old_versions;
             }
         }
-        self.has_outlived_tombstone |= self.holds_deleted_value();
+        self.has_outlived_tombstone = self.has_outlived_tombstone || self.holds_deleted_value();
         let replicas = &self.holders[..self.n];
         self.lost_delete
             .take_if(|delete| replicas.iter().all(|replica| S::has(&replica.versions, *delete)));
@@ -205,7 +205,7 @@ impl<S: StoreModel> KeyState<S> {
         self.hints.retain(|(hint_holder, _)| *hint_holder != node);
         if !is_empty::<S>(versions) {
             self.hints.push((node, versions.clone()));
-            self.has_outlived_tombstone |= self.holds_deleted_value();
+            self.has_outlived_tombstone = self.has_outlived_tombstone || self.holds_deleted_value();
         }
         if self.remove_overwritten(at, ledger) {
             self.reexamine_all(at, ledger);
