@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use ringside_lab::settings::{Holder, ReadRepair};
-use ringside_lab::{Command, Instant, Quorum, Scenario, Settings};
+use ringside_lab::{Command, Instant, NodeId, Quorum, Scenario, Settings};
 use ringside_teaching::lesson::{Challenge, LESSONS, Lesson, built_in, grade};
 
 /// Whether these settings should win a challenge.
@@ -152,4 +152,19 @@ fn exactly_the_settings_of_the_rule_win() {
         found.extend(surprises(name, &Arc::new(lesson)));
     }
     assert!(found.is_empty(), "{found:#?}");
+}
+
+#[test]
+fn only_a_read_after_the_move_shows_that_a_key_is_still_there() {
+    let lesson = Arc::new(built_in("keys").expect("a lesson").expect("it is valid"));
+    let solution = &lesson.challenge.as_ref().expect("a challenge").solution;
+    let [join, read] = [&solution[0].command, &solution[1].command];
+    let passes = |first: &Command, second: &Command| {
+        let commands = [(2_000_000, first), (10_000_000, second)]
+            .map(|(at_us, command)| (Instant::from_us(at_us), command.clone()));
+        grade(&lesson, &lesson.attempt_link(&commands).expect("a link")).expect("a grade").passed()
+    };
+    for change in [join, &Command::Leave("B".parse::<NodeId>().expect("a node"))] {
+        assert!(passes(change, read) && !passes(read, change), "{change:?}");
+    }
 }

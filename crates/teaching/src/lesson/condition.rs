@@ -80,9 +80,12 @@ pub enum Condition {
 }
 
 /// The values that a read is expected to return.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ExpectedRead {
+    /// An event of the journal. Reads that end before it has first happened do not count.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<Trigger>,
     /// The key of the read, or `None` for any key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
@@ -214,6 +217,13 @@ impl Condition {
             Self::Happens(trigger) => trigger.describe(),
             Self::Never(trigger) => {
                 text!("it never happens that {moment}", moment = trigger.describe())
+            }
+            Self::Returns(expected @ ExpectedRead { after: Some(trigger), .. }) => {
+                text!(
+                    "{moment}, and then {read}",
+                    moment = trigger.describe(),
+                    read = expected.describe()
+                )
             }
             Self::Returns(expected) => expected.describe(),
             Self::NodeHolds(ExpectedValues { key, node, values }) => {

@@ -138,7 +138,12 @@ impl Figure {
 
     /// Formats a value of the figure with its unit.
     pub fn format(self, value: Option<f64>) -> String {
-        value.map_or_else(|| text!("unknown").to_owned(), |value| rounded(value, 3) + self.unit())
+        match (self, value.map(|value| rounded(value, 3))) {
+            (_, None) => text!("unknown").to_owned(),
+            (Self::SmallestN, Some(n)) => format!("N = {n}"),
+            (Self::SmallestW, Some(w)) => format!("W = {w}"),
+            (_, Some(value)) => value + self.unit(),
+        }
     }
 
     /// Returns the unit to append to a value, with a leading space, or an empty string if there is no unit.

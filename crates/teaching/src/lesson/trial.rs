@@ -67,6 +67,8 @@ struct Leaf {
     request: Option<RequestId>,
     /// The values of the latest matching read, for a `Condition::Returns`.
     last_read_values: Option<Vec<String>>,
+    /// Whether reads count by now, for a `Condition::Returns`.
+    counts_reads: bool,
 }
 
 impl Trial {
@@ -100,6 +102,7 @@ impl Trial {
             evidence_at: None,
             request: None,
             last_read_values: None,
+            counts_reads: false,
         };
         let leaves = leaf_conditions.iter().map(new_leaf).collect();
         let next_sample_at = uses_figures.then_some(from + SAMPLE_INTERVAL);
@@ -398,9 +401,11 @@ impl Leaf {
             self.evidence_at = Some(entry.at);
             self.request = request.filter(|_| matches!(entry.kind, EntryKind::Returned { .. }));
         }
-        // `expected_read.through` is the node that must coordinate the read, or `None` for any node.
-        if let (Condition::Returns(expected_read), EntryKind::Returned { outcome, .. }) =
-            (&self.condition, &entry.kind)
+        let Condition::Returns(expected_read) = &self.condition else { return };
+        self.counts_reads |=
+            expected_read.after.as_ref().is_none_or(|after| after.matches_entry(entry, operation));
+        if self.counts_reads
+            && let EntryKind::Returned { outcome, .. } = &entry.kind
             && let (Some(request), Some(operation)) = (request, operation)
             && operation.is_get_of(request, expected_read.key.as_deref(), expected_read.through)
             && let Outcome::Answered(Response::Found { siblings, .. }) = outcome
