@@ -46,7 +46,11 @@ impl Session {
             return offers;
         }
         if self.layout.view == ViewKind::Staleness && !has_reads(self.lab().workload()) {
-            return vec![Offer::StartTraffic];
+            return vec![if self.lab().workload().on {
+                Offer::StartReads
+            } else {
+                Offer::StartTraffic
+            }];
         }
         // A rewound run gets no other offers.
         if self.run.timeline.is_in_the_past() {
@@ -191,7 +195,7 @@ impl Session {
             Offer::Restart(node) => _ = self.execute_user_command(Command::Restart(node)),
             Offer::SwitchOn(mechanism) => self.switch_mechanism(mechanism, true),
             Offer::AddNode => self.add_node(),
-            Offer::StartTraffic => self.switch_traffic(true),
+            Offer::StartTraffic | Offer::StartReads => self.switch_traffic(true),
             Offer::ShowTrees => self.show_merkle_trees(),
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
             Offer::SkipAhead => self.skip_ahead(),

@@ -50,6 +50,8 @@ pub enum Offer {
     CompareTrees,
     /// Switches a workload on.
     StartTraffic,
+    /// Replaces a workload that only writes with one that reads too.
+    StartReads,
     /// Runs until the nodes suspect those that they can't reach.
     SkipToSuspicion,
     /// Runs until the request and its repairs are over.
@@ -92,6 +94,7 @@ impl Offer {
             Self::ShowTrees => text!("Show the Merkle trees"),
             Self::CompareTrees => text!("Compare the trees"),
             Self::StartTraffic => text!("Start traffic"),
+            Self::StartReads => text!("Start traffic with reads"),
             Self::SkipToSuspicion => text!("Skip until they suspect it"),
             Self::SkipAhead => text!("Skip ahead"),
             Self::EndTour => text!("End the tour"),

@@ -88,7 +88,7 @@ fn merge_and_repair(tab: &mut Tab) {
     click(tab, Command::Restart(C), "C is back");
     tab.look(ViewKind::Merkle);
     compare_trees(tab);
-    click(tab, Offer::AddKeysAndLoseWrite, "C missed the write. The trees now have 32 leaves.");
+    click(tab, Offer::AddKeysAndLoseWrite, "C missed the write. The trees now have 32 leaves:");
     compare_trees(tab);
 }
 

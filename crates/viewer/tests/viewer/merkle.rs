@@ -61,7 +61,10 @@ fn with_lost_write() -> Tab {
     tab.look(ViewKind::Merkle);
     tab.wait_until(|model| !model.playing);
     lose(&mut tab, Offer::AddKeysAndLoseWrite);
-    assert_says(tab.caption(), "The trees now have 32 leaves.");
+    assert_says(
+        tab.caption(),
+        "The trees now have 32 leaves: more hashes to keep, fewer keys to send.",
+    );
     tab.take(Offer::CompareTrees);
     tab
 }
@@ -297,7 +300,7 @@ fn after_a_wipe_the_moral_is_that_few_keys_should_differ() {
     assert_says(tab.caption(), "Trees pay off only if few keys differ.");
 }
 
-/// Builds both trees anew from the disks, and compares every hash of the frame and of the picture with them.
+/// Builds both trees again from the disks, and compares every hash of the frame and of the picture with them.
 fn assert_hashes_are_those_of_the_disks(tab: &Tab) {
     let lab = tab.viewer.lab();
     let settings = lab.cluster().settings();

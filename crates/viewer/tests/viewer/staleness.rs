@@ -13,7 +13,7 @@ use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Mechanism, Message, ViewFrame};
 
-use crate::harness::{C, Tab, assert_says, at_ms};
+use crate::harness::{Browser, C, Tab, assert_says, at_ms};
 use crate::random_user::every_view_caption_agrees_with_its_picture;
 
 /// The lines of "Over time" and of "SLOs", from the top.
@@ -368,4 +368,12 @@ fn traffic_leaves_the_coordinators_of_people_as_they_were() {
         (coordinators, tab.cluster().coordinator_choice)
     });
     assert_eq!(without, with);
+}
+
+#[test]
+fn traffic_that_only_writes_gets_an_offer_of_reads() {
+    let mut tab = Browser::default().open("?scenario=placed-tokens");
+    tab.look(ViewKind::Staleness);
+    take(&mut tab, Offer::StartReads);
+    tab.wait_until(|model| model.snapshot.stale_and_total_reads.1 > 100);
 }

@@ -55,8 +55,10 @@ pub(super) fn lose_write(session: &mut Session, pair: [NodeId; 2], adds_keys: bo
         _ => return,
     }
     if deepens {
-        session
-            .add_side_effect(text!("The trees now have {number} leaves.", number = 1_u32 << DEPTH));
+        session.add_side_effect(text!(
+            "The trees now have {number} leaves: more hashes to keep, fewer keys to send.",
+            number = 1_u32 << DEPTH
+        ));
     }
     session.report_switches(&before, None);
     session.select_own_operation();
