@@ -237,11 +237,17 @@ fn named_hue(word: &str) -> Option<Hue> {
     named.chain(SYNONYMS).find(|(name, _)| *name == word).map(|(_, hue)| hue)
 }
 
-/// Returns the value that the request form proposes after `value`.
+/// What the shop of the lessons sells.
+const GOODS: [&str; 7] = ["book", "pen", "milk", "eggs", "tea", "bread", "jam"];
+
+/// Returns the value that the request form proposes after `value`: the next number, article of the shop, or colour.
 pub fn proposed_after(value: &str) -> String {
-    let next =
-        PROPOSED_VALUES.iter().position(|other| *other == value).map_or(0, |index| index + 1);
-    PROPOSED_VALUES[next % PROPOSED_VALUES.len()].to_owned()
+    if let Ok(number) = value.parse::<u64>() {
+        return number.wrapping_add(1).to_string();
+    }
+    let values = if GOODS.contains(&value) { &GOODS } else { &PROPOSED_VALUES };
+    let next = values.iter().position(|other| *other == value).map_or(0, |index| index + 1);
+    values[next % values.len()].to_owned()
 }
 
 /// Returns `proposal`, or else the first value after it that is not used. If all colours are, it returns one with a number.
@@ -293,7 +299,7 @@ mod tests {
             unused_proposal(first_proposed(), &|value| PROPOSED_VALUES.contains(&value)),
             "blue 2"
         );
-        assert_eq!(proposed_after("milk"), first_proposed());
+        assert_eq!(["milk", "12", "Austen"].map(proposed_after), ["eggs", "13", "blue"]);
     }
 
     #[test]

@@ -151,7 +151,12 @@ impl Session {
             self.select_first_key();
         }
         let last_written_value = self.last_user_operation().and_then(|operation| operation.value);
-        self.form.value.reset(last_written_value.as_deref());
+        self.propose_value_after(last_written_value.as_deref());
+    }
+
+    /// Lets the form propose the value that follows a written one. A typed value stays.
+    pub(crate) fn propose_value_after(&mut self, written: Option<&str>) {
+        self.form.value.reset(written);
     }
 
     /// Resets the request form and the selection to their initial state for this scenario.

@@ -163,6 +163,7 @@ fn a_remote_plays_each_demo_and_the_teacher_can_act_in_between() {
         tab.send(LessonMessage::OpenDemo(demo.lesson.to_owned()));
         tab.send(Command::Crash(B));
         assert!(!tab.is_up(B) && !tab.model().is_lesson_shown());
+        assert_eq!(lesson(&tab).awaited_action.as_deref(), Some("Go on without my changes"));
         for (index, expected) in run.steps.iter().enumerate().skip(1) {
             tab.send(Shortcut::RemoteKey { forward: true });
             tab.wait_until(|model| !model.playing && model.seeking.is_none());
@@ -205,5 +206,24 @@ fn a_restarted_node_gets_its_hint_in_practice_and_in_the_demo() {
         tab.send(Command::Restart(B));
         tab.wait_ms(20_000);
         assert!(do_replicas_agree(&tab), "{address}: {} {:?}", tab.caption(), tab.now());
+    }
+}
+
+#[test]
+fn practice_and_demos_propose_the_values_of_the_shop() {
+    for (address, value) in [("stale.free", "13"), ("stale.demo", "13"), ("durability.free", "pen")]
+    {
+        let mut tab = open(address);
+        tab.click_write();
+        assert_eq!(tab.operation().value.as_deref(), Some(value), "{address}");
+    }
+}
+
+#[test]
+fn a_lesson_and_its_challenge_have_the_tiles_that_the_course_has_introduced() {
+    for (name, count) in [("keys", 0), ("quorums", 2), ("carts", 3), ("merkle", 4), ("slo", 5)] {
+        for address in [name.to_owned(), format!("{name}~challenge")] {
+            assert_eq!(open(&address).model().snapshot.tiles.len(), count, "{address}");
+        }
     }
 }

@@ -47,7 +47,7 @@ fn go_to_challenge(tab: &mut Tab) -> usize {
     questions
 }
 
-fn challenge(name: &str) -> Tab {
+pub(crate) fn challenge(name: &str) -> Tab {
     let mut tab = Tab::first_visit();
     tab.send(LessonMessage::OpenChallenge(name.to_owned()));
     tab

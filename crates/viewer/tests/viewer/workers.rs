@@ -13,7 +13,7 @@ use ringside_viewer::features::twins::CompareWith;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::workers::WorkerKind;
-use ringside_viewer::{LayoutMessage, ViewFrame, ViewModel};
+use ringside_viewer::{LayoutMessage, Message, ViewFrame, ViewModel};
 
 use crate::harness::{Tab, assert_says};
 
@@ -34,6 +34,21 @@ fn find(tab: &mut Tab, condition: &str) {
         conditions.iter().position(|other| other.describe() == condition).expect("a condition");
     tab.send(FindMessage::Choose(index));
     tab.send(FindMessage::Start);
+}
+
+#[test]
+fn the_counterexample_of_a_challenge_says_how_to_return() {
+    let mut tab = crate::lessons::challenge("quorums");
+    tab.set_quorum(3, 1, 1);
+    let answer = wait_for_proof(&mut tab, Question::StaleRead);
+    let ModelCheckResult::Possible { run, .. } = &*answer else { panic!("{answer:?}") };
+    tab.send(RunMessage::OpenShortestRun(Question::StaleRead, Rc::new((**run).clone())));
+    tab.wait_until(|model| model.playing);
+    tab.wait_until(|model| !model.playing);
+    assert_says(tab.caption(), "Undo takes you back to your challenge.");
+    tab.send(Message::Undo);
+    tab.wait_until(|model| model.guide.has_lesson_card());
+    assert_eq!(tab.model().snapshot.frame.quorum.r(), 1);
 }
 
 #[test]

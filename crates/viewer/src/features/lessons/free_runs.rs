@@ -1,11 +1,13 @@
 //! A lesson's runs with all controls at hand: the practice after the lesson, and its demo.
 
 use ringside_lab::{Command, Scenario, ScenarioError};
+use ringside_language::{text, translated};
 use ringside_teaching::lesson::Lesson;
 
 use super::Lessons;
 use super::quiz::Quiz;
-use super::runs::tell_story_from;
+use super::runs::{action_key, tell_story_from};
+use crate::drawing::values::{first_proposed, proposed_after};
 use crate::features::navigation::open_with_undo;
 use crate::features::navigation::stories::cancel_planned_events;
 use crate::message::ExampleMessage;
@@ -30,11 +32,39 @@ pub(super) fn begin_practice(session: &mut Session, lesson: &Lesson) {
     session.close_story();
     session.selection.stop_following();
     session.selection.operation = None;
+    propose_fitting_value(session);
+}
+
+/// Lets the form go on from the run's own prices or goods, if it has any, in place of colours.
+fn propose_fitting_value(session: &mut Session) {
+    let scenario = session.run.scenario.clone();
+    let last = scenario.events.iter().rev().find_map(|event| {
+        let value = event.command.request()?.value?;
+        (proposed_after(value) != first_proposed()).then_some(value)
+    });
+    session.propose_value_after(last);
+}
+
+fn has_teacher_acted(session: &Session) -> bool {
+    session.guide.story().is_some_and(|story| !story.has_original_run())
+}
+
+/// Says what the main button of a demo does, if that is more than going to the next step.
+pub(super) fn next_demo_action(session: &Session, lesson: &Lesson) -> Option<String> {
+    if has_teacher_acted(session) {
+        return Some(text!("Go on without my changes").to_owned());
+    }
+    action_key(session, &lesson.demo_run()).map(|key| translated(lesson.text.get(key)).to_owned())
 }
 
 /// Delivers the hints when the user has ended a fault. A typed example keeps them back until it is told to.
 pub(super) fn deliver_hints_after_recovery(session: &mut Session) {
     let lab = session.lab();
+    let is_live = !session.run.timeline.is_in_the_past()
+        && !matches!(session.playback, Playback::Replaying(_));
+    if !is_live || !lab.cluster().holds_hints() {
+        return;
+    }
     let mut since_delivery = lab
         .commands()
         .iter()
@@ -53,9 +83,7 @@ pub(super) fn deliver_hints_after_recovery(session: &mut Session) {
             .targets()
             .any(|(target, _)| is_up(target) && !holder.believes_up(target))
     });
-    let is_live = !session.run.timeline.is_in_the_past()
-        && !matches!(session.playback, Playback::Replaying(_));
-    if has_recovered && is_noticed && is_live && lab.cluster().holds_hints() {
+    if has_recovered && is_noticed {
         _ = session.execute(Command::DeliverHints);
     }
 }
@@ -103,6 +131,7 @@ impl Lessons {
             // A link has the run without its story.
             self.show_own_run(session);
             tell_story_from(session, 0);
+            propose_fitting_value(session);
             let story = session.guide.story().and_then(|story| story.prepared());
             let step = story.and_then(|story| {
                 story.timed_story.steps.iter().position(|step| step.at >= reached)
@@ -110,8 +139,7 @@ impl Lessons {
             self.quiz = Some(Quiz::new(position, &run, step.unwrap_or(0)));
         }
         // The rest of the demo would run into the teacher's own action. Her next step returns to the demo's run.
-        let has_acted = session.guide.story().is_some_and(|story| !story.has_original_run());
-        if has_acted {
+        if has_teacher_acted(session) {
             cancel_planned_events(session);
         }
         if let Some(quiz) = &mut self.quiz {

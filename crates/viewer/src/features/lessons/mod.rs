@@ -489,8 +489,7 @@ impl Feature for Lessons {
             (Some(lesson), Section::Demo) => {
                 frame.title =
                     lesson.demo().map_or(frame.title, |demo| demo.title.text().to_owned());
-                frame.awaited_action = runs::action_key(session, &lesson.demo_run())
-                    .map(|key| translated(lesson.text.get(key)).to_owned());
+                frame.awaited_action = free_runs::next_demo_action(session, lesson);
             }
             (Some(lesson), Section::Goal) => {
                 frame.prerequisites =
@@ -508,7 +507,7 @@ impl Feature for Lessons {
                 frame.way_on = Some(button.clone());
             }
         }
-        if frame.position.fills_side_column() {
+        if frame.position.has_card() {
             keep_introduced_tiles(session, &frame, snapshot);
         }
         snapshot.lesson = Some(Rc::new(frame));

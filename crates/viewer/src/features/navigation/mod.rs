@@ -191,7 +191,13 @@ fn tell_story_or_play(session: &mut Session) {
 
 /// Opens the shortest run in which model checking found the anomaly `question`, and tells that run's story.
 pub(crate) fn show_shortest_run(session: &mut Session, question: Question, run: &ShortestRun) {
-    open_and_tell(session, run.scenario(question));
+    let scenario = if session.guide.is_in_challenge() {
+        let way_back = text!("Your settings allow this. Undo takes you back to your challenge.");
+        run.scenario_ending_in(format!("{}. {way_back}", question.describe()), way_back)
+    } else {
+        run.scenario(question)
+    };
+    open_and_tell(session, scenario);
 }
 
 /// Opens a scenario in the Ring view, and tells its story.
