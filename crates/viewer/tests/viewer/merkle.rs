@@ -368,3 +368,21 @@ fn every_drawn_hash_is_that_of_the_moment_across_joins_wipes_and_rewinds() {
     }
     assert!(exchange_count > 10, "{exchange_count}");
 }
+
+#[test]
+fn a_repair_by_the_third_replica_is_named() {
+    let mut is_named = false;
+    // The moment of the switch decides which pair compares first.
+    for wait_ms in [0, 300, 700, 1_100, 1_900] {
+        let mut tab = in_free_play();
+        lose(&mut tab, Offer::LoseWrite);
+        tab.wait_ms(wait_ms);
+        tab.send(Offer::SwitchOn(Mechanism::AntiEntropy));
+        tab.wait_ms(40_000);
+        if tab.caption().contains("found the roots equal") {
+            assert_says(tab.caption(), "C got \u{201c}colour\u{201d} in an exchange with B.");
+            is_named = true;
+        }
+    }
+    assert!(is_named);
+}

@@ -4,7 +4,7 @@ use ringside_lab::merkle::SMALL_TREE_DEPTH;
 use ringside_lab::messages::PagePosition;
 use ringside_lab::settings::Order;
 use ringside_lab::{Command, Settings};
-use ringside_language::text;
+use ringside_language::{count, text};
 use ringside_teaching::ordering::Consistency;
 use ringside_viewer::features::example::{ExampleMessage, Subject};
 use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
@@ -143,15 +143,19 @@ fn paging_buttons(runtime: &Runtime, paging: Paging) -> Html {
 
 fn merkle_tools(model: &ViewModel, frame: &MerkleFrame) -> Vec<Tool> {
     let Some(line) = frame.exchange() else {
-        let is_small = model.snapshot.frame.settings.anti_entropy.depth == SMALL_TREE_DEPTH;
-        let depth = if is_small {
+        let in_force = model.snapshot.frame.settings.anti_entropy.depth;
+        let other = if in_force == SMALL_TREE_DEPTH {
             model.scenario.store.anti_entropy.depth.max(SMALL_TREE_DEPTH + 1)
         } else {
-            SMALL_TREE_DEPTH
+            in_force
         };
-        return Vec::from_iter(setting_tool(model, text!("Eight leaves"), is_small, &|settings| {
-            settings.anti_entropy.depth = depth;
-        }));
+        let tool = |depth: u8| {
+            let label = count!(1_u64 << depth, "# leaf", "# leaves");
+            setting_tool(model, &label, depth == in_force, &|settings| {
+                settings.anti_entropy.depth = depth;
+            })
+        };
+        return [SMALL_TREE_DEPTH, other].into_iter().filter_map(tool).collect();
     };
     let is_over = line.ended.is_some() && (line.has_repaired || line.differing_key_count == 0);
     vec![

@@ -2,8 +2,8 @@
 
 use ringside_lab::frame::KeyFrame;
 use ringside_lab::merkle::{
-    DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeSummary, Fate, ShownNode, ShownTrees,
-    WriteProgress,
+    self, DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeSummary, Fate, ShownNode,
+    ShownTrees, WriteProgress,
 };
 use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
@@ -149,9 +149,11 @@ impl Subject<'_> {
             Some(false) => Caption::new(
                 text!("{a} and {b} found the roots equal."),
                 if self.frame.do_roots_differ() {
-                    self.describe_result()
+                    self.describe_result().to_owned()
+                } else if let Some(repair) = self.describe_earlier_repair() {
+                    repair
                 } else {
-                    text!("One comparison was enough, and no key of this range is sent.")
+                    text!("One comparison was enough, and no key of this range is sent.").to_owned()
                 },
             ),
             Some(true)
@@ -172,6 +174,28 @@ impl Subject<'_> {
             ),
             Some(true) => self.of_descent(),
         }
+    }
+
+    /// Names the third node whose exchange has brought the selected key to one of the pair since the user's last action.
+    fn describe_earlier_repair(&self) -> Option<String> {
+        let (last_action, _) = self.lab.commands().last().filter(|_| !self.lab.workload().on)?;
+        let pair = self.trees.ends;
+        let mut repairs = self
+            .frame
+            .recent_exchanges
+            .iter()
+            .filter(|other| other.has_repaired && other.began_at >= *last_action);
+        repairs.find_map(|other| {
+            let sender = other.ends.into_iter().find(|node| !pair.contains(node))?;
+            let keys = merkle::exchange(self.lab, other.id, None)?.differing_keys;
+            let key = keys.iter().find(|key| key.key == self.frame.selected_key)?;
+            let (receiver, ..) =
+                key.deliveries.iter().find(|(node, _, is_new)| *is_new && pair.contains(node))?;
+            Some(text!(
+                "{receiver} got \u{201c}{key}\u{201d} in an exchange with {sender}.",
+                key = short_key(&key.key)
+            ))
+        })
     }
 
     fn of_descent(&self) -> Caption {
