@@ -90,7 +90,7 @@ test('an engineer drops their latencies, runs their N, R and W, and measures ano
   await ringside.click('Increase R');
   await expect(choices.locator('tr[aria-current]')).toContainText('3, 2, 2');
   await ringside.click('Measure 1,000 reads');
-  await runUntilText(page.getByRole('contentinfo'), /R2 W2.*\D0% of [\d\s]+ stale since/, SLOWLY);
+  await runUntilText(page.getByRole('contentinfo'), /R2 W2.*\D0% of [\d\s]+ stale, from/, SLOWLY);
 });
 
 test('Write, Read, N, R, W, the faults and the switches are in sight at once, among few controls', async ({ page }) => {

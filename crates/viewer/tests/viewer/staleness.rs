@@ -377,3 +377,14 @@ fn traffic_that_only_writes_gets_an_offer_of_reads() {
     take(&mut tab, Offer::StartReads);
     tab.wait_until(|model| model.snapshot.stale_and_total_reads.1 > 100);
 }
+
+#[test]
+fn stale_replicas_are_counted_without_traffic_too() {
+    let mut tab = crate::ring::free_play();
+    tab.look(ViewKind::Merkle);
+    tab.take(Offer::LoseWrite);
+    tab.wait_ms(8_000);
+    tab.look(ViewKind::Staleness);
+    let ViewFrame::Strips(chart) = &tab.model().snapshot.view_frame else { panic!("no chart") };
+    assert_eq!(chart.strips[2].lines[0].figure.as_deref(), Some("1"));
+}

@@ -6,7 +6,7 @@ use ringside_lab::format::{
     describe_alert_end, describe_runbook_entry, indicator_name, indicator_value, severity_name,
 };
 use ringside_lab::frame::Frame;
-use ringside_lab::slo::{Alert, RunbookEntry, TargetStatus};
+use ringside_lab::slo::{Alert, Lasting, RunbookEntry, Severity, TargetStatus};
 use ringside_lab::staleness::{Measured, runbook};
 use ringside_language::text;
 use ringside_viewer::Snapshot;
@@ -68,6 +68,15 @@ pub(super) fn Alerts(props: &AlertsProps) -> Html {
 fn in_force(alert: &Alert, status: &TargetStatus, frame: &Frame, look_at: Html) -> Html {
     let indicator = status.objective.indicator;
     let lasts_ms = (frame.now.as_ms() - alert.since_ms).max(0.0);
+    let rule = if alert.severity == Severity::Page {
+        status.objective.page
+    } else {
+        status.objective.warning
+    };
+    let mut value = indicator_value(indicator, alert.value);
+    if rule.lasting != Lasting::AtOnce {
+        value = text!("The latest bad interval had {value}");
+    }
     html! {
         <li key={key(alert)} class={classes!("alert", class(of_alert(alert.severity)))}>
             <p class="alert-head">
@@ -77,7 +86,6 @@ fn in_force(alert: &Alert, status: &TargetStatus, frame: &Frame, look_at: Html) 
             <p>
                 { text!(
                     "{value} against a limit of {limit}, for {time} (since {since}); {worst} at worst.",
-                    value = indicator_value(indicator, alert.value),
                     limit = indicator_value(indicator, alert.limit),
                     time = measured_duration_ms(lasts_ms),
                     since = moment_ms(alert.since_ms),

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::Quorum;
 use ringside_lab::guarantees::Exception;
+use ringside_lab::pbs::Coordinator;
 use ringside_language::{count, text};
 use ringside_viewer::features::staleness::{Predictions, ReadingDetails, StalenessReadings};
 use ringside_viewer::{LayoutMessage, ViewModel, format};
@@ -29,9 +30,17 @@ pub(super) fn curve(model: &ViewModel) -> Html {
     let previous = previous.as_ref().map(|(name, forecast)| (name.as_str(), *forecast));
     let plot = Rc::new(freshness.plot(&name(shown), previous));
     let reads: u64 = details.curve.iter().map(|point| point.reads).sum();
+    let outside = freshness.reads_outside(&plot);
+    // The Traffic switch changes who coordinates, and so the prediction.
+    let coordinator =
+        details.model_parameters.as_ref().ok().map(|model| match model.wars.coordinator() {
+            Coordinator::Replica => text!("coordinator: a replica"),
+            Coordinator::Any { .. } => text!("coordinator: any node"),
+            Coordinator::Apart => text!("coordinator: not a replica"),
+        });
     let line = match &predictions.curve {
         Some(Ok(_)) if exceptions(details, quorum).is_empty() => {
-            text!("line: predicted (PBS)").to_owned()
+            text!("line: predicted (PBS), without faults").to_owned()
         }
         Some(Ok(_)) => text!("line: predicted (PBS), but it does not hold now").to_owned(),
         Some(Err(reason)) => text!("PBS can\u{2019}t predict this run: {reason}."),
@@ -42,7 +51,9 @@ pub(super) fn curve(model: &ViewModel) -> Html {
             <ChartCanvas {plot} theme={model.layout.theme} paint_index=0 summary={freshness.describe_at(0.0)} />
             <figcaption>
                 <span data-term={Term::Pbs.english_name()}>{ line }</span>
+                <span>{ coordinator }</span>
                 <span>{ count!(reads, "dots: # read of this run", "dots: # reads of this run") }</span>
+                if outside > 0 { <span>{ text!("{number} of them outside the plot", number = format::thousands(outside)) }</span> }
             </figcaption>
         </figure>
     }

@@ -28,7 +28,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
         .map_or(snapshot.stale_and_total_reads, |phase| (phase.stale, phase.reads));
     let quorum = snapshot.frame.quorum;
     let scope = match snapshot.traffic_phase {
-        Some(phase) => text!("stale since {time}", time = format::seconds(phase.from)),
+        Some(phase) => text!("stale, from {time} on", time = format::seconds(phase.from)),
         None => text!("stale with R {r}, W {w}", r = quorum.r(), w = quorum.w()),
     };
     let [whole, milli, micro] = format::clock(snapshot.frame.now);

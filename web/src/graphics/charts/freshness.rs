@@ -93,6 +93,28 @@ impl Freshness<'_> {
         }
     }
 
+    /// Joins neighbouring points until each has enough reads. One stale read in six would lie far above the axis, and
+    /// leave only the points without stale reads in sight.
+    fn pooled(&self) -> Vec<CurvePoint> {
+        let mut pooled: Vec<CurvePoint> = Vec::new();
+        for point in self.measured {
+            match pooled.last_mut().filter(|last| last.reads < MIN_RELIABLE_READS) {
+                Some(last) => *last = joined(last, point),
+                None => pooled.push(*point),
+            }
+        }
+        pooled
+    }
+
+    /// Counts the reads whose points lie beyond the axes of the plot.
+    pub(crate) fn reads_outside(&self, plot: &Plot) -> u64 {
+        let outside = self
+            .pooled()
+            .into_iter()
+            .filter(|point| !is_within(point, plot.x_axis.to, plot.y_axis.to));
+        outside.map(|point| point.reads).sum()
+    }
+
     /// Builds the plot of stale reads. `name` labels the forecast's line. `previous_forecast` is an earlier forecast
     /// with its own label, which is drawn in grey.
     /// Both axes fit the curves.
@@ -102,7 +124,8 @@ impl Freshness<'_> {
         let predicted = forecasts
             .flat_map(|forecast| &forecast.fresh)
             .map(|(at, share)| (*at, 1.0 - share.value));
-        let reliable = self.measured.iter().filter(|point| point.reads >= MIN_RELIABLE_READS);
+        let pooled = self.pooled();
+        let reliable = pooled.iter().filter(|point| point.reads >= MIN_RELIABLE_READS);
         let all = predicted.chain(reliable.map(|point| (point.mean_ms, 1.0 - point.fresh.value)));
         let highest = all.clone().map(|(_, stale)| stale).fold(0.0, f64::max);
         let last_visible_ms =
@@ -131,18 +154,17 @@ impl Freshness<'_> {
             previous_forecast
                 .map(|(name, forecast)| stale_line(name, Stroke::Grey, &visible_points(forecast))),
         );
-        let points = self
-            .measured
-            .iter()
-            .filter(|point| point.mean_ms <= axis_end_ms && 1.0 - point.fresh.value <= y_axis.to)
-            .map(|point| Point {
-                at: point.mean_ms,
-                value: 1.0 - point.fresh.value,
-                // `low` and `high` bound the confidence interval. They swap places, because stale is 1 minus fresh.
-                low: 1.0 - point.fresh.high,
-                high: 1.0 - point.fresh.low,
-                is_faint: point.reads < MIN_RELIABLE_READS,
-                label: None,
+        let points =
+            pooled.iter().filter(|point| is_within(point, axis_end_ms, y_axis.to)).map(|point| {
+                Point {
+                    at: point.mean_ms,
+                    value: 1.0 - point.fresh.value,
+                    // `low` and `high` bound the confidence interval. They swap places, because stale is 1 minus fresh.
+                    low: 1.0 - point.fresh.high,
+                    high: 1.0 - point.fresh.low,
+                    is_faint: point.reads < MIN_RELIABLE_READS,
+                    label: None,
+                }
             });
         let x_axis =
             Axis::linear_then_log(text!("time since the write"), axis_end_ms / 10.0, axis_end_ms);
@@ -189,6 +211,24 @@ impl Freshness<'_> {
             self.measured.iter().map(row).collect()
         };
         Table { headers, rows, omitted_row_count: 0 }
+    }
+}
+
+fn is_within(point: &CurvePoint, last_ms: f64, highest_stale_share: f64) -> bool {
+    point.mean_ms <= last_ms && 1.0 - point.fresh.value <= highest_stale_share
+}
+
+fn joined(earlier: &CurvePoint, later: &CurvePoint) -> CurvePoint {
+    let reads = earlier.reads + later.reads;
+    let total = |value: fn(&CurvePoint) -> f64| {
+        value(earlier) * earlier.reads as f64 + value(later) * later.reads as f64
+    };
+    CurvePoint {
+        from_ms: earlier.from_ms,
+        to_ms: later.to_ms,
+        mean_ms: total(|point| point.mean_ms) / reads as f64,
+        reads,
+        fresh: Share::of(total(|point| point.fresh.value).round() as u64, reads),
     }
 }
 
@@ -287,6 +327,17 @@ mod tests {
         measured[0].fresh.value += 0.02;
         assert!((apart(&measured) - 0.02 / 2.0_f64.sqrt()).abs() < 1e-9);
         assert_eq!(Freshness { forecast: Some(&forecast), measured: &[] }.rms_error(), None);
+    }
+
+    #[test]
+    fn sparse_points_are_joined_so_that_their_stale_reads_stay_in_sight() {
+        let sparse = |from_ms, fresh| CurvePoint { reads: 10, ..point(from_ms, fresh) };
+        let measured = [sparse(1.0, 1.0), sparse(2.0, 0.1), sparse(4.0, 1.0), point(900.0, 1.0)];
+        let curve = Freshness { forecast: Some(&forecast()), measured: &measured };
+        let plot = curve.plot("", None);
+        let [dot] = &plot.point_series[0].points[..] else { panic!("{plot:?}") };
+        assert!((dot.at - 3.5).abs() < 1e-9 && (dot.value - 0.3).abs() < 1e-9);
+        assert_eq!(curve.reads_outside(&plot), 40);
     }
 
     #[test]

@@ -50,6 +50,11 @@ impl Lab {
         self.checker.metrics.monitor.recent_seconds()
     }
 
+    /// Counts the pairs of a key and a replica that lacks an acknowledged write of that key.
+    pub fn backlog(&self) -> u64 {
+        self.checker.metrics.monitor.gauges().debt
+    }
+
     /// Lists the latest phases, oldest first. The last one is not over.
     pub fn phases(&self) -> &[Phase] {
         &self.observers.phases.list

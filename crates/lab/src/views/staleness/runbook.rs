@@ -86,7 +86,7 @@ fn network(frame: &Frame) -> String {
         }
         None => text!("delays whose tail is so long that they have no mean").to_owned(),
     };
-    let loss_text = text!("{share} of messages lost", share = percent(frame.loss));
+    let loss_text = text!("{share} of messages lost at random", share = percent(frame.loss));
     // A clogged link holds its messages back until it is unclogged.
     let clog_count = frame.clogs.len() as u64;
     let clogged = (clog_count > 0).then(|| count!(clog_count, "# link clogged", "# links clogged"));

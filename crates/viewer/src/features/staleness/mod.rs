@@ -98,6 +98,7 @@ struct LiveChart {
     /// The run's position when the chart was built.
     position: Position,
     chart_choice: (StalenessChart, Timescale),
+    is_paused: bool,
     /// The real time at which the chart was built, in milliseconds.
     built_at_ms: f64,
 }
@@ -145,9 +146,9 @@ impl Staleness {
         let position = session.run.position();
         let chart_choice = (session.layout.staleness_chart, session.layout.timescale);
         let now_ms = session.now_ms();
+        let is_paused = session.playback.is_paused();
         self.live_chart.take_if(|live_chart| {
-            let is_due = session.playback.is_paused()
-                || now_ms - live_chart.built_at_ms >= LIVE_CHART_INTERVAL_MS;
+            let is_due = is_paused || now_ms - live_chart.built_at_ms >= LIVE_CHART_INTERVAL_MS;
             // The SLOs change at the end of each second, and the footer shows that at once.
             let is_due = is_due
                 || live_chart.position.at.as_us() / SECOND_US != position.at.as_us() / SECOND_US
@@ -156,7 +157,9 @@ impl Staleness {
                     .phases()
                     .last()
                     .is_some_and(|phase| phase.from >= live_chart.position.at);
-            live_chart.chart_choice != chart_choice || (live_chart.position != position && is_due)
+            live_chart.chart_choice != chart_choice
+                || live_chart.is_paused != is_paused
+                || (live_chart.position != position && is_due)
         });
         self.live_chart.get_or_insert_with(|| {
             let lab = session.lab();
@@ -168,13 +171,14 @@ impl Staleness {
                     .guide
                     .challenge()
                     .is_some_and(|challenge| challenge.limits(Figure::WriteP50Ms));
-                over_time::chart(lab, shows_writes)
+                over_time::chart(lab, shows_writes, is_paused)
             };
             LiveChart {
                 strips: Rc::new(strips),
                 caption,
                 position,
                 chart_choice,
+                is_paused,
                 built_at_ms: now_ms,
             }
         })
@@ -295,7 +299,7 @@ fn curve_caption(frame: &Frame, predictions: &Predictions) -> Option<Caption> {
             share = format::percent((stale_share * 1e3).round() / 1e3)
         ),
         text!(
-            "After {time}, {share} see it.",
+            "Without faults, {share} see it after {time}.",
             time = format::measured_duration_ms(visibility.value_ms),
             share = format::percent(visibility.quantile)
         ),

@@ -15,7 +15,7 @@ use crate::drawing::strips::{Mark, PhaseLabel, Series, Strip, Strips, TimeSpan};
 const MAX_USER_READS: usize = 12;
 
 /// Builds the chart and its caption. Its latency is that of reads, unless it `shows_writes`.
-pub(super) fn chart(lab: &Lab, shows_writes: bool) -> (Strips, Caption) {
+pub(super) fn chart(lab: &Lab, shows_writes: bool, is_paused: bool) -> (Strips, Caption) {
     let (mut chart, mut seconds) = empty_chart(lab);
     let traffic_end_ms = chart
         .phases
@@ -59,34 +59,52 @@ pub(super) fn chart(lab: &Lab, shows_writes: bool) -> (Strips, Caption) {
             )
         },
     ];
-    let small_strip = |name: &str, unit, least_top, value: &dyn Fn(&Window) -> Option<f64>| {
-        let figure = seconds.last().and_then(value).map(|last| format_value(unit, last));
-        Strip::new(
-            name,
-            unit,
-            least_top,
-            vec![Series {
-                values: points(&seconds, value),
-                figure,
-                name: name.to_owned(),
-                ..Series::default()
-            }],
-        )
-    };
-    // `read_ms` and `write_ms` hold the median, p99 and p99.9. The queue of one busy node would not show in a median.
-    let latency = if shows_writes {
-        small_strip(text!("median write"), Unit::Ms, 10.0, &|second| second.write_ms[0])
-    } else if lab.cluster().service().time.is_some() {
-        small_strip(text!("read p99"), Unit::Ms, 10.0, &|second| second.read_ms[1])
-    } else {
-        small_strip(text!("median read"), Unit::Ms, 10.0, &|second| second.read_ms[0])
-    };
-    // `debt` counts the pairs of a key and a replica that is stale for that key.
-    let stale_replicas =
-        small_strip(text!("stale replicas"), Unit::Count, 20.0, &|second| Some(second.debt as f64));
-    chart.strips = vec![Strip::new("", Unit::Share, 0.05, lines), latency, stale_replicas];
+    // `debt` counts the pairs of a key and a replica that is stale for that key. Under traffic its present value
+    // changes too fast to be read, so that of the last second is shown until time stops.
+    if let Some(last) = seconds.last_mut().filter(|_| is_paused || !lab.workload().on) {
+        last.debt = lab.backlog();
+    }
+    let mut stale_replicas =
+        small_strip(text!("stale replicas"), Unit::Count, &seconds, &|second| {
+            Some(second.debt as f64)
+        });
+    stale_replicas.lines[0]
+        .figure
+        .get_or_insert_with(|| format_value(Unit::Count, lab.backlog() as f64));
+    chart.strips = vec![
+        Strip::new("", Unit::Share, 0.05, lines),
+        latency_strip(lab, &seconds, shows_writes),
+        stale_replicas,
+    ];
     let caption = phase_caption(lab, &chart, &seconds);
     (chart, caption)
+}
+
+fn latency_strip(lab: &Lab, seconds: &[Window], shows_writes: bool) -> Strip {
+    // `read_ms` and `write_ms` hold the median, p99 and p99.9. The queue of one busy node would not show in a median.
+    if shows_writes {
+        small_strip(text!("median write"), Unit::Ms, seconds, &|second| second.write_ms[0])
+    } else if lab.cluster().service().time.is_some() {
+        small_strip(text!("read p99"), Unit::Ms, seconds, &|second| second.read_ms[1])
+    } else {
+        small_strip(text!("median read"), Unit::Ms, seconds, &|second| second.read_ms[0])
+    }
+}
+
+fn small_strip(
+    name: &str,
+    unit: Unit,
+    seconds: &[Window],
+    value: &dyn Fn(&Window) -> Option<f64>,
+) -> Strip {
+    let line = Series {
+        values: points(seconds, value),
+        figure: seconds.last().and_then(value).map(|last| format_value(unit, last)),
+        name: name.to_owned(),
+        ..Series::default()
+    };
+    let least_top = if unit == Unit::Ms { 10.0 } else { 20.0 };
+    Strip::new(name, unit, least_top, vec![line])
 }
 
 /// Builds a line whose figures are those of the phases. `counts` gives the part and the whole of a phase's share.

@@ -21,10 +21,14 @@ const FEW_REPLICAS: u64 = 15;
 
 pub(super) fn phase_caption(lab: &Lab, chart: &Strips, seconds: &[Window]) -> Caption {
     let Some((present, earlier)) = chart.phases.split_last().filter(|_| lab.workload().on) else {
-        return Caption::new(
-            text!("There is no traffic."),
-            text!("Start it to see stale reads and failed requests over time."),
-        );
+        let detail = match chart.phases.last().map(|phase| phase.counts) {
+            Some(last) if last.reads >= READS_FOR_A_RATE => text!(
+                "Before it stopped, {share} of the reads were stale.",
+                share = rough_share_of(last.stale, last.reads)
+            ),
+            _ => text!("Start it to see stale reads and failed requests over time.").to_owned(),
+        };
+        return Caption::new(text!("There is no traffic."), detail);
     };
     let now = &present.counts;
     if now.reads.max(now.failed) < READS_FOR_A_RATE {

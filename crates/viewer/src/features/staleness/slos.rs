@@ -121,10 +121,10 @@ fn describe_clearing(slos: &SloStatus, status: &TargetStatus) -> String {
     let limit = indicator_value(status.objective.indicator, rule.above);
     let window = configured_duration_ms(slos.window_ms);
     match rule.lasting {
-        Lasting::AtOnce => text!("Alert, until it is below its warning at {limit}"),
+        Lasting::AtOnce => text!("Alert, until the figure is below {limit}"),
         Lasting::Within { ms } => text!(
-            "Alert, until less than {time} of the last {window} exceed {limit}",
-            time = configured_duration_ms(ms / slos.compression)
+            "Alert, until the line is within {limit} for over {time} of {window}",
+            time = configured_duration_ms(slos.window_ms - ms / slos.compression)
         ),
         Lasting::Running { .. } => text!("Alert, until the line is within {limit}"),
     }
@@ -173,7 +173,7 @@ fn caption(lab: &Lab, slos: &SloStatus, seconds: &[Window]) -> Caption {
             time = ((last.to_ms + slos.window_ms) / 1e3).round() + 1.0
         ),
         Some(last) if lab.cluster().cuts().is_empty() && seconds.last() != Some(last) => {
-            text!("Bad seconds count until they have left the last {window}.")
+            text!("An alert looks back over {window}, so it outlasts its cause.")
         }
         _ if missed == 0 => {
             text!("An alert can fire before its target is missed over the last {window}.")
