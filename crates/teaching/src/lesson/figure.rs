@@ -142,6 +142,7 @@ impl Figure {
             (_, None) => text!("unknown").to_owned(),
             (Self::SmallestN, Some(n)) => format!("N = {n}"),
             (Self::SmallestW, Some(w)) => format!("W = {w}"),
+            (Self::Backlog, Some(number)) => text!("{number} stale, over all keys"),
             (_, Some(value)) => value + self.unit(),
         }
     }

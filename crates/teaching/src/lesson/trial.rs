@@ -279,9 +279,7 @@ impl Trial {
             let operation = self.watched_operations.get(request);
             for leaf in &mut self.leaves {
                 if !matches!(leaf.condition, Condition::InPartition(_))
-                    || partitions_since(&self.lab, entry.at)
-                        .iter()
-                        .any(|span| span.from <= entry.at)
+                    || was_partitioned(&self.lab, entry.at)
                 {
                     leaf.examine(entry, request, operation);
                 }
@@ -416,6 +414,12 @@ impl Leaf {
             self.evidence_at = Some(entry.at);
         }
     }
+}
+
+/// Whether a link was cut at a moment. The moment of healing counts, because time stops at a failure, and the student heals there.
+fn was_partitioned(lab: &Lab, at: Instant) -> bool {
+    let spans = partitions_since(lab, Instant::ZERO);
+    spans.iter().any(|span| span.from <= at && span.until.is_none_or(|until| at <= until))
 }
 
 /// Returns the values of a key at `node`, or `None` if the node is not a replica of the key.
