@@ -60,6 +60,11 @@ impl Session {
         let running = replicas.iter().filter_map(|node| cluster.node(*node)).filter(|view| view.up);
         let (slow, fast): (Vec<_>, Vec<_>) =
             running.partition(|view| view.paused || view.slow_by > Duration::ZERO);
+        // Where a lesson's run is a typed example, a person would coordinate her own request. The course teaches that a
+        // node does, so the replicas take turns.
+        if self.guide.lesson().is_some() && !self.guide.is_in_challenge() {
+            return Some(fast[self.lab().commands().len().checked_rem(fast.len())?].id);
+        }
         fast.first().filter(|_| !slow.is_empty()).map(|view| view.id)
     }
 

@@ -6,10 +6,11 @@ use ringside_viewer::features::lessons::{LessonMessage, QuestionStage};
 use ringside_viewer::guide::StoryState;
 use ringside_viewer::pictures::demos::demo_miniatures;
 use ringside_viewer::state::lesson::Section;
+use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Message, SelectionMessage, Shortcut};
 
-use crate::harness::{A, B, Browser, Tab, assert_says};
+use crate::harness::{A, B, Browser, C, Tab, assert_says};
 use crate::lessons::{go_to_question, lesson, press_forward, section, stage};
 
 fn open(address: &str) -> Tab {
@@ -216,6 +217,8 @@ fn practice_and_demos_propose_the_values_of_the_shop() {
         let mut tab = open(address);
         tab.click_write();
         assert_eq!(tab.operation().value.as_deref(), Some(value), "{address}");
+        assert!(tab.outcome().ok);
+        assert_eq!(tab.operation().coordinator, Some(A), "{address}");
     }
 }
 
@@ -226,4 +229,30 @@ fn a_lesson_and_its_challenge_have_the_tiles_that_the_course_has_introduced() {
             assert_eq!(open(&address).model().snapshot.tiles.len(), count, "{address}");
         }
     }
+}
+
+#[test]
+fn a_write_has_failed_in_the_partition_if_the_student_heals_at_once() {
+    let mut tab = open("partition~challenge");
+    for offer in [Offer::Partition, Offer::Write, Offer::WriteAsBen, Offer::Heal, Offer::Read] {
+        tab.send(offer);
+        tab.wait_ms(8_000);
+    }
+    let goals = &lesson(&tab).goals;
+    assert!(goals.len() == 3 && goals.iter().all(|goal| goal.is_met), "{goals:?}");
+}
+
+#[test]
+fn practice_finds_the_old_price_as_its_task_says() {
+    let mut tab = open("stale.free");
+    tab.send(Command::Crash(C));
+    tab.click_write();
+    tab.wait_ms(8_000);
+    tab.send(Command::Restart(C));
+    let (stale_before, _) = tab.model().snapshot.stale_and_total_reads;
+    for _ in 0..3 {
+        tab.click_read();
+        tab.wait_ms(8_000);
+    }
+    assert_eq!(tab.model().snapshot.stale_and_total_reads.0, stale_before + 1);
 }

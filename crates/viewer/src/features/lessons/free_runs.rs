@@ -51,6 +51,9 @@ fn has_teacher_acted(session: &Session) -> bool {
 
 /// Says what the main button of a demo does, if that is more than going to the next step.
 pub(super) fn next_demo_action(session: &Session, lesson: &Lesson) -> Option<String> {
+    if session.guide.story()?.is_at_end() {
+        return Some(text!("End of the demo").to_owned());
+    }
     if has_teacher_acted(session) {
         return Some(text!("Go on without my changes").to_owned());
     }
