@@ -138,12 +138,17 @@ impl Figure {
 
     /// Formats a value of the figure with its unit.
     pub fn format(self, value: Option<f64>) -> String {
-        match (self, value.map(|value| rounded(value, 3))) {
-            (_, None) => text!("unknown").to_owned(),
-            (Self::SmallestN, Some(n)) => format!("N = {n}"),
-            (Self::SmallestW, Some(w)) => format!("W = {w}"),
-            (Self::Backlog, Some(number)) => text!("{number} stale, over all keys"),
-            (_, Some(value)) => value + self.unit(),
+        value.map_or_else(|| text!("unknown").to_owned(), |value| rounded(value, 3) + self.unit())
+    }
+
+    /// Formats a value that stands beside a goal, whose words may not name the figure.
+    pub(super) fn format_for_goal(self, value: Option<f64>) -> String {
+        let number = self.format(value);
+        match self {
+            Self::SmallestN => format!("N = {number}"),
+            Self::SmallestW => format!("W = {number}"),
+            Self::Backlog => text!("{number} stale, over all keys"),
+            _ => number,
         }
     }
 

@@ -205,7 +205,7 @@ impl Trial {
             Condition::Figure(bounds) => Some(bounds.figure),
             _ => None,
         })?;
-        Some(figure.format(Some(self.value_of(figure)?)))
+        Some(figure.format_for_goal(Some(self.value_of(figure)?)))
     }
 
     /// Says for each condition what the run has reached. A condition with several parts is described by the first part
@@ -225,7 +225,7 @@ impl Trial {
         Some(match &leaf.condition {
             Condition::Figure(bounds) => text!(
                 "Reached: {value}.",
-                value = bounds.figure.format(self.value_of(bounds.figure))
+                value = bounds.figure.format_for_goal(self.value_of(bounds.figure))
             ),
             Condition::Happens(_) | Condition::InPartition(_) if finding.holds => {
                 text!("It happened at {at}.")
