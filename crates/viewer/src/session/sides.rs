@@ -36,7 +36,7 @@ impl Session {
     ) -> (Person, Option<NodeId>) {
         let sides = self.lab().sides();
         if sides.is_empty() {
-            return (person, through.or_else(|| self.fast_replica(key)));
+            return (person, through.or_else(|| self.preferred_coordinator(key)));
         }
         if let Some(node) = through {
             let side = sides.iter().position(|side| side.contains(&node));
@@ -53,8 +53,8 @@ impl Session {
     }
 
     /// If a replica of `key` is slow or paused, returns one that is not. A slow coordinator would hide that a quorum does
-    /// not wait for a slow replica.
-    fn fast_replica(&self, key: &str) -> Option<NodeId> {
+    /// not wait for a slow replica. With `None`, the simulator chooses.
+    fn preferred_coordinator(&self, key: &str) -> Option<NodeId> {
         let cluster = self.lab().cluster();
         let replicas = cluster.preference_list(&self.lab().key(key));
         let running = replicas.iter().filter_map(|node| cluster.node(*node)).filter(|view| view.up);

@@ -256,3 +256,11 @@ fn practice_finds_the_old_price_as_its_task_says() {
     }
     assert_eq!(tab.model().snapshot.stale_and_total_reads.0, stale_before + 1);
 }
+
+#[test]
+fn practice_finds_the_deleted_photo_as_its_task_says() {
+    let mut tab = open("deletes.free");
+    tab.click_read();
+    assert!(tab.outcome().ok);
+    assert_says(tab.caption(), "beach");
+}
