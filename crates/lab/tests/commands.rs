@@ -40,6 +40,8 @@ fn every_command() -> Vec<Value> {
         json!({"resume": "C"}),
         json!({"slow": {"node": "C", "by": "20ms"}}),
         json!({"slow": {"node": "C", "by": "0s"}}),
+        json!({"slow_sender": {"node": "C", "by": "20ms"}}),
+        json!({"slow_sender": {"node": "C", "by": "0s"}}),
         json!({"partition": ["A", "B"]}),
         json!("heal"),
         json!({"isolate": "D"}),

@@ -182,6 +182,8 @@ pub(crate) struct Network {
     cuts: SortedSet<(NodeId, NodeId)>,
     clogs: SortedSet<(NodeId, NodeId)>,
     impairments: SortedMap<(NodeId, NodeId), LinkImpairment>,
+    /// The slow nodes, each with the extra delay of all its outgoing links.
+    pub(crate) send_delays: SortedMap<NodeId, Duration>,
     seed: Seed,
 }
 
@@ -192,6 +194,7 @@ impl Network {
             cuts: SortedSet::new(),
             clogs: SortedSet::new(),
             impairments: SortedMap::new(),
+            send_delays: SortedMap::new(),
             seed,
         }
     }
@@ -230,6 +233,7 @@ impl Network {
             }
         }
         delay_us = delay_us.saturating_add(impairment.slower.as_us());
+        delay_us = delay_us.saturating_add(self.send_delay(from).as_us());
         // Between two nodes, a `Request` is a client's request that one node forwards to another. It is never
         // duplicated, because an increment of a counter that arrived twice would count twice.
         let duplicated = channels.duplication > 0.0
@@ -272,6 +276,11 @@ impl Network {
     /// Unclogs a link in one direction. Returns `false` if it was not clogged.
     pub(crate) fn unclog(&mut self, from: NodeId, to: NodeId) -> bool {
         self.clogs.remove(&(from, to))
+    }
+
+    /// Returns the extra delay of all outgoing links of a node.
+    pub(crate) fn send_delay(&self, node: NodeId) -> Duration {
+        self.send_delays.get(&node).copied().unwrap_or_default()
     }
 
     /// Returns the impairment of a link in one direction.

@@ -58,7 +58,7 @@ pub fn node_state(node: &NodeFrame) -> Option<&'static str> {
         _ if node.paused => Some(text!("paused")),
         Status::Joining => Some(text!("joining")),
         Status::Leaving => Some(text!("leaving")),
-        _ => (node.slow_by > Duration::ZERO).then_some(text!("slow")),
+        _ => node.is_slow().then_some(text!("slow")),
     }
 }
 

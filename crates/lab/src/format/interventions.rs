@@ -59,6 +59,13 @@ pub(crate) fn summarise_intervention(intervention: &Intervention) -> String {
             "the link from {from} to {to} is unclogged: # message had waited",
             "the link from {from} to {to} is unclogged: # messages had waited"
         ),
+        _ if let Some((node, by)) = intervention.slowed_sender() => match by {
+            Duration::ZERO => text!("{node} is no longer slow"),
+            _ => text!(
+                "{node} is slow: its messages take {time} longer",
+                time = super::configured_duration(by)
+            ),
+        },
         Intervention::SlowLink { from, to, by: Duration::ZERO } => {
             text!("the link from {from} to {to} is back at its normal speed")
         }

@@ -74,6 +74,7 @@ impl Run {
             Command::Pause(node) => cluster.pause(*node)?,
             Command::Resume(node) => cluster.resume(*node)?,
             Command::Slow { node, by } => cluster.slow(*node, *by)?,
+            Command::SlowSender { node, by } => cluster.slow_sender(*node, *by)?,
             Command::Clock(clock) => cluster.set_clock(clock.node, clock.to_sim())?,
             Command::Join(node) => cluster.join(*node)?,
             Command::Leave(node) => cluster.leave(*node)?,

@@ -263,6 +263,13 @@ pub enum Command {
     Show(String),
     /// Like [`Command::Show`], but also list the vector clock or the timestamp of each version.
     ShowClocks(String),
+    /// Make every message that a node sends to another node take longer. [`Command::Heal`] does not end this.
+    SlowSender {
+        /// The node.
+        node: NodeId,
+        /// The additional time; zero resets it.
+        by: Duration,
+    },
 }
 
 /// A link in one direction.
@@ -329,7 +336,7 @@ impl Command {
             | Self::Pause(node)
             | Self::Resume(node)
             | Self::Leave(node) => check_node("", *node, node_count),
-            Self::Slow { node, by } => {
+            Self::Slow { node, by } | Self::SlowSender { node, by } => {
                 check_node("node", *node, node_count)?;
                 check_max_duration("by", *by)
             }
@@ -450,10 +457,12 @@ impl Command {
             Self::Wipe(node) => text!("wipe {node}"),
             Self::Pause(node) => text!("pause {node}"),
             Self::Resume(node) => text!("resume {node}"),
-            Self::Slow { node, by: Duration::ZERO } => {
+            Self::Slow { node, by: Duration::ZERO }
+            | Self::SlowSender { node, by: Duration::ZERO } => {
                 text!("restore the speed of {node}")
             }
             Self::Slow { node, by } => text!("slow {node} down by {by} per message"),
+            Self::SlowSender { node, by } => text!("delay the messages of {node} by {by}"),
             Self::Clock(Clock { node, skew, .. }) => {
                 text!("skew the wall clock of {node} by {skew}")
             }

@@ -111,6 +111,24 @@ impl Cluster {
         Ok(())
     }
 
+    /// Adds a delay to all messages that a node sends to other nodes from now on, also to nodes that join later. Zero
+    /// removes the delay, and [`Self::heal`] does not. Unlike with [`Self::slow`], no message waits for another.
+    ///
+    /// # Errors
+    ///
+    /// Refuses an unknown node; nothing has changed then.
+    pub fn slow_sender(&mut self, node: NodeId, by: Duration) -> Result<(), ClusterError> {
+        self.check_node(node)?;
+        self.network.send_delays.insert(node, by);
+        self.record_intervention(Intervention::SlowLink { from: node, to: node, by });
+        Ok(())
+    }
+
+    /// Returns the delay that [`Self::slow_sender`] has given to a node.
+    pub fn send_delay(&self, node: NodeId) -> Duration {
+        self.network.send_delay(node)
+    }
+
     /// Sets the loss rate for messages sent from now on over the link from `from` to `to`. `None` restores the link's
     /// usual rate.
     ///

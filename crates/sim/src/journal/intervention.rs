@@ -121,7 +121,8 @@ pub enum Intervention {
         /// Its new time of arrival. For a held message, this is when it would arrive if it were released now.
         arrives: Instant,
     },
-    /// Messages take longer on one direction of a link.
+    /// Messages take longer on one direction of a link. No node has a link to itself, so two equal ends stand for all
+    /// outgoing links of that node: see [`Self::slowed_sender`].
     SlowLink {
         /// The sender.
         from: NodeId,
@@ -161,4 +162,14 @@ pub enum Intervention {
     DeliverHints,
     /// The first node was asked to compare its Merkle trees with those of the second.
     Sync(NodeId, NodeId),
+}
+
+impl Intervention {
+    /// Returns the node and its new delay, if this records [`Cluster::slow_sender`](crate::Cluster::slow_sender).
+    pub fn slowed_sender(&self) -> Option<(NodeId, Duration)> {
+        match *self {
+            Self::SlowLink { from, to, by } if from == to => Some((from, by)),
+            _ => None,
+        }
+    }
 }

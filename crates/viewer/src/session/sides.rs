@@ -48,8 +48,11 @@ impl Session {
         let replicas = frame.key.iter().flat_map(|key| &key.replicas).map(|replica| replica.node);
         let mut candidates: Vec<NodeId> = replicas.filter(|node| side.contains(node)).collect();
         candidates.extend(side);
-        let running_node = candidates.iter().find(|node| frame.nodes[node.index()].up);
-        (person, running_node.or(candidates.first()).copied())
+        let best = candidates.into_iter().min_by_key(|node| {
+            let state = &frame.nodes[node.index()];
+            (!state.up, state.is_slow())
+        });
+        (person, best)
     }
 
     /// If a replica of `key` is slow or paused, returns one that is not. A slow coordinator would hide that a quorum does
@@ -58,8 +61,9 @@ impl Session {
         let cluster = self.lab().cluster();
         let replicas = cluster.preference_list(&self.lab().key(key));
         let running = replicas.iter().filter_map(|node| cluster.node(*node)).filter(|view| view.up);
-        let (slow, fast): (Vec<_>, Vec<_>) =
-            running.partition(|view| view.paused || view.slow_by > Duration::ZERO);
+        let (slow, fast): (Vec<_>, Vec<_>) = running.partition(|view| {
+            view.paused || view.slow_by.max(cluster.send_delay(view.id)) > Duration::ZERO
+        });
         // Where a lesson's run is a typed example, a person would coordinate her own request. The course teaches that a
         // node does, so the replicas take turns.
         if self.guide.lesson().is_some() && !self.guide.is_in_challenge() {

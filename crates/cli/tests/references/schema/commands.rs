@@ -58,7 +58,7 @@ fn argument(name: &str) -> Value {
             let level = like_field("cluster.read_level");
             record(&json!({ "read?": level, "write?": level }))
         }
-        "slow" => record(&json!({ "node": node, "by": duration })),
+        "slow" | "slow_sender" => record(&json!({ "node": node, "by": duration })),
         "swizzle" => {
             let nodes = with_keyword(list(&node, 1), "uniqueItems", true);
             record(&json!({ "nodes": nodes, "every": positive_duration }))

@@ -28,6 +28,8 @@ const FOLLOWED_CLIENT_FLIGHT_MS: f64 = 1_000.0;
 /// The minimum real time that a message's flight takes, in milliseconds. A lost message is visible for only half of
 /// that time, because it disappears halfway.
 const MIN_FLIGHT_MS: f64 = 1_000.0;
+/// The message of a slow node takes this many times the real time of another message.
+const SLOWED_FLIGHT_FACTOR: f64 = 2.5;
 /// The real time that a whole request timeout takes while the followed operation waits, in milliseconds.
 const TIMEOUT_PLAYBACK_MS: f64 = 3_000.0;
 /// The real time that it takes to skip a *gap*, a period without messages, in milliseconds.
@@ -203,7 +205,10 @@ fn pace_for_messages(
     let mut until = None;
     for message in messages {
         let flight_us = message.arrives.since(message.sent).as_us().max(1) as f64;
-        speeds.push(flight_us / real_ms(&message));
+        let is_slowed = matches!(message.from, Endpoint::Node(from) if lab.cluster().send_delay(from) > Duration::ZERO)
+            && matches!(message.to, Endpoint::Node(_));
+        let stretch = if is_slowed { SLOWED_FLIGHT_FACTOR } else { 1.0 };
+        speeds.push(flight_us / (stretch * real_ms(&message)));
         max_speed = max_speed.min(flight_us / MIN_FLIGHT_MS);
         until = Some(until.map_or(message.arrives, |until: Instant| until.min(message.arrives)));
     }

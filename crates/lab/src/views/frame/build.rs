@@ -157,6 +157,7 @@ fn node_frame(lab: &Lab, node_view: &NodeView<'_>) -> NodeFrame {
         wipe_count: node_view.disk.generation(),
         paused: node_view.paused,
         slow_by: node_view.slow_by,
+        send_delay: lab.cluster().send_delay(node_view.id),
         queued_messages: node_view.waiting,
         skew_us: wall_us.saturating_sub_unsigned(lab.now().as_us()),
         status: node_view.disk.status(),

@@ -143,6 +143,8 @@ pub struct NodeFrame {
     pub paused: bool,
     /// The extra time that the node takes for each message.
     pub slow_by: Duration,
+    /// The extra time that the node's messages take on their way.
+    pub send_delay: Duration,
     /// The number of messages in the node's mailbox.
     pub queued_messages: u32,
     /// How far the node's wall clock is ahead, in microseconds. Negative if the clock is behind.
@@ -159,6 +161,13 @@ pub struct NodeFrame {
     pub tombstone_key_count: u32,
     /// The number of ring ranges whose keys the node still has to fetch before it can own them.
     pub ranges_to_fetch: u32,
+}
+
+impl NodeFrame {
+    /// Whether the node takes longer to handle its messages, or to send them.
+    pub fn is_slow(&self) -> bool {
+        self.slow_by.max(self.send_delay) > Duration::ZERO
+    }
 }
 
 /// The state of one key: its position, and the versions at each of its replicas.

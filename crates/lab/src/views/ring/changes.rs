@@ -54,6 +54,7 @@ pub(super) fn change_caption(
     change: &Intervention,
 ) -> Caption {
     let quorum_warning = || quorum_warning(frame, replica_versions);
+    let summary = || format!("{}.", capitalised(&summarise_intervention(change)));
     match change {
         Intervention::Quorum(_) => Caption::new(
             text!(
@@ -100,6 +101,9 @@ pub(super) fn change_caption(
             lab.describe_overload()
                 .unwrap_or_else(|| describe_slowness(lab, frame, replica_versions)),
         ),
+        _ if change.slowed_sender().is_some_and(|(_, by)| by > Duration::ZERO) => {
+            Caption::new(summary(), describe_slowness(lab, frame, replica_versions))
+        }
         Intervention::Clock { node, skew } if skew.skew_us != 0 && skew.drift_ppm == 0 => {
             clock_caption(frame, *node, skew.skew_us)
         }
@@ -117,7 +121,7 @@ pub(super) fn change_caption(
             replica_versions,
         ),
         _ => Caption::new(
-            format!("{}.", capitalised(&summarise_intervention(change))),
+            summary(),
             lab.describe_overload().unwrap_or_else(|| replica_versions.describe_agreement(lab)),
         ),
     }
@@ -160,8 +164,7 @@ fn describe_destroyed_write(
 /// Says that the fast replicas are enough for a quorum, if they are.
 fn describe_slowness(lab: &Lab, frame: &Frame, replica_versions: &ReplicaVersions) -> String {
     let replicas = replica_versions.replicas.iter().map(|(node, _)| &frame.nodes[node.index()]);
-    let fast_count =
-        replicas.filter(|node| node.up && !node.paused && node.slow_by == Duration::ZERO).count();
+    let fast_count = replicas.filter(|node| node.up && !node.paused && !node.is_slow()).count();
     if frame.cuts.is_empty() && fast_count >= usize::from(frame.quorum.r().max(frame.quorum.w())) {
         text!("A quorum does not wait for a slow replica.").to_owned()
     } else {

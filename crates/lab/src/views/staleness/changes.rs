@@ -2,7 +2,7 @@
 
 use ringside_sim::{Entry, EntryKind, Intervention};
 use ringside_sorted::SortedSet;
-use ringside_store::{Instant, NodeId, Quorum, Settings};
+use ringside_store::{Duration, Instant, NodeId, Quorum, Settings};
 
 use crate::lab::Lab;
 
@@ -19,6 +19,10 @@ pub enum ClusterChange<'lab> {
     Back(NodeId),
     /// A node has begun to join.
     Join(NodeId),
+    /// A node has become slow.
+    Slow(NodeId),
+    /// A node is no longer slow.
+    Fast(NodeId),
 }
 
 /// A span of time in which some link was blocked.
@@ -62,6 +66,10 @@ fn all_changes(lab: &Lab) -> Vec<(Instant, ClusterChange<'_>)> {
             Intervention::Crash(node) | Intervention::Wipe(node) => ClusterChange::Down(*node),
             Intervention::Restart(node) => ClusterChange::Back(*node),
             Intervention::Join(node) => ClusterChange::Join(*node),
+            _ if let Some((node, by)) = intervention.slowed_sender() => match by {
+                Duration::ZERO => ClusterChange::Fast(node),
+                _ => ClusterChange::Slow(node),
+            },
             _ => continue,
         };
         changes.push((at, change));

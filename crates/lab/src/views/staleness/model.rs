@@ -204,9 +204,10 @@ fn fault_caveats(lab: &Lab) -> Vec<String> {
         text!("Nodes are down: {nodes}.")
     });
     add_caveat(nodes_where(&|view| view.paused), |nodes| text!("Nodes are paused: {nodes}."));
-    add_caveat(nodes_where(&|view| view.slow_by > Duration::ZERO), |nodes| {
-        text!("Nodes are slow: {nodes}.")
-    });
+    add_caveat(
+        nodes_where(&|view| view.slow_by.max(cluster.send_delay(view.id)) > Duration::ZERO),
+        |nodes| text!("Nodes are slow: {nodes}."),
+    );
     let is_moving_ranges = |view: &NodeView<'_>| {
         let is_fetching = view.node.is_some_and(|node: &Node| node.fetching() > 0);
         is_member(view) && (view.disk.status() != Status::Normal || is_fetching)

@@ -240,7 +240,7 @@ fn partitions(frame: &Frame) -> String {
 fn stuck_replica(frame: &Frame) -> String {
     let impaired_nodes = frame.nodes.iter().filter(|node| {
         !node.status.is_gone()
-            && (!node.up || node.paused || node.slow_by > Duration::ZERO || is_cut_off(frame, node))
+            && (!node.up || node.paused || node.is_slow() || is_cut_off(frame, node))
     });
     match count_and_name(impaired_nodes) {
         Some((node_count, nodes)) => {

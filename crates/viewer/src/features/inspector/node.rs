@@ -12,7 +12,7 @@ use crate::message::{Departure, FormMessage, Message};
 use crate::session::Session;
 use crate::state::request_form::Verb;
 
-/// The time that "Slow" adds to each message. It is longer than a usual round trip, and shorter than the usual timeout.
+/// The time that "Slow" and "Overload" add to each message. It is longer than a usual round trip.
 const SLOWNESS: Duration = Duration::from_ms(200);
 /// The errors that a clock can be given, in milliseconds.
 const SKEWS_MS: [i64; 9] = [60_000, 10_000, 1_000, 100, 0, -100, -1_000, -10_000, -60_000];
@@ -79,6 +79,7 @@ impl NodeCard {
             snapshot.members.iter().copied().filter(|peer| *peer != id && is_member).collect();
         let is_coordinator = session.request_form().chosen_coordinator == Some(id);
         let mut actions = Vec::from(running_actions(node));
+        actions.extend(speed_actions(node, session.run.scenario.cluster.request_timeout));
         actions.extend(link_actions(frame, id, &peers));
         actions.extend([
             NodeAction::button(
@@ -113,8 +114,8 @@ impl NodeCard {
     }
 }
 
-/// Returns the actions that crash, pause and slow a node, or undo that.
-fn running_actions(node: &NodeFrame) -> [NodeAction; 3] {
+/// Returns the actions that crash and pause a node, or undo that.
+fn running_actions(node: &NodeFrame) -> [NodeAction; 2] {
     let id = node.id;
     [
         if node.up {
@@ -144,15 +145,37 @@ fn running_actions(node: &NodeFrame) -> [NodeAction; 3] {
             )
             .only_if(node.up)
         },
-        if node.slow_by == Duration::ZERO {
+    ]
+}
+
+/// Returns the actions that slow and overload a node, or undo that.
+fn speed_actions(node: &NodeFrame, request_timeout: Duration) -> [NodeAction; 2] {
+    let id = node.id;
+    // Requests must survive a slow replica, also in a scenario with a short timeout.
+    let delay = SLOWNESS.min(Duration::from_us(request_timeout.as_us() * 2 / 5));
+    [
+        if node.send_delay == Duration::ZERO {
             NodeAction::button(
                 text!("Slow"),
+                text!("The node\u{2019}s messages take longer to arrive"),
+                Command::SlowSender { node: id, by: delay },
+            )
+        } else {
+            NodeAction::button(
+                text!("Full speed"),
+                text!("The node returns to its normal speed"),
+                Command::SlowSender { node: id, by: Duration::ZERO },
+            )
+        },
+        if node.slow_by == Duration::ZERO {
+            NodeAction::button(
+                text!("Overload"),
                 text!("The node takes 200 ms longer for each message"),
                 Command::Slow { node: id, by: SLOWNESS },
             )
         } else {
             NodeAction::button(
-                text!("Full speed"),
+                text!("End overload"),
                 text!("The node returns to its normal speed"),
                 Command::Slow { node: id, by: Duration::ZERO },
             )

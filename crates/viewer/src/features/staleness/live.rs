@@ -125,6 +125,8 @@ fn change_label(change: &ClusterChange<'_>) -> String {
         ClusterChange::Down(node) => text!("{node} down"),
         ClusterChange::Back(node) => text!("{node} back"),
         ClusterChange::Join(node) => text!("{node} joins"),
+        ClusterChange::Slow(node) => text!("{node} slow"),
+        ClusterChange::Fast(node) => text!("{node} fast"),
     }
 }
 
