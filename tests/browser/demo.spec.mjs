@@ -38,12 +38,12 @@ test('a teacher gives the whole demo by mouse', { tag: '@quick' }, async ({ page
   await reset();
   await control('Partition');
   await control('Write');
-  await says('Ann’s write succeeds.');
+  await says('Ann’s write succeeds after');
   await control('Write on the other side');
   await runUntilText(ringside.ring, /Ben writes.*coordinatorneeds W = 2C/, SLOWLY);
   await says('Ben’s write fails.');
   await page.keyboard.press('Control+z');
-  await says('Ann’s write succeeds.');
+  await says('Ann’s write succeeds after');
 
   await reset();
   for (const name of ['Decrease W', 'Partition', 'Write']) await control(name);

@@ -42,7 +42,7 @@ test('a student sees a stale value without a click, prevents it, and goes throug
   await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('R + W > N 2 + 2 > 3');
   await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('Reads see every successful write.');
   await runUntilText(ringside.sentence, 'The read gets green.', SLOWLY);
-  await expect(page.getByRole('contentinfo')).toContainText('0 of 1 read stale with R 2, W 2');
+  await expect(page.getByText('your reads since N3 R2 W2: 0 of 1 stale').filter({ visible: true })).toHaveCount(1);
 
   await ringside.click('Learn');
   await page.getByRole('button', { name: 'Start: Why replicate?' }).click();
@@ -89,17 +89,18 @@ test('an engineer drops their latencies, runs their N, R and W, and measures ano
   await ringside.click('Run it');
   await ringside.click('Increase R');
   await expect(choices.locator('tr[aria-current]')).toContainText('3, 2, 2');
+  await ringside.look('Staleness');
   await ringside.click('Measure 1,000 reads');
-  await runUntilText(page.getByRole('contentinfo'), /R2 W2.*\D0% of [\d\s]+ stale, from/, SLOWLY);
+  await runUntilText(ringside.sentence, /reads, 0 got a stale value.*R = 2 and W = 2/, SLOWLY);
 });
 
 test('Write, Read, N, R, W, the faults and the switches are in sight at once, among few controls', async ({ page }) => {
   const ringside = await atFirstAnswer(page);
   const ofTheDemo = [
-    ...['Add a node', 'Undo', 'Reset', 'Learn', 'Try a puzzle'].map((name) => ringside.button(name)),
+    ...['Add a node', 'Undo', 'Reset', 'Learn', 'Start the first lesson'].map((name) => ringside.button(name)),
     ...['Read repair', 'Hinted handoff', 'Anti-entropy', 'Sloppy quorum'].map((name) => ringside.switch(name)),
   ];
-  for (const [width, height] of [[1366, 768], [1280, 720], [1024, 768], [390, 844]]) {
+  for (const [width, height] of [[1366, 768], [1280, 720], [1024, 768]]) {
     await page.setViewportSize({ width, height });
     const names = ['R 1 → 2', 'Write', 'Read', 'Delete', 'Increase N', 'Increase R', 'Increase W', 'Partition', 'Play'];
     for (const part of [ringside.ring, ...names.map((name) => ringside.button(name))]) {
@@ -110,6 +111,21 @@ test('Write, Read, N, R, W, the faults and the switches are in sight at once, am
     expect(controls - ofTheDemo.length).toBeLessThanOrEqual(35);
   }
   await expectNoViolations(page);
+});
+
+test('a phone begins with at most 25 controls around the picture, and unfolds the others', async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  const ringside = await atFirstAnswer(page);
+  const names = ['R 1 → 2', 'Start the first lesson', 'Write', 'Read', 'Increase N', 'Increase R', 'Increase W', 'Partition', 'Crash a node', 'Play'];
+  for (const part of [ringside.ring, ...names.map((name) => ringside.button(name))]) {
+    await expect(part).toBeInViewport({ ratio: 0.99 });
+  }
+  expect(await page.locator(':is(button, input, select, a):visible:not(.scene *)').count()).toBeLessThanOrEqual(25);
+  await expect(page.getByRole('contentinfo').getByText('your reads: 1 of 1 stale')).toBeVisible();
+  await expectNoViolations(page);
+  await ringside.click('All controls');
+  for (const name of ['Delete', 'Add a node', 'Undo', 'Reset', 'Share']) await expect(ringside.button(name)).toBeVisible();
+  await expect(ringside.switch('Sloppy quorum')).toBeInViewport({ ratio: 0.99 });
 });
 
 test('a line partitions the ring, and a click opens a node or holds a message', async ({ page }) => {

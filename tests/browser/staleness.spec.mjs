@@ -59,7 +59,7 @@ test('traffic starts at a click, and a partition shows in the live chart', async
   await ringside.click('Partition');
   const chart = figure(page, 'Over time');
   const figures = chart.getByRole('paragraph');
-  await expect(figures).toHaveText([/of reads are stale/, /of requests fail/, /median read/, /stale replicas/]);
+  await expect(figures).toHaveText([/of reads are stale/, /of requests fail/, /median read/, /stale copies/]);
   await ringside.setSpeed('3×');
   await runUntilText(ringside.sentence, 'gives up availability', { timeout: 20_000 });
   await runUntilText(figures.nth(1), /^[1-9]\d% of requests fail$/);

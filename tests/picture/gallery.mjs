@@ -41,7 +41,7 @@ async function exportCard(page, card) {
     await ringside.click('After a write');
     // At the moment of a single read, few others have been measured.
     await ringside.click('Measure 1,000 reads');
-    await expect(page.getByRole('contentinfo')).toContainText(/% of \d\s\d+/, { timeout: 30_000 });
+    await expect(ringside.sentence).toContainText('Measured with', { timeout: 30_000 });
     await expect(page.getByText('line: predicted')).toBeVisible({ timeout: 60_000 });
     await page.waitForTimeout(500);
   }

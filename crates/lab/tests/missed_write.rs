@@ -93,7 +93,7 @@ fn named_values(
     let missed = ring.answer.expect("the read is selected").missed;
     let why = explain(lab, read).expect("the journal reaches back");
     vec![
-        ("the ring", missed.into_iter().flatten().next()),
+        ("the ring", missed.into_iter().next_back().flatten()),
         ("Why?", word_after(&why.reasons[0], " stored ")),
         ("the details of Why?", word_after(&why.details.join(" "), "It missed ")),
         ("the typed example", word_after(&answer.reason, "write of ")),

@@ -63,6 +63,8 @@ pub enum Timer {
     SaveUrl,
     /// Builds a view model that was postponed.
     Refresh,
+    /// The outcome of an action has led the caption for long enough.
+    Headline,
     /// Continues the background work of features while the run is paused.
     Work,
     /// Removes a notice that needs no attention.
@@ -73,5 +75,5 @@ pub enum Timer {
 
 impl Timer {
     /// The number of kinds.
-    pub const COUNT: usize = 5;
+    pub const COUNT: usize = 6;
 }

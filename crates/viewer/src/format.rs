@@ -7,7 +7,7 @@ use ringside_language::{number, text};
 pub use ringside_lab::format::{
     bytes, capitalised, client_name, client_text, configured_duration, configured_duration_ms,
     endpoint_name, first_few, fixed, joined, kind_name, loss_reason, measured_duration,
-    measured_duration_ms, moment, moment_ms, percent, share_of, thousands,
+    measured_duration_ms, moment, moment_ms, percent, share_of, thousands, timestamp, wait,
 };
 
 /// Formats a key for a sentence, with 24 letters at most.
@@ -59,6 +59,16 @@ pub fn node_state(node: &NodeFrame) -> Option<&'static str> {
         Status::Joining => Some(text!("joining")),
         Status::Leaving => Some(text!("leaving")),
         _ => node.is_slow().then_some(text!("slow")),
+    }
+}
+
+/// Describes the error of a clock: `clock 1 min behind`.
+pub(crate) fn clock_error(skew_us: i64) -> String {
+    let size = configured_duration(Duration::from_us(skew_us.unsigned_abs()));
+    match skew_us {
+        0 => text!("clock correct").to_owned(),
+        1.. => text!("clock {size} ahead"),
+        _ => text!("clock {size} behind"),
     }
 }
 

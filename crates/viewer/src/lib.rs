@@ -53,5 +53,5 @@ pub use message::{
 pub use part::Part;
 pub use session::{Change, Session};
 pub use state::mechanism::Mechanism;
-pub use view_model::ViewModel;
+pub use view_model::{FoldedControls, ViewModel};
 pub use viewer::Viewer;

@@ -5,6 +5,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::story::opening::is_opening_scenario;
 use ringside_lab::timeline::Mark;
 use ringside_lab::{Instant, Scenario};
 use ringside_language::translated;
@@ -15,6 +16,7 @@ use crate::message::Message;
 use crate::part::{Loading, Part, Parts};
 use crate::session::Session;
 use crate::state::checklist::Checklist;
+use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::language::Language;
@@ -75,6 +77,15 @@ pub struct ViewModel {
     pub(crate) parts: Parts,
 }
 
+/// The controls that a phone folds away.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FoldedControls {
+    /// The switches of the mechanisms.
+    Switches,
+    /// On the first screen, everything but Write, Read, N, R, W and the two faults.
+    AllButBasics,
+}
+
 impl ViewModel {
     /// Whether the open story or typed example has a next step (`is_forward`) or a previous step.
     pub fn has_step(&self, is_forward: bool) -> bool {
@@ -121,6 +132,25 @@ impl ViewModel {
     pub fn has_tiles(&self) -> bool {
         let shows_advisor = self.layout.view == ViewKind::Compare && self.layout.is_advisor_open;
         self.layout.tabs == TabStyle::Tiles && !shows_advisor && !self.snapshot.tiles.is_empty()
+    }
+
+    /// Returns the line of the Staleness tile, which stands in the footer where there are no tiles. That view has its own counts.
+    pub fn stale_count(&self) -> Option<&str> {
+        let place = ViewKind::ALL.iter().position(|view| *view == ViewKind::Staleness)?;
+        let tile =
+            self.snapshot.tiles.get(place).filter(|_| self.layout.view != ViewKind::Staleness)?;
+        Some(&tile.line)
+    }
+
+    /// Returns the controls that a phone leaves out until the user asks for them.
+    pub fn folded_controls(&self) -> Option<FoldedControls> {
+        if self.guide.lesson().is_some() || self.layout.disclosures.is_open(Disclosure::Controls) {
+            None
+        } else if is_opening_scenario(&self.scenario) && self.layout.view == ViewKind::Ring {
+            Some(FoldedControls::AllButBasics)
+        } else {
+            Some(FoldedControls::Switches)
+        }
     }
 
     /// Whether traffic is on, or `None` if the user cannot switch it.

@@ -212,6 +212,7 @@ fn draw_cluster(draws: &mut Draws) -> (Cluster, Network) {
         ],
     );
     let cluster = Cluster {
+        time_of_day: None,
         nodes,
         tokens: Tokens::Random(tokens),
         partitions: ring_partitions,

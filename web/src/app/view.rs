@@ -9,12 +9,12 @@ use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Message, Part, ViewModel};
+use ringside_viewer::{FoldedControls, Message, Part, ViewModel};
 use yew::prelude::*;
 
 use super::part;
 use crate::browser::url;
-use crate::components::controls::{QuorumPanel, fault_buttons, requests, switches};
+use crate::components::controls::{QuorumPanel, fault_buttons, requests, switches, unfold_button};
 use crate::components::ring::ring;
 use crate::components::shell::{PanelFrame, VIEW_BODY, ViewTabs, bar, notices, sentence};
 use crate::components::story::story_bar;
@@ -43,6 +43,10 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
         (model.layout.panel.is_some() || model.guide.has_lesson_card()).then_some("has-panel"),
         model.snapshot.is_too_fast.then_some("is-fast"),
         model.has_tiles().then_some("has-tiles"),
+        model.folded_controls().map(|folded| match folded {
+            FoldedControls::Switches => "is-folded",
+            FoldedControls::AllButBasics => "is-folded is-basic",
+        }),
         model.is_lesson_shown().then_some("has-lesson"),
         model.snapshot.has_second_window.then_some("has-second-window"),
         (!model.has_picture() || model.selection.hidden.contains(&RingDetail::Votes))
@@ -130,6 +134,7 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
             if !model.is_lesson_shown() {
                 { fault_buttons(runtime, snapshot) }
                 if panel != Some(SidePanel::Mechanisms) { { switches(runtime, &frame.settings) } }
+                if model.folded_controls().is_some() { { unfold_button(runtime) } }
             }
             if model.guide.has_lesson_card() {
                 <div class="card side-panel lesson-card" hidden={panel.is_some()}>{ part(runtime, model, Part::Lessons) }</div>

@@ -14,7 +14,7 @@ pub(crate) mod votes;
 use ringside_sim::{Entry, MessageKind, Outcome};
 use ringside_store::settings::Order;
 use ringside_store::version::{Siblings, Version};
-use ringside_store::{NodeId, RequestId, Value};
+use ringside_store::{Instant, NodeId, RequestId, Value};
 
 use crate::lab::Lab;
 use crate::observers::metrics::Write;
@@ -32,6 +32,8 @@ pub(crate) struct OperationAnalysis<'run> {
     pub(crate) anomalies: &'run [Anomaly],
     /// The latest other operations on the key that began before this operation ended, the latest first.
     pub(crate) others: Vec<&'run OperationRecord>,
+    /// The time on a correct wall clock when the operation began.
+    wall_time: Instant,
 }
 
 /// A write whose client has learned of its success.
@@ -88,7 +90,8 @@ impl<'run> OperationAnalysis<'run> {
             }
         }
         let anomalies = lab.checker.anomalies.for_request(operation.request);
-        Self { operation, voters, anomalies, others }
+        let wall_time = operation.invoked.at + lab.cluster().time_of_day();
+        Self { operation, voters, anomalies, others, wall_time }
     }
 
     /// Whether the analysis has reached its limit, so that it may have left out older operations on the key.
@@ -132,6 +135,19 @@ impl<'run> OperationAnalysis<'run> {
             !self.result_includes(write.version, write.record.rule)
                 && (is_stale || (result.is_live() && self.is_current(write)))
         })
+    }
+
+    /// Lists [`Self::missed_write`] and, before it, the other current values that the read missed.
+    pub(crate) fn missed_writes(&self) -> Vec<AcknowledgedWrite<'run>> {
+        let Some(latest) = self.missed_write() else { return Vec::new() };
+        let mut missed = vec![latest];
+        missed.extend(self.earlier_writes().filter(|write| {
+            write.version.dot != latest.version.dot
+                && !self.result_includes(write.version, write.record.rule)
+                && self.is_current(*write)
+        }));
+        missed.reverse();
+        missed
     }
 
     /// Whether a write that a read missed is a sibling of all the returned versions, and replaces none of them.
@@ -217,7 +233,7 @@ impl<'run> OperationAnalysis<'run> {
                 && self.is_or_replaces(other.version, version, write.record.rule)
         };
         !version.is_tombstone()
-            && version.expires.is_none_or(|expiry| expiry > self.operation.invoked.at)
+            && version.expires.is_none_or(|expiry| expiry > self.wall_time)
             && !self.earlier_writes().any(replaces_version)
     }
 

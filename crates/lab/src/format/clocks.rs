@@ -2,11 +2,11 @@
 
 use std::fmt::Display;
 
-use ringside_language::text;
-use ringside_store::Settings;
+use ringside_language::{number, text};
 use ringside_store::crdt::State;
 use ringside_store::settings::Order;
 use ringside_store::version::{Actor, Context, Dot, Version};
+use ringside_store::{Instant, Settings};
 
 use super::{counter_totals, moment};
 
@@ -21,8 +21,22 @@ pub fn stamp(version: &Version, settings: &Settings, is_shown: &dyn Fn(Actor) ->
         }
         Some(State::Set(set)) => format!("[{}]", entries(set.clock().iter(), is_shown)),
         None if settings.quorum.register => text!("rank {rank}", rank = version.rank),
-        None if settings.order() == Order::LastWriteWins => moment(version.written),
+        None if settings.order() == Order::LastWriteWins => timestamp(version.written),
         None => vector_clock(version.dot, &version.past, is_shown),
+    }
+}
+
+/// Formats the reading of a wall clock: `4.742 s` within its first hour, and then `11:59:04.742`.
+pub fn timestamp(wall: Instant) -> String {
+    let ms = wall.as_us() / 1_000;
+    match ms / 3_600_000 {
+        0 => moment(wall),
+        hours => number(&format!(
+            "{hours}:{:02}:{:02}.{:03}",
+            ms / 60_000 % 60,
+            ms / 1_000 % 60,
+            ms % 1_000
+        )),
     }
 }
 

@@ -30,8 +30,8 @@ mod quantities;
 mod reasons;
 mod slo;
 
-pub use clocks::stamp;
 pub(crate) use clocks::{describe_context, saw};
+pub use clocks::{stamp, timestamp};
 pub use interventions::describe_intervention;
 pub(crate) use interventions::{
     describe_coordinator_choice, describe_links, signed_duration, summarise_intervention,
@@ -48,7 +48,7 @@ pub(crate) use phrases::{
 pub use quantities::{
     bytes, capitalised, configured_duration, configured_duration_ms, count, duration, first_few,
     fixed, joined, list, measured_duration, measured_duration_ms, moment, moment_ms, percent,
-    rough_share_of, rounded, share_of, shortened, shortened_message,
+    rough_share_of, rounded, share_of, shortened, shortened_message, wait,
 };
 pub use reasons::Reason;
 pub use ringside_language::grouped as thousands;

@@ -22,6 +22,14 @@ pub fn measured_duration(duration: Duration) -> String {
     }
 }
 
+/// Formats the time for which a request has waited, in whole milliseconds where that is exact enough: `84 ms`.
+pub fn wait(duration: Duration) -> String {
+    match duration.as_us() {
+        us @ (0 | 1_000..1_000_000) => format!("{} ms", (us + 500) / 1_000),
+        _ => measured_duration(duration),
+    }
+}
+
 /// Formats a count of seconds as minutes and seconds, or a count of minutes as hours and minutes. Omits a zero
 /// remainder.
 fn two_units(small_units: u64, [large_name, small_name]: [&str; 2]) -> String {

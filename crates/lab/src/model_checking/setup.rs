@@ -171,6 +171,7 @@ impl ModelSetup {
             data_types: false,
         };
         let cluster = Cluster {
+            time_of_day: None,
             nodes,
             tokens: Tokens::Random(8),
             partitions: None,

@@ -110,12 +110,10 @@ pub(crate) struct TimelineColumns {
 impl TimelineColumns {
     /// Merges the lightest column in a range with the column before it. Bands shrink before any step of the user is lost.
     fn merge_lightest(&mut self, range: Range<usize>) {
-        // The reads under the present quorum are counted from the columns after this one.
-        let last_quorum = self.columns.iter().rposition(|column| column.quorum.is_some());
         let weight = |index: &usize| {
             let pair = &self.columns[index - 1..=*index];
             let has_step = !pair.iter().all(|column| column.is_traffic);
-            (last_quorum == Some(index - 1), has_step, pair[0].events + pair[1].events)
+            (has_step, pair[0].events + pair[1].events)
         };
         let lightest = range.min_by_key(weight).expect("the range is not empty");
         let later = self.columns.remove(lightest);
@@ -161,7 +159,9 @@ impl Observer for TimelineColumns {
                     _ => column.failed = 1,
                 }
             }
-            EntryKind::Intervention(Intervention::Quorum(quorum)) => {
+            EntryKind::Intervention(
+                Intervention::Quorum(quorum) | Intervention::Levels { quorum, .. },
+            ) => {
                 column.quorum = Some(*quorum);
                 column.change = Some(ChangeKind::Other);
             }

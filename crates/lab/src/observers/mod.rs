@@ -16,6 +16,7 @@ pub(crate) mod merkle;
 pub(crate) mod metrics;
 mod operation_log;
 mod operations;
+mod own_reads;
 mod phases;
 pub(crate) mod ring;
 mod run_checker;
@@ -112,6 +113,7 @@ observers! {
     timeline_columns: TimelineColumns,
     lineages: VersionLogs,
     operation_log: OperationLog,
+    own_reads: own_reads::OwnReads,
     phases: Phases,
     phi: Option<PhiRecorder>,
     user_operations: UserOperations,

@@ -73,6 +73,7 @@ pub(crate) struct OperationRecord {
     pub(crate) rule: VersionRule,
     /// The dot of a write that a coordinator has accepted.
     pub(crate) dot: Option<Dot>,
+
     /// The nodes that have stored a write, the earliest first.
     pub(crate) stored: Vec<Stored>,
     /// The outcome, once the client has its answer or has given up.
@@ -193,6 +194,12 @@ impl OperationLog {
     /// Returns the record of an operation, or `None` if it is no longer kept.
     pub(crate) fn get(&self, request: RequestId) -> Option<&OperationRecord> {
         Some(&self.records[self.index_of(request)?])
+    }
+
+    /// Whether the write of a key with this dot has ended without success.
+    pub(crate) fn has_failed(&self, key: &Key, dot: Dot) -> bool {
+        let write = self.records.iter().rfind(|write| write.dot == Some(dot) && write.key == *key);
+        write.and_then(OperationRecord::outcome).is_some_and(|outcome| !outcome.is_ok())
     }
 
     fn index_of(&self, request: RequestId) -> Option<usize> {

@@ -7,7 +7,7 @@ use ringside_staleness::slo::Slo;
 use ringside_store::Instant;
 
 use super::marks::MarkLog;
-use super::metrics::{MetricsObserver, Replicas, Summary};
+use super::metrics::{MetricsObserver, OracleRules, Replicas, Summary};
 use super::{Anomalies, Mark};
 
 /// The measurements of a run, with the anomalies and the marks that follow from them.
@@ -27,10 +27,10 @@ impl RunChecker {
         let quorum = cluster.quorum();
         let replicas = Replicas { ring, n: quorum.n() };
         let workload = cluster.workload().cloned();
-        let settings = cluster.settings();
+        let rules = OracleRules::new(cluster.settings(), cluster.time_of_day());
         Self {
             summary: Summary::default(),
-            metrics: Box::new(MetricsObserver::new(slo, replicas, quorum, workload, settings)),
+            metrics: Box::new(MetricsObserver::new(slo, replicas, quorum, workload, rules)),
             anomalies: Anomalies::default(),
             marks: MarkLog::default(),
         }

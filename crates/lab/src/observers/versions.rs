@@ -187,6 +187,29 @@ impl Observer for VersionLogs {
 }
 
 impl VersionLogs {
+    /// Lists the wanted versions that any node has held of a key, except those that another of them replaces.
+    pub(crate) fn newest_versions<'log>(
+        &'log self,
+        key: &'log Key,
+        is_wanted: &dyn Fn(Dot) -> bool,
+    ) -> Vec<&'log Version> {
+        let (_, events) = self.history_of(key);
+        let mut newest: Vec<&Version> = Vec::new();
+        for event in events {
+            let VersionEvent::Held(_, held) = &event.kind else { continue };
+            for version in held.iter().filter(|version| is_wanted(version.dot)) {
+                if !newest
+                    .iter()
+                    .any(|other| other.dot == version.dot || other.past.contains(version.dot))
+                {
+                    newest.retain(|other| !version.past.contains(other.dot));
+                    newest.push(version);
+                }
+            }
+        }
+        newest
+    }
+
     /// Appends an event to the key's dedicated log if it has one, or else to the shared log.
     fn push_event(&mut self, at: Instant, key: &Key, kind: VersionEvent) {
         let event = TimedEvent { key: Some(key.clone()), at, kind };

@@ -27,7 +27,7 @@ pub use schedule::Refusal;
 
 use ringside_sim::{Cluster, Regions};
 use ringside_sorted::SortedMap;
-use ringside_store::{Instant, Operation, RequestId};
+use ringside_store::{Instant, Operation, Quorum, RequestId};
 
 use crate::format::{Person, Reason};
 use crate::scenario::ScenarioError;
@@ -41,6 +41,8 @@ use schedule::Schedule;
 pub(crate) struct Run {
     pub(crate) scenario: Scenario,
     pub(crate) cluster: Cluster,
+    /// N, R and W at the start, after the consistency levels have been applied.
+    pub(crate) first_quorum: Quorum,
     /// The workload's settings, which are kept while the workload is off.
     pub(crate) workload: Workload,
     pub(crate) latency: LatencyModel,
@@ -88,11 +90,13 @@ impl Run {
     pub(crate) fn open_valid(scenario: Scenario) -> Result<Self, ScenarioError> {
         let config = scenario.to_config_unchecked()?;
         // Only the workload can still be invalid at this point. Scenario files call the workload `load`.
-        let cluster =
-            Cluster::new(config).map_err(|error| ScenarioError::new("load", error.reason()))?;
+        let cluster = Cluster::new(config)
+            .map_err(|error| ScenarioError::new("load", error.reason()))?
+            .with_time_of_day(scenario.cluster.time_of_day.unwrap_or_default());
         let events = scenario.events.iter().map(|event| (event.at, event.command.clone()));
         let schedule = Schedule::new(events);
         Ok(Self {
+            first_quorum: cluster.quorum(),
             workload: scenario.workload.clone(),
             latency: scenario.network.latency.clone(),
             legs: scenario.network.legs.clone(),

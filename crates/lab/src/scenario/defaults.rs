@@ -50,6 +50,7 @@ impl Default for Cluster {
             coordinator: CoordinatorChoice::default(),
             service: Service::default(),
             clocks: Vec::new(),
+            time_of_day: None,
             placement: None,
             read_level: None,
             write_level: None,

@@ -144,6 +144,9 @@ pub struct Cluster {
     pub service: Service,
     /// The wall clocks that have skew or drift.
     pub clocks: Vec<Clock>,
+    /// The time that a correct wall clock shows at the start, or `None` for zero.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub time_of_day: Option<Duration>,
     /// The number of replicas in each data centre, and the rack of each node, such as
     /// `{"replicas": [3, 3], "racks": [0, 0, 1, 1]}`. Each data centre is one of the network's regions. With `None`,
     /// the replicas of a key are simply the next N nodes on the ring.

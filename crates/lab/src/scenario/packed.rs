@@ -117,12 +117,18 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
 /// fields. The original fields begin with the number of nodes, which is never zero, so the two layouts cannot be
 /// confused.
 const NEWER_CLUSTER_FIELDS_MARKER: u16 = 0;
+/// Announces `time_of_day`, which the rest of the cluster follows. No cluster has this many nodes.
+const TIME_OF_DAY_MARKER: u16 = u16::MAX;
 
 impl Serialize for Cluster {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if serializer.is_human_readable() {
             // Calls the derived inherent function, not this trait method.
             return Self::serialize(self, serializer);
+        }
+        if let Some(time_of_day) = self.time_of_day {
+            let rest = Self { time_of_day: None, ..self.clone() };
+            return (TIME_OF_DAY_MARKER, time_of_day, rest).serialize(serializer);
         }
         let Self { nodes, tokens, partitions, n, r, w, .. } = self;
         let Self { request_timeout, coordinator, service, clocks, .. } = self;
@@ -142,8 +148,8 @@ impl<'de> Deserialize<'de> for Cluster {
         if deserializer.is_human_readable() {
             deserializer.deserialize_map(ClusterVisitor)
         } else {
-            // 14 is the length of the longer layout: the marker, 3 newer fields and 10 original fields.
-            deserializer.deserialize_tuple(14, ClusterVisitor)
+            // 16 is the length of the longest layout: 2 markers, 4 newer fields and 10 original fields.
+            deserializer.deserialize_tuple(16, ClusterVisitor)
         }
     }
 }
@@ -165,6 +171,11 @@ impl<'de> Visitor<'de> for ClusterVisitor {
     fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<Cluster, A::Error> {
         let sequence = &mut sequence;
         let mut nodes = next_field(sequence)?;
+        let mut time_of_day = None;
+        if nodes == TIME_OF_DAY_MARKER {
+            time_of_day = Some(next_field(sequence)?);
+            nodes = next_field(sequence)?;
+        }
         let mut placement = None;
         let mut read_level = None;
         let mut write_level = None;
@@ -186,6 +197,7 @@ impl<'de> Visitor<'de> for ClusterVisitor {
             coordinator: next_field(sequence)?,
             service: next_field(sequence)?,
             clocks: next_field(sequence)?,
+            time_of_day,
             placement,
             read_level,
             write_level,

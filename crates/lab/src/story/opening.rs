@@ -6,7 +6,7 @@
 
 use ringside_language::{Label, label};
 use ringside_sim::ClientId;
-use ringside_store::{Duration, Instant, NodeId, Operation, Settings};
+use ringside_store::{Duration, Instant, NodeId, Operation, Quorum, Settings};
 
 use super::pace::{Attention, Stretch};
 use crate::format::Person;
@@ -53,6 +53,8 @@ const NODES: u16 = 5;
 /// A seed that makes the reads of the first two rounds stale: the replica answers the read before the write arrives
 /// there.
 const SEED: u64 = 2_401;
+/// The time at which the clocks start, so that a clock can be set a minute behind at once.
+const NOON: Duration = Duration::from_secs(12 * 3_600);
 /// The node that coordinates the writes: A.
 const WRITE_COORDINATOR: NodeId = NodeId(0);
 /// The node that coordinates the reads: C.
@@ -94,6 +96,7 @@ pub fn scenario() -> Scenario {
             nodes: NODES,
             tokens: Tokens::evenly_spaced(NODES),
             r: 1,
+            time_of_day: Some(NOON),
             ..Cluster::default()
         },
         network: Network { latency: uniform_latency(2, 80), ..Network::default() },
@@ -157,7 +160,7 @@ pub enum OpeningStage {
     BeforeFirstRound,
     /// The first write or the first read is being shown.
     FirstRound,
-    /// The first read has its answer, and the run is stopped so that the user can look at it.
+    /// The first read under the present R and W has its answer, and the run is stopped so that the user can look at it.
     Answered,
     /// The second round or a later round is being shown.
     LaterRounds,
@@ -173,6 +176,10 @@ pub struct Opening {
     last_operation_start: Instant,
     /// The real time since the last operation ended, in milliseconds.
     idle_ms: f64,
+    /// N, R and W at the beginning of the present round.
+    round_quorum: Option<Quorum>,
+    /// N, R and W of the last round after which the run has stopped.
+    shown_quorum: Option<Quorum>,
 }
 
 impl Opening {
@@ -209,8 +216,11 @@ impl Opening {
             (OpeningStage::Introduction, _) if self.idle_ms >= CAPTION_MS => {
                 self.stage = OpeningStage::BeforeFirstRound;
             }
-            // The first write and the first read have both ended.
-            (OpeningStage::FirstRound, 2) => {
+            // A write and its read have both ended.
+            (OpeningStage::FirstRound | OpeningStage::LaterRounds, count)
+                if count.is_multiple_of(2) && self.shown_quorum != self.round_quorum =>
+            {
+                self.shown_quorum = self.round_quorum;
                 self.stage = OpeningStage::Answered;
                 return OpeningCue::Stop;
             }
@@ -238,6 +248,9 @@ impl Opening {
         }
         if self.stage == OpeningStage::BeforeFirstRound {
             self.stage = OpeningStage::FirstRound;
+        }
+        if is_write_next {
+            self.round_quorum = Some(lab.cluster().quorum());
         }
         let get = request(Person::SECOND, Operation::Get, None, READ_COORDINATOR);
         let command = Box::new(if is_write_next { put(self.planned_count / 2 + 1) } else { get });

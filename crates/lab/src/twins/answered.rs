@@ -6,9 +6,10 @@ use ringside_sim::{Entry, EntryKind, Intervention};
 use ringside_staleness::oracle::{Oracle, OracleLimits};
 use ringside_staleness::slo::Slo;
 use ringside_staleness::{Finding, Gauges, Histogram, Meters, Sessions, Staleness, Tallies};
-use ringside_store::{Ring, Settings};
+use ringside_store::Ring;
 
 use crate::observers::metrics::{OracleRules, Replicas, RingsideStore};
+use crate::scenario::Scenario;
 
 /// The measurements of one run, over the operations that both runs have answered.
 #[derive(Clone, Debug, PartialEq)]
@@ -48,19 +49,25 @@ pub(super) struct AnswerChecker {
 }
 
 impl AnswerChecker {
-    /// Creates the checker for a run that begins with these settings.
-    pub(super) fn new(settings: &Settings) -> Self {
+    /// Creates the checker for a run of this scenario.
+    pub(super) fn new(scenario: &Scenario) -> Self {
         // Without replicas, each write has converged at once.
         let ring = Arc::new(Ring::new([], 1));
         let oracle = Oracle::new(Replicas { ring, n: 1 }, OracleLimits::default());
-        Self { oracle, rules: OracleRules::new(settings) }
+        Self {
+            oracle,
+            rules: OracleRules::new(
+                &scenario.store,
+                scenario.cluster.time_of_day.unwrap_or_default(),
+            ),
+        }
     }
 
     /// Processes an entry of the journal. Returns the measurements of the operation that ended with it, or
     /// `None` if none did.
     pub(super) fn check_entry(&mut self, entry: &Entry) -> Option<Finding> {
         if let EntryKind::Intervention(Intervention::Settings(settings)) = &entry.kind {
-            self.rules = OracleRules::new(settings);
+            self.rules.change_settings(settings);
         }
         self.rules.pass_operation(&mut self.oracle, entry);
         let is_end = |finding: &Finding| {

@@ -180,5 +180,5 @@ impl Companion {
 
 /// Creates an empty comparison of two runs.
 fn new_comparison(shown: &Timeline, other: &Timeline) -> Comparison {
-    Comparison::new([&shown.lab().scenario().store, &other.lab().scenario().store])
+    Comparison::new([shown.lab().scenario(), other.lab().scenario()])
 }

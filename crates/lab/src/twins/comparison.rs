@@ -5,11 +5,12 @@ use ringside_sorted::{SortedMap, sort_few};
 use ringside_language::{in_english, text};
 use ringside_sim::{ClientId, Entry, EntryKind, Outcome};
 use ringside_staleness::Finding;
-use ringside_store::{Instant, Key, Operation, RequestId, Response, Settings, Value};
+use ringside_store::{Instant, Key, Operation, RequestId, Response, Value};
 use serde::Serialize;
 
 use super::answered::{AnswerChecker, AnswerMeasurements, Meter};
 use crate::format::{capitalised, client_name, operation_name, read_result};
+use crate::scenario::Scenario;
 
 /// The maximum number of operations per run that wait for their counterpart in the other run to end. A limit is needed
 /// because an operation that exists in only one run would wait forever.
@@ -121,12 +122,12 @@ pub struct Difference {
 }
 
 impl Comparison {
-    /// Creates the comparison of two runs that begin with these settings of the store.
-    pub(super) fn new(settings: [&Settings; 2]) -> Self {
+    /// Creates the comparison of two runs of these scenarios.
+    pub(super) fn new(scenarios: [&Scenario; 2]) -> Self {
         Self {
             open_requests: Default::default(),
             unpaired_operations: Default::default(),
-            checkers: settings.map(AnswerChecker::new),
+            checkers: scenarios.map(AnswerChecker::new),
             meters: Default::default(),
             first_difference: None,
             first_answer_difference: None,
@@ -332,8 +333,8 @@ mod tests {
     }
 
     fn compare(runs: &[[Entry; 2]; 2]) -> Comparison {
-        let settings = Settings::default();
-        let mut comparison = Comparison::new([&settings, &settings]);
+        let scenario = Scenario::default();
+        let mut comparison = Comparison::new([&scenario, &scenario]);
         for (run, entries) in runs.iter().enumerate() {
             entries.iter().for_each(|entry| comparison.observe(run, entry));
         }

@@ -36,7 +36,7 @@ pub struct Twins {
 impl Twins {
     /// Pairs two runs in their present states.
     pub fn of(first: Lab, second: Lab) -> Self {
-        let comparison = Comparison::new([&first.scenario().store, &second.scenario().store]);
+        let comparison = Comparison::new([first.scenario(), second.scenario()]);
         Self { runs: [first, second], comparison }
     }
 

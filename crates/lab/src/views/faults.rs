@@ -3,22 +3,29 @@
 use std::cell::LazyCell;
 use std::cmp::Reverse;
 
-use ringside_language::text;
+use ringside_language::count;
 use ringside_sorted::sort_by_key;
 use ringside_store::{Node, NodeId};
 
+use super::ring::list_nodes;
 use crate::lab::Lab;
 
 /// The number of waiting messages from which a running node counts as overloaded.
 const OVERLOAD_MESSAGES: u32 = 10;
 
 impl Lab {
-    /// Says which node is overloaded, if one is. Of several, it names the node with the fullest mailbox.
+    /// Says which nodes are overloaded, if any are.
     pub fn describe_overload(&self) -> Option<String> {
-        let running = self.cluster().nodes().filter(|view| !view.paused);
-        let fullest = running.max_by_key(|view| view.waiting)?;
-        (fullest.waiting >= OVERLOAD_MESSAGES).then(|| {
-            text!("{node} is overloaded: messages queue up in its mailbox.", node = fullest.id)
+        let overloaded =
+            self.cluster().nodes().filter(|view| !view.paused && view.waiting >= OVERLOAD_MESSAGES);
+        let nodes: Vec<NodeId> = overloaded.map(|view| view.id).collect();
+        (!nodes.is_empty()).then(|| {
+            count!(
+                nodes.len() as u64,
+                "{nodes} is overloaded: messages queue up in its mailbox.",
+                "{nodes} are overloaded: messages queue up in their mailboxes.",
+                nodes = list_nodes(&nodes)
+            )
         })
     }
 

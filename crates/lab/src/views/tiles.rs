@@ -2,15 +2,16 @@
 //!
 //! The first screen has them, so they use only what a run records anyway, and none of the views' own code.
 
-use ringside_language::{count, text};
+use ringside_language::{count, number, text};
 use ringside_sim::EntryKind;
 use ringside_staleness::slo::READS_FOR_A_RATE;
 use ringside_store::merkle::Tree;
-use ringside_store::version::Siblings;
+use ringside_store::version::{Siblings, Version};
 use ringside_store::{NodeId, Value};
 
 use super::frame::{Frame, Vote};
-use super::ring::RingFrame;
+use super::merkle::{keys_that_differ, replicas_that_differ};
+use super::ring::{RingFrame, list_nodes};
 use crate::analysis::entries_of;
 use crate::format::{client_text, rough_share_of, shortened, thousands};
 use crate::lab::Lab;
@@ -20,8 +21,10 @@ use crate::views::merkle::SMALL_TREE_DEPTH;
 /// The number of seconds in the miniature chart.
 pub const CHART_SECONDS: usize = 30;
 const MAX_LANES: usize = 5;
-const MAX_READS: usize = 8;
-const MAX_VALUE_CHARACTERS: usize = 7;
+
+const MAX_VALUE_CHARACTERS: usize = 14;
+/// The most values in one column of the miniature.
+const MAX_VALUES: usize = 3;
 
 /// The state of one view at a glance.
 #[derive(Clone, Debug, PartialEq)]
@@ -41,8 +44,8 @@ pub enum Miniature {
     Ring(Vec<RingNode>),
     /// The nodes of the selected request, and the value that it writes.
     Messages(Vec<Lane>, Option<String>),
-    /// The last ancestors, oldest first, and the newest versions.
-    Versions(Vec<Option<String>>, Vec<Option<String>>),
+    /// The last generations of versions, oldest first. Each version replaces all of the generation before.
+    Versions(Vec<Vec<Option<String>>>),
     /// The leaves in which two replicas differ. The root is 1, and the children of `i` are `2i` and `2i + 1`.
     Tree(Vec<u32>),
     /// Whether each of the last reads was stale.
@@ -81,29 +84,43 @@ pub enum Lane {
 pub fn ring(frame: &Frame, ring: &RingFrame) -> Tile {
     let mut nodes = Vec::new();
     let mut down: Vec<NodeId> = Vec::new();
+    let mut paused: Vec<NodeId> = Vec::new();
     // The large ring has the lowest-numbered node at its top too.
     let members = &ring.topology.members;
     let first = (0..members.len()).min_by_key(|index| members[*index].node).unwrap_or_default();
     for member in members[first..].iter().chain(&members[..first]) {
-        let is_up = frame.nodes[member.node.index()].up;
+        let state = &frame.nodes[member.node.index()];
+        let is_up = state.up && !state.paused;
         let holder = ring.holders.iter().filter(|holder| holder.node == member.node);
         let values =
             holder.flat_map(|holder| &holder.versions).map(|version| version.value.clone());
         nodes.push(RingNode { side: member.side, is_up, values: values.take(3).collect() });
-        down.extend((!is_up).then_some(member.node));
+        down.extend((!state.up).then_some(member.node));
+        paused.extend(state.paused.then_some(member.node));
     }
-    let line = match down[..] {
-        _ if !ring.topology.sides.is_empty() => text!("partitioned").to_owned(),
-        [] if !frame.cuts.is_empty() => text!("links cut").to_owned(),
-        [] => count!(nodes.len() as u64, "# node up", "# nodes up"),
-        [node] => text!("{node} down"),
-        _ => text!("{number} nodes down", number = down.len()),
+    let mut faults = Vec::new();
+    if !ring.topology.sides.is_empty() {
+        faults.push(text!("partitioned").to_owned());
+    } else if !frame.cuts.is_empty() {
+        faults.push(text!("links cut").to_owned());
+    }
+    match down[..] {
+        [] => {}
+        [node] => faults.push(text!("{node} down")),
+        _ => faults.push(text!("{number} nodes down", number = down.len())),
+    }
+    match paused[..] {
+        [] => {}
+        [node] => faults.push(text!("{node} paused")),
+        _ => faults.push(text!("{number} nodes paused", number = paused.len())),
+    }
+    let is_warning = !faults.is_empty();
+    let line = if is_warning {
+        faults.join(", ")
+    } else {
+        count!(nodes.len() as u64, "# node up", "# nodes up")
     };
-    Tile {
-        line,
-        is_warning: !down.is_empty() || !frame.cuts.is_empty(),
-        miniature: Miniature::Ring(nodes),
-    }
+    Tile { line, is_warning, miniature: Miniature::Ring(nodes) }
 }
 
 /// Returns the tile of the Messages view, which counts the messages of the selected request.
@@ -150,48 +167,48 @@ pub fn versions(lab: &Lab, frame: &Frame) -> Tile {
             newest.merge(versions, frame.settings.order());
         }
     }
-    let writes = lab
-        .observers
-        .operation_log
-        .records()
-        .iter()
-        .rev()
-        .filter(|record| record.key == key && !record.operation.is_update());
-    let has_failed = writes.clone().any(|write| {
-        write.dot.is_some_and(|dot| newest.contains(dot))
-            && write.returned.is_some()
-            && !write.has_succeeded()
-    });
+    let log = &lab.observers.operation_log;
+    let has_failed =
+        newest.iter().any(|version| version.state.is_none() && log.has_failed(&key, version.dot));
+    // The states of a counter or a set are merged, so they have no parents.
+    let parents_of = |children: &[&Version]| {
+        lab.observers.lineages.newest_versions(&key, &|dot| {
+            !children.is_empty()
+                && children.iter().all(|child| {
+                    child.state.is_none() && child.dot != dot && child.past.contains(dot)
+                })
+        })
+    };
+    let parents = parents_of(&newest.iter().map(AsRef::as_ref).collect::<Vec<_>>());
+    let grandparents = parents_of(&parents);
     let text_of = |value: &Option<Value>| value.as_ref().map(|value| value.as_str().to_owned());
-    let mut ancestors = Vec::new();
-    let mut later: Vec<_> = newest.iter().collect();
-    for write in writes {
-        if later.is_empty() || ancestors.len() == 2 {
-            break;
-        }
-        if write.dot.is_some_and(|dot| {
-            later.iter().all(|version| version.dot != dot && version.past.contains(dot))
-        }) {
-            ancestors.insert(0, text_of(&write.value));
-            later = Vec::from_iter(write.acknowledged_version());
-        }
-    }
-    let values: Vec<_> = newest.iter().take(3).map(|version| text_of(&version.value)).collect();
+    let values: Vec<_> =
+        newest.iter().take(MAX_VALUES).map(|version| text_of(&version.value)).collect();
     let name = |value: &str| shortened(&client_text(value), MAX_VALUE_CHARACTERS);
-    let line = match (&values[..], ancestors.last()) {
+    let line = match (&values[..], &parents[..]) {
         ([], _) => text!("no version").to_owned(),
         ([_], _) if has_failed => text!("a failed write stays").to_owned(),
-        ([None], _) => text!("deleted").to_owned(),
-        ([Some(new)], Some(Some(old))) => {
-            text!("{new} replaces {old}", new = name(new), old = name(old))
+        _ if !newest.is_live() => text!("deleted").to_owned(),
+        ([Some(new)], [parent]) if let Some(old) = &parent.value => {
+            text!("{new} replaces {old}", new = name(new), old = name(old.as_str()))
+        }
+        ([Some(new)], [_, _, ..]) => {
+            text!("{new} replaces {number} versions", new = name(new), number = parents.len())
         }
         ([Some(value)], _) => text!("newest: {value}", value = name(value)),
         _ => text!("{number} conflicting versions", number = newest.len()),
     };
+    let mut generations = Vec::new();
+    for versions in [grandparents, parents].iter().filter(|versions| !versions.is_empty()) {
+        generations.push(
+            versions.iter().take(MAX_VALUES).map(|version| text_of(&version.value)).collect(),
+        );
+    }
+    generations.push(values);
     Tile {
         line,
-        is_warning: has_failed || values.len() > 1,
-        miniature: Miniature::Versions(ancestors, values),
+        is_warning: has_failed || (newest.len() > 1 && newest.is_live()),
+        miniature: Miniature::Versions(generations),
     }
 }
 
@@ -201,71 +218,76 @@ pub fn merkle(lab: &Lab, frame: &Frame, pair: Option<[NodeId; 2]>) -> Tile {
     let line = frame.key.as_ref().and_then(|key| {
         let [a, b] = key.pair_to_compare(pair)?;
         let range = lab.cluster().ring().arc_of(lab.key(&key.key).position())?;
-        let [one, other] = [lab.cluster().node(a)?.disk, lab.cluster().node(b)?.disk];
-        let digest = |versions: &Siblings| versions.digest(frame.settings.order());
-        let unequal =
-            one.keys_in(range).filter(|key| one.get(key).map(digest) != other.get(key).map(digest));
-        let lacking = other.keys_in(range).filter(|key| one.get(key).is_none());
+        let keys = keys_that_differ(lab, [a, b], range);
         let tree = Tree::new(range, SMALL_TREE_DEPTH);
-        let mut differing = 0_u64;
-        for leaf in unequal.chain(lacking).map(|key| tree.leaf_at(key.position())) {
-            differing += 1;
+
+        for leaf in keys.iter().map(|key| tree.leaf_at(key.position())) {
             if !leaves.contains(&leaf) {
                 leaves.push(leaf);
             }
         }
-        Some(match differing {
-            0 => text!("{a} and {b} agree"),
-            _ => count!(differing, "{a} and {b} differ in # key", "{a} and {b} differ in # keys"),
+        Some(match keys.len() as u64 {
+            0 => match &replicas_that_differ(lab, a, range)[..] {
+                [] => text!("{a} and {b} agree"),
+                others => text!("{a} and {b} agree, but not {nodes}", nodes = list_nodes(others)),
+            },
+            differing => {
+                count!(differing, "{a} and {b} differ in # key", "{a} and {b} differ in # keys")
+            }
         })
     });
     let line = line.unwrap_or_else(|| text!("nothing to compare").to_owned());
     Tile { line, is_warning: false, miniature: Miniature::Tree(leaves) }
 }
 
-/// Returns the tile of the Staleness view: the present phase of traffic, or else the reads since N, R or W changed.
+/// Returns the tile of the Staleness view: the present phase of traffic, or else the user's reads since N, R or W changed.
+/// Its line is the only count of stale reads outside that view, and names its scope.
 pub fn staleness(lab: &Lab) -> Tile {
     if let Some(tile) = traffic(lab) {
         return tile;
     }
-    let columns = lab.observers.timeline_columns.columns.iter().rev();
-    let columns =
-        columns.take_while(|column| column.quorum.is_none()).filter(|column| column.reads > 0);
-    let reads: u64 = columns.clone().map(|column| column.reads).sum();
-    let stale: u64 = columns.clone().map(|column| column.stale).sum();
-    let mut bars: Vec<bool> = columns.take(MAX_READS).map(|column| column.stale > 0).collect();
-    bars.reverse();
-    let line = describe_reads(stale, reads);
-    Tile { line, is_warning: bars.last() == Some(&true), miniature: Miniature::Reads(bars) }
+    let own = &lab.observers.own_reads;
+    let quorum = lab.cluster().quorum();
+    let scope = if own.follows_change {
+        text!("your reads since N{n} R{r} W{w}", n = quorum.n(), r = quorum.r(), w = quorum.w())
+    } else {
+        text!("your reads").to_owned()
+    };
+    Tile {
+        line: format!("{scope}: {}", describe_reads(own.stale, own.reads)),
+        is_warning: own.latest.last() == Some(&true),
+        miniature: Miniature::Reads(own.latest.clone()),
+    }
 }
 
 fn describe_reads(stale: u64, reads: u64) -> String {
     match reads {
-        0 => text!("no reads to count").to_owned(),
-        _ => count!(
-            reads,
-            "{stale} of # read stale",
-            "{stale} of # reads stale",
-            stale = thousands(stale)
-        ),
+        0 => text!("none answered").to_owned(),
+        _ => text!("{stale} of {reads} stale", stale = thousands(stale), reads = thousands(reads)),
     }
 }
 
 fn traffic(lab: &Lab) -> Option<Tile> {
-    let Phase { reads, stale, failed, requests, .. } = lab.traffic_phase()?;
+    let Phase { from, reads, stale, failed, requests, .. } = lab.traffic_phase()?;
     let seconds = lab.recent_seconds();
+    let time = number(&format!("{:.1} s", from.as_ms() / 1e3));
     let line = if reads.max(failed) < READS_FOR_A_RATE {
-        describe_reads(stale, reads)
+        text!("reads since {time}: {count}", count = describe_reads(stale, reads))
     } else if failed > stale {
-        text!("{share} of requests fail", share = rough_share_of(failed, requests))
+        text!("requests since {time}: {share} fail", share = rough_share_of(failed, requests))
     } else {
-        text!("{share} of reads stale", share = rough_share_of(stale, reads))
+        text!("reads since {time}: {share} stale", share = rough_share_of(stale, reads))
     };
     let percent = |part: u64, all: u64| (100 * part).div_ceil(all.max(1)) as u8;
     // A single stale read before the traffic began would set the scale to 100%.
-    let busy = seconds[seconds.len().saturating_sub(CHART_SECONDS)..]
+    let began = lab
+        .phases()
         .iter()
-        .skip_while(|second| second.reads + second.writes + second.failed < 3);
+        .find(|phase| phase.has_traffic && phase.reads > 0)
+        .map_or(from, |phase| phase.from);
+    let busy = seconds[seconds.len().saturating_sub(CHART_SECONDS)..].iter().skip_while(|second| {
+        second.from_ms < began.as_ms() || second.reads + second.writes + second.failed < 3
+    });
     let points = busy.map(|second| {
         [
             percent(second.stale, second.reads),

@@ -71,6 +71,16 @@ fn is(digits: &str, number: impl Into<usize>) -> bool {
 const VOTES: &[Claim] = &[
     ("Ann writes yellow|Ben reads", |facts, _| facts.outcome.is_none()),
     ("Ann’s write succeeds", |facts, _| facts.has_succeeded()),
+    ("Ann’s write succeeds after *", |facts, _| facts.has_succeeded()),
+    ("The * waited for *, the slowest replica", |facts, parts| {
+        facts.voters.len() == 3 && facts.voters.last() == Some(&node(parts[1]))
+    }),
+    ("The write waited for *|The read waited for *", |facts, parts| {
+        facts.voters.last() == Some(&node(parts[0]))
+    }),
+    ("It waited in vain for *", |facts, parts| {
+        !facts.has_quorum() && all(parts[0], |node| !facts.voters.contains(&node))
+    }),
     ("* fails", |facts, _| {
         matches!(
             facts.outcome,
@@ -263,7 +273,7 @@ const READS: &[Claim] = &[
         "A, B and C stored blue, so the write succeeded with W = 3|D was not among the replicas that blue was sent to",
         |facts, _| facts.result() == Some("nothing"),
     ),
-    ("Both have read yellow", |facts, _| {
+    ("Both know yellow", |facts, _| {
         facts.result() == Some("yellow") && facts.write().has_succeeded()
     }),
     ("The read gets *, a stale value|The read gets *, and misses a write", |facts, parts| {
@@ -334,13 +344,23 @@ const REPAIRS: &[Claim] = &[
         facts.value_at(node(parts[1])) != "yellow"
     }),
     ("* has updated *, which now has *", |facts, parts| facts.value_at(node(parts[1])) == parts[2]),
-    ("A read has found that * was stale", |facts, parts| {
-        facts
-            .event_at(node(parts[0]), |event| {
-                matches!(event, Event::Repaired { changed: true, .. })
+    ("A read has found that the replicas differed", |facts, _| {
+        nodes().any(|node| {
+            facts.event_at(node, |event| matches!(event, Event::Repairing { .. })).is_some()
+        })
+    }),
+    ("Read repair has updated *", |facts, parts| {
+        all(parts[0], |node| facts.value_at(node) == "yellow")
+    }),
+    ("Read repair: * sends * the versions that they lack", |facts, parts| {
+        all(parts[1], |node| facts.value_at(node) != "yellow")
+    }),
+    ("Hinted handoff: hints are kept for *", |facts, parts| {
+        all(parts[0], |node| {
+            nodes().any(|holder| {
+                facts.node(holder).disk.hints().targets().any(|(target, _)| target == node)
             })
-            .is_some()
-            || facts.value_at(node(parts[0])) != "yellow"
+        })
     }),
     ("Hinted handoff: * asks * to keep the write as a hint", |facts, parts| {
         facts.write().was_sent(Request, node(parts[1]))
@@ -380,9 +400,20 @@ const REPAIRS: &[Claim] = &[
         !holder.up && holder.disk.hints().targets().any(|(target, _)| target == node(parts[0]))
     }),
     (
-        "* is stale: it lacks the newest version|* are stale: they lack the newest version",
-        |facts, parts| all(parts[0], |node| facts.value_at(node) != "yellow"),
+        "* is stale: it lacks the newest version|* are stale: they lack the newest version|* is stale too|* are stale too",
+        |facts, parts| {
+            all(parts[0], |node| {
+                facts.value_at(node) != "yellow"
+                    && (facts.write().has_succeeded() || facts.value_at(node) != "blue")
+            })
+        },
     ),
+    ("* lack* a failed write", |facts, parts| {
+        !facts.write().has_succeeded() && all(parts[0], |node| facts.value_at(node) == "blue")
+    }),
+    ("* lack* the newest version", |facts, parts| {
+        all(parts[0], |node| facts.value_at(node) != "yellow")
+    }),
 ];
 
 const FAULTS: &[Claim] = &[

@@ -83,9 +83,8 @@ impl Cluster {
         let host = self.host_mut(id)?;
         let State::Down(disk) = &mut host.state else { return Err(ClusterError::IsUp(id)) };
         let disk = std::mem::replace(&mut **disk, Disk::new(id, 0, []));
-        let mut node = Node::new(config, disk, now);
-        node.set_clock(host.clock);
-        host.state = State::Up(Box::new(node));
+        host.state = State::Up(Box::new(Node::new(config, disk, now)));
+        self.hosts[id].apply_clock(self.time_of_day);
         Ok(())
     }
 

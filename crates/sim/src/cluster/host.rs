@@ -134,6 +134,14 @@ impl Host {
         }
     }
 
+    /// Sets the wall clock of a running node. A correct clock showed `time_of_day` at the start of the run.
+    pub(super) fn apply_clock(&mut self, time_of_day: Duration) {
+        if let State::Up(node) = &mut self.state {
+            let skew_us = self.clock.skew_us.saturating_add_unsigned(time_of_day.as_us());
+            node.set_clock(Clock { skew_us, ..self.clock });
+        }
+    }
+
     /// Whether the node is running and is not paused.
     pub(super) fn is_responsive(&self) -> bool {
         self.node().is_some() && !self.mailbox.is_paused()

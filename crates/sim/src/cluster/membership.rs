@@ -30,6 +30,7 @@ impl Cluster {
             let disk = self.empty_disk(id, 0);
             let node = Node::new(self.config.clone(), disk, self.now);
             self.hosts.members.push(Host::new(node, ClockSkew::default().since(self.now)));
+            self.hosts[id].apply_clock(self.time_of_day);
         } else if self.is_member(id) {
             return Err(ClusterError::IsMember(id));
         } else if self.hosts[id].node().is_none() {

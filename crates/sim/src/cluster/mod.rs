@@ -123,6 +123,8 @@ pub struct Cluster {
     request_handlings: SortedMap<RequestId, Handling>,
     /// The number of messages sent so far, which is also the id of the next message.
     messages_sent: u64,
+    /// The time that a correct wall clock shows at the start of the run.
+    time_of_day: Duration,
     swizzles: Swizzles,
     /// The source of random faults.
     chaos: Chaos,
@@ -187,6 +189,7 @@ impl Cluster {
         let people = (0..config.people).map(NodeId::of_person).map(start_host).collect();
         let mut cluster = Self {
             now: Instant::ZERO,
+            time_of_day: Duration::ZERO,
             queue: Queue::default(),
             hosts: Hosts { members, people },
             declared_keys: config.declared_keys.into(),

@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use ringside_store::{Clock, Levels, Needed, NodeId, Operation, Placement, Quorum, Settings};
+use ringside_store::{
+    Clock, Duration, Levels, Needed, NodeId, Operation, Placement, Quorum, Settings,
+};
 
 use super::Cluster;
 use crate::journal::Intervention;
@@ -79,14 +81,26 @@ impl Cluster {
     ///
     /// Refuses a node that is unknown; nothing has changed then.
     pub fn set_clock(&mut self, node: NodeId, skew: ClockSkew) -> Result<(), ClusterError> {
-        let clock = skew.since(self.now);
-        let host = self.host_mut(node)?;
-        host.clock = clock;
-        if let super::State::Up(node) = &mut host.state {
-            node.set_clock(clock);
-        }
+        self.host_mut(node)?.clock = skew.since(self.now);
+        self.hosts[node].apply_clock(self.time_of_day);
         self.record_intervention(Intervention::Clock { node, skew });
         Ok(())
+    }
+
+    /// Lets the wall clocks of a new cluster start at a time of day instead of zero. A clock cannot show less than zero,
+    /// so only this lets it be behind by more than the age of the run.
+    #[must_use]
+    pub fn with_time_of_day(mut self, time_of_day: Duration) -> Self {
+        self.time_of_day = time_of_day;
+        for id in self.hosts.ids() {
+            self.hosts[id].apply_clock(time_of_day);
+        }
+        self
+    }
+
+    /// The time that a correct wall clock shows at the start of the run.
+    pub const fn time_of_day(&self) -> Duration {
+        self.time_of_day
     }
 
     /// N, R and W. With consistency levels, R and W are the numbers that these need, of which the

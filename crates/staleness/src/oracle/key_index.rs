@@ -34,6 +34,12 @@ impl<S: StoreModel> KeyIndex<S> {
         }
     }
 
+    /// Returns a known key with its number.
+    pub(super) fn get(&self, key: &S::Key) -> Option<(u32, &S::Key)> {
+        let number = self.find(S::hash(key), |known| known == key).ok()?;
+        Some((number, &self.keys[number as usize].1))
+    }
+
     /// Finds the number of the key with this hash that `is_meant` accepts, or the free slot for it.
     fn find(&self, hash: u64, is_meant: impl Fn(&S::Key) -> bool) -> Result<u32, usize> {
         let last = self.slots.len() - 1;

@@ -448,6 +448,12 @@ impl<S: StoreModel> Oracle<S> {
         self.key_indices.keys().zip(&self.keys).map(|(key, state)| KeyStatus { key, state })
     }
 
+    /// Returns the status of a key, or `None` if it has never been used.
+    pub fn key_status(&self, key: &S::Key) -> Option<KeyStatus<'_, S>> {
+        let (index, key) = self.key_indices.get(key)?;
+        Some(KeyStatus { key, state: &self.keys[index as usize] })
+    }
+
     /// Maps each second of the run to the count of pending writes that were acknowledged in that second.
     pub const fn pending_by_second(&self) -> &BTreeMap<u64, u32> {
         &self.ledger.by_second

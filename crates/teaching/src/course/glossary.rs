@@ -70,7 +70,7 @@ pub static TERMS: [Term; 56] = [
         lesson: Some("stale"),
         forms: label!("stale*"),
         meaning: label!(
-            "A read that misses a write that was confirmed before the read began. A replica that lacks such a write is stale too."
+            "A read that misses a newer write that was confirmed before the read began. A replica is stale if it lacks a confirmed write."
         ),
     },
     Term {

@@ -9,7 +9,6 @@ use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::hash_ring::{KeyPoint, key_sample, overdue_keys};
 use ringside_lab::ring::{Caption, RingFrame};
 use ringside_lab::slo::SloStatus;
-use ringside_lab::staleness::Phase;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::tiles::Tile;
 use ringside_lab::{Command, Instant, NodeId};
@@ -75,12 +74,8 @@ pub struct Snapshot {
     pub value_marks: Rc<ValueMarks>,
     /// The stage of the scripted write and read that a first visit shows, or `None` once the user has taken over.
     pub opening: Option<OpeningStage>,
-    /// The counts `(stale reads, all reads)` under the current N, R and W.
-    pub stale_and_total_reads: (u64, u64),
-    /// The requests of traffic since the last change.
-    pub traffic_phase: Option<Phase>,
-    /// Whether an alert of an SLO is firing.
-    pub is_alert_firing: bool,
+    /// The words of the link to the SLOs, while an alert fires under traffic.
+    pub alert: Option<String>,
     /// The reads of the selected key by the person chosen in the request form, while that form is open.
     pub client_reads: Option<ClientReads>,
     /// Whether the run keeps up with the chosen speed.
@@ -122,6 +117,8 @@ pub struct Snapshot {
     pub(super) line_caption: Option<Caption>,
     /// The time of the action whose outcome leads the caption. A view clears it if it has later news.
     pub(super) action_at: Option<Instant>,
+    /// Whether that outcome is still news in the open view.
+    does_outcome_lead: bool,
     remark: Option<Remark>,
     first_view_offer: Option<Offer>,
     /// The editor in which the user types an example script, while it is open.
@@ -180,6 +177,7 @@ impl Snapshot {
     pub(crate) fn new(session: &mut Session) -> Self {
         let (frame, ring) = session.build_and_record_frames();
         let tiles = session.tiles(&frame, &ring);
+        let does_outcome_lead = session.does_outcome_lead(&ring);
         let lab = session.lab();
         let client_reads = match session.selection.shown_key() {
             Some(key) if session.layout.panel == Some(SidePanel::Request) => {
@@ -192,6 +190,7 @@ impl Snapshot {
             offers: session.offers(&frame, &ring),
             caption: ring.caption.clone(),
             line_caption: None,
+            does_outcome_lead,
             action_at: ring.action_at.filter(|_| session.guide.example().is_none()),
             remark: session.remark().cloned(),
             first_view_offer: None,
@@ -210,13 +209,7 @@ impl Snapshot {
             sides,
             frame,
             opening: session.guide.opening_stage(&session.run.timeline),
-            stale_and_total_reads: lab.current_quorum_read_counts(),
-            traffic_phase: lab.traffic_phase(),
-            is_alert_firing: lab
-                .slo_status(session.layout.timescale)
-                .alerts
-                .first()
-                .is_some_and(|alert| alert.until_ms.is_none()),
+            alert: session.alert(),
             client_reads,
             pace: session.pace(),
             is_too_fast: session.is_too_fast_to_watch(),
@@ -275,13 +268,14 @@ impl Snapshot {
             .take_if(|menu| matches!(menu, MenuSubject::Arrow(_)) && self.message.is_none());
     }
 
-    /// Returns the caption: the outcome of the user's last action, and below it the open view's explanation.
+    /// Returns the caption: the open view's finding, below the outcome of the user's last action while that is news.
     pub(crate) fn shown_caption(&self) -> Caption {
         if let Some(caption) = &self.line_caption {
             return caption.clone();
         }
         let mut caption = self.caption.clone();
-        if self.action_at.is_some() && caption != self.ring.caption {
+        let is_of_ring = caption == self.ring.caption;
+        if self.does_outcome_lead && self.action_at.is_some() && !is_of_ring {
             caption = Caption::new(
                 &self.ring.caption.headline,
                 format!("{} {}", caption.headline, caption.detail),
@@ -289,10 +283,10 @@ impl Snapshot {
         }
         match &self.remark {
             Some(Remark::Result(result)) => result.clone(),
-            Some(Remark::SideEffects(effects)) => {
+            Some(Remark::SideEffects(effects)) if self.does_outcome_lead || is_of_ring => {
                 Caption { detail: format!("{} {effects}", caption.detail), ..caption }
             }
-            None => caption,
+            _ => caption,
         }
     }
 }

@@ -4,6 +4,7 @@ use std::fmt;
 
 use ringside_lab::ring::Caption;
 use ringside_language::{text, translated};
+use ringside_teaching::lesson::Figure;
 
 use super::{Guide, OpenLesson, Phase, Slide, State, StoryState};
 
@@ -53,6 +54,15 @@ impl fmt::Display for ShownCaption {
     }
 }
 
+impl ShownCaption {
+    /// Whether the visible text has a name as a word. A German genitive adds an s to the name.
+    pub fn mentions(&self, name: &str) -> bool {
+        let text = self.to_string();
+        let mut words = text.split(|letter: char| !letter.is_alphanumeric());
+        words.any(|word| matches!(word.strip_prefix(name), Some("" | "s")))
+    }
+}
+
 impl Guide {
     /// Returns the caption to show. `view_caption` describes the open view, and `title` is the scenario's title.
     pub(crate) fn caption(&self, view_caption: Caption, title: &str) -> ShownCaption {
@@ -78,6 +88,15 @@ impl Guide {
     pub fn longest_caption(&self) -> Option<&str> {
         let steps = &self.story()?.prepared()?.story.steps;
         steps.iter().map(|step| translated(&step.caption)).max_by_key(|caption| caption.len())
+    }
+
+    /// Whether the ring shows how long requests take. Time is not the point of a typed example, nor of a lesson unless its
+    /// challenge limits the latency.
+    pub(crate) fn shows_times(&self) -> bool {
+        match self.challenge() {
+            Some(challenge) => challenge.limits(Figure::WriteP50Ms),
+            None => self.lesson().is_none() && self.example().is_none(),
+        }
     }
 
     /// Whether the caption may be a question, whose answer a picture must not give away.

@@ -65,7 +65,7 @@ impl Guide {
     }
 
     /// Whether the user's commands are graded, so that the app must add no command of its own.
-    pub(crate) fn is_in_challenge(&self) -> bool {
+    pub fn is_in_challenge(&self) -> bool {
         self.challenge().is_some()
     }
 
@@ -119,7 +119,7 @@ impl Guide {
     }
 }
 
-/// Whether a command takes the run over from a script. A script continues after a change of N, R or W, so that its
+/// Whether a command takes the run over from a script. A script continues after a change of R or W, so that its
 /// next reads show the effect, and after a command about one message. It never continues after a command in the past.
 pub(crate) fn is_takeover(command: &Command, timeline: &Timeline) -> bool {
     let continues_script = matches!(
@@ -131,5 +131,7 @@ pub(crate) fn is_takeover(command: &Command, timeline: &Timeline) -> bool {
             | Command::Duplicate(_)
             | Command::Delay { .. }
     );
-    timeline.is_in_the_past() || !continues_script
+    let changes_n =
+        matches!(command, Command::Quorum { n, .. } if *n != timeline.lab().cluster().quorum().n());
+    timeline.is_in_the_past() || !continues_script || changes_n
 }

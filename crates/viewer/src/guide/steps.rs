@@ -90,19 +90,22 @@ impl Guide {
             State::Tour(tour) if !tour.has_user_deviated() => {
                 Some(vec![if (situation.is_at_rest)() { tour.next() } else { Offer::SkipAhead }])
             }
-            // If the first read of the opening is stale, offer a larger R, and a puzzle.
+            // If the first read of the opening is stale, offer a larger R. From that read on, offer the course.
             State::Opening(_) if situation.view == ViewKind::Ring => {
                 let stage = self.opening_stage(situation.timeline)?;
                 let answer = situation.ring.answer.as_ref();
                 let is_stale = answer.is_some_and(|answer| answer.is_warning);
                 let mut offers = Vec::new();
-                if stage == OpeningStage::Answered && is_stale {
+                if stage == OpeningStage::Answered
+                    && is_stale
+                    && situation.r < situation.timeline.lab().cluster().quorum().n()
+                {
                     offers.push(Offer::ChangeR(situation.r, situation.r + 1));
                 }
                 let way_to_learn = if situation.has_begun_course {
                     Some(Offer::ContinueCourse)
                 } else {
-                    offers.first().map(|_| Offer::FirstPuzzle)
+                    (!self.is_before_first_answer(situation.timeline)).then_some(Offer::FirstLesson)
                 };
                 offers.extend(way_to_learn.filter(|_| !situation.is_embedded));
                 Some(offers)
@@ -123,6 +126,7 @@ impl Guide {
             (State::Opening(_), [Offer::ChangeR(..), ..]) => {
                 Some(text!("What if one more replica had to answer?").to_owned())
             }
+            (_, [Offer::FirstLesson]) => Some(text!("New to this?").to_owned()),
             _ => None,
         }
     }

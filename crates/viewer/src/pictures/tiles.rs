@@ -20,9 +20,7 @@ pub fn draw(miniature: &Miniature, marks: &ValueMarks) -> Scene {
     match miniature {
         Miniature::Ring(nodes) => draw_ring(&mut scene, nodes, marks),
         Miniature::Messages(lanes, value) => draw_lanes(&mut scene, lanes, value.as_deref(), marks),
-        Miniature::Versions(ancestors, newest) => {
-            draw_versions(&mut scene, ancestors, newest, marks);
-        }
+        Miniature::Versions(generations) => draw_versions(&mut scene, generations, marks),
         Miniature::Tree(leaves) => draw_tree(&mut scene, leaves),
         Miniature::Reads(reads) => draw_reads(&mut scene, reads),
         Miniature::Chart(seconds) => draw_chart(&mut scene, seconds),
@@ -105,31 +103,25 @@ fn draw_lanes(scene: &mut Scene, lanes: &[Lane], value: Option<&str>, marks: &Va
     }
 }
 
-fn draw_versions(
-    scene: &mut Scene,
-    ancestors: &[Option<String>],
-    newest: &[Option<String>],
-    marks: &ValueMarks,
-) {
-    let place = |column: usize| {
-        SIZE.centre().moved(48.0 * (column as f64 - ancestors.len() as f64 / 2.0), 0.0)
+fn draw_versions(scene: &mut Scene, generations: &[Vec<Option<String>>], marks: &ValueMarks) {
+    let last = generations.len() - 1;
+    let place = |column: usize, index: usize| {
+        Point::new(
+            SIZE.centre().x + 48.0 * (column as f64 - last as f64 / 2.0),
+            row(index, generations[column].len()),
+        )
     };
-    let parent = ancestors.len().checked_sub(1).map(place);
-    if newest.is_empty() {
-        scene.circle(Paint::Absent, place(0), 10.0);
+    if generations[last].is_empty() {
+        scene.circle(Paint::Absent, SIZE.centre(), 10.0);
     }
-    for (index, value) in newest.iter().enumerate() {
-        let at = Point::new(place(ancestors.len()).x, row(index, newest.len()));
-        if let Some(parent) = parent {
-            scene.path(
-                Paint::Line,
-                format!("M{}L{} {}", svg_point(place(0)), svg_point(parent), svg_point(at)),
-            );
+    for (column, values) in generations.iter().enumerate() {
+        for (index, value) in values.iter().enumerate() {
+            let at = place(column, index);
+            for child in 0..generations.get(column + 1).map_or(0, Vec::len) {
+                scene.line(Paint::Line, at, place(column + 1, child));
+            }
+            scene.value(marks, value.as_deref(), at, if column == last { 22.0 } else { 13.0 });
         }
-        scene.value(marks, value.as_deref(), at, 22.0);
-    }
-    for (column, value) in ancestors.iter().enumerate() {
-        scene.value(marks, value.as_deref(), place(column), 13.0);
     }
 }
 

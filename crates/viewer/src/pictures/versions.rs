@@ -354,7 +354,7 @@ impl<'frame> Cards<'frame> {
         let (name, stamp) = if self.frame.lineage.is_register {
             (text!("rank"), version.rank.map(|rank| rank.to_string()))
         } else {
-            (text!("timestamp"), version.wall_time.map(format::moment))
+            (text!("timestamp"), version.wall_time.map(format::timestamp))
         };
         let stamp = stamp.unwrap_or_else(|| "?".to_owned());
         let centre = Point::new(self.value_width - self.width() / 2.0 + TIMESTAMP_WIDTH / 2.0, 0.0);

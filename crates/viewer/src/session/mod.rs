@@ -9,6 +9,7 @@ mod branches;
 mod commands;
 mod fixed_speed;
 mod guided;
+mod headline;
 mod held_messages;
 mod layout;
 mod notices;
@@ -106,6 +107,7 @@ pub struct Session {
     pub(crate) value_marks: Rc<ValueMarks>,
     slow_tiles: Option<tiles::SlowTiles>,
     remark: Option<remarks::DatedRemark>,
+    headline: headline::Headline,
     /// The first action that the open view offered below its caption in the last snapshot. A presenter's remote
     /// control triggers this action.
     pub(crate) first_view_offer: Option<Offer>,
@@ -148,6 +150,7 @@ impl Session {
             value_marks: Rc::default(),
             slow_tiles: None,
             remark: None,
+            headline: headline::Headline::default(),
             first_view_offer: None,
             has_second_window: false,
             has_user_interacted: false,
@@ -264,7 +267,7 @@ impl Session {
                     }
                     Timer::Notice => self.expire_notice(),
                     Timer::Puzzle => self.post(PuzzleMessage::Tick),
-                    Timer::SaveUrl | Timer::Refresh | Timer::Work => {}
+                    Timer::SaveUrl | Timer::Refresh | Timer::Headline | Timer::Work => {}
                 }
             }
             BrowserMessage::PartMissing(part) => {

@@ -7,15 +7,15 @@ use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::ring::{RingFrame, Topic};
 use ringside_lab::{Command, Endpoint, Lab, NodeId, Operation, Person};
+use ringside_teaching::lesson::LESSONS;
 
 use super::advance::has_reads;
 use super::{MAX_SKIP, Session};
 use crate::guide::Situation;
-use crate::message::{MerkleMessage, PuzzleMessage, RunMessage, VersionsMessage};
+use crate::message::{LessonMessage, MerkleMessage, PuzzleMessage, RunMessage, VersionsMessage};
 use crate::state::embedding::Embedding;
 use crate::state::layout::StalenessChart;
 use crate::state::offer::Offer;
-use crate::state::puzzle_address;
 use crate::state::request_form::Verb;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
@@ -46,11 +46,9 @@ impl Session {
             return offers;
         }
         if self.layout.view == ViewKind::Staleness && !has_reads(self.lab().workload()) {
-            return vec![if self.lab().workload().on {
-                Offer::StartReads
-            } else {
-                Offer::StartTraffic
-            }];
+            let start =
+                if self.lab().workload().on { Offer::StartReads } else { Offer::StartTraffic };
+            return vec![start, Offer::Measure];
         }
         // A rewound run gets no other offers.
         if self.run.timeline.is_in_the_past() {
@@ -62,7 +60,9 @@ impl Session {
         }
         match self.layout.view {
             ViewKind::Ring => {}
-            ViewKind::Staleness => return Vec::from_iter(self.offer_in_staleness()),
+            ViewKind::Staleness => {
+                return self.offer_in_staleness().into_iter().chain([Offer::Measure]).collect();
+            }
             _ => return Vec::new(),
         }
         // A sloppy quorum uses fallbacks only once the nodes suspect the failed node, so offer to skip to that time.
@@ -126,12 +126,12 @@ impl Session {
         if !self.lab().sides().is_empty() {
             return match user_answer.and_then(|answer| answer.person) {
                 Some(Person::FIRST) if !is_read => vec![Offer::WriteAsBen],
-                None if ring.stale_replicas.is_empty() => vec![Offer::Write],
+                None if ring.lagging_replicas.is_empty() => vec![Offer::Write],
                 _ => vec![Offer::Heal],
             };
         }
         if let Some(down_node) =
-            ring.stale_replicas.iter().find(|node| !frame.nodes[node.index()].up)
+            ring.lagging_replicas.iter().find(|node| !frame.nodes[node.index()].up)
         {
             return vec![Offer::Restart(*down_node)];
         }
@@ -146,7 +146,7 @@ impl Session {
                 None => vec![Offer::Read],
             };
         }
-        match ring.stale_replicas.first() {
+        match ring.lagging_replicas.first() {
             Some(stale_node) => vec![Offer::ReadFrom(*stale_node), Offer::ShowTrees],
             None => Vec::new(),
         }
@@ -159,8 +159,10 @@ impl Session {
             let (frame, ring) = self.build_and_record_frames();
             self.offers(&frame, &ring).first().copied()
         });
-        // A teacher who has tried the course must not leave her demo by a key of the remote.
-        let first = first.filter(|offer| *offer != Offer::ContinueCourse);
+        // A teacher must not leave her demo by a key of the remote.
+        let first = first.filter(|offer| {
+            !matches!(offer, Offer::ContinueCourse | Offer::FirstLesson | Offer::Measure)
+        });
         first.inspect(|offer| self.take_offer(*offer)).is_some()
     }
 
@@ -200,9 +202,8 @@ impl Session {
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
             Offer::SkipAhead => self.skip_ahead(),
             Offer::TourPart(part) => return self.post(RunMessage::OpenTour(part)),
-            Offer::FirstPuzzle => {
-                return self.post(RunMessage::OpenPuzzle(puzzle_address::FIRST.to_owned()));
-            }
+            Offer::FirstLesson => return self.post(LessonMessage::Open(LESSONS[0].to_owned())),
+            Offer::Measure => return self.start_measurement(),
             Offer::ContinueCourse => return self.post(PuzzleMessage::ContinueCourse),
             Offer::EndTour => return self.guide.end_tour(),
         }
@@ -275,7 +276,7 @@ fn has_siblings(read: &OperationFrame) -> bool {
 fn lagging_replica(lab: &Lab, frame: &Frame, ring: &RingFrame) -> Option<NodeId> {
     let write = frame.operation.as_ref().filter(|write| write.operation != Operation::Get)?;
     write.outcome.as_ref().filter(|outcome| outcome.ok && frame.cuts.is_empty())?;
-    let running = ring.stale_replicas.iter().copied().filter(|node| frame.nodes[node.index()].up);
+    let running = ring.lagging_replicas.iter().copied().filter(|node| frame.nodes[node.index()].up);
     running.max_by_key(|node| {
         let flight = lab
             .in_flight()

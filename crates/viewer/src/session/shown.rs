@@ -4,17 +4,21 @@
 
 use std::rc::Rc;
 
+use ringside_lab::format::indicator_name;
 use ringside_lab::frame::Frame;
 use ringside_lab::ring;
 use ringside_lab::ring::shown_messages;
 use ringside_lab::ring::{Caption, Narration, RingFrame, ShownMessage, Topic};
+use ringside_lab::slo::Severity;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{ClientId, Lab, Refusal, RequestId};
 use ringside_language::text;
 
+use super::headline::Lead;
 use super::{Playback, Session};
 use crate::drawing::values::ValueMarks;
+use crate::effect::Timer;
 use crate::guide::Pacer;
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::storage::StorageKey;
@@ -83,6 +87,36 @@ impl Session {
         (frame, ring)
     }
 
+    /// Whether the outcome in the ring's caption still leads the caption of the open view.
+    pub(crate) fn does_outcome_lead(&mut self, ring: &RingFrame) -> bool {
+        let now_ms = self.now_ms();
+        let lead = self.headline.update(self.run.timeline.lab(), ring, &self.layout, now_ms);
+        if let Lead::ForMs(remaining_ms) = lead
+            && self.playback.is_paused()
+        {
+            self.start_timer(Timer::Headline, remaining_ms.ceil() as u32);
+        }
+        lead != Lead::Over
+    }
+
+    /// Names the SLOs whose alerts fire, for a link to them. Without traffic, or beside a story, an alert would only distract.
+    pub(crate) fn alert(&self) -> Option<String> {
+        if !self.lab().workload().on
+            || self.shows_alerts()
+            || !self.may_offer()
+            || self.guide.lesson().is_some()
+        {
+            return None;
+        }
+        let status = self.lab().slo_status(self.layout.timescale);
+        let mut firing = status.objectives.iter().filter(|slo| slo.state != Severity::Fine);
+        let name = indicator_name(firing.next()?.objective.indicator);
+        Some(match firing.count() {
+            0 => text!("Alert: {name}"),
+            more => text!("Alert: {name} and {more} more"),
+        })
+    }
+
     /// Returns how well the run keeps up with the fixed speed that the user has chosen.
     pub(crate) const fn pace(&self) -> Pace {
         self.pacing.fixed.pace()
@@ -96,7 +130,13 @@ impl Session {
     /// Builds the data of the Ring view: the nodes that hold the selected key, and the caption.
     fn ring_frame(&self, frame: &Frame) -> RingFrame {
         let is_scripted = self.guide.pacer(&self.run.timeline) == Some(Pacer::Script);
-        let narration = if is_scripted { Narration::WithoutRepairs } else { Narration::Everything };
+        let narration = if is_scripted {
+            Narration::WithoutRepairs
+        } else if self.guide.shows_times() {
+            Narration::Everything
+        } else {
+            Narration::WithoutTimes
+        };
         let mut ring = ring::ring_frame(self.lab(), frame, narration);
         // A visitor who has already changed N, R or W gets the caption of that change.
         if self.guide.opening_stage(&self.run.timeline) == Some(OpeningStage::Introduction)

@@ -3,6 +3,7 @@
 use ringside_lab::ring::key_count;
 use ringside_lab::scenario::{Distribution, Workload};
 use ringside_lab::{Command, CoordinatorChoice, Duration, EntryKind, NodeId};
+use ringside_language::{count, text};
 
 use super::Session;
 use super::advance::has_reads;
@@ -64,6 +65,9 @@ impl Session {
         if is_switched && on {
             self.set_playing(true);
         }
+        if is_switched && on && choice.is_some() {
+            self.add_side_effect(text!("Each client keeps to one node.").to_owned());
+        }
     }
 
     /// Returns how clients chose their coordinators before traffic fixed them, or `None` if it has not. People go on choosing so.
@@ -87,18 +91,18 @@ impl Session {
         self.process_due_events();
         let join = Command::Join(NodeId(self.lab().cluster().nodes().count() as u16));
         let before = self.lab().cluster().settings().clone();
-        let lacks_keys = key_count(self.lab()) < KEYS_FOR_A_JOIN;
+        let lacking_keys = KEYS_FOR_A_JOIN.saturating_sub(key_count(self.lab()));
         let other_sides = self.lab().sides().into_iter().skip(1);
         // A challenge counts every command, so the student gives only the one that she has asked for.
-        let is_prepared = self.guide.is_in_challenge() || (before.gossip.on && !lacks_keys);
+        let is_prepared = self.guide.is_in_challenge() || (before.gossip.on && lacking_keys == 0);
         let first =
             if is_prepared { join.clone() } else { self.switch_command(Mechanism::Gossip, true) };
         if self.execute_user_command(first).is_err() {
             return;
         }
         if !is_prepared {
-            if lacks_keys {
-                self.add_keys(KEYS_FOR_A_JOIN.saturating_sub(key_count(self.lab())));
+            if lacking_keys > 0 {
+                self.add_keys(lacking_keys);
             }
             if let Err(error) = self.execute(join) {
                 return self.refuse(error.to_string());
@@ -108,6 +112,13 @@ impl Session {
             _ = self.execute(Command::Partition(side));
         }
         self.report_switches(&before, None);
+        if !is_prepared && lacking_keys > 0 {
+            self.add_side_effect(count!(
+                lacking_keys,
+                "# key was added first.",
+                "# keys were added first."
+            ));
+        }
     }
 
     /// Lets the clients of a workload write this many new keys, and runs until they have.

@@ -9,6 +9,8 @@ pub enum Disclosure {
     MoreFaults,
     /// A group of the mechanisms.
     Group(MechanismGroup),
+    /// The controls that a phone folds away.
+    Controls,
 }
 
 /// A group of mechanisms, in the order in which they are listed.
@@ -41,6 +43,7 @@ impl Disclosure {
         match self {
             Self::Mechanisms => 1,
             Self::MoreFaults => 1 << 1,
+            Self::Controls => 1 << 13,
             Self::Group(group) => 1 << (2 + group as u16),
         }
     }

@@ -52,6 +52,8 @@ pub enum Offer {
     StartTraffic,
     /// Replaces a workload that only writes with one that reads too.
     StartReads,
+    /// Runs a thousand reads at full speed.
+    Measure,
     /// Runs until the nodes suspect those that they can't reach.
     SkipToSuspicion,
     /// Runs until the request and its repairs are over.
@@ -60,8 +62,8 @@ pub enum Offer {
     TourPart(usize),
     /// Ends the tour.
     EndTour,
-    /// Opens the first level of the puzzles.
-    FirstPuzzle,
+    /// Opens the first lesson of the course.
+    FirstLesson,
     /// Opens the course where the student has left it.
     ContinueCourse,
 }
@@ -96,10 +98,11 @@ impl Offer {
             Self::StartTraffic => text!("Start traffic"),
             Self::StartReads => text!("Start traffic with reads"),
             Self::SkipToSuspicion => text!("Skip until they suspect it"),
+            Self::Measure => text!("Measure 1,000 reads"),
             Self::SkipAhead => text!("Skip ahead"),
             Self::EndTour => text!("End the tour"),
             Self::ContinueCourse => text!("Continue the course"),
-            Self::FirstPuzzle => text!("Try a puzzle"),
+            Self::FirstLesson => text!("Start the first lesson"),
         };
         label.to_owned()
     }

@@ -4,5 +4,3 @@
 pub const ALL: &str = "all";
 /// The puzzle whose text the URL's run carries.
 pub const OWN: &str = "own";
-/// The first level.
-pub const FIRST: &str = "deliver-the-news";

@@ -132,7 +132,7 @@ fn the_coordinator_counts_the_votes_and_the_last_one_is_late() {
         );
         seen.assert_read(&[
             "Ann writes yellow.",
-            "Ann\u{2019}s write succeeds.",
+            "Ann\u{2019}s write succeeds after",
             "came late, after the quorum.",
         ]);
     }
@@ -142,8 +142,8 @@ fn the_coordinator_counts_the_votes_and_the_last_one_is_late() {
 fn the_side_with_two_replicas_can_write_and_the_other_cannot() {
     for mut tab in after_reset() {
         partition(&mut tab)
-            .assert_read(&["Ann reaches 2 of 3 replicas, and Ben 1. Both have read blue."]);
-        write(&mut tab).assert_read(&["Ann\u{2019}s write succeeds."]);
+            .assert_read(&["Ann reaches 2 of 3 replicas, and Ben 1. Both know blue."]);
+        write(&mut tab).assert_read(&["Ann\u{2019}s write succeeds after"]);
         let seen = take(&mut tab, Offer::WriteAsBen);
         seen.assert_read(&["Ben writes green.", "Ben\u{2019}s write fails. It got 1 of 2 votes"]);
     }
@@ -153,13 +153,13 @@ fn the_side_with_two_replicas_can_write_and_the_other_cannot() {
 fn make_and_merge_a_conflict(tab: &mut Tab) {
     let seen = partition(tab);
     let parent = tab.values_at(NodeId(0)).pop().expect("a value");
-    seen.assert_read(&[&format!("Both have read {parent}.")]);
+    seen.assert_read(&[&format!("Both know {parent}.")]);
     let anns = tab.model().form.value.clone();
-    write(tab).assert_read(&[&format!("Ann writes {anns}."), "Ann\u{2019}s write succeeds."]);
+    write(tab).assert_read(&[&format!("Ann writes {anns}."), "Ann\u{2019}s write succeeds after"]);
     let bens = tab.model().form.value.clone();
     assert!(anns != parent && bens != parent && anns != bens, "{parent}, {anns}, {bens}");
     take(tab, Offer::WriteAsBen)
-        .assert_read(&[&format!("Ben writes {bens}."), "Ben\u{2019}s write succeeds."]);
+        .assert_read(&[&format!("Ben writes {bens}."), "Ben\u{2019}s write succeeds after"]);
     take(tab, Offer::Heal).assert_read(&["conflicting versions"]);
     take(tab, Offer::Read).assert_read(&["and misses its sibling"]);
     take(tab, Offer::ChangeR(1, 3));
@@ -254,7 +254,8 @@ fn under_a_sloppy_quorum_a_fallback_votes_once_the_sides_suspect_each_other() {
             "the sides suspect each other.",
         ]);
         let seen = click(&mut tab, Message::RequestAs(Person::SECOND, Verb::Put));
-        seen.assert_read(&["Ben\u{2019}s write succeeds. Sloppy quorum: the fallback"]);
+        seen.assert_read(&["Ben\u{2019}s write succeeds after"]);
+        seen.assert_read(&["Sloppy quorum: the fallback"]);
     }
 }
 

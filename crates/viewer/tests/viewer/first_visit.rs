@@ -4,6 +4,7 @@ use ringside_lab::checklist::{Task, actions};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::guide::Mode;
+use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Effect, Shortcut, TimeMessage};
 
@@ -31,7 +32,14 @@ fn a_greater_r_cures_the_stale_read() {
     tab.send(Shortcut::RemoteKey { forward: true });
     assert_eq!(tab.cluster().quorum.r(), 2);
     tab.wait_until(|model| model.snapshot.ring.caption.headline == "The read gets green.");
-    assert_eq!(tab.model().snapshot.stale_and_total_reads, (0, 1));
+    assert_eq!(tab.stale_count(), "your reads since N3 R2 W2: 0 of 1 stale");
+    tab.wait_until(|model| !model.playing);
+    assert_says(tab.scene().description, "(last time 4 ms, with R = 1)");
+    tab.take(Offer::FirstLesson);
+    assert_eq!(
+        tab.model().snapshot.lesson.as_ref().expect("a lesson").position.name,
+        "replicas".into()
+    );
 }
 
 #[test]
@@ -63,7 +71,7 @@ fn the_timeline_leads_back_to_each_operation() {
     let line = tab.model().snapshot.position.columns.clone();
     let [.., write, read] = line.as_slice() else { panic!("{line:?}") };
     tab.send(TimeMessage::ToColumn(write.clone()));
-    assert_says(tab.caption(), "Ann\u{2019}s write succeeds.");
+    assert_says(tab.caption(), "Ann\u{2019}s write succeeds after");
     tab.send(TimeMessage::ToColumn(read.clone()));
     assert_says(tab.caption(), "a stale value");
 }
@@ -74,7 +82,8 @@ fn a_measurement_takes_a_thousand_reads_and_restores_the_workload() {
     tab.send(TimeMessage::RunToMeasure);
     assert!(tab.cluster().workload.on);
     tab.wait_until(|model| !model.playing);
-    let (stale, reads) = tab.model().snapshot.stale_and_total_reads;
+    let stale = tab.cluster().totals.stale_reads;
+    let reads = tab.cluster().totals.reads.ok;
     assert!((1_000..=1_001).contains(&reads) && stale < reads, "{stale} of {reads}");
     assert!(!tab.cluster().workload.on);
 }
@@ -88,7 +97,9 @@ fn the_steps_of_each_task_tick_it_and_the_ticks_outlive_a_reload() {
             for command in act.commands {
                 tab.send(command);
             }
-            tab.play_for_ms(1_500);
+            // The opening stops by itself after a round with a new quorum.
+            let end = tab.now() + ringside_lab::Duration::from_ms(1_500);
+            tab.play_until(|model| model.snapshot.frame.now >= end || !model.playing);
         }
         assert!(tab.model().checklist.has(task), "{task:?}");
         tab.reload();

@@ -91,7 +91,7 @@ fn the_caption_offers_a_stale_read_while_the_menu_of_a_held_write_is_open() {
     tab.take(Offer::ReadFrom(E));
     assert_eq!(tab.model().selection.menu, None);
     tab.outcome();
-    assert_eq!(tab.model().snapshot.stale_and_total_reads.0, 1, "{}", tab.caption());
+    assert_eq!(tab.model().snapshot.frame.totals.stale_reads, 1, "{}", tab.caption());
 }
 
 #[test]
@@ -180,7 +180,7 @@ fn the_shortest_stale_read_tells_every_read_and_its_held_messages_leave_the_answ
     tab.send(RunMessage::OpenShortestRun(Question::StaleRead, Rc::new(*run)));
     tab.wait_until(|model| model.playing);
     tab.wait_until(|model| !model.playing);
-    assert_eq!(tab.model().snapshot.stale_and_total_reads, (1, 2));
+    assert_eq!(tab.stale_count(), "your reads: 1 of 2 stale");
     assert_eq!(held(&tab).len(), 4);
     assert_nothing_is_covered(&tab.scene(), &tab.viewer.moving_messages());
 }

@@ -20,20 +20,27 @@ fn the_actions_of_a_node_keep_their_places() {
     tab.send(SelectionMessage::InspectNode(B));
     assert_eq!(
         labels(&tab),
-        "Crash, Pause node, Slow, Cut off, Cut a link, Wipe, Leave, Set clock, Coordinate"
+        "Crash, Pause node, Slow, Overload, Cut off, Cut a link, Wipe, Leave, Set clock, Coordinate"
     );
     tab.act_on(B, "Crash");
     assert_eq!(
         labels(&tab),
-        "Restart, Pause node, Slow, Cut off, Cut a link, Wipe, Remove, Set clock, Coordinate"
+        "Restart, Pause node, Slow, Overload, Cut off, Cut a link, Wipe, Remove, Set clock, Coordinate"
     );
 }
 
 #[test]
 fn each_action_has_its_caption_and_one_undo_takes_it_back() {
-    for action in
-        ["Crash", "Pause node", "Slow", "Cut B \u{2192} A", "Wipe", "Leave", "clock 1 s ahead"]
-    {
+    for action in [
+        "Crash",
+        "Pause node",
+        "Slow",
+        "Overload",
+        "Cut B \u{2192} A",
+        "Wipe",
+        "Leave",
+        "clock 1 s ahead",
+    ] {
         let mut tab = free_play();
         let before = tab.moment();
         tab.act_on(B, action);

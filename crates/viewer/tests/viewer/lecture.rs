@@ -15,7 +15,7 @@ use crate::random_user::check_linked_views;
 const C: NodeId = NodeId(2);
 
 /// Plays until the last action has had its effects, and checks that every view still follows the teacher's key.
-fn settle(tab: &mut Tab) {
+pub(crate) fn settle(tab: &mut Tab) {
     let request = tab.cluster().operation.map(|operation| operation.request);
     tab.play();
     while next_change_before_rest(tab.viewer.lab(), "colour", request).is_some() {
@@ -27,7 +27,7 @@ fn settle(tab: &mut Tab) {
 }
 
 #[track_caller]
-fn click(tab: &mut Tab, message: impl Into<Message>, caption: &str) {
+pub(crate) fn click(tab: &mut Tab, message: impl Into<Message>, caption: &str) {
     match message.into() {
         Message::TakeOffer(offer) => tab.take(offer),
         message => tab.send(message),
@@ -36,11 +36,11 @@ fn click(tab: &mut Tab, message: impl Into<Message>, caption: &str) {
     assert_says(tab.caption(), caption);
 }
 
-fn tiles(tab: &Tab) -> String {
+pub(crate) fn tiles(tab: &Tab) -> String {
     tab.model().snapshot.tiles.iter().map(|tile| &*tile.line).collect::<Vec<_>>().join(" | ")
 }
 
-fn after_one_write() -> Tab {
+pub(crate) fn after_one_write() -> Tab {
     let mut tab = Tab::first_visit();
     click(&mut tab, Message::Request(Verb::Put), "write succeeds");
     tab
@@ -74,14 +74,12 @@ fn make_a_conflict(tab: &mut Tab) {
 fn merge_and_repair(tab: &mut Tab) {
     click(tab, Offer::Heal, "conflicting versions");
     tab.look(ViewKind::Versions);
-    assert_says(tab.caption(), "The network is healed. Each vector clock is ahead somewhere");
+    assert!(tab.caption().starts_with("Each vector clock is ahead somewhere"));
     click(tab, Message::Request(Verb::Get), "The read gets");
     assert_says(tab.scene().description, "read by Ann");
     tab.send(FormMessage::SetValue("brown".to_owned()));
     tab.take(Offer::Merge);
-    tab.play_until(|model| {
-        model.caption.to_string().contains("succeeds. The write of brown replaces")
-    });
+    tab.play_until(|model| model.caption.to_string().contains(" ms. The write of brown replaces"));
     settle(tab);
     click(tab, Command::Crash(C), "C is down");
     click(tab, Message::Request(Verb::Put), "write succeeds");
@@ -106,7 +104,7 @@ fn go_on_under_traffic(tab: &mut Tab) {
     assert_says(tab.caption(), "% of the reads are stale");
     tab.set_quorum(3, 2, 2);
     tab.play_for_ms(6_000);
-    assert_says(tiles(tab), "0% of reads stale");
+    assert_says(tiles(tab), ": 0% stale");
     tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
     assert_says(tab.caption(), "firing");
     tab.look(ViewKind::Ring);
@@ -154,9 +152,9 @@ fn a_lecture_of_twenty_steps_keeps_its_thread() {
 fn every_view_says_that_a_write_has_failed() {
     let mut tab = after_one_write();
     tab.click_partition();
-    click(&mut tab, Message::RequestAs(Person::SECOND, Verb::Put), "fails");
     for view in ViewKind::ALL {
         tab.look(view);
+        click(&mut tab, Message::RequestAs(Person::SECOND, Verb::Put), "fails");
         assert!(
             tab.caption().starts_with("Ben\u{2019}s write fails."),
             "{view:?}: {}",
@@ -211,9 +209,9 @@ fn a_measurement_gives_its_own_result_also_under_traffic() {
 fn the_staleness_tile_counts_every_read_since_the_quorum_changed() {
     let mut tab = after_one_write();
     tab.set_quorum(3, 3, 2);
-    assert_says(tiles(&tab), "no reads to count");
+    assert_says(tiles(&tab), "none answered");
     click(&mut tab, Message::Request(Verb::Get), "The read gets");
-    assert_says(tiles(&tab), "0 of 1 read stale");
+    assert_says(tiles(&tab), "0 of 1 stale");
     click(&mut tab, Message::SwitchMechanism(Mechanism::HintedHandoff, true), "handoff is on");
-    assert_says(tiles(&tab), "0 of 1 read stale");
+    assert_says(tiles(&tab), "0 of 1 stale");
 }

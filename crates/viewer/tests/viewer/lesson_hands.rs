@@ -249,12 +249,12 @@ fn practice_finds_the_old_price_as_its_task_says() {
     tab.click_write();
     tab.wait_ms(8_000);
     tab.send(Command::Restart(C));
-    let (stale_before, _) = tab.model().snapshot.stale_and_total_reads;
+    let stale_before = tab.cluster().totals.stale_reads;
     for _ in 0..3 {
         tab.click_read();
         tab.wait_ms(8_000);
     }
-    assert_eq!(tab.model().snapshot.stale_and_total_reads.0, stale_before + 1);
+    assert_eq!(tab.model().snapshot.frame.totals.stale_reads, stale_before + 1);
 }
 
 #[test]

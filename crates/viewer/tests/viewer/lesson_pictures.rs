@@ -126,12 +126,29 @@ fn check_answer(model: &ViewModel, question: &Question) {
     );
 }
 
+/// Checks that the ring has everybody whom the caption names.
+fn check_people(tab: &Tab) {
+    let model = tab.model();
+    if shown_view(&model) != "Ring" || !model.has_picture() {
+        return;
+    }
+    let people = tab.scene().ring.expect("a ring").people.clone();
+    for name in ["Ann", "Ben"].into_iter().filter(|name| tab.caption().contains(name)) {
+        assert!(
+            people.iter().any(|person| person.name == name),
+            "{name} is missing: {}",
+            tab.caption()
+        );
+    }
+}
+
 /// Goes through a lesson with the remote, and waits for each outcome or skips to it.
 fn go_through(name: &str, waits: bool) {
     let mut tab = Browser::default().open(&format!("?lesson={name}&speed=auto~4"));
     let lesson = tab.model().snapshot.lesson.as_ref().and_then(|frame| frame.lesson.clone());
     let mut counts = [0, 0];
     while section(&tab) != Section::Rules {
+        check_people(&tab);
         match stage(&tab.model()) {
             Some(QuestionStage::Choose) => {
                 check_question(&tab.model(), &open_question(&tab));

@@ -36,7 +36,9 @@ fn watch_repair(tab: &mut Tab) -> Vec<(String, f64)> {
             assert_readable(tab, &caption);
             seen.push((caption.clone(), tab.real_time_ms()));
         }
-        if caption.contains("Now both trees have the same root.") {
+        if caption.contains("Now both trees have the same root.")
+            || caption.contains("sent. The roots are equal, but the tree of")
+        {
             return seen;
         }
         tab.frame();

@@ -21,7 +21,7 @@ fn on_a_first_visit_ann_writes_on_the_side_where_she_is_drawn() {
         assert_eq!(tab.operation().coordinator, Some(A));
     }
     assert_eq!(tab.values_at(C).len(), 1);
-    assert_eq!(tab.model().snapshot.ring.stale_replicas, [C]);
+    assert_eq!(tab.model().snapshot.ring.lagging_replicas, [C]);
 }
 
 #[test]

@@ -8,7 +8,6 @@ use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::puzzles::{Action, PuzzleFrame, PuzzleMessage, Table, Tap};
 use ringside_viewer::pictures::board::BoardLayout;
 use ringside_viewer::pictures::scene::{Rect, Size};
-use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::storage::StorageKey;
 use ringside_viewer::{Message, Shortcut};
@@ -161,10 +160,9 @@ fn all_levels_can_be_solved_one_after_the_other() {
 }
 
 #[test]
-fn the_opening_offers_the_first_level_which_lights_up_each_tap() {
+fn the_first_level_lights_up_each_tap() {
     let mut tab = Tab::first_visit();
-    tab.wait_until(|model| model.snapshot.offers.contains(&Offer::FirstPuzzle));
-    tab.send(Offer::FirstPuzzle);
+    tab.send(RunMessage::OpenPuzzle("deliver-the-news".to_owned()));
     assert!(tap_lit(&mut tab));
     assert_says(status(&tab), "\u{2605} Solved in 3 moves.");
     tab.back();

@@ -139,7 +139,7 @@ fn what_does_a_three_way_partition_do() {
             "{node} has only one of the three siblings: {}",
             tab.caption()
         );
-        assert_eq!(model.snapshot.stale_and_total_reads, (answer.is_warning.into(), 1));
+        assert_says(tab.stale_count(), &format!(": {} of 1 stale", u8::from(answer.is_warning)));
         tab.send(Message::Undo);
     }
 }
@@ -203,10 +203,10 @@ fn what_if_the_last_write_wins_instead() {
 }
 
 #[test]
-fn what_does_a_slow_node_do() {
+fn what_does_an_overloaded_node_do() {
     for node in [A, B, C] {
         let mut tab = free_play();
-        tab.act_on(node, "Slow");
+        tab.act_on(node, "Overload");
         assert_says(tab.caption(), "A quorum does not wait for a slow replica.");
         assert!(write(&mut tab));
         assert_says(tab.caption(), &format!("It did not wait for {node}."));
@@ -258,14 +258,14 @@ fn why_does_anti_entropy_not_repair_a_wiped_node() {
     let mut tab = free_play();
     tab.act_on(C, "Wipe");
     tab.look(ViewKind::Merkle);
-    assert_says(tab.caption(), "C is down, so the nodes cannot compare them.");
+    assert_says(tab.caption(), "C is down, so the nodes cannot compare their trees.");
     assert_eq!(tab.model().snapshot.offers, [Offer::Restart(C)]);
 }
 
 #[test]
 fn was_that_stale_read_against_the_guarantee() {
     let mut tab = Tab::first_visit();
-    tab.wait_until(|model| model.snapshot.stale_and_total_reads.0 > 0);
+    tab.wait_until(|model| model.snapshot.frame.totals.stale_reads > 0);
     tab.set_quorum(3, 2, 2);
     tab.open_panel(SidePanel::Guarantees);
     let statuses = tab.model().snapshot.invariant_statuses.clone().expect("the panel is open");

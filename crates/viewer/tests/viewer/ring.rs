@@ -61,7 +61,7 @@ fn the_votes_keep_what_a_replica_answered_before_it_changed() {
     tab.play_for_ms(300);
     assert_says(
         tab.scene().description,
-        "A, B and C (replica): yellow [A:2]. The coordinator C needs R = 1. Votes: C (blue).",
+        "A, B and C (replica): yellow [A:2]. The coordinator C needs R = 1. Votes: C (blue) 2 ms.",
     );
 }
 
@@ -71,7 +71,7 @@ fn three_sides_have_three_people_whose_writes_are_three_siblings() {
     tab.set_quorum(3, 3, 1);
     tab.click_partition();
     tab.send(Command::Isolate(A));
-    assert_shows(&tab, &["Ann read", "Ben read", "Cy", "3 sides"]);
+    assert_shows(&tab, &["Ann wrote", "Ben knows", "Cy knows", "3 sides"]);
     for person in Person::PLAYED {
         tab.send(Message::RequestAs(person, Verb::Put));
         assert!(tab.outcome().ok);
@@ -107,7 +107,7 @@ fn a_fallback_has_a_card_and_a_clock_with_a_gap_says_what_it_saw() {
 fn a_card_shows_what_orders_the_versions() {
     let mut tab = free_play();
     tab.change_settings(|settings| settings.versions.order = Order::LastWriteWins);
-    assert_shows(&tab, &["0.002 s"]);
+    assert_shows(&tab, &["12:00:00.002"]);
     tab.change_settings(|settings| settings.quorum.register = true);
     assert_shows(&tab, &["rank 0"]);
     let mut tab = Tab::scenario("counter-merges");

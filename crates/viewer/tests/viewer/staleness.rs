@@ -34,7 +34,7 @@ fn with_traffic() -> Tab {
 }
 
 fn take(tab: &mut Tab, offer: Offer) {
-    assert_eq!(tab.model().snapshot.offers, [offer]);
+    assert_eq!(tab.model().snapshot.offers, [offer, Offer::Measure]);
     tab.send(offer);
 }
 
@@ -213,7 +213,7 @@ fn a_stale_read_after_a_switch_to_overlapping_quorums_is_blamed_on_earlier_write
         tab.play_for_ms(10_000);
         assert_says(
             tab.caption(),
-            "The stale reads missed earlier writes, which needed only W = 1.",
+            "The stale reads missed earlier writes, for which W = 1 was enough.",
         );
     }
 }
@@ -375,7 +375,7 @@ fn traffic_that_only_writes_gets_an_offer_of_reads() {
     let mut tab = Browser::default().open("?scenario=placed-tokens");
     tab.look(ViewKind::Staleness);
     take(&mut tab, Offer::StartReads);
-    tab.wait_until(|model| model.snapshot.stale_and_total_reads.1 > 100);
+    tab.wait_until(|model| model.snapshot.frame.totals.reads.ok > 100);
 }
 
 #[test]

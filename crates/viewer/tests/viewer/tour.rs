@@ -94,6 +94,6 @@ fn outside_the_tour_the_remote_takes_what_the_caption_offers() {
         tab.wait_until(|model| model.snapshot.offers.first() == Some(&offer));
         tab.send(NEXT);
     }
-    tab.wait_until(|model| model.snapshot.ring.stale_replicas.is_empty());
+    tab.wait_until(|model| model.snapshot.ring.lagging_replicas.is_empty());
     assert_says(tab.caption(), "Read repair has updated C");
 }

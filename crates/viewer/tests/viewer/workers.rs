@@ -74,7 +74,7 @@ fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_violation_can_be_
         story.step().expect("a step is shown").definition.caption,
         "A read misses the last write."
     );
-    assert_eq!(tab.model().snapshot.stale_and_total_reads.0, 1, "one read is stale");
+    assert_eq!(tab.model().snapshot.frame.totals.stale_reads, 1, "one read is stale");
 }
 
 #[test]

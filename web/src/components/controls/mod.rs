@@ -21,5 +21,5 @@ pub(crate) use network::NetworkPanel;
 pub(crate) use quorum::QuorumPanel;
 pub(crate) use request_options::RequestOptions;
 pub(crate) use requests::requests;
-pub(crate) use switches::{switches, traffic_switch};
+pub(crate) use switches::{switches, traffic_switch, unfold_button};
 pub(crate) use workload::WorkloadPanel;

@@ -2,9 +2,12 @@
 
 use ringside_lab::Settings;
 use ringside_language::text;
-use ringside_viewer::{Mechanism, Message};
+
+use ringside_viewer::state::disclosures::Disclosure;
+use ringside_viewer::{LayoutMessage, Mechanism, Message};
 use yew::prelude::*;
 
+use crate::components::shell::focus_view;
 use crate::components::widgets::named_switch;
 use crate::runtime::Runtime;
 
@@ -37,4 +40,13 @@ pub(crate) fn traffic_switch(runtime: &Runtime, is_on: Option<bool>) -> Option<H
             <small>{ text!("requests of other clients") }</small>
         </div>
     })
+}
+
+/// Renders the button with which a phone shows the switches and the rarer controls from now on.
+pub(crate) fn unfold_button(runtime: &Runtime) -> Html {
+    let unfold = |runtime: &Runtime| {
+        runtime.send(LayoutMessage::ToggleDisclosure(Disclosure::Controls));
+        focus_view();
+    };
+    html! { <button type="button" class="link fold" onclick={runtime.callback(unfold)}>{ text!("All controls") }</button> }
 }

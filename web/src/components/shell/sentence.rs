@@ -2,10 +2,12 @@
 
 use ringside_language::text;
 use ringside_viewer::guide::ShownCaption;
+use ringside_viewer::state::layout::StalenessChart;
+
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Message, ViewModel, format};
+use ringside_viewer::{LayoutMessage, Message, ViewModel, format};
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
@@ -109,7 +111,8 @@ fn choice_list(choices: &[(String, u32)]) -> Html {
 fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
     let offer = |(offer, index): (&Offer, u8)| {
-        let is_main = index == 0 && !matches!(offer, Offer::SkipAhead | Offer::SkipToSuspicion);
+        let is_main = index == 0
+            && !matches!(offer, Offer::SkipAhead | Offer::SkipToSuspicion | Offer::Measure);
         html! {
             <button type="button" class={if is_main { "primary" } else { "link" }} onclick={runtime.send_callback(*offer)}>
                 { offer.label() }
@@ -134,6 +137,9 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
                 }
             }
             <>{ for snapshot.offers.iter().filter(is_in_caption).zip(0..).map(offer) }</>
+            if let Some(alert) = &snapshot.alert {
+                <button type="button" class="link offer-alert" onclick={runtime.callback(show_slos)}>{ alert }</button>
+            }
             if let Some(tour) = tour {
                 if tour.has_user_deviated() {
                     <button type="button" class="link" onclick={runtime.send_callback(Offer::TourPart(tour.part()))}>
@@ -147,4 +153,10 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
             }
         </div>
     }
+}
+
+fn show_slos(runtime: &Runtime) {
+    runtime.send(LayoutMessage::ShowView(ViewKind::Staleness));
+    runtime.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    super::view_tabs::focus_view();
 }

@@ -4,6 +4,7 @@ use ringside_language::text;
 use ringside_viewer::pictures::strips::NamedPhase;
 use ringside_viewer::state::disclosures::{Disclosure, MechanismGroup};
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
+use ringside_viewer::state::offer::Offer;
 use ringside_viewer::{LayoutMessage, ViewFrame, ViewModel, format};
 use yew::prelude::*;
 
@@ -40,11 +41,14 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
 }
 
 /// Renders the details of the open chart: the figures of the curve, or the charts of the whole run.
-pub(crate) fn measurements_panel(_: &Runtime, model: &ViewModel) -> Html {
+pub(crate) fn measurements_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     super::add_styles();
     let snapshot = &model.snapshot;
     html! {
         <Panel name="measurements" title={SidePanel::Measurements.title()}>
+            if !model.guide.is_in_challenge() && !model.is_lesson_shown() {
+                <p><button type="button" onclick={runtime.send_callback(Offer::Measure)}>{ Offer::Measure.label() }</button></p>
+            }
             if model.layout.staleness_chart == StalenessChart::AfterWrite {
                 <CurveDetails readings={snapshot.staleness_readings.clone()} predictions={snapshot.predictions.clone()}
                     read_out_ms={model.layout.selected_curve_time_ms} quorum={snapshot.frame.quorum} />

@@ -1,8 +1,7 @@
-//! The timeline: Play, a mark for every operation, and the count of stale reads.
+//! The timeline: Play, and a mark for every operation.
 
 use ringside_lab::frame::Frame;
-use ringside_lab::slo::READS_FOR_A_RATE;
-use ringside_language::{count, number, text};
+use ringside_language::{number, text};
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::timeline_position::{RunName, TimelinePosition};
 use ringside_viewer::{LayoutMessage, TimeMessage, ViewModel, format};
@@ -23,24 +22,9 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
     } else {
         (Picture::Play, text!("Play"))
     };
-    let (old, reads) = snapshot
-        .traffic_phase
-        .map_or(snapshot.stale_and_total_reads, |phase| (phase.stale, phase.reads));
-    let quorum = snapshot.frame.quorum;
-    let scope = match snapshot.traffic_phase {
-        Some(phase) => text!("stale, from {time} on", time = format::seconds(phase.from)),
-        None => text!("stale with R {r}, W {w}", r = quorum.r(), w = quorum.w()),
-    };
+
     let [whole, milli, micro] = format::clock(snapshot.frame.now);
-    let counted = if reads < READS_FOR_A_RATE {
-        count!(reads, "{old} of # read", "{old} of # reads")
-    } else {
-        text!(
-            "{share} of {reads}",
-            share = ringside_lab::format::rough_share_of(old, reads),
-            reads = format::thousands(reads)
-        )
-    };
+
     html! {
         <footer class="line">
             <button type="button" class="primary play" aria-label={word} title={word}
@@ -58,13 +42,9 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
                 { other_runs(runtime, position) }
             </div>
             { traffic_switch(runtime, model.traffic()) }
-            <p class="line-count">
-                if reads > 0 {
-                    <b>{ counted }</b>{ " " }
-                    <small>{ scope }</small>
-                }
-                { legend(model) }
-            </p>
+            if let Some(count) = model.stale_count() {
+                <p class="line-count">{ count }</p>
+            }
             <p class="line-clock">
                 { format::seconds(snapshot.frame.now) }
                 if let Some(passed) = snapshot.skipped_time {
@@ -77,33 +57,13 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
             if model.embedding.is_none() {
                 { speed_menu(runtime, model) }
             }
-            if !model.is_lesson_shown() {
+            if model.guide.is_in_challenge() && !model.is_lesson_shown() {
                 <button type="button" class="line-measure" onclick={runtime.send_callback(TimeMessage::RunToMeasure)}>
-                    { if model.guide.has_lesson_card() { text!("Run to the end") } else { text!("Measure 1,000 reads") } }
+                    { text!("Run to the end") }
                 </button>
             }
         </footer>
     }
-}
-
-/// Says what the red signs on the timeline stand for, if it has any.
-fn legend(model: &ViewModel) -> Html {
-    let snapshot = &model.snapshot;
-    let position = &snapshot.position;
-    // The course explains SLOs only in its last lesson, which has traffic.
-    let knows_slos = model.guide.lesson().is_none()
-        || snapshot.traffic_phase.is_some()
-        || !position.alert_columns.is_empty();
-    let failed: u64 = position.columns.iter().map(|column| column.failed).sum();
-    let failed =
-        (failed > 0).then(|| text!("\u{d7} {number} failed", number = format::thousands(failed)));
-    let alert = if snapshot.is_alert_firing && knows_slos {
-        Some(text!("! SLO alert"))
-    } else {
-        (!position.alert_columns.is_empty()).then(|| text!("! no alert now"))
-    };
-    let signs: Vec<String> = failed.into_iter().chain(alert.map(str::to_owned)).collect();
-    html! { <small class="line-legend">{ signs.join(" \u{b7} ") }</small> }
 }
 
 /// The most planned acts that have a mark.

@@ -261,7 +261,7 @@ fn backlog(data: &ChartData<'_>) -> Plot {
         line(data, text!("repaired"), Stroke::Dotted, |window| Some(window.paid as f64)),
     ];
     let max_value = y_values(&lines).fold(0.0, f64::max);
-    let plot = time_plot(data, Axis::counts(text!("stale replicas"), max_value), lines, Vec::new());
+    let plot = time_plot(data, Axis::counts(text!("stale copies"), max_value), lines, Vec::new());
     clear_unless_started(
         plot,
         data.windows.iter().any(|window| window.writes > 0 || window.debt > 0),

@@ -70,7 +70,9 @@ impl<'a> Facts<'a> {
             Hazard::TombstoneDropped => key.is_settled() && !key.has_outlived_tombstone(),
             Hazard::Expiry => {
                 let mut times = held().flat_map(|held| held.iter().filter_map(|one| one.expires));
-                times.all(|at| wrong_clocks.is_empty() && at <= self.cluster.now())
+                times.all(|at| {
+                    wrong_clocks.is_empty() && at <= self.cluster.now() + self.cluster.time_of_day()
+                })
             }
             // No fact undoes the others.
             _ => false,

@@ -4,7 +4,6 @@ use ringside_sim::{Entry, EntryKind, Intervention, Observation, ObservationKind}
 use ringside_store::{Event, Instant};
 
 use super::MetricsObserver;
-use super::operations::OracleRules;
 use super::store_adapter::Replicas;
 
 impl MetricsObserver {
@@ -104,7 +103,7 @@ impl MetricsObserver {
             self.quorum_meter.change(at, *quorum);
         }
         if let Intervention::Settings(settings) = act {
-            self.oracle_rules = OracleRules::new(settings);
+            self.oracle_rules.change_settings(settings);
         }
         let changes_model = matches!(
             act,

@@ -31,7 +31,7 @@ use ringside_sim::{Entry, Workload};
 use ringside_staleness::oracle::{KeyStatus, Oracle, OracleLimits};
 use ringside_staleness::slo::{Slo, Timescale};
 use ringside_staleness::{Finding, Monitor};
-use ringside_store::{Instant, Quorum, RequestId, Settings};
+use ringside_store::{Instant, Quorum, RequestId};
 
 use super::Anomaly;
 use quorums::QuorumMeter;
@@ -93,7 +93,7 @@ impl MetricsObserver {
         replicas: Replicas,
         quorum: Quorum,
         workload: Option<Workload>,
-        settings: &Settings,
+        oracle_rules: OracleRules,
     ) -> Self {
         let n = replicas.n;
         Self {
@@ -103,7 +103,7 @@ impl MetricsObserver {
             true_values: TrueValues::default(),
             workload,
             n,
-            oracle_rules: OracleRules::new(settings),
+            oracle_rules,
             anomalies: Vec::new(),
             seen_alert_change_count: 0,
             last_alert_time: Instant::ZERO,

@@ -7,7 +7,7 @@ use ringside_staleness::OperationKind;
 use ringside_staleness::oracle::Oracle;
 use ringside_store::settings::{Order, Settings};
 use ringside_store::version::{Siblings, Version};
-use ringside_store::{Instant, Operation, RequestId, Response};
+use ringside_store::{Duration, Operation, RequestId, Response};
 
 use super::store_adapter::{RingsideStore, VersionSet, Write};
 use crate::observers::verdict::had_no_effect;
@@ -22,16 +22,23 @@ pub(crate) struct OracleRules {
     register: bool,
     /// Whether all values have a time to live.
     expire: bool,
+    /// The lead of a correct wall clock over virtual time.
+    time_of_day: Duration,
 }
 
 impl OracleRules {
-    pub(crate) fn new(settings: &Settings) -> Self {
+    pub(crate) fn new(settings: &Settings, time_of_day: Duration) -> Self {
         let latest_wins = settings.versions.order == Order::LastWriteWins;
         Self {
             latest_wins: latest_wins && !settings.quorum.register,
             register: settings.quorum.register,
             expire: settings.deletes.default_ttl.is_some(),
+            time_of_day,
         }
+    }
+
+    pub(crate) fn change_settings(&mut self, settings: &Settings) {
+        *self = Self::new(settings, self.time_of_day);
     }
 
     /// Whether a key has one version at a time, so that one of two concurrent writes is lost.
@@ -79,7 +86,13 @@ impl OracleRules {
             Outcome::Answered(Response::Stored { version }) => {
                 let version_set = self.version_set(Siblings::of(Arc::clone(version)));
                 let write = Write::new(version, self.latest_wins);
-                oracle.wrote(at, request, write, &version_set, vanishes(at, version));
+                oracle.wrote(
+                    at,
+                    request,
+                    write,
+                    &version_set,
+                    vanishes(at, version, self.time_of_day),
+                );
             }
             Outcome::Answered(Response::Unavailable { .. })
             | Outcome::Silence
@@ -90,6 +103,10 @@ impl OracleRules {
 
 /// Returns the time in microseconds from which a write has no visible value: `at` for a delete, the time of
 /// expiry for a value that expires, and `None` otherwise.
-fn vanishes(at: u64, version: &Version) -> Option<u64> {
-    if version.is_tombstone() { Some(at) } else { version.expires.map(Instant::as_us) }
+fn vanishes(at: u64, version: &Version, time_of_day: Duration) -> Option<u64> {
+    if version.is_tombstone() {
+        Some(at)
+    } else {
+        version.expires.map(|wall| wall.as_us().saturating_sub(time_of_day.as_us()))
+    }
 }

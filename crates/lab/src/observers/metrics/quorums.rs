@@ -115,13 +115,6 @@ impl QuorumMeter {
         self.stale
     }
 
-    /// Returns the stale reads and all reads under the (N, R, W) in force.
-    pub(crate) fn reads(&self) -> (u64, u64) {
-        self.counted
-            .get(&quorum_key(self.now))
-            .map_or((0, 0), |counts| (counts.stale, counts.reads_us.count()))
-    }
-
     /// Lists the measurements since the counts began, in the order of N, R and W.
     pub(crate) fn figures(&self, now: Instant) -> Vec<QuorumFigures> {
         let p99 = |histogram: &Histogram| histogram.quantile(0.99).map(|us| us as f64 / 1e3);

@@ -96,9 +96,13 @@ fn activity(lab: &Lab, key: &str, request: Option<RequestId>) -> Activity {
     if lab.now().since(last_command) > PATIENCE {
         return Activity::Idle;
     }
-    if let Some(newcomer) =
-        cluster.nodes().find(|view| view.up && view.disk.status() == Status::Joining)
-    {
+    // A node also fetches keys after a larger N, and when another node leaves.
+    let is_streaming_on = cluster.settings().streaming.on;
+    if let Some(newcomer) = cluster.nodes().find(|view| {
+        view.node.is_some_and(|node| {
+            view.disk.status() == Status::Joining || (is_streaming_on && node.fetching() > 0)
+        })
+    }) {
         let parts = cluster.in_flight_with_contents(None).filter_map(|(flight, contents, _)| {
             (matches!(contents, Contents::Keys(_)) && flight.held.is_none()).then_some(flight)
         });

@@ -137,7 +137,6 @@ fn planned_command_frames(lab: &Lab) -> Vec<PlannedCommandFrame> {
 }
 
 fn node_frame(lab: &Lab, node_view: &NodeView<'_>) -> NodeFrame {
-    let wall_us = node_view.clock.wall(lab.now()).as_us().cast_signed();
     // `node_view.node` is `None` while the node is down, so a node that is down suspects nobody.
     let members = node_view.node.into_iter().flat_map(Node::members);
     let suspected = members.filter(|member| {
@@ -159,7 +158,7 @@ fn node_frame(lab: &Lab, node_view: &NodeView<'_>) -> NodeFrame {
         slow_by: node_view.slow_by,
         send_delay: lab.cluster().send_delay(node_view.id),
         queued_messages: node_view.waiting,
-        skew_us: wall_us.saturating_sub_unsigned(lab.now().as_us()),
+        skew_us: node_view.clock.offset_us(lab.now()) as i64,
         status: node_view.disk.status(),
         suspects: suspected.map(|member| member.node).collect(),
         hints: node_view.disk.hints().targets().collect(),

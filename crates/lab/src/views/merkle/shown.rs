@@ -4,7 +4,7 @@ use ringside_sim::{Endpoint, MessageKind};
 use ringside_store::{Key, NodeId, RequestId};
 
 use super::present::{held_at, node_view, trees_at};
-use super::{ExchangeFrame, SMALL_TREE_DEPTH};
+use super::{Difference, ExchangeFrame, SMALL_TREE_DEPTH};
 use crate::lab::Lab;
 use crate::views::frame::VersionFrame;
 
@@ -19,6 +19,8 @@ pub struct ShownTrees {
     pub selected_leaf: Option<u32>,
     /// The top levels, the nodes along the selected key's path and the compared nodes, sorted by number.
     pub nodes: Vec<ShownNode>,
+    /// How the two nodes differ now.
+    pub difference: Difference,
 }
 
 /// One place in both trees.
@@ -109,7 +111,13 @@ impl ShownTrees {
             }
             next += 1;
         }
-        Some(Self { ends, depth, selected_leaf, nodes })
+        Some(Self {
+            ends,
+            depth,
+            selected_leaf,
+            nodes,
+            difference: Difference::of(lab, ends, range),
+        })
     }
 
     /// Returns the roots.

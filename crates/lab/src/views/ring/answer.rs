@@ -1,13 +1,15 @@
 //! An operation as its client sees it: the votes, and then the answer.
 
 use ringside_language::text;
-use ringside_sim::Endpoint;
+use ringside_sim::{Endpoint, Outcome};
 use ringside_sorted::sort_by_key;
-use ringside_store::{Level, NodeId, Operation, RequestId};
+use ringside_store::{Duration, Level, NodeId, Operation, RequestId};
 
 use super::requests::OperationContext;
+use super::wait::Wait;
 use crate::format::Person;
 use crate::lab::Lab;
+use crate::observers::OperationRecord;
 use crate::views::frame::{OperationFrame, ReplicaProgress, ReplicaRequest, Vote};
 
 /// An operation as its client sees it.
@@ -25,11 +27,13 @@ pub struct AnswerFrame {
     pub votes: Option<Votes>,
     /// Whether the client still waits for the answer.
     pub is_waiting: bool,
+    /// How long the client has waited, or `None` if the times are hidden.
+    pub wait: Option<Wait>,
     /// What the client does or has done, such as `reads`, `wrote` or `got an error`.
     pub verb: &'static str,
     /// The values that are written or were read. It is `None` for a delete, a failure, and a read that still waits.
     pub values: Option<Vec<String>>,
-    /// The value of an acknowledged write that a read has missed; `None` stands for a delete. It has one entry at most.
+    /// The values of the acknowledged writes that a read has missed; `None` stands for a delete.
     pub missed: Vec<Option<String>>,
     /// The newer value that the read before has returned, if this read goes back behind it without being stale.
     pub read_earlier: Option<String>,
@@ -39,6 +43,13 @@ pub struct AnswerFrame {
     pub is_warning: bool,
     /// Whether it is a read that the figures count as stale.
     pub is_stale: bool,
+}
+
+impl AnswerFrame {
+    /// Whether the client got an error, or no answer.
+    pub const fn has_failed(&self) -> bool {
+        self.is_warning && !self.is_stale
+    }
 }
 
 /// The votes that a coordinator has received.
@@ -63,6 +74,8 @@ pub struct CastVote {
     pub node: NodeId,
     /// What the voter sent. It stays as it was, even if the node's versions change later.
     pub content: VoteContent,
+    /// The time from the client's request until the vote arrived.
+    pub after: Duration,
 }
 
 /// What a vote says.
@@ -77,7 +90,7 @@ pub enum VoteContent {
 }
 
 impl CastVote {
-    fn of(replica: &ReplicaProgress) -> Self {
+    fn of(replica: &ReplicaProgress, after: Duration) -> Self {
         let content = match replica.request_kind {
             ReplicaRequest::Write | ReplicaRequest::Hint => VoteContent::Acknowledgement,
             _ if replica.digest_at.is_some() && replica.versions.is_empty() => VoteContent::Digest,
@@ -85,27 +98,29 @@ impl CastVote {
                 replica.versions.iter().map(|version| version.value.clone()).collect(),
             ),
         };
-        Self { node: replica.node, content }
+        Self { node: replica.node, content, after }
     }
 }
 
 impl Votes {
     fn of(lab: &Lab, operation: &OperationFrame) -> Self {
         let voters = operation.voters();
-        let replica_of =
-            |node: &NodeId| operation.replicas.iter().find(|replica| replica.node == *node);
+        let counted = operation.counted_votes.iter().filter_map(|vote| {
+            let replica = operation.replicas.iter().find(|replica| replica.node == vote.node)?;
+            Some(CastVote::of(replica, vote.at.since(operation.invoked)))
+        });
         let mut surplus = Vec::new();
         for replica in operation.replicas.iter().filter(|replica| !voters.contains(&replica.node)) {
             let (Vote::Counted(at) | Vote::NotNeeded(at) | Vote::Late(at)) = replica.vote else {
                 continue;
             };
-            let vote = CastVote::of(replica);
+            let vote = CastVote::of(replica, at.since(operation.invoked));
             // The journal does not have the values of an answer that the coordinator ignored.
             if vote.content != VoteContent::Values(Vec::new()) {
-                surplus.push((at, vote));
+                surplus.push(vote);
             }
         }
-        sort_by_key(&mut surplus, |(at, _)| *at);
+        sort_by_key(&mut surplus, |vote| vote.after);
         let quorum = lab.cluster().quorum();
         let needed = operation.needed;
         // An operation on a register reads in one round, and writes in another.
@@ -114,8 +129,8 @@ impl Votes {
         });
         let (letter, size) = if is_writing { ('W', quorum.w()) } else { ('R', quorum.r()) };
         Self {
-            counted: voters.iter().filter_map(replica_of).map(CastVote::of).collect(),
-            surplus: surplus.into_iter().map(|(_, vote)| vote).collect(),
+            counted: counted.collect(),
+            surplus,
             needed: needed.into(),
             quorum_text: if matches!(operation.level, Some(Level::LocalOne | Level::LocalQuorum)) {
                 text!("{needed} local")
@@ -130,7 +145,7 @@ impl Votes {
 }
 
 /// Returns the verb of an operation in the present and in the past tense.
-pub(super) fn verbs(operation: Operation) -> [&'static str; 2] {
+fn verbs(operation: Operation) -> [&'static str; 2] {
     match operation {
         Operation::Get => [text!("reads" in "person"), text!("read" in "person")],
         Operation::Put => [text!("writes" in "person"), text!("wrote" in "person")],
@@ -142,11 +157,12 @@ pub(super) fn verbs(operation: Operation) -> [&'static str; 2] {
 }
 
 /// Says what the client of an operation does or has done.
-fn verb(operation: &OperationFrame) -> &'static str {
-    let [present, past] = verbs(operation.operation);
-    match &operation.outcome {
+pub(super) fn verb(record: &OperationRecord) -> &'static str {
+    let [present, past] = verbs(record.operation);
+    match record.outcome() {
         None => present,
-        Some(outcome) if outcome.ok => past,
+        Some(outcome) if outcome.is_ok() => past,
+        Some(Outcome::Silence) => text!("got no answer"),
         Some(_) => text!("got an error"),
     }
 }
@@ -157,7 +173,7 @@ impl OperationContext<'_> {
         let is_read = operation.operation == Operation::Get;
         let outcome = operation.outcome.as_ref();
         let person = Person::of(operation.client);
-        let missed = self.missed_write();
+
         let parent = self.analysis.parent_value();
         AnswerFrame {
             request: operation.request,
@@ -174,7 +190,8 @@ impl OperationContext<'_> {
             person,
             votes: operation.coordinator.map(|_| Votes::of(lab, operation)),
             is_waiting: outcome.is_none(),
-            verb: if self.got_no_answer() { text!("got no answer") } else { verb(operation) },
+            wait: self.shows_times.then(|| Wait::of(lab, &self.analysis.operation)),
+            verb: verb(&self.analysis.operation),
             values: match outcome {
                 Some(outcome) if !outcome.ok => None,
                 Some(outcome) if is_read => Some(
@@ -183,9 +200,11 @@ impl OperationContext<'_> {
                 _ => operation.value.clone().map(|value| vec![value]),
             },
             is_warning: self.analysis.is_stale() || outcome.is_some_and(|outcome| !outcome.ok),
-            missed: Vec::from_iter(
-                missed.map(|write| Some(write.version.value.as_ref()?.as_str().to_owned())),
-            ),
+            missed: self
+                .missed_writes()
+                .iter()
+                .map(|write| Some(write.version.value.as_ref()?.as_str().to_owned()))
+                .collect(),
             parent: parent.map(|value| value.as_str().to_owned()),
             read_earlier: self
                 .analysis

@@ -49,6 +49,8 @@ pub enum Narration {
     Everything,
     /// Requests and changes only, for playback speeds at which a repair's caption would pass too quickly to read.
     WithoutRepairs,
+    /// Everything but how long a request took, for a run in which time is not the point.
+    WithoutTimes,
 }
 
 /// The kind of a caption's subject. The app receives this in place of the whole `CaptionSubject`.
@@ -140,7 +142,7 @@ pub(super) fn choose_subject<'run>(
     let change = last_change(lab, ended_at);
     // A later change to the cluster displaces the operation.
     let undisplaced_operation = operation.filter(|_| change.is_none());
-    let repair = if narration == Narration::Everything {
+    let repair = if matches!(narration, Narration::Everything | Narration::WithoutTimes) {
         // `task` is the ID of the client request or of the background task that caused the repair.
         let is_relevant = |repair: &Repair| match undisplaced_operation {
             Some(operation) => {

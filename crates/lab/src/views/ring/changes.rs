@@ -10,6 +10,7 @@ use ringside_store::{Duration, NodeId};
 
 use super::caption::{Caption, list_nodes, list_sibling_values, shorten};
 use super::holdings::ReplicaVersions;
+use super::join::larger_n_caption;
 use super::settings::settings_caption;
 use crate::format::{Person, capitalised, configured_duration, summarise_intervention};
 use crate::lab::Lab;
@@ -56,15 +57,8 @@ pub(super) fn change_caption(
     let quorum_warning = || quorum_warning(frame, replica_versions);
     let summary = || format!("{}.", capitalised(&summarise_intervention(change)));
     match change {
-        Intervention::Quorum(_) => Caption::new(
-            text!(
-                "A write waits for {w} of {n} replicas, and a read for {r}.",
-                n = frame.quorum.n(),
-                r = frame.quorum.r(),
-                w = frame.quorum.w()
-            ),
-            quorum_warning().unwrap_or_else(|| frame.read_guarantee.describe_simply().to_owned()),
-        ),
+        Intervention::Quorum(_) => larger_n_caption(lab, &replica_versions.key)
+            .unwrap_or_else(|| quorum_caption(frame, replica_versions)),
         Intervention::Crash(node) => Caption::new(
             text!("{node} is down. Its disk stays."),
             quorum_warning()
@@ -105,7 +99,7 @@ pub(super) fn change_caption(
             Caption::new(summary(), describe_slowness(lab, frame, replica_versions))
         }
         Intervention::Clock { node, skew } if skew.skew_us != 0 && skew.drift_ppm == 0 => {
-            clock_caption(frame, *node, skew.skew_us)
+            clock_caption(lab, *node, skew.skew_us)
         }
         Intervention::Leave(node) if frame.nodes[node.index()].status.is_gone() => {
             departure_caption(text!("{node} has left the ring."), *node, replica_versions)
@@ -125,6 +119,19 @@ pub(super) fn change_caption(
             lab.describe_overload().unwrap_or_else(|| replica_versions.describe_agreement(lab)),
         ),
     }
+}
+
+fn quorum_caption(frame: &Frame, replica_versions: &ReplicaVersions) -> Caption {
+    Caption::new(
+        text!(
+            "A write waits for {w} of {n} replicas, and a read for {r}.",
+            n = frame.quorum.n(),
+            r = frame.quorum.r(),
+            w = frame.quorum.w()
+        ),
+        quorum_warning(frame, replica_versions)
+            .unwrap_or_else(|| frame.read_guarantee.describe_simply().to_owned()),
+    )
 }
 
 fn traffic_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Caption {
@@ -172,17 +179,23 @@ fn describe_slowness(lab: &Lab, frame: &Frame, replica_versions: &ReplicaVersion
     }
 }
 
-fn clock_caption(frame: &Frame, node: NodeId, skew_us: i64) -> Caption {
+fn clock_caption(lab: &Lab, node: NodeId, skew_us: i64) -> Caption {
     let time = configured_duration(Duration::from_us(skew_us.unsigned_abs()));
     let headline = if skew_us > 0 {
         text!("The clock of {node} is {time} ahead.")
     } else {
         text!("The clock of {node} is {time} behind.")
     };
-    let detail = if frame.settings.order() == Order::LastWriteWins {
-        text!("The writes that it coordinates get wrong timestamps.")
-    } else {
-        text!("Vector clocks do not use the time of day.")
+    let cluster = lab.cluster();
+    let wall_us = (lab.now() + cluster.time_of_day()).as_us().checked_add_signed(skew_us);
+    let detail = match (cluster.settings().order(), wall_us) {
+        (Order::LastWriteWins, Some(_)) => {
+            text!("The writes that it coordinates get wrong timestamps.")
+        }
+        (Order::LastWriteWins, None) => {
+            text!("That is before the start of this run, so its timestamps are zero.")
+        }
+        _ => text!("Vector clocks do not use the time of day."),
     };
     Caption::new(headline, detail)
 }
@@ -233,7 +246,7 @@ pub(super) fn idle_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Cap
     let replicas = cluster.preference_list(&replica_versions.key);
     let replica_count = replicas.len() as u64;
     let nodes = list_nodes(&replicas);
-    let detail = if !replica_versions.stale().is_empty() {
+    let detail = if !replica_versions.lagging().is_empty() {
         replica_versions.describe_agreement(lab)
     } else if cluster.placement().is_some() {
         text!("The walk clockwise picks its replicas by data centre and rack: {nodes}.")
@@ -300,8 +313,8 @@ fn partition_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Option<Ca
         )
     };
     let cluster = lab.cluster();
-    // Whether a person has read all the newest versions of the key.
-    let has_read_newest = |person: Person| {
+    // Whether a person knows all the newest versions of the key.
+    let knows_newest = |person: Person| {
         let seen = cluster.client_context(&replica_versions.key, person.client());
         replica_versions.newest.iter().all(|version| seen.contains(version.dot))
     };
@@ -313,9 +326,9 @@ fn partition_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Option<Ca
     } else if lab.scenario().names.people.is_empty()
         && sides.len() == 2
         && replica_versions.newest.is_live()
-        && Person::ANN_AND_BEN.into_iter().all(has_read_newest)
+        && Person::ANN_AND_BEN.into_iter().all(knows_newest)
     {
-        text!("Both have read {value}.", value = list_sibling_values(&replica_versions.newest))
+        text!("Both know {value}.", value = list_sibling_values(&replica_versions.newest))
     } else {
         replica_versions.describe_agreement(lab)
     };

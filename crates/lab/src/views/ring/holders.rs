@@ -47,8 +47,10 @@ pub enum Role {
 /// The way in which a node lacks a version that another node holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Divergence {
-    /// The other node has everything that this node has.
+    /// The node lacks a successful write.
     Stale,
+    /// The node lacks only writes that have failed.
+    LacksFailedWrite,
     /// Each of the two nodes has a version that the other lacks.
     Concurrent,
 }
@@ -197,24 +199,47 @@ fn describe_versions(lab: &Lab, holders: &mut [HolderFrame]) {
     }
 }
 
-/// Marks the holders that lack a version. While `is_write_running`, that write makes no node stale, because nobody has
-/// been told yet that it succeeded.
-pub(super) fn mark_divergence(lab: &Lab, holders: &mut [HolderFrame], is_write_running: bool) {
+/// Marks the holders that lack a version. A write that is still running marks no node, because nobody has been told yet
+/// that it succeeded.
+pub(super) fn mark_divergence(lab: &Lab, key: &Key, holders: &mut [HolderFrame]) {
     let order = lab.cluster().settings().order();
+    let mut newest = Siblings::new();
+    for holder in &*holders {
+        newest.merge(&holder.siblings, order);
+    }
     for index in 0..holders.len() {
         let own = &holders[index];
-        let mut divergence = None;
-        for other in holders.iter().filter(|other| !own.siblings.covers(&other.siblings, order)) {
-            if !other.siblings.covers(&own.siblings, order) {
-                divergence = Some(Divergence::Concurrent);
-                break;
-            }
+        let is_concurrent = |other: &HolderFrame| {
+            !own.siblings.covers(&other.siblings, order)
+                && !other.siblings.covers(&own.siblings, order)
+        };
+        holders[index].divergence = match own.role {
+            _ if holders.iter().any(is_concurrent) => Some(Divergence::Concurrent),
             // A fallback and a future replica are not expected to have every version.
-            let is_expected = !matches!(own.role, Role::Fallback | Role::NextReplica);
-            if is_expected && !(is_write_running && other.has_write) {
-                divergence = Some(Divergence::Stale);
-            }
-        }
-        holders[index].divergence = divergence;
+            Role::Fallback | Role::NextReplica => None,
+            _ => divergence_of(lab, key, own.node, &own.siblings, &newest),
+        };
     }
+}
+
+/// Returns what kind of write a node lacks, if it has the versions `held` where others have `newest`. The oracle decides
+/// whether it is stale, as it does for the counts.
+pub(super) fn divergence_of(
+    lab: &Lab,
+    key: &Key,
+    node: NodeId,
+    held: &Siblings,
+    newest: &Siblings,
+) -> Option<Divergence> {
+    if held.covers(newest, lab.cluster().settings().order()) {
+        return None;
+    }
+    let status = lab.checker.metrics.monitor.oracle().key_status(key)?;
+    if status.lacking_by_write(&[node], lab.now().as_us()).flatten().next().is_some() {
+        return Some(Divergence::Stale);
+    }
+    let mut lacking = newest.iter().filter(|version| !held.contains(version.dot));
+    lacking
+        .any(|version| lab.observers.operation_log.has_failed(key, version.dot))
+        .then_some(Divergence::LacksFailedWrite)
 }

@@ -6,6 +6,7 @@ use ringside_store::version::Siblings;
 use ringside_store::{Key, NodeId};
 
 use super::caption::{list_nodes, list_sibling_values, shorten};
+use super::holders::{Divergence, divergence_of};
 use crate::lab::Lab;
 
 /// The versions of a key at each of its replicas.
@@ -44,18 +45,27 @@ impl ReplicaVersions {
     }
 
     /// Lists the replicas that lack a version which another replica holds.
-    pub(super) fn stale(&self) -> Vec<NodeId> {
-        let stale = self.replicas.iter().filter(|(_, held)| !held.covers(&self.newest, self.order));
-        stale.map(|(node, _)| *node).collect()
+    pub(super) fn lagging(&self) -> Vec<NodeId> {
+        let lagging =
+            self.replicas.iter().filter(|(_, held)| !held.covers(&self.newest, self.order));
+        lagging.map(|(node, _)| *node).collect()
+    }
+
+    /// Lists the replicas that lack this kind of write.
+    pub(super) fn with_divergence(&self, lab: &Lab, kind: Divergence) -> Vec<NodeId> {
+        let replicas = self.replicas.iter().filter(|(node, held)| {
+            divergence_of(lab, &self.key, *node, held, &self.newest) == Some(kind)
+        });
+        replicas.map(|(node, _)| *node).collect()
     }
 
     /// Describes whether the replicas agree, in a sentence.
     pub(super) fn describe_agreement(&self, lab: &Lab) -> String {
-        let stale = self.stale();
+        let lagging = self.lagging();
         let value = list_sibling_values(&self.newest);
-        if stale.is_empty() && self.newest.is_live() {
+        if lagging.is_empty() && self.newest.is_live() {
             text!("Every replica has {value}.")
-        } else if stale.is_empty() {
+        } else if lagging.is_empty() {
             text!(
                 "No replica has a value for \u{201c}{key}\u{201d}.",
                 key = shorten(self.key.name())
@@ -64,15 +74,24 @@ impl ReplicaVersions {
             text!("The replicas hold different states, which merge to {value}.")
         } else if self.newest.len() > 1 && self.newest.is_live() {
             text!("The replicas hold conflicting versions: {value}.")
-        } else if let Some(obstacle) = self.repair_obstacle(lab) {
-            obstacle
         } else {
-            let nodes = list_nodes(&stale);
+            self.repair_obstacle(lab).unwrap_or_else(|| self.describe_lag(lab, &lagging))
+        }
+    }
+
+    fn describe_lag(&self, lab: &Lab, lagging: &[NodeId]) -> String {
+        let number = lagging.len() as u64;
+        let nodes = list_nodes(lagging);
+        if self.with_divergence(lab, Divergence::Stale) == lagging {
             count!(
-                stale.len() as u64,
+                number,
                 "{nodes} is stale: it lacks the newest version.",
                 "{nodes} are stale: they lack the newest version."
             )
+        } else if self.with_divergence(lab, Divergence::LacksFailedWrite) == lagging {
+            count!(number, "{nodes} lacks a failed write.", "{nodes} lack a failed write.")
+        } else {
+            count!(number, "{nodes} lacks the newest version.", "{nodes} lack the newest version.")
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A node that joins: the keys that it takes over, and how many of them have arrived.
+//! New replicas after a join or a larger N: the keys that they need, and how many of them have arrived.
 
 use ringside_language::{count, text};
 use ringside_staleness::oracle::KeyStatus;
@@ -7,6 +7,7 @@ use ringside_store::{Key, NodeId, Status};
 use super::caption::{Caption, list_nodes};
 use crate::lab::Lab;
 use crate::views::frame::Frame;
+use crate::views::staleness::previous_quorum;
 
 /// The progress of a join.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -81,4 +82,38 @@ impl Join {
         };
         Caption::new(headline, detail)
     }
+}
+
+/// Returns the caption for the last change of N, R and W, if that has given `key` more replicas.
+pub(super) fn larger_n_caption(lab: &Lab, key: &Key) -> Option<Caption> {
+    let cluster = lab.cluster();
+    let old_n = usize::from(previous_quorum(lab)?.n());
+    let new_replicas = |key| cluster.preference_list(key).into_iter().skip(old_n);
+    let nodes: Vec<NodeId> = new_replicas(key).collect();
+    if nodes.is_empty() {
+        return None;
+    }
+    let mut needed = 0_u64;
+    let mut arrived = 0;
+    for key in held_keys(lab) {
+        for view in new_replicas(key).filter_map(|node| cluster.node(node)) {
+            needed += 1;
+            arrived += u64::from(view.disk.get(key).is_some());
+        }
+    }
+    let headline = count!(
+        nodes.len() as u64,
+        "With N = {n}, {nodes} becomes a replica too.",
+        "With N = {n}, {nodes} become replicas too.",
+        n = cluster.quorum().n(),
+        nodes = list_nodes(&nodes)
+    );
+    let detail = if cluster.settings().streaming.on {
+        text!(
+            "Each key is streamed to its new replicas: {arrived} of {needed} copies have arrived."
+        )
+    } else {
+        text!("Streaming is off, so the new replicas fetch nothing.").to_owned()
+    };
+    Some(Caption { headline, detail })
 }

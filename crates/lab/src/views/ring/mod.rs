@@ -18,6 +18,7 @@ mod repairs;
 mod requests;
 mod settings;
 mod topology;
+mod wait;
 
 pub use answer::{AnswerFrame, CastVote, VoteContent, Votes};
 pub(crate) use caption::list_nodes;
@@ -35,9 +36,10 @@ pub use repairs::is_repair_expected;
 pub use repairs::repair_task;
 pub use repairs::{Repair, RepairKind};
 pub use topology::{Member, RingToken, Side, StepKind, Topology, WalkStep};
+pub use wait::Wait;
 
 use ringside_language::text;
-use ringside_store::{Instant, NodeId, Operation};
+use ringside_store::{Instant, NodeId};
 
 use super::frame::{Frame, OperationFrame};
 use super::guarantees::Strength;
@@ -63,14 +65,14 @@ pub struct RingFrame {
     /// The selected operation as its client sees it, or `None` if the caption is not about that operation.
     pub answer: Option<AnswerFrame>,
     /// The replicas that lack a version which another replica holds.
-    pub stale_replicas: Vec<NodeId>,
+    pub lagging_replicas: Vec<NodeId>,
     /// Whether the replicas together hold several concurrent versions.
     pub has_conflict: bool,
     /// The topic of the caption.
     pub topic: Topic,
     /// The time of the action whose outcome the caption gives, or `None` if the caption is about something else.
     pub action_at: Option<Instant>,
-    /// The people who have used the key last.
+    /// The label of each person, the one with the latest request first.
     pub people: Vec<LastUse>,
     /// The two lines of text that explain what the view shows.
     pub caption: Caption,
@@ -102,17 +104,19 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
         && let Some(analysis) = OperationAnalysis::of(lab, operation.request, operation.voters())
     {
         mark_operation(operation, &analysis, &mut holders);
-        let context = OperationContext { operation, analysis: &analysis, holders: &holders };
+        let context = OperationContext {
+            operation,
+            analysis: &analysis,
+            holders: &holders,
+            shows_times: narration != Narration::WithoutTimes,
+        };
         let news = news_during(lab, frame, &replica_versions, operation);
         (Some(context.answer(lab)), context.caption(lab, subject.caused_repair().as_ref(), news))
     } else {
         mark_worst_case(frame, &replica_versions, &mut holders);
         (None, cluster_caption(lab, frame, &replica_versions, &subject))
     };
-    let is_write_running = subject.operation().is_some_and(|operation| {
-        operation.operation != Operation::Get && operation.outcome.is_none()
-    });
-    holders::mark_divergence(lab, &mut holders, is_write_running);
+    holders::mark_divergence(lab, &replica_versions.key, &mut holders);
     let fallbacks = holders.iter().filter(|holder| holder.role == Role::Fallback);
     let fallbacks: Vec<NodeId> = fallbacks.map(|holder| holder.node).collect();
     RingFrame {
@@ -121,7 +125,7 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
         holders,
         is_worst_case: answer.is_none(),
         answer,
-        stale_replicas: replica_versions.stale(),
+        lagging_replicas: replica_versions.lagging(),
         has_conflict: replica_versions.newest.len() > 1,
         topic: subject.topic(lab),
         action_at: subject.action_time(lab),
@@ -137,7 +141,7 @@ fn mark_worst_case(frame: &Frame, replica_versions: &ReplicaVersions, holders: &
     if frame.read_guarantee.has_levels && frame.placement.is_some() {
         return;
     }
-    let stale = replica_versions.stale();
+    let stale = replica_versions.lagging();
     // Rank the running replicas, with the up-to-date replicas before the stale ones. The first W replicas are
     // marked as having the write, and the last R as answering the read.
     let (stale_indices, mut ranked_indices): (Vec<usize>, Vec<usize>) =

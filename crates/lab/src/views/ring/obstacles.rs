@@ -1,10 +1,11 @@
 //! Why a mechanism is on, and yet cannot help. The caption and "Why?" share these sentences.
 
-use ringside_language::text;
+use ringside_language::{count, text};
 use ringside_sim::{EntryKind, Intervention};
 use ringside_store::{Instant, Key, NodeId, Operation, Settings};
 
 use super::caption::list_nodes;
+use super::holders::Divergence;
 use super::holdings::{ReplicaVersions, replica_versions};
 use super::repairs::can_arrive;
 use crate::lab::Lab;
@@ -17,36 +18,56 @@ pub(crate) fn repair_obstacle(lab: &Lab, key: &Key) -> Option<String> {
 
 impl ReplicaVersions {
     pub(super) fn repair_obstacle(&self, lab: &Lab) -> Option<String> {
+        let mut stale = self.with_divergence(lab, Divergence::Stale);
+        let (index, obstacle) = stale
+            .iter()
+            .enumerate()
+            .find_map(|(index, node)| Some((index, self.obstacle_of(lab, *node)?)))?;
+        stale.remove(index);
+        if stale.is_empty() {
+            return Some(obstacle);
+        }
+        let others = count!(
+            stale.len() as u64,
+            "{nodes} is stale too.",
+            "{nodes} are stale too.",
+            nodes = list_nodes(&stale)
+        );
+        Some(format!("{obstacle} {others}"))
+    }
+
+    fn obstacle_of(&self, lab: &Lab, node: NodeId) -> Option<String> {
         let cluster = lab.cluster();
         let settings = cluster.settings();
         let can_talk = |one, other| can_arrive(lab, one, other) && can_arrive(lab, other, one);
         let is_up = |node: &NodeId| cluster.node(*node).is_some_and(|view| view.up);
-        self.stale().into_iter().filter(is_up).find_map(|node| {
-            let mut sources = self.replicas.iter().filter(|(other, _)| self.lacks(node, *other));
-            if settings.anti_entropy.on && sources.any(|(other, _)| can_talk(node, *other)) {
-                return None;
+        if !is_up(&node) {
+            return None;
+        }
+        let mut sources = self.replicas.iter().filter(|(other, _)| self.lacks(node, *other));
+        if settings.anti_entropy.on && sources.any(|(other, _)| can_talk(node, *other)) {
+            return None;
+        }
+        let holders = cluster
+            .nodes_and_people()
+            .filter(|view| view.disk.hints().of_key(&self.key).any(|(target, ..)| target == node));
+        let holders: Vec<NodeId> = holders.map(|view| view.id).collect();
+        if holders.iter().any(|holder| is_up(holder) && can_arrive(lab, *holder, node)) {
+            return None;
+        }
+        match holders.first() {
+            Some(holder) if is_up(holder) => {
+                Some(text!("{node} is stale, and its hint on {holder} cannot reach it."))
             }
-            let holders = cluster.nodes_and_people().filter(|view| {
-                view.disk.hints().of_key(&self.key).any(|(target, ..)| target == node)
-            });
-            let holders: Vec<NodeId> = holders.map(|view| view.id).collect();
-            if holders.iter().any(|holder| is_up(holder) && can_arrive(lab, *holder, node)) {
-                return None;
+            Some(holder) => {
+                Some(text!("{node} is stale, and its hint is on {holder}, which is down."))
             }
-            match holders.first() {
-                Some(holder) if is_up(holder) => {
-                    Some(text!("{node} is stale, and its hint on {holder} cannot reach it."))
-                }
-                Some(holder) => {
-                    Some(text!("{node} is stale, and its hint is on {holder}, which is down."))
-                }
-                None if settings.anti_entropy.on => Some(text!(
-                    "{node} is stale, and anti-entropy reaches no newer replica from there."
-                )),
-                None if settings.hints.on => self.missing_hint(lab, node),
-                None => None,
-            }
-        })
+            None if settings.anti_entropy.on => Some(text!(
+                "{node} is stale, and anti-entropy reaches no newer replica from there."
+            )),
+            None if settings.hints.on => self.missing_hint(lab, node),
+            None => None,
+        }
     }
 
     /// Says why a stale replica has no hint, unless the key's last write may still get one.

@@ -8,11 +8,12 @@ use ringside_sorted::sort_by_key;
 use ringside_store::settings::ReadRepair;
 use ringside_store::{Event, Key, NodeId, RequestId};
 
-use super::caption::{Caption, list_sibling_values};
+use super::caption::{Caption, list_nodes, list_sibling_values};
 use super::holdings::ReplicaVersions;
 use super::holdings::replica_versions;
+use crate::analysis::entries_of;
 use crate::lab::Lab;
-use crate::views::frame::OperationFrame;
+use crate::views::frame::{OperationFrame, operation_frame};
 
 /// One step in delivering a key to a replica that lacks it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,7 +80,7 @@ pub fn is_repair_expected(lab: &Lab, key: &str) -> bool {
         })
     };
     let can_anti_entropy_repair = || {
-        replica_versions.stale().into_iter().any(|stale| {
+        replica_versions.lagging().into_iter().any(|stale| {
             replica_versions.replicas.iter().any(|(other, _)| {
                 replica_versions.lacks(stale, *other)
                     && can_arrive(lab, *other, stale)
@@ -232,14 +233,48 @@ impl ReplicaVersions {
 }
 
 impl Repair {
+    /// Lists all replicas for which the step is taken. One read can repair several, and one write can leave several hints.
+    fn receivers(self, lab: &Lab, key: &Key) -> Vec<NodeId> {
+        let read = operation_frame(entries_of(lab, self.task));
+        let is_receiver = |node: &NodeId| {
+            let mut repairs =
+                read.iter().flat_map(|read| &read.repairs).filter(|repair| repair.replica == *node);
+            match self.kind {
+                RepairKind::ReadRepairSent => {
+                    read.as_ref().is_some_and(|read| read.coordinator == Some(self.from))
+                        && repairs.any(|repair| {
+                            repair.applied_at.is_none() && repair.loss_reason.is_none()
+                        })
+                }
+                RepairKind::ReadRepaired => repairs.any(|repair| repair.changed),
+                RepairKind::HintKept => {
+                    lab.cluster().nodes().any(|holder| keeps_hint(lab, holder.id, *node, key))
+                }
+                _ => false,
+            }
+        };
+        lab.members().into_iter().filter(is_receiver).collect()
+    }
+
     /// Describes the step in one line, which names the repair mechanism.
     pub(super) fn describe(self, lab: &Lab, key: &Key) -> String {
         let Self { from, to, .. } = self;
+        let receivers = self.receivers(lab, key);
+        let nodes = list_nodes(&receivers);
         let receiver = lab.cluster().node(to);
         let value = list_sibling_values(
             &receiver.and_then(|view| view.disk.get(key).cloned()).unwrap_or_default(),
         );
         match self.kind {
+            RepairKind::ReadRepairSent if receivers.len() > 1 => {
+                text!("Read repair: {from} sends {nodes} the versions that they lack.")
+            }
+            RepairKind::ReadRepaired if receivers.len() > 1 => {
+                text!("Read repair has updated {nodes}.")
+            }
+            RepairKind::HintKept if receivers.len() > 1 => {
+                text!("Hinted handoff: hints are kept for {nodes}.")
+            }
             RepairKind::ReadRepairSent => {
                 text!("Read repair: {from} sends {to} the version that it lacks.")
             }
@@ -276,7 +311,7 @@ impl Repair {
         let Self { from, to, .. } = self;
         let detail = match self.kind {
             RepairKind::ReadRepairSent | RepairKind::ReadRepaired => {
-                text!("A read has found that {to} was stale.")
+                text!("A read has found that the replicas differed.").to_owned()
             }
             RepairKind::HintSent | RepairKind::HintKept if lab.cluster().holds_hints() => {
                 text!("In this run, hints are delivered only on request.").to_owned()

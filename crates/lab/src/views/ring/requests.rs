@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use ringside_language::{count, text};
 use ringside_sim::{Endpoint, Outcome};
+use ringside_store::settings::Order;
 use ringside_store::version::{Siblings, Version};
 use ringside_store::{NodeId, Operation};
 
@@ -16,7 +17,7 @@ use super::caption::{
 use super::repairs::{Repair, can_arrive};
 use super::{HolderFrame, sloppy_obstacle};
 use crate::analysis::{AcknowledgedWrite, OperationAnalysis, Unconfirmed};
-use crate::format::{Person, capitalised, failed_write_rule, update_clause};
+use crate::format::{Person, capitalised, failed_write_rule, timestamp, update_clause, wait};
 use crate::lab::Lab;
 use crate::observers::{Anomaly, describe_anomalies};
 use crate::views::explain::sentences::{coordinator_fault, raised_quorum, sloppy_quorum};
@@ -28,13 +29,16 @@ pub(super) struct OperationContext<'run> {
     pub(super) analysis: &'run OperationAnalysis<'run>,
     /// The nodes that hold the key: its replicas, and the fallbacks that keep a hint.
     pub(super) holders: &'run [HolderFrame],
+    pub(super) shows_times: bool,
 }
 
 impl OperationContext<'_> {
-    /// Returns the write that the read missed. Always returns `None` for a counter or a set, because the `state` of
+    /// Lists the writes that the read missed, the latest last. It lists none for a counter or a set, because the `state` of
     /// such a version merges many updates, and so does not identify the missed update.
-    pub(super) fn missed_write(&self) -> Option<AcknowledgedWrite<'_>> {
-        self.analysis.missed_write().filter(|write| write.version.state.is_none())
+    pub(super) fn missed_writes(&self) -> Vec<AcknowledgedWrite<'_>> {
+        let mut missed = self.analysis.missed_writes();
+        missed.retain(|write| write.version.state.is_none());
+        missed
     }
 
     /// Returns the caption. If the operation caused a `repair`, the caption's second line (`detail`) describes that
@@ -58,8 +62,15 @@ impl OperationContext<'_> {
         {
             caption.detail = repair.describe(lab, &lab.key(&self.operation.key));
         }
-        if let Some(obstacle) = sloppy_obstacle(lab, self.operation) {
-            caption.detail = format!("{} {obstacle}", caption.detail);
+        if let Some(sentence) =
+            sloppy_obstacle(lab, self.operation).or_else(|| self.describe_wait())
+        {
+            // The headline of a successful write ends with its time, which this sentence explains.
+            caption.detail = if self.analysis.operation.acknowledged_version().is_some() {
+                format!("{sentence} {}", caption.detail).trim_end().to_owned()
+            } else {
+                format!("{} {sentence}", caption.detail)
+            };
         }
         let fault = self.analysis.coordinator_fault(lab).map(coordinator_fault);
         if let Some(sentence) = fault.or(news) {
@@ -69,7 +80,7 @@ impl OperationContext<'_> {
     }
 
     /// Whether the client gave up, and so does not know the outcome.
-    pub(super) fn got_no_answer(&self) -> bool {
+    fn got_no_answer(&self) -> bool {
         matches!(self.analysis.operation.outcome(), Some(Outcome::Silence))
     }
 
@@ -160,7 +171,8 @@ impl OperationContext<'_> {
         if self.analysis.is_lost(lab) {
             return Caption::new(
                 text!("The write was confirmed, and is lost."),
-                text!("No replica has it any more."),
+                self.compare_timestamps()
+                    .unwrap_or_else(|| text!("No replica has it any more.").to_owned()),
             );
         }
         // The written version, if the key is a counter or a set. Only versions of these types have a `state`.
@@ -182,30 +194,69 @@ impl OperationContext<'_> {
             Some(who) if operation.operation == Operation::Delete => {
                 text!("{who}\u{2019}s delete succeeds, and leaves a tombstone.")
             }
+            Some(who)
+                if self.shows_times
+                    && let Some(outcome) = &operation.outcome =>
+            {
+                text!("{who}\u{2019}s write succeeds after {time}.", time = wait(outcome.latency))
+            }
             Some(who) => text!("{who}\u{2019}s write succeeds."),
             None => text!("The write succeeds.").to_owned(),
         };
         let siblings = self.siblings_of_write();
-        let detail =
-            if let Some(sentence) = sloppy_quorum(&operation.voting_fallbacks(), list_nodes) {
-                sentence
-            } else if !siblings.is_empty() {
-                let value = list_values(siblings.into_iter());
-                text!("Its writer had not seen {value}, so they are siblings.")
-            } else if let Some(previous_result) = self.analysis.previous_read()
-                && previous_result.len() > 1
-                && previous_result.is_live()
-            {
-                // The client's previous operation read several siblings, so this write replaces them.
-                text!(
-                    "One version replaces the siblings {value}.",
-                    value = list_sibling_values(previous_result)
-                )
-            } else {
-                raised_quorum(lab, &self.analysis.operation, operation.needed)
-                    .unwrap_or_else(|| self.describe_write_votes())
-            };
+        let detail = if let Some(sentence) =
+            sloppy_quorum(&operation.voting_fallbacks(), list_nodes)
+                .or_else(|| self.compare_timestamps())
+        {
+            sentence
+        } else if !siblings.is_empty() {
+            let value = list_values(siblings.into_iter());
+            text!("Its writer had not seen {value}, so they are siblings.")
+        } else if let Some(previous_result) = self.analysis.previous_read()
+            && previous_result.len() > 1
+            && previous_result.is_live()
+        {
+            // The client's previous operation read several siblings, so this write replaces them.
+            text!(
+                "One version replaces the siblings {value}.",
+                value = list_sibling_values(previous_result)
+            )
+        } else {
+            raised_quorum(lab, &self.analysis.operation, operation.needed)
+                .unwrap_or_else(|| self.describe_write_votes())
+        };
         Caption { headline, detail }
+    }
+
+    /// Compares two timestamps, if last write wins has decided between two writes whose writers had not seen each other,
+    /// or against the operation's own write.
+    fn compare_timestamps(&self) -> Option<String> {
+        let record = &self.analysis.operation;
+        let [winner, loser] = if let Some(own) = record.acknowledged_version() {
+            let mut held = self.holders.iter().flat_map(|holder| holder.siblings().iter());
+            let winner = held.find(|other| {
+                other.written >= own.written
+                    && other.dot != own.dot
+                    && !other.past.contains(own.dot)
+            })?;
+            [winner, own]
+        } else {
+            [
+                record.read_result()?.iter().next()?,
+                self.analysis.dropped_write()?.loser.acknowledged_version()?,
+            ]
+        };
+        if !record.rule.is_only(Order::LastWriteWins) || winner.state.is_some() {
+            return None;
+        }
+        let [later, earlier] = [winner, loser].map(|version| timestamp(version.written));
+        let is_tie = winner.written == loser.written;
+        let [winner, loser] = [winner, loser].map(|version| shorten(version_name(version)));
+        Some(if is_tie {
+            text!("Last write wins: {winner} and {loser} have the same timestamp.")
+        } else {
+            text!("By their timestamps, {winner} ({later}) beats {loser} ({earlier}).")
+        })
     }
 
     /// Lists the values that are siblings of the written version, at the first node that has such siblings.
@@ -222,25 +273,30 @@ impl OperationContext<'_> {
         others.map(|version| version_name(version)).collect()
     }
 
-    /// Describes which replicas formed the quorum of a write, and what happened to the other replicas.
+    /// Describes which replicas formed the quorum of a write, unless [`Self::describe_wait`] will, and what happened to the
+    /// other replicas.
     fn describe_write_votes(&self) -> String {
-        let voters = list_nodes(&self.analysis.voters);
         let list_replicas_whose_vote = |predicate: fn(Vote) -> bool| {
             let mut nodes = self.operation.nodes_with_vote(&predicate);
             nodes.retain(|node| !self.operation.is_fallback(*node));
             (!nodes.is_empty()).then(|| list_nodes(&nodes))
         };
-        if let Some(nodes) = list_replicas_whose_vote(|vote| vote == Vote::Waiting) {
-            text!("{voters} confirmed it. It did not wait for {nodes}.")
+        let others = if let Some(nodes) = list_replicas_whose_vote(|vote| vote == Vote::Waiting) {
+            text!("It did not wait for {nodes}.")
         } else if let Some(nodes) = list_replicas_whose_vote(|vote| {
             matches!(vote, Vote::NoAnswerComing | Vote::Lost { .. })
         }) {
-            text!("{voters} confirmed it. No vote came from {nodes}.")
+            text!("No vote came from {nodes}.")
         } else if let Some(nodes) = list_replicas_whose_vote(|vote| matches!(vote, Vote::Late(_))) {
-            text!("{voters} confirmed it. {nodes} came late, after the quorum.")
+            text!("{nodes} came late, after the quorum.")
         } else {
-            text!("{voters} confirmed it.")
+            String::new()
+        };
+        if self.describe_wait().is_some() {
+            return others;
         }
+        let confirmed = text!("{voters} confirmed it.", voters = list_nodes(&self.analysis.voters));
+        format!("{confirmed} {others}").trim_end().to_owned()
     }
 
     fn read_caption(&self, lab: &Lab) -> Caption {
@@ -253,19 +309,26 @@ impl OperationContext<'_> {
         if lab.key(&self.operation.key).data_type().is_some() {
             return self.crdt_read_caption(&value, voters);
         }
-        let missed_write = self.missed_write();
-        if let Some(write) = missed_write
-            && let Some(missed) = &write.version.value
-            && self.analysis.is_sibling_of_result(write)
-        {
-            let missed = shorten(missed.as_str());
-            return Caption::new(
-                text!("The read gets {value}, and misses its sibling {missed}."),
-                text!("The answer came from {nodes}."),
+        let missed = self.missed_writes();
+        let is_sibling = |write: &AcknowledgedWrite<'_>| {
+            write.version.value.is_some() && self.analysis.is_sibling_of_result(*write)
+        };
+        if !missed.is_empty() && missed.iter().all(is_sibling) {
+            let headline = count!(
+                missed.len() as u64,
+                "The read gets {value}, and misses its sibling {missed}.",
+                "The read gets {value}, and misses its siblings {missed}.",
+                missed = list_values(missed.iter().map(|write| version_name(write.version)))
             );
+            let detail = if self.analysis.is_stale() {
+                text!("The answer came from {nodes}.")
+            } else {
+                text!("It missed no later write, so it counts as fresh.").to_owned()
+            };
+            return Caption { headline, detail };
         }
         if self.analysis.is_stale() {
-            return self.stale_read_caption(lab, &value, value_count, missed_write);
+            return self.stale_read_caption(lab, &value, value_count, missed.last().copied());
         }
         if value_count > 1 {
             // The parent is the latest acknowledged version that all the siblings replace.
@@ -309,7 +372,9 @@ impl OperationContext<'_> {
             .filter(|holder| holder.has_write && holder.counted_for_read)
             .map(|holder| holder.node);
         let in_both_quorums: Vec<NodeId> = in_both_quorums.collect();
-        let detail = if !self.operation.anomalies.is_empty() {
+        let detail = if let Some(comparison) = self.compare_timestamps() {
+            comparison
+        } else if !self.operation.anomalies.is_empty() {
             format!("{}.", capitalised(&describe_anomalies(&self.operation.anomalies)))
         } else if in_both_quorums.is_empty() || in_both_quorums.len() == voters.len() {
             text!("The answer came from {nodes}.")

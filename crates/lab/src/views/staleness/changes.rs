@@ -51,8 +51,7 @@ pub fn previous_quorum(lab: &Lab) -> Option<Quorum> {
 
 /// Lists the changes of the run so far, oldest first.
 fn all_changes(lab: &Lab) -> Vec<(Instant, ClusterChange<'_>)> {
-    let first = &lab.scenario().cluster;
-    let mut quorum = Quorum::new(first.n, first.r, first.w).unwrap_or(lab.cluster().quorum());
+    let mut quorum = lab.run.first_quorum;
     let mut settings = &lab.scenario().store;
     let mut changes = Vec::new();
     for (at, intervention) in lab.interventions().filter_map(timed) {

@@ -60,7 +60,7 @@ impl Lab {
         &self.observers.phases.list
     }
 
-    /// Returns the present phase of traffic, or the last one if nothing has followed it. The chart, its tile and the footer all
+    /// Returns the present phase of traffic, or the last one if nothing has followed it. The chart and its tile both
     /// give the figures of this phase.
     pub fn traffic_phase(&self) -> Option<Phase> {
         match *self.phases() {
@@ -87,11 +87,6 @@ impl Lab {
     /// order of N, R and W.
     pub fn by_quorum(&self) -> Vec<QuorumFigures> {
         self.checker.metrics.quorum_meter.figures(self.now())
-    }
-
-    /// Returns the stale reads and all reads of the row of [`Lab::by_quorum`] that is in force.
-    pub fn current_quorum_read_counts(&self) -> (u64, u64) {
-        self.checker.metrics.quorum_meter.reads()
     }
 
     /// Returns the number of reads that have been answered or have failed.

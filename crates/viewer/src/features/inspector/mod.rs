@@ -24,7 +24,8 @@ impl Feature for Inspector {
     /// Lets a node leave or removes it. Only gossip spreads that news, so gossip is switched on first.
     fn handle(&mut self, session: &mut Session, Departure(command): Departure) {
         session.complete_seek();
-        if session.lab().cluster().settings().gossip.on || session.guide.is_in_challenge() {
+        let before = session.lab().cluster().settings().clone();
+        if before.gossip.on || session.guide.is_in_challenge() {
             _ = session.execute_user_command(command);
         } else if session
             .execute_user_command(session.switch_command(Mechanism::Gossip, true))
@@ -34,6 +35,7 @@ impl Feature for Inspector {
             session.undo();
             session.refuse(error.to_string());
         }
+        session.report_switches(&before, None);
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {

@@ -238,7 +238,7 @@ fn clock_action(node: NodeId) -> NodeAction {
     let choices = SKEWS_MS.map(|skew_ms| {
         let skew_us = skew_ms * 1_000;
         (
-            describe_skew(skew_us),
+            format::clock_error(skew_us),
             Command::Clock(Clock { node, skew: Skew(skew_us), drift_ppm: 0 }).into(),
         )
     });
@@ -247,15 +247,6 @@ fn clock_action(node: NodeId) -> NodeAction {
         text!("Timestamps and expiry use this clock, but timers do not"),
         choices.into(),
     )
-}
-
-fn describe_skew(skew_us: i64) -> String {
-    let size = format::configured_duration(Duration::from_us(skew_us.unsigned_abs()));
-    match skew_us {
-        0 => text!("clock correct").to_owned(),
-        1.. => text!("clock {size} ahead"),
-        _ => text!("clock {size} behind"),
-    }
 }
 
 fn facts(snapshot: &Snapshot, node: &NodeFrame) -> Vec<String> {
@@ -283,7 +274,7 @@ fn facts(snapshot: &Snapshot, node: &NodeFrame) -> Vec<String> {
         (!suspicious.is_empty()).then(|| {
             text!("suspected by {nodes}", nodes = format::first_few(&suspicious, MAX_NAMED))
         }),
-        (node.skew_us != 0).then(|| describe_skew(node.skew_us)),
+        (node.skew_us != 0).then(|| format::clock_error(node.skew_us)),
         (node.queued_messages > 0)
             .then(|| count!(node.queued_messages, "# message waiting", "# messages waiting")),
         (node.ranges_to_fetch > 0).then(|| {

@@ -1,9 +1,8 @@
 //! The captions of the Merkle trees. Their counts are of the range that is drawn.
 
-use ringside_lab::frame::KeyFrame;
 use ringside_lab::merkle::{
-    self, DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeSummary, Fate, ShownNode,
-    ShownTrees, WriteProgress,
+    self, Difference, DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeSummary, Fate,
+    ShownNode, ShownTrees, WriteProgress,
 };
 use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
@@ -11,7 +10,7 @@ use ringside_lab::{ClientId, Endpoint, InFlight, Lab, Loss, MessageKind};
 use ringside_language::{count, text};
 
 use super::{MerkleFrame, end_that_is_down};
-use crate::format::{configured_duration, short_key};
+use crate::format::{configured_duration, first_few, short_key};
 
 /// What a caption describes.
 struct Subject<'frame> {
@@ -21,7 +20,7 @@ struct Subject<'frame> {
     trees: &'frame ShownTrees,
 }
 
-pub(super) fn caption(frame: &MerkleFrame, lab: &Lab, key: Option<&KeyFrame>) -> Caption {
+pub(super) fn caption(frame: &MerkleFrame, lab: &Lab) -> Caption {
     let (Some(shown), Some(trees)) = (&frame.exchange_frame, &frame.trees) else {
         return Caption::new(
             text!("No two nodes hold the same keys."),
@@ -31,7 +30,7 @@ pub(super) fn caption(frame: &MerkleFrame, lab: &Lab, key: Option<&KeyFrame>) ->
     let subject = Subject { lab, frame, shown, trees };
     match &shown.summary {
         Some(exchange) => subject.of_exchange(exchange),
-        None => subject.of_write(key).unwrap_or_else(|| subject.of_trees(key)),
+        None => subject.of_write().unwrap_or_else(|| subject.of_trees()),
     }
 }
 
@@ -40,7 +39,7 @@ impl Subject<'_> {
         self.frame.ripple_levels != [0; 2]
     }
 
-    fn of_write(&self, key: Option<&KeyFrame>) -> Option<Caption> {
+    fn of_write(&self) -> Option<Caption> {
         let progress = self.frame.write.as_ref()?.progress;
         let side = progress.iter().position(|progress| *progress == WriteProgress::Stored)?;
         let node = self.trees.ends[side];
@@ -53,33 +52,30 @@ impl Subject<'_> {
             WriteProgress::Missed => Caption::new(headline, text!("{other} missed the write.")),
             WriteProgress::Stored => Caption::new(
                 text!("One leaf of each tree has changed, and each hash above it."),
-                if self.is_rippling() {
-                    String::new()
-                } else if self.frame.do_roots_differ() {
-                    text!("The roots differ because of other writes.").to_owned()
-                } else {
-                    self.describe_equal_roots(key)
-                },
+                if self.is_rippling() { String::new() } else { self.describe_equal_roots() },
             ),
         })
     }
 
-    fn describe_equal_roots(&self, key: Option<&KeyFrame>) -> String {
-        let replicas =
-            key.filter(|_| self.trees.selected_leaf.is_some()).map_or(&[][..], |key| &key.replicas);
-        let shown = replicas.iter().find(|replica| replica.node == self.trees.ends[0]);
-        match replicas
-            .iter()
-            .find(|replica| shown.is_some_and(|shown| shown.versions != replica.versions))
-        {
-            Some(other) => {
-                text!("The roots are equal, but the tree of {node} differs.", node = other.node)
-            }
-            None => text!("The roots are equal, so the keys are equal too.").to_owned(),
-        }
+    fn describe_equal_roots(&self) -> String {
+        self.describe_other_replicas()
+            .unwrap_or_else(|| text!("The roots are equal, so the keys are equal too.").to_owned())
     }
 
-    fn of_trees(&self, key: Option<&KeyFrame>) -> Caption {
+    /// Names the replicas that differ although the two trees are equal.
+    fn describe_other_replicas(&self) -> Option<String> {
+        let others = &self.trees.difference.others;
+        (!others.is_empty()).then(|| {
+            count!(
+                others.len() as u64,
+                "The roots are equal, but the tree of {nodes} differs.",
+                "The roots are equal, but the trees of {nodes} differ.",
+                nodes = first_few(others, 3)
+            )
+        })
+    }
+
+    fn of_trees(&self) -> Caption {
         let [a, b] = self.trees.ends;
         if self.is_rippling() {
             return Caption::new(text!("The hashes change from the leaf up."), "");
@@ -87,7 +83,7 @@ impl Subject<'_> {
         if !self.frame.do_roots_differ() {
             return Caption::new(
                 text!("{a} and {b} each hash the keys of a range into a Merkle tree."),
-                self.describe_equal_roots(key),
+                self.describe_equal_roots(),
             );
         }
         let cluster = self.lab.cluster();
@@ -101,20 +97,34 @@ impl Subject<'_> {
                 && [a, b].map(Endpoint::Node).contains(&flight.to)
         };
         let detail = if let Some(node) = end_that_is_down(self.shown, self.lab) {
-            text!("{node} is down, so the nodes cannot compare them.")
+            text!("{node} is down, so the nodes cannot compare their trees.")
         } else if self.lab.in_flight().any(is_coming_write) {
             text!("A write is still on its way.").to_owned()
         } else if settings.on && [(a, b), (b, a)].into_iter().any(is_blocked) {
-            text!("The nodes compare them once they can reach each other.").to_owned()
+            text!("The nodes compare their trees once they can reach each other.").to_owned()
         } else if settings.on {
             text!(
                 "Anti-entropy compares the trees every {period}.",
                 period = configured_duration(settings.period)
             )
         } else {
-            text!("Anti-entropy is off, so the nodes do not compare them.").to_owned()
+            text!("Anti-entropy is off, so the nodes do not compare their trees.").to_owned()
         };
-        Caption::new(text!("The Merkle trees of {a} and {b} have different roots."), detail)
+        let Difference { key_count, lacks, .. } = self.trees.difference;
+        let headline = match lacks {
+            [true, false] | [false, true] => count!(
+                key_count,
+                "{a} and {b} differ in # key: {node} is behind.",
+                "{a} and {b} differ in # keys: {node} is behind.",
+                node = if lacks[0] { a } else { b }
+            ),
+            _ => count!(
+                key_count,
+                "{a} and {b} differ in # key: each lacks a write.",
+                "{a} and {b} differ in # keys: each lacks a write."
+            ),
+        };
+        Caption::new(headline, detail)
     }
 
     fn of_exchange(&self, exchange: &ExchangeSummary) -> Caption {
@@ -149,9 +159,11 @@ impl Subject<'_> {
             Some(false) => Caption::new(
                 text!("{a} and {b} found the roots equal."),
                 if self.frame.do_roots_differ() {
-                    self.describe_result().to_owned()
-                } else if let Some(repair) = self.describe_earlier_repair() {
-                    repair
+                    self.describe_result()
+                } else if let Some(news) =
+                    self.describe_other_replicas().or_else(|| self.describe_earlier_repair())
+                {
+                    news
                 } else {
                     text!("One comparison was enough, and no key of this range is sent.").to_owned()
                 },
@@ -273,23 +285,26 @@ impl Subject<'_> {
         }
     }
 
-    fn describe_result(&self) -> &'static str {
-        if self.is_rippling() {
+    fn describe_result(&self) -> String {
+        let result = if self.is_rippling() {
             text!("The hashes change from the leaf up.")
+        } else if let Some(others) = self.describe_other_replicas() {
+            return others;
         } else if !self.frame.do_roots_differ() {
             text!("Now both trees have the same root.")
         } else if self.shown.deferred_key_count > 0 {
             text!("The rate limit has delayed some keys.")
         } else {
             text!("The roots differ now, because the trees have changed meanwhile.")
-        }
+        };
+        result.to_owned()
     }
 
     /// Gives the result, and the reason if the trees cost more than they saved.
     fn describe_end(&self, exchange: &ExchangeSummary) -> String {
         let bytes = &self.shown.bytes;
         let moral = if self.is_rippling() || bytes.sent <= bytes.all_versions_bytes {
-            return self.describe_result().to_owned();
+            return self.describe_result();
         } else if exchange.differing_key_count > 1
             && 4 * u64::from(exchange.differing_key_count) > bytes.key_count
         {

@@ -13,8 +13,8 @@ pub use crate::message::MerkleMessage;
 use std::rc::Rc;
 
 use ringside_lab::merkle::{
-    self, ExchangeFrame, ExchangeSummary, ShownTrees, WriteProgress, current_merkle_trees,
-    exchanges, write_progress,
+    self, Difference, ExchangeFrame, ExchangeSummary, ShownTrees, WriteProgress,
+    current_merkle_trees, exchanges, write_progress,
 };
 use ringside_lab::ring::Topic;
 use ringside_lab::story::Trigger;
@@ -62,6 +62,15 @@ pub struct ShownWrite {
     pub value: Option<String>,
     /// How far it has come towards each tree.
     pub progress: [WriteProgress; 2],
+}
+
+impl ShownWrite {
+    /// Whether the write is still on its way, or is all that the two trees differ in.
+    fn explains(&self, difference: &Difference) -> bool {
+        let missed = self.progress.map(|progress| progress == WriteProgress::Missed);
+        self.progress.contains(&WriteProgress::Coming)
+            || (difference.key_count <= 1 && difference.lacks == missed)
+    }
 }
 
 impl MerkleFrame {
@@ -334,7 +343,12 @@ impl Feature for Merkle {
             frame.write = frame.trees.as_ref().and_then(|trees| shown_write(lab, snapshot, trees));
         }
         self.ripples.apply(session, &mut frame);
-        snapshot.caption = caption::caption(&frame, lab, snapshot.frame.key.as_ref());
+        if frame.ripple_levels == [0; 2]
+            && let Some(trees) = &frame.trees
+        {
+            frame.write.take_if(|write| !write.explains(&trees.difference));
+        }
+        snapshot.caption = caption::caption(&frame, lab);
         snapshot.add_offers(session, offers(&frame, session.lab()));
         snapshot.view_frame = ViewFrame::Merkle(Rc::new(frame));
     }

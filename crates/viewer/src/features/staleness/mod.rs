@@ -46,8 +46,6 @@ const READING_INTERVAL_MS: f64 = 400.0;
 /// The minimum real time between two updates of a live chart, in milliseconds. The chart scrolls by about a pixel in
 /// that time.
 const LIVE_CHART_INTERVAL_MS: f64 = 100.0;
-/// The virtual time after a change by which its first figures are in, in milliseconds.
-const PHASE_MEASURED_MS: f64 = 3_000.0;
 
 /// The staleness measurements at one moment. `PartialEq` compares only `serial_number`, because the contents are too
 /// large to compare on every render.
@@ -149,7 +147,7 @@ impl Staleness {
         let is_paused = session.playback.is_paused();
         self.live_chart.take_if(|live_chart| {
             let is_due = is_paused || now_ms - live_chart.built_at_ms >= LIVE_CHART_INTERVAL_MS;
-            // The SLOs change at the end of each second, and the footer shows that at once.
+            // The SLOs change at the end of each second, and the link to an alert shows that at once.
             let is_due = is_due
                 || live_chart.position.at.as_us() / SECOND_US != position.at.as_us() / SECOND_US
                 || session
@@ -234,12 +232,6 @@ impl Feature for Staleness {
                 let live_chart = self.live_chart(session);
                 snapshot.view_frame = ViewFrame::Strips(live_chart.strips.clone());
                 snapshot.caption = live_chart.caption.clone();
-                // A change begins a phase, whose own caption takes over once traffic has measured it.
-                let lab = session.lab();
-                let begins_phase = snapshot.ring.answer.is_none() && lab.workload().on;
-                snapshot
-                    .action_at
-                    .take_if(|at| begins_phase && lab.now().since(*at).as_ms() > PHASE_MEASURED_MS);
             }
             _ => {}
         }

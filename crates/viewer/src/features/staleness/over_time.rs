@@ -64,17 +64,16 @@ pub(super) fn chart(lab: &Lab, shows_writes: bool, is_paused: bool) -> (Strips, 
     if let Some(last) = seconds.last_mut().filter(|_| is_paused || !lab.workload().on) {
         last.debt = lab.backlog();
     }
-    let mut stale_replicas =
-        small_strip(text!("stale replicas"), Unit::Count, &seconds, &|second| {
-            Some(second.debt as f64)
-        });
-    stale_replicas.lines[0]
+    let mut stale_copies = small_strip(text!("stale copies"), Unit::Count, &seconds, &|second| {
+        Some(second.debt as f64)
+    });
+    stale_copies.lines[0]
         .figure
         .get_or_insert_with(|| format_value(Unit::Count, lab.backlog() as f64));
     chart.strips = vec![
         Strip::new("", Unit::Share, 0.05, lines),
         latency_strip(lab, &seconds, shows_writes),
-        stale_replicas,
+        stale_copies,
     ];
     let caption = phase_caption(lab, &chart, &seconds);
     (chart, caption)
@@ -197,8 +196,8 @@ fn chart_of_user_reads(lab: &Lab, chart: Strips, reads: &[(Instant, bool)]) -> (
             text!("There is no traffic."),
             count!(
                 number,
-                "The dot is your read: {stale} of # stale.",
-                "The dots are your last reads: {stale} of # stale."
+                "The dot is your last read: {stale} of # stale.",
+                "The dots are your last # reads: {stale} stale."
             ),
         ),
     )

@@ -7,23 +7,23 @@ use ringside_lab::ring::Caption;
 use ringside_lab::slo::READS_FOR_A_RATE;
 use ringside_lab::staleness::{ClusterChange, Phase, Window, changes_since};
 use ringside_lab::{Instant, Lab};
-use ringside_language::text;
+use ringside_language::{count, text};
 
 use crate::drawing::strips::{NamedPhase, Strips};
-use crate::format::measured_duration_ms;
+use crate::format::{first_few, measured_duration_ms};
 
 /// A shorter phase than this, in milliseconds, was only a step on the way, as between a change of R and one of W.
 const LEAST_PHASE_MS: f64 = 2_500.0;
 /// Two shares count as different if they are this many standard errors apart.
 const SIGNIFICANT: f64 = 2.5;
-/// Fewer stale replicas than this are just the writes that are on their way.
-const FEW_REPLICAS: u64 = 15;
+/// Fewer stale copies than this are just the writes that are on their way.
+const FEW_COPIES: u64 = 15;
 
 pub(super) fn phase_caption(lab: &Lab, chart: &Strips, seconds: &[Window]) -> Caption {
     let Some((present, earlier)) = chart.phases.split_last().filter(|_| lab.workload().on) else {
         let detail = match chart.phases.last().map(|phase| phase.counts) {
             Some(last) if last.reads >= READS_FOR_A_RATE => text!(
-                "Before it stopped, {share} of the reads were stale.",
+                "In its last phase, {share} of the reads were stale.",
                 share = rough_share_of(last.stale, last.reads)
             ),
             _ => text!("Start it to see stale reads and failed requests over time.").to_owned(),
@@ -47,7 +47,7 @@ pub(super) fn phase_caption(lab: &Lab, chart: &Strips, seconds: &[Window]) -> Ca
         blame_earlier_writes(lab, now),
         describe_failures(before.map(|phase| &phase.counts), now),
         describe_fault(lab, now),
-        before.and_then(|_| describe_replicas(now, seconds)),
+        before.and_then(|_| describe_stale_copies(now, seconds)),
         before.and_then(|before| describe_latency(before, present, seconds)),
     ];
     let facts: Vec<String> = facts.into_iter().flatten().take(2).collect();
@@ -108,7 +108,7 @@ fn blame_earlier_writes(lab: &Lab, now: &Phase) -> Option<String> {
         },
     )?;
     (now.stale_since <= until + lab.scenario().cluster.request_timeout)
-        .then(|| text!("The stale reads missed earlier writes, which needed only W = {w}."))
+        .then(|| text!("The stale reads missed earlier writes, for which W = {w} was enough."))
 }
 
 fn describe_failures(before: Option<&Phase>, now: &Phase) -> Option<String> {
@@ -124,11 +124,11 @@ fn describe_failures(before: Option<&Phase>, now: &Phase) -> Option<String> {
 
 fn describe_fault(lab: &Lab, now: &Phase) -> Option<String> {
     if lab.cluster().cuts().is_empty() {
-        let node = lab
-            .members()
-            .into_iter()
-            .find(|node| lab.cluster().node(*node).is_some_and(|view| !view.up))?;
-        return Some(text!("{node} is down."));
+        let mut down = lab.members();
+        down.retain(|node| lab.cluster().node(*node).is_some_and(|view| !view.up));
+        let nodes = first_few(&down, 4);
+        return (!down.is_empty())
+            .then(|| count!(down.len() as u64, "{nodes} is down.", "{nodes} are down."));
     }
     let sentence = match (now.stale > 0, now.failed > 0) {
         (true, true) => text!("This partition costs both consistency and availability."),
@@ -143,10 +143,10 @@ fn describe_fault(lab: &Lab, now: &Phase) -> Option<String> {
     Some(sentence.to_owned())
 }
 
-fn describe_replicas(now: &Phase, seconds: &[Window]) -> Option<String> {
+fn describe_stale_copies(now: &Phase, seconds: &[Window]) -> Option<String> {
     let old = seconds.iter().rfind(|second| second.to_ms <= now.from.as_ms())?.debt;
     let new = seconds.last()?.debt;
-    (old.max(new) >= FEW_REPLICAS).then(|| text!("Stale replicas: {old} before, {new} now."))
+    (old.max(new) >= FEW_COPIES).then(|| text!("Stale copies: {old} before, {new} now."))
 }
 
 /// Compares the last seconds of two phases, if the latency of reads or of writes has at least doubled or halved.

@@ -125,10 +125,9 @@ impl Picture<'_> {
         scene.text(Text::big(beside_root, name).aligned(Align::End).bad_if(is_down));
         for placed in &self.nodes {
             let Some(parent) = placed.parent.map(|parent| &self.nodes[parent]) else { continue };
-            let is_on_trail = match (&self.frame.write, &self.exchange.summary) {
-                (Some(_), _) => self.is_written(side, placed.node),
-                (_, Some(_)) => placed.node.differed == Some(true),
-                _ => placed.node.differs(),
+            let is_on_trail = match self.exchange.summary {
+                Some(_) => placed.node.differed == Some(true),
+                None => placed.node.differs() || self.is_written(side, placed.node),
             };
             let paint = if placed.node.level() > parent.node.level() + 1 {
                 Paint::Dashed
@@ -200,7 +199,9 @@ impl Picture<'_> {
         );
         if let Some(write) = write {
             scene.value(self.marks, write.value.as_deref(), corner.moved(0.0, 2.0), 16.0);
-        } else if node.differed.is_some() {
+        } else if node.differed.is_some()
+            || (is_leaf && node.differs() && self.exchange.summary.is_none())
+        {
             scene
                 .try_text(Text::note(corner, sign(node.differs())).strong().bad_if(node.differs()));
         }

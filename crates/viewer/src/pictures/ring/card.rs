@@ -29,6 +29,7 @@ pub(super) struct CardStyle {
     /// The number of siblings that get a row. With 1, all siblings share a row.
     pub(super) max_versions: usize,
     pub(super) shows_stamps: bool,
+    pub(super) shows_times: bool,
 }
 
 impl CardStyle {
@@ -38,7 +39,26 @@ impl CardStyle {
     }
 
     pub(super) fn votes_height(self) -> f64 {
-        if self.is_wide() { 33.0 } else { 58.0 }
+        if self.is_wide() {
+            33.0
+        } else if self.has_row_of_times() {
+            82.0
+        } else {
+            58.0
+        }
+    }
+
+    /// Whether the times of votes stand below their slots, and not beside them.
+    pub(super) fn has_row_of_times(self) -> bool {
+        self.shows_times && !self.is_compact && !self.is_wide()
+    }
+
+    /// Whether a version takes two rows, because its value does not fit beside its stamp.
+    fn wraps(self, version: &HeldVersion) -> bool {
+        let stamp_width =
+            if self.shows_stamps { TextStyle::Note.width(&version.stamp) + SPACING } else { 0.0 };
+        let name_width = TextStyle::StrongNote.width(&value_name(version.value.as_deref()));
+        !self.is_compact && name_width + stamp_width > self.width - 2.0 * PADDING - MARK_SIZE - 4.0
     }
 
     /// Returns the space above the first row and below the last row.
@@ -52,6 +72,8 @@ impl CardStyle {
 pub(super) struct Card<'view> {
     /// The node, or the equal holders that share the card.
     pub(super) nodes: Vec<NodeId>,
+    /// The side of the partition that the nodes are on.
+    pub(super) side: Option<usize>,
     /// What the node holds, or `None` for a coordinator that is no holder.
     holder: Option<&'view HolderFrame>,
     /// The ways to name the node's role, longest first.
@@ -92,7 +114,8 @@ impl Card<'_> {
         let mut shared: Vec<Self> = Vec::new();
         for card in cards {
             let is_equal = |other: &&mut Self| {
-                other.roles == card.roles
+                other.side == card.side
+                    && other.roles == card.roles
                     && other.flag == card.flag
                     && other.versions() == card.versions()
             };
@@ -133,7 +156,9 @@ impl Card<'_> {
         let max_rows = if style.max_versions == 1 { 1 } else { style.max_versions + 1 };
         let rows =
             self.versions().len().clamp(1, max_rows) + usize::from(self.has_heading_row(style));
-        rows as f64 * ROW_HEIGHT + 2.0 * style.margin()
+        let wrapped =
+            self.versions().iter().take(style.max_versions).filter(|version| style.wraps(version));
+        (rows + wrapped.count()) as f64 * ROW_HEIGHT + 2.0 * style.margin()
     }
 
     /// Counts the versions that the card lists.
@@ -171,6 +196,7 @@ impl<'view> RingPicture<'view> {
         for holder in self.holders {
             cards.push(Card {
                 nodes: vec![holder.node],
+                side: self.ring.topology.side_of(holder.node),
                 holder: Some(holder),
                 roles: self.roles(holder),
                 flag: self.flag(holder, hidden),
@@ -180,6 +206,7 @@ impl<'view> RingPicture<'view> {
         if let Some((coordinator, _)) = votes {
             cards.push(Card {
                 nodes: vec![coordinator],
+                side: self.ring.topology.side_of(coordinator),
                 holder: None,
                 roles: Default::default(),
                 flag: None,
@@ -219,6 +246,7 @@ impl<'view> RingPicture<'view> {
         }
         Some(match holder.divergence.filter(|_| !hidden.contains(&RingDetail::Flags))? {
             Divergence::Stale => text!("stale"),
+            Divergence::LacksFailedWrite => text!("lacks a failed write"),
             Divergence::Concurrent => text!("concurrent"),
         })
     }
@@ -287,7 +315,8 @@ impl<'view> RingPicture<'view> {
             values = Row { left: heading.right + SPACING, right, y: heading.y };
         }
         if let Some(flag) = card.flag {
-            self.scene.text(heading.put(Align::End, TextStyle::StrongNote, flag).bad_if(true));
+            let flag = TextStyle::StrongNote.fit(flag, heading.width() - MIN_VALUE_WIDTH);
+            self.scene.text(heading.put(Align::End, TextStyle::StrongNote, &flag).bad_if(true));
         }
         let names = shared_names(&card.nodes, heading.width());
         self.scene.text(heading.put(Align::Start, TextStyle::Word, &names));
@@ -309,8 +338,7 @@ impl<'view> RingPicture<'view> {
             return self.scene.text(values.put(Align::Start, TextStyle::Note, &count));
         }
         for version in versions.iter().take(style.max_versions) {
-            self.draw_version(Row { ..values }, version, style.shows_stamps);
-            values.y += ROW_HEIGHT;
+            values.y = self.draw_version(Row { ..values }, version, style) + ROW_HEIGHT;
         }
         if versions.len() > style.max_versions {
             let more = text!("+{more} more", more = versions.len() - style.max_versions);
@@ -324,20 +352,39 @@ impl<'view> RingPicture<'view> {
         row.left += MARK_SIZE + 4.0;
     }
 
-    /// Draws a value with its stamp. If both are long, the value is shortened first.
-    fn draw_version(&mut self, mut row: Row, version: &HeldVersion, shows_stamp: bool) {
+    /// Draws a value with its stamp, and returns the height of its last row. A long value wraps, and is then shortened.
+    fn draw_version(&mut self, mut row: Row, version: &HeldVersion, style: CardStyle) -> f64 {
         self.put_mark(&mut row, version);
-        let name = version.value.as_deref().unwrap_or(text!("deleted"));
-        if shows_stamp {
+        let mut name = version.value.as_deref().unwrap_or(text!("deleted"));
+        if style.wraps(version) {
+            let (start, rest) = split_to_fit(name, row.width());
+            let start = TextStyle::StrongNote.fit(start, row.width());
+            self.scene.text(Row { ..row }.put(Align::Start, TextStyle::StrongNote, &start));
+            name = rest;
+            row.y += ROW_HEIGHT;
+        }
+        if style.shows_stamps {
             let name_width = TextStyle::StrongNote.width(name);
             let room = row.width() - SPACING - name_width.min(MIN_VALUE_WIDTH);
             let has_room = TextStyle::Note.width(&version.stamp) <= room;
             let stamp = if has_room { &version.stamp } else { &version.short_stamp };
             self.scene.text(row.put(Align::End, TextStyle::Note, &fit_stamp(stamp, room)));
         }
-        let name = TextStyle::StrongNote.fit(name, row.width() + 0.1);
-        self.scene.text(row.put(Align::Start, TextStyle::StrongNote, &name));
+        if !name.is_empty() || !style.wraps(version) {
+            let name = TextStyle::StrongNote.fit(name, row.width() + 0.1);
+            self.scene.text(row.put(Align::Start, TextStyle::StrongNote, &name));
+        }
+        row.y
     }
+}
+
+/// Splits a value after the last word that fits into a width. If none fits, the first part is the whole value.
+fn split_to_fit(value: &str, width: f64) -> (&str, &str) {
+    let ends = value.rmatch_indices([' ', '+']).map(|(index, _)| index + 1);
+    let end = std::iter::once(value.len())
+        .chain(ends)
+        .find(|end| TextStyle::StrongNote.width(&value[..*end]) <= width);
+    value.split_at(end.unwrap_or(value.len()))
 }
 
 /// Shortens a stamp to a width, by whole entries if possible: `[A:12, …]`.

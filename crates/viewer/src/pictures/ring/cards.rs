@@ -68,6 +68,14 @@ fn height_of(cards: &[Card<'_>], style: CardStyle) -> f64 {
     cards.iter().map(|card| card.height(style) + GAP).sum()
 }
 
+/// Lists the heights at which a column passes from one side of a partition to another.
+fn side_borders(cards: &[Card<'_>], tops: &[f64], style: CardStyle) -> impl Iterator<Item = f64> {
+    let pairs = cards.windows(2).zip(tops.windows(2));
+    pairs
+        .filter(|(pair, _)| pair[0].side.zip(pair[1].side).is_some_and(|(one, other)| one != other))
+        .map(move |(pair, tops)| f64::midpoint(tops[0] + pair[0].height(style), tops[1]))
+}
+
 impl<'view> RingPicture<'view> {
     pub(super) fn draw_cards(&mut self, rooms: &Rooms, model: &ViewModel) {
         if self.holders.is_empty() {
@@ -81,6 +89,7 @@ impl<'view> RingPicture<'view> {
             is_compact: rooms.is_stacked,
             max_versions: 3,
             shows_stamps,
+            shows_times: model.guide.shows_times(),
         };
         let mut cards = self.cards(&model.selection.hidden);
         let mut is_shared = false;
@@ -110,10 +119,13 @@ impl<'view> RingPicture<'view> {
         };
         let count_height = if hidden_count > 0 { ROW_HEIGHT } else { 0.0 };
         let mut leaders = Vec::new();
+        let mut borders = Vec::new();
         for (column, room) in columns.iter().zip(&rooms.cards) {
             let top = room.corner().y;
             let tops =
                 self.tops(column, style, [top, top + room.height - count_height], rooms.is_stacked);
+            borders
+                .extend(side_borders(column, &tops, style).map(|y| Point::new(room.corner().x, y)));
             for (card, top) in column.iter().zip(tops) {
                 let corner = Point::new(room.corner().x, top);
                 self.draw_card(card, style, corner);
@@ -123,6 +135,9 @@ impl<'view> RingPicture<'view> {
             }
         }
         self.begin_layer("leaders");
+        for start in borders {
+            self.scene.line(Paint::Broken, start, start.moved(room.width, 0.0));
+        }
         for [from, to] in leaders.into_iter().filter(|_| !rooms.is_stacked) {
             self.scene.line(Paint::Rule, from, to);
         }
@@ -163,10 +178,17 @@ impl<'view> RingPicture<'view> {
             columns[index].push(card.clone());
         }
         for column in columns.iter_mut().filter(|_| !rooms.is_stacked) {
-            // A single column keeps the cards of each data centre together.
+            // A single column keeps the cards of each data centre together, and any column those of each side.
             sort_by_key(column, |card| {
                 let centre = self.layout.node(card.nodes[0]).and_then(|node| node.centre);
-                (centre.filter(|_| rooms.cards.len() == 1), self.anchor(card).y as u32)
+                let same_side = cards.iter().filter(|other| other.side == card.side);
+                let side_top = same_side.map(|other| self.anchor(other).y as u32).min();
+                (
+                    centre.filter(|_| rooms.cards.len() == 1),
+                    side_top,
+                    card.side,
+                    self.anchor(card).y as u32,
+                )
             });
         }
         columns

@@ -8,6 +8,7 @@ use super::faults::BADGE_RADIUS;
 use super::geometry::{Span, spread};
 use super::space::Space;
 use super::{Boundary, Circle, KeyDot, PlacedPerson};
+use crate::guide::ShownCaption;
 use crate::pictures::Point;
 use crate::pictures::scene::{Rect, TextStyle};
 
@@ -86,6 +87,8 @@ pub(in crate::pictures) struct LayoutInput<'view> {
     pub(in crate::pictures) dragged_line: Option<[Point; 2]>,
     /// The person who makes the next request, or `None` for a ring without people.
     pub(in crate::pictures) person: Option<Person>,
+    /// The caption, whose people are drawn even if they are idle.
+    pub(in crate::pictures) caption: Option<&'view ShownCaption>,
 }
 
 impl<'view> LayoutInput<'view> {
@@ -107,6 +110,7 @@ impl<'view> LayoutInput<'view> {
             has_large_names: false,
             dragged_line: None,
             person: None,
+            caption: None,
         }
     }
 }

@@ -4,7 +4,7 @@
 //! aside. If there is no room for that either, it goes without its word.
 
 use ringside_lab::ring::ShownMessage;
-use ringside_lab::{Contents, Endpoint, InFlight, MessageKind};
+use ringside_lab::{Contents, Endpoint, InFlight, MessageKind, Person};
 use ringside_language::{count, text};
 
 use super::space::areas_around;
@@ -180,7 +180,15 @@ impl RingLayout {
         if matches!(other, Endpoint::Node(other) if other.person().is_none()) {
             return None;
         }
-        let person = self.people.iter().find(|person| person.side == node.side)?;
+        let own = match other {
+            Endpoint::Node(node) => Person::of_node(node),
+            Endpoint::Client(client) => Person::of(client),
+        };
+        let person = self
+            .people
+            .iter()
+            .filter(|placed| placed.side == node.side)
+            .min_by_key(|placed| placed.person != own)?;
         let at_person = person.edge_towards(node.disc.centre);
         let at_node = node.disc.centre.stepped(person.figure().centre, node.outline().radius);
         let [start, end] = if other == from { [at_person, at_node] } else { [at_node, at_person] };

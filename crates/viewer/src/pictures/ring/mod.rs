@@ -97,6 +97,7 @@ impl<'view> RingPicture<'view> {
             has_large_names: model.presentation == DisplayMode::Stage || snapshot.has_second_window,
             dragged_line: snapshot.dragged_partition_line,
             person: subject.is_none().then_some(model.form.person),
+            caption: Some(&model.caption),
             ..LayoutInput::new(&model.scenario, ring, room, &large_nodes)
         });
         scene.describe(&text!("A ring of {nodes} nodes.", nodes = layout.nodes.len()));

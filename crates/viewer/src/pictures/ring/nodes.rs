@@ -88,10 +88,20 @@ impl RingPicture<'_> {
         }
     }
 
-    /// Draws at most one note beside each node: its state, what its half rings mean, or a count under a workload.
+    /// Marks each wrong clock, and draws at most one further note beside each node: its state, what its half rings mean,
+    /// or a count under a workload.
     pub(super) fn label_nodes(&mut self, model: &ViewModel) {
         let mut note_count = 0;
         for node in self.layout.nodes.clone().iter().filter(|node| node.has_disc()) {
+            let skew_us = self.frame.nodes[node.node.index()].skew_us;
+            if skew_us != 0 && note_count < MAX_NOTES {
+                let error = format::clock_error(skew_us);
+                self.scene.describe(&format!("{}: {error}.", node.node));
+                let mut forms = [&error, text!("wrong clock")].into_iter();
+                note_count += usize::from(forms.any(|form| {
+                    self.label_node(node, Text::note(Point::default(), form).strong())
+                }));
+            }
             if note_count < MAX_NOTES
                 && let Some(note) = self.note(model, node.node)
             {

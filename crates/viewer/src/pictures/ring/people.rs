@@ -1,12 +1,13 @@
 //! The people who make requests: where they stand, and what they have asked and got.
 
-use ringside_lab::ring::{AnswerFrame, RingFrame};
+use ringside_lab::ring::{AnswerFrame, LastUse};
 use ringside_lab::{Person, RequestId};
 use ringside_language::text;
 
 use super::card::{describe_values, value_name};
 use super::faults::side_badges;
 use super::{LayoutInput, RingLayout, RingPicture};
+use crate::format;
 use crate::pictures::Point;
 use crate::pictures::scene::{Align, Paint, Rect, Size, Text, TextStyle};
 
@@ -16,15 +17,18 @@ pub const PERSON_OUTLINE: &str =
 const FIGURE_SIZE: f64 = 32.0;
 const LINE_HEIGHT: f64 = 20.0;
 const MARK_SIZE: f64 = 17.0;
-/// The rooms that a person may get, largest first: for an answer with a note, for an answer, and for her name alone.
-const ROOMS: [Size; 3] = [
+/// The rooms that a person may get, largest first: for an answer with her waits, for an answer with a note, for an answer,
+/// and for her name alone.
+const ROOMS: [Size; 4] = [
+    Size { width: 150.0, height: 112.0 },
     Size { width: 150.0, height: 74.0 },
     Size { width: 104.0, height: 54.0 },
     Size { width: 54.0, height: 52.0 },
 ];
 /// The places of people without a partition, in radii from the centre. The opening has its replicas on the right, and
 /// their messages need room.
-const PLACES: [Point; 3] = [Point::new(-0.22, -0.3), Point::new(-0.22, 0.3), Point::new(0.4, 0.0)];
+const PLACES: [Point; 3] =
+    [Point::new(-0.22, -0.33), Point::new(-0.22, 0.36), Point::new(0.4, 0.0)];
 /// The distance by which a text that does not fit below its person may move.
 const NOTE_REACH: f64 = 70.0;
 
@@ -75,8 +79,13 @@ impl PlacedPerson {
 }
 
 /// Lists the people to draw, all at `centre`. `next` stands alone while nobody has used the key.
-fn cast(ring: &RingFrame, next: Person, centre: Point) -> Vec<PlacedPerson> {
-    let area = Rect::new(centre, ROOMS[2].width, ROOMS[2].height);
+fn cast(input: &LayoutInput<'_>, next: Person, centre: Point) -> Vec<PlacedPerson> {
+    let ring = input.ring;
+    let is_named = |last: &&LastUse| {
+        input.caption.is_some_and(|caption| caption.mentions(&last.person.name()))
+    };
+    let (named, unnamed): (Vec<_>, Vec<_>) = ring.people.iter().partition(is_named);
+    let area = Rect::new(centre, ROOMS[3].width, ROOMS[3].height);
     let place = |side, person: Option<Person>, request| {
         let name = person.map_or_else(|| text!("client").to_owned(), Person::name);
         PlacedPerson { name, person, side, area, request, outline: area }
@@ -85,9 +94,9 @@ fn cast(ring: &RingFrame, next: Person, centre: Point) -> Vec<PlacedPerson> {
         let asking = ring.answer.as_ref();
         let mut people =
             Vec::from_iter(asking.map(|answer| place(0, answer.person, Some(answer.request))));
-        let others = ring
-            .people
-            .iter()
+        let others = named
+            .into_iter()
+            .chain(unnamed.into_iter().filter(|last| !last.is_idle))
             .filter(|last| asking.is_none_or(|answer| answer.person != Some(last.person)));
         people.extend(others.map(|last| place(0, Some(last.person), None)));
         people.truncate(PLACES.len());
@@ -120,14 +129,21 @@ fn cast(ring: &RingFrame, next: Person, centre: Point) -> Vec<PlacedPerson> {
             None => place(side, Some(person?), None),
         })
     };
-    by_side.into_iter().enumerate().filter_map(person_on).collect()
+    let mut people: Vec<_> = by_side.into_iter().enumerate().filter_map(person_on).collect();
+    for last in named {
+        if people.iter().all(|placed| placed.person != Some(last.person)) {
+            let side = last.near.and_then(|node| ring.topology.side_of(node));
+            people.push(place(side.unwrap_or_default(), Some(last.person), None));
+        }
+    }
+    people
 }
 
 impl RingLayout {
     /// Gives each person a place on her side. If the line of a partition leaves no room for that, the sides are numbered.
     pub(super) fn place_people(&mut self, input: &LayoutInput<'_>) {
         self.people =
-            input.person.map(|next| cast(input.ring, next, self.ring.centre)).unwrap_or_default();
+            input.person.map(|next| cast(input, next, self.ring.centre)).unwrap_or_default();
         if self.boundary().is_some() && self.try_to_place_people() {
             return;
         }
@@ -143,7 +159,7 @@ impl RingLayout {
     }
 
     fn try_to_place_people(&mut self) -> bool {
-        let largest = usize::from(self.has_numbered_sides());
+        let largest = if self.has_numbered_sides() { 2 } else { 0 };
         let Some(rooms) = (largest..ROOMS.len()).find_map(|index| self.find_rooms(&ROOMS[index..]))
         else {
             return false;
@@ -220,6 +236,10 @@ struct Phrase<'view> {
 }
 
 impl Phrase<'_> {
+    const fn plain(words: String, style: TextStyle) -> Self {
+        Self { words, values: &[], ending: String::new(), style }
+    }
+
     fn marks_width(&self) -> f64 {
         if self.values.is_empty() { 0.0 } else { MARK_SIZE * self.values.len() as f64 + 7.0 }
     }
@@ -255,23 +275,35 @@ impl RingPicture<'_> {
                 None => self.draw_last_use(person, &others),
             }
         }
+        self.draw_line_to_coordinator(&people);
         self.layout.people = people;
     }
 
-    /// Draws what a person has last read or written. In little room, her name and the marks of the values stay.
+    /// Draws what a person has last asked, or what she knows. In little room, her name and the marks of the values stay.
     fn draw_last_use(&mut self, person: &mut PlacedPerson, others: &[Rect]) {
-        let Some(last) = self.ring.people.iter().find(|last| Some(last.person) == person.person)
+        let Some(last) = self
+            .ring
+            .people
+            .iter()
+            .find(|last| Some(last.person) == person.person && !last.verb.is_empty())
         else {
             return self.draw_name(person, others);
         };
         let values: Vec<Option<&str>> = last.values.iter().map(Option::as_deref).collect();
         let words = format!("{} {}", person.name, last.verb);
         self.describe_person(&words, &values);
-        let mut forms = phrases(&words, &values).split_off(1);
-        forms.extend(phrases(&person.name, &values).pop());
-        let placing = Placing { at: person.name_line().centre, reach: 8.0, others, is_bad: false };
-        if !self.draw_first_fitting(person, &forms, placing) {
+
+        let placing =
+            Placing { at: person.name_line().centre, reach: 8.0, others, is_bad: last.has_failed };
+        if !self.draw_first_fitting(person, &phrases(&words, &values)[1..], placing) {
             self.draw_name(person, others);
+            let mut forms = phrases(&last.verb, &values).split_off(1);
+            forms.extend(phrases("", &values).pop().filter(|_| !values.is_empty()));
+            self.draw_first_fitting(
+                person,
+                &forms,
+                Placing { reach: 12.0, ..placing.below(person) },
+            );
         }
     }
 
@@ -283,12 +315,7 @@ impl RingPicture<'_> {
     }
 
     fn draw_name(&mut self, person: &mut PlacedPerson, others: &[Rect]) {
-        let whole = Phrase {
-            words: person.name.clone(),
-            values: &[],
-            ending: String::new(),
-            style: TextStyle::Word,
-        };
+        let whole = Phrase::plain(person.name.clone(), TextStyle::Word);
         let line = person.name_line();
         if !self.draw_first_fitting(
             person,
@@ -302,7 +329,7 @@ impl RingPicture<'_> {
         }
     }
 
-    /// Draws what a person asks or has got, and the line to her coordinator.
+    /// Draws what a person asks or has got.
     fn draw_request(&mut self, person: &mut PlacedPerson, answer: &AnswerFrame, others: &[Rect]) {
         let values: Vec<Option<&str>> =
             answer.values.iter().flatten().map(|value| Some(value.as_str())).collect();
@@ -312,28 +339,20 @@ impl RingPicture<'_> {
         }
         let words = format!("{} {verb}", person.name);
         self.describe_person(&words, &values);
-        let is_bad = answer.is_warning && answer.values.is_none();
+        let is_bad = answer.has_failed();
         let placing = Placing { at: person.name_line().centre, reach: 8.0, others, is_bad };
-        let below = |person: &PlacedPerson| Placing {
-            at: Point::new(
-                placing.at.x,
-                person.outline.centre.y + f64::midpoint(person.outline.height, LINE_HEIGHT),
-            ),
-            reach: NOTE_REACH,
-            ..placing
-        };
+
         if !self.draw_first_fitting(person, &phrases(&words, &values), placing) {
             self.draw_name(person, others);
-            self.draw_first_fitting(person, &phrases(&verb, &values), below(person));
+            self.draw_first_fitting(person, &phrases(&verb, &values), placing.below(person));
         }
+        let missed = answer.missed.iter().map(Option::as_deref).collect();
         let (words, value) = match (answer.missed.first(), &answer.parent) {
-            (Some(missed), _) if answer.is_stale => {
-                (text!("stale: missed"), vec![missed.as_deref()])
-            }
+            (Some(_), _) if answer.is_stale => (text!("stale: missed"), missed),
             _ if answer.read_earlier.is_some() => {
                 (text!("older than"), vec![answer.read_earlier.as_deref()])
             }
-            (Some(missed), _) => (text!("missed" in "value"), vec![missed.as_deref()]),
+            (Some(_), _) => (text!("missed" in "value"), missed),
             _ if answer.is_stale => (text!("stale"), Vec::new()),
             (None, Some(parent)) => (text!("parent" in "version"), vec![Some(parent.as_str())]),
             (None, None) => ("", Vec::new()),
@@ -343,22 +362,67 @@ impl RingPicture<'_> {
             if answer.is_stale {
                 notes.extend(phrases(text!("stale"), &[]));
             }
-            self.scene
-                .describe(&format!("({}).", format!("{words} {}", notes[0].ending).trim_end()));
+            let names = if value.is_empty() { String::new() } else { describe_values(&value) };
+            self.scene.describe(&format!("({}).", format!("{words} {names}").trim_end()));
             self.draw_first_fitting(
                 person,
                 &notes,
                 Placing {
                     is_bad: answer.is_warning || answer.read_earlier.is_some(),
-                    ..below(person)
+                    ..placing.below(person)
                 },
             );
         }
-        if let Some(node) = answer.coordinator.and_then(|node| self.layout.node(node)) {
-            let start = person.edge_towards(node.disc.centre);
-            let length = start.distance(node.disc.centre) - node.outline().radius;
-            if length > 0.0 {
-                self.scene.line(Paint::Line, start, start.stepped(node.disc.centre, length));
+        self.draw_wait(person, answer, placing);
+    }
+
+    /// Says below a person how long she has waited, and how long she did before R or W changed.
+    fn draw_wait(&mut self, person: &mut PlacedPerson, answer: &AnswerFrame, placing: Placing<'_>) {
+        let Some(wait) = &answer.wait else { return };
+        let time = format::wait(wait.time);
+        let words = if answer.is_waiting {
+            text!("waiting: {time}")
+        } else if answer.has_failed() {
+            text!("after {time}" in "waiting")
+        } else {
+            text!("waited {time}")
+        };
+        self.scene.describe(&format!("({words})."));
+        let forms = [words, time].map(|words| Phrase::plain(words, TextStyle::StrongNote));
+        self.draw_first_fitting(person, &forms, placing.below(person));
+        if let Some((time, quorum)) = &wait.previous {
+            let time = format::wait(*time);
+            let words = text!("last time {time}, with {quorum}");
+            self.scene.describe(&format!("({words})."));
+            let forms = [words, format!("{quorum}: {time}")]
+                .map(|words| Phrase::plain(words, TextStyle::Note));
+            self.draw_first_fitting(
+                person,
+                &forms,
+                Placing { is_bad: false, ..placing.below(person) },
+            );
+        }
+    }
+
+    /// Draws the line from the person who asks to her coordinator. It passes behind the other people.
+    fn draw_line_to_coordinator(&mut self, people: &[PlacedPerson]) {
+        let coordinator =
+            self.ring.answer.as_ref().and_then(|answer| self.layout.node(answer.coordinator?));
+        let asking = people.iter().find(|person| person.request.is_some());
+        let Some((node, person)) = coordinator.zip(asking) else { return };
+        let start = person.edge_towards(node.disc.centre);
+        let length = start.distance(node.disc.centre) - node.outline().radius;
+        let points: Vec<Point> = (0..=20)
+            .map(|step| start.stepped(node.disc.centre, length * f64::from(step) / 20.0))
+            .collect();
+        let is_hidden = |point: &Point| {
+            people.iter().any(|other| {
+                other.request.is_none() && other.outline.overlaps(Rect::square(*point, 6.0))
+            })
+        };
+        for stretch in points.split(is_hidden).filter(|_| length > 0.0) {
+            if let [from, .., to] = stretch {
+                self.scene.line(Paint::Line, *from, *to);
             }
         }
     }
@@ -416,6 +480,14 @@ struct Placing<'view> {
     others: &'view [Rect],
     /// Whether the phrase is red.
     is_bad: bool,
+}
+
+impl Placing<'_> {
+    /// Returns the place of a further line below a person's texts.
+    fn below(self, person: &PlacedPerson) -> Self {
+        let y = person.outline.centre.y + f64::midpoint(person.outline.height, LINE_HEIGHT);
+        Self { at: Point::new(self.at.x, y), reach: NOTE_REACH, ..self }
+    }
 }
 
 /// Lists the ways to write some words with values, longest first. The shortest has only the marks of the values.

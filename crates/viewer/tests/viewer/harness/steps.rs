@@ -251,6 +251,11 @@ impl Tab {
         replica.versions.into_iter().filter_map(|version| version.value).collect()
     }
 
+    /// Returns the line of the Staleness tile.
+    pub(crate) fn stale_count(&self) -> String {
+        ringside_lab::tiles::staleness(self.viewer.lab()).line
+    }
+
     /// Returns the caption as the app shows it.
     pub(crate) fn caption(&self) -> String {
         self.model().caption.to_string()

@@ -167,6 +167,7 @@ fn changes() -> BoxedStrategy<Action> {
         [
             Command::Crash(node).into(),
             Command::Restart(node).into(),
+            Command::SlowSender { node, by: Duration::from_ms(200) }.into(),
             Message::from(Command::Plan(Planned {
                 at: Duration::from_ms(2_000),
                 command: Box::new(Command::Restart(node)),

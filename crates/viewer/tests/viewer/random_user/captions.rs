@@ -4,6 +4,7 @@ use ringside_lab::frame::{Frame, KeyFrame, OperationFrame, VersionFrame};
 use ringside_lab::{Anomaly, Lab, NodeId, Operation, Person, Status};
 use ringside_viewer::Mechanism;
 
+use super::reasons::named_nodes;
 use crate::harness::Tab;
 
 pub(super) fn every_caption_agrees_with_the_run(tab: &Tab) {
@@ -20,7 +21,8 @@ pub(super) fn every_caption_agrees_with_the_run(tab: &Tab) {
     };
     let check = |text: &str| claims.of_request(text).or_else(|| claims.of_cluster(text));
     assert_eq!(check(&sentence.headline), Some(true), "{sentence:?} is unknown or untrue");
-    let detail = claims.without_sloppy_obstacle(&sentence.detail);
+    let detail = claims.without_wait(claims.without_sloppy_obstacle(&sentence.detail));
+    let detail = claims.without_other_stale_replicas(&detail);
     let reason = claims.of_reason(detail).or_else(|| check(detail));
     assert_eq!(reason, Some(true), "the reason in {sentence:?} is unknown or untrue");
 }
@@ -120,6 +122,9 @@ impl Claims<'_> {
         let gets = |named: &str| is_read && outcome.ok && names_values(named, &outcome.versions);
         Some(if text.ends_with(" succeeds.") || text.ends_with(" fails.") {
             text == format!("{whose} {verb} {}.", if outcome.ok { "succeeds" } else { "fails" })
+        } else if text.starts_with(&format!("{whose} write succeeds after ")) {
+            // Another law checks the time.
+            outcome.ok && !is_read
         } else if text.ends_with(" gets no answer.") {
             outcome.description.starts_with("no answer")
         } else if text.ends_with("delete succeeds, and leaves a tombstone.") {
@@ -134,7 +139,7 @@ impl Claims<'_> {
             .or(parts(text, "The read gets *, and misses a write."))
         {
             gets(value) && is_stale
-        } else if let Some([value, _]) = parts(text, "The read gets *, and misses its sibling *.") {
+        } else if let Some([value, _]) = parts(text, "The read gets *, and misses its sibling*.") {
             gets(value)
         } else if let Some([values]) = parts(text, "The read gets siblings: *.") {
             gets(values) && outcome.versions.len() > 1 && !is_stale
@@ -259,6 +264,12 @@ impl Claims<'_> {
         } else if text == "Hinted handoff: a setting has changed." {
             // Only the lesson about SLOs changes such a setting.
             frame.settings.hints.keys_per_second == 100
+        } else if let Some([node]) = parts(text, "* is slow: its messages take 200 ms longer.") {
+            self.node(node).send_delay.as_us() == 200_000
+        } else if let Some([n, nodes, _]) = parts(text, "With N = *, * become* too.") {
+            let last = frame.key.as_ref()?.replicas.iter().rev().take(items(nodes).len());
+            n.parse() == Ok(frame.quorum.n())
+                && names_nodes(nodes, last.map(|replica| replica.node))
         } else if text.starts_with("Clients ask ") {
             text.contains("always the same")
                 == (frame.coordinator_choice == ringside_lab::CoordinatorChoice::Fixed)
@@ -308,6 +319,16 @@ impl Claims<'_> {
             !is_on(title)
         } else if let Some([_, node, value]) = parts(text, "* has updated *, which now has *.") {
             self.held(node).is_none_or(|held| names_values(value, held))
+        } else if let Some([nodes]) = parts(text, "Read repair has updated *.") {
+            named_nodes(nodes).all(|node| self.held(&node) != Some(&[]))
+        } else if let Some([nodes]) = parts(text, "Hinted handoff: hints are kept for *.") {
+            named_nodes(nodes).all(|target| {
+                frame.nodes.iter().any(|holder| keeps_hint(&holder.id.to_string(), &target))
+            })
+        } else if let Some([from, nodes]) =
+            parts(text, "Read repair: * sends * the versions that they lack.")
+        {
+            named_nodes(nodes).all(|node| node != from)
         } else if let Some([holder, target]) = parts(text, "Hinted handoff: * keeps a hint for *.")
         {
             keeps_hint(holder, target)

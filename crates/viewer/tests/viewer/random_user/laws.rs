@@ -2,6 +2,7 @@
 
 use ringside_lab::frame;
 use ringside_lab::{Command, Focus, Instant, Lab, Operation, Person};
+use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::state::notice::NoticeTone;
 use ringside_viewer::{Message, Part, Timer, ViewFrame, ViewModel};
 
@@ -53,6 +54,7 @@ impl Laws {
         a_paused_viewer_asks_for_no_frame(before, action, tab);
         a_request_starts_on_the_side_of_its_person(before, action, tab);
         the_answer_shown_is_the_one_in_the_run(tab);
+        a_new_request_leads_the_caption(before, action, tab);
         super::captions::every_caption_agrees_with_the_run(tab);
         super::every_view_caption_agrees_with_its_picture(&tab.model());
         super::check_linked_views(tab);
@@ -241,6 +243,18 @@ fn the_answer_shown_is_the_one_in_the_run(tab: &Tab) {
             read.iter().flatten().all(|value| values.contains(value)),
             "{values:?} lacks some of {read:?}"
         );
+    }
+}
+
+fn a_new_request_leads_the_caption(before: &Before, action: &Action, tab: &Tab) {
+    let model = tab.model();
+    let snapshot = &model.snapshot;
+    if matches!(action, Action::Send(Message::Request(_)))
+        && tab.viewer.lab().commands().len() > before.commands.len()
+        && !matches!(&snapshot.view_frame, ViewFrame::Merkle(shown) if shown.exchange().is_some())
+        && let ShownCaption::Picture(caption) = &model.caption
+    {
+        assert_eq!(caption.headline, snapshot.ring.caption.headline);
     }
 }
 

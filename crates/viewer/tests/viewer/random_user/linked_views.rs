@@ -1,18 +1,17 @@
 //! The laws that link the views: they have one subject, the tiles tell the truth, and every view answers a request.
 
 use std::collections::BTreeSet;
-use std::ops::RangeInclusive;
 
-use ringside_lab::format::rough_share_of;
 use ringside_lab::frame::Frame;
 use ringside_lab::ring::Topic;
 use ringside_lab::versions::{WriteOutcome, lineage};
-use ringside_lab::{EntryKind, Focus, Instant, Intervention, Lab, Operation, Outcome, Response};
+use ringside_lab::{EntryKind, Focus, Instant, Lab, Operation};
 use ringside_viewer::features::lessons::QuestionStage;
 use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::{ViewFrame, ViewModel};
 
-use super::captions::parts;
+use super::captions::{names_nodes, parts};
+use super::labels::{check_labels, staleness_line};
 use crate::harness::Tab;
 use crate::lessons::stage;
 
@@ -24,8 +23,19 @@ pub(crate) fn check_linked_views(tab: &Tab) {
     }
     every_view_is_about_the_selected_key(&model, lab);
     the_caption_states_the_outcome(&model, lab);
+    check_labels(tab);
     let frame = &model.snapshot.frame;
-    let checks = [ring_line, messages_line, versions_line, merkle_line, staleness_line];
+    let headline = &model.snapshot.caption.headline;
+    if headline.contains(" differ in ") && model.follows_latest.is_some() && frame.key.is_some() {
+        assert_eq!(merkle_line(headline, lab, frame), Some(true), "{headline}");
+    }
+    let checks = [
+        ring_line,
+        messages_line,
+        versions_line,
+        merkle_line,
+        |line: &str, lab: &Lab, _: &Frame| staleness_line(line, lab),
+    ];
     // While time runs, the last two tiles may be half a second old.
     let current_count = if model.playing { 3 } else { checks.len() };
     for (tile, is_true) in model.snapshot.tiles.iter().zip(checks).take(current_count) {
@@ -74,7 +84,11 @@ fn the_caption_states_the_outcome(model: &ViewModel, lab: &Lab) {
     // Neither the starting value of the opening, nor a scheduled request during a measurement, is the user's action.
     let is_other_action = request.invoked == Instant::ZERO && snapshot.opening.is_some()
         || caption.detail.starts_with("Measured with");
+    // The view's own finding leads once the outcome is no longer news. The tests of the lecture check when that is.
+    let is_view_leading =
+        snapshot.caption != snapshot.ring.caption && caption.headline == snapshot.caption.headline;
     if is_other_action
+        || is_view_leading
         || lab.interventions().any(|entry| entry.at >= outcome.at)
         || has_later_exchange
         || matches!(snapshot.ring.topic, Topic::Repair(_))
@@ -96,19 +110,24 @@ fn the_caption_states_the_outcome(model: &ViewModel, lab: &Lab) {
 
 fn ring_line(line: &str, lab: &Lab, _: &Frame) -> Option<bool> {
     let cluster = lab.cluster();
-    let (up, down): (Vec<_>, Vec<_>) =
-        lab.members().into_iter().partition(|node| cluster.node(*node).is_some_and(|node| node.up));
-    Some(match line {
-        "partitioned" | "links cut" => !cluster.cuts().is_empty(),
-        _ if let Some([count]) = parts(line, "* nodes down") => count.parse() == Ok(down.len()),
-        _ if let Some([node]) = parts(line, "* down") => {
-            matches!(down[..], [only] if only.to_string() == node)
+    let members = || lab.members().into_iter().filter_map(|node| cluster.node(node));
+    let mut faults = Vec::new();
+    if !cluster.cuts().is_empty() {
+        faults.push(if lab.sides().is_empty() { "links cut" } else { "partitioned" }.to_owned());
+    }
+    let down: Vec<_> = members().filter(|node| !node.up).collect();
+    let paused: Vec<_> = members().filter(|node| node.paused).collect();
+    for (state, nodes) in [("down", down), ("paused", paused)] {
+        match nodes[..] {
+            [] => {}
+            [only] => faults.push(format!("{} {state}", only.id)),
+            _ => faults.push(format!("{} nodes {state}", nodes.len())),
         }
-        _ => {
-            parts::<2>(line, "* node* up")?[0].parse() == Ok(up.len())
-                && down.is_empty()
-                && cluster.cuts().is_empty()
-        }
+    }
+    Some(if faults.is_empty() {
+        parts::<2>(line, "* node* up")?[0].parse() == Ok(members().count())
+    } else {
+        line == faults.join(", ")
     })
 }
 
@@ -148,7 +167,14 @@ fn versions_line(line: &str, lab: &Lab, frame: &Frame) -> Option<bool> {
         [] => line == "no version",
         // The merged state of a counter or a set is no version of the lineage.
         _ if frame.has_data_types => !line.contains("conflicting") || lineage.current.len() > 1,
-        [only] if line == "deleted" => lineage.versions[only].value.is_none(),
+        _ if line == "deleted" => {
+            lineage.current.iter().all(|index| lineage.versions[*index].value.is_none())
+        }
+        [only] if let Some([new, count]) = parts(line, "* replaces * versions") => {
+            let parents = lineage.edges.iter().filter(|(_, child)| *child == only);
+            is_named(new, only)
+                && (lineage.complete_since.is_some() || count.parse() == Ok(parents.count()))
+        }
         [only] if line == "a failed write stays" => {
             lineage.versions[only].outcome != WriteOutcome::Acknowledged
         }
@@ -171,46 +197,20 @@ fn merkle_line(line: &str, lab: &Lab, frame: &Frame) -> Option<bool> {
         let replica = key.replicas.iter().find(|replica| replica.node.to_string() == name)?;
         Some(lab.cluster().node(replica.node)?.disk)
     };
-    let disks = [disk(one)?, disk(other)?];
     let range = lab.cluster().ring().arc_of(lab.key(&key.key).position())?;
-    let keys: BTreeSet<_> = disks.iter().flat_map(|disk| disk.keys_in(range)).collect();
-    Some(match keys.into_iter().filter(|key| disks[0].get(key) != disks[1].get(key)).count() {
-        0 => state == "agree",
+    let differing = |other: &str| {
+        let disks = [disk(one)?, disk(other)?];
+        let keys: BTreeSet<_> = disks.iter().flat_map(|disk| disk.keys_in(range)).collect();
+        Some(keys.into_iter().filter(|key| disks[0].get(key) != disks[1].get(key)).count())
+    };
+    let mut others = key
+        .replicas
+        .iter()
+        .map(|replica| replica.node)
+        .filter(|node| differing(&node.to_string()) != Some(0));
+    Some(match differing(other)? {
+        0 if state == "agree" => others.next().is_none(),
+        0 => names_nodes(state.strip_prefix("agree, but not ")?, others),
         count => state.starts_with(&format!("differ in {count} key")),
-    })
-}
-
-/// Counts the answered reads since N, R or W changed. If the journal has forgotten that moment, there can be more.
-fn reads_under_quorum(lab: &Lab) -> RangeInclusive<u64> {
-    let mut reads = 0;
-    for entry in lab.journal(0..u64::MAX).rev() {
-        match entry.kind {
-            EntryKind::Intervention(Intervention::Quorum(_)) => return reads..=reads,
-            EntryKind::Returned { outcome: Outcome::Answered(Response::Found { .. }), .. } => {
-                reads += 1;
-            }
-            _ if entry.number == 0 => return reads..=reads,
-            _ => {}
-        }
-    }
-    reads..=lab.reads_ended()
-}
-
-fn staleness_line(line: &str, lab: &Lab, frame: &Frame) -> Option<bool> {
-    // Another test compares the phases with the journal.
-    Some(if let Some(phase) = lab.traffic_phase() {
-        line == format!("{} of reads stale", rough_share_of(phase.stale, phase.reads))
-            || line == format!("{} of requests fail", rough_share_of(phase.failed, phase.requests))
-            || line.starts_with(&format!("{} of {} read", phase.stale, phase.reads))
-            || line.starts_with("no read") && phase.reads == 0
-    } else if line.starts_with("no read") {
-        reads_under_quorum(lab).contains(&0)
-    } else {
-        let [part, whole, _] = parts(line, "* of * read* stale")?;
-        let number = |text: &str| text.replace(|digit: char| !digit.is_ascii_digit(), "").parse();
-        let (stale, all): (u64, u64) = (number(part).ok()?, number(whole).ok()?);
-        let earlier_reads = lab.reads_ended().checked_sub(all)?;
-        reads_under_quorum(lab).contains(&all)
-            && (stale..=stale + earlier_reads).contains(&frame.totals.stale_reads)
     })
 }

@@ -2,6 +2,7 @@
 
 mod actions;
 mod captions;
+mod labels;
 mod laws;
 mod linked_views;
 mod reasons;

@@ -6,7 +6,8 @@ use ringside_lab::{Anomaly, Command, Endpoint, Lab, NodeId, Operation, Person, S
 use super::captions::{Claims, items, names_nodes, names_values, names_voters, parts, voters};
 
 /// Reasons that state a rule, each with a part of the headline under which the rule applies.
-const RULES: [(&str, &str); 20] = [
+const RULES: [(&str, &str); 21] = [
+    ("A read has found that the replicas differed.", "Read repair"),
     ("", "No key is selected"),
     ("A fallback node votes in place of a suspected replica.", "is sloppy"),
     ("Only the replicas of a key can vote.", "is strict"),
@@ -19,7 +20,7 @@ const RULES: [(&str, &str); 20] = [
     ("Nodes exchange heartbeats, and suspect a node that falls silent.", "Gossip is on"),
     ("No node notices a failure.", "Gossip is off"),
     ("It applies from now on.", "a setting has changed"),
-    ("The hint is delivered once its replica can be reached.", "a hint"),
+    ("The hint is delivered once its replica can be reached.", " hint"),
     ("They exchange only hashes, until they find the keys that differ.", "Merkle trees"),
     ("The store keeps them side by side until a write replaces them.", "gets siblings"),
     ("A write without an answer can still take effect.", "that got no answer"),
@@ -30,7 +31,7 @@ const RULES: [(&str, &str); 20] = [
 ];
 
 /// Lists the nodes that a caption names, without its count of further nodes.
-fn named_nodes(list: &str) -> impl Iterator<Item = String> {
+pub(super) fn named_nodes(list: &str) -> impl Iterator<Item = String> {
     items(list).into_iter().filter(|item| !item.ends_with(" more"))
 }
 
@@ -61,6 +62,62 @@ impl Claims<'_> {
             assert!(named_nodes(nodes).all(|node| !voters(write).contains(&node)), "{text}");
         }
         &text[..start]
+    }
+
+    /// Checks the sentence that names whom a request has waited for, and returns the rest in the form that it has without times.
+    pub(super) fn without_wait(&self, text: &str) -> String {
+        let Some(operation) = &self.frame.operation else { return text.to_owned() };
+        let check_decider = |named: &str| {
+            let decider = operation.counted_votes.last().expect("a vote").node;
+            let has_all = operation.counted_votes.len() == operation.replicas.len();
+            assert!(
+                named == decider.to_string()
+                    || (has_all && named == format!("{decider}, the slowest replica")),
+                "{text}"
+            );
+        };
+        if let Some([rest, nodes]) = parts(text, "* It waited in vain for *.") {
+            let asked = operation.replicas.iter().map(|replica| replica.node);
+            assert!(
+                names_nodes(
+                    nodes,
+                    asked.filter(|node| !voters(operation).contains(&node.to_string()))
+                ),
+                "{text}"
+            );
+            rest.to_owned()
+        } else if let Some([rest, node]) = parts(text, "* The read waited for *.") {
+            check_decider(node);
+            rest.to_owned()
+        } else if let Some([node, rest]) = parts(text, "The write waited for *.*") {
+            check_decider(node);
+            let is_about_votes = rest.is_empty()
+                || ["did not wait", "No vote came", "came late"]
+                    .iter()
+                    .any(|words| rest.contains(words));
+            if is_about_votes {
+                format!("{} confirmed it.{rest}", voters(operation).join(", "))
+            } else {
+                rest.trim_start().to_owned()
+            }
+        } else {
+            text.to_owned()
+        }
+    }
+
+    /// Checks and removes the sentence that names further stale replicas.
+    pub(super) fn without_other_stale_replicas<'text>(&self, text: &'text str) -> &'text str {
+        let Some([first, nodes]) =
+            parts(text, "*. * is stale too.").or(parts(text, "*. * are stale too."))
+        else {
+            return text;
+        };
+        assert_eq!(
+            self.of_replicas(&format!("{nodes} lack the newest version.")),
+            Some(true),
+            "{text}"
+        );
+        &text[..=first.len()]
     }
 
     fn of_obstacle(&self, text: &str) -> Option<bool> {
@@ -228,6 +285,12 @@ impl Claims<'_> {
                 });
                 names_voters(nodes, operation)
                     && names_nodes(newer, with_result.map(|replica| replica.node))
+            } else if text == "It missed no later write, so it counts as fresh." {
+                !is_stale
+            } else if let Some([_, later, _, earlier]) =
+                parts(text, "By their timestamps, * (*) beats * (*).")
+            {
+                (later.len(), later) >= (earlier.len(), earlier)
             } else if let Some([nodes]) = parts(text, "It merged the states of *.") {
                 self.frame.has_data_types && names_voters(nodes, operation)
             } else if let Some([parent]) =
@@ -281,14 +344,19 @@ impl Claims<'_> {
             names_nodes(nodes, down.into_iter())
                 && requests.contains("write") == (up.len() < self.frame.quorum.w().into())
                 && requests.contains("read") == (up.len() < self.frame.quorum.r().into())
-        } else if let Some([values]) = parts(text, "Both have read *.") {
+        } else if let Some([values]) = parts(text, "Both know *.") {
             let has_read = |lab: &Lab, person: Person| {
                 !lab.cluster().client_context(&lab.key(&key.key), person.client()).is_empty()
             };
             self.are_held(values)
                 && self.in_run(|lab| has_read(lab, Person::FIRST) && has_read(lab, Person::SECOND))
-        } else if let Some([node]) = parts(text, "A read has found that * was stale.") {
-            self.headline.starts_with("Read repair") && is_in_headline(node)
+        } else if let Some([nodes, _]) = parts(text, "* lack* a failed write.") {
+            named_nodes(nodes).all(|node| lacks_a_version(&node))
+                && self.frame.totals.writes.failed > 0
+        } else if let Some([nodes, _]) =
+            parts(text, "* lack* the newest version.").filter(|_| !text.contains("stale"))
+        {
+            named_nodes(nodes).all(|node| lacks_a_version(&node))
         } else if let Some(nodes) = parts::<2>(text, "* has kept a write that * had not confirmed.")
         {
             self.headline.starts_with("Hinted handoff") && is_in_headline(nodes[1])
@@ -333,6 +401,24 @@ impl Claims<'_> {
             }
             "Streaming is complete. All other keys stay where they were." => {
                 subject().status == Status::Normal
+            }
+            "A quorum does not wait for a slow replica." => {
+                let replicas = frame
+                    .key
+                    .as_ref()?
+                    .replicas
+                    .iter()
+                    .map(|replica| &frame.nodes[replica.node.index()]);
+                replicas.filter(|node| node.up && !node.is_slow()).count()
+                    >= frame.quorum.r().max(frame.quorum.w()).into()
+            }
+            _ if let Some(counts) = parts::<2>(
+                text,
+                "Each key is streamed to its new replicas: * of * copies have arrived.",
+            ) =>
+            {
+                frame.settings.streaming.on
+                    && counts[0].parse::<u32>().ok()? <= counts[1].parse().ok()?
             }
             _ if text.starts_with("Streaming is off, so") => !frame.settings.streaming.on,
             _ if let Some([arrived, _]) =

@@ -125,10 +125,10 @@ fn of_slos(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option<bool> {
         assert_eq!(strip.lines[0].is_alarming, row.verdict == "missed", "{strip:?}");
     }
     let firing = rows.clone().filter(|row| row.clearing.is_some()).count();
+    assert_eq!(snapshot.alert, None, "the link to the SLOs stands beside them");
     // The SLO on lost writes has no strip.
     Some(if text.to_lowercase().ends_with("no alert is firing.") {
         firing == 0
-            && !snapshot.is_alert_firing
             && text.contains("missed") == rows.clone().any(|row| row.verdict == "missed")
             && (!text.contains("are met") || rows.clone().all(|row| row.verdict == "met"))
     } else if let Some([name]) = parts(text, "An alert is firing: *.") {
@@ -140,11 +140,10 @@ fn of_slos(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option<bool> {
         let is_named = |statement: &str| {
             words.iter().any(|(start, part)| name.starts_with(start) && statement.contains(part))
         };
-        snapshot.is_alert_firing
-            && rows.clone().all(|row| row.clearing.is_some() == is_named(&row.statement))
+        rows.clone().all(|row| row.clearing.is_some() == is_named(&row.statement))
     } else {
         let [number] = parts(text, "Alerts are firing for * SLOs.")?;
-        snapshot.is_alert_firing && [firing, firing + 1].contains(&number.parse().ok()?)
+        [firing, firing + 1].contains(&number.parse().ok()?)
     })
 }
 
@@ -317,9 +316,9 @@ fn of_merkle(text: &str, frame: &MerkleFrame, snapshot: &Snapshot) -> Option<boo
         if let Some(ends) = parts(text, "* and * each hash the keys of a range into a Merkle tree.")
         {
             are_ends(ends)
-        } else if let Some(ends) = parts(text, "The Merkle trees of * and * have different roots.")
-        {
-            are_ends(ends) && frame.do_roots_differ()
+        } else if let Some([one, other, _]) = parts(text, "* and * differ in *") {
+            // Another law checks the count.
+            are_ends([one, other]) && frame.do_roots_differ()
         } else if let Some(ends) = parts(text, "* and * compare the roots: different.") {
             are_ends(ends) && trees.root().differed == Some(true)
         } else if let Some(ends) = parts(text, "* and * found the roots equal.") {

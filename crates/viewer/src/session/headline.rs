@@ -1,0 +1,83 @@
+//! How long the outcome of an action leads the caption, before the open view's own finding does.
+
+use ringside_lab::ring::{Repair, RingFrame, Topic};
+use ringside_lab::{Instant, Lab};
+
+use crate::state::layout::{Layout, StalenessChart};
+use crate::state::view::ViewKind;
+
+/// The real time for which an outcome leads in a view that covers the cluster, in milliseconds.
+const LEAD_MS: f64 = 4_000.0;
+
+/// What tells one outcome from the next.
+#[derive(Clone, Copy, PartialEq)]
+struct Outcome {
+    command_count: usize,
+    /// The time of the outcome, or `None` while a request waits.
+    at: Option<Instant>,
+    repair: Option<Repair>,
+}
+
+/// What tells one picture from another.
+#[derive(Clone, Copy, PartialEq)]
+struct Picture {
+    view: ViewKind,
+    chart: StalenessChart,
+    shows_ranges: bool,
+}
+
+/// The latest outcome, and where and when it was first shown.
+#[derive(Default)]
+pub(super) struct Headline {
+    outcome: Option<Outcome>,
+    /// The picture in which the outcome leads, or `None` once the user has left that picture.
+    picture: Option<Picture>,
+    since_ms: f64,
+}
+
+/// Whether an outcome leads the caption.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Lead {
+    /// It leads until the next action or another view.
+    Lasting,
+    /// It leads for this many more milliseconds of real time.
+    ForMs(f64),
+    /// The view's finding leads.
+    Over,
+}
+
+impl Headline {
+    /// Records what a snapshot shows at the real time `now_ms`, and decides whether its outcome leads.
+    pub(super) fn update(
+        &mut self,
+        lab: &Lab,
+        ring: &RingFrame,
+        layout: &Layout,
+        now_ms: f64,
+    ) -> Lead {
+        let is_waiting = ring.answer.as_ref().is_some_and(|answer| answer.is_waiting);
+        let outcome = Some(Outcome {
+            command_count: lab.commands().len(),
+            at: ring.action_at.filter(|_| !is_waiting),
+            repair: if let Topic::Repair(repair) = ring.topic { Some(repair) } else { None },
+        });
+        let picture = Picture {
+            view: layout.view,
+            chart: layout.staleness_chart,
+            shows_ranges: layout.shows_ranges(),
+        };
+        if outcome != self.outcome {
+            *self = Self { outcome, picture: Some(picture), since_ms: now_ms };
+        }
+        self.picture.take_if(|first| *first != picture);
+        let remaining_ms = self.since_ms + LEAD_MS - now_ms;
+        match layout.view {
+            _ if self.picture.is_none() => Lead::Over,
+            ViewKind::Ring | ViewKind::Messages | ViewKind::Versions | ViewKind::Merkle => {
+                Lead::Lasting
+            }
+            _ if remaining_ms > 0.0 => Lead::ForMs(remaining_ms),
+            _ => Lead::Over,
+        }
+    }
+}
