@@ -96,8 +96,10 @@ test('no view, panel or dialog has a text in English that German has', async ({ 
   const click = (name) => page.getByRole('button', { name, exact: true }).first().click();
   await expect(page.getByRole('tab', { name: 'Ring' })).toBeVisible();
   await look(page, left);
+  await viewTabs(page).nth(4).click();
+  await click('Details');
   await click('1000-mal lesen');
-  await runUntilText(page.getByRole('contentinfo'), '%', { timeout: 30_000 });
+  await runUntilText(page.getByRole('tabpanel'), '%', { timeout: 30_000 });
   await runUntil(page, () => ringside.button('Pause').isHidden(), { timeout: 30_000 });
   for (const tab of await viewTabs(page).all()) {
     await tab.click();

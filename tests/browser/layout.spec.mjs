@@ -185,6 +185,7 @@ test.describe('on a phone', () => {
     const places = await tabPlaces(page);
     expect(await coveredParts(page)).toEqual([]);
     const ringside = new Ringside(page);
+    await ringside.click('All controls');
     for (const name of VIEWS) {
       await ringside.look(name);
       expect(await coveredParts(page), name).toEqual([]);
