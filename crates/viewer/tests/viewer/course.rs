@@ -185,9 +185,8 @@ fn open_with_progress(file: &str) -> Tab {
     browser.open("")
 }
 
-#[test]
-fn the_progress_that_8cce56bc_stored_opens_whole() {
-    let file = include_str!("../../../../tests/compatibility/browser-8cce56bc.json");
+/// Asserts that Learn shows for each lesson what the file has recorded. Returns all results that it shows.
+fn assert_lessons_open_whole(file: &str) -> String {
     let stored: serde_json::Value = serde_json::from_str(file).expect("valid JSON");
     let course = learn(&mut open_with_progress(file));
     let cards = course.chapters.iter().flat_map(|chapter| &chapter.cards);
@@ -202,11 +201,29 @@ fn the_progress_that_8cce56bc_stored_opens_whole() {
             Some(_) => ", challenge open",
             None => "",
         };
-        let result = card.result.as_ref().expect("a result").replace('\u{2713}', "done,");
-        assert_eq!(result + challenge, stored["learn_shows"][name]);
+        let result = card.result.as_deref().unwrap_or("not begun").replace('\u{2713}', "done,");
+        let recorded = stored["learn_shows"][name].as_str().and_then(|text| text.split(';').next());
+        assert_eq!(Some((result + challenge).as_str()), recorded, "{name}");
     }
+    results(&course)
+}
+
+#[test]
+fn the_progress_that_b0a616e7_stored_opens_whole() {
+    let shown = assert_lessons_open_whole(include_str!(
+        "../../../../tests/compatibility/browser-b0a616e7.json"
+    ));
+    assert_says(&shown, "\u{2605} 2 moves");
+    assert_says(&shown, "\u{2605} solved");
+}
+
+#[test]
+fn the_progress_that_8cce56bc_stored_opens_whole() {
+    let shown = assert_lessons_open_whole(include_str!(
+        "../../../../tests/compatibility/browser-8cce56bc.json"
+    ));
     let puzzles = "\u{2605} 3 moves | \u{2713} 2 moves | \u{2605} 4 moves | \u{2605} solved";
-    assert_says(results(&course), puzzles);
+    assert_says(shown, puzzles);
 }
 
 #[test]
