@@ -8,6 +8,7 @@
 //! for each other part, and a few files with shared code. `__wasm_split.js` loads a part when it is first needed.
 
 mod imports;
+mod locals;
 mod order;
 mod packs;
 mod stubs;
@@ -49,7 +50,8 @@ fn split(app: &Path, folder: &Path) -> Result<()> {
     let bound = folder.join(format!("{MAIN}_bg.wasm"));
     let glue = folder.join(MAIN).with_extension("js");
     let (module, script) = imports::shorten(&fs::read(&bound)?, fs::read_to_string(&glue)?)?;
-    fs::write(&bound, order::reorder(&module)?)?;
+    fs::write(&bound, module)?;
+    shrink(&bound)?;
     fs::write(glue, script)?;
     for module in split.split_modules {
         shrink(&module)?;
@@ -96,6 +98,7 @@ fn shrink(part: &Path) -> Result<()> {
     config.generate_name_section(false).generate_producers_section(false);
     let mut module = config.parse_file(part)?;
     stubs::inline(&mut module);
+    locals::renumber(&mut module);
     walrus::passes::gc::run(&mut module);
     Ok(fs::write(part, order::reorder(&module.emit_wasm())?)?)
 }

@@ -11,7 +11,7 @@ use wasm_encoder::{CodeSection, FunctionSection, Module};
 use wasmparser::{CodeSectionReader, FunctionSectionReader, Parser, Payload, TypeRef};
 
 /// The length of the byte sequences by which functions are compared.
-const SEQUENCE_LENGTH: usize = 8;
+const SEQUENCE_LENGTH: usize = 6;
 
 /// A sequence that occurs in this many functions or more is too common to show that they are similar.
 const MAX_FUNCTIONS_PER_SEQUENCE: usize = 200;
@@ -50,7 +50,9 @@ pub(crate) fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
     let mut occurrences: Vec<(u64, usize)> = Vec::new();
     for (index, body) in bodies.iter().enumerate() {
         let sequences = body.array_windows::<SEQUENCE_LENGTH>();
-        occurrences.extend(sequences.map(|sequence| (u64::from_le_bytes(*sequence), index)));
+        let number =
+            |bytes: &[u8]| bytes.iter().fold(0, |number, byte| number << 8 | u64::from(*byte));
+        occurrences.extend(sequences.map(|sequence| (number(sequence), index)));
     }
     occurrences.sort_unstable();
     occurrences.dedup();
@@ -62,7 +64,7 @@ pub(crate) fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
         }
     }
     // A long body shares more sequences by chance, so its score is scaled down.
-    let scales: Vec<f64> = bodies.iter().map(|body| (body.len() as f64).sqrt().recip()).collect();
+    let scales: Vec<f64> = bodies.iter().map(|body| (body.len() as f64).recip()).collect();
     let mut similarity = vec![0.0_f64; bodies.len()];
     let mut remaining: Vec<usize> = (0..bodies.len()).collect();
     let mut order = Vec::new();

@@ -7,8 +7,8 @@ use ringside_store::Instant;
 /// The number of buckets: one for each bit of an instant.
 const BUCKETS: usize = 64;
 
-/// The maximum size of a bucket that is sorted directly. A larger bucket is split first. Up to this size, the
-/// standard library sorts by insertion, which is fastest.
+/// The maximum size of a bucket that is sorted directly. A larger bucket is split first. Up to this size, sorting
+/// by insertion is fastest.
 const SORTED_MAX: usize = 20;
 
 /// The sort key of an event: its time in microseconds, and the slot that holds the event.
@@ -145,7 +145,7 @@ impl<T> Queue<T> {
                 // The times in a bucket differ only in the bits below the bucket's bit.
                 self.horizon = keys[0].at | ((1 << bucket) - 1);
                 self.sorted.extend(keys.drain(..).rev());
-                self.sorted.sort_by_key(|key| Reverse(key.at));
+                ringside_sorted::sort_few_by_key(&mut self.sorted, |key| Reverse(key.at));
             } else {
                 self.horizon = keys.iter().map(|key| key.at).min().unwrap_or(self.horizon);
                 keys.drain(..).for_each(|key| self.add(key));

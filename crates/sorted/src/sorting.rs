@@ -55,7 +55,8 @@ fn insertion_sort<T>(items: &mut [T], is_less: impl Fn(&T, &T) -> bool) {
 /// Returns the indices of `length` items in the order of a comparison.
 fn sorted_indices(length: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
     let mut order: Vec<usize> = (0..length).collect();
-    order.sort_by(|one, other| compare(*one, *other));
+    // The unstable sort is less code, and the indices keep equal items in their order.
+    order.sort_unstable_by(|one, other| compare(*one, *other).then(one.cmp(other)));
     order
 }
 
