@@ -1,11 +1,11 @@
 //! The good thing happens: writes succeed and repairs finish, also where a dial or a second fault is in the way.
 
 use ringside_lab::hash_ring::overdue_keys;
-use ringside_lab::{Duration, Focus, Instant, Lab, NodeId, Scenario};
+use ringside_lab::{Command, Duration, Focus, Instant, Lab, NodeId, Scenario};
 use serde_json::{Value, json};
 
 /// Opens a scenario with commands at given seconds. With five nodes, the walk from the key `x` is A B C D E.
-fn open(mut scenario: Value, events: &[(f64, Value)]) -> Lab {
+pub(crate) fn open(mut scenario: Value, events: &[(f64, Value)]) -> Lab {
     let event = |(at, command): &(f64, Value)| json!({ "at": format!("{at}s"), "do": command });
     scenario["events"] = events.iter().map(event).collect();
     if scenario["cluster"]["nodes"] == 5 {
@@ -79,6 +79,66 @@ fn hints_drain_into_a_busy_node() {
 }
 
 #[test]
+fn hints_that_wait_in_a_long_mailbox_are_not_sent_again_and_again() {
+    let scenario = json!({
+        "store": { "hints": { "on": true, "holder": "coordinator" } },
+        "cluster": { "nodes": 5, "service": { "time": { "constant": "4ms" }, "mailbox": 5_000 } },
+        "load": { "rate": 100, "keys": 100_000, "read_share": 0.2 },
+    });
+    let mut lab =
+        open(scenario, &[(0.0, json!({ "crash": "C" })), (90.0, json!({ "restart": "C" }))]);
+    assert!(stale_at(&mut lab, 90) > 3_000);
+    assert_eq!(stale_at(&mut lab, 240), 0);
+    assert!(lab.cluster().nodes().all(|node| node.disk.hints().is_empty() && node.waiting < 20));
+}
+
+#[test]
+fn restarts_and_lost_messages_do_not_starve_anti_entropy() {
+    let scenario = json!({ "store": { "anti_entropy": { "on": true, "period": "1h" } } });
+    let c = NodeId(2);
+    let mut restarted = outage(scenario.clone());
+    for minute in [20, 40, 60] {
+        stale_at(&mut restarted, minute * 60);
+        restarted.command(Command::Crash(c)).expect("it is up");
+        restarted.command(Command::Restart(c)).expect("it is down");
+    }
+    assert_eq!(stale_at(&mut restarted, 3_700), 0);
+
+    let mut lossy = outage(scenario);
+    assert!(stale_at(&mut lossy, 20) > 500);
+    lossy.command(Command::Loss(0.1)).expect("a share");
+    assert_eq!(stale_at(&mut lossy, 3_700), 0);
+}
+
+#[test]
+fn only_clients_that_share_a_key_or_write_blindly_conflict() {
+    for seed in 1..=3 {
+        for (shared_keys, blind, is_racing) in
+            [(false, 0, false), (true, 0, true), (false, 1, true)]
+        {
+            let measure = |order| {
+                let load =
+                    json!({ "rate": 200, "keys": 10, "shared_keys": shared_keys, "blind": blind });
+                let mut lab = open(
+                    json!({ "seed": seed, "load": load, "store": { "versions": { "order": order } } }),
+                    &[],
+                );
+                stale_at(&mut lab, 10);
+                lab.measured()
+            };
+            let with_clocks = measure("dotted");
+            assert!(with_clocks.convergence_ms.writes > 100);
+            assert_eq!(
+                with_clocks.conflicts.reads > 0,
+                is_racing,
+                "shared: {shared_keys}, blind: {blind}"
+            );
+            assert!(is_racing || measure("last_write_wins").convergence_ms.lost == 0);
+        }
+    }
+}
+
+#[test]
 fn a_write_reaches_every_replica() {
     let n = |n: u16| json!({ "quorum": { "n": n, "r": 1, "w": 1 } });
     let plain = json!({ "cluster": { "nodes": 5 } });
@@ -100,6 +160,16 @@ fn a_write_reaches_every_replica() {
             "it joins an old hint",
             sloppy(2),
             [crash("C"), (15.0, put()), (55.0, put()), restart("C")],
+        ),
+        (
+            "hints are switched off before its timeout",
+            sloppy(2),
+            [
+                (29.9, json!({ "crash": "C" })),
+                (30.0, put()),
+                (30.2, json!({ "settings": {} })),
+                restart("C"),
+            ],
         ),
         (
             "hints are switched off after it",

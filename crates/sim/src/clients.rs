@@ -62,6 +62,8 @@ struct Session {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Clients {
     pending: HashTable<RequestId, PendingOperation>,
+    /// For each client and key, the number of these operations that write, or that read in order to write.
+    write_counts: HashTable<(ClientId, Key), u32>,
     /// The deadlines of operations, earliest first. All operations have the same timeout, so appending keeps the
     /// order. The deadline of a finished operation stays until it reaches the front.
     deadlines: VecDeque<(Instant, RequestId)>,
@@ -128,12 +130,7 @@ impl Clients {
 
     /// Whether a client waits for the answer to a write of a key.
     pub(crate) fn is_writing(&self, client: ClientId, key: &Key) -> bool {
-        self.pending.iter().any(|(id, pending)| {
-            let request = &pending.request;
-            ClientId::of(*id) == client
-                && request.operation() != Operation::Get
-                && request.key() == key
-        })
+        self.write_counts.contains_key(&(client, key.clone()))
     }
 
     /// Returns the replica that answered first in a client's last read of a key, or `None` if there was no read.
@@ -164,6 +161,9 @@ impl Clients {
         candidates: PreferenceList,
         follow_up_put: Option<FollowUpPut>,
     ) {
+        if request.operation() != Operation::Get || follow_up_put.is_some() {
+            *self.write_counts.entry((ClientId::of(id), request.key().clone())).or_default() += 1;
+        }
         self.pending
             .insert(id, PendingOperation { request, candidates, tried_count: 0, follow_up_put });
     }
@@ -179,7 +179,14 @@ impl Clients {
 
     /// Removes a pending operation, or returns `None` if it has ended already.
     pub(crate) fn remove_pending(&mut self, id: RequestId) -> Option<PendingOperation> {
-        self.pending.swap_remove(&id)
+        let pending = self.pending.swap_remove(&id)?;
+        if pending.request.operation() != Operation::Get || pending.follow_up_put.is_some() {
+            let writer = (ClientId::of(id), pending.request.key().clone());
+            if let Some(count @ 2..) = self.write_counts.swap_remove(&writer) {
+                self.write_counts.insert(writer, count - 1);
+            }
+        }
+        Some(pending)
     }
 
     /// Adds the writes in a response to the session of the client that asked.

@@ -1,4 +1,6 @@
 //! An open-loop workload: operations arrive at a rate, whether or not earlier operations have ended.
+//!
+//! A client skips a put or a delete while its previous write of that key is running, because the two would conflict.
 
 use std::collections::BTreeMap;
 

@@ -40,6 +40,9 @@ const STAGGER_SLOTS: u64 = 8;
 /// The least time between two batches of the keys that the rate limit has held back.
 const BATCH_INTERVAL: Duration = Duration::from_ms(100);
 
+/// The time after which a round tries again the peers that it has missed, unless the next round comes first.
+const RETRY_INTERVAL: Duration = Duration::from_secs(30);
+
 /// The keys that an exchange has yet to send, because of the rate limit.
 #[derive(Clone, Debug)]
 struct Backlog {
@@ -68,6 +71,9 @@ pub(crate) struct Exchanges {
     active: SortedMap<RequestId, Exchange>,
     /// Peers that remain to be compared with in this round.
     queued_peers: VecDeque<NodeId>,
+    /// Peers that were suspected in this round, or whose exchange was abandoned.
+    missed_peers: Vec<NodeId>,
+    next_retry: Option<Instant>,
     /// The ranges that the node shares with each peer, or `None` if they must be computed again.
     shared_ranges: Option<SortedMap<NodeId, Vec<Range>>>,
     throttle: Throttle,
@@ -83,6 +89,8 @@ impl Exchanges {
         Self {
             active: SortedMap::new(),
             queued_peers: VecDeque::new(),
+            missed_peers: Vec::new(),
+            next_retry: None,
             shared_ranges: None,
             throttle: Throttle::new(settings.anti_entropy.keys_per_second, now),
             next_round: None,
@@ -103,11 +111,19 @@ impl Exchanges {
 
     /// Returns the earliest time at which a round begins or an exchange times out.
     pub(crate) fn next_timeout(&self) -> Option<Instant> {
-        if self.active.is_empty() && self.next_batch.is_none() {
+        if self.active.is_empty() && self.next_batch.is_none() && self.next_retry.is_none() {
             return self.next_round;
         }
         let deadline = self.active.values().map(|exchange| exchange.deadline).min();
-        [deadline, self.next_round, self.next_batch].into_iter().flatten().min()
+        [deadline, self.next_round, self.next_batch, self.next_retry].into_iter().flatten().min()
+    }
+
+    fn retry_later(&mut self, now: Instant, peer: NodeId) {
+        let retry_at = now + RETRY_INTERVAL;
+        if self.next_round.is_some_and(|next_round| retry_at < next_round) {
+            self.missed_peers.push(peer);
+            self.next_retry.get_or_insert(retry_at);
+        }
     }
 }
 
@@ -120,6 +136,8 @@ impl Node {
         if !settings.on {
             self.exchanges.next_round = None;
             self.exchanges.queued_peers.clear();
+            self.exchanges.missed_peers.clear();
+            self.replica.disk.owed_round = None;
             self.exchanges.active.clear();
             self.exchanges.backlogs.clear();
             return;
@@ -128,8 +146,13 @@ impl Node {
         // The first round begins after 1/8 to 8/8 of a period, depending on the node's id. A round that is already
         // scheduled keeps its time, but is brought forward if the period has become shorter.
         let stagger_slot = 1 + u64::from(self.replica.id.0) % STAGGER_SLOTS;
-        let first_round = now
+        let mut first_round = now
             + Duration::from_us((settings.period.as_us() / STAGGER_SLOTS).max(1) * stagger_slot);
+        if self.exchanges.next_round.is_none() && now > Instant::ZERO {
+            let owed_round = &mut self.replica.disk.owed_round;
+            first_round = owed_round.map_or(first_round, |owed| owed.clamp(now, first_round));
+            *owed_round = Some(first_round);
+        }
         let one_period_ahead = now + settings.period;
         self.exchanges.next_round =
             Some(self.exchanges.next_round.map_or(first_round, |next| next.min(one_period_ahead)));
@@ -178,6 +201,10 @@ impl Node {
         for exchange in timed_out {
             self.end_exchange(now, exchange, false);
         }
+        if self.exchanges.next_retry.take_if(|due| *due <= now).is_some() {
+            self.exchanges.queued_peers.extend(self.exchanges.missed_peers.drain(..));
+            self.begin_exchanges(now);
+        }
         if self.exchanges.next_round.is_none_or(|next| now < next) {
             return;
         }
@@ -199,10 +226,15 @@ impl Node {
     fn begin_exchanges(&mut self, now: Instant) {
         let max_active = usize::from(self.config.settings.anti_entropy.concurrency);
         while self.exchanges.active.len() < max_active {
-            let Some(peer) = self.exchanges.queued_peers.pop_front() else { return };
+            let Some(peer) = self.exchanges.queued_peers.pop_front() else { break };
             if self.cluster_view.believes_up(peer) {
                 self.begin_exchange(now, peer);
+            } else {
+                self.exchanges.retry_later(now, peer);
             }
+        }
+        if self.exchanges.active.is_empty() && self.exchanges.missed_peers.is_empty() {
+            self.replica.disk.owed_round.take_if(|owed| *owed <= now);
         }
     }
 
@@ -258,6 +290,9 @@ impl Node {
     fn end_exchange(&mut self, now: Instant, exchange: RequestId, is_complete: bool) {
         if let Some(Exchange { peer, .. }) = self.exchanges.active.remove(&exchange) {
             self.replica.emit(Event::ExchangeEnded { exchange, peer, complete: is_complete });
+            if !is_complete {
+                self.exchanges.retry_later(now, peer);
+            }
             self.begin_exchanges(now);
         }
     }

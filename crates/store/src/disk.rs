@@ -7,7 +7,7 @@ use crate::membership::{Membership, Status};
 use crate::range_set::RangeSet;
 use crate::storage::Storage;
 use crate::version::{Actor, Siblings};
-use crate::{Key, NodeId, Range};
+use crate::{Instant, Key, NodeId, Range};
 
 /// Progress of unfinished streams: the last key that has arrived, by range and source.
 pub(crate) type Progress = SortedMap<(Range, NodeId), Key>;
@@ -30,6 +30,8 @@ pub struct Disk {
     pub(crate) planned_n: Option<u16>,
     /// Whether a hint was kept while hinted handoff was on. Such a hint is delivered even if handoff is off by then.
     pub(crate) owes_hints: bool,
+    /// The time of the first round of anti-entropy after a restart, until that round is complete. Further restarts keep it.
+    pub(crate) owed_round: Option<Instant>,
     /// The progress of the streams that bring keys to the node.
     pub(crate) progress: Progress,
     /// The number of background tasks that the node has begun.
@@ -52,6 +54,7 @@ impl Disk {
             past_rings: Vec::new(),
             planned_n: None,
             owes_hints: false,
+            owed_round: None,
             progress: Progress::default(),
             tasks: 0,
         }

@@ -15,7 +15,7 @@ use crate::throttle::Throttle;
 use crate::version::Siblings;
 use crate::{Duration, Event, Instant, Key, Message, NodeId, PreferenceList, RequestId};
 
-/// The number of hints that may always be on their way to one target.
+/// The number of hints that may be overdue at one target before the node slows down.
 const MIN_HINT_LIMIT: usize = 16;
 /// The time after its deadline in which the acknowledgement of a hint still counts.
 const LATE_ACK_WINDOW: Duration = Duration::from_secs(30);
@@ -27,6 +27,7 @@ struct PendingHandoff {
     key: Key,
     siblings: Siblings,
     kind: HandoffKind,
+    sent: Instant,
     /// The time at which the message counts as lost, and the key may be sent again.
     deadline: Instant,
 }
@@ -55,7 +56,7 @@ pub(crate) struct Handoffs {
     /// The hints that have timed out. A busy target may still acknowledge them.
     overdue: SortedMap<RequestId, PendingHandoff>,
     /// The number of hints that one check may send to a target that has fallen behind. As in TCP, a timeout halves it, and
-    /// each acknowledgement in time raises it.
+    /// each acknowledgement adjusts it.
     hint_limits: SortedMap<NodeId, usize>,
     /// Enforces the rate limit for hints.
     hint_throttle: Throttle,
@@ -103,13 +104,34 @@ impl Handoffs {
         self.abandon(&|handoff| handoff.deadline <= now);
     }
 
+    /// Returns the number of hints that one check may send to a target. While many are overdue, they may be waiting in its
+    /// mailbox, so only one hint goes, whose acknowledgement shows that the mailbox has been worked off.
+    fn hint_limit(&self, target: NodeId) -> usize {
+        if self.overdue.values().filter(|hint| hint.target == target).count() > MIN_HINT_LIMIT {
+            return 1;
+        }
+        self.hint_limits.get(&target).copied().unwrap_or(usize::MAX)
+    }
+
     /// Removes and returns the handoff that an acknowledgement is for.
-    fn acknowledge(&mut self, id: RequestId) -> Option<PendingHandoff> {
-        let Some(pending) = self.pending.remove(&id) else { return self.overdue.remove(&id) };
+    fn acknowledge(
+        &mut self,
+        id: RequestId,
+        now: Instant,
+        request_timeout: Duration,
+    ) -> Option<PendingHandoff> {
+        let answered = self.pending.get(&id).or(self.overdue.get(&id))?;
+        let PendingHandoff { target, sent, .. } = *answered;
+        // A target handles its messages in order, so the hints of earlier checks are not waiting there any more.
+        self.overdue.retain(|_, hint| hint.target != target || hint.sent >= sent);
+        let Some(pending) = self.pending.remove(&id) else {
+            self.hint_limits.insert(target, 1);
+            return self.overdue.remove(&id);
+        };
         self.in_flight.remove(&pending.subject());
         self.debug_assert_consistent();
-        if let Some(limit) = self.hint_limits.get_mut(&pending.target) {
-            *limit = limit.saturating_add(1);
+        if let Some(limit) = self.hint_limits.get_mut(&target) {
+            *limit = adjusted_limit(*limit, now.since(sent), request_timeout);
         }
         Some(pending)
     }
@@ -136,6 +158,13 @@ impl Handoffs {
             "handoffs must be accounted for, but the numbers of pending handoffs and keys in flight differ"
         );
     }
+}
+
+/// Returns a target's limit of hints after an acknowledgement that took `round_trip`. The target's queue must stay shorter
+/// than the request timeout, or else every write to it times out and becomes another hint.
+fn adjusted_limit(limit: usize, round_trip: Duration, request_timeout: Duration) -> usize {
+    let allowed_us = request_timeout.as_us() / if limit > MIN_HINT_LIMIT { 2 } else { 1 };
+    if round_trip.as_us() > allowed_us { (limit - 1).max(1) } else { limit.saturating_add(1) }
 }
 
 impl Node {
@@ -257,7 +286,7 @@ impl Node {
             .hints
             .for_target(target)
             .filter(|(key, _)| !self.handoffs.in_flight.contains(&(Some(target), (*key).clone())))
-            .take(self.handoffs.hint_limits.get(&target).copied().unwrap_or(usize::MAX))
+            .take(self.handoffs.hint_limit(target))
             .map(|(key, hint)| (key.clone(), hint.siblings.clone()))
             .collect();
         let granted = self.handoffs.hint_throttle.take(unsent.len() as u32, now);
@@ -366,8 +395,14 @@ impl Node {
             target,
             hint: matches!(kind, HandoffKind::Hint),
         });
-        let pending =
-            PendingHandoff { target, key: key.clone(), siblings: siblings.clone(), kind, deadline };
+        let pending = PendingHandoff {
+            target,
+            key: key.clone(),
+            siblings: siblings.clone(),
+            kind,
+            sent: now,
+            deadline,
+        };
         self.handoffs.in_flight.insert(pending.subject());
         self.handoffs.pending.insert(handoff_id, pending);
         self.handoffs.debug_assert_consistent();
@@ -401,7 +436,10 @@ impl Node {
         if handoff_id.background_node().is_none() {
             return self.confirm_hint(handoff_id, from);
         }
-        let Some(pending) = self.handoffs.acknowledge(handoff_id) else { return };
+        let Some(pending) = self.handoffs.acknowledge(handoff_id, now, self.config.request_timeout)
+        else {
+            return;
+        };
         let PendingHandoff { target, key, siblings, kind, .. } = pending;
         assert_eq!(from, target, "only the target acknowledges a handoff");
         let order = self.replica.order;

@@ -114,7 +114,7 @@ impl Levels {
     }
 
     /// Returns the answers that an operation needs if a node of the data centre `local` coordinates it.
-    pub(crate) fn needed(
+    pub fn needed(
         self,
         operation: Operation,
         quorum: Quorum,

@@ -154,6 +154,11 @@ pub(super) fn draw_duration_ms(draws: &mut Draws, low: u64, high: u64) -> Durati
     Duration::from_ms(low + draws.below(high - low))
 }
 
+fn draw_service(draws: &mut Draws) -> Service {
+    let mean = Duration::from_us(one_of(draws, &[100, 1_000, 4_000]));
+    Service { time: Some(LatencyModel::Exponential { mean }), mailbox: 4 + draws.below(30) as u32 }
+}
+
 fn draw_cluster(draws: &mut Draws) -> (Cluster, Network) {
     let nodes = 3 + draws.below(5) as u16;
     let n = 1 + draws.below(u64::from(nodes.min(5))) as u16;
@@ -177,13 +182,7 @@ fn draw_cluster(draws: &mut Draws) -> (Cluster, Network) {
             LatencyModel::Pareto { scale: Duration::from_us(mean_us / 2), shape: 1.5 },
         ],
     );
-    let service = if draws.happens(0.25) {
-        let mean = Duration::from_us(one_of(draws, &[100, 1_000, 4_000]));
-        let time = Some(LatencyModel::Exponential { mean });
-        Service { time, mailbox: 4 + draws.below(30) as u32 }
-    } else {
-        Service::default()
-    };
+    let service = if draws.happens(0.25) { draw_service(draws) } else { Service::default() };
     let clocks = if draws.happens(0.4) {
         (0..nodes).map(|node| draw_clock(draws, NodeId(node))).collect()
     } else {

@@ -25,8 +25,8 @@ fn search_like_the_app(name: &str, condition: &str, seeds: u32) -> Option<Found>
 #[test]
 fn any_number_of_threads_finds_the_run_that_the_app_finds() {
     // The first seeds have none, so that higher ones are searched at the same time.
-    let name = "healthy";
-    let condition = "conflict";
+    let name = "partition";
+    let condition = r#"{"conflict": {"key": "k1"}}"#;
     let found = search_like_the_app(name, condition, 200).expect("some seed has siblings");
     let find = |threads: &str| {
         json(&["find", name, condition, "--seeds", "200", "--threads", threads, "--json"])
@@ -37,8 +37,8 @@ fn any_number_of_threads_finds_the_run_that_the_app_finds() {
     assert_eq!(one["found"]["at_ms"], found.at.as_ms());
     assert_eq!(one["found"]["caption"], found.caption);
     assert_eq!(one["found"]["link"], found.url_fragment());
-    assert_eq!(one["searched"], found.seed, "the first seed is 1");
-    assert_eq!(one["condition"], "a read returns siblings");
+    assert_eq!(one["searched"], found.seed - 1, "the first seed is 2");
+    assert_eq!(one["condition"], "a read of k1 returns siblings");
 }
 
 #[test]

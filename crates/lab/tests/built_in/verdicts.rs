@@ -45,7 +45,7 @@ const NO_EVENTS: (&str, &str) = ("events", "[]");
 const QUORUMS: [(&str, &str); 2] = [("cluster.r", "2"), ("cluster.w", "2")];
 
 /// The anomalies that a quorum permits, item by item, each with its remedy.
-const EXPECTED: [Expected; 31] = [
+const EXPECTED: [Expected; 33] = [
     // 1. While a write is in flight, one read returns the new value and a later one the old.
     broken(
         "not-linearizable",
@@ -147,8 +147,8 @@ const EXPECTED: [Expected; 31] = [
     broken("back-in-time", &[NO_EVENTS], "k0", &[RYW, MR], &[]),
     broken("back-in-time", &[NO_EVENTS, ("cluster.coordinator", "fixed")], "k0", &[RYW], &[]),
     broken("back-in-time", &[NO_EVENTS, ("cluster.coordinator", "fixed")], "k1", &[RYW], &[]),
-    // 10. Latency alone makes reads stale. Overlapping quorums restore the session guarantees, and a
-    // register restores linearizability too.
+    // 10. Latency alone makes reads stale. With overlapping quorums a read can still go back in time, though
+    // rarely, and a register prevents that too.
     broken(
         "latency-alone",
         &[],
@@ -161,10 +161,12 @@ const EXPECTED: [Expected; 31] = [
         ],
     ),
     broken("latency-alone", &[], "k2", &[RYW, MR], &[]),
-    broken("latency-alone", &QUORUMS, "k1", &[], &[]),
-    broken("latency-alone", &QUORUMS, "k2", &[], &[]),
-    fine("latency-alone", &[QUORUMS[0], QUORUMS[1], REGISTER], "k1"),
-    fine("latency-alone", &[QUORUMS[0], QUORUMS[1], REGISTER], "k2"),
+    broken("latency-alone", &[QUORUMS[0], QUORUMS[1], ("seed", "4")], "k0", &[MR], &[]),
+    broken("latency-alone", &[QUORUMS[0], QUORUMS[1], ("seed", "6")], "k0", &[MR], &[]),
+    fine("latency-alone", &[QUORUMS[0], QUORUMS[1], REGISTER, ("seed", "4")], "k0"),
+    fine("latency-alone", &[QUORUMS[0], QUORUMS[1], REGISTER, ("seed", "6")], "k0"),
+    fine("latency-alone", &QUORUMS, "k1"),
+    fine("latency-alone", &QUORUMS, "k2"),
     // 11. Two views of the ring do not overlap.
     broken(
         "two-views",

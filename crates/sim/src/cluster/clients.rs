@@ -340,6 +340,11 @@ impl Cluster {
                 coordinator: None,
             });
         }
+        if !matches!(kind, ArrivalKind::Get | ArrivalKind::Insert)
+            && self.clients.is_writing(client, &key)
+        {
+            return;
+        }
         let is_put = operation == Operation::Put;
         self.start_operation(ClientOperation {
             id,

@@ -26,6 +26,8 @@ pub(super) struct Host {
     pub(super) mailbox: Mailbox<Packet>,
     /// The extra time that the node takes to handle each message.
     pub(super) slow_by: Duration,
+    /// The time until which the node reads the keys of the batches that it has sent.
+    pub(super) reads_until: Instant,
     pub(super) clock: Clock,
     /// Whether the settings changed while the node was paused. If so, the node gets them when it resumes.
     pub(super) has_missed_settings: bool,
@@ -120,6 +122,7 @@ impl Host {
             next_wake: None,
             mailbox: Mailbox::default(),
             slow_by: Duration::ZERO,
+            reads_until: Instant::ZERO,
             clock,
             has_missed_settings: false,
             last_observed: LastObserved::default(),
@@ -182,6 +185,7 @@ impl Host {
             }
         }
         self.next_wake = None;
+        self.reads_until = Instant::ZERO;
         self.has_missed_settings = false;
         self.mailbox.clear()
     }

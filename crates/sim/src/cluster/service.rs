@@ -1,16 +1,20 @@
 //! Service of messages by nodes: waiting, service time, slow and paused nodes.
 
-use ringside_store::{Duration, Node, NodeId};
+use ringside_random::{Latency, Seed};
+use ringside_store::{Duration, Message, Node, NodeId};
 
 use super::mailbox::Admission;
 use super::transmit::Packet;
 use super::{Cluster, QueuedEvent, purpose};
 use crate::journal::{EntryKind, Intervention, Loss};
+use crate::message::Payload;
 use crate::{ClusterError, Service};
 
 /// The number of messages that may wait at a node without a service time, if it is paused or
 /// slowed.
 const MAX_WAITING: u32 = 10_000;
+/// This many keys in a batch take as long as one message, because they share its handling.
+const KEYS_PER_SERVICE_TIME: u64 = 5;
 
 impl Cluster {
     /// Changes the nodes' service time and mailbox capacity, for messages that reach them from now
@@ -125,7 +129,7 @@ impl Cluster {
         if time == Duration::ZERO {
             return self.deliver(packet);
         }
-        let ends = self.now + time;
+        let ends = self.now.max(self.hosts[node].reads_until) + time;
         let turn = self.hosts[node].mailbox.begin(packet, ends);
         self.queue.push(ends, QueuedEvent::Served { node, turn });
     }
@@ -135,7 +139,32 @@ impl Cluster {
         let slow_by = self.hosts[node].slow_by;
         let Some(time) = &self.service.time else { return slow_by };
         let seed = packet.identity().seed(self.seed.child(purpose::SERVICE));
-        let us = time.sample_us(&mut seed.draws());
+        let us = match &packet.payload {
+            Payload::Node(message) if let Some(us) = batch_us(time, message, seed) => us,
+            _ => time.sample_us(&mut seed.draws()),
+        };
         Duration::from_us(us.saturating_add(slow_by.as_us()))
     }
+
+    /// Lets a node pay for reading the keys of a batch that it sends, before it serves its next message.
+    pub(super) fn charge_sender(&mut self, node: NodeId, message: &Message) {
+        let Some(time) = &self.service.time else { return };
+        let seed =
+            self.seed.child(purpose::SERVICE).child(message.cause().0).child(message.step().into());
+        if let Some(us) = batch_us(time, message, seed) {
+            let host = &mut self.hosts[node];
+            host.reads_until = host.reads_until.max(self.now) + Duration::from_us(us);
+        }
+    }
+}
+
+/// Draws the time for the keys of a batch, in microseconds. Returns `None` for any other message. A hint travels alone, so
+/// it costs a whole message at each end: its own, and that of its acknowledgement.
+fn batch_us(time: &Latency, message: &Message, seed: Seed) -> Option<u64> {
+    let (Message::TreeVersions { items, .. } | Message::StreamPart { items, .. }) = message else {
+        return None;
+    };
+    let mut draws = seed.draws();
+    let total_us = items.iter().map(|_| time.sample_us(&mut draws)).reduce(u64::saturating_add)?;
+    Some(total_us / KEYS_PER_SERVICE_TIME)
 }

@@ -126,6 +126,7 @@ impl Packet {
 impl Cluster {
     /// Sends a message from one node to another.
     pub(super) fn send_between(&mut self, from: NodeId, to: NodeId, message: Message) {
+        self.charge_sender(from, &message);
         let request = message.cause();
         let sequence_number = message.step();
         self.send(

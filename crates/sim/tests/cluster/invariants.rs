@@ -39,8 +39,10 @@ fn runs_that_differ_in_one_setting_share_their_draws() {
         });
         sent.collect::<BTreeMap<_, _>>()
     };
-    let weak = delays(1);
+    let mut weak = delays(1);
     let strong = delays(3);
+    // A client that waits longer skips more writes.
+    weak.retain(|(request, ..), _| strong.keys().any(|(other, ..)| other == request));
     assert!(weak.len() > 30);
     assert_eq!(weak, strong);
 }

@@ -98,7 +98,11 @@ impl Node {
     /// Notes that a node has a write, either as a hint or because the write has reached that replica after all.
     pub(crate) fn confirm_hint(&mut self, request: RequestId, from: NodeId) {
         let Some(hints) = self.unconfirmed_hints.get_mut(&request) else { return };
-        hints.fallbacks.retain(|fallback| fallback.holder != from && fallback.target != from);
+        // A holder does not deliver a hint that it got after hinted handoff was switched off, so this node keeps one too.
+        let will_deliver = self.config.settings.hints.on;
+        hints.fallbacks.retain(|fallback| {
+            !(will_deliver && fallback.holder == from) && fallback.target != from
+        });
         if hints.fallbacks.is_empty() {
             self.unconfirmed_hints.remove(&request);
             self.drop_finished_deadlines();
@@ -121,7 +125,7 @@ impl Node {
             return;
         };
         let hint_settings = self.config.settings.hints;
-        if !hint_settings.on || put.is_reading() {
+        if !(hint_settings.on || put.is_owed_hints) || put.is_reading() {
             return;
         }
         let primaries = self.ring().preference_list(key.position(), self.config.quorum.n());
@@ -153,6 +157,9 @@ impl Node {
             && hints.is_none_or(|hints| hints.timeout_count < MAX_TIMEOUTS);
         let next = self.hint_holder(&write.key, target, &used_nodes).filter(|_| may_ask);
         let fallback = Fallback { target, holder: next.unwrap_or(self.replica.id), votes: false };
-        self.send_hint(now, write, fallback, HintCause::Silent);
+        if self.send_hint(now, write, fallback, HintCause::Silent) && !self.delivers_hints() {
+            self.replica.disk.owes_hints = true;
+            self.start_handoffs(now);
+        }
     }
 }

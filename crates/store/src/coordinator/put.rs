@@ -111,6 +111,7 @@ impl Node {
             operation.tally.ask(&[fallback.holder]);
         }
         if let Core::Put(put) = &mut operation.core {
+            put.is_owed_hints = self.config.settings.hints.on;
             put.hinted.extend(fallbacks.iter().map(|fallback| fallback.target));
         }
         self.emit_coordinating(operation, &asked, self.config.levels.write);

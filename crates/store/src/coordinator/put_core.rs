@@ -27,6 +27,8 @@ pub(super) struct PutCore {
     pub(super) siblings: Siblings,
     /// The replicas for which another node keeps the write as a hint.
     pub(super) hinted: SmallVec<[NodeId; 2]>,
+    /// Whether hinted handoff was on when the write was sent. The write then gets its hints even if it is off by the timeout.
+    pub(super) is_owed_hints: bool,
 }
 
 /// A write on its way to the replicas.
@@ -50,7 +52,18 @@ impl PutCore {
         let siblings = Siblings::new();
         let hinted = SmallVec::new();
         let operation = if value.is_some() { Operation::Put } else { Operation::Delete };
-        Self { operation, dot, value, past, ttl, found: None, version: None, siblings, hinted }
+        Self {
+            operation,
+            dot,
+            value,
+            past,
+            ttl,
+            found: None,
+            version: None,
+            siblings,
+            hinted,
+            is_owed_hints: false,
+        }
     }
 
     /// Creates the write that replicates a counter's or set's state after an update. The version already exists, so

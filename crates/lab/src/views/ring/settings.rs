@@ -6,6 +6,7 @@ use ringside_store::Settings;
 use ringside_store::settings::{Order, ReadRepair};
 
 use super::caption::Caption;
+use crate::format::configured_duration;
 use crate::lab::Lab;
 
 /// Returns the caption for new settings, or `None` if they equal the old ones.
@@ -89,6 +90,22 @@ fn other_caption(previous: &Settings, settings: &Settings) -> Option<Caption> {
         } else {
             Caption::new(text!("Gossip is off."), text!("No node notices a failure."))
         });
+    }
+    if settings.hints.window != previous.hints.window {
+        let detail = if settings.gossip.on {
+            text!("A replica that has been silent for longer gets only hints that vote.")
+        } else {
+            text!(
+                "Without gossip, nobody knows how long a replica is down, so new hints are still kept."
+            )
+        };
+        return Some(Caption::new(
+            text!(
+                "A hint expires after {time}.",
+                time = configured_duration(settings.hints.window)
+            ),
+            detail,
+        ));
     }
     let groups = [
         (settings.versions != previous.versions, text!("Versions")),
