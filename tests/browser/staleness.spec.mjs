@@ -74,7 +74,7 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   await openDetails(ringside, 'SLOs');
   const values = figure(page, 'SLOs').getByRole('paragraph');
   // Nothing was measured yet, which is not the same as fine.
-  await expect(values).toHaveText([/no data/, /no data/, /no data/]);
+  await expect(values).toHaveText(Array(5).fill(/no data/));
   for (const value of await values.all()) await expect(value).not.toContainText(/met|%/);
   const panel = page.getByRole('region', { name: 'SLOs and alerts' });
   await expect(page.getByRole('switch', { name: 'Compressed window' })).toHaveAttribute(
@@ -87,7 +87,7 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   await ringside.click('Tune anti-entropy');
   await expect(page.getByRole('slider', { name: 'Sends' })).toBeInViewport();
   await page.getByRole('button', { name: /^Alert, until/ }).last().click();
-  await expect(panel.locator('.slo-budget')).toHaveCount(4);
+  await expect(panel.locator('.slo-budget')).toHaveCount(6);
   await expect(panel.locator('.slo-budget').first()).toContainText(/\d%/);
   const alert = page
     .getByRole('list', { name: 'Active alerts' })

@@ -6,11 +6,16 @@
 use anyhow::Result;
 use ringside_lab::answers::Recorder;
 use ringside_lab::format::{
-    describe_alert_end, fixed, indicator_name, indicator_value, share_of, standing_name,
+    describe_alert_end, fixed, indicator_name, indicator_value, severity_name, share_of,
+    standing_name,
 };
 use ringside_lab::frame::ring_report;
-use ringside_lab::slo::{Alert, SloStatus, TargetStatus, Timescale};
-use ringside_lab::staleness::{Measured, OperationReport, RingReport, SummaryReport, Updates};
+use ringside_lab::slo::{AlertOf, Indicator, Sli, SloStatusOf, TargetStatusOf, Timescale};
+use ringside_lab::staleness::runbook::Runbook;
+use ringside_lab::staleness::{
+    Measured, NodeFigures, OperationReport, RingReport, SummaryReport, Updates,
+    present_node_figures,
+};
 use ringside_lab::{Duration, Lab, Refusal, Scenario};
 use serde::Serialize;
 use serde_json::Value;
@@ -36,7 +41,9 @@ struct RunSummary<'a> {
     /// The measurements of staleness, convergence and anomalies.
     #[serde(flatten)]
     measured: Measured,
-    slo: SloOutput,
+    slo: SloOutput<Indicator>,
+    request_slo: SloOutput<Sli>,
+    by_node: Vec<NodeFigures>,
     refused: Vec<RefusedCommand<'a>>,
     requests: Vec<AnswerJson<'a>>,
     /// What the `sync`, `join` and `leave` lines of a typed example have done.
@@ -54,37 +61,37 @@ struct RefusedCommand<'a> {
 /// The SLO status, evaluated over two sliding windows. `full` uses the window that the SLO specifies, such as an hour.
 /// `compressed` divides all of the SLO's durations by a factor, usually 60, so that a short run can fill the window.
 #[derive(Serialize)]
-struct SloOutput {
-    full: SloWindowOutput,
-    compressed: SloWindowOutput,
+struct SloOutput<I> {
+    full: SloWindowOutput<I>,
+    compressed: SloWindowOutput<I>,
 }
 
 /// The SLO status for one window.
 #[derive(Serialize)]
-struct SloWindowOutput {
+struct SloWindowOutput<I> {
     window_ms: f64,
     /// The factor by which the SLO's durations were divided for this window.
     compression: f64,
     /// The status of each target. It is serialised as `objectives`, to keep the JSON format stable.
     #[serde(rename = "objectives")]
-    slo_targets: Vec<TargetStatus>,
-    alerts: Vec<AlertOutput>,
+    slo_targets: Vec<TargetStatusOf<I>>,
+    alerts: Vec<AlertOutput<I>>,
 }
 
 /// An SLO alert, as JSON.
 #[derive(Serialize)]
-struct AlertOutput {
+struct AlertOutput<I> {
     #[serde(flatten)]
-    alert: Alert,
+    alert: AlertOf<I>,
     /// A description of why the alert ended, or `None` if it is still active.
     ended_by: Option<String>,
 }
 
-impl From<SloStatus> for SloWindowOutput {
+impl<I: Copy + Into<Sli>> From<SloStatusOf<I>> for SloWindowOutput<I> {
     fn from(
-        SloStatus { window_ms, compression, objectives: slo_targets, alerts }: SloStatus,
+        SloStatusOf { window_ms, compression, objectives: slo_targets, alerts }: SloStatusOf<I>,
     ) -> Self {
-        let to_output = |alert: Alert| AlertOutput {
+        let to_output = |alert: AlertOf<I>| AlertOutput {
             ended_by: alert.ended_by.as_ref().map(describe_alert_end),
             alert,
         };
@@ -129,6 +136,11 @@ pub(crate) fn print_run_json(lab: &Lab, answers: &RunAnswers) -> Result<()> {
             full: lab.slo_status(Timescale::Full).into(),
             compressed: lab.slo_status(Timescale::Compressed).into(),
         },
+        request_slo: SloOutput {
+            full: lab.request_slos(Timescale::Full).into(),
+            compressed: lab.request_slos(Timescale::Compressed).into(),
+        },
+        by_node: present_node_figures(lab),
         refused: lab
             .refusals()
             .iter()
@@ -274,7 +286,7 @@ fn staleness_lines(lab: &Lab) -> Vec<String> {
         format!("{:<12} {:>20} {:>11} {:>11} {:>11}", "", "", "p50 ms", "p99 ms", "p99.9 ms"),
         format!(
             "{:<12} {:>20} {:>11} {:>11} {:>11}",
-            "convergence",
+            "converged in",
             format!("{} pending", convergence.pending),
             format_ms(convergence.p50),
             format_ms(convergence.p99),
@@ -318,9 +330,7 @@ fn anomaly_lines(lab: &Lab) -> Vec<String> {
 /// Returns the lines about the SLOs. They are evaluated over the full window, unless the run is shorter than that
 /// window. A shorter run uses the compressed window, which [`SloOutput`] explains.
 fn slo_lines(lab: &Lab) -> Vec<String> {
-    let full_status = lab.slo_status(Timescale::Full);
-    let is_short = lab.now().as_ms() < full_status.window_ms;
-    let slo_status = if is_short { lab.slo_status(Timescale::Compressed) } else { full_status };
+    let slo_status = lab.slos_for_run();
     let window = Duration::from_ms(slo_status.window_ms as u64);
     let title = format!("SLOs over {window}");
     let mut lines = vec![
@@ -336,7 +346,7 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
         };
         // Show no error budget if there are too few reads to evaluate the stale read rate. A negative share means that
         // the budget is exceeded.
-        let budget_left = target_status.budget_left.filter(|_| !target_status.has_few_reads());
+        let budget_left = target_status.budget_left.filter(|_| !target_status.has_few_events());
         let budget = match budget_left {
             None => "-".to_owned(),
             // `false` marks the word as bad news, which is shown in red.
@@ -352,11 +362,47 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
             standing_name(target_status.standing())
         ));
     }
-    if is_short {
+    if slo_status.compression > 1.0 {
         let full_window = Duration::from_ms((slo_status.window_ms * slo_status.compression) as u64);
         lines.push(format!(
             "The run is short, so the window of {full_window} is compressed to {window}."
         ));
+    }
+    lines.extend(alert_lines(&slo_status));
+    let lagging = Runbook::of(lab).lagging;
+    if !lagging.is_empty() {
+        lines.extend([String::new(), "Replicas that lag at the end".to_owned()]);
+        lines.extend(lagging.iter().map(NodeFigures::describe_lag));
+    }
+    lines
+}
+
+/// Lists the latest alerts that have fired, in the order of their beginnings.
+fn alert_lines(slos: &SloStatusOf<Sli>) -> Vec<String> {
+    const MAX_ALERTS: usize = 20;
+    let mut alerts: Vec<_> = slos.alerts.iter().take(MAX_ALERTS).collect();
+    if alerts.is_empty() {
+        return Vec::new();
+    }
+    alerts.sort_by(|one, other| one.since_ms.total_cmp(&other.since_ms));
+    let time = |ms: f64| format!("{:.0} s", ms / 1e3);
+    let mut lines = vec![
+        String::new(),
+        format!("{:<28} {:>11} {:>11} {:>11}", "Alerts", "from", "to", "worst"),
+    ];
+    for alert in alerts {
+        let indicator = slos.objectives[alert.objective].objective.indicator;
+        lines.push(format!(
+            "{:<28} {:>11} {:>11} {:>11}  {}",
+            indicator_name(indicator),
+            time(alert.since_ms),
+            alert.until_ms.map_or("the end".to_owned(), time),
+            indicator_value(indicator, alert.worst),
+            severity_name(alert.severity)
+        ));
+    }
+    if slos.alerts.len() > MAX_ALERTS {
+        lines.push("Earlier alerts are left out; --json lists more.".to_owned());
     }
     lines
 }

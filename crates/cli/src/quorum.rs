@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use anyhow::{Context as _, Result, anyhow, bail};
 use clap::Args;
 use ringside_lab::format::{Reason, count, percent};
-use ringside_lab::guarantees::{QuorumFacts, p_stale_at_once};
+use ringside_lab::guarantees::{QuorumFacts, Tolerance, p_stale_at_once};
 use ringside_lab::model_checking::ModelSetup;
 use ringside_lab::pbs::Wars;
-use ringside_lab::{Lab, MAX_NODES, Scenario, Settings};
+use ringside_lab::{Lab, Level, MAX_NODES, Operation, Scenario, Settings};
 use ringside_planning::latencies::Model;
 use serde::Serialize;
 
@@ -95,7 +95,7 @@ pub(crate) fn quorum(arguments: &QuorumArguments) -> Result<()> {
     let n = arguments.n;
     let r = arguments.r;
     let w = arguments.w;
-    let facts = QuorumFacts::new(n, r, w).map_err(|error| anyhow!("--{error}"))?;
+    let mut facts = QuorumFacts::new(n, r, w).map_err(|error| anyhow!("--{error}"))?;
     arguments.cluster.check(n)?;
     if arguments.link {
         let base = facts.scenario()?;
@@ -111,6 +111,7 @@ pub(crate) fn quorum(arguments: &QuorumArguments) -> Result<()> {
         p_stale_by_model.iter().copied().reduce(f64::min).filter(|_| p_stale_by_model.len() > 1);
     let scenario = scenario_for_model_checking(&facts, arguments)?;
     // A sloppy quorum uses fallbacks only for replicas that are suspected to be down, and suspicion needs gossip.
+    let level_lines = apply_levels(&mut facts, &scenario)?;
     let is_sloppy = scenario.store.quorum.sloppy && scenario.store.gossip.on;
     // Model checking answers one question for each kind of anomaly: can the anomaly occur?
     let model_check_answers = model_check_setup(scenario, arguments)?
@@ -135,6 +136,7 @@ pub(crate) fn quorum(arguments: &QuorumArguments) -> Result<()> {
             percent(max_p_stale)
         )
     }));
+    lines.extend(level_lines);
     lines.push(String::new());
     match model_check_answers {
         Ok(model_check_answers) => {
@@ -144,6 +146,22 @@ pub(crate) fn quorum(arguments: &QuorumArguments) -> Result<()> {
         Err(reason) => lines.push(format!("Not decided. {reason}")),
     }
     print_wrapped(&lines.join("\n"))
+}
+
+/// Corrects the replicas that may fail for the scenario's consistency levels. With data centres, it returns a row for each level.
+fn apply_levels(facts: &mut QuorumFacts, scenario: &Scenario) -> Result<Vec<String>> {
+    let cluster = &scenario.cluster;
+    let Some(placement) = &cluster.placement else { return Ok(Vec::new()) };
+    let quorum = cluster.quorum_in_force()?;
+    let tolerated =
+        |operation| Tolerance::of(operation, quorum, cluster.levels(), Some(placement)).count;
+    facts.max_down_for_reads = tolerated(Operation::Get);
+    facts.max_down_for_writes = tolerated(Operation::Put);
+    let mut lines = vec![String::new(), "Replicas that may fail at each level:".to_owned()];
+    lines.extend(Level::ALL.map(|level| {
+        format!("{:<28} {}", level.name(), Tolerance::of_level(level, &placement.replicas))
+    }));
+    Ok(lines)
 }
 
 /// Returns the lines that say whether the quorums overlap, and how many replicas may be down while reads and writes

@@ -8,7 +8,7 @@ use ringside_store::{Instant, Key, RequestId, Token};
 
 use crate::observers::checklist::Task;
 use crate::observers::hazards::Hazards;
-use crate::observers::metrics::Summary;
+use crate::observers::metrics::{KEPT_SECONDS, Summary};
 use crate::observers::ring::Shares;
 use crate::observers::{Interest, Mark, Observers, RunChecker};
 use crate::run::{CommandError, LinkError};
@@ -83,9 +83,10 @@ impl Lab {
     fn with_observers(mut run: Run) -> Self {
         // Make the cluster report observations: facts that the observers need, but that are not in the journal.
         run.cluster.watch();
+        run.cluster.keep_gauges(KEPT_SECONDS);
         let cluster = &run.cluster;
         Self {
-            checker: RunChecker::begin(cluster, run.scenario.slo.clone()),
+            checker: RunChecker::begin(cluster, &run.scenario),
             observers: Observers::begin(cluster),
             hazards: Hazards::begin(cluster),
             shares: Shares::of(cluster.ring(), cluster.quorum().n()),
@@ -100,6 +101,7 @@ impl Lab {
     #[must_use]
     pub fn for_interest(mut self, interest: Interest) -> Self {
         self.interest = interest;
+        self.run.cluster.keep_gauges(if interest.has_details() { KEPT_SECONDS } else { 0 });
         if interest == Interest::Operations {
             self.run.cluster.journal_mut().store_only_operations();
         }

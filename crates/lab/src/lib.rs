@@ -58,7 +58,7 @@ pub use ringside_sorted as sorted;
 pub use ringside_staleness::{pbs, slo};
 pub use ringside_store::version::{Actor, Dot, VersionVector};
 pub use ringside_store::{
-    Detection, Duration, HeartbeatStats, Instant, Level, Levels, Names, NodeId, Operation,
+    Detection, Duration, Event, HeartbeatStats, Instant, Level, Levels, Names, NodeId, Operation,
     ParseDurationError, PayloadSize, Placement, Quorum, RequestId, Response, Settings, Status,
     Token, Value, crdt, settings,
 };

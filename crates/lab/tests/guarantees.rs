@@ -10,6 +10,7 @@ use ringside_lab::{
     RequestId, Scenario,
 };
 use ringside_sim::EntryKind;
+use ringside_store::Levels;
 
 /// A run that is followed event by event, with the guarantee at the beginning of every read.
 struct Followed {
@@ -35,7 +36,7 @@ impl Followed {
         let expected = match command {
             Command::Quorum { n, r, w } => ringside_lab::Quorum::new(n, r, w)
                 .ok()
-                .map(|quorum| guarantee_under(&self.lab, quorum)),
+                .map(|quorum| guarantee_under(&self.lab, quorum, Levels::default())),
             _ => None,
         };
         self.reads.values_mut().for_each(|guarantee| *guarantee = None);
@@ -417,7 +418,9 @@ fn a_read_of_all_replicas_misses_neither_side_of_a_partition() {
         lab.command(command).unwrap();
         lab.advance_to(lab.now() + Duration::from_secs(1));
     }
-    let strength =
-        |r, w| guarantee_under(&lab, ringside_lab::Quorum::new(3, r, w).unwrap()).strength();
+    let strength = |r, w| {
+        guarantee_under(&lab, ringside_lab::Quorum::new(3, r, w).unwrap(), Levels::default())
+            .strength()
+    };
     assert_eq!([strength(3, 1), strength(2, 2)], [Strength::Kept, Strength::Broken]);
 }

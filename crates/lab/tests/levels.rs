@@ -3,16 +3,20 @@
 use ringside_lab::frame::log;
 use ringside_lab::frame::{Frame, Vote};
 use ringside_lab::guarantees;
-use ringside_lab::guarantees::Strength;
 use ringside_lab::guarantees::centres_guarantee;
 use ringside_lab::guarantees::invariants;
+use ringside_lab::guarantees::{
+    Strength, {FailureScope, Tolerance},
+};
 use ringside_lab::scenario::{read_json, set};
 use ringside_lab::staleness::model_parameters;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{
     BuiltIn, Command, Duration, Focus, Instant, Lab, Level, Levels, NodeId, Quorum, Scenario, pbs,
 };
+use ringside_sim::EntryKind;
 use ringside_store::Placement;
+use serde_json::json;
 
 /// Reads the scenario of two data centres with three replicas each, without its commands and with some fields changed.
 fn scenario(changes: &[(&str, &str)]) -> Result<Scenario, String> {
@@ -212,4 +216,83 @@ fn twins_of_a_run_with_levels_differ_in_what_decides() {
         TwinSetting::alternatives(&lab).into_iter().flatten().collect();
     assert!(!settings.iter().any(|setting| matches!(setting, TwinSetting::N(_))));
     assert!(settings.contains(&TwinSetting::R(4)));
+}
+
+/// Whether a read and a write succeed through each data centre while the first `down` replicas in each are down. Each
+/// centre has a node more than it needs, which coordinates.
+fn survives(replicas: [u16; 2], level: Level, down: [u16; 2]) -> [bool; 2] {
+    let n = (replicas[0] + replicas[1]).to_string();
+    let mut lab = open(&[
+        ("cluster.nodes", "8"),
+        ("cluster.n", &n),
+        ("cluster.r", "1"),
+        ("cluster.w", "1"),
+        ("cluster.placement.replicas", &format!("{replicas:?}")),
+        ("load.on", "false"),
+    ]);
+    lab.command(levels(level, level)).expect("possible");
+    let holders =
+        lab.cluster().ring().preference_list(lab.key("x").position(), lab.cluster().quorum().n());
+    let nodes_of =
+        |centre: usize| (0..8).map(NodeId).filter(move |node| node.index() % 2 == centre);
+    for (centre, count) in down.into_iter().enumerate() {
+        for node in nodes_of(centre).filter(|node| holders.contains(node)).take(count.into()) {
+            lab.command(Command::Crash(node)).expect("it is up");
+        }
+    }
+    [0, 1].map(|centre| {
+        let through = nodes_of(centre).find(|node| !holders.contains(node));
+        for request in [
+            json!({ "put": { "key": "x", "value": "v", "through": through } }),
+            json!({ "get": { "key": "x", "through": through } }),
+        ] {
+            lab.command(serde_json::from_value(request).expect("a command")).expect("possible");
+        }
+        let mut successes = 0;
+        lab.advance_with(lab.now() + Duration::from_secs(5), u64::MAX, &mut |entry| {
+            successes += u32::from(
+                matches!(&entry.kind, EntryKind::Returned { outcome, .. } if outcome.is_ok()),
+            );
+        });
+        successes == 2
+    })
+}
+
+#[test]
+fn one_more_crash_than_the_tolerance_is_the_first_that_can_fail_a_request() {
+    let pairs = |least: u16, most: [u16; 2]| {
+        (least..=most[0])
+            .flat_map(move |first| (least..=most[1]).map(move |second| [first, second]))
+    };
+    for replicas in pairs(1, [3, 3]) {
+        for level in Level::ALL {
+            let Tolerance { count, scope } = Tolerance::of_level(level, &replicas);
+            let fatal = pairs(0, replicas).flat_map(|down| {
+                let works = survives(replicas, level, down);
+                (0..2).filter(move |centre| !works[*centre]).map(move |centre| match scope {
+                    FailureScope::LocalCentre => down[centre],
+                    FailureScope::EachCentre => down[0].max(down[1]),
+                    FailureScope::Cluster => down[0] + down[1],
+                })
+            });
+            assert_eq!(fatal.min(), Some(count + 1), "{level:?} with {replicas:?}");
+        }
+    }
+}
+
+#[test]
+fn the_guarantee_of_a_compared_level_is_the_one_that_applying_it_gives() {
+    let before = open(&[]);
+    for (read, write) in
+        Level::ALL.into_iter().flat_map(|read| Level::ALL.map(|write| (read, write)))
+    {
+        let mut after = before.clone();
+        after.command(levels(read, write)).expect("possible");
+        let compared = guarantees::guarantee_under(
+            &before,
+            after.cluster().quorum(),
+            after.cluster().levels(),
+        );
+        assert_eq!(compared, guarantees::read_guarantee(&after), "{read:?}, {write:?}");
+    }
 }

@@ -36,7 +36,6 @@ fn what_breaks_was_not_guaranteed_before() {
         ("own-update-unseen.json", "monotonic_writes"),
         ("own-update-unseen.json", "writes_follow_reads"),
         ("own-update-unseen.json", "siblings"),
-        ("updates-at-once.json", "monotonic_writes"),
         ("acked-gone", "overlap"),
     ] {
         let at = invariant(name, id, &[])["broken_at_ms"].as_f64();
@@ -46,6 +45,11 @@ fn what_breaks_was_not_guaranteed_before() {
     }
     let durable = invariant("register-of-one.json", "durable", &["--until", "1190ms"]);
     assert_eq!(durable["promised"], false);
+}
+
+#[test]
+fn a_busy_client_keeps_the_order_of_its_own_updates() {
+    assert_eq!(invariant("updates-at-once.json", "monotonic_writes", &[])["holds"], true);
 }
 
 #[test]
@@ -136,4 +140,22 @@ fn among_three_nodes_a_read_at_once_is_fresh_only_through_the_node_of_the_write(
         ["quorum", "--n", "3", "--r", "1", "--w", "1", "--nodes", "2", "--latency", "WAN"];
     assert!(refused(&too_few).contains("--nodes"));
     assert!(refused(&too_few[..9]).contains("--nodes"), "also without latencies");
+}
+
+#[test]
+fn a_local_quorum_tolerates_failures_by_data_centre() {
+    let settings = [
+        "cluster.placement.replicas=[3,3]",
+        r#"network.regions={"count":2,"apart":"30ms"}"#,
+        "cluster.write_level=LOCAL_QUORUM",
+    ];
+    let settings = settings.map(|setting| ["--set", setting]);
+    let text = printed(&[&["quorum", "-n", "6"], settings.as_flattened()].concat());
+    for (start, end) in [
+        ("writes tolerate", "1 replica down"),
+        ("LOCAL_QUORUM", "1 in the local centre"),
+        ("EACH_QUORUM", "1 in each centre"),
+    ] {
+        assert!(text.lines().any(|line| line.starts_with(start) && line.ends_with(end)), "{text}");
+    }
 }

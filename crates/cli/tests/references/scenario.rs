@@ -69,7 +69,8 @@ impl Field {
     /// Returns the default, or `None` if the field has none.
     pub(super) fn default(&self) -> Option<Value> {
         let scenario = with("seed", "0").expect("the defaults are valid");
-        let file = serde_json::to_value(&scenario).expect("JSON");
+        let mut file = serde_json::to_value(&scenario).expect("JSON");
+        file["request_slo"] = json!(scenario.request_slo);
         let written = file.pointer(&format!("/{}", self.path.replace('.', "/"))).cloned();
         // Some defaults are left out of files.
         written.or_else(|| {

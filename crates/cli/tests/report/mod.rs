@@ -46,7 +46,7 @@ fn a_report_has_the_numbers_of_the_other_commands() {
     for (name, pointer) in [
         ("staleness age, p95", "/staleness/age_ms/p95"),
         ("staleness age, max", "/staleness/age_ms/max"),
-        ("convergence, p99.9", "/convergence_ms/p99.9"),
+        ("converged writes took, p99.9", "/convergence_ms/p99.9"),
     ] {
         assert_eq!(row(&report, name), [ms(&run, pointer)], "{name}");
     }
@@ -147,4 +147,34 @@ fn there_are_completions_and_a_manual() {
     assert!(refused(&["completions", "tcsh"]).contains("bash"));
     let page = text(&["man"]);
     assert!(page.contains(".TH ringside 1") && page.contains("ringside\\-predict(1)"), "{page}");
+}
+
+#[test]
+fn an_outage_is_told_with_its_alerts_and_its_lagging_replica() {
+    let events =
+        r#"events=[{"at": "5s", "do": {"crash": "C"}}, {"at": "25s", "do": {"restart": "C"}}]"#;
+    let output = |command, duration| {
+        text(&[
+            command,
+            "healthy",
+            "--set",
+            events,
+            "--set",
+            "load.rate=20",
+            "--set",
+            "store.anti_entropy.on=true",
+            "--set",
+            duration,
+        ])
+    };
+    let names_c = |text: &str| {
+        text.lines()
+            .any(|line| line.contains("C: ") && line.contains("stale copies, no hints waiting"))
+    };
+    for command in ["run", "report"] {
+        let during = output(command, "duration=20s");
+        assert!(names_c(&during), "{during}");
+        let long_after = output(command, "duration=150s");
+        assert!(long_after.contains("page") && !names_c(&long_after), "{long_after}");
+    }
 }

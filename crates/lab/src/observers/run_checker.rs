@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use ringside_sim::{Cluster, Entry, Journal, Observation};
-use ringside_staleness::slo::Slo;
 use ringside_store::Instant;
 
 use super::marks::MarkLog;
 use super::metrics::{MetricsObserver, OracleRules, Replicas, Summary};
 use super::{Anomalies, Mark};
+use crate::scenario::Scenario;
 
 /// The measurements of a run, with the anomalies and the marks that follow from them.
 #[derive(Clone, Debug)]
@@ -21,8 +21,8 @@ pub(crate) struct RunChecker {
 }
 
 impl RunChecker {
-    /// Creates the checker for a run at time zero, which is measured against `slo`.
-    pub(crate) fn begin(cluster: &Cluster, slo: Slo) -> Self {
+    /// Creates the checker for a run at time zero, which is measured against the SLOs of `scenario`.
+    pub(crate) fn begin(cluster: &Cluster, scenario: &Scenario) -> Self {
         let ring = Arc::clone(cluster.ring());
         let quorum = cluster.quorum();
         let replicas = Replicas { ring, n: quorum.n() };
@@ -30,7 +30,7 @@ impl RunChecker {
         let rules = OracleRules::new(cluster.settings(), cluster.time_of_day());
         Self {
             summary: Summary::default(),
-            metrics: Box::new(MetricsObserver::new(slo, replicas, quorum, workload, rules)),
+            metrics: Box::new(MetricsObserver::new(scenario, replicas, quorum, workload, rules)),
             anomalies: Anomalies::default(),
             marks: MarkLog::default(),
         }

@@ -69,6 +69,7 @@ impl Scenario {
         let regions = legs::effective_regions(self.network.legs.as_ref(), self.network.regions);
         self.cluster.check_placement(regions).map_err(|error| error.within("cluster"))?;
         self.workload.check().map_err(|error| error.within("load"))?;
+        self.request_slo.check().map_err(|error| error.within("request_slo"))?;
         let slo_check = self.slo.check();
         slo_check
             .map_err(|error| ScenarioError::new(error.path, error.reason.reason()).within("slo"))?;

@@ -5,7 +5,9 @@ use ringside_staleness::slo::Slo;
 use ringside_store::{Duration, Names, Settings};
 use serde_json::{Map, Value};
 
-use super::{Cluster, FORMAT, LatencyModel, Network, Scenario, Service, Tokens, Workload};
+use super::{
+    Cluster, FORMAT, LatencyModel, Network, RequestSlo, Scenario, Service, Tokens, Workload,
+};
 
 /// The number of nodes, and of replicas.
 const NODES: u16 = 3;
@@ -30,6 +32,7 @@ impl Default for Scenario {
             network: Network::default(),
             workload: Workload::default(),
             slo: Slo::default(),
+            request_slo: RequestSlo::default(),
             events: Vec::new(),
             example: None,
             story: None,

@@ -23,6 +23,7 @@ mod plain_error;
 mod planned;
 mod read;
 mod request;
+mod request_slo;
 mod same_run;
 mod tokens;
 mod workload;
@@ -44,6 +45,7 @@ pub use names::{LONGEST_NODE_NAME, LONGEST_PERSON_NAME, check_name};
 pub use planned::Planned;
 pub use read::{deserialize, set};
 pub use request::{DetailedRequest, UserRequest};
+pub use request_slo::RequestSlo;
 pub use tokens::{MAX_TOKENS, PlacedTokens, Tokens};
 pub use workload::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
 
@@ -93,6 +95,9 @@ pub struct Scenario {
     pub workload: Workload,
     /// The staleness SLOs, and the rules for their alerts.
     pub slo: Slo,
+    /// The SLOs for failures and latency, over the window of `slo`.
+    #[serde(skip_serializing_if = "RequestSlo::is_default")]
+    pub request_slo: RequestSlo,
     /// The schedule: commands, each with its time.
     pub events: Vec<Event>,
     /// The typed example that the scenario was made from, if any. It does not affect the run.

@@ -14,7 +14,7 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde::{Serialize, Serializer, de};
 
-use super::{Cluster, Scenario};
+use super::{Cluster, RequestSlo, Scenario};
 
 fn next_field<'de, T: Deserialize<'de>, A: SeqAccess<'de>>(
     sequence: &mut A,
@@ -25,12 +25,18 @@ fn next_field<'de, T: Deserialize<'de>, A: SeqAccess<'de>>(
 /// Announces a scenario's newer fields. The layout is then: marker, `names`, `keys`, `example`, original fields. The
 /// original fields begin with the format number, which is never zero, so the two layouts cannot be confused.
 const NEWER_SCENARIO_FIELDS_MARKER: u32 = 0;
+/// Announces `request_slo`, which the rest of the scenario follows. No format has this number.
+const REQUEST_SLO_MARKER: u32 = u32::MAX;
 
 impl Serialize for Scenario {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if serializer.is_human_readable() {
             // Calls the derived inherent function, not this trait method.
             return Self::serialize(self, serializer);
+        }
+        if !self.request_slo.is_default() {
+            let rest = Self { request_slo: RequestSlo::default(), ..self.clone() };
+            return (REQUEST_SLO_MARKER, self.request_slo, rest).serialize(serializer);
         }
         let Self { format, title, description, seed, duration, cluster, .. } = self;
         let Self { store, network, workload, slo, events, names, keys, example, .. } = self;
@@ -59,8 +65,8 @@ impl<'de> Deserialize<'de> for Scenario {
         if deserializer.is_human_readable() {
             deserializer.deserialize_map(ScenarioVisitor)
         } else {
-            // 15 is the length of the longer layout: the marker, 3 newer fields and 11 original fields.
-            deserializer.deserialize_tuple(15, ScenarioVisitor)
+            // 17 is the length of the longest layout: 2 markers, 4 newer fields and 11 original fields.
+            deserializer.deserialize_tuple(17, ScenarioVisitor)
         }
     }
 }
@@ -82,6 +88,11 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
     fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<Scenario, A::Error> {
         let sequence = &mut sequence;
         let mut format = next_field(sequence)?;
+        let mut request_slo = RequestSlo::default();
+        if format == REQUEST_SLO_MARKER {
+            request_slo = next_field(sequence)?;
+            format = next_field(sequence)?;
+        }
         let mut names = Names::default();
         let mut keys = Vec::new();
         let mut example = None;
@@ -104,6 +115,7 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
             workload: next_field(sequence)?,
             slo: next_field(sequence)?,
             events: next_field(sequence)?,
+            request_slo,
             names,
             keys,
             example,

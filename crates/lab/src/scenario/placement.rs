@@ -12,7 +12,7 @@ use crate::scenario::ScenarioError;
 
 impl Cluster {
     /// Returns the consistency levels.
-    pub(super) const fn levels(&self) -> Levels {
+    pub const fn levels(&self) -> Levels {
         Levels { read: self.read_level, write: self.write_level }
     }
 

@@ -17,6 +17,7 @@ impl Scenario {
             example: _,
             duration: _,
             slo: _,
+            request_slo: _,
             seed,
             names,
             keys,

@@ -24,9 +24,9 @@ const ROWS: [MeasurementRow; 23] = [
     ("version lag, max", |run| {
         run.measured.staleness.version_lag.max.map_or(EMPTY_CELL.to_owned(), thousands)
     }),
-    ("convergence, p50", |run| format_time(run.measured.convergence_ms.p50)),
-    ("convergence, p99", |run| format_time(run.measured.convergence_ms.p99)),
-    ("convergence, p99.9", |run| format_time(run.measured.convergence_ms.p99_9)),
+    ("converged writes took, p50", |run| format_time(run.measured.convergence_ms.p50)),
+    ("converged writes took, p99", |run| format_time(run.measured.convergence_ms.p99)),
+    ("converged writes took, p99.9", |run| format_time(run.measured.convergence_ms.p99_9)),
     ("writes that some replica lacks", |run| thousands(run.measured.convergence_ms.pending)),
     ("acknowledged writes that were lost", |run| thousands(run.measured.convergence_ms.lost)),
     ("reads that returned siblings", |run| thousands(run.measured.conflicts.reads)),

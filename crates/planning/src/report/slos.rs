@@ -1,14 +1,16 @@
 //! The section about the SLOs: their status and their alerts.
 
-use ringside_staleness::slo::{Alert, SloStatus, Timescale};
+use std::collections::BTreeSet;
+
+use ringside_lab::staleness::runbook::Runbook;
+use ringside_staleness::slo::{AlertOf, Sli, TargetStatusOf};
 use ringside_store::Instant;
 
 use super::document::Block;
 use super::run::{EMPTY_CELL, ReportedRun, table_of_items};
-use ringside_lab::Lab;
 use ringside_lab::format::{
-    configured_duration, duration, indicator_name, indicator_value, moment, percent, rounded,
-    severity_name, standing_name,
+    configured_duration, describe_runbook_entry, duration, indicator_name, indicator_value, moment,
+    percent, rounded, severity_name, standing_name,
 };
 
 /// The maximum number of alerts that are listed for a run.
@@ -18,34 +20,42 @@ const MAX_ALERTS: usize = 20;
 pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
     let mut blocks = vec![Block::Heading("Service level objectives")];
     let headers = ["objective", "target", "value", "error budget left", "standing"];
-    match table_of_items(runs, &headers, usize::MAX, target_rows) {
-        None => blocks.push(Block::Text("This scenario has no SLOs.".to_owned())),
-        Some((table, _)) => {
-            blocks.extend([
-                Block::Table(table),
-                Block::List(runs.iter().map(describe_window).collect()),
-            ]);
-            let headers = ["alert", "objective", "from", "to", "limit", "worst value"];
-            match table_of_items(runs, &headers, MAX_ALERTS, alert_rows) {
-                None => blocks.push(Block::Text("There was no alert.".to_owned())),
-                Some((table, note)) => {
-                    blocks.push(Block::Table(table));
-                    blocks.extend(note.map(Block::Text));
-                }
-            }
+    let targets = table_of_items(runs, &headers, usize::MAX, target_rows);
+    blocks.extend(targets.map(|(table, _)| Block::Table(table)));
+    blocks.push(Block::List(runs.iter().map(describe_window).collect()));
+    let headers = ["alert", "objective", "from", "to", "limit", "worst value"];
+    match table_of_items(runs, &headers, MAX_ALERTS, alert_rows) {
+        None => blocks.push(Block::Text("There was no alert.".to_owned())),
+        Some((table, note)) => {
+            blocks.push(Block::Table(table));
+            blocks.extend(note.map(Block::Text));
         }
+    }
+    if let Some((table, _)) =
+        table_of_items(runs, &["look at", "at the end of the run"], usize::MAX, runbook_rows)
+    {
+        blocks
+            .extend([Block::Text("The runbook for these alerts:".to_owned()), Block::Table(table)]);
     }
     blocks
 }
 
-/// Returns a run's SLO status. A run that is shorter than the full SLO window is evaluated over the compressed window.
-fn slo_status(lab: &Lab) -> SloStatus {
-    let full = lab.slo_status(Timescale::Full);
-    if lab.now().as_ms() < full.window_ms { lab.slo_status(Timescale::Compressed) } else { full }
+fn runbook_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
+    let slos = run.lab.slos_for_run();
+    let entries: BTreeSet<_> = slos
+        .alerts
+        .iter()
+        .flat_map(|alert| &slos.objectives[alert.objective].objective.look_at)
+        .collect();
+    let runbook = Runbook::of(run.lab);
+    entries
+        .into_iter()
+        .map(|entry| vec![describe_runbook_entry(*entry).to_owned(), runbook.figures(*entry)])
+        .collect()
 }
 
 fn describe_window(run: &ReportedRun<'_>) -> String {
-    let slo_status = slo_status(run.lab);
+    let slo_status = run.lab.slos_for_run();
     let window = format!(
         "{}: evaluated over the last {}.",
         run.name,
@@ -62,7 +72,7 @@ fn describe_window(run: &ReportedRun<'_>) -> String {
 
 fn target_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
     let nothing = || EMPTY_CELL.to_owned();
-    let row = |status: &ringside_staleness::slo::TargetStatus| {
+    let row = |status: &TargetStatusOf<Sli>| {
         let indicator = status.objective.indicator;
         vec![
             indicator_name(indicator),
@@ -72,13 +82,13 @@ fn target_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
             standing_name(status.standing()).to_owned(),
         ]
     };
-    slo_status(run.lab).objectives.iter().map(row).collect()
+    run.lab.slos_for_run().objectives.iter().map(row).collect()
 }
 
 fn alert_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
-    let slo_status = slo_status(run.lab);
+    let slo_status = run.lab.slos_for_run();
     let at = |ms: f64| moment(Instant::ZERO + duration(ms));
-    let row = |alert: &Alert| {
+    let row = |alert: &AlertOf<Sli>| {
         let indicator = slo_status.objectives.get(alert.objective)?.objective.indicator;
         Some(vec![
             severity_name(alert.severity).to_owned(),

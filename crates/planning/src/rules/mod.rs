@@ -1,6 +1,6 @@
 //! Exports SLOs for monitoring a production store: rules, definitions and dashboards.
 //!
-//! Each format has every SLO of a scenario in two forms. The first uses `ringside_*` metrics, as a template for
+//! Each format has every staleness SLO of a scenario in two forms. The first uses `ringside_*` metrics, as a template for
 //! instrumenting a store, because no store measures staleness today. The second uses the closest metrics that a
 //! [`Store`] has, if any, with a comment on what they miss. The texts are always in English.
 
@@ -23,6 +23,9 @@ use ringside_language::{in_english, text};
 use plan::RulesPlan;
 use ringside_lab::Scenario;
 use ringside_staleness::slo::Timescale;
+
+/// Every format says this.
+const LEFT_OUT: &str = "The SLOs for failed requests and read latency are left out.";
 
 /// A format in which SLOs can be exported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

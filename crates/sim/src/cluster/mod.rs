@@ -7,6 +7,7 @@ mod chaos;
 mod clients;
 mod exchange_observations;
 mod faults;
+mod gauges;
 mod handling;
 mod host;
 mod links;
@@ -45,6 +46,7 @@ use swizzle::Swizzles;
 use transmit::Packet;
 
 pub use exchange_observations::{DifferingKey, ExchangeBegun, ExchangeSent};
+pub use gauges::NodeGauges;
 pub use handling::Handling;
 pub use host::NodeView;
 pub use observations::{Observation, ObservationKind};
@@ -123,6 +125,7 @@ pub struct Cluster {
     request_handlings: SortedMap<RequestId, Handling>,
     /// The number of messages sent so far, which is also the id of the next message.
     messages_sent: u64,
+    gauge_history: gauges::GaugeHistory,
     /// The time that a correct wall clock shows at the start of the run.
     time_of_day: Duration,
     swizzles: Swizzles,
@@ -190,6 +193,7 @@ impl Cluster {
         let mut cluster = Self {
             now: Instant::ZERO,
             time_of_day: Duration::ZERO,
+            gauge_history: gauges::GaugeHistory::default(),
             queue: Queue::default(),
             hosts: Hosts { members, people },
             declared_keys: config.declared_keys.into(),
@@ -237,6 +241,7 @@ impl Cluster {
         let entry_limit = self.journal.written().saturating_add(max_entries);
         while self.journal.written() < entry_limit {
             let Some((at, event)) = self.queue.pop_until(until) else {
+                self.sample_gauges(until);
                 self.now = self.now.max(until);
                 return true;
             };
@@ -368,6 +373,7 @@ impl Cluster {
 
     /// Moves the virtual time to an event, and handles the event.
     fn handle(&mut self, at: Instant, event: QueuedEvent) {
+        self.sample_gauges(at);
         debug_assert!(
             at >= self.now,
             "time must never go back, but at {} an event is due at {at}: {event:?}",

@@ -21,7 +21,7 @@ use super::frontier::Frontier;
 use super::ledger::Ledger;
 use super::overwrites::{GuardedWrite, Overwrites};
 use super::pending_list::PendingEntry;
-use super::store_model::{contains, is_empty};
+use super::store_model::{contains, is_empty, is_hinted};
 use super::updates::Updates;
 use super::write_chain::{PendingWrite, WriteChain};
 use super::write_history::{AcknowledgedWrite, NEVER, WriteHistory};
@@ -133,7 +133,7 @@ impl<S: StoreModel> KeyState<S> {
         at: u64,
         node: S::Node,
         versions: &S::Copy,
-        ledger: &mut Ledger,
+        ledger: &mut Ledger<S::Node>,
     ) {
         let sibling_count = S::branches(versions);
         let slot = match self.holders.iter().position(|holder| holder.node == node) {
@@ -200,7 +200,7 @@ impl<S: StoreModel> KeyState<S> {
         at: u64,
         node: S::Node,
         versions: &S::Copy,
-        ledger: &mut Ledger,
+        ledger: &mut Ledger<S::Node>,
     ) {
         self.hints.retain(|(hint_holder, _)| *hint_holder != node);
         if !is_empty::<S>(versions) {
@@ -215,7 +215,7 @@ impl<S: StoreModel> KeyState<S> {
     }
 
     /// Records that a node has lost its versions and its hints, and returns whether it had any.
-    pub(super) fn wipe(&mut self, at: u64, node: S::Node, ledger: &mut Ledger) -> bool {
+    pub(super) fn wipe(&mut self, at: u64, node: S::Node, ledger: &mut Ledger<S::Node>) -> bool {
         let no_versions = S::Copy::default();
         let had_hints = self.hints.iter().any(|(hint_holder, _)| *hint_holder == node);
         let holder = self.holders.iter_mut().find(|holder| holder.node == node);
@@ -248,7 +248,7 @@ impl<S: StoreModel> KeyState<S> {
         write: AcknowledgedWrite<S::Write>,
         committed_at: u64,
         versions: &S::Copy,
-        ledger: &mut Ledger,
+        ledger: &mut Ledger<S::Node>,
     ) {
         let write_number = self.history.append(write, committed_at);
         // This is the earliest time at which the write, or a write that replaces it, vanishes.
@@ -324,7 +324,7 @@ impl<S: StoreModel> KeyState<S> {
     ///
     /// If no chain qualifies, a new chain is started. If there are already `CHAINS_MAX` chains, the oracle first stops
     /// tracking the oldest chain.
-    fn find_or_start_chain(&mut self, versions: &S::Copy, ledger: &mut Ledger) -> usize {
+    fn find_or_start_chain(&mut self, versions: &S::Copy, ledger: &mut Ledger<S::Node>) -> usize {
         let chains = self.chains.iter().enumerate();
         let candidates = chains.filter(|(_, chain)| chain.can_append(versions));
         if let Some((index, _)) = candidates.max_by_key(|(_, chain)| chain.newest_number()) {
@@ -346,7 +346,12 @@ impl<S: StoreModel> KeyState<S> {
     }
 
     /// Records the new intended replicas.
-    pub(super) fn set_replicas(&mut self, at: u64, replicas: &[S::Node], ledger: &mut Ledger) {
+    pub(super) fn set_replicas(
+        &mut self,
+        at: u64,
+        replicas: &[S::Node],
+        ledger: &mut Ledger<S::Node>,
+    ) {
         if self.holders[..self.n].iter().map(|holder| holder.node).eq(replicas.iter().copied()) {
             self.reexamine_changed(at, None, ledger);
             return;
@@ -360,7 +365,7 @@ impl<S: StoreModel> KeyState<S> {
         for mut holder in old_holders {
             // A node that is no longer an intended replica leaves the backlog without a repair.
             if holder.diverged_since.take().is_some() {
-                ledger.leave_backlog_unrepaired();
+                ledger.leave_backlog_unrepaired(holder.node);
             }
             if !is_empty::<S>(&holder.versions) {
                 self.holders.push(holder);
@@ -373,7 +378,7 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Re-examines the empty replicas at a time that `next_wake` returned. A value vanishes at that time, so an empty
     /// replica may now count as having the write of that value.
-    pub(super) fn advance_to(&mut self, at: u64, ledger: &mut Ledger) {
+    pub(super) fn advance_to(&mut self, at: u64, ledger: &mut Ledger<S::Node>) {
         for slot in 0..self.n {
             if is_empty::<S>(&self.holders[slot].versions) {
                 self.compare_with_chains(slot, at, false);
@@ -393,7 +398,7 @@ impl<S: StoreModel> KeyState<S> {
     }
 
     /// Stops tracking the pending write with this number, because the oracle has too many pending writes.
-    pub(super) fn give_up(&mut self, write_number: u64, ledger: &mut Ledger) {
+    pub(super) fn give_up(&mut self, write_number: u64, ledger: &mut Ledger<S::Node>) {
         if let Some(pending) = self.chains.iter_mut().find_map(|chain| chain.remove(write_number)) {
             self.overwrites.end_pending(pending.write);
             ledger.give_up(&pending);
@@ -414,7 +419,7 @@ impl<S: StoreModel> KeyState<S> {
         &mut self,
         slot: usize,
         at: u64,
-        ledger: &mut Ledger,
+        ledger: &mut Ledger<S::Node>,
         has_new_versions: bool,
     ) {
         let holder = &mut self.holders[slot];
@@ -425,14 +430,14 @@ impl<S: StoreModel> KeyState<S> {
         holder.diverged_since = diverges.then_some(at);
         // A replica that stops diverging counts as repaired only if it has just received a nonempty set of versions.
         match (diverges, has_new_versions && !is_empty::<S>(&holder.versions)) {
-            (true, _) => ledger.enter_backlog(),
-            (false, true) => ledger.leave_backlog_repaired(),
-            (false, false) => ledger.leave_backlog_unrepaired(),
+            (true, _) => ledger.enter_backlog(holder.node),
+            (false, true) => ledger.leave_backlog_repaired(holder.node),
+            (false, false) => ledger.leave_backlog_unrepaired(holder.node),
         }
     }
 
     /// Compares all intended replicas with the pending writes and the frontier, and removes converged and lost writes.
-    fn reexamine_all(&mut self, at: u64, ledger: &mut Ledger) {
+    fn reexamine_all(&mut self, at: u64, ledger: &mut Ledger<S::Node>) {
         (0..self.n).for_each(|slot| self.compare_with_chains(slot, at, false));
         self.remove_converged_and_lost(at, ledger);
         if self.holders[..self.n]
@@ -447,7 +452,12 @@ impl<S: StoreModel> KeyState<S> {
     /// A cheaper form of `reexamine_all` for a change at one node. Removes converged and lost writes, and updates the
     /// backlog. `changed_slot` is the slot of the intended replica whose versions have changed, or `None` if the change
     /// was elsewhere. The other replicas are compared with the frontier only if the frontier has shrunk.
-    fn reexamine_changed(&mut self, at: u64, changed_slot: Option<usize>, ledger: &mut Ledger) {
+    fn reexamine_changed(
+        &mut self,
+        at: u64,
+        changed_slot: Option<usize>,
+        ledger: &mut Ledger<S::Node>,
+    ) {
         let has_lost_writes = self.remove_converged_and_lost(at, ledger);
         let mut replicas = self.holders[..self.n].iter().enumerate();
         let diverges = replicas.any(|(slot, holder)| {
@@ -468,7 +478,7 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Removes the pending writes that have converged or are lost. Returns whether `remove_lost` found a lost write,
     /// in which case the frontier has changed.
-    fn remove_converged_and_lost(&mut self, at: u64, ledger: &mut Ledger) -> bool {
+    fn remove_converged_and_lost(&mut self, at: u64, ledger: &mut Ledger<S::Node>) -> bool {
         if self.chains.iter().any(WriteChain::replicas_differ) && self.replicas_agree() {
             // Replicas with equal versions have the same writes, even if a truncated clock hides some of them. So
             // credit every replica with the writes that any of them is known to have.
@@ -490,7 +500,7 @@ impl<S: StoreModel> KeyState<S> {
     /// Removes the pending writes that all intended replicas have. Such a write has converged, unless the replicas
     /// hold only a version that was not allowed to replace it. In that case, the write is lost.
     /// [`WriteOrder`](super::WriteOrder) defines which versions may replace a write.
-    fn remove_converged(&mut self, at: u64, ledger: &mut Ledger) {
+    fn remove_converged(&mut self, at: u64, ledger: &mut Ledger<S::Node>) {
         let Self { holders, n, chains, overwrites, history, .. } = self;
         let version_sets = holders[..*n]
             .iter()
@@ -520,7 +530,7 @@ impl<S: StoreModel> KeyState<S> {
     /// Removes the overwritten writes, reports them as lost, and returns whether there were any. A write X is
     /// overwritten if the store replaced X with a write whose writer had not seen X, instead of keeping both as
     /// siblings.
-    fn remove_overwritten(&mut self, at: u64, ledger: &mut Ledger) -> bool {
+    fn remove_overwritten(&mut self, at: u64, ledger: &mut Ledger<S::Node>) -> bool {
         let hints = self.hints.iter().map(|(_, versions)| versions);
         let version_sets = self.holders.iter().map(|holder| &holder.versions).chain(hints);
         let mut found_any = false;
@@ -538,7 +548,7 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Removes the pending writes that are lost, and returns whether there were any. A write is lost if no node has it
     /// and no hint can restore it. Hints are ignored for a write that an intended replica dropped in a merge.
-    fn remove_lost(&mut self, ledger: &mut Ledger) -> bool {
+    fn remove_lost(&mut self, ledger: &mut Ledger<S::Node>) -> bool {
         let non_replicas = &self.holders[self.n..];
         let is_lost = |pending: &PendingWrite<S::Write>| {
             let no_other_node_has_it =
@@ -563,7 +573,7 @@ impl<S: StoreModel> KeyState<S> {
     /// Removes a write from the frontier if no node has it and no hint can restore it, because no repair can ever bring
     /// that write back. The write is reported as lost, unless its value has vanished anyway. Returns whether any write
     /// was removed.
-    fn forget_unrecoverable(&mut self, at: u64, ledger: &mut Ledger) -> bool {
+    fn forget_unrecoverable(&mut self, at: u64, ledger: &mut Ledger<S::Node>) -> bool {
         let Self { holders, hints, frontier, has_unrecovered_loss, .. } = self;
         let is_gone = |write, has_vanished| {
             (has_vanished || !is_hinted::<S>(hints, write))
@@ -585,9 +595,4 @@ impl<S: StoreModel> KeyState<S> {
             });
         }
     }
-}
-
-/// Whether a hint can restore a write.
-fn is_hinted<S: StoreModel>(hints: &[(S::Node, S::Copy)], write: S::Write) -> bool {
-    hints.iter().any(|(_, versions)| S::has(versions, write))
 }

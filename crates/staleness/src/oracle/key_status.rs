@@ -1,8 +1,8 @@
 //! The status of a key at its intended replicas, as a picture of the ring shows it.
 
-use super::StoreModel;
 use super::key_state::KeyState;
 use super::store_model::is_empty;
+use super::{Oracle, StoreModel};
 
 /// The agreement of the intended replicas of a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,6 +20,19 @@ pub enum Agreement {
 pub struct KeyStatus<'a, S: StoreModel> {
     pub(super) key: &'a S::Key,
     pub(super) state: &'a KeyState<S>,
+}
+
+impl<S: StoreModel> Oracle<S> {
+    /// Lists the status of every key ever used, in the order of first use. Visiting all of them takes linear time.
+    pub fn key_statuses(&self) -> impl Iterator<Item = KeyStatus<'_, S>> {
+        self.key_indices.keys().zip(&self.keys).map(|(key, state)| KeyStatus { key, state })
+    }
+
+    /// Returns the status of a key, or `None` if it has never been used.
+    pub fn key_status(&self, key: &S::Key) -> Option<KeyStatus<'_, S>> {
+        let (index, key) = self.key_indices.get(key)?;
+        Some(KeyStatus { key, state: &self.keys[index as usize] })
+    }
 }
 
 impl<'a, S: StoreModel> KeyStatus<'a, S> {

@@ -9,10 +9,12 @@ use crate::units::SECOND_US;
 
 /// The pending writes and divergent pairs of all keys, and the findings of the current call.
 #[derive(Clone, Debug)]
-pub(super) struct Ledger {
+pub(super) struct Ledger<Node> {
     pub(super) findings: Vec<Finding>,
     /// The repair backlog: the number of divergent pairs of key and intended replica.
     pub(super) backlog: u64,
+    /// The share of each replica in the backlog.
+    pub(super) backlog_by_node: Vec<(Node, u64)>,
     /// Pairs that began to diverge in this call.
     accrued: u32,
     /// Pairs that stopped diverging in this call because the replica received new versions.
@@ -25,11 +27,12 @@ pub(super) struct Ledger {
     pub(super) given_up: u64,
 }
 
-impl Ledger {
+impl<Node: Copy + Eq> Ledger<Node> {
     pub(super) const fn new() -> Self {
         Self {
             findings: Vec::new(),
             backlog: 0,
+            backlog_by_node: Vec::new(),
             accrued: 0,
             paid: 0,
             written_off: 0,
@@ -37,6 +40,15 @@ impl Ledger {
             by_second: BTreeMap::new(),
             given_up: 0,
         }
+    }
+
+    fn backlog_of(&mut self, node: Node) -> &mut u64 {
+        let nodes = &mut self.backlog_by_node;
+        let index = nodes.iter().position(|(other, _)| *other == node).unwrap_or_else(|| {
+            nodes.push((node, 0));
+            nodes.len() - 1
+        });
+        &mut nodes[index].1
     }
 
     /// Starts to follow a pending write and returns its slot in the list.
@@ -84,19 +96,22 @@ impl Ledger {
     }
 
     /// Records that a pair of key and intended replica began to diverge.
-    pub(super) const fn enter_backlog(&mut self) {
+    pub(super) fn enter_backlog(&mut self, node: Node) {
+        *self.backlog_of(node) += 1;
         self.backlog += 1;
         self.accrued += 1;
     }
 
     /// Records that a pair stopped diverging because the replica received new versions.
-    pub(super) const fn leave_backlog_repaired(&mut self) {
+    pub(super) fn leave_backlog_repaired(&mut self, node: Node) {
+        *self.backlog_of(node) -= 1;
         self.backlog -= 1;
         self.paid += 1;
     }
 
     /// Records that a pair stopped diverging, although the replica's versions have not changed.
-    pub(super) const fn leave_backlog_unrepaired(&mut self) {
+    pub(super) fn leave_backlog_unrepaired(&mut self, node: Node) {
+        *self.backlog_of(node) -= 1;
         self.backlog -= 1;
         self.written_off += 1;
     }

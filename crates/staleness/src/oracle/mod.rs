@@ -121,7 +121,7 @@ pub struct Oracle<S: StoreModel> {
     /// The scheduled wake-ups, as pairs of time and key index. A key wakes when one of its values vanishes.
     wake_ups: BTreeSet<(u64, u32)>,
     /// The totals over all keys, and the findings that have not been drained yet.
-    ledger: Ledger,
+    ledger: Ledger<S::Node>,
 }
 
 impl<S: StoreModel> Oracle<S> {
@@ -443,15 +443,9 @@ impl<S: StoreModel> Oracle<S> {
         (self.ledger.backlog, self.hint_totals.held)
     }
 
-    /// Lists the status of every key ever used, in the order of first use. Visiting all of them takes linear time.
-    pub fn key_statuses(&self) -> impl Iterator<Item = KeyStatus<'_, S>> {
-        self.key_indices.keys().zip(&self.keys).map(|(key, state)| KeyStatus { key, state })
-    }
-
-    /// Returns the status of a key, or `None` if it has never been used.
-    pub fn key_status(&self, key: &S::Key) -> Option<KeyStatus<'_, S>> {
-        let (index, key) = self.key_indices.get(key)?;
-        Some(KeyStatus { key, state: &self.keys[index as usize] })
+    /// Lists the nodes that have ever diverged, each with its present share of the repair backlog.
+    pub fn backlog_by_node(&self) -> &[(S::Node, u64)] {
+        &self.ledger.backlog_by_node
     }
 
     /// Maps each second of the run to the count of pending writes that were acknowledged in that second.

@@ -35,7 +35,9 @@ pub(crate) use bins::{Bins, rank};
 
 use crate::finding::{Finding, Gauges};
 use crate::report::{CurvePoint, Measured, Sessions, Window};
-use crate::slo::{PendingWrites, Slo, SloStatus, SloWatch, TargetCounts, Timescale};
+use crate::slo::{
+    PendingWrites, Sli, Slo, SloStatus, SloStatusOf, SloWatch, TargetCounts, Timescale,
+};
 use crate::tallies::Tallies;
 use crate::units::SECOND_US;
 use curve::Curve;
@@ -202,6 +204,10 @@ impl Meters {
     /// Returns the status of the run against its SLO. The SLO is evaluated over a sliding period, and the status is
     /// updated each time that period has moved on by about a sixtieth of its length.
     pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
+        self.sli_status(timescale).into_staleness()
+    }
+
+    pub(crate) fn sli_status(&self, timescale: Timescale) -> SloStatusOf<Sli> {
         match timescale {
             Timescale::Full => self.full_watch.slo_status(&self.target_counts),
             Timescale::Compressed => self.compressed_watch.slo_status(&self.target_counts),

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Indicator, SloTarget};
+use super::{Indicator, RequestEnd, Sli, SloTargetOf};
 use crate::finding::Finding;
 use crate::sli::{Bins, rank};
 use crate::units::{SECOND_US, ms};
@@ -27,6 +27,10 @@ pub(crate) struct TargetCounts {
 }
 
 impl TargetCounts {
+    fn count_event(&mut self, is_bad: bool) {
+        self.add(&Self { events: 1, over_limit: [is_bad.into(); 1 + RULE_COUNT] });
+    }
+
     pub(super) fn add(&mut self, other: &Self) {
         self.events += other.events;
         self.over_limit
@@ -94,7 +98,7 @@ impl<'a> PendingWrites<'a> {
 /// The indicator and the limits of one SLO target.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TargetMeter {
-    pub(super) indicator: Indicator,
+    pub(super) indicator: Sli,
     /// The target value, the warning limit and the paging limit, in the indicator's unit.
     limits: [f64; 1 + RULE_COUNT],
     /// The limits in whole microseconds, for indicators that measure time.
@@ -102,20 +106,19 @@ pub(super) struct TargetMeter {
 }
 
 impl TargetMeter {
-    pub(super) fn new(slo_target: &SloTarget) -> Self {
+    pub(super) fn new(slo_target: &SloTargetOf<Sli>) -> Self {
         let limits = [slo_target.target, slo_target.warning.above, slo_target.page.above];
         Self { indicator: slo_target.indicator, limits, limits_us: limits.map(ms_to_whole_us) }
     }
 
     /// Adds a finding to `counts`, if the finding is relevant to this target's indicator.
     pub(super) fn count_finding(&self, finding: &Finding, counts: &mut TargetCounts) {
-        let duration_us = match (self.indicator, finding) {
+        let Sli::Staleness(indicator) = self.indicator else { return };
+        let duration_us = match (indicator, finding) {
             (Indicator::StalenessAge { .. }, Finding::Read(read)) => read.age_us,
             (Indicator::Convergence { .. }, Finding::Converged { took_us }) => *took_us,
             (Indicator::StaleReadRate, Finding::Read(read)) => {
-                counts.events += 1;
-                counts.over_limit.iter_mut().for_each(|count| *count += u64::from(read.is_stale()));
-                return;
+                return counts.count_event(read.is_stale());
             }
             (Indicator::LostWrites, Finding::Write(_)) => return counts.events += 1,
             (Indicator::LostWrites, Finding::Lost { .. }) => {
@@ -123,6 +126,23 @@ impl TargetMeter {
             }
             _ => return,
         };
+        self.count_duration(duration_us, counts);
+    }
+
+    pub(super) fn count_request(&self, request: RequestEnd, counts: &mut TargetCounts) {
+        match self.indicator {
+            Sli::FailedRequests => counts.count_event(request.has_failed),
+            Sli::ReadLatency { .. } if request.has_read_latency() => {
+                self.count_duration(
+                    if request.has_timed_out { u64::MAX } else { request.latency_us },
+                    counts,
+                );
+            }
+            _ => {}
+        }
+    }
+
+    fn count_duration(&self, duration_us: u64, counts: &mut TargetCounts) {
         counts.events += 1;
         let counts_and_limits = counts.over_limit.iter_mut().zip(self.limits_us);
         counts_and_limits.for_each(|(count, limit_us)| *count += u64::from(duration_us > limit_us));
@@ -130,17 +150,12 @@ impl TargetMeter {
 
     /// Whether the indicator also counts pending writes.
     pub(super) const fn includes_pending_writes(&self) -> bool {
-        matches!(self.indicator, Indicator::Convergence { .. })
+        matches!(self.indicator, Sli::Staleness(Indicator::Convergence { .. }))
     }
 
     /// Returns the error budget: the share of events that may be bad.
     pub(super) fn error_budget(&self) -> f64 {
-        match self.indicator {
-            Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
-                1.0 - quantile
-            }
-            Indicator::StaleReadRate | Indicator::LostWrites => self.limits[0],
-        }
+        self.indicator.quantile().map_or(self.limits[0], |quantile| 1.0 - quantile)
     }
 }
 
@@ -199,14 +214,12 @@ impl<'a> SpanMeasurements<'a> {
         if events == 0 {
             return false;
         }
-        match self.meter.indicator {
-            Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
+        match self.meter.indicator.quantile() {
+            Some(quantile) => {
                 // The quantile exceeds the limit if the events within the limit do not reach the quantile's rank.
                 events - over_limit[limit_index] < rank(quantile, events)
             }
-            Indicator::StaleReadRate | Indicator::LostWrites => {
-                over_limit[limit_index] as f64 / events as f64 > self.meter.limits[limit_index]
-            }
+            None => over_limit[limit_index] as f64 / events as f64 > self.meter.limits[limit_index],
         }
     }
 
@@ -222,9 +235,7 @@ impl<'a> SpanMeasurements<'a> {
         if events == young_pending_count {
             return None;
         }
-        let (Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile }) =
-            self.meter.indicator
-        else {
+        let Some(quantile) = self.meter.indicator.quantile() else {
             return Some(over_limit[0] as f64 / events as f64);
         };
         let pending = self.pending.into_iter().flat_map(PendingWrites::oldest_first);

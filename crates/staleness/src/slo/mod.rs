@@ -12,6 +12,8 @@ mod alerts;
 mod check;
 mod meter;
 mod parts;
+mod requests;
+mod sli;
 mod standard;
 mod standing;
 mod watch;
@@ -21,6 +23,8 @@ use serde::{Deserialize, Serialize};
 pub use check::{SloError, SloFault};
 pub(crate) use meter::{PendingWrites, TargetCounts};
 pub use parts::WindowParts;
+pub use requests::{RequestEnd, RequestSlo, RequestWatch};
+pub use sli::Sli;
 pub use standing::{READS_FOR_A_RATE, Standing};
 pub(crate) use watch::SloWatch;
 
@@ -50,10 +54,10 @@ pub struct Slo {
 
 /// One target of an SLO, with its alert rules.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct SloTarget {
+#[serde(deny_unknown_fields, rename = "SloTarget", expecting = "struct SloTarget")]
+pub struct SloTargetOf<I> {
     /// The measured indicator.
-    pub indicator: Indicator,
+    pub indicator: I,
     /// The *target value*, which the indicator must not exceed: milliseconds for an age or a time, and a share from 0
     /// to 1 for a rate.
     pub target: f64,
@@ -169,16 +173,16 @@ pub enum Severity {
 }
 
 /// The status of a run against an SLO.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct SloStatus {
+#[derive(Clone, Debug, PartialEq)]
+pub struct SloStatusOf<I> {
     /// The length of the sliding window in milliseconds, after compression.
     pub window_ms: f64,
     /// The factor by which all durations were divided.
     pub compression: f64,
     /// The status of each target, in the order of the SLO.
-    pub objectives: Vec<TargetStatus>,
+    pub objectives: Vec<TargetStatusOf<I>>,
     /// The active alerts, followed by the most recently ended alerts. There are at most 100.
-    pub alerts: Vec<Alert>,
+    pub alerts: Vec<AlertOf<I>>,
 }
 
 /// The former name of [`SloStatus`].
@@ -187,9 +191,9 @@ pub type Board = SloStatus;
 
 /// The status of one SLO target.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct TargetStatus {
+pub struct TargetStatusOf<I> {
     /// The target and its alert rules.
-    pub objective: SloTarget,
+    pub objective: SloTargetOf<I>,
     /// The indicator over the whole window, or `None` if nothing was measured. For convergence, the value is also
     /// `None` while it is too early to tell: every write was acknowledged within the last second and is still on its
     /// way to a replica.
@@ -216,7 +220,7 @@ pub type ObjectiveStatus = TargetStatus;
 
 /// An alert: a rule that is or was broken.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Alert {
+pub struct AlertOf<I> {
     /// The index of the alert's target in [`Slo::objectives`].
     pub objective: usize,
     /// The severity of the rule that raised the alert.
@@ -234,14 +238,14 @@ pub struct Alert {
     pub worst: f64,
     /// The measurements that explain why the alert ended, or `None` while it lasts.
     #[serde(skip)]
-    pub ended_by: Option<AlertEnd>,
+    pub ended_by: Option<AlertEndOf<I>>,
 }
 
 /// The measurements at the moment when an alert ended, which explain why its rule was no longer broken.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct AlertEnd {
+pub struct AlertEndOf<I> {
     /// The indicator of the rule.
-    pub indicator: Indicator,
+    pub indicator: I,
     /// The rule that is no longer broken.
     pub rule: AlertRule,
     /// The value of the indicator, or `None` if nothing was measured.
@@ -252,4 +256,21 @@ pub struct AlertEnd {
     pub above_ms: f64,
     /// The factor by which the rule's durations are divided.
     pub compression: f64,
+}
+
+/// A target for an [`Indicator`] of staleness.
+pub type SloTarget = SloTargetOf<Indicator>;
+/// The status of the targets for staleness.
+pub type SloStatus = SloStatusOf<Indicator>;
+/// The status of one target for staleness.
+pub type TargetStatus = TargetStatusOf<Indicator>;
+/// An alert about staleness.
+pub type Alert = AlertOf<Indicator>;
+/// The reason why an alert about staleness has ended.
+pub type AlertEnd = AlertEndOf<Indicator>;
+
+impl<I> Default for SloStatusOf<I> {
+    fn default() -> Self {
+        Self { window_ms: 0.0, compression: 0.0, objectives: Vec::new(), alerts: Vec::new() }
+    }
 }

@@ -1,6 +1,6 @@
 //! The status of an SLO: its state, and the details that the state alone would hide.
 
-use super::{Indicator, Severity, TargetStatus};
+use super::{Indicator, Severity, Sli, TargetStatus, TargetStatusOf};
 
 /// The share of the error budget below which none counts as left: a whole percentage would show zero.
 const NO_BUDGET: f64 = 0.01;
@@ -41,13 +41,20 @@ impl TargetStatus {
     pub const fn has_few_reads(&self) -> bool {
         self.events < self.objective.indicator.events_min()
     }
+}
+
+impl<I: Copy + Into<Sli>> TargetStatusOf<I> {
+    /// Whether the window has too few events for its value to say much.
+    pub fn has_few_events(&self) -> bool {
+        self.events < self.objective.indicator.into().events_min()
+    }
 
     /// Returns the standing of the target.
     pub fn standing(&self) -> Standing {
         match (self.state, self.value, self.budget_left) {
             (Severity::Page, ..) => Standing::Page,
             (Severity::Warning, ..) => Standing::Warning,
-            (Severity::Fine, Some(_), _) if self.has_few_reads() => Standing::Measuring,
+            (Severity::Fine, Some(_), _) if self.has_few_events() => Standing::Measuring,
             (Severity::Fine, Some(value), _) if value > self.objective.target => {
                 Standing::AboveTarget
             }

@@ -13,7 +13,10 @@ use std::sync::Arc;
 
 use super::alerts::{Alerts, RuleReading};
 use super::meter::{PendingWrites, RULE_COUNT, SpanMeasurements, TargetCounts, TargetMeter};
-use super::{AlertEnd, Lasting, Severity, Slo, SloStatus, SloTarget, TargetStatus, WindowParts};
+use super::{
+    AlertEndOf, Lasting, RequestEnd, Severity, Sli, Slo, SloStatusOf, SloTargetOf, TargetStatusOf,
+    WindowParts,
+};
 use crate::finding::Finding;
 use crate::sli::Bins;
 
@@ -46,6 +49,7 @@ struct PartMeasurements {
     /// The counts for each target of the SLO.
     counts: Vec<TargetCounts>,
     /// A histogram of the reads' staleness ages.
+    /// A watch of requests keeps the latencies of reads here.
     ages: Bins,
     /// A histogram of the times that writes took to reach all their replicas.
     convergence: Bins,
@@ -90,7 +94,7 @@ impl PartMeasurements {
 /// The state of one SLO target over the course of the run.
 #[derive(Clone, Debug)]
 struct TargetTracker {
-    slo_target: SloTarget,
+    slo_target: SloTargetOf<Sli>,
     meter: TargetMeter,
     /// For each part of the window, whether the indicator exceeded each rule's limit.
     above_by_part: VecDeque<[bool; RULE_COUNT]>,
@@ -112,16 +116,20 @@ impl SloWatch {
     /// Creates a watch that begins at time zero. The SLO's window and the durations of its rules are divided by
     /// `compression`, so that a short run can exercise an SLO that is meant for hours.
     pub(crate) fn new(slo: &Slo, compression: f64) -> Self {
-        let part_layout = slo.parts(compression);
-        // `objectives` is the stored name of the SLO's list of targets.
-        let target_count = slo.objectives.len();
+        let targets: Vec<_> =
+            slo.objectives.iter().map(|target| target.clone().map(Sli::Staleness)).collect();
+        Self::of_targets(&targets, slo.parts(compression))
+    }
+
+    pub(super) fn of_targets(targets: &[SloTargetOf<Sli>], part_layout: WindowParts) -> Self {
+        let target_count = targets.len();
         Self {
             part_layout,
             open_part_end_s: part_layout.part_s,
             open_part: PartMeasurements::new(target_count),
             closed_parts: VecDeque::new(),
             window_totals: PartMeasurements::new(target_count),
-            trackers: slo.objectives.iter().map(TargetTracker::new).collect(),
+            trackers: targets.iter().map(TargetTracker::new).collect(),
             alerts: Alerts::default(),
         }
     }
@@ -131,6 +139,12 @@ impl SloWatch {
     pub(crate) fn count_finding(&self, finding: &Finding, counts: &mut [TargetCounts]) {
         let trackers = self.trackers.iter().zip(counts);
         trackers.for_each(|(tracker, counts)| tracker.meter.count_finding(finding, counts));
+    }
+
+    /// Like [`Self::count_finding`], for the targets for requests.
+    pub(super) fn count_request(&self, request: RequestEnd, counts: &mut [TargetCounts]) {
+        let trackers = self.trackers.iter().zip(counts);
+        trackers.for_each(|(tracker, counts)| tracker.meter.count_request(request, counts));
     }
 
     /// Adds the counts of one second of virtual time to the open part.
@@ -163,12 +177,16 @@ impl SloWatch {
         {
             self.window_totals.subtract(&expired);
             // Subtracting from a histogram cannot update its maximum, so recompute the maximum from the remaining
-            // parts.
+            // parts if the expired one held it.
             let max_delay_us = |bins: fn(&PartMeasurements) -> &Bins| {
                 self.closed_parts.iter().map(|part| bins(part).max_us()).max().unwrap_or(0)
             };
-            self.window_totals.ages.set_max(max_delay_us(|part| &part.ages));
-            self.window_totals.convergence.set_max(max_delay_us(|part| &part.convergence));
+            if expired.ages.max_us() >= self.window_totals.ages.max_us().max(1) {
+                self.window_totals.ages.set_max(max_delay_us(|part| &part.ages));
+            }
+            if expired.convergence.max_us() >= self.window_totals.convergence.max_us().max(1) {
+                self.window_totals.convergence.set_max(max_delay_us(|part| &part.convergence));
+            }
         }
         let Some(latest_part) = self.closed_parts.back() else { return };
         let at_ms = self.open_part_end_s as f64 * 1_000.0;
@@ -223,14 +241,14 @@ impl SloWatch {
 
     /// Returns the status of the run as of the latest closed part. `current_second` has the counts that the caller has
     /// not passed to `add` yet.
-    pub(crate) fn slo_status(&self, current_second: &[TargetCounts]) -> SloStatus {
+    pub(crate) fn slo_status(&self, current_second: &[TargetCounts]) -> SloStatusOf<Sli> {
         let open_events_by_target = self
             .open_part
             .counts
             .iter()
             .zip(current_second)
             .map(|(open_counts, current_counts)| open_counts.events + current_counts.events);
-        SloStatus {
+        SloStatusOf {
             window_ms: self.part_layout.ms(self.part_layout.count),
             compression: self.part_layout.compression,
             objectives: self
@@ -245,7 +263,7 @@ impl SloWatch {
 }
 
 impl TargetTracker {
-    fn new(slo_target: &SloTarget) -> Self {
+    fn new(slo_target: &SloTargetOf<Sli>) -> Self {
         Self {
             slo_target: slo_target.clone(),
             meter: TargetMeter::new(slo_target),
@@ -311,7 +329,7 @@ impl TargetTracker {
             if is_broken {
                 alerts.begin_or_continue(reading);
             } else {
-                let end = AlertEnd {
+                let end = AlertEndOf {
                     indicator: self.meter.indicator,
                     rule,
                     value: reading.value,
@@ -345,11 +363,11 @@ impl TargetTracker {
     }
 
     /// Returns the target's status. `open_event_count` is the number of events that are not in a closed part yet.
-    fn status(&self, open_event_count: u64) -> TargetStatus {
+    fn status(&self, open_event_count: u64) -> TargetStatusOf<Sli> {
         // An event is bad if it exceeds the target value, whose count comes first in `over_limit`.
         let TargetCounts { events, over_limit: [bad, ..] } = self.counts;
         let allowed_bad = self.meter.error_budget() * events as f64;
-        TargetStatus {
+        TargetStatusOf {
             objective: self.slo_target.clone(),
             value: self.value,
             state: self.severity,

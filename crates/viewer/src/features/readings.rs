@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use ringside_lab::frame::LogLine;
 use ringside_lab::guarantees::invariants;
-use ringside_lab::slo::SloStatus;
+use ringside_lab::slo::{Sli, SloStatusOf};
 use ringside_lab::verdict::Verdict;
 use ringside_lab::{Instant, Lab};
 
@@ -63,7 +63,7 @@ impl KeyVerdict {
 /// The feature that adds the readings to each snapshot.
 #[derive(Debug, Default)]
 pub struct Readings {
-    slo_status: Rc<SloStatus>,
+    slo_status: Rc<SloStatusOf<Sli>>,
     last_check: Option<VerdictCheck>,
 }
 
@@ -179,7 +179,7 @@ impl Feature for Readings {
         }
         let line_count = if session.is_playing() { LOG_LINES_PLAYING } else { LOG_LINES_PAUSED };
         snapshot.log = Rc::new(session.run.timeline.log(line_count));
-        let slo_status = lab.slo_status(session.layout.timescale);
+        let slo_status = lab.slos(session.layout.timescale);
         if *self.slo_status != slo_status {
             self.slo_status = Rc::new(slo_status);
         }

@@ -8,7 +8,7 @@ use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
 use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::hash_ring::{KeyPoint, key_sample, overdue_keys};
 use ringside_lab::ring::{Caption, RingFrame};
-use ringside_lab::slo::SloStatus;
+use ringside_lab::slo::{Sli, SloStatusOf};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::tiles::Tile;
 use ringside_lab::{Command, Instant, NodeId};
@@ -92,7 +92,7 @@ pub struct Snapshot {
     /// The last lines of the event log, oldest first.
     pub log: Rc<Vec<LogLine>>,
     /// The SLOs and their states.
-    pub slo_status: Rc<SloStatus>,
+    pub slo_status: Rc<SloStatusOf<Sli>>,
     /// The checkers' verdict on the selected key.
     pub verdict: KeyVerdict,
     /// The node whose panel is open.

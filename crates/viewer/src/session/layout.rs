@@ -188,9 +188,7 @@ impl Session {
     pub(crate) fn shows_measurements(&self) -> bool {
         match (self.layout.view, self.layout.panel) {
             // The instructions for responding to an SLO alert quote the measurements, so the SLOs panel needs them too.
-            (ViewKind::Compare, _)
-            | (_, Some(SidePanel::Measurements))
-            | (ViewKind::Staleness, Some(SidePanel::Slos)) => true,
+            (ViewKind::Compare, _) | (_, Some(SidePanel::Measurements | SidePanel::Slos)) => true,
             (ViewKind::Staleness, _) => self.layout.staleness_chart == StalenessChart::AfterWrite,
             _ => false,
         }

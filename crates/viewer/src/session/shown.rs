@@ -108,7 +108,7 @@ impl Session {
         {
             return None;
         }
-        let status = self.lab().slo_status(self.layout.timescale);
+        let status = self.lab().slos(self.layout.timescale);
         let mut firing = status.objectives.iter().filter(|slo| slo.state != Severity::Fine);
         let name = indicator_name(firing.next()?.objective.indicator);
         Some(match firing.count() {

@@ -1,6 +1,8 @@
 //! The rows of the table of N, R and W.
 
-use ringside_lab::{Level, Quorum};
+use ringside_lab::frame::Frame;
+use ringside_lab::guarantees::Tolerance;
+use ringside_lab::{Command, Level, Levels, Operation, Placement, Quorum};
 
 /// Returns the consistency levels that stores have names for, with their sizes among `n` replicas.
 const fn levels(n: u16) -> [(Level, u16); 3] {
@@ -8,7 +10,7 @@ const fn levels(n: u16) -> [(Level, u16); 3] {
 }
 
 /// Lists the rows for the N in force: each pair of levels, and the R and W in force.
-pub fn quorums_to_compare(in_force: Quorum) -> Vec<Quorum> {
+fn quorums_to_compare(in_force: Quorum) -> Vec<Quorum> {
     let n = in_force.n();
     let pairs = (1..=n).flat_map(|r| (1..=n).filter_map(move |w| Quorum::new(n, r, w).ok()));
     pairs.filter(|row| *row == in_force || level_names(*row).is_some()).collect()
@@ -20,6 +22,86 @@ pub fn level_names(quorum: Quorum) -> Option<String> {
         levels(quorum.n()).into_iter().find(|level| level.1 == size).map(|level| level.0.name())
     };
     Some(format!("{} / {}", name(quorum.r())?, name(quorum.w())?))
+}
+
+/// The levels for reads and writes that are compared if there are several data centres.
+const LEVELS_WITH_CENTRES: [[Level; 2]; 8] = [
+    [Level::One, Level::One],
+    [Level::LocalOne, Level::LocalOne],
+    [Level::LocalOne, Level::LocalQuorum],
+    [Level::LocalQuorum, Level::LocalQuorum],
+    [Level::LocalQuorum, Level::EachQuorum],
+    [Level::Quorum, Level::Quorum],
+    [Level::One, Level::All],
+    [Level::All, Level::One],
+];
+
+/// A row of Compare.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct QuorumChoice {
+    /// N, with the numbers of answers that reads and writes need.
+    pub quorum: Quorum,
+    /// The consistency levels, which may say where those answers must come from.
+    pub levels: Levels,
+}
+
+impl QuorumChoice {
+    /// Returns the choice that is in force.
+    pub const fn of(frame: &Frame) -> Self {
+        Self { quorum: frame.quorum, levels: frame.levels }
+    }
+
+    /// Lists the rows of Compare while this choice is in force. It is always one of them.
+    pub fn rows(self, placement: Option<&Placement>) -> Vec<Self> {
+        if placement.is_none_or(|placement| placement.replicas.len() == 1) {
+            let row = |quorum| {
+                if quorum == self.quorum {
+                    self
+                } else {
+                    Self { quorum, levels: Levels::default() }
+                }
+            };
+            return quorums_to_compare(self.quorum).into_iter().map(row).collect();
+        }
+        let mut rows = Vec::from(LEVELS_WITH_CENTRES.map(|[read, write]| {
+            let levels = Levels { read: Some(read), write: Some(write) };
+            Self { quorum: levels.sizes(self.quorum, placement), levels }
+        }));
+        if !rows.contains(&self) {
+            rows.push(self);
+        }
+        rows
+    }
+
+    /// Names the levels of reads and writes, such as `LOCAL_QUORUM / EACH_QUORUM`, if there are any.
+    pub fn name(self) -> Option<String> {
+        if self.levels == Levels::default() {
+            return level_names(self.quorum);
+        }
+        let name = |level: Option<Level>, size: u16| {
+            level.map_or(size.to_string(), |level| level.name().to_owned())
+        };
+        Some(format!(
+            "{} / {}",
+            name(self.levels.read, self.quorum.r()),
+            name(self.levels.write, self.quorum.w())
+        ))
+    }
+
+    /// Returns the replicas that may fail while both reads and writes succeed.
+    pub fn tolerance(self, placement: Option<&Placement>) -> Tolerance {
+        let of = |operation| Tolerance::of(operation, self.quorum, self.levels, placement);
+        of(Operation::Get).and(of(Operation::Put))
+    }
+
+    /// Returns the command that applies the choice.
+    pub fn command(self) -> Command {
+        if self.levels == Levels::default() {
+            Command::Quorum { n: self.quorum.n(), r: self.quorum.r(), w: self.quorum.w() }
+        } else {
+            Command::Levels { read: self.levels.read, write: self.levels.write }
+        }
+    }
 }
 
 #[cfg(test)]

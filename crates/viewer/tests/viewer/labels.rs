@@ -42,7 +42,7 @@ fn a_person_knows_a_value_until_she_makes_a_request_and_keeps_her_error() {
 }
 
 #[test]
-fn the_copies_for_a_larger_n_are_seen_on_their_way() {
+fn the_keys_for_a_larger_n_are_seen_on_their_way() {
     let mut tab = after_one_write();
     tab.set_quorum(4, 1, 2);
     assert_says(

@@ -7,7 +7,7 @@ use ringside_lab::scenario::{Scenario, Workload};
 use ringside_lab::settings::ReadRepair;
 use ringside_lab::story::opening;
 use ringside_lab::{Anomaly, Command, Duration, EntryKind, Focus, Outcome, Response, Settings};
-use ringside_viewer::pictures::strips::Strips;
+use ringside_viewer::pictures::strips::{Strip, Strips};
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
@@ -21,8 +21,8 @@ const STALE: usize = 0;
 const FAILED: usize = 1;
 const LATENCY: usize = 2;
 const BEHIND: usize = 3;
-const AGE: usize = 0;
-const OLDEST_WRITE: usize = 2;
+const AGE: usize = 2;
+const OLDEST_WRITE: usize = 4;
 
 /// Opens the view on a first visit, and takes its offer.
 fn with_traffic() -> Tab {
@@ -125,8 +125,8 @@ fn a_partition_raises_alerts_in_the_chart_of_the_slos() {
     take(&mut tab, Offer::Partition);
     tab.wait_ms(20_000);
     let chart = chart(&tab);
-    assert_eq!(chart.strips.len(), 3);
-    for (index, strip) in chart.strips.iter().enumerate() {
+    assert_eq!(chart.strips.len(), 5);
+    for (index, strip) in chart.strips.iter().enumerate().skip(AGE) {
         let slo = strip.slo.as_ref().expect("an SLO");
         assert!(last(&tab, index) > slo.threshold.value && slo.verdict == "missed", "{slo:?}");
         assert!(!slo.alerts.is_empty() && slo.clearing.is_some(), "{slo:?}");
@@ -340,7 +340,12 @@ fn the_convergence_alert_fires_and_clears_within_two_minutes() {
     assert_says(tab.caption(), "All SLOs are met, and no alert");
     take(&mut tab, Offer::Partition);
     tab.wait_ms(15_000);
-    assert_says(tab.caption(), "An alert is firing: convergence");
+    let is_firing = |strip: &Strip| strip.slo.as_ref().is_some_and(|slo| slo.clearing.is_some());
+    // Requests fail and time out, and writes do not converge, but no read is stale.
+    assert_eq!(
+        chart(&tab).strips.iter().map(is_firing).collect::<Vec<_>>(),
+        [true, true, false, false, true]
+    );
     take(&mut tab, Offer::Heal);
     tab.wait_ms(18_000);
     let caption = tab.caption();

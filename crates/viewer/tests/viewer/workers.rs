@@ -10,6 +10,7 @@ use ringside_viewer::features::advisor::{AdvisorMessage, Field, LatencySource};
 use ringside_viewer::features::find::{FindMessage, FindPhase};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::twins::CompareWith;
+use ringside_viewer::state::compare::QuorumChoice;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::workers::WorkerKind;
@@ -93,7 +94,16 @@ fn the_prediction_follows_r() {
     tab.look(ViewKind::Staleness);
     tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
     let fresh_at_once = |model: &ViewModel| {
-        Some(model.snapshot.predictions.row(model.snapshot.frame.quorum)?.fresh.first()?.1.value)
+        Some(
+            model
+                .snapshot
+                .predictions
+                .row(QuorumChoice::of(&model.snapshot.frame))?
+                .fresh
+                .first()?
+                .1
+                .value,
+        )
     };
     tab.run_worker_until(WorkerKind::Predictor, |model| fresh_at_once(model).is_some());
     assert!(fresh_at_once(&tab.model()) < Some(0.99));

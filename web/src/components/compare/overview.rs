@@ -2,27 +2,33 @@
 
 use ringside_lab::guarantees::{ReadGuarantee, Strength};
 use ringside_lab::pbs::Quantile;
-use ringside_lab::{Command, Quorum};
 use ringside_language::text;
-use ringside_viewer::state::compare::{level_names, quorums_to_compare};
+use ringside_viewer::state::compare::QuorumChoice;
 use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
 
 use crate::runtime::Runtime;
 
 pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
-    let in_force = model.snapshot.frame.quorum;
-    let choices = quorums_to_compare(in_force);
+    let in_force = QuorumChoice::of(&model.snapshot.frame);
+    let placement = model.snapshot.frame.placement.as_ref();
+    let choices = in_force.rows(placement);
     let longest_ms =
-        choices.iter().flat_map(|quorum| p99_ms(model, *quorum)).flatten().fold(0.0, f64::max);
-    let row = |quorum: &Quorum| {
-        let [n, r, w] = [quorum.n(), quorum.r(), quorum.w()];
+        choices.iter().flat_map(|choice| p99_ms(model, *choice)).flatten().fold(0.0, f64::max);
+    let row = |choice: &QuorumChoice| {
+        let r = choice.quorum.r();
+        let w = choice.quorum.w();
+        // With data centres, several rows have the same R and W.
+        let label = match choice.name().filter(|_| placement.is_some()) {
+            Some(levels) => text!("Apply R {r}, W {w}: {levels}"),
+            None => text!("Apply R {r}, W {w}"),
+        };
         let details = model.snapshot.staleness_readings.details.as_ref();
-        let guarantee = details.and_then(|details| details.guarantee(*quorum));
+        let guarantee = details.and_then(|details| details.guarantee(*choice));
         let strength = guarantee.map(ReadGuarantee::strength_for_new_writes);
         // The first point of a forecast is for reads that begin right after the write.
         let first_point =
-            model.snapshot.predictions.row(*quorum).and_then(|forecast| forecast.fresh.first());
+            model.snapshot.predictions.row(*choice).and_then(|forecast| forecast.fresh.first());
         let stale = match (strength, first_point.map(|(_, fresh)| 1.0 - fresh.value)) {
             (Some(Strength::Kept), _) => text!("never").to_owned(),
             (Some(Strength::Broken), _) => text!("possible").to_owned(),
@@ -32,23 +38,23 @@ pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
         };
         let is_bad = strength.is_some_and(|strength| strength != Strength::Kept);
         html! {
-            <tr aria-current={(*quorum == in_force).then_some("true")} onclick={runtime.send_callback(Command::Quorum { n, r, w })}>
+            <tr aria-current={(*choice == in_force).then_some("true")} onclick={runtime.send_callback(choice.command())}>
                 <th scope="row">
-                    <button type="button" title={guarantee.map(|guarantee| guarantee.effect(*quorum))}
-                        aria-label={text!("Apply R {r}, W {w}")}>{ format!("R {r}, W {w}") }</button>
+                    <button type="button" title={guarantee.map(|guarantee| guarantee.effect(choice.quorum))}
+                        aria-label={label}>{ format!("R {r}, W {w}") }</button>
                 </th>
-                <td class="overview-levels">{ level_names(*quorum) }</td>
+                <td class="overview-levels">{ choice.name() }</td>
                 <td class={is_bad.then_some("is-bad")}>{ stale }</td>
-                <td>{ n - r.max(w) }</td>
-                { for p99_ms(model, *quorum).map(|ms| latency(ms, longest_ms)) }
+                <td>{ choice.tolerance(placement).to_string() }</td>
+                { for p99_ms(model, *choice).map(|ms| latency(ms, longest_ms)) }
             </tr>
         }
     };
     html! {
-        <table class="overview" aria-label={text!("Choices of N, R and W")}>
+        <table class={classes!("overview", placement.map(|_| "has-centres"))} aria-label={text!("Choices of N, R and W")}>
             <thead>
                 <tr>
-                    <th scope="col">{ format!("N {}", in_force.n()) }</th>
+                    <th scope="col">{ format!("N {}", in_force.quorum.n()) }</th>
                     <th scope="col" class="overview-levels">{ text!("Read / write level") }</th>
                     <th scope="col">{ text!("Stale right after a write") }</th>
                     <th scope="col">{ text!("Replicas that may fail") }</th>
@@ -62,8 +68,8 @@ pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
 }
 
 /// Returns the predicted 99th percentiles of reads and of writes.
-fn p99_ms(model: &ViewModel, quorum: Quorum) -> [Option<f64>; 2] {
-    let Some(forecast) = model.snapshot.predictions.row(quorum) else { return [None; 2] };
+fn p99_ms(model: &ViewModel, choice: QuorumChoice) -> [Option<f64>; 2] {
+    let Some(forecast) = model.snapshot.predictions.row(choice) else { return [None; 2] };
     // PBS predicts latency at the coordinator, but the run measures it at the client, so add the client's round trip.
     let round_trip_ms = 2.0 * model.scenario.network.client_latency.mean_ms().unwrap_or_default();
     let is_p99 = |quantile: &&Quantile| (quantile.quantile - 0.99).abs() < 1e-9;

@@ -61,7 +61,7 @@ pub(super) fn AlertRules(props: &AlertRulesProps) -> Html {
     };
     let has_none = props.scenario.slo.objectives.is_empty();
     let description = if has_none {
-        text!("This scenario has no SLOs.").to_owned()
+        text!("This scenario has no SLOs for staleness.").to_owned()
     } else {
         format!("{} {}", format.describe(), store.describe())
     };

@@ -6,8 +6,8 @@ use ringside_lab::format::{
     describe_alert_end, describe_runbook_entry, indicator_name, indicator_value, severity_name,
 };
 use ringside_lab::frame::Frame;
-use ringside_lab::slo::{Alert, Lasting, RunbookEntry, Severity, TargetStatus};
-use ringside_lab::staleness::{Measured, runbook};
+use ringside_lab::slo::{AlertOf, Lasting, RunbookEntry, Severity, Sli, TargetStatusOf};
+use ringside_lab::staleness::runbook::Runbook;
 use ringside_language::text;
 use ringside_viewer::Snapshot;
 use ringside_viewer::format::{capitalised, measured_duration_ms, moment_ms};
@@ -29,19 +29,19 @@ const ENDED: usize = 5;
 #[component]
 pub(super) fn Alerts(props: &AlertsProps) -> Html {
     let Snapshot { slo_status, staleness_readings: readings, frame, .. } = &*props.snapshot;
-    let status = |alert: &Alert| slo_status.objectives.get(alert.objective);
-    let (lasting, ended): (Vec<&Alert>, Vec<&Alert>) =
+    let status = |alert: &AlertOf<Sli>| slo_status.objectives.get(alert.objective);
+    let (lasting, ended): (Vec<&AlertOf<Sli>>, Vec<&AlertOf<Sli>>) =
         slo_status.alerts.iter().partition(|alert| alert.until_ms.is_none());
-    let measured = readings.details.as_ref().map(|details| &details.measured);
+    let runbook = readings.details.as_ref().map(|details| &details.runbook);
     // If both a paging alert and a warning fire for the same SLO, one runbook is enough.
-    let is_worst = |alert: &Alert| {
+    let is_worst = |alert: &AlertOf<Sli>| {
         let same = lasting.iter().filter(|other| other.objective == alert.objective);
         same.map(|other| other.severity).max() == Some(alert.severity)
     };
     let lasting = lasting.iter().filter_map(|alert| {
         let status = status(alert)?;
-        let look_at = measured.filter(|_| is_worst(alert));
-        let look_at = look_at.map(|measured| runbook_list(status, frame, measured));
+        let look_at = runbook.filter(|_| is_worst(alert));
+        let look_at = look_at.map(|runbook| runbook_list(status, runbook));
         Some(in_force(alert, status, frame, look_at.unwrap_or_default()))
     });
     let lasting: Vec<Html> = lasting.collect();
@@ -65,7 +65,12 @@ pub(super) fn Alerts(props: &AlertsProps) -> Html {
 }
 
 /// Renders an alert in force: its value, its duration, and what to look at.
-fn in_force(alert: &Alert, status: &TargetStatus, frame: &Frame, look_at: Html) -> Html {
+fn in_force(
+    alert: &AlertOf<Sli>,
+    status: &TargetStatusOf<Sli>,
+    frame: &Frame,
+    look_at: Html,
+) -> Html {
     let indicator = status.objective.indicator;
     let lasts_ms = (frame.now.as_ms() - alert.since_ms).max(0.0);
     let rule = if alert.severity == Severity::Page {
@@ -98,12 +103,12 @@ fn in_force(alert: &Alert, status: &TargetStatus, frame: &Frame, look_at: Html) 
 }
 
 /// Renders the runbook of an SLO, with the current figures in each entry.
-fn runbook_list(status: &TargetStatus, frame: &Frame, measured: &Measured) -> Html {
+fn runbook_list(status: &TargetStatusOf<Sli>, runbook: &Runbook) -> Html {
     let line = |look: &RunbookEntry| {
         html! {
             <li key={*look as u8}>
                 <span class="look-at">{ capitalised(describe_runbook_entry(*look)) }</span>
-                <span class="look-figures">{ runbook::figures(*look, frame, measured) }</span>
+                <span class="look-figures">{ runbook.figures(*look) }</span>
             </li>
         }
     };
@@ -116,7 +121,7 @@ fn runbook_list(status: &TargetStatus, frame: &Frame, measured: &Measured) -> Ht
 }
 
 /// Renders an alert that has ended, and the reason why it ended.
-fn over(alert: &Alert, status: &TargetStatus) -> Html {
+fn over(alert: &AlertOf<Sli>, status: &TargetStatusOf<Sli>) -> Html {
     let indicator = status.objective.indicator;
     let until_ms = alert.until_ms.unwrap_or(alert.since_ms);
     let by = alert
@@ -141,6 +146,6 @@ fn over(alert: &Alert, status: &TargetStatus) -> Html {
     }
 }
 
-fn key(alert: &Alert) -> String {
+fn key(alert: &AlertOf<Sli>) -> String {
     format!("{}-{}-{}", alert.objective, severity_name(alert.severity), alert.since_ms)
 }

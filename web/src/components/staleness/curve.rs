@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use ringside_lab::Quorum;
 use ringside_lab::guarantees::Exception;
 use ringside_lab::pbs::Coordinator;
 use ringside_language::{count, text};
 use ringside_viewer::features::staleness::{Predictions, ReadingDetails, StalenessReadings};
+use ringside_viewer::state::compare::QuorumChoice;
 use ringside_viewer::{LayoutMessage, ViewModel, format};
 use yew::prelude::*;
 
@@ -21,9 +21,9 @@ use crate::runtime::use_runtime;
 pub(super) fn curve(model: &ViewModel) -> Html {
     let predictions = &model.snapshot.predictions;
     let Some(details) = &model.snapshot.staleness_readings.details else { return Html::default() };
-    let quorum = model.snapshot.frame.quorum;
+    let choice = QuorumChoice::of(&model.snapshot.frame);
     let freshness = Freshness { forecast: predictions.curve(), measured: &details.curve };
-    let shown = predictions.curve_quorum().unwrap_or(quorum);
+    let shown = predictions.curve_quorum().unwrap_or(choice.quorum);
     let name = |other| format::quorum_label(shown, other);
     let previous =
         predictions.previous_curve.as_ref().map(|(quorum, forecast)| (name(*quorum), &**forecast));
@@ -39,7 +39,7 @@ pub(super) fn curve(model: &ViewModel) -> Html {
             Coordinator::Apart => text!("coordinator: not a replica"),
         });
     let line = match &predictions.curve {
-        Some(Ok(_)) if exceptions(details, quorum).is_empty() => {
+        Some(Ok(_)) if exceptions(details, choice).is_empty() => {
             text!("line: predicted (PBS), without faults").to_owned()
         }
         Some(Ok(_)) => text!("line: predicted (PBS), but it does not hold now").to_owned(),
@@ -60,8 +60,8 @@ pub(super) fn curve(model: &ViewModel) -> Html {
 }
 
 /// Returns what contradicts the prediction now.
-fn exceptions(details: &ReadingDetails, quorum: Quorum) -> &[Exception] {
-    details.guarantee(quorum).map(|guarantee| guarantee.exceptions.as_slice()).unwrap_or_default()
+fn exceptions(details: &ReadingDetails, choice: QuorumChoice) -> &[Exception] {
+    details.guarantee(choice).map(|guarantee| guarantee.exceptions.as_slice()).unwrap_or_default()
 }
 
 /// The props of `CurveDetails`.
@@ -73,18 +73,18 @@ pub(super) struct CurveDetailsProps {
     /// The time since the write at which the curve is read out, in milliseconds.
     pub(super) read_out_ms: f64,
     /// The N, R and W in force.
-    pub(super) quorum: Quorum,
+    pub(super) choice: QuorumChoice,
 }
 
 /// One sentence that reads the curve out at an adjustable time, its figures, its table and its caveats.
 #[component]
 pub(super) fn CurveDetails(props: &CurveDetailsProps) -> Html {
-    let CurveDetailsProps { readings, predictions, read_out_ms, quorum } = props;
+    let CurveDetailsProps { readings, predictions, read_out_ms, choice } = props;
     let runtime = use_runtime();
     let Some(details) = &readings.details else { return Html::default() };
     let freshness = Freshness { forecast: predictions.curve(), measured: &details.curve };
     let on_set = Callback::from(move |ms: f64| runtime.send(LayoutMessage::SetCurveTime(ms)));
-    let exceptions = exceptions(details, *quorum);
+    let exceptions = exceptions(details, *choice);
     let title = text!("How fresh is a read?");
     html! {
         <section class="curve-details" aria-label={title}>

@@ -97,8 +97,10 @@ fn strip(strip: &Strip, head: Option<Html>) -> Html {
             </p>
         }
     };
+    let is_calm =
+        strip.slo.as_ref().is_some_and(|slo| slo.alerts.is_empty() && !strip.lines[0].is_alarming);
     html! {
-        <div class={classes!("live-strip", (strip.lines.len() > 1).then_some("is-large"))}>
+        <div class={classes!("live-strip", is_calm.then_some("is-calm"),  (strip.lines.len() > 1).then_some("is-large"))}>
             { head }
             <div class="live-figures">{ for strip.lines.iter().map(figure) }</div>
             <div class="live-plot" aria-hidden="true">
@@ -122,8 +124,8 @@ fn slo_head(
     let band = |span: &TimeSpan| {
         let [from, to] =
             [span.from_ms, span.to_ms].map(|at_ms| strips.time.position(at_ms) * 100.0);
-        let word = (to - from > 2.0 * LEAST_LABEL_PERCENT).then(|| text!("alert"));
-        html! { <span style={format!("left:{from:.2}%;width:{:.2}%", to - from)}>{ word }</span> }
+
+        html! { <span style={format!("left:{from:.2}%;width:{:.2}%", to - from)} /> }
     };
     html! {
         <>

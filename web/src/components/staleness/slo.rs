@@ -1,7 +1,7 @@
 //! The status and the numbers of an SLO, as the chart and the panel show them.
 
 use ringside_lab::format::{indicator_value, standing_name};
-use ringside_lab::slo::{Indicator, Severity, Standing, TargetStatus};
+use ringside_lab::slo::{Severity, Sli, Standing, TargetStatusOf};
 use ringside_language::text;
 use yew::prelude::*;
 
@@ -50,19 +50,21 @@ pub(super) fn badge(standing: Standing) -> Html {
 }
 
 /// Formats the value of an SLO over the whole window, or returns `None` if nothing was measured.
-pub(super) fn value(status: &TargetStatus) -> Option<String> {
+pub(super) fn value(status: &TargetStatusOf<Sli>) -> Option<String> {
     let value = status.value?;
     Some(match status.objective.indicator {
-        Indicator::StaleReadRate | Indicator::LostWrites => share_of(status.bad, status.events),
+        share if share.quantile().is_none() => share_of(status.bad, status.events),
         indicator => indicator_value(indicator, value),
     })
 }
 
 /// Writes the remaining error budget.
-pub(super) fn budget(status: &TargetStatus) -> String {
+pub(super) fn budget(status: &TargetStatusOf<Sli>) -> String {
     match status.budget_left {
         None => text!("Nothing was measured in this time.").to_owned(),
-        Some(_) if status.has_few_reads() => text!("There are too few reads to tell.").to_owned(),
+        Some(_) if status.has_few_events() => {
+            text!("There are too few requests to tell.").to_owned()
+        }
         Some(left) if left < 0.0 => {
             text!(
                 "{times:.1} times as many were bad as the error budget allows.",
@@ -74,12 +76,12 @@ pub(super) fn budget(status: &TargetStatus) -> String {
 }
 
 /// Returns the remaining share of the error budget, from 0 to 1, or `None` if nothing was measured.
-fn budget_part(status: &TargetStatus) -> Option<f64> {
-    status.budget_left.filter(|_| !status.has_few_reads()).map(|left| left.clamp(0.0, 1.0))
+fn budget_part(status: &TargetStatusOf<Sli>) -> Option<f64> {
+    status.budget_left.filter(|_| !status.has_few_events()).map(|left| left.clamp(0.0, 1.0))
 }
 
 /// Renders the remaining share of the error budget as a bar, or an empty space if nothing was measured.
-pub(super) fn budget_bar(status: &TargetStatus) -> Html {
+pub(super) fn budget_bar(status: &TargetStatusOf<Sli>) -> Html {
     match budget_part(status) {
         Some(part) => html! { <span class="budget" style={format!("--part:{part:.3}")} /> },
         None => html! { <span class="budget is-unknown" /> },

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::format::{indicator_name, indicator_value};
-use ringside_lab::slo::{AlertRule, Lasting, Severity, SloTarget, TargetStatus};
+use ringside_lab::slo::{AlertRule, Lasting, Severity, Sli, SloTargetOf, TargetStatusOf};
 use ringside_lab::staleness::Timescale;
 use ringside_language::text;
 use ringside_viewer::format::{capitalised, configured_duration_ms, moment_ms};
@@ -46,8 +46,9 @@ pub(crate) fn SloPanel(props: &SloPanelProps) -> Html {
             <Switch label={text!("Compressed window")} on={compressed} described_by="window-words" {on_switch} />
         </p>
     };
-    let row =
-        |(index, status): (usize, &TargetStatus)| slo_target(index, status, slo_status.compression);
+    let row = |(index, status): (usize, &TargetStatusOf<Sli>)| {
+        slo_target(index, status, slo_status.compression)
+    };
     html! {
         <Panel name="slos" title={SidePanel::Slos.title()}>
             <Alerts snapshot={snapshot.clone()} />
@@ -85,7 +86,7 @@ fn describe_window(window_ms: f64, compression: f64, speed: Option<Speed>) -> St
     )
 }
 
-fn slo_target(index: usize, status: &TargetStatus, compression: f64) -> Html {
+fn slo_target(index: usize, status: &TargetStatusOf<Sli>, compression: f64) -> Html {
     let slo_target = &status.objective;
     let limit = indicator_value(slo_target.indicator, slo_target.target);
     let standing = status.standing();
@@ -124,7 +125,7 @@ fn slo_target(index: usize, status: &TargetStatus, compression: f64) -> Html {
 }
 
 /// Describes the remaining error budget, and what it was spent on.
-fn describe_budget(status: &TargetStatus) -> String {
+fn describe_budget(status: &TargetStatusOf<Sli>) -> String {
     let budget = budget(status);
     if status.events == 0 {
         return budget;
@@ -137,7 +138,12 @@ fn describe_budget(status: &TargetStatus) -> String {
 }
 
 /// Describes when a rule is broken, with its durations on the timescale in force.
-fn rule(severity: Severity, slo_target: &SloTarget, rule: AlertRule, compression: f64) -> String {
+fn rule(
+    severity: Severity,
+    slo_target: &SloTargetOf<Sli>,
+    rule: AlertRule,
+    compression: f64,
+) -> String {
     let name = capitalised(status_name(of_alert(severity)));
     let limit = indicator_value(slo_target.indicator, rule.above);
     let lasting = |ms: f64| configured_duration_ms(ms / compression.max(1.0));

@@ -2,6 +2,7 @@
 
 use ringside_language::text;
 use ringside_viewer::pictures::strips::NamedPhase;
+use ringside_viewer::state::compare::QuorumChoice;
 use ringside_viewer::state::disclosures::{Disclosure, MechanismGroup};
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::offer::Offer;
@@ -51,7 +52,7 @@ pub(crate) fn measurements_panel(runtime: &Runtime, model: &ViewModel) -> Html {
             }
             if model.layout.staleness_chart == StalenessChart::AfterWrite {
                 <CurveDetails readings={snapshot.staleness_readings.clone()} predictions={snapshot.predictions.clone()}
-                    read_out_ms={model.layout.selected_curve_time_ms} quorum={snapshot.frame.quorum} />
+                    read_out_ms={model.layout.selected_curve_time_ms} choice={QuorumChoice::of(&snapshot.frame)} />
             } else {
                 if let ViewFrame::Strips(strips) = &snapshot.view_frame { { phase_table(&strips.phases) } }
                 <Charts readings={snapshot.staleness_readings.clone()} theme={model.layout.theme} playing={model.playing} />

@@ -127,11 +127,10 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
             let backlog = &data.measured.debt;
             count!(
                 backlog.pairs,
-                "{pairs} replica is stale now. Over the last minute, {accrued} replicas a second \
-                 became stale, and {paid} a second were repaired.",
-                "{pairs} replicas are stale now. Over the last minute, {accrued} replicas a second \
-                 became stale, and {paid} a second were repaired.",
-                pairs = backlog.pairs,
+                "There is # stale copy now. Over the last minute, {accrued} a second became stale, \
+                 and {paid} a second were repaired.",
+                "There are # stale copies now. Over the last minute, {accrued} a second became \
+                 stale, and {paid} a second were repaired.",
                 accrued = format::fixed(backlog.accrual_per_s, 1),
                 paid = format::fixed(backlog.payoff_per_s, 1)
             )
@@ -237,10 +236,11 @@ fn staleness_age(data: &ChartData<'_>) -> Plot {
 /// been waiting. A window's `convergence_ms` holds p50, p99 and p99.9, in this order.
 fn convergence(data: &ChartData<'_>) -> Plot {
     let lines = vec![
-        line(data, "p99.9", Stroke::Dashed, |window| window.convergence_ms[2]),
-        line(data, "p99", Stroke::Solid, |window| window.convergence_ms[1]),
-        line(data, "p50", Stroke::Dotted, |window| window.convergence_ms[0]),
-        line(data, text!("waiting"), Stroke::Thin, |window| window.oldest_pending_ms),
+        // The SLO's percentile also counts the writes that still wait, so these lines must not share its name.
+        line(data, text!("converged, p99.9"), Stroke::TableOnly, |window| window.convergence_ms[2]),
+        line(data, text!("converged, p99"), Stroke::Dashed, |window| window.convergence_ms[1]),
+        line(data, text!("converged, p50"), Stroke::Dotted, |window| window.convergence_ms[0]),
+        line(data, text!("oldest waiting"), Stroke::Solid, |window| window.oldest_pending_ms),
     ];
     let to_thresholds =
         |status: &TargetStatus| alert_thresholds(status, format::configured_duration_ms);

@@ -56,6 +56,10 @@ impl StripsPainter<'_> {
         }
         let height = area.dim_in_pixel().1;
         for (strip, [top, bottom]) in self.strips.strips.iter().zip(edges) {
+            // A low chart hides the plots of the SLOs that are met.
+            if bottom <= top {
+                continue;
+            }
             let mut chart = ChartBuilder::on(area)
                 .margin_top(self.pixels(*top))
                 .margin_bottom(height.saturating_sub(self.pixels(*bottom)))

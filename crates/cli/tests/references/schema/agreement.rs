@@ -124,7 +124,9 @@ fn has_list_for_object(scenario: &Value, read: &Scenario) -> bool {
     let written = read_json(&read.to_json()).expect("JSON");
     pointers(scenario).iter().any(|pointer| {
         scenario.pointer(pointer).is_some_and(Value::is_array)
-            && written.pointer(pointer).map_or(pointer == "/names", Value::is_object)
+            && written
+                .pointer(pointer)
+                .map_or(pointer == "/names" || pointer == "/request_slo", Value::is_object)
     })
 }
 

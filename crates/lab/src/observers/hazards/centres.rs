@@ -1,8 +1,7 @@
 //! Guarantees across data centres: which writes a read sees, and whether writes survive the loss of a data centre.
 
 use ringside_language::text;
-use ringside_sim::Cluster;
-use ringside_store::{Needed, NodeId, Operation, Placement};
+use ringside_store::{Levels, Needed, Operation, Placement, Quorum};
 use serde::Serialize;
 
 /// The guarantees of a cluster with data centres, derived from the answers that its reads and writes need. Later
@@ -50,22 +49,23 @@ impl CentresGuarantee {
 
 /// Returns, for each data centre, the answers that an operation needs if it is coordinated there.
 pub(super) fn needed_by_centre(
-    cluster: &Cluster,
+    quorum: Quorum,
+    levels: Levels,
     placement: &Placement,
     operation: Operation,
 ) -> Vec<Needed> {
-    // The first nodes are in the data centres of their numbers.
-    let coordinators = (0..placement.replicas.len() as u16).map(NodeId);
-    coordinators.map(|node| cluster.needed(operation, node)).collect()
+    let centres = 0..placement.replicas.len() as u16;
+    centres.map(|local| levels.needed(operation, quorum, Some(placement), local)).collect()
 }
 
 pub(crate) fn guarantee_between_centres(
-    cluster: &Cluster,
+    quorum: Quorum,
+    levels: Levels,
     placement: &Placement,
 ) -> CentresGuarantee {
     let replicas = &placement.replicas[..];
-    let reads = needed_by_centre(cluster, placement, Operation::Get);
-    let writes = needed_by_centre(cluster, placement, Operation::Put);
+    let reads = needed_by_centre(quorum, levels, placement, Operation::Get);
+    let writes = needed_by_centre(quorum, levels, placement, Operation::Put);
     let shared = |is_one: bool| {
         let pairs = reads.iter().enumerate().flat_map(|(at, read)| {
             let writes =

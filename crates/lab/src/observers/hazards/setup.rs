@@ -32,7 +32,7 @@ impl Setup {
         let placement = cluster.placement().filter(|_| levels != Levels::default());
         let (read_needs, replicas) = match placement {
             Some(placed) => {
-                (needed_by_centre(cluster, placed, Operation::Get), &placed.replicas[..])
+                (needed_by_centre(quorum, levels, placed, Operation::Get), &placed.replicas[..])
             }
             None => (vec![Needed::Any(quorum.r())], &[quorum.n()][..]),
         };
@@ -48,7 +48,8 @@ impl Setup {
             quorum,
             levels,
             replicas: quorum.n().min(members.count() as u16),
-            centres: placement.map(|placement| guarantee_between_centres(cluster, placement)),
+            centres: placement
+                .map(|placement| guarantee_between_centres(quorum, levels, placement)),
             has_stable_reads: settings.quorum.register
                 || quorum.r() == quorum.n()
                 || (settings.read_repair == ReadRepair::Blocking

@@ -56,6 +56,9 @@ impl MetricsObserver {
     /// Processes an entry of the journal.
     pub(crate) fn observe(&mut self, entry: &Entry) {
         let at = entry.at;
+        if let Some(request) = self.node_meter.observe(entry) {
+            self.request_watch.record(request);
+        }
         match &entry.kind {
             EntryKind::Invoked { .. } | EntryKind::Returned { .. } => {
                 let rules = self.oracle_rules;

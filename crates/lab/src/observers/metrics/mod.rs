@@ -7,6 +7,7 @@
 
 mod alert_metrics;
 mod feed;
+mod nodes;
 mod operations;
 mod quorums;
 mod store_adapter;
@@ -15,6 +16,8 @@ mod truth;
 mod updates;
 
 pub use alert_metrics::{AlertMetrics, Buckets};
+pub(crate) use nodes::KEPT_SECONDS;
+pub use nodes::{NodeTotals, RepairCounts};
 pub(crate) use operations::OracleRules;
 pub use quorums::QuorumFigures;
 pub(crate) use store_adapter::{Replicas, RingsideStore, Write};
@@ -29,11 +32,12 @@ use ringside_sorted::SortedSet;
 
 use ringside_sim::{Entry, Workload};
 use ringside_staleness::oracle::{KeyStatus, Oracle, OracleLimits};
-use ringside_staleness::slo::{Slo, Timescale};
+use ringside_staleness::slo::{RequestWatch, Timescale};
 use ringside_staleness::{Finding, Monitor};
 use ringside_store::{Instant, Quorum, RequestId};
 
 use super::Anomaly;
+use crate::scenario::Scenario;
 use quorums::QuorumMeter;
 use truth::TrueValues;
 use updates::{LostUpdate, UpdateMeter};
@@ -52,6 +56,9 @@ pub(crate) struct MetricsObserver {
     pub(crate) monitor: Monitor<RingsideStore>,
     /// Separate counts for each combination of N, R and W that the run has used.
     pub(crate) quorum_meter: QuorumMeter,
+    /// The SLOs for failures and latency.
+    pub(crate) request_watch: RequestWatch,
+    pub(crate) node_meter: nodes::NodeMeter,
     /// Counts read-modify-writes, and detects lost updates.
     pub(crate) update_meter: UpdateMeter,
     /// The values that counters and sets should have, given the updates so far.
@@ -89,15 +96,23 @@ pub(crate) struct FoundAnomaly {
 impl MetricsObserver {
     /// Creates the observer for a run at time zero.
     pub(crate) fn new(
-        slo: Slo,
+        scenario: &Scenario,
         replicas: Replicas,
         quorum: Quorum,
         workload: Option<Workload>,
         oracle_rules: OracleRules,
     ) -> Self {
         let n = replicas.n;
+        let targets = scenario.request_slo.targets(scenario.cluster.request_timeout);
         Self {
-            monitor: Monitor::new(replicas, OracleLimits::default(), slo, COMPRESSION),
+            monitor: Monitor::new(
+                replicas,
+                OracleLimits::default(),
+                scenario.slo.clone(),
+                COMPRESSION,
+            ),
+            request_watch: RequestWatch::new(targets, &scenario.slo, COMPRESSION),
+            node_meter: nodes::NodeMeter::default(),
             quorum_meter: QuorumMeter::new(quorum),
             update_meter: UpdateMeter::default(),
             true_values: TrueValues::default(),
@@ -119,6 +134,7 @@ impl MetricsObserver {
         at: Instant,
         tell_oracle: impl FnOnce(&mut Oracle<RingsideStore>, u64),
     ) {
+        self.begin_second_of(at);
         let Self { monitor, quorum_meter, anomalies, alert_metrics, .. } = self;
         let at_us = at.as_us();
         monitor.observe(
@@ -146,6 +162,15 @@ impl MetricsObserver {
                 alert_metrics.iter_mut().for_each(|alert_metrics| alert_metrics.record(finding));
             },
         );
+    }
+
+    /// Ends the current second for the nodes and the requests, if `at` lies beyond it.
+    fn begin_second_of(&mut self, at: Instant) {
+        let second = at.as_us() / SECOND_US;
+        if second > self.node_meter.current.number {
+            self.node_meter.begin_second(second, self.monitor.oracle().backlog_by_node());
+            self.request_watch.advance_to(at.as_us());
+        }
     }
 
     /// Counts the read-modify-writes, and records an anomaly for each lost update.
@@ -192,7 +217,7 @@ impl MetricsObserver {
         if std::mem::replace(&mut self.seen_alert_change_count, change_count) == change_count {
             return Vec::new();
         }
-        let alerts = self.monitor.slo_status(Timescale::Compressed).alerts;
+        let alerts = self.monitor.sli_status(Timescale::Compressed).alerts;
         let times = alerts.iter().flat_map(|alert| [Some(alert.since_ms), alert.until_ms]);
         let times = times.flatten().map(|ms| Instant::from_us((ms * 1e3).round() as u64));
         let new_times: SortedSet<Instant> = times.filter(|at| *at > self.last_alert_time).collect();

@@ -13,6 +13,7 @@ mod exceptions;
 mod invariants;
 mod needs;
 mod quorum_facts;
+mod tolerance;
 
 use ringside_language::text;
 use ringside_store::{Levels, NodeId, Quorum};
@@ -23,6 +24,7 @@ pub use invariants::{Coverage, Finding, Invariant, InvariantStatus, Outcome, Vio
 pub use invariants::{invariants, invariants_from_verdicts, invariants_of_all_keys, why_key_lacks};
 pub use needs::{DependentSetting, UnmetDependency, unmet_dependencies};
 pub use quorum_facts::{QuorumFacts, p_stale_at_once};
+pub use tolerance::{FailureScope, Tolerance};
 
 use crate::lab::Lab;
 use crate::observers::hazards::{Setup, are_ranges_moving, guarantee_between_centres};
@@ -125,14 +127,15 @@ pub fn read_guarantee(lab: &Lab) -> ReadGuarantee {
     guarantee_of(lab, lab.hazards.setup())
 }
 
-/// Returns the guarantee that reads would have if the run switched to `quorum` now, without consistency levels.
-pub fn guarantee_under(lab: &Lab, quorum: Quorum) -> ReadGuarantee {
-    guarantee_of(lab, &Setup::new(lab.cluster(), quorum, Levels::default()))
+/// Returns the guarantee that reads would have if the run switched to `quorum` and `levels` now.
+pub fn guarantee_under(lab: &Lab, quorum: Quorum, levels: Levels) -> ReadGuarantee {
+    guarantee_of(lab, &Setup::new(lab.cluster(), quorum, levels))
 }
 
 /// Returns the current guarantees across data centres, or `None` if there are no data centres.
 pub fn centres_guarantee(lab: &Lab) -> Option<CentresGuarantee> {
-    lab.cluster().placement().map(|placement| guarantee_between_centres(lab.cluster(), placement))
+    let cluster = lab.cluster();
+    Some(guarantee_between_centres(cluster.quorum(), cluster.levels(), cluster.placement()?))
 }
 
 fn guarantee_of(lab: &Lab, setup: &Setup) -> ReadGuarantee {

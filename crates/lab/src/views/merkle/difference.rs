@@ -4,7 +4,7 @@ use ringside_store::version::Siblings;
 use ringside_store::{Key, NodeId, Range};
 
 use super::present::node_view;
-use crate::Lab;
+use crate::lab::Lab;
 
 /// Lists the keys of a range for which two nodes have different hashes.
 pub(crate) fn keys_that_differ(lab: &Lab, ends: [NodeId; 2], range: Range) -> Vec<&Key> {

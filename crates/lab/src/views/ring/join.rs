@@ -109,9 +109,7 @@ pub(super) fn larger_n_caption(lab: &Lab, key: &Key) -> Option<Caption> {
         nodes = list_nodes(&nodes)
     );
     let detail = if cluster.settings().streaming.on {
-        text!(
-            "Each key is streamed to its new replicas: {arrived} of {needed} copies have arrived."
-        )
+        text!("Each key is streamed to its new replicas: {arrived} of {needed} have arrived.")
     } else {
         text!("Streaming is off, so the new replicas fetch nothing.").to_owned()
     };

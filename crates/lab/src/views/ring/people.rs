@@ -5,9 +5,10 @@ use ringside_store::{Instant, Key, NodeId, Value};
 
 use super::answer::verb;
 
+use crate::format::Person;
+use crate::lab::Lab;
 use crate::observers::OperationRecord;
 use crate::scenario::Command;
-use crate::{Lab, Person};
 
 /// A person is idle once another person has made this many requests in a row since hers.
 const REQUESTS_UNTIL_IDLE: usize = 2;

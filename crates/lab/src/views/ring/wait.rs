@@ -6,7 +6,7 @@ use ringside_store::{Duration, Operation};
 
 use super::caption::list_nodes;
 use super::requests::OperationContext;
-use crate::Lab;
+use crate::lab::Lab;
 use crate::observers::OperationRecord;
 use crate::views::frame::Vote;
 

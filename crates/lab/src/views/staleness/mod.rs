@@ -2,22 +2,24 @@
 
 mod changes;
 mod model;
+mod nodes;
 pub mod runbook;
 
 pub use crate::observers::Phase;
 pub use crate::observers::metrics::{
-    AlertMetrics, Buckets, COMPRESSION, MessageReport, OperationReport, Quantiles, QuorumFigures,
-    RingReport, SECOND_US, Summary, SummaryReport, Updates,
+    AlertMetrics, Buckets, COMPRESSION, MessageReport, NodeTotals, OperationReport, Quantiles,
+    QuorumFigures, RepairCounts, RingReport, SECOND_US, Summary, SummaryReport, Updates,
 };
 pub use changes::{ClusterChange, PartitionSpan, changes_since, partitions_since, previous_quorum};
-pub use model::{ModelError, ModelParameters, model, model_parameters};
+pub use model::{ModelError, ModelParameters, model, model_level, model_parameters};
+pub use nodes::{NodeFigures, RECENT_SECONDS, node_figures, present_node_figures, read_latency_ms};
 pub use ringside_staleness::slo::Timescale;
 pub use ringside_staleness::{
     Ages, Backlog, ClientSessions, Conflicts, Convergence, CurvePoint, HintQueue, Lags, Measured,
     Quorums, Repairs, ReplicaLag, Sessions, Staleness, Tallies, Window,
 };
 
-use ringside_staleness::slo::SloStatus;
+use ringside_staleness::slo::{Sli, SloStatus, SloStatusOf};
 use ringside_store::Instant;
 
 use crate::lab::Lab;
@@ -72,7 +74,25 @@ impl Lab {
         }
     }
 
-    /// Returns the status of the run against its SLO.
+    /// Returns the status of all SLOs: those for staleness, and then those for requests.
+    pub fn slos(&self, timescale: Timescale) -> SloStatusOf<Sli> {
+        let mut status = self.checker.metrics.monitor.sli_status(timescale);
+        status.append(self.request_slos(timescale));
+        status
+    }
+
+    /// Like [`Self::slos`], over the full window if the run is that long, and otherwise over the compressed one.
+    pub fn slos_for_run(&self) -> SloStatusOf<Sli> {
+        let full = self.slos(Timescale::Full);
+        if self.now().as_ms() < full.window_ms { self.slos(Timescale::Compressed) } else { full }
+    }
+
+    /// Returns the status of the SLOs for failures and latency.
+    pub fn request_slos(&self, timescale: Timescale) -> SloStatusOf<Sli> {
+        self.checker.metrics.request_watch.status(timescale)
+    }
+
+    /// Returns the status of the SLOs for staleness.
     pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
         self.checker.metrics.monitor.slo_status(timescale)
     }

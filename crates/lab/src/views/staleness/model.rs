@@ -70,8 +70,6 @@ pub fn model_parameters(lab: &Lab) -> Result<ModelParameters, ModelError> {
 /// The same as for [`model_parameters`].
 pub fn model(lab: &Lab, quorum: Quorum) -> Result<Wars, ModelError> {
     let levels = lab.run.cluster.levels();
-    // The model has its own type for consistency levels, with the same names, so convert a level through its name.
-    let to_model_level = |level: Option<Level>| level.and_then(|level| level.name().parse().ok());
     let reads_to = match lab.run.cluster.settings().quorum.ask {
         Ask::All => ReadsTo::All,
         Ask::Quorum => ReadsTo::Quorum,
@@ -87,7 +85,7 @@ pub fn model(lab: &Lab, quorum: Quorum) -> Result<Wars, ModelError> {
     };
     let wars = Wars::new(quorum.n(), quorum.r(), quorum.w(), reads_to, model_legs(lab));
     let wars = wars.map_err(ModelError)?.with_coordinator(coordinator);
-    Ok(wars.with_levels(to_model_level(levels.read), to_model_level(levels.write)))
+    Ok(wars.with_levels(model_level(levels.read), model_level(levels.write)))
 }
 
 /// Returns the delays of the four legs, with the layouts of the keys if regions affect the prediction.
@@ -95,14 +93,11 @@ pub(crate) fn model_legs(lab: &Lab) -> Legs {
     let channels = lab.run.cluster.channels();
     let delay_of = |leg: &Option<Latency>| Delay::from(leg.as_ref().unwrap_or(&channels.latency));
     let ringside_sim::Legs { w, a, r, s } = &channels.legs;
-    let levels = lab.run.cluster.levels();
-    let is_quorum_per_region =
-        [levels.read, levels.write].into_iter().flatten().any(Level::needs_centres);
-    // Regions matter only if a consistency level counts answers by region, or if messages between regions have an
+    let has_centres = lab.run.cluster.placement().is_some();
+    // Regions matter only if a consistency level can count answers by region, or if messages between regions have an
     // extra delay (`regions.apart`).
-    let affects_prediction = |regions: &Regions| {
-        regions.count > 1 && (is_quorum_per_region || regions.apart > Duration::ZERO)
-    };
+    let affects_prediction =
+        |regions: &Regions| regions.count > 1 && (has_centres || regions.apart > Duration::ZERO);
     let regions = channels.regions.filter(affects_prediction);
     let remote_ms = regions.map_or(0.0, |regions| regions.apart.as_ms());
     let layouts = regions.map_or_else(Vec::new, |regions| layouts(lab, regions));
@@ -348,4 +343,9 @@ fn round_trip_chance_above(legs: &Legs, limit: Duration) -> f64 {
         chance_too_slow(&legs.r) + chance_too_slow(&legs.s),
     )
     .min(1.0)
+}
+
+/// Converts a consistency level to the model's own type, whose levels have the same names.
+pub fn model_level(level: Option<Level>) -> Option<ringside_staleness::pbs::Level> {
+    level?.name().parse().ok()
 }

@@ -4,47 +4,134 @@
 //! describes the current state of one such entry. A *stale pair* is a key together with one replica that lacks an
 //! acknowledged write of that key.
 
+use std::cmp::Reverse;
+
 use ringside_language::{count, text};
+use ringside_sorted::sort_by_key;
 use ringside_staleness::Measured;
 use ringside_staleness::slo::RunbookEntry;
 use ringside_store::{Duration, NodeId};
 
+use super::{NodeFigures, RepairCounts, present_node_figures};
 use crate::format::{
     bytes, configured_duration, duration, fixed, list, measured_duration, percent, rounded,
 };
-use crate::views::frame::{Frame, NodeFrame};
+use crate::lab::Lab;
+use crate::views::frame::{Focus, Frame, NodeFrame};
+use crate::views::hash_ring::overdue_keys;
 
 /// The maximum number of nodes or links that an entry lists by name.
 const MAX_LISTED: usize = 4;
 
-/// Returns the live figures for a runbook entry as text, such as `C and D are down`.
-///
-/// `frame` and `measured` must describe the same moment of the run. The text has no full stop, because
-/// it is shown in a table cell.
-pub fn figures(entry: RunbookEntry, frame: &Frame, measured: &Measured) -> String {
-    match entry {
-        RunbookEntry::LaggingReplicas => lagging_replicas(frame, measured),
-        RunbookEntry::Network => network(frame),
-        RunbookEntry::AntiEntropyBacklog => anti_entropy_backlog(frame, measured),
-        RunbookEntry::Load => load(frame),
-        RunbookEntry::NodesDown => nodes_down(frame),
-        RunbookEntry::WriteLoad => write_load(frame, measured),
-        RunbookEntry::HintQueues => hint_queues(frame, measured),
-        RunbookEntry::MerkleDifferences => merkle_differences(frame, measured),
-        RunbookEntry::RepairThrottle => repair_throttle(frame, measured),
-        RunbookEntry::Partitions => partitions(frame),
-        RunbookEntry::StuckReplica => stuck_replica(frame),
-        RunbookEntry::LostDisks => {
-            let lost_write_count = measured.convergence_ms.lost;
-            count!(
-                lost_write_count,
-                "# acknowledged write is lost, W = {w}",
-                "# acknowledged writes are lost, W = {w}",
-                w = frame.quorum.w()
-            )
-        }
-        RunbookEntry::Clocks => clocks(frame),
+/// What the runbook quotes of a run at one moment.
+#[derive(Clone, Debug)]
+pub struct Runbook {
+    frame: Frame,
+    measured: Measured,
+    /// The figures of the members.
+    nodes: Vec<NodeFigures>,
+    /// The members that have had a stale copy for longer than the request timeout or still fetch keys, the worst first.
+    pub lagging: Vec<NodeFigures>,
+}
+
+impl Runbook {
+    /// Takes the figures of the present moment.
+    pub fn of(lab: &Lab) -> Self {
+        let members = lab.members();
+        let mut nodes = present_node_figures(lab);
+        nodes.retain(|figures| members.contains(&figures.node));
+        let overdue = overdue_keys(lab);
+        let mut lagging = nodes.clone();
+        lagging.retain(|figures| {
+            overdue[figures.node.index()] > 0 || figures.gauges.keys_to_fetch > 0
+        });
+        sort_by_key(&mut lagging, |figures| Reverse(figures.stale_copies));
+        Self { frame: lab.frame(&Focus::default()), measured: lab.measured(), nodes, lagging }
     }
+
+    /// Returns the live figures for a runbook entry as text, such as `C and D are down`.
+    ///
+    /// The text has no full stop, because it is shown in a table cell.
+    pub fn figures(&self, entry: RunbookEntry) -> String {
+        let Self { frame, measured, .. } = self;
+        match entry {
+            RunbookEntry::LaggingReplicas => {
+                self.describe_lagging().unwrap_or_else(|| text!("no replica lags").to_owned())
+            }
+            RunbookEntry::Network => network(frame),
+            RunbookEntry::AntiEntropyBacklog => {
+                format!("{}; {}", anti_entropy_backlog(frame, measured), self.describe_repairs())
+            }
+            RunbookEntry::Load => load(frame),
+            RunbookEntry::NodesDown => nodes_down(frame),
+            RunbookEntry::WriteLoad => write_load(frame, measured),
+            RunbookEntry::HintQueues => self
+                .describe_lagging()
+                .into_iter()
+                .chain([hint_queues(frame, measured)])
+                .collect::<Vec<_>>()
+                .join("; "),
+            RunbookEntry::MerkleDifferences => merkle_differences(frame, measured),
+            RunbookEntry::RepairThrottle => repair_throttle(frame, measured),
+            RunbookEntry::Partitions => partitions(frame),
+            RunbookEntry::StuckReplica => {
+                let findings =
+                    [impaired_nodes(frame), self.describe_lagging(), self.describe_coordinators()];
+                let findings: Vec<String> = findings.into_iter().flatten().collect();
+                if findings.is_empty() {
+                    text!("every node works normally").to_owned()
+                } else {
+                    findings.join("; ")
+                }
+            }
+            RunbookEntry::LostDisks => {
+                let lost_write_count = measured.convergence_ms.lost;
+                count!(
+                    lost_write_count,
+                    "# acknowledged write is lost, W = {w}",
+                    "# acknowledged writes are lost, W = {w}",
+                    w = frame.quorum.w()
+                )
+            }
+            RunbookEntry::Clocks => clocks(frame),
+        }
+    }
+
+    fn describe_lagging(&self) -> Option<String> {
+        first_findings(self.lagging.iter().map(NodeFigures::describe_lag).collect())
+    }
+
+    /// Names the nodes through which requests have failed lately.
+    fn describe_coordinators(&self) -> Option<String> {
+        let mut failing = self.nodes.clone();
+        failing.retain(|figures| figures.failed > 0);
+        sort_by_key(&mut failing, |figures| Reverse(figures.failed));
+        let describe = |NodeFigures { node, failed, requests, .. }| {
+            text!("{failed} of the last {requests} requests through {node} failed")
+        };
+        first_findings(failing.into_iter().map(describe).collect())
+    }
+
+    fn describe_repairs(&self) -> String {
+        let sum = |of: fn(RepairCounts) -> u64| {
+            self.nodes.iter().map(|figures| of(figures.totals.repaired)).sum::<u64>()
+        };
+        text!(
+            "repaired so far: {hints} by hints, {reads} by reads, {trees} by anti-entropy, {streams} by streaming",
+            hints = sum(|counts| counts.hints),
+            reads = sum(|counts| counts.reads),
+            trees = sum(|counts| counts.anti_entropy),
+            streams = sum(|counts| counts.streaming)
+        )
+    }
+}
+
+/// Joins the findings about the first few nodes, and counts the others.
+fn first_findings(mut findings: Vec<String>) -> Option<String> {
+    let more = findings.len().saturating_sub(MAX_LISTED);
+    findings.truncate(MAX_LISTED);
+    findings.extend((more > 0).then(|| text!("+{more} more")));
+    (!findings.is_empty()).then(|| findings.join("; "))
 }
 
 /// Describes how far apart the nodes' wall clocks are.
@@ -62,21 +149,6 @@ fn clocks(frame: &Frame) -> String {
             time = measured_duration(Duration::from_us(spread_us))
         ),
     }
-}
-
-fn lagging_replicas(frame: &Frame, measured: &Measured) -> String {
-    let stale_pairs = measured.debt.pairs;
-    let lagging_text = count!(
-        stale_pairs,
-        "# replica lacks an acknowledged write",
-        "# replicas lack an acknowledged write"
-    );
-    // `replica_lag` is the number of replicas that have not yet acknowledged a write when that write reaches its
-    // quorum.
-    let Some(mean) = measured.replica_lag.mean else { return lagging_text };
-    let n = frame.quorum.n();
-    let lag_at_success_text = text!("when a write succeeds, {mean:.1} of its {n} replicas lack it");
-    format!("{lagging_text}; {lag_at_success_text}")
 }
 
 fn network(frame: &Frame) -> String {
@@ -100,15 +172,15 @@ fn anti_entropy_backlog(frame: &Frame, measured: &Measured) -> String {
     if !anti_entropy.on {
         return count!(
             stale_pairs,
-            "# replica to repair, and anti-entropy is off",
-            "# replicas to repair, and anti-entropy is off"
+            "# stale copy, and anti-entropy is off",
+            "# stale copies, and anti-entropy is off"
         );
     }
     let counters = &frame.mechanisms.anti_entropy;
     count!(
         stale_pairs,
-        "# replica to repair; an exchange every {period}, {completed} of {begun} completed",
-        "# replicas to repair; an exchange every {period}, {completed} of {begun} completed",
+        "# stale copy; an exchange every {period}, {completed} of {begun} completed",
+        "# stale copies; an exchange every {period}, {completed} of {begun} completed",
         period = configured_duration(anti_entropy.period),
         completed = counters.completed,
         begun = counters.begun
@@ -218,7 +290,7 @@ fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
         count!(postponed_key_count, "# key was postponed", "# keys were postponed");
     // `accrual_per_s` is the rate at which stale pairs appear, and `payoff_per_s` the rate at which they are repaired.
     let stale_pair_rates_text = text!(
-        "each second, {accrual} replicas become stale and {payoff} are repaired",
+        "each second, {accrual} stale copies are added and {payoff} are repaired",
         accrual = fixed(measured.debt.accrual_per_s, 1),
         payoff = fixed(measured.debt.payoff_per_s, 1)
     );
@@ -237,21 +309,13 @@ fn partitions(frame: &Frame) -> String {
 }
 
 /// Names the nodes that are down, paused, slow or cut off.
-fn stuck_replica(frame: &Frame) -> String {
+fn impaired_nodes(frame: &Frame) -> Option<String> {
     let impaired_nodes = frame.nodes.iter().filter(|node| {
         !node.status.is_gone()
             && (!node.up || node.paused || node.is_slow() || is_cut_off(frame, node))
     });
-    match count_and_name(impaired_nodes) {
-        Some((node_count, nodes)) => {
-            count!(
-                node_count,
-                "{nodes} is not working normally",
-                "{nodes} are not working normally"
-            )
-        }
-        None => text!("every node works normally").to_owned(),
-    }
+    let (node_count, nodes) = count_and_name(impaired_nodes)?;
+    Some(count!(node_count, "{nodes} is not working normally", "{nodes} are not working normally"))
 }
 
 /// Whether more than half of a node's links are cut. Each direction counts as one link, so a node has two links for
@@ -278,10 +342,8 @@ fn count_and_name<'a>(nodes: impl Iterator<Item = &'a NodeFrame>) -> Option<(u64
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::Lab;
     use crate::scenario::BuiltIn;
     use crate::scenario::Command;
-    use crate::views::frame::Focus;
 
     fn lab() -> Lab {
         let built_in = BuiltIn::find("healthy").expect("a built-in scenario");
@@ -289,7 +351,7 @@ mod tests {
     }
 
     fn line(lab: &Lab, entry: RunbookEntry, measured: &Measured) -> String {
-        figures(entry, &lab.frame(&Focus::default()), measured)
+        Runbook { measured: measured.clone(), ..Runbook::of(lab) }.figures(entry)
     }
 
     #[test]
@@ -300,10 +362,7 @@ mod tests {
         assert_eq!(line(&lab, RunbookEntry::Partitions, &measured), "no link is cut");
         assert_eq!(line(&lab, RunbookEntry::Clocks, &measured), "all clocks agree");
         assert_eq!(line(&lab, RunbookEntry::StuckReplica, &measured), "every node works normally");
-        assert_eq!(
-            line(&lab, RunbookEntry::LaggingReplicas, &measured),
-            "0 replicas lack an acknowledged write"
-        );
+        assert_eq!(line(&lab, RunbookEntry::LaggingReplicas, &measured), "no replica lags");
     }
 
     #[test]

@@ -3,6 +3,7 @@
 use ringside_lab::frame::{Frame, NodeFrame};
 use ringside_lab::inspect::{NodeContents, node_contents};
 use ringside_lab::scenario::{Clock, Skew};
+use ringside_lab::staleness::{NodeFigures, present_node_figures};
 use ringside_lab::{Command, DirectedLink, Duration, NodeId, Status};
 use ringside_language::{count, text};
 
@@ -110,7 +111,12 @@ impl NodeCard {
         });
         let contents =
             node_contents(session.lab(), id, session.selection.shown_key().unwrap_or_default())?;
-        Some(Self { node: id, facts: facts(snapshot, node), contents, actions })
+        Some(Self {
+            node: id,
+            facts: facts(snapshot, node, &present_node_figures(session.lab())[id.index()]),
+            contents,
+            actions,
+        })
     }
 }
 
@@ -249,9 +255,11 @@ fn clock_action(node: NodeId) -> NodeAction {
     )
 }
 
-fn facts(snapshot: &Snapshot, node: &NodeFrame) -> Vec<String> {
+fn facts(snapshot: &Snapshot, node: &NodeFrame, figures: &NodeFigures) -> Vec<String> {
     let frame = &snapshot.frame;
-    let stale_count = snapshot.overdue_key_counts[node.id.index()];
+    let stale_count = figures.stale_copies;
+    let waiting = figures.gauges.hints_waiting;
+    let expired = figures.totals.hints_expired;
     let hint_count: u32 = node.hints.iter().map(|(_, count)| count).sum();
     let suspicious = frame.nodes.iter().filter(|other| other.suspects.contains(&node.id));
     let suspicious: Vec<NodeId> = suspicious.map(|other| other.id).collect();
@@ -266,10 +274,13 @@ fn facts(snapshot: &Snapshot, node: &NodeFrame) -> Vec<String> {
         (!snapshot.members.contains(&node.id)).then(|| text!("not in the ring").to_owned()),
         format::node_state(node).map(str::to_owned),
         Some(count!(node.key_count, "# key", "# keys")),
-        (stale_count > 0).then(|| count!(stale_count, "stale on # key", "stale on # keys")),
+        (stale_count > 0).then(|| count!(stale_count, "# stale copy", "# stale copies")),
+        (waiting > 0).then(|| count!(waiting, "# hint waits for it", "# hints wait for it")),
+        (expired > 0)
+            .then(|| count!(expired, "# hint for it has expired", "# hints for it have expired")),
         (node.tombstone_key_count > 0)
             .then(|| count!(node.tombstone_key_count, "# tombstone", "# tombstones")),
-        Some(count!(hint_count, "# hint", "# hints")),
+        Some(count!(hint_count, "keeps # hint", "keeps # hints")),
         node.up.then_some(suspicion),
         (!suspicious.is_empty()).then(|| {
             text!("suspected by {nodes}", nodes = format::first_few(&suspicious, MAX_NAMED))

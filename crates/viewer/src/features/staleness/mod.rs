@@ -13,17 +13,17 @@ mod slos;
 use std::convert::Infallible;
 use std::rc::Rc;
 
+use ringside_lab::Lab;
 use ringside_lab::frame::Frame;
-use ringside_lab::guarantees;
 use ringside_lab::guarantees::guarantee_under;
 use ringside_lab::guarantees::{ReadGuarantee, Strength};
 use ringside_lab::ring::Caption;
 use ringside_lab::slo::SloStatus;
 use ringside_lab::staleness;
+use ringside_lab::staleness::runbook::Runbook;
 use ringside_lab::staleness::{
     CurvePoint, Measured, ModelError, ModelParameters, SECOND_US, Timescale, Window,
 };
-use ringside_lab::{Lab, Quorum};
 use ringside_language::text;
 use ringside_teaching::lesson::Figure;
 
@@ -34,7 +34,7 @@ use crate::drawing::strips::Strips;
 use crate::features::{Feature, Snapshot, ViewFrame};
 use crate::format;
 use crate::session::{Change, Session};
-use crate::state::compare::quorums_to_compare;
+use crate::state::compare::QuorumChoice;
 use crate::state::layout::StalenessChart;
 use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
@@ -70,20 +70,22 @@ pub struct ReadingDetails {
     pub slo_status: SloStatus,
     /// The measurements of the run so far.
     pub measured: Measured,
+    /// What the runbook quotes.
+    pub runbook: Runbook,
     /// The measurements as a time series, with one entry for each interval of the run.
     pub windows: Vec<Window>,
     /// The points of the staleness curve.
     pub curve: Vec<CurvePoint>,
     /// The read guarantee for each N, R and W in the Compare view.
-    pub guarantees: Vec<(Quorum, ReadGuarantee)>,
+    pub guarantees: Vec<(QuorumChoice, ReadGuarantee)>,
     /// The run's inputs to the PBS (probabilistically bounded staleness) model, or why the model does not apply.
     pub model_parameters: Result<ModelParameters, ModelError>,
 }
 
 impl ReadingDetails {
     /// Returns the read guarantee for an N, R and W, or `None` if the Compare view has no such row.
-    pub fn guarantee(&self, quorum: Quorum) -> Option<&ReadGuarantee> {
-        self.guarantees.iter().find(|(other, _)| *other == quorum).map(|(_, guarantee)| guarantee)
+    pub fn guarantee(&self, choice: QuorumChoice) -> Option<&ReadGuarantee> {
+        self.guarantees.iter().find(|(other, _)| *other == choice).map(|(_, guarantee)| guarantee)
     }
 }
 
@@ -163,7 +165,7 @@ impl Staleness {
             let lab = session.lab();
 
             let (strips, caption) = if session.layout.staleness_chart == StalenessChart::Slos {
-                slos::chart(lab, &lab.slo_status(session.layout.timescale))
+                slos::chart(lab, &lab.slos(session.layout.timescale), !session.guide.is_narrating())
             } else {
                 let shows_writes = session
                     .guide
@@ -205,6 +207,7 @@ impl Feature for Staleness {
             session.layout.view == ViewKind::Compare && session.layout.is_advisor_open;
         if let Some(details) = &self.readings.details
             && !shows_advisor
+            && matches!(session.layout.view, ViewKind::Compare | ViewKind::Staleness)
         {
             self.worker_requests.request_predictions(
                 session,
@@ -238,20 +241,22 @@ impl Feature for Staleness {
     }
 }
 
+const fn choice_in_force(lab: &Lab) -> QuorumChoice {
+    QuorumChoice { quorum: lab.cluster().quorum(), levels: lab.cluster().levels() }
+}
+
+fn compared_choices(lab: &Lab) -> Vec<QuorumChoice> {
+    choice_in_force(lab).rows(lab.cluster().placement())
+}
+
 fn take_readings(lab: &Lab, timescale: Timescale) -> ReadingDetails {
-    let current_quorum = lab.cluster().quorum();
-    // Consistency levels, such as `LOCAL_QUORUM`, can override R and W, but only in the row of the current quorum.
-    // `guarantee` takes these levels into account, and `guarantee_under` ignores them.
-    let guarantees = quorums_to_compare(current_quorum).into_iter().map(|quorum| {
-        let is_current = quorum == current_quorum;
-        (
-            quorum,
-            if is_current { guarantees::read_guarantee(lab) } else { guarantee_under(lab, quorum) },
-        )
-    });
+    let guarantees = compared_choices(lab)
+        .into_iter()
+        .map(|choice| (choice, guarantee_under(lab, choice.quorum, choice.levels)));
     ReadingDetails {
         slo_status: lab.slo_status(timescale),
         measured: lab.measured(),
+        runbook: Runbook::of(lab),
         windows: lab.series(),
         curve: lab.curve(),
         guarantees: guarantees.collect(),
@@ -280,7 +285,7 @@ fn curve_caption(frame: &Frame, predictions: &Predictions) -> Option<Caption> {
     if guarantee.strength() != Strength::Absent {
         return Some(Caption::new(guarantee.describe_simply(), ""));
     }
-    let prediction = predictions.row(frame.quorum)?;
+    let prediction = predictions.row(QuorumChoice::of(frame))?;
     // The first entry of `fresh` is the chance of a fresh read at 0 ms after a write.
     let stale_share = 1.0 - prediction.fresh.first()?.1.value;
     // The first entry of `t_visibility_ms` is the time after which 99% of the reads are fresh.

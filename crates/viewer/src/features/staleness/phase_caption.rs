@@ -17,7 +17,7 @@ const LEAST_PHASE_MS: f64 = 2_500.0;
 /// Two shares count as different if they are this many standard errors apart.
 const SIGNIFICANT: f64 = 2.5;
 /// Fewer stale copies than this are just the writes that are on their way.
-const FEW_COPIES: u64 = 15;
+const FEW_STALE_COPIES: u64 = 15;
 
 pub(super) fn phase_caption(lab: &Lab, chart: &Strips, seconds: &[Window]) -> Caption {
     let Some((present, earlier)) = chart.phases.split_last().filter(|_| lab.workload().on) else {
@@ -146,7 +146,7 @@ fn describe_fault(lab: &Lab, now: &Phase) -> Option<String> {
 fn describe_stale_copies(now: &Phase, seconds: &[Window]) -> Option<String> {
     let old = seconds.iter().rfind(|second| second.to_ms <= now.from.as_ms())?.debt;
     let new = seconds.last()?.debt;
-    (old.max(new) >= FEW_COPIES).then(|| text!("Stale copies: {old} before, {new} now."))
+    (old.max(new) >= FEW_STALE_COPIES).then(|| text!("Stale copies: {old} before, {new} now."))
 }
 
 /// Compares the last seconds of two phases, if the latency of reads or of writes has at least doubled or halved.

@@ -10,11 +10,12 @@ use std::rc::Rc;
 use ringside_lab::Quorum;
 use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
 use ringside_lab::sorted::sort_by;
-use ringside_lab::staleness::{ModelError, ModelParameters, previous_quorum};
+use ringside_lab::staleness::{ModelError, ModelParameters, model_level, previous_quorum};
 
+use super::{choice_in_force, compared_choices};
 use crate::effect::Effect;
 use crate::session::Session;
-use crate::state::compare;
+use crate::state::compare::QuorumChoice;
 use crate::workers::forecast::{Answer, Forecast, Job, PredictorRequest, Purpose};
 use crate::workers::{WordedError, WorkerKind, encode};
 
@@ -55,11 +56,11 @@ pub struct Predictions {
     /// The curve, or `None` until the worker has answered for the first time.
     pub curve: Option<ForecastResult>,
     /// The N, R and W of the curve, once the curve has arrived.
-    curve_quorum: Option<Quorum>,
+    curve_choice: Option<QuorumChoice>,
     /// The curve for the N, R and W from before their latest change in the run, for comparison.
     pub previous_curve: Option<(Quorum, Rc<Forecast>)>,
     /// The forecast for each row of the Compare table.
-    rows: Vec<(Quorum, ForecastResult)>,
+    rows: Vec<(QuorumChoice, ForecastResult)>,
 }
 
 impl Predictions {
@@ -69,17 +70,17 @@ impl Predictions {
     }
 
     /// Returns the N, R and W of the curve, or `None` if there is no curve.
-    pub const fn curve_quorum(&self) -> Option<Quorum> {
-        self.curve_quorum
+    pub fn curve_quorum(&self) -> Option<Quorum> {
+        self.curve_choice.map(|choice| choice.quorum)
     }
 
     /// Returns the forecast for an N, R and W, or `None` if there is none. The curve's forecast is preferred, because
     /// it has more trials.
-    pub fn row(&self, quorum: Quorum) -> Option<&Forecast> {
-        if self.curve_quorum == Some(quorum) {
+    pub fn row(&self, choice: QuorumChoice) -> Option<&Forecast> {
+        if self.curve_choice == Some(choice) {
             return self.curve();
         }
-        let (_, forecast) = self.rows.iter().find(|(other, _)| *other == quorum)?;
+        let (_, forecast) = self.rows.iter().find(|(other, _)| *other == choice)?;
         forecast.as_deref().ok()
     }
 }
@@ -90,6 +91,8 @@ impl Predictions {
 pub(super) struct WorkerRequests {
     curve_request_number: u32,
     curve_inputs: Option<Wars>,
+    /// The choice that was in force at that request.
+    curve_choice: Option<QuorumChoice>,
     previous_quorum: Option<Quorum>,
     rows_request_number: u32,
     rows_inputs: Option<RowsInputs>,
@@ -98,13 +101,10 @@ pub(super) struct WorkerRequests {
 /// The inputs that the rows of the Compare table depend on.
 #[derive(Debug, PartialEq)]
 struct RowsInputs {
-    quorums: Vec<Quorum>,
+    choices: Vec<QuorumChoice>,
     legs: Legs,
     reads_to: ReadsTo,
     coordinator: Coordinator,
-    /// The consistency levels with the run's own N, R and W, or `None` if no level is set. The levels apply only to
-    /// the row for that N, R and W.
-    levels: Option<(Levels, [u16; 3])>,
 }
 
 impl WorkerRequests {
@@ -120,7 +120,7 @@ impl WorkerRequests {
             Err(error) => {
                 self.curve_inputs = None;
                 let predictions = Rc::make_mut(predictions);
-                predictions.curve_quorum = None;
+                predictions.curve_choice = None;
                 predictions.previous_curve = None;
                 predictions.curve = Some(Err(WordedError::new(error)));
                 return;
@@ -131,23 +131,24 @@ impl WorkerRequests {
         if self.curve_inputs.as_ref() != Some(wars) || self.previous_quorum != previous_quorum {
             self.curve_request_number += 1;
             self.curve_inputs = Some(wars.clone());
+            self.curve_choice = Some(choice_in_force(session.lab()));
             self.previous_quorum = previous_quorum;
             let job = prediction_job(wars, model_quorum, curve_times_ms(), CURVE_TRIALS);
             send(session, &PredictorRequest::Curve(self.curve_request_number, Box::new(job)));
             self.request_previous_curve(session, wars, Rc::make_mut(predictions));
         }
         let rows_inputs = RowsInputs {
-            quorums: compare::quorums_to_compare(session.lab().cluster().quorum()),
+            choices: compared_choices(session.lab()),
             legs: wars.legs().clone(),
             reads_to: wars.reads_to(),
             coordinator: wars.coordinator(),
-            levels: (wars.levels() != Levels::default()).then_some((wars.levels(), model_quorum)),
         };
         if self.rows_inputs.as_ref() != Some(&rows_inputs) {
-            let row_job = |quorum: &Quorum| {
-                prediction_job(wars, [quorum.n(), quorum.r(), quorum.w()], vec![0.0], ROW_TRIALS)
+            let row_job = |QuorumChoice { quorum, levels }: &QuorumChoice| Job {
+                levels: Levels { read: model_level(levels.read), write: model_level(levels.write) },
+                ..prediction_job(wars, [quorum.n(), quorum.r(), quorum.w()], vec![0.0], ROW_TRIALS)
             };
-            let jobs = rows_inputs.quorums.iter().map(row_job).collect();
+            let jobs = rows_inputs.choices.iter().map(row_job).collect();
             self.rows_request_number += 1;
             self.rows_inputs = Some(rows_inputs);
             send(session, &PredictorRequest::Rows(self.rows_request_number, jobs));
@@ -164,7 +165,7 @@ impl WorkerRequests {
     ) {
         predictions.previous_curve = None;
         let Some(quorum) = self.previous_quorum else { return };
-        if predictions.curve_quorum == Some(quorum)
+        if predictions.curve_quorum() == Some(quorum)
             && let Some(Ok(forecast)) = &predictions.curve
         {
             predictions.previous_curve = Some((quorum, forecast.clone()));
@@ -178,10 +179,8 @@ impl WorkerRequests {
     pub(super) fn store_answer(&self, answer: Answer, predictions: &mut Predictions) {
         let forecast = answer.outcome.map(Rc::new);
         match (answer.purpose, &self.curve_inputs, &self.rows_inputs) {
-            (Purpose::Curve, Some(wars), _)
-                if answer.request_number == self.curve_request_number =>
-            {
-                predictions.curve_quorum = Quorum::new(wars.n(), wars.r(), wars.w()).ok();
+            (Purpose::Curve, Some(_), _) if answer.request_number == self.curve_request_number => {
+                predictions.curve_choice = self.curve_choice;
                 predictions.curve = Some(forecast);
             }
             (Purpose::PreviousCurve, Some(_), _)
@@ -192,9 +191,9 @@ impl WorkerRequests {
             (Purpose::Row(index), _, Some(rows_inputs))
                 if answer.request_number == self.rows_request_number =>
             {
-                let quorum = rows_inputs.quorums[index as usize];
-                predictions.rows.retain(|(other, _)| *other != quorum);
-                predictions.rows.push((quorum, forecast));
+                let choice = rows_inputs.choices[index as usize];
+                predictions.rows.retain(|(other, _)| *other != choice);
+                predictions.rows.push((choice, forecast));
             }
             _ => {}
         }

@@ -7,8 +7,8 @@ use ringside_lab::Lab;
 use ringside_lab::axis::{Tick, Unit};
 use ringside_lab::format::{indicator_name, indicator_value, standing_name};
 use ringside_lab::ring::Caption;
-use ringside_lab::slo::{Indicator, Lasting, Severity, SloStatus, Standing, TargetStatus};
-use ringside_lab::staleness::Window;
+use ringside_lab::slo::{Indicator, Lasting, Severity, Sli, SloStatusOf, Standing, TargetStatusOf};
+use ringside_lab::staleness::{Window, read_latency_ms};
 use ringside_language::{count, text};
 
 use super::live::{empty_chart, points, share};
@@ -16,44 +16,55 @@ use crate::drawing::strips::{Series, SloRow, Strip, Strips, TimeSpan};
 use crate::format::{configured_duration_ms, percent};
 
 /// The maximum number of SLOs that get a strip in the chart.
-const MAX_STRIPS: usize = 4;
+const MAX_STRIPS: usize = 6;
 /// The time without a bad second after which the caption expects the alerts to end, in milliseconds.
 const CALM_MS: f64 = 10_000.0;
 
 /// Builds one strip for each SLO. The line is measured second by second, and the figure over the SLO's whole window.
-pub(super) fn chart(lab: &Lab, slos: &SloStatus) -> (Strips, Caption) {
+/// A story or a lesson about staleness leaves out the strips for requests.
+pub(super) fn chart(lab: &Lab, slos: &SloStatusOf<Sli>, shows_requests: bool) -> (Strips, Caption) {
     let (chart, seconds) = empty_chart(lab);
-    let strips = (0..slos.objectives.len())
-        .filter_map(|index| strip(slos, index, &seconds, lab.now().as_ms()));
+    let (of_staleness, of_requests): (Vec<usize>, Vec<usize>) = (0..slos.objectives.len())
+        .partition(|index| {
+            matches!(slos.objectives[*index].objective.indicator, Sli::Staleness(_))
+        });
+    let shown = of_requests.into_iter().filter(|_| shows_requests).chain(of_staleness);
+    let strips = shown.filter_map(|index| strip(lab, slos, index, &seconds));
     let chart = Strips { strips: strips.take(MAX_STRIPS).collect(), ..chart };
     (chart, caption(lab, slos, &seconds))
 }
 
 /// Whether an SLO is met, or `None` if too little was measured. An alert can fire before a target is missed.
-fn is_met(status: &TargetStatus) -> Option<bool> {
-    status.value.filter(|_| !status.has_few_reads()).map(|value| value <= status.objective.target)
+fn is_met(status: &TargetStatusOf<Sli>) -> Option<bool> {
+    status.value.filter(|_| !status.has_few_events()).map(|value| value <= status.objective.target)
 }
 
 /// Returns the strip of an SLO, or `None` if its indicator has no value for each second.
-fn strip(slos: &SloStatus, index: usize, seconds: &[Window], now_ms: f64) -> Option<Strip> {
+fn strip(lab: &Lab, slos: &SloStatusOf<Sli>, index: usize, seconds: &[Window]) -> Option<Strip> {
     let status = &slos.objectives[index];
     let indicator = status.objective.indicator;
     let target = status.objective.target;
     let limit = indicator_value(indicator, target);
     let (statement, line_name) = match indicator {
-        Indicator::StaleReadRate => (text!("At most {limit} of reads are stale"), ""),
-        Indicator::StalenessAge { quantile } => (
+        Sli::Staleness(Indicator::StaleReadRate) => {
+            (text!("At most {limit} of reads are stale"), "")
+        }
+        Sli::Staleness(Indicator::StalenessAge { quantile }) => (
             text!("{share} of reads are at most {limit} out of date", share = percent(quantile)),
             "",
         ),
-        Indicator::Convergence { quantile } => (
+        Sli::Staleness(Indicator::Convergence { quantile }) => (
             text!("{share} of writes reach all replicas within {limit}", share = percent(quantile)),
             text!("oldest unconverged write"),
         ),
-        Indicator::LostWrites => return None,
+        Sli::Staleness(Indicator::LostWrites) => return None,
+        Sli::FailedRequests => (text!("At most {limit} of requests fail"), ""),
+        Sli::ReadLatency { quantile } => {
+            (text!("{share} of reads take at most {limit}", share = percent(quantile)), "")
+        }
     };
     let line = Series {
-        values: points(seconds, &|second| line_value(indicator, second)),
+        values: points(seconds, &|second| line_value(lab, indicator, second)),
         figure: status.value.map(|value| indicator_value(indicator, value)),
         name: text!("last {period}", period = configured_duration_ms(slos.window_ms)),
         is_alarming: is_met(status) == Some(false),
@@ -68,23 +79,29 @@ fn strip(slos: &SloStatus, index: usize, seconds: &[Window], now_ms: f64) -> Opt
             None if status.events + status.unjudged == 0 => standing_name(Standing::NoData),
             None => standing_name(Standing::Measuring),
         },
-        alerts: alert_spans(slos, index, now_ms),
+        alerts: alert_spans(slos, index, lab.now().as_ms()),
         clearing: (status.state != Severity::Fine).then(|| describe_clearing(slos, status)),
     };
-    let unit = if indicator == Indicator::StaleReadRate { Unit::Share } else { Unit::Ms };
+    let unit = if indicator.quantile().is_none() { Unit::Share } else { Unit::Ms };
     Some(Strip {
         slo: Some(slo),
         ..Strip::new(line_name, unit, 2.0 * target.max(1e-4), vec![line])
     })
 }
 
-fn line_value(indicator: Indicator, second: &Window) -> Option<f64> {
+fn line_value(lab: &Lab, indicator: Sli, second: &Window) -> Option<f64> {
     match indicator {
-        Indicator::StaleReadRate => share(second.stale, second.reads),
-        Indicator::StalenessAge { quantile } => staleness_age(second, quantile),
+        Sli::Staleness(Indicator::StaleReadRate) => share(second.stale, second.reads),
+        Sli::Staleness(Indicator::StalenessAge { quantile }) => staleness_age(second, quantile),
         // A percentile of the writes that have converged would hide those that wait behind a partition.
-        Indicator::Convergence { .. } => Some(second.oldest_pending_ms.unwrap_or(0.0)),
-        Indicator::LostWrites => None,
+        Sli::Staleness(Indicator::Convergence { .. }) => {
+            Some(second.oldest_pending_ms.unwrap_or(0.0))
+        }
+        Sli::Staleness(Indicator::LostWrites) => None,
+        Sli::FailedRequests => share(second.failed, second.reads + second.writes + second.failed),
+        Sli::ReadLatency { quantile } => {
+            read_latency_ms(lab, (second.from_ms / 1e3) as u64, quantile)
+        }
     }
 }
 
@@ -100,7 +117,7 @@ fn staleness_age(second: &Window, quantile: f64) -> Option<f64> {
 }
 
 /// Lists the times in which any alert of an SLO was firing. A warning and an urgent alert that overlap share one span.
-fn alert_spans(slos: &SloStatus, index: usize, now_ms: f64) -> Vec<TimeSpan> {
+fn alert_spans(slos: &SloStatusOf<Sli>, index: usize, now_ms: f64) -> Vec<TimeSpan> {
     let mut spans: Vec<TimeSpan> = Vec::new();
     // The alerts are sorted by their ends, the latest first.
     for alert in slos.alerts.iter().filter(|alert| alert.objective == index) {
@@ -116,7 +133,7 @@ fn alert_spans(slos: &SloStatus, index: usize, now_ms: f64) -> Vec<TimeSpan> {
 }
 
 /// Says what will end the warning, which outlasts an urgent alert.
-fn describe_clearing(slos: &SloStatus, status: &TargetStatus) -> String {
+fn describe_clearing(slos: &SloStatusOf<Sli>, status: &TargetStatusOf<Sli>) -> String {
     let rule = status.objective.warning;
     let limit = indicator_value(status.objective.indicator, rule.above);
     let window = configured_duration_ms(slos.window_ms);
@@ -130,8 +147,8 @@ fn describe_clearing(slos: &SloStatus, status: &TargetStatus) -> String {
     }
 }
 
-fn caption(lab: &Lab, slos: &SloStatus, seconds: &[Window]) -> Caption {
-    let firing: Vec<&TargetStatus> =
+fn caption(lab: &Lab, slos: &SloStatusOf<Sli>, seconds: &[Window]) -> Caption {
+    let firing: Vec<&TargetStatusOf<Sli>> =
         slos.objectives.iter().filter(|status| status.state != Severity::Fine).collect();
     let missed =
         slos.objectives.iter().filter(|status| is_met(status) == Some(false)).count() as u64;
@@ -153,7 +170,8 @@ fn caption(lab: &Lab, slos: &SloStatus, seconds: &[Window]) -> Caption {
     let window = configured_duration_ms(slos.window_ms);
     let is_bad = |second: &&Window| {
         firing.iter().any(|status| {
-            line_value(status.objective.indicator, second) > Some(status.objective.warning.above)
+            line_value(lab, status.objective.indicator, second)
+                > Some(status.objective.warning.above)
         })
     };
     let are_all = |indicator| firing.iter().all(|status| status.objective.indicator == indicator);
@@ -161,10 +179,13 @@ fn caption(lab: &Lab, slos: &SloStatus, seconds: &[Window]) -> Caption {
         _ if firing.is_empty() => {
             text!("An SLO is measured over the last {window}. Each line shows single seconds.")
         }
-        _ if firing.iter().any(|status| status.objective.indicator == Indicator::LostWrites) => {
+        _ if firing
+            .iter()
+            .any(|status| status.objective.indicator == Sli::Staleness(Indicator::LostWrites)) =>
+        {
             text!("Acknowledged writes were lost in the last {window}.")
         }
-        None if are_all(Indicator::StaleReadRate) => {
+        None if are_all(Sli::Staleness(Indicator::StaleReadRate)) => {
             text!("It counts stale reads from before this chart. Enough fresh reads will clear it.")
                 .to_owned()
         }

@@ -122,17 +122,20 @@ impl RingPicture<'_> {
         let is_silent = !state.up || state.paused;
         // A holder's card already says that it is down or joins.
         let is_on_card = holder.is_some_and(|holder| is_silent || holder.role == Role::NextReplica);
-        if let Some(word) = format::node_state(state).filter(|_| !is_on_card) {
-            return plain(word).map(|text| text.bad_if(is_silent));
-        }
-        if self.frame.workload.on || model.scenario.workload.on {
-            let hints: u32 = state.hints.iter().map(|(_, count)| count).sum();
-            let stale_keys = model.snapshot.overdue_key_counts[node.index()];
-            if hints > 0 {
-                return plain(&count!(hints, "# hint", "# hints"));
-            } else if stale_keys > 0 {
-                return plain(&count!(stale_keys, "# stale key", "# stale keys"));
-            }
+        let word = format::node_state(state).filter(|_| !is_on_card);
+        let hints: u32 = state.hints.iter().map(|(_, count)| count).sum();
+        let stale_keys = model.snapshot.overdue_key_counts[node.index()];
+        let count = match (hints, stale_keys) {
+            _ if !self.frame.workload.on && !model.scenario.workload.on => None,
+            (1.., _) => Some(count!(hints, "# hint", "# hints")),
+            (_, 1..) => Some(count!(stale_keys, "# stale key", "# stale keys")),
+            _ => None,
+        };
+        match (word, count) {
+            (Some(word), Some(count)) if !is_silent => return plain(&format!("{word}, {count}")),
+            (Some(word), _) => return plain(word).map(|text| text.bad_if(is_silent)),
+            (None, Some(count)) => return plain(&count),
+            (None, None) => {}
         }
         let is_suspected = self.frame.nodes.iter().any(|other| other.suspects.contains(&node));
         plain(text!("suspected")).filter(|_| is_suspected && self.frame.cuts.is_empty())

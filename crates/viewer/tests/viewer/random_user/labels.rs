@@ -1,12 +1,12 @@
 //! The laws about the labels around the picture: the people, the counts and the times. They read the words on the screen,
 //! and look them up in the journal.
 
+use ringside_lab::Event;
 use ringside_lab::format::rough_share_of;
 use ringside_lab::{
     Anomaly, ClientId, Entry, EntryKind, Focus, Instant, Intervention, Lab, Operation, Outcome,
     Person, RequestId, Response,
 };
-use ringside_store::Event;
 use ringside_viewer::ViewModel;
 use ringside_viewer::state::view::ViewKind;
 
@@ -58,12 +58,12 @@ fn each_label_is_a_request_or_knowledge(model: &ViewModel, lab: &Lab) {
             continue;
         };
         let shown: Vec<&str> = label.values.iter().flatten().map(String::as_str).collect();
-        let has_own_value = shown.iter().copied().eq(value.iter().map(|value| value.as_str()));
+        let has_own_value = shown.iter().copied().eq(value.iter().map(ringside_lab::Value::as_str));
         let is_true = match end_of(lab, request).map(|(_, outcome)| outcome) {
             None => label.verb.ends_with('s') && has_own_value,
             Some(Outcome::Answered(Response::Found { siblings, .. })) => {
                 matches!(&*label.verb, "read" | "read nothing")
-                    && siblings.values().map(|value| value.as_str()).eq(shown)
+                    && siblings.values().map(ringside_lab::Value::as_str).eq(shown)
             }
             Some(Outcome::Answered(Response::Stored { .. })) => {
                 has_own_value

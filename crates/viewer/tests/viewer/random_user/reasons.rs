@@ -414,7 +414,7 @@ impl Claims<'_> {
             }
             _ if let Some(counts) = parts::<2>(
                 text,
-                "Each key is streamed to its new replicas: * of * copies have arrived.",
+                "Each key is streamed to its new replicas: * of * have arrived.",
             ) =>
             {
                 frame.settings.streaming.on

@@ -14,6 +14,7 @@ use ringside_viewer::features::ranges::RangesFrame;
 use ringside_viewer::features::twins::TwinsFrame;
 use ringside_viewer::features::versions::{StatesFrame, VersionsFrame};
 use ringside_viewer::pictures::strips::Strips;
+use ringside_viewer::state::compare::QuorumChoice;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Snapshot, ViewFrame, ViewModel};
@@ -158,7 +159,7 @@ fn of_predictions(text: &str, model: &ViewModel) -> Option<bool> {
     } else if let Some([share]) =
         parts(text, "Right after a write, *% of the reads are predicted to miss it.")
     {
-        let (_, fresh) = model.snapshot.predictions.row(frame.quorum)?.fresh.first()?;
+        let (_, fresh) = model.snapshot.predictions.row(QuorumChoice::of(frame))?.fresh.first()?;
         (share.parse::<f64>().ok()? / 100.0 + fresh.value - 1.0).abs() < 0.006
     } else if text == guarantee {
         true

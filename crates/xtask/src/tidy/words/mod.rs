@@ -33,8 +33,14 @@ const RETIRED: [(&[&str], &str); 17] = [
 ];
 
 /// The phrases in which a retired word is the field's own term, or a released spelling.
-const ALLOWED: [&str; 5] =
-    ["service level objective", "page object", "copies >=", "slo.objectives", "objective="];
+const ALLOWED: [&str; 6] = [
+    "service level objective",
+    "stale copies",
+    "page object",
+    "copies >=",
+    "slo.objectives",
+    "objective=",
+];
 
 /// The macros whose literals the app shows.
 const TEXT_MACROS: [&str; 3] = ["text", "label", "count"];

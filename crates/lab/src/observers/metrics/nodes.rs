@@ -1,0 +1,171 @@
+//! Counts, for each node and second, the requests that it coordinates and what becomes of its hints and stale copies.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use ringside_sim::{Endpoint, Entry, EntryKind, MessageKind, Outcome};
+use ringside_sorted::HashTable;
+use ringside_staleness::OperationKind;
+use ringside_staleness::slo::RequestEnd;
+use ringside_store::{Event, Instant, NodeId, Operation, RequestId, Response, UnavailableReason};
+use serde::Serialize;
+
+/// The number of the latest seconds for which each node's figures are kept.
+pub(crate) const KEPT_SECONDS: usize = 61;
+
+/// The numbers of keys that each mechanism has changed on a node.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct RepairCounts {
+    /// By hinted handoff.
+    pub hints: u64,
+    /// By read repair.
+    pub reads: u64,
+    /// By anti-entropy.
+    pub anti_entropy: u64,
+    /// By streaming, or by a former replica that handed the key over.
+    pub streaming: u64,
+}
+
+/// What has happened to a node's hints and stale copies since the start of the run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct NodeTotals {
+    /// The number of hints for the node that have expired.
+    pub hints_expired: u64,
+    /// The number of hints for the node that were not kept, because of the hint window or a full queue.
+    pub hints_refused: u64,
+    /// The node's repaired keys.
+    pub repaired: RepairCounts,
+}
+
+/// One second of a run.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct NodeSecond {
+    /// The number of the second, from zero.
+    pub(crate) number: u64,
+    /// The requests that have ended, each with the last node that its client asked, if it has reached one.
+    pub(crate) requests: Vec<(Option<NodeId>, RequestEnd)>,
+    /// The totals by node.
+    pub(crate) totals: Vec<NodeTotals>,
+    /// The stale copies at the end of the second. It is empty until then.
+    pub(crate) backlog: Vec<(NodeId, u64)>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct OpenRequest {
+    invoked: Instant,
+    kind: OperationKind,
+    coordinator: Option<NodeId>,
+}
+
+/// The latest seconds. A second in which nothing happened may be left out.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct NodeMeter {
+    pub(crate) past: VecDeque<Arc<NodeSecond>>,
+    pub(crate) current: NodeSecond,
+    open: HashTable<RequestId, OpenRequest>,
+    /// The handoffs in flight that carry no hint. Their receiver cannot tell.
+    moved_keys: Vec<RequestId>,
+}
+
+impl NodeMeter {
+    /// Ends the current second with this backlog, and begins the second with this number.
+    pub(super) fn begin_second(&mut self, number: u64, backlog: &[(NodeId, u64)]) {
+        let next =
+            NodeSecond { number, totals: self.current.totals.clone(), ..NodeSecond::default() };
+        let ended = std::mem::replace(&mut self.current, next);
+        if self.past.len() == KEPT_SECONDS {
+            self.past.pop_front();
+        }
+        self.past.push_back(Arc::new(NodeSecond { backlog: backlog.to_vec(), ..ended }));
+    }
+
+    /// Reads an entry of the journal, and returns the request that has ended with it.
+    pub(super) fn observe(&mut self, entry: &Entry) -> Option<RequestEnd> {
+        match &entry.kind {
+            EntryKind::Invoked { request, operation, .. } => {
+                let kind = if *operation == Operation::Get {
+                    OperationKind::Read
+                } else {
+                    OperationKind::Write
+                };
+                self.open
+                    .insert(*request, OpenRequest { invoked: entry.at, kind, coordinator: None });
+            }
+            EntryKind::Returned { request, outcome } => {
+                let OpenRequest { invoked, kind, coordinator } = self.open.swap_remove(request)?;
+                let end = RequestEnd {
+                    kind,
+                    latency_us: entry.at.since(invoked).as_us(),
+                    has_failed: !outcome.is_ok(),
+                    has_timed_out: matches!(
+                        outcome,
+                        Outcome::Silence
+                            | Outcome::Answered(Response::Unavailable {
+                                cause: UnavailableReason::Timeout,
+                                ..
+                            })
+                    ),
+                };
+                self.current.requests.push((coordinator, end));
+                return Some(end);
+            }
+            // A request that waits in a mailbox or is refused never gets as far as `Coordinating`.
+            EntryKind::Queued { message, .. } | EntryKind::Lost { message, .. }
+                if message.kind == MessageKind::Request
+                    && let Endpoint::Node(node) = message.to =>
+            {
+                self.set_coordinator(message.request, node);
+            }
+            EntryKind::Lost { message, .. } if message.kind == MessageKind::HandOff => {
+                _ = self.take_moved_key(message.request);
+            }
+            EntryKind::Node { node, event } => self.observe_event(*node, event),
+            _ => {}
+        }
+        None
+    }
+
+    fn observe_event(&mut self, node: NodeId, event: &Event) {
+        match *event {
+            Event::Coordinating { request, .. } | Event::Overloaded { request, .. } => {
+                self.set_coordinator(request, node);
+            }
+            Event::HintsExpired { target, dropped, .. } => {
+                self.totals(target).hints_expired += u64::from(dropped);
+            }
+            Event::HintRefused { target, .. } => self.totals(target).hints_refused += 1,
+            Event::Repaired { changed: true, .. } => self.totals(node).repaired.reads += 1,
+            Event::Exchanged { changed: true, .. } => self.totals(node).repaired.anti_entropy += 1,
+            Event::Streamed { changed, .. } => {
+                self.totals(node).repaired.streaming += u64::from(changed);
+            }
+            Event::HandingOff { cause, hint: false, .. } => self.moved_keys.push(cause),
+            Event::AcceptedHandoff { cause, changed, .. } => {
+                if self.take_moved_key(cause) {
+                    self.totals(node).repaired.streaming += u64::from(changed);
+                } else {
+                    self.totals(node).repaired.hints += u64::from(changed);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn set_coordinator(&mut self, request: RequestId, node: NodeId) {
+        if let Some(open) = self.open.get_mut(&request) {
+            open.coordinator = Some(node);
+        }
+    }
+
+    /// Forgets a handoff that has ended, and returns whether it was that of a moved key.
+    fn take_moved_key(&mut self, handoff: RequestId) -> bool {
+        let index = self.moved_keys.iter().position(|other| *other == handoff);
+        index.map(|index| self.moved_keys.swap_remove(index)).is_some()
+    }
+
+    fn totals(&mut self, node: NodeId) -> &mut NodeTotals {
+        let totals = &mut self.current.totals;
+        totals.resize(totals.len().max(node.index() + 1), NodeTotals::default());
+        &mut totals[node.index()]
+    }
+}

@@ -1,0 +1,46 @@
+//! The SLOs for requests, in the form of scenario files.
+
+use ringside_staleness::slo;
+use ringside_store::Duration;
+use serde::{Deserialize, Serialize};
+
+use super::bounds::{CheckResult, check_positive, check_range};
+
+/// How many requests must succeed, and how quick reads must be.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct RequestSlo {
+    /// The share of requests that must succeed.
+    pub success: f64,
+    /// The share of reads that must take at most `read_time`.
+    pub quick_reads: f64,
+    /// The longest time of a quick read, or `None` for half the request timeout.
+    pub read_time: Option<Duration>,
+}
+
+impl Default for RequestSlo {
+    fn default() -> Self {
+        Self { success: 0.999, quick_reads: 0.99, read_time: None }
+    }
+}
+
+impl RequestSlo {
+    pub(super) fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+
+    pub(super) fn check(&self) -> CheckResult {
+        // A share of 1 would leave no error budget.
+        check_range("success", self.success, 0.01..=0.999_999)?;
+        check_range("quick_reads", self.quick_reads, 0.01..=0.999_999)?;
+        self.read_time.map_or(Ok(()), |time| check_positive("read_time", time))
+    }
+
+    pub(crate) fn targets(&self, request_timeout: Duration) -> slo::RequestSlo {
+        slo::RequestSlo {
+            success: self.success,
+            quick_reads: self.quick_reads,
+            read_time_ms: self.read_time.map_or(request_timeout.as_ms() / 2.0, Duration::as_ms),
+        }
+    }
+}

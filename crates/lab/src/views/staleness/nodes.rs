@@ -1,0 +1,117 @@
+//! How each node is doing: the one set of figures for the runbook, the node's panel and the command line.
+
+use std::ops::Range;
+
+use ringside_language::{count, text};
+use ringside_sim::NodeGauges;
+use ringside_staleness::slo::RequestEnd;
+use ringside_store::{Instant, NodeId};
+use serde::Serialize;
+
+use crate::lab::Lab;
+use crate::observers::metrics::{NodeTotals, SECOND_US};
+
+/// The number of whole seconds whose requests the present figures cover, besides the current second.
+pub const RECENT_SECONDS: u64 = 10;
+
+/// The requests of one node in some seconds, and its state at their end.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+pub struct NodeFigures {
+    /// The node.
+    pub node: NodeId,
+    /// The number of requests that have ended with the node as their coordinator.
+    pub requests: u64,
+    /// The number of these that have failed.
+    pub failed: u64,
+    /// The 99th percentile of the times that their clients waited, also for a failure.
+    pub p99_ms: Option<f64>,
+    /// The number of keys of which the node is a replica that lacks a successful write.
+    pub stale_copies: u64,
+    /// What the node holds, and what waits for it.
+    #[serde(flatten)]
+    pub gauges: NodeGauges,
+    /// What has become of its hints and stale copies.
+    #[serde(flatten)]
+    pub totals: NodeTotals,
+}
+
+impl NodeFigures {
+    /// Says how far the node lags, and what has become of its hints: `A: 20 stale copies, no hints waiting, 44 expired`.
+    pub fn describe_lag(&self) -> String {
+        let NodeTotals { hints_expired, hints_refused, .. } = self.totals;
+        let NodeGauges { hints_waiting, keys_to_fetch, .. } = self.gauges;
+        let mut facts = vec![
+            count!(self.stale_copies, "# stale copy", "# stale copies"),
+            match hints_waiting {
+                0 => text!("no hints waiting").to_owned(),
+                _ => count!(hints_waiting, "# hint waiting", "# hints waiting"),
+            },
+        ];
+        facts.extend((hints_expired > 0).then(|| text!("{hints_expired} expired")));
+        facts.extend((hints_refused > 0).then(|| text!("{hints_refused} not kept")));
+        facts.extend(
+            (keys_to_fetch > 0).then(|| count!(keys_to_fetch, "# key to fetch", "# keys to fetch")),
+        );
+        format!("{}: {}", self.node, facts.join(", "))
+    }
+}
+
+/// Returns the present figures of all nodes, former members included, by number.
+pub fn present_node_figures(lab: &Lab) -> Vec<NodeFigures> {
+    let second = lab.now().as_us() / SECOND_US;
+    node_figures(lab, second.saturating_sub(RECENT_SECONDS)..second + 1)
+}
+
+/// Returns the figures of all nodes for some seconds of the last minute. The seconds are numbered from zero.
+pub fn node_figures(lab: &Lab, seconds: Range<u64>) -> Vec<NodeFigures> {
+    let metrics = &lab.checker.metrics;
+    let meter = &metrics.node_meter;
+    let last = meter
+        .past
+        .iter()
+        .rfind(|second| second.number < seconds.end)
+        .filter(|_| meter.current.number >= seconds.end);
+    let totals = last.map_or(&meter.current.totals, |last| &last.totals);
+    let backlog = last.map_or(metrics.monitor.oracle().backlog_by_node(), |last| &last.backlog);
+    let gauges = lab.cluster().gauges_at(Instant::from_us(seconds.end * SECOND_US));
+    let mut by_node = vec![Vec::new(); gauges.len()];
+    for (coordinator, request) in requests_in(lab, seconds) {
+        if let Some(own) = coordinator.and_then(|node| by_node.get_mut(node.index())) {
+            own.push(*request);
+        }
+    }
+    let figures = |(node, requests): (NodeId, Vec<RequestEnd>)| NodeFigures {
+        node,
+        requests: requests.len() as u64,
+        failed: requests.iter().filter(|request| request.has_failed).count() as u64,
+        p99_ms: latency_ms(requests, 0.99),
+        stale_copies: backlog
+            .iter()
+            .find(|(other, _)| *other == node)
+            .map_or(0, |(_, count)| *count),
+        gauges: gauges[node.index()],
+        totals: totals.get(node.index()).copied().unwrap_or_default(),
+    };
+    (0..).map(NodeId).zip(by_node).map(figures).collect()
+}
+
+/// Returns a quantile of the read latency in one second of the last minute. As in its SLO, timeouts count.
+pub fn read_latency_ms(lab: &Lab, second: u64, quantile: f64) -> Option<f64> {
+    let requests = requests_in(lab, second..second + 1).map(|(_, request)| *request);
+    latency_ms(requests.filter(|request| request.has_read_latency()).collect(), quantile)
+}
+
+fn requests_in(
+    lab: &Lab,
+    seconds: Range<u64>,
+) -> impl Iterator<Item = &(Option<NodeId>, RequestEnd)> {
+    let meter = &lab.checker.metrics.node_meter;
+    let kept = meter.past.iter().map(AsRef::as_ref).chain([&meter.current]);
+    kept.filter(move |second| seconds.contains(&second.number)).flat_map(|second| &second.requests)
+}
+
+fn latency_ms(mut requests: Vec<RequestEnd>, quantile: f64) -> Option<f64> {
+    let index = ((quantile * requests.len() as f64).ceil() as usize).checked_sub(1)?;
+    let (_, request, _) = requests.select_nth_unstable_by_key(index, |request| request.latency_us);
+    Some(request.latency_us as f64 / 1e3)
+}
