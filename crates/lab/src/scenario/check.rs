@@ -166,7 +166,7 @@ impl Cluster {
         check_positive("request_timeout", self.request_timeout)?;
         // The conversion validates the service's values. Its result is not needed here.
         self.service.to_sim().map_err(|error| error.within("service"))?;
-        check_max_duration("time_of_day", self.time_of_day.unwrap_or_default())?;
+        self.time_of_day.map_or(Ok(()), |time| check_positive("time_of_day", time))?;
         for (index, clock) in self.clocks.iter().enumerate() {
             let add_path = |error: ScenarioError| error.within(format!("clocks[{index}]"));
             clock.check(self.nodes).map_err(add_path)?;

@@ -344,10 +344,12 @@ const REPAIRS: &[Claim] = &[
         facts.value_at(node(parts[1])) != "yellow"
     }),
     ("* has updated *, which now has *", |facts, parts| facts.value_at(node(parts[1])) == parts[2]),
-    ("A read has found that the replicas differed", |facts, _| {
-        nodes().any(|node| {
-            facts.event_at(node, |event| matches!(event, Event::Repairing { .. })).is_some()
-        })
+    ("A read has reached replicas that differed", |facts, _| {
+        let is_repairing =
+            |node| facts.event_at(node, |event| matches!(event, Event::Repairing { .. })).is_some();
+        // The newer version may still be on its way to the coordinator.
+        let is_behind = |node| facts.answer_of(node).is_some_and(|value| value != "yellow");
+        nodes().any(is_repairing) || facts.coordinator.is_some_and(is_behind)
     }),
     ("Read repair has updated *", |facts, parts| {
         all(parts[0], |node| facts.value_at(node) == "yellow")

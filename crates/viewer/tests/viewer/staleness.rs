@@ -131,7 +131,7 @@ fn a_partition_raises_alerts_in_the_chart_of_the_slos() {
         assert!(last(&tab, index) > slo.threshold.value && slo.verdict == "missed", "{slo:?}");
         assert!(!slo.alerts.is_empty() && slo.clearing.is_some(), "{slo:?}");
     }
-    assert_says(tab.caption(), "Alerts are firing for 3 SLOs.");
+    assert_says(tab.caption(), "Alerts are firing for 5 SLOs.");
 }
 
 #[test]

@@ -13,10 +13,13 @@ use crate::views::frame::{OperationFrame, Vote};
 
 /// Says why no repair reaches a stale replica of a key, if hinted handoff or anti-entropy is on.
 pub(crate) fn repair_obstacle(lab: &Lab, key: &Key) -> Option<String> {
-    replica_versions(lab, key).repair_obstacle(lab)
+    let versions = replica_versions(lab, key);
+    let stale = versions.with_divergence(lab, Divergence::Stale);
+    stale.into_iter().find_map(|node| versions.obstacle_of(lab, node))
 }
 
 impl ReplicaVersions {
+    /// Like [`repair_obstacle`], and names the other stale replicas too.
     pub(super) fn repair_obstacle(&self, lab: &Lab) -> Option<String> {
         let mut stale = self.with_divergence(lab, Divergence::Stale);
         let (index, obstacle) = stale

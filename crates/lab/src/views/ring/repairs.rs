@@ -311,7 +311,7 @@ impl Repair {
         let Self { from, to, .. } = self;
         let detail = match self.kind {
             RepairKind::ReadRepairSent | RepairKind::ReadRepaired => {
-                text!("A read has found that the replicas differed.").to_owned()
+                text!("A read has reached replicas that differed.").to_owned()
             }
             RepairKind::HintSent | RepairKind::HintKept if lab.cluster().holds_hints() => {
                 text!("In this run, hints are delivered only on request.").to_owned()

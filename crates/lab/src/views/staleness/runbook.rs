@@ -388,17 +388,16 @@ mod tests {
         let mut measured = Measured::default();
         measured.debt.pairs = 1;
         measured.debt.accrual_per_s = 2.5;
-        measured.replica_lag.mean = Some(1.25);
         measured.hint_queue.held = 12;
         measured.hint_queue.bytes = 4_100;
         measured.hint_queue.oldest_ms = Some(61_000.0);
         measured.quorums.failed_writes = 2;
         let hints = "12 hints held (4.1 KB), the oldest for 61.00 s; hinted handoff is off";
         assert_eq!(line(&lab, RunbookEntry::HintQueues, &measured), hints);
-        let lagging = line(&lab, RunbookEntry::LaggingReplicas, &measured);
-        assert!(lagging.starts_with("1 replica lacks an acknowledged write; when"), "{lagging}");
+        let backlog = line(&lab, RunbookEntry::AntiEntropyBacklog, &measured);
+        assert!(backlog.starts_with("1 stale copy, and anti-entropy is off"), "{backlog}");
         let throttle = line(&lab, RunbookEntry::RepairThrottle, &measured);
-        assert!(throttle.contains("each second, 2.5 replicas become stale"), "{throttle}");
+        assert!(throttle.contains("each second, 2.5 stale copies are added"), "{throttle}");
         let writes = line(&lab, RunbookEntry::WriteLoad, &measured);
         assert!(writes.ends_with("W = 2; 2 writes missed their quorum"), "{writes}");
     }

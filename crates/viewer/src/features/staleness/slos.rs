@@ -21,14 +21,18 @@ const MAX_STRIPS: usize = 6;
 const CALM_MS: f64 = 10_000.0;
 
 /// Builds one strip for each SLO. The line is measured second by second, and the figure over the SLO's whole window.
-/// A story or a lesson about staleness leaves out the strips for requests.
+/// A story or a lesson about staleness leaves out the strips for requests while these are fine.
 pub(super) fn chart(lab: &Lab, slos: &SloStatusOf<Sli>, shows_requests: bool) -> (Strips, Caption) {
     let (chart, seconds) = empty_chart(lab);
     let (of_staleness, of_requests): (Vec<usize>, Vec<usize>) = (0..slos.objectives.len())
         .partition(|index| {
             matches!(slos.objectives[*index].objective.indicator, Sli::Staleness(_))
         });
-    let shown = of_requests.into_iter().filter(|_| shows_requests).chain(of_staleness);
+    let is_shown = |index: &usize| {
+        let status = &slos.objectives[*index];
+        shows_requests || status.state != Severity::Fine || is_met(status) == Some(false)
+    };
+    let shown = of_requests.into_iter().filter(is_shown).chain(of_staleness);
     let strips = shown.filter_map(|index| strip(lab, slos, index, &seconds));
     let chart = Strips { strips: strips.take(MAX_STRIPS).collect(), ..chart };
     (chart, caption(lab, slos, &seconds))

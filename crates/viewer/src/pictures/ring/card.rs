@@ -156,9 +156,16 @@ impl Card<'_> {
         let max_rows = if style.max_versions == 1 { 1 } else { style.max_versions + 1 };
         let rows =
             self.versions().len().clamp(1, max_rows) + usize::from(self.has_heading_row(style));
-        let wrapped =
-            self.versions().iter().take(style.max_versions).filter(|version| style.wraps(version));
-        (rows + wrapped.count()) as f64 * ROW_HEIGHT + 2.0 * style.margin()
+        (rows + self.wrapped_count(style)) as f64 * ROW_HEIGHT + 2.0 * style.margin()
+    }
+
+    /// Counts the versions that take a second row.
+    pub(super) fn wrapped_count(&self, style: CardStyle) -> usize {
+        self.versions()
+            .iter()
+            .take(style.max_versions)
+            .filter(|version| style.wraps(version))
+            .count()
     }
 
     /// Counts the versions that the card lists.

@@ -97,7 +97,10 @@ impl<'view> RingPicture<'view> {
         let columns = loop {
             let height = room.height - if hidden_count > 0 { ROW_HEIGHT } else { 0.0 };
             let columns = self.in_columns(&cards, rooms, style);
-            let version_count: usize = cards.iter().map(|card| card.version_count(style)).sum();
+            let version_count: usize = cards
+                .iter()
+                .map(|card| card.version_count(style) + card.wrapped_count(style))
+                .sum();
             if cards.len() <= MAX_CARDS
                 && version_count <= MAX_VERSIONS
                 && columns.iter().all(|column| height_of(column, style) <= height)

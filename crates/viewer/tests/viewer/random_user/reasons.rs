@@ -7,7 +7,7 @@ use super::captions::{Claims, items, names_nodes, names_values, names_voters, pa
 
 /// Reasons that state a rule, each with a part of the headline under which the rule applies.
 const RULES: [(&str, &str); 21] = [
-    ("A read has found that the replicas differed.", "Read repair"),
+    ("A read has reached replicas that differed.", "Read repair"),
     ("", "No key is selected"),
     ("A fallback node votes in place of a suspected replica.", "is sloppy"),
     ("Only the replicas of a key can vote.", "is strict"),

@@ -137,6 +137,8 @@ fn of_slos(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option<bool> {
             ("staleness age", "out of date"),
             ("stale-read", "are stale"),
             ("convergence", "all replicas"),
+            ("failed requests", "requests fail"),
+            ("read latency", "reads take"),
         ];
         let is_named = |statement: &str| {
             words.iter().any(|(start, part)| name.starts_with(start) && statement.contains(part))
