@@ -47,6 +47,7 @@ async function* screens(ringside) {
   await ringside.click('Things to try');
   await expect(page.getByRole('region', { name: 'Things to try' })).toBeVisible();
   yield 'Things to try';
+  if (await ringside.button('All controls').isVisible()) await ringside.click('All controls');
   await page.getByRole('button', { name: /^Speed/ }).click();
   yield 'Speed';
   await page.keyboard.press('Escape');

@@ -239,7 +239,13 @@ impl Picture<'_> {
                 texts.iter().any(|text| text.content == whole || stands_for(&text.content, whole))
             };
             if let ([Some(value)], [version]) = (&values[..], &holder.versions[..]) {
-                assert!(says(&client_text(value)), "{context}: {name} lacks {value}: {texts:?}");
+                let is_wrapped = texts
+                    .iter()
+                    .any(|text| value.strip_prefix(text.content.as_str()).is_some_and(says));
+                assert!(
+                    is_wrapped || says(&client_text(value)),
+                    "{context}: {name} lacks {value}: {texts:?}"
+                );
                 assert!(
                     says(&version.stamp) || says(&version.short_stamp),
                     "{context}: {name} lacks {version:?}: {texts:?}"

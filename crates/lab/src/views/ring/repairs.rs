@@ -133,7 +133,8 @@ pub(super) fn repairs_under_way(
                 if has_read_repair
                     && selected_operation.is_some_and(|read| read.request == task)
                     && replica_versions.lacks(to, from)
-                    && replica_versions.carries_new_value(to, &contents) =>
+                    && replica_versions.carries_new_value(to, &contents)
+                    && replica_versions.has_answered_from_disk(lab, task, to) =>
             {
                 RepairKind::ReadRepairSent
             }
@@ -229,6 +230,18 @@ impl ReplicaVersions {
             Contents::Siblings(one, other) => !holds(one) || !holds(other),
             _ => false,
         }
+    }
+
+    /// Whether a node has answered a read with what it holds now. One that has only just become a replica has not, so
+    /// the read will not repair it.
+    fn has_answered_from_disk(&self, lab: &Lab, read: RequestId, node: NodeId) -> bool {
+        let held = self.at(node).cloned().unwrap_or_default();
+        entries_of(lab, read).iter().any(|entry| match &entry.kind {
+            EntryKind::Node { event: Event::Answered { from, siblings, .. }, .. } => {
+                *from == node && siblings.values().eq(held.values())
+            }
+            _ => false,
+        })
     }
 }
 
