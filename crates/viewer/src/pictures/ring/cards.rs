@@ -23,6 +23,8 @@ const GAP: f64 = 3.0;
 const MAX_CARDS: usize = 7;
 /// The maximum number of versions on all cards together.
 const MAX_VERSIONS: usize = 12;
+/// A value that wraps has as many words as this many further versions.
+const WRAP_WEIGHT: usize = 3;
 
 /// The parts of a scene for the ring and for the cards. They depend only on its size, so the ring never moves.
 pub(super) struct Rooms {
@@ -99,7 +101,7 @@ impl<'view> RingPicture<'view> {
             let columns = self.in_columns(&cards, rooms, style);
             let version_count: usize = cards
                 .iter()
-                .map(|card| card.version_count(style) + card.wrapped_count(style))
+                .map(|card| card.version_count(style) + WRAP_WEIGHT * card.wrapped_count(style))
                 .sum();
             if cards.len() <= MAX_CARDS
                 && version_count <= MAX_VERSIONS
