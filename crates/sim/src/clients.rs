@@ -32,6 +32,14 @@ pub(crate) struct PendingOperation {
     pub(crate) follow_up_put: Option<FollowUpPut>,
 }
 
+impl PendingOperation {
+    /// Returns the client and the key if the operation writes, or reads in order to write.
+    fn writer(&self, id: RequestId) -> Option<(ClientId, Key)> {
+        let writes = self.request.operation() != Operation::Get || self.follow_up_put.is_some();
+        writes.then(|| (ClientId::of(id), self.request.key().clone()))
+    }
+}
+
 /// The put of a read-modify-write whose get has not returned yet.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FollowUpPut {
@@ -161,11 +169,11 @@ impl Clients {
         candidates: PreferenceList,
         follow_up_put: Option<FollowUpPut>,
     ) {
-        if request.operation() != Operation::Get || follow_up_put.is_some() {
-            *self.write_counts.entry((ClientId::of(id), request.key().clone())).or_default() += 1;
+        let pending = PendingOperation { request, candidates, tried_count: 0, follow_up_put };
+        if let Some(writer) = pending.writer(id) {
+            *self.write_counts.entry(writer).or_default() += 1;
         }
-        self.pending
-            .insert(id, PendingOperation { request, candidates, tried_count: 0, follow_up_put });
+        self.pending.insert(id, pending);
     }
 
     /// Returns the next node to ask, with the request, and counts that node as tried. Returns `None` if all candidates
@@ -180,11 +188,10 @@ impl Clients {
     /// Removes a pending operation, or returns `None` if it has ended already.
     pub(crate) fn remove_pending(&mut self, id: RequestId) -> Option<PendingOperation> {
         let pending = self.pending.swap_remove(&id)?;
-        if pending.request.operation() != Operation::Get || pending.follow_up_put.is_some() {
-            let writer = (ClientId::of(id), pending.request.key().clone());
-            if let Some(count @ 2..) = self.write_counts.swap_remove(&writer) {
-                self.write_counts.insert(writer, count - 1);
-            }
+        if let Some(writer) = pending.writer(id)
+            && let Some(count @ 2..) = self.write_counts.swap_remove(&writer)
+        {
+            self.write_counts.insert(writer, count - 1);
         }
         Some(pending)
     }

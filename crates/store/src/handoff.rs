@@ -16,7 +16,7 @@ use crate::version::Siblings;
 use crate::{Duration, Event, Instant, Key, Message, NodeId, PreferenceList, RequestId};
 
 /// The number of hints that may be overdue at one target before the node slows down.
-const MIN_HINT_LIMIT: usize = 16;
+const TOLERATED_OVERDUE_HINTS: usize = 16;
 /// The time after its deadline in which the acknowledgement of a hint still counts.
 const LATE_ACK_WINDOW: Duration = Duration::from_secs(30);
 
@@ -98,8 +98,9 @@ impl Handoffs {
                 self.overdue.insert(*id, handoff.clone());
             }
         }
-        for (target, count) in counts.iter().filter(|(_, count)| **count > MIN_HINT_LIMIT) {
-            self.hint_limits.insert(*target, (count / 2).max(MIN_HINT_LIMIT));
+        for (target, count) in counts.iter().filter(|(_, count)| **count > TOLERATED_OVERDUE_HINTS)
+        {
+            self.hint_limits.insert(*target, (count / 2).max(TOLERATED_OVERDUE_HINTS));
         }
         self.abandon(&|handoff| handoff.deadline <= now);
     }
@@ -107,7 +108,9 @@ impl Handoffs {
     /// Returns the number of hints that one check may send to a target. While many are overdue, they may be waiting in its
     /// mailbox, so only one hint goes, whose acknowledgement shows that the mailbox has been worked off.
     fn hint_limit(&self, target: NodeId) -> usize {
-        if self.overdue.values().filter(|hint| hint.target == target).count() > MIN_HINT_LIMIT {
+        if self.overdue.values().filter(|hint| hint.target == target).count()
+            > TOLERATED_OVERDUE_HINTS
+        {
             return 1;
         }
         self.hint_limits.get(&target).copied().unwrap_or(usize::MAX)
@@ -163,7 +166,7 @@ impl Handoffs {
 /// Returns a target's limit of hints after an acknowledgement that took `round_trip`. The target's queue must stay shorter
 /// than the request timeout, or else every write to it times out and becomes another hint.
 fn adjusted_limit(limit: usize, round_trip: Duration, request_timeout: Duration) -> usize {
-    let allowed_us = request_timeout.as_us() / if limit > MIN_HINT_LIMIT { 2 } else { 1 };
+    let allowed_us = request_timeout.as_us() / if limit > TOLERATED_OVERDUE_HINTS { 2 } else { 1 };
     if round_trip.as_us() > allowed_us { (limit - 1).max(1) } else { limit.saturating_add(1) }
 }
 
