@@ -1,7 +1,7 @@
 // Accessibility of every view of the app: axe finds nothing, targets are large enough, nothing is cut off at
 // 390 px or at 200%, headings and landmarks are in order, and steps are announced.
 import { violationsInBothThemes } from './axe.mjs';
-import { expect, runFor, runUntilText, runUntilVisible, settle, test } from './clock.mjs';
+import { expect, runFor, runUntilText, settle, test } from './clock.mjs';
 import { Ringside, VIEWS, show } from './ringside.mjs';
 
 /** Opens the app with a key that has versions, a node that is down, and a partition. */
@@ -26,7 +26,7 @@ async function* screens(ringside) {
     await ringside.viewIsComplete();
     yield name;
   }
-  const panels = ['Request options', 'Guarantees', 'SLOs and alerts', 'Log'];
+  const panels = ['Request options', 'Guarantees', 'Log'];
   for (const name of panels) {
     await show(page, name);
     yield name;
@@ -299,12 +299,9 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
   // Tracks and bars are painted: the browser would drop a background that is a gradient.
   await show(page, 'Network and workload');
   await ringside.workload.click();
-  await show(page, 'SLOs and alerts');
-  await ringside.playUntil(() => runUntilVisible(page.locator('.budget').first(), { timeout: 20_000 }));
   for (const [what, panel, locator] of [
     ['the timeline', null, ringside.timeline],
     ['a slider', 'Network and workload', page.getByRole('slider', { name: 'Rate' })],
-    ['a budget', 'SLOs and alerts', page.locator('.budget').first()],
     ['a switch', 'Network and workload', page.locator('.switch-track:visible').first()],
   ]) {
     await show(page, panel);

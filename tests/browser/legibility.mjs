@@ -2,7 +2,7 @@
 import { settle } from './clock.mjs';
 
 const MOST_WORDS = 60;
-/** Compare is a table, so it has more words and no picture. */
+/** Compare, SLOs and Nodes are tables, so they have more words and need no picture. */
 const MOST_WORDS_OF_TABLE = 110;
 const MOST_CONTROLS = 4;
 const LEAST_PICTURE_SHARE = 0.5;
@@ -35,13 +35,14 @@ function measure(pane) {
   const pictures = elements.filter((element) => element.matches('svg, canvas')).map((picture) => picture.getBoundingClientRect());
   const largest = pictures.reduce((one, other) => (size(other) > size(one) ? other : one), new DOMRect());
   const isInPicture = (box) => shared(box, largest) > 0.9 * size(box);
-  const controls = elements.filter((element) => element.matches('button, select, input, summary, a[href]'));
+  // The choice of a chart is one control.
+  const controls = elements.filter((element) => element.matches(':is(button, select, input, summary, a[href]):not(.chart-choice > * + *)'));
   const overflows = (element) =>
     /auto|scroll/.test(getComputedStyle(element).overflow) &&
     Math.max(element.scrollHeight - element.clientHeight, element.scrollWidth - element.clientWidth) > 8;
   const isWord = (word) => /\p{L}{2}/u.test(word) && !/^[\da-f]{4,}$/.test(word);
   return {
-    isTable: pane.querySelector('table.overview') !== null,
+    isTable: pane.querySelector('table.overview, .slo-statement, .nodes') !== null,
     words: texts.flatMap((text) => text.words.split(/\s+/)).filter(isWord).length,
     controls: controls.filter((control) => !control.closest('tbody') && !isInPicture(control.getBoundingClientRect())).length,
     pictureShare: shared(largest, room) / size(room),

@@ -1,30 +1,19 @@
 // The staleness of a run: the live charts, the curve, their details, and the table of N, R and W.
 import { expectNoViolations } from './axe.mjs';
-import { expect, runFor, runUntilText, settle, test } from './clock.mjs';
+import { expect, runUntilText, settle, test } from './clock.mjs';
 import { ringside as command } from './command.mjs';
 import { Ringside, openRun, show } from './ringside.mjs';
 import { SUB_PATH } from './server.mjs';
 
-const CHARTS = [
-  'Stale reads',
-  'Staleness age',
-  'Convergence',
-  'Repair backlog',
-  'Conflicts',
-  'Latency',
-];
-
 const figure = (page, name) => page.getByRole('figure', { name, exact: true });
 const curveDetails = (page) => page.getByRole('region', { name: 'How fresh is a read?', exact: true }).first();
 
-/** Opens one of the three charts of the view, and its details. */
+/** Opens one of the four charts of the view, and its details. */
 async function openDetails(ringside, chart) {
   await ringside.look('Staleness');
   await ringside.click(chart);
   await ringside.click('Details');
-  // The charts in sight are painted one after the other, within half a second.
   await settle(ringside.page);
-  await runFor(ringside.page, 500);
 }
 
 /** Opens a scenario and pauses it at its start. */
@@ -58,13 +47,12 @@ test('traffic starts at a click, and a partition shows in the live chart', async
   await ringside.click('Start traffic');
   await ringside.click('Partition');
   const chart = figure(page, 'Over time');
-  const figures = chart.getByRole('paragraph');
-  await expect(figures).toHaveText([/of reads are stale/, /of requests fail/, /median read/, /stale copies/]);
+  const picture = chart.getByRole('img');
+  await expect(picture).toHaveText(/of reads are stale.*of requests fail.*read p99.*median.*stale copies/);
   await ringside.setSpeed('3×');
   await runUntilText(ringside.sentence, 'gives up availability', { timeout: 20_000 });
-  await runUntilText(figures.nth(1), /^[1-9]\d% of requests fail$/);
-  await runFor(page, 1000);
-  await expect(chart.getByRole('img')).toHaveAccessibleName(/[1-9]\d% fail.*A partition from/);
+  await runUntilText(picture, /[1-9]\d% fail/);
+  await expect(picture).toHaveAccessibleName(/[1-9]\d% fail.*partition/);
   await expectNoViolations(page);
 });
 
@@ -72,11 +60,11 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   test.slow();
   const ringside = await openScenario(page, 'A partition');
   await openDetails(ringside, 'SLOs');
-  const values = figure(page, 'SLOs').getByRole('paragraph');
+  const picture = figure(page, 'SLOs').getByRole('img');
   // Nothing was measured yet, which is not the same as fine.
-  await expect(values).toHaveText(Array(5).fill(/no data/));
-  for (const value of await values.all()) await expect(value).not.toContainText(/met|%/);
-  const panel = page.getByRole('region', { name: 'SLOs and alerts' });
+  await expect(picture.getByText('no data')).toHaveCount(5);
+  await expect(picture).not.toContainText(/met|%/);
+  const panel = page.getByRole('region', { name: 'Details' });
   await expect(page.getByRole('switch', { name: 'Compressed window' })).toHaveAttribute(
     'aria-checked',
     'true',
@@ -84,40 +72,34 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   await expect(panel).toContainText('1 min of the run represents 1 h (60×)');
   await expect(panel).toContainText('None yet');
   await runTo(page, 8);
-  await ringside.click('Tune anti-entropy');
-  await expect(page.getByRole('slider', { name: 'Sends' })).toBeInViewport();
-  await page.getByRole('button', { name: /^Alert, until/ }).last().click();
-  await expect(panel.locator('.slo-budget')).toHaveCount(6);
-  await expect(panel.locator('.slo-budget').first()).toContainText(/\d%/);
+  await expect(picture).toHaveAccessibleName(/the budget is spent/);
+  await ringside.look('Ring');
+  await page.getByRole('button', { name: /^Alert: / }).click();
   const alert = page
     .getByRole('list', { name: 'Active alerts' })
     .getByRole('listitem')
     .filter({ hasText: 'Convergence' })
     .first();
-  await expect(alert).toContainText(/warning|urgent alert/);
+  await expect(alert).toContainText(/warning|page/);
   await expect(alert).toContainText('Check');
   await expect(alert).toContainText('Cut links');
-  await expect(new Ringside(page).sentence).toContainText(/(An alert is|Alerts are) firing/);
+  await expect(new Ringside(page).sentence).toContainText(/Page: /);
 
   await page.getByRole('switch', { name: 'Compressed window' }).click();
   await expect(panel).toContainText('The rules cover 1 h');
 });
 
-test('each chart has a table, and the numbers are those of the store', async ({ page }) => {
+test('the chart has a table, and the numbers are those of the store', async ({ page }) => {
   // The command line may have to be compiled first.
   test.slow();
   const ringside = await openScenario(page, 'Stale reads without any failure');
   await runTo(page, 20);
   await openDetails(ringside, 'Over time');
-  for (const name of CHARTS) {
-    await expect(figure(page, name).getByRole('img')).toHaveAccessibleName(/: .*\d/);
-    await ringside.click(`Table of ${name}`);
-    const rows = await cells(figure(page, name).getByRole('table'));
-    expect(rows[0][0]).toBe('until');
-    expect(rows.length).toBeGreaterThan(10);
-    for (const row of rows) expect(row).toHaveLength(rows[0].length);
-  }
-  await expect(figure(page, 'Hints')).toContainText('switch hinted handoff on');
+  const rows = await cells(page.getByRole('table', { name: 'Over time' }));
+  expect(rows[0].slice(0, 6)).toEqual(['at', 'of reads are stale', 'of requests fail', 'read p99', 'median', 'stale copies']);
+  expect(rows.length).toBeGreaterThan(10);
+  for (const row of rows) expect(row).toHaveLength(rows[0].length);
+  await expect(figure(page, 'Over time').getByRole('img')).toHaveAccessibleName(new RegExp(` ${rows[1][5]} stale copies`));
 
   await ringside.click('Share');
   await expect(page.getByRole('status').filter({ hasText: 'link' })).toBeVisible();
@@ -127,23 +109,26 @@ test('each chart has a table, and the numbers are those of the store', async ({ 
   await ringside.click('Details');
   const { reads, stale } = summary.staleness;
   expect(stale).toBeGreaterThan(0);
-  await expect(figure(page, 'Stale reads')).toContainText(`${stale} of ${reads} reads`);
-  const { conflict_versions_total: branches } = summary.conflicts;
-  await expect(figure(page, 'Conflicts')).toContainText(`${branches} versions in all`);
+  await expect(page.getByRole('region', { name: 'Details' })).toContainText(
+    `${stale} of ${reads} reads were stale, and ${summary.conflicts.reads} returned siblings`,
+  );
 });
 
-test('a chart’s table and the name of its picture have the same numbers', async ({ page }) => {
-  const ringside = await openScenario(page, 'Stale reads without any failure');
-  await runTo(page, 12);
-  await openDetails(ringside, 'Over time');
-  const chart = figure(page, 'Latency');
-  const said = await chart.getByRole('img').getAttribute('aria-label');
-  await ringside.click('Table of Latency');
-  const [heads, newest] = await cells(chart.getByRole('table'));
-  for (const [place, head] of heads.entries()) {
-    const value = newest[place];
-    if (place > 0 && value !== '–') expect(said).toContain(`${head} ${value}`);
-  }
+test('an operator crashes a zone, finds its repair, and changes a limit', async ({ page }) => {
+  const ringside = await openScenario(page, 'Three zones, three replicas');
+  await show(page, null);
+  await ringside.click('Zone 1');
+  await expectNoViolations(page);
+  await page.getByRole('dialog').getByRole('button', { name: 'Crash' }).click();
+  await runTo(page, 3);
+  await expect(page.getByRole('rowheader', { name: /down$/ })).toHaveText(['A down', 'D down']);
+  await ringside.click('Details');
+  await expect(page.getByRole('slider', { name: 'Sends' }).first()).toBeInViewport();
+  await expectNoViolations(page);
+  await ringside.click('SLOs');
+  await ringside.click('150 ms');
+  await ringside.click('10 ms');
+  await runUntilText(ringside.sentence, 'Page: some reads have taken');
 });
 
 test('the prediction follows R, and the curve is read out in a sentence', async ({ page }) => {
@@ -175,7 +160,7 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
   expect(rows[0]).toEqual(['since the write', 'PBS', 'measured', 'interval', 'reads']);
   const seen = rows.slice(1).reduce((sum, row) => sum + Number(row[4]), 0);
   await expect(curve).toContainText(new RegExp(`reads after a write\\s*${seen}`));
-  await expect(figure(page, 'After a write')).toContainText(`dots: ${seen} reads of this run`);
+  await expect(figure(page, 'After a write')).toContainText(`dots: ${seen} reads outside faults`);
 });
 
 test('Compare predicts the time that a client waits, and a click on a row applies it', async ({ page }) => {
@@ -241,7 +226,6 @@ test('axe finds nothing about the staleness of a run in trouble', async ({ page 
   await openDetails(ringside, 'After a write');
   await expectNoViolations(page);
   await ringside.click('Over time');
-  await ringside.click('Table of Latency');
   await expectNoViolations(page);
   await ringside.click('SLOs');
   await expectNoViolations(page);

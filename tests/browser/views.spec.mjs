@@ -53,7 +53,7 @@ for (const { name, viewport, letters, isStage } of SCREENS) {
         expect(await legibilityFaults(page, letters), view).toEqual([]);
       }
       await openView(page, 'Staleness');
-      for (const chart of ['After a write', 'SLOs']) {
+      for (const chart of ['After a write', 'SLOs', 'Nodes']) {
         await ringside.click(chart);
         await expect.poll(() => legibilityFaults(page, letters), chart).toEqual([]);
       }

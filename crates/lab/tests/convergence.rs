@@ -1,6 +1,6 @@
 //! The good thing happens: writes succeed and repairs finish, also where a dial or a second fault is in the way.
 
-use ringside_lab::hash_ring::overdue_keys;
+use ringside_lab::hash_ring::lagging_copy_counts;
 use ringside_lab::{Command, Duration, Focus, Instant, Lab, NodeId, Scenario};
 use serde_json::{Value, json};
 
@@ -18,7 +18,7 @@ pub(crate) fn open(mut scenario: Value, events: &[(f64, Value)]) -> Lab {
 /// Runs until a second, and counts the replicas of keys that have been stale for a while.
 fn stale_at(lab: &mut Lab, second: u64) -> u32 {
     lab.advance_to(Instant::ZERO + Duration::from_secs(second));
-    overdue_keys(lab).iter().sum()
+    lagging_copy_counts(lab).iter().sum()
 }
 
 fn put() -> Value {

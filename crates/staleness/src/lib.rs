@@ -45,5 +45,5 @@ pub use report::{
     Ages, Backlog, ClientSessions, Conflicts, Convergence, CurvePoint, HintQueue, Lags, Measured,
     Quorums, Repairs, ReplicaLag, Sessions, Staleness, Window,
 };
-pub use sli::Meters;
+pub use sli::{Latencies, LatencySeries, Meters};
 pub use tallies::{OperationTally, Tallies};

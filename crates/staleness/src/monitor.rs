@@ -111,6 +111,11 @@ impl<S: StoreModel> Monitor<S> {
         self.meters.restart_curve();
     }
 
+    /// Leaves the reads from now on out of the curve, or counts them again.
+    pub const fn pause_curve(&mut self, is_paused: bool) {
+        self.meters.is_curve_paused = is_paused;
+    }
+
     /// Returns the SLO that is monitored.
     pub const fn slo(&self) -> &Slo {
         self.meters.slo()

@@ -6,6 +6,10 @@ use ringside_lab::BuiltIn;
 use ringside_lab::ScenarioError;
 use ringside_lab::story::{Trigger, View};
 
+/// The scenarios of the standard labs for people who run such a store.
+pub const FOR_OPERATORS: [&str; 6] =
+    ["zones", "slow-node", "throttled-repair", "long-outage", "local-quorum", "data-centre-lost"];
+
 /// The cards of one theme.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]

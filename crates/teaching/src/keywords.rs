@@ -3,7 +3,10 @@
 use ringside_lab::{Command, Scenario};
 
 /// Each row lists phrases that a search treats as equal. A phrase also matches the beginning of a longer word.
-const SYNONYMS: [&[&str]; 20] = [
+const SYNONYMS: [&[&str]; 23] = [
+    &["rack", "zone"],
+    &["throttl", "rate limit"],
+    &["speculat", "hedg", "backup request"],
     &["data centre", "data center", "datacentre", "datacenter", "multi dc", "dc ", "region", "geo"],
     &["one way", "oneway", "asymmetric", "unidirectional"],
     &["partition", "split brain", "network split", "netsplit", "cap theorem", "cap "],
@@ -19,7 +22,7 @@ const SYNONYMS: [&[&str]; 20] = [
     &["crash", "outage", "dies", "kill"],
     &["slow", "straggler", "lag"],
     &["gossip", "heartbeat", "failure detect"],
-    &["join", "rebalanc", "bootstrap", "scale out", "scaling", "add a node", "add node"],
+    &["join", "churn", "rebalanc", "bootstrap", "scale out", "scaling", "add a node", "add node"],
     &["leave", "decommission", "remove a node", "remove node"],
     &["token", "virtual node", "vnode", "consistent hashing", "shard"],
     &["expir", "ttl", "time to live"],

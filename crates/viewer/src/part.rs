@@ -57,9 +57,7 @@ impl Part {
         match self {
             Self::Panel(SidePanel::Node) => &[Self::Inspector],
             Self::View(ViewKind::Staleness | ViewKind::Compare) => &[Self::Staleness],
-            Self::Panel(SidePanel::Measurements | SidePanel::Slos) => {
-                &[Self::Staleness, Self::Readings]
-            }
+            Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],
             Self::Panel(SidePanel::Guarantees) => &[Self::Readings, Self::ModelCheckingResults],
             Self::Panel(_) | Self::Overlays => &[Self::Readings],
             _ => &[],

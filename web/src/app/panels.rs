@@ -15,7 +15,7 @@ use crate::components::lessons::lesson_panel;
 use crate::components::log::LogPanel;
 use crate::components::model_checking::Proof;
 use crate::components::shell::RunPanel;
-use crate::components::staleness::{self, SloPanel};
+
 use crate::components::why::WhyCard;
 use crate::runtime::Runtime;
 
@@ -37,13 +37,6 @@ pub(super) fn guarantees(_: &Runtime, model: &ViewModel) -> Html {
     html! {
         <InvariantsPanel list={snapshot.invariant_statuses.clone()} selected={model.selection.key.clone()}
             proofs={snapshot.model_check_results.clone()} quorum={snapshot.frame.quorum} />
-    }
-}
-
-pub(super) fn slos(_: &Runtime, model: &ViewModel) -> Html {
-    staleness::add_styles();
-    html! {
-        <SloPanel snapshot={model.snapshot.clone()} timescale={model.layout.timescale} speed={model.speed.fixed_speed()} />
     }
 }
 

@@ -16,6 +16,7 @@ pub(crate) mod merkle;
 pub(crate) mod metrics;
 mod operation_log;
 mod operations;
+mod outages;
 mod own_reads;
 mod phases;
 pub(crate) mod ring;
@@ -33,8 +34,10 @@ pub use mechanisms::{
     ReadStrategyCounters, RepairCounters, SiblingCounters, StreamCounters, TombstoneCounters,
 };
 pub(crate) use operation_log::{OperationRecord, VersionRule};
+pub(crate) use outages::Outages;
 pub use phases::Phase;
 use phases::Phases;
+pub(crate) use phases::begins_phase;
 pub(crate) use run_checker::RunChecker;
 
 use ringside_sim::{Cluster, Entry, Observation};

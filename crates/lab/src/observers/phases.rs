@@ -1,9 +1,13 @@
 //! The phases of a run: the requests between one change of the cluster or the workload and the next.
 
+use std::sync::Arc;
+
 use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Intervention};
+use ringside_staleness::{Latencies, LatencySeries};
 use ringside_store::{HashTable, Instant, Operation, RequestId};
 
 use super::marks::mark_for_entry;
+use super::metrics::request_end;
 use super::{Anomalies, Anomaly, Observer};
 
 /// The number of the latest phases that are kept. Chaos at its highest rate begins 120 in a minute.
@@ -29,16 +33,35 @@ pub struct Phase {
 }
 
 /// The latest phases, oldest first. There is always at least one.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Phases {
     pub(crate) list: Vec<Phase>,
-    /// The unanswered requests of the last phase, with the times at which they began.
-    open: HashTable<RequestId, (Instant, Operation)>,
+    /// The latencies of each phase but the last. Checkpoints share them.
+    pub(crate) past_latencies: Vec<Arc<Latencies>>,
+    pub(crate) latencies: Latencies,
+    /// The latencies of all requests, including those that straddle a change.
+    pub(crate) series: LatencySeries,
+    /// The number of the journal entry that began the last phase.
+    first_entry: u64,
+    open: HashTable<RequestId, OpenRequest>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct OpenRequest {
+    began: Instant,
+    entry_number: u64,
+    operation: Operation,
+}
+
+/// Whether an entry changes the cluster or the workload.
+pub(crate) fn begins_phase(entry: &Entry) -> bool {
+    let EntryKind::Intervention(change) = &entry.kind else { return false };
+    matches!(change, Intervention::Load(_)) || mark_for_entry(entry).is_some()
 }
 
 impl Observer for Phases {
     fn begin(_: &Cluster) -> Self {
-        Self { list: vec![Phase::default()], open: HashTable::default() }
+        Self { list: vec![Phase::default()], ..Self::default() }
     }
 
     fn on_entry(&mut self, entry: &Entry, anomalies: &Anomalies) {
@@ -46,11 +69,25 @@ impl Observer for Phases {
         match &entry.kind {
             EntryKind::Invoked { request, operation, .. } => {
                 phase.has_traffic |= !ClientId::of(*request).is_user();
-                self.open.insert(*request, (entry.at, *operation));
+                self.open.insert(
+                    *request,
+                    OpenRequest {
+                        began: entry.at,
+                        entry_number: entry.number,
+                        operation: *operation,
+                    },
+                );
             }
             EntryKind::Returned { request, outcome }
-                if let Some((began, operation)) = self.open.swap_remove(request) =>
+                if let Some(OpenRequest { began, entry_number, operation }) =
+                    self.open.swap_remove(request) =>
             {
+                let end = request_end(operation, entry.at.since(began), outcome);
+                self.series.record(entry.at.as_us(), end);
+                if entry_number < self.first_entry {
+                    return;
+                }
+                self.latencies.record(end);
                 phase.requests += 1;
                 phase.failed += u64::from(!outcome.is_ok());
                 phase.reads += u64::from(outcome.is_ok() && operation == Operation::Get);
@@ -63,16 +100,14 @@ impl Observer for Phases {
                     }
                 }
             }
-            EntryKind::Intervention(change)
-                if entry.at > phase.from
-                    && (matches!(change, Intervention::Load(_))
-                        || mark_for_entry(entry).is_some()) =>
-            {
+            _ if entry.at > phase.from && begins_phase(entry) => {
                 if self.list.len() == MAX_PHASES {
                     self.list.remove(0);
+                    self.past_latencies.remove(0);
                 }
                 self.list.push(Phase { from: entry.at, ..Phase::default() });
-                self.open = HashTable::default();
+                self.past_latencies.push(Arc::new(std::mem::take(&mut self.latencies)));
+                self.first_entry = entry.number;
             }
             _ => {}
         }

@@ -4,7 +4,9 @@ use ringside_staleness::slo;
 use ringside_store::Duration;
 use serde::{Deserialize, Serialize};
 
+use super::Scenario;
 use super::bounds::{CheckResult, check_positive, check_range};
+use crate::format::duration;
 
 /// How many requests must succeed, and how quick reads must be.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -41,6 +43,23 @@ impl RequestSlo {
             success: self.success,
             quick_reads: self.quick_reads,
             read_time_ms: self.read_time.map_or(request_timeout.as_ms() / 2.0, Duration::as_ms),
+        }
+    }
+}
+
+impl Scenario {
+    /// Sets the limit of the SLO that has this index in [`Lab::slos`](crate::Lab::slos): a share of bad cases, or
+    /// milliseconds. The limits of its alerts move in proportion.
+    pub fn set_slo_limit(&mut self, index: usize, limit: f64) {
+        if let Some(slo) = self.slo.objectives.get_mut(index) {
+            for rule in [&mut slo.warning, &mut slo.page] {
+                rule.above = rule.above / slo.target * limit;
+            }
+            slo.target = limit;
+        } else if index == self.slo.objectives.len() {
+            self.request_slo.success = 1.0 - limit;
+        } else {
+            self.request_slo.read_time = Some(duration(limit));
         }
     }
 }

@@ -125,6 +125,8 @@ pub enum View {
     OverTime,
     /// Staleness: the SLOs.
     Slos,
+    /// Staleness: the table of the nodes.
+    Nodes,
     /// The ring with "Ranges" switched on.
     #[serde(alias = "hash_ring")]
     Ranges,

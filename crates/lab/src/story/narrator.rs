@@ -159,7 +159,11 @@ fn stretch_after_step(shown_step: &TimedStep, is_caption_read: bool, lab: &Lab) 
         Some(request) => Some(pace(lab, Attention::Operation(request))),
         None if is_caption_read => None,
         // These views show charts, which need virtual time to keep passing.
-        None if matches!(shown_step.view, Some(View::Staleness | View::OverTime | View::Slos)) => {
+        None if matches!(
+            shown_step.view,
+            Some(View::Staleness | View::OverTime | View::Slos | View::Nodes)
+        ) =>
+        {
             Some(pace(lab, Attention::Measurements))
         }
         None => {

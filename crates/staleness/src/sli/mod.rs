@@ -25,6 +25,7 @@
 
 mod bins;
 mod curve;
+mod latencies;
 mod series;
 mod tally;
 mod totals;
@@ -32,6 +33,7 @@ mod totals;
 use std::collections::BTreeMap;
 
 pub(crate) use bins::{Bins, rank};
+pub use latencies::{Latencies, LatencySeries};
 
 use crate::finding::{Finding, Gauges};
 use crate::report::{CurvePoint, Measured, Sessions, Window};
@@ -86,6 +88,8 @@ pub struct Meters {
     /// Evaluates the SLO with shortened durations, so that a run of a minute can show the alerts of an hour.
     compressed_watch: SloWatch,
     curve: Curve,
+    /// Whether the curve leaves out the reads that end now.
+    pub(crate) is_curve_paused: bool,
 }
 
 impl Meters {
@@ -104,6 +108,7 @@ impl Meters {
             full_watch: SloWatch::new(&slo, 1.0),
             compressed_watch: SloWatch::new(&slo, compression),
             curve: Curve::new(),
+            is_curve_paused: false,
             slo,
         }
     }
@@ -122,6 +127,7 @@ impl Meters {
         self.full_watch.count_finding(finding, &mut self.target_counts);
         if let Finding::Read(read) = finding
             && let Some(since_commit_us) = read.since_commit_us
+            && !self.is_curve_paused
         {
             self.curve.record(since_commit_us, !read.is_stale());
         }

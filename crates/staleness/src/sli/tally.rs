@@ -1,8 +1,9 @@
 //! The counts of a second or of a window of the series.
 
 use super::bins::{Bins, PackedBins};
-use crate::finding::{Finding, Gauges};
+use crate::finding::{Finding, Gauges, OperationKind};
 use crate::report::{Ages, Window};
+use crate::slo::RequestEnd;
 use crate::units::ms;
 
 /// Counts and histograms of the findings in a span of time; two of them add up without loss.
@@ -16,8 +17,8 @@ pub(super) struct Tally<B = Bins> {
     pub(super) paid: u64,
     pub(super) ages: B,
     pub(super) convergence: B,
-    read_latency: B,
-    write_latency: B,
+    pub(super) read_latency: B,
+    pub(super) write_latency: B,
 }
 
 impl Tally {
@@ -41,6 +42,15 @@ impl Tally {
             | Finding::ReadRepaired
             | Finding::Differing { .. }
             | Finding::Fixed => {}
+        }
+    }
+
+    /// Counts only the latency of a request. A request that was refused at once says nothing about speed.
+    pub(super) fn record_wait(&mut self, request: RequestEnd) {
+        match request.kind {
+            _ if request.has_failed && !request.has_timed_out => {}
+            OperationKind::Read => self.read_latency.record(request.latency_us),
+            OperationKind::Write => self.write_latency.record(request.latency_us),
         }
     }
 

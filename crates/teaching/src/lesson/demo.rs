@@ -12,7 +12,7 @@ pub struct Demo {
     pub lesson: &'static str,
     /// The topic.
     pub title: Label,
-    /// The index of the run.
+    /// The index of the run with which it begins.
     run: usize,
     /// The index of the step that the demo's card shows.
     pub step: usize,
@@ -84,11 +84,12 @@ impl Lesson {
         DEMOS.into_iter().find(|demo| demo.lesson == self.name)
     }
 
-    /// Returns the run of the lesson's demo. It has no questions, and ends with the last step in which something happens.
-    pub fn demo_run(&self) -> LessonRun {
-        let listed = self.demo().and_then(|demo| self.runs.get(demo.run));
-        let mut run =
-            LessonRun { questions: Vec::new(), ..listed.unwrap_or(&self.runs[0]).clone() };
+    /// Returns a part of the lesson's demo, which begins with the listed run and goes through all runs. A part has no
+    /// questions, and ends with the last step in which something happens.
+    pub fn demo_run(&self, part: usize) -> LessonRun {
+        let first = self.demo().map_or(0, |demo| demo.run);
+        let index = first.saturating_add(part) % self.runs.len();
+        let mut run = LessonRun { questions: Vec::new(), ..self.runs[index].clone() };
         if let Some(last) =
             run.steps.iter().rposition(|step| step.line.is_some() || step.when.is_some())
         {

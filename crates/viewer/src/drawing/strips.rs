@@ -3,15 +3,18 @@
 use ringside_lab::Duration;
 use ringside_lab::axis::{Axis, Scale, Tick, Unit, format_value, round_step};
 use ringside_lab::format::configured_duration_ms;
-use ringside_lab::staleness::Phase;
+use ringside_lab::plot::Table;
+use ringside_lab::slo::Severity;
+use ringside_lab::staleness::{ClusterChange, Phase};
+use ringside_language::text;
 
-/// The longest span of virtual time that the chart shows.
+/// The longest span of virtual time that a scrolling chart shows.
 pub const SPAN: Duration = Duration::from_secs(60);
 
 /// The step by which the time axis grows, in milliseconds.
 const GROWTH_MS: f64 = 20_000.0;
 
-/// A chart of the last minute.
+/// A chart of the last minute, or of the whole run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Strips {
     /// The time axis, in milliseconds. In a chart of the user's reads, it counts these reads instead.
@@ -20,6 +23,8 @@ pub struct Strips {
     pub strips: Vec<Strip>,
     /// The partitions, which shade all strips.
     pub partitions: Vec<TimeSpan>,
+    /// The times in which a node was down.
+    pub downtimes: Vec<TimeSpan>,
     /// The changes of the cluster, oldest first.
     pub marks: Vec<Mark>,
     /// The phases of traffic, oldest first, including those that have left the chart.
@@ -35,6 +40,12 @@ pub struct NamedPhase {
     pub span: TimeSpan,
     /// Its requests.
     pub counts: Phase,
+    /// The median latency of the kind of request that the chart shows.
+    pub median_ms: Option<f64>,
+    /// The 99th percentile of that latency.
+    pub p99_ms: Option<f64>,
+    /// If the phase began with a backlog: the time within which all earlier writes reached their replicas.
+    pub convergence_ms: Option<f64>,
 }
 
 /// One plot of the chart.
@@ -46,6 +57,8 @@ pub struct Strip {
     pub lines: Vec<Series>,
     /// The SLO that the strip is about.
     pub slo: Option<SloRow>,
+    /// A remark about the whole plot.
+    pub note: Option<String>,
 }
 
 /// One quantity over time.
@@ -79,16 +92,29 @@ pub struct PhaseLabel {
 /// The state of an SLO.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SloRow {
-    /// The SLO in words.
-    pub statement: String,
-    /// Its threshold.
-    pub threshold: Tick,
-    /// Whether it is met, in a word.
+    /// The index of the SLO in [`Lab::slos`](ringside_lab::Lab::slos).
+    pub index: usize,
+    /// The SLO in words: those before its limit, and those after it.
+    pub words: [String; 2],
+    /// Its limit.
+    pub limit: Tick,
+    /// The limits that the user can choose from.
+    pub choices: Vec<Tick>,
+    /// Its alert, or else whether it is met, in a word.
     pub verdict: &'static str,
+    /// The alert that is firing.
+    pub severity: Severity,
     /// The times in which an alert was firing.
-    pub alerts: Vec<TimeSpan>,
-    /// What will clear the alert, while one is firing.
-    pub clearing: Option<String>,
+    pub alerts: Vec<(Severity, TimeSpan)>,
+    /// The share of the error budget that is left, from 0 to 1, or `None` if too little was measured.
+    pub budget: Option<f64>,
+}
+
+impl SloRow {
+    /// Returns the SLO in words.
+    pub fn statement(&self) -> String {
+        self.words.join(&self.limit.text)
+    }
 }
 
 /// A span of the time axis, in milliseconds.
@@ -106,24 +132,63 @@ pub struct Mark {
     /// The moment, in milliseconds.
     pub at_ms: f64,
     /// What holds from then on.
-    pub label: String,
+    pub changes: Vec<ClusterChange>,
 }
 
-/// Returns the time axis. It begins with the traffic, grows in steps to a minute, and then ends at the present.
-pub(crate) fn time_axis(start_ms: f64, now_ms: f64) -> Axis {
-    let from = start_ms.max(now_ms - SPAN.as_ms());
-    let length = (((now_ms - from) / GROWTH_MS).ceil() * GROWTH_MS).clamp(GROWTH_MS, SPAN.as_ms());
+impl Mark {
+    /// Names the changes.
+    pub fn label(&self) -> String {
+        self.changes.iter().map(|change| change.label.as_str()).collect::<Vec<_>>().join("; ")
+    }
+}
+
+impl Strips {
+    /// Returns the values of all lines as a table, the latest first.
+    pub fn table(&self, max_rows: usize) -> Table {
+        let lines = || {
+            self.strips.iter().flat_map(|strip| strip.lines.iter().map(move |line| (strip, line)))
+        };
+        let times = lines().next().map_or(&[][..], |(_, line)| &line.values);
+        let row = |(index, (at_ms, _)): (usize, &(f64, Option<f64>))| {
+            let cells = lines().map(|(strip, line)| {
+                line.values[index]
+                    .1
+                    .map_or("\u{2013}".to_owned(), |value| strip.axis.format_value(value))
+            });
+            std::iter::once(self.time.format_value(*at_ms)).chain(cells).collect()
+        };
+        Table {
+            headers: std::iter::once(text!("at" in "a time").to_owned())
+                .chain(lines().map(|(_, line)| line.name.clone()))
+                .collect(),
+            rows: times.iter().enumerate().rev().take(max_rows).map(row).collect(),
+            omitted_row_count: times.len().saturating_sub(max_rows),
+        }
+    }
+}
+
+/// Returns the time axis from a moment up to the present. It grows in steps.
+pub(crate) fn time_axis(from: f64, now_ms: f64) -> Axis {
+    // The tolerance keeps a rounding error from adding a step to a full minute.
+    let length = ((now_ms - from) / GROWTH_MS - 1e-9).ceil().max(1.0) * GROWTH_MS;
     let to = from + length;
-    let step_s = if length > GROWTH_MS { 10 } else { 5 };
+    let step_s = match length {
+        ..=GROWTH_MS => 5,
+        ..=100_000.0 => 10,
+        _ => 60 * round_step(length / 360_000.0).max(1.0) as u64,
+    };
     let seconds = ((from / 1e3).ceil() as u64).next_multiple_of(step_s)..=(to / 1e3) as u64;
-    let tick = |second: u64| Tick { value: second as f64 * 1e3, text: format!("{second} s") };
+    let tick = |second: u64| Tick {
+        value: second as f64 * 1e3,
+        text: if step_s < 60 { format!("{second} s") } else { format!("{} min", second / 60) },
+    };
     let ticks = seconds.step_by(step_s as usize).map(tick).collect();
     Axis { name: String::new(), scale: Scale::Linear, unit: Unit::Moment, from, to, ticks }
 }
 
 impl Strip {
     /// Creates a strip whose axis runs from zero to a round value, which holds the lines and is at least `least_top`.
-    pub(crate) fn new(name: &str, unit: Unit, least_top: f64, lines: Vec<Series>) -> Self {
+    pub(crate) fn new(unit: Unit, least_top: f64, lines: Vec<Series>) -> Self {
         let values = lines.iter().flat_map(|line| &line.values).filter_map(|(_, value)| *value);
         let highest = values.fold(least_top, f64::max);
         let to = match unit {
@@ -132,7 +197,7 @@ impl Strip {
             }
             _ => round_step(highest),
         };
-        let step_count = if lines.len() > 1 { 5 } else { 1 };
+        let step_count = if unit == Unit::Share && lines.len() > 1 { 5 } else { 1 };
         let ticks = (0..=step_count).map(|step| {
             let value = to * f64::from(step) / f64::from(step_count);
             let text = match unit {
@@ -143,13 +208,13 @@ impl Strip {
             Tick { value, text }
         });
         let axis = Axis {
-            name: name.to_owned(),
+            name: String::new(),
             scale: Scale::Linear,
             unit,
             from: 0.0,
             to,
             ticks: ticks.collect(),
         };
-        Self { axis, lines, slo: None }
+        Self { axis, lines, slo: None, note: None }
     }
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
 use ringside_lab::guarantees::InvariantStatus;
-use ringside_lab::hash_ring::{KeyPoint, key_sample, overdue_keys};
+use ringside_lab::hash_ring::{KeyPoint, key_sample, lagging_copy_counts};
 use ringside_lab::ring::{Caption, RingFrame};
 use ringside_lab::slo::{Sli, SloStatusOf};
 use ringside_lab::story::opening::OpeningStage;
@@ -27,13 +27,13 @@ use super::puzzles::PuzzleFrame;
 use super::ranges::RangesFrame;
 use super::readings::KeyVerdict;
 use super::share::ShareFrame;
-use super::staleness::{Predictions, StalenessReadings};
+use super::staleness::{NodeTable, Predictions, StalenessReadings};
 use super::twins::TwinsFrame;
 use super::versions::{StatesFrame, VersionsFrame};
 use crate::drawing::Point;
 use crate::drawing::strips::Strips;
 use crate::drawing::values::ValueMarks;
-use crate::session::{Playback, Remark, Session, shown_values};
+use crate::session::{Remark, Session, shown_values};
 use crate::state::layout::SidePanel;
 use crate::state::offer::Offer;
 use crate::state::pace::{Pace, SkippedTime};
@@ -56,9 +56,8 @@ pub struct Snapshot {
     pub tiles: Vec<Rc<Tile>>,
     /// The keys that the ring draws as dots, while the Ring view is open.
     pub key_sample: Vec<KeyPoint>,
-    /// For each node, the number of keys whose versions on that node have been stale for longer than the request
-    /// timeout.
-    pub overdue_key_counts: Vec<u32>,
+    /// The number of stale copies of each node that lags, and zero for the others.
+    pub lagging_copy_counts: Vec<u32>,
     /// The members of the ring, sorted by node id.
     pub members: Vec<NodeId>,
     /// The nodes on each side of the partition. The client Ann reaches the first side, and Ben the second. The list is
@@ -86,8 +85,9 @@ pub struct Snapshot {
     pub skipped_time: Option<SkippedTime>,
     /// The position of the run on its timeline.
     pub position: TimelinePosition,
-    /// The progress in replaying a run that was opened from a shared link, from 0 to 1, or `None` if there is no
-    /// replay.
+    /// The moment from which the run is skipping ahead, if it is.
+    pub skip_from: Option<Instant>,
+    /// The progress of a skip or of the replay of a run, from 0 to 1.
     pub replay_progress: Option<f64>,
     /// The last lines of the event log, oldest first.
     pub log: Rc<Vec<LogLine>>,
@@ -146,7 +146,7 @@ impl PartialEq for Snapshot {
 }
 
 /// The data of the open view.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub enum ViewFrame {
     /// The view needs nothing beyond the rest of the snapshot, or it is not loaded yet.
     Nothing,
@@ -170,6 +170,8 @@ pub enum ViewFrame {
     Ranges(Rc<RangesFrame>),
     /// A live chart of the Staleness view, which has one horizontal strip for each quantity.
     Strips(Rc<Strips>),
+    /// The table of the nodes in the Staleness view.
+    Nodes(Rc<NodeTable>),
 }
 
 impl Snapshot {
@@ -186,6 +188,7 @@ impl Snapshot {
             _ => None,
         };
         let sides = lab.sides();
+        let replay = session.playback.replay();
         Self {
             offers: session.offers(&frame, &ring),
             caption: ring.caption.clone(),
@@ -203,7 +206,7 @@ impl Snapshot {
             } else {
                 Vec::new()
             },
-            overdue_key_counts: overdue_keys(lab),
+            lagging_copy_counts: lagging_copy_counts(lab),
             members: lab.members(),
             dragged_partition_line: session.dragged_partition_line(&sides),
             sides,
@@ -215,12 +218,8 @@ impl Snapshot {
             is_too_fast: session.is_too_fast_to_watch(),
             skipped_time: session.skipped_time(),
             position: session.timeline_position(),
-            replay_progress: match session.playback {
-                Playback::Replaying(replay) => {
-                    Some(lab.now().as_ms() / replay.until.as_ms().max(1.0))
-                }
-                _ => None,
-            },
+            skip_from: replay.and_then(|replay| replay.skip_from),
+            replay_progress: replay.map(|replay| replay.progress(lab.now())),
             // The remaining fields are placeholders, which the features fill in.
             log: Rc::default(),
             slo_status: Rc::default(),

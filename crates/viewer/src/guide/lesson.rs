@@ -71,7 +71,7 @@ impl Guide {
             .is_some_and(|story| story.prepared().is_none() || story.has_original_run());
         Some(match position.section {
             Section::Run(_) if !is_unchanged => position.at(Section::Goal),
-            Section::Demo if !is_unchanged => return None,
+            Section::Demo(_) if !is_unchanged => return None,
             _ => position.clone(),
         })
     }

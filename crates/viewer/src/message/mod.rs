@@ -37,7 +37,7 @@ use crate::effect::Timer;
 use crate::part::Part;
 use crate::state::disclosures::Disclosure;
 use crate::state::key_settings::KeySettings;
-use crate::state::layout::{Dialog, SidePanel, StalenessChart, TabStyle};
+use crate::state::layout::{ChartSpan, Dialog, SidePanel, StalenessChart, TabStyle};
 use crate::state::mechanism::Mechanism;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
@@ -295,6 +295,8 @@ pub enum LayoutMessage {
     SetCurveTime(f64),
     /// Chooses the chart of the Staleness view.
     ShowChart(StalenessChart),
+    /// Chooses whether "Over time" shows the whole run, or the last minute.
+    SetChartSpan(ChartSpan),
 }
 
 /// A seek in the run, or a change to how it is played.
@@ -325,6 +327,10 @@ pub enum TimeMessage {
     SwitchBranch(usize),
     /// Runs as fast as possible to collect measurements: to the end of the open challenge, or else for 1,000 reads.
     RunToMeasure,
+    /// Runs ten minutes as fast as possible, and shows the whole run.
+    SkipTenMinutes,
+    /// Ends that skip where it is.
+    StopSkipping,
 }
 
 /// An event of the browser.

@@ -38,6 +38,8 @@ pub enum RunMessage {
     SetVirtualNodes(bool),
     /// Opens the same cluster with this many nodes.
     SetNodeCount(u16),
+    /// Replays the run with another limit for the SLO that has this index in [`Lab::slos`](ringside_lab::Lab::slos).
+    SetSloLimit(usize, f64),
     /// Plays the opening again.
     ReplayOpening,
     /// Opens the shortest run that the model checker found for a `Question`, such as whether a read can be stale, and

@@ -13,7 +13,7 @@ use crate::session::shown_values;
 
 /// Runs a demo up to the step of its card, and draws the miniatures of that moment.
 pub fn demo_miniatures(demo: Demo, lesson: &Lesson) -> Option<Vec<Scene>> {
-    let scenario = lesson.demo_run().scenario(&lesson.text).ok()?;
+    let scenario = lesson.demo_run(0).scenario(&lesson.text).ok()?;
     let story = scenario.time_story().ok()??;
     let steps = story.steps.get(..=demo.step)?;
     let mut lab = Lab::open(scenario).ok()?;

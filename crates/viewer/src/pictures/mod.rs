@@ -1,6 +1,7 @@
 //! Pictures as plain data: geometry, shapes and colours by name. `web` paints them.
 
 pub mod board;
+pub mod charts;
 pub mod cuts;
 pub mod demos;
 mod diagram;
@@ -56,7 +57,7 @@ pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
         ViewFrame::Nothing if model.layout.view == ViewKind::Ring => {
             return ring::scene(viewer, size);
         }
-        ViewFrame::Nothing | ViewFrame::Strips(_) => return None,
+        ViewFrame::Nothing | ViewFrame::Strips(_) | ViewFrame::Nodes(_) => return None,
     })
 }
 

@@ -37,6 +37,7 @@ impl Session {
             LayoutMessage::SetTimescale(timescale) => self.layout.timescale = timescale,
             LayoutMessage::SetCurveTime(time_ms) => self.layout.selected_curve_time_ms = time_ms,
             LayoutMessage::ShowChart(chart) => self.layout.staleness_chart = chart,
+            LayoutMessage::SetChartSpan(span) => self.layout.chart_span = span,
         }
     }
 
@@ -187,8 +188,7 @@ impl Session {
     /// Whether the open view or panel shows the detailed measurements of staleness.
     pub(crate) fn shows_measurements(&self) -> bool {
         match (self.layout.view, self.layout.panel) {
-            // The instructions for responding to an SLO alert quote the measurements, so the SLOs panel needs them too.
-            (ViewKind::Compare, _) | (_, Some(SidePanel::Measurements | SidePanel::Slos)) => true,
+            (ViewKind::Compare, _) | (_, Some(SidePanel::Measurements)) => true,
             (ViewKind::Staleness, _) => self.layout.staleness_chart == StalenessChart::AfterWrite,
             _ => false,
         }

@@ -14,7 +14,7 @@ use super::{MAX_SKIP, Session};
 use crate::guide::Situation;
 use crate::message::{LessonMessage, MerkleMessage, PuzzleMessage, RunMessage, VersionsMessage};
 use crate::state::embedding::Embedding;
-use crate::state::layout::StalenessChart;
+use crate::state::layout::{SidePanel, StalenessChart};
 use crate::state::offer::Offer;
 use crate::state::request_form::Verb;
 use crate::state::storage::StorageKey;
@@ -58,12 +58,8 @@ impl Session {
             let rewind = Offer::RewindWithW(write.counted_votes.len() as u16);
             return vec![rewind, Offer::Heal];
         }
-        match self.layout.view {
-            ViewKind::Ring => {}
-            ViewKind::Staleness => {
-                return self.offer_in_staleness().into_iter().chain([Offer::Measure]).collect();
-            }
-            _ => return Vec::new(),
+        if self.layout.view != ViewKind::Ring {
+            return Vec::new();
         }
         // A sloppy quorum uses fallbacks only once the nodes suspect the failed node, so offer to skip to that time.
         if frame.read_guarantee.is_sloppy
@@ -91,17 +87,6 @@ impl Session {
     /// Whether the user can only watch, because the app is a read-only embedding or the second window.
     pub(crate) fn is_read_only(&self) -> bool {
         matches!(self.embedding(), Some(Embedding::ReadOnly | Embedding::SecondWindow))
-    }
-
-    /// Returns the offer of the Staleness view: alternately partition and heal.
-    fn offer_in_staleness(&self) -> Option<Offer> {
-        if self.layout.staleness_chart == StalenessChart::AfterWrite {
-            None
-        } else if !self.lab().cluster().cuts().is_empty() {
-            Some(Offer::Heal)
-        } else {
-            (self.lab().members().len() > 1).then_some(Offer::Partition)
-        }
     }
 
     /// Whether the run is at rest: the shown request has ended, and nothing more will happen to the key unless the user
@@ -198,6 +183,8 @@ impl Session {
             Offer::SwitchOn(mechanism) => self.switch_mechanism(mechanism, true),
             Offer::AddNode => self.add_node(),
             Offer::StartTraffic | Offer::StartReads => self.switch_traffic(true),
+            Offer::ShowNodes => self.layout.staleness_chart = StalenessChart::Nodes,
+            Offer::TuneRepairs => self.show_panel(Some(SidePanel::Measurements)),
             Offer::ShowTrees => self.show_merkle_trees(),
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
             Offer::SkipAhead => self.skip_ahead(),

@@ -37,7 +37,7 @@ pub(crate) struct Measurement {
     pub(super) previous_workload: Option<Workload>,
 }
 
-/// The way to the moment of a link.
+/// The way to the moment of a link, or to the end of a skip.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Replay {
     /// The furthest moment of the link's run.
@@ -46,9 +46,23 @@ pub(crate) struct Replay {
     pub(crate) position: Option<Position>,
     /// Whether time runs afterwards.
     pub(crate) then_play: bool,
+    /// The moment at which the user began to skip ahead, if the way leads into new time.
+    pub(crate) skip_from: Option<Instant>,
+}
+
+impl Replay {
+    /// Returns the part of the way that lies before `now`, from 0 to 1.
+    pub(crate) fn progress(self, now: Instant) -> f64 {
+        let from = self.skip_from.unwrap_or_default();
+        (now.as_ms() - from.as_ms()) / self.until.since(from).as_ms().max(1.0)
+    }
 }
 
 impl Playback {
+    pub(crate) const fn replay(&self) -> Option<Replay> {
+        if let Self::Replaying(replay) = self { Some(*replay) } else { None }
+    }
+
     pub(crate) const fn is_paused(&self) -> bool {
         matches!(self, Self::Paused)
     }

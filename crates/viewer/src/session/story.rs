@@ -7,12 +7,15 @@ use ringside_lab::{ClientId, Duration, RequestId};
 
 use super::{Arrival, Goal, Playback, Session};
 use crate::guide::PreparedStory;
-use crate::state::layout::StalenessChart;
+use crate::state::layout::{ChartSpan, StalenessChart};
 use crate::state::view::ViewKind;
 
 /// A selected operation normally stays on screen in later steps of the story. While a workload runs, the operation is
 /// replaced once it is this old, in virtual time.
 const MAX_SHOWN_OPERATION_AGE: Duration = Duration::from_ms(2_000);
+
+/// The chart of a longer story than this shows the whole run.
+const LONG_STORY: Duration = Duration::from_secs(600);
 
 impl Session {
     /// Begins a story at the automatic pace. `prepared_story` is `None` until the times of the story's steps are known.
@@ -76,9 +79,15 @@ impl Session {
     /// Opens the view, and the chart, that a story or a lesson names.
     pub(crate) fn set_story_view(&mut self, story_view: View) {
         self.set_picture(view_kind_of(story_view), story_view == View::Ranges);
+        self.layout.chart_span = if self.run.scenario.duration > LONG_STORY {
+            ChartSpan::WholeRun
+        } else {
+            ChartSpan::LastMinute
+        };
         self.layout.staleness_chart = match story_view {
             View::Staleness => StalenessChart::AfterWrite,
             View::Slos => StalenessChart::Slos,
+            View::Nodes => StalenessChart::Nodes,
             _ => StalenessChart::OverTime,
         };
     }
@@ -117,6 +126,6 @@ const fn view_kind_of(story_view: View) -> ViewKind {
         View::Merkle => ViewKind::Merkle,
         View::Gossip => ViewKind::Gossip,
         View::Twins => ViewKind::Twins,
-        View::Staleness | View::OverTime | View::Slos => ViewKind::Staleness,
+        View::Staleness | View::OverTime | View::Slos | View::Nodes => ViewKind::Staleness,
     }
 }

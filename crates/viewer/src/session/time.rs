@@ -4,14 +4,15 @@
 //! time: its `Goal` says where to go, and its `Arrival` says what to do there. A *branch* is an alternative
 //! continuation of the run, which arises when the user gives a command at an earlier time.
 
+use ringside_lab::Duration;
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::timeline::{Column, Mark, MarkKind};
 use ringside_language::text;
 
-use super::{Arrival, Change, Goal, Session};
+use super::{Arrival, Change, Goal, Playback, Replay, Session};
 use crate::guide::Event;
 use crate::message::TimeMessage;
-use crate::state::layout::{SidePanel, StalenessChart};
+use crate::state::layout::{ChartSpan, StalenessChart};
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
@@ -43,7 +44,26 @@ impl Session {
             }
             TimeMessage::SwitchBranch(index) => self.switch_branch(index),
             TimeMessage::RunToMeasure => self.start_measurement(),
+            TimeMessage::SkipTenMinutes => self.skip_ten_minutes(),
+            TimeMessage::StopSkipping => self.end_replay(),
         }
+    }
+
+    fn skip_ten_minutes(&mut self) {
+        if self.guide.is_in_challenge() || self.is_replaying() {
+            return;
+        }
+        let then_play = self.is_playing();
+        self.pause_for_user();
+        self.guide.handle(Event::Measurement);
+        self.layout.chart_span = ChartSpan::WholeRun;
+        let now = self.run.timeline.now();
+        self.set_playback(Playback::Replaying(Replay {
+            until: now + Duration::from_secs(600),
+            position: None,
+            then_play,
+            skip_from: Some(now),
+        }));
     }
 
     /// Sets the speed that the user has chosen, and stores it for later visits. A story (a scripted run with captions)
@@ -71,9 +91,8 @@ impl Session {
     /// Anywhere else, an alert would have nothing to do with what the user is looking at.
     pub(super) fn shows_alerts(&self) -> bool {
         let layout = &self.layout;
-        let shows_slo_chart =
-            layout.view == ViewKind::Staleness && layout.staleness_chart == StalenessChart::Slos;
-        shows_slo_chart || layout.panel == Some(SidePanel::Slos)
+
+        layout.view == ViewKind::Staleness && layout.staleness_chart == StalenessChart::Slos
     }
 
     /// Seeks to the next or the previous mark, and selects its operation.

@@ -13,6 +13,7 @@ use crate::message::{CompareWith, ExampleMessage};
 use crate::state::embedding::Embedding;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
+use crate::state::view::ViewKind;
 use crate::state::view_params::ViewParams;
 
 /// The delay between a change and saving it in the URL, in milliseconds. Changes in quick succession share one write,
@@ -96,6 +97,7 @@ impl Session {
             tour_part: None,
             view: Some(self.layout.view),
             shows_ranges: self.layout.shows_ranges(),
+            chart: (self.layout.view == ViewKind::Staleness).then_some(self.layout.staleness_chart),
             key: self.selection.shown_key().map(str::to_owned),
             operation: self.selection.operation,
             // The twin is a second simulation of the run, in which one setting differs.
@@ -121,6 +123,7 @@ impl Session {
         if let Some(view) = params.view {
             self.layout.view = view;
             self.layout.is_ranges_on = params.shows_ranges;
+            self.layout.staleness_chart = params.chart.unwrap_or(self.layout.staleness_chart);
         }
         if let Some(key) = params.key {
             self.selection.key = key;

@@ -18,10 +18,16 @@ fn quorums_to_compare(in_force: Quorum) -> Vec<Quorum> {
 
 /// Names the levels of reads and writes, such as `ONE / QUORUM`, or returns `None` if R or W is no level.
 pub fn level_names(quorum: Quorum) -> Option<String> {
-    let name = |size| {
-        levels(quorum.n()).into_iter().find(|level| level.1 == size).map(|level| level.0.name())
-    };
-    Some(format!("{} / {}", name(quorum.r())?, name(quorum.w())?))
+    Some(format!(
+        "{} / {}",
+        level_name(quorum.n(), quorum.r())?,
+        level_name(quorum.n(), quorum.w())?
+    ))
+}
+
+/// Returns ONE, QUORUM or ALL if that level needs this many of `n` replicas.
+pub fn level_name(n: u16, size: u16) -> Option<&'static str> {
+    levels(n).into_iter().find(|level| level.1 == size).map(|level| level.0.name())
 }
 
 /// The levels for reads and writes that are compared if there are several data centres.

@@ -38,6 +38,8 @@ pub struct Layout {
     pub selected_curve_time_ms: f64,
     /// The chart that the Staleness view shows.
     pub staleness_chart: StalenessChart,
+    /// The time that "Over time" covers.
+    pub chart_span: ChartSpan,
     /// Whether the Compare view shows the advisor.
     pub is_advisor_open: bool,
     /// Whether Stage mode is on, which shows large text for a projector.
@@ -82,6 +84,7 @@ impl Layout {
             timescale: Timescale::default(),
             selected_curve_time_ms: DEFAULT_CURVE_TIME_MS,
             staleness_chart: StalenessChart::OverTime,
+            chart_span: ChartSpan::LastMinute,
             is_advisor_open: false,
             is_stage_on: false,
             tabs: TabStyle::Tiles,
@@ -133,11 +136,23 @@ pub enum StalenessChart {
     AfterWrite,
     /// The quantity that each SLO measures, over the last minute.
     Slos,
+    /// The table with one row for each node.
+    Nodes,
 }
 
 impl StalenessChart {
     /// All charts, in the order of their buttons.
-    pub const ALL: [Self; 3] = [Self::OverTime, Self::AfterWrite, Self::Slos];
+    pub const ALL: [Self; 4] = [Self::OverTime, Self::AfterWrite, Self::Slos, Self::Nodes];
+
+    /// The name of the chart in URLs.
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Self::OverTime => "staleness",
+            Self::AfterWrite => "after-a-write",
+            Self::Slos => "slos",
+            Self::Nodes => "nodes",
+        }
+    }
 
     /// The name of the chart and of its button.
     pub fn title(self) -> &'static str {
@@ -145,8 +160,18 @@ impl StalenessChart {
             Self::OverTime => text!("Over time"),
             Self::AfterWrite => text!("After a write"),
             Self::Slos => text!("SLOs"),
+            Self::Nodes => text!("Nodes"),
         }
     }
+}
+
+/// The time that a chart covers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ChartSpan {
+    /// The last minute, which scrolls.
+    LastMinute,
+    /// The whole run.
+    WholeRun,
 }
 
 /// A modal dialog.
@@ -169,9 +194,8 @@ pub enum SidePanel {
     Why,
     /// The consistency guarantees, and whether the run has kept them.
     Guarantees,
-    /// The SLOs and their alerts.
-    Slos,
-    /// The numbers behind the staleness curve, and the charts of the whole run.
+
+    /// The details of the open chart of the Staleness view.
     Measurements,
     /// Further details of the open view.
     Details,
@@ -196,7 +220,7 @@ impl SidePanel {
             Self::Request => text!("Request options"),
             Self::Why => text!("Why?"),
             Self::Guarantees => text!("Guarantees"),
-            Self::Slos => text!("SLOs and alerts"),
+
             Self::Measurements | Self::Details => text!("Details"),
             Self::Log => text!("Log"),
             Self::Node => text!("Node"),

@@ -26,8 +26,8 @@ pub enum Section {
     Challenge,
     /// Free experiments in the last run, with the task above the picture.
     Practice,
-    /// The demo of the lesson: one of its runs without questions, with all controls.
-    Demo,
+    /// The part of the lesson's demo with this index: a run without questions, with all controls.
+    Demo(usize),
 }
 
 impl LessonPosition {
@@ -49,7 +49,7 @@ impl LessonPosition {
 
     /// Whether the side column has the lesson's card, alone or below the controls.
     pub const fn has_card(&self) -> bool {
-        !matches!(self.section, Section::Practice | Section::Demo)
+        !matches!(self.section, Section::Practice | Section::Demo(_))
     }
 
     /// Reads the value of a URL's parameter.
@@ -59,7 +59,10 @@ impl LessonPosition {
         }
         let section = text.split_once('.').and_then(|(name, part)| match part {
             "free" => Some((name, Section::Practice)),
-            "demo" => Some((name, Section::Demo)),
+            "demo" => Some((name, Section::Demo(0))),
+            _ if let Some(number) = part.strip_prefix("demo") => {
+                Some((name, Section::Demo(number.parse::<usize>().ok()?.checked_sub(1)?)))
+            }
             "end" => Some((name, Section::Rules)),
             number => Some((name, Section::Run(number.parse::<usize>().ok()?.checked_sub(1)?))),
         });
@@ -73,7 +76,8 @@ impl LessonPosition {
             Section::Goal => self.name.to_string(),
             Section::Run(index) => format!("{}.{}", self.name, index + 1),
             Section::Practice => format!("{}.free", self.name),
-            Section::Demo => format!("{}.demo", self.name),
+            Section::Demo(0) => format!("{}.demo", self.name),
+            Section::Demo(index) => format!("{}.demo{}", self.name, index + 1),
             Section::Rules => format!("{}.end", self.name),
         }
     }

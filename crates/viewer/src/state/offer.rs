@@ -46,6 +46,10 @@ pub enum Offer {
     AddNode,
     /// Opens the Merkle trees of the replicas that differ.
     ShowTrees,
+    /// Opens the table of the nodes.
+    ShowNodes,
+    /// Opens the periods and rates of the repairs, beside that table.
+    TuneRepairs,
     /// Begins an exchange between the two replicas whose trees are shown.
     CompareTrees,
     /// Switches a workload on.
@@ -94,6 +98,8 @@ impl Offer {
             Self::Heal => text!("Heal"),
             Self::AddNode => text!("Add a node"),
             Self::ShowTrees => text!("Show the Merkle trees"),
+            Self::ShowNodes => text!("Show the nodes"),
+            Self::TuneRepairs => text!("Tune the repairs"),
             Self::CompareTrees => text!("Compare the trees"),
             Self::StartTraffic => text!("Start traffic"),
             Self::StartReads => text!("Start traffic with reads"),

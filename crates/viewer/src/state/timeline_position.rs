@@ -56,6 +56,28 @@ impl RunName {
     }
 }
 
+/// Returns the label of each column that changes N, R or W. Neighbouring changes share the label of the last. Once a
+/// label has no room, all earlier ones are left out too, because they would seem to hold for the requests after it.
+pub fn quorum_labels(columns: &[Column], alerts: &[usize]) -> Vec<Option<String>> {
+    // A label is as wide as three columns at their widest, and as a third of a phone's timeline.
+    let apart = (columns.len() / 3).max(3);
+    let mut labels = vec![None; columns.len()];
+    let mut later = None;
+    let mut needs_label = true;
+    for (index, column) in columns.iter().enumerate().rev() {
+        needs_label |= column.reads + column.writes + column.failed > 0;
+        let Some(quorum) = column.quorum.filter(|_| needs_label) else { continue };
+        let is_near_alert = alerts.iter().any(|alert| alert.abs_diff(index) <= apart / 2);
+        if is_near_alert || later.is_some_and(|later| later - index < apart) {
+            break;
+        }
+        labels[index] = Some(format!("N{} R{} W{}", quorum.n(), quorum.r(), quorum.w()));
+        later = Some(index);
+        needs_label = false;
+    }
+    labels
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -19,6 +19,7 @@
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Instant, RequestId};
 
+use super::layout::StalenessChart;
 use crate::state::language::Language;
 use crate::state::lesson::LessonPosition;
 use crate::state::speed::SpeedChoice;
@@ -35,6 +36,8 @@ pub struct ViewParams {
     pub view: Option<ViewKind>,
     /// Whether the view is the ring with its ranges.
     pub shows_ranges: bool,
+    /// The chart, if the view is Staleness.
+    pub chart: Option<StalenessChart>,
     /// The selected key.
     pub key: Option<String>,
     /// The selected operation, if any.
@@ -83,7 +86,11 @@ impl ViewParams {
             match name {
                 "lens" => {
                     params.shows_ranges = names_ranges(&value);
+                    params.chart = StalenessChart::ALL
+                        .into_iter()
+                        .find(|chart| chart.name().eq_ignore_ascii_case(&value));
                     params.view = ViewKind::from_url_name(&value)
+                        .or(params.chart.and(Some(ViewKind::Staleness)))
                         .or(params.shows_ranges.then_some(ViewKind::Ring));
                 }
                 "key" => params.key = Some(value),
@@ -131,8 +138,11 @@ impl ViewParams {
     /// Appends the parameters to `packed_run`, and returns the resulting fragment.
     pub fn append_to(&self, packed_run: &str) -> String {
         let scenario = self.scenario.clone().map(|name| ("scenario", name));
-        let view_name =
-            if self.shows_ranges { Some(RANGES_NAME) } else { self.view.map(ViewKind::name) };
+        let view_name = if self.shows_ranges {
+            Some(RANGES_NAME)
+        } else {
+            self.chart.map(StalenessChart::name).or(self.view.map(ViewKind::name))
+        };
         let view = view_name.map(|name| ("lens", name.to_ascii_lowercase()));
         let key = self.key.clone().map(|key| ("key", key));
         let operation = self.operation.map(|request| ("operation", request.0.to_string()));
@@ -227,6 +237,7 @@ mod tests {
                     Some(Position { at: Instant::from_us(1_500_000), entry_count: 4_711 });
                 let params = ViewParams {
                     shows_ranges: false,
+                    chart: (view == Some(ViewKind::Staleness)).then_some(StalenessChart::Nodes),
                     scenario: None,
                     tour_part: None,
                     view,

@@ -1,7 +1,8 @@
 //! SLO alerts on the timeline: they appear only where a workload runs, or where the SLOs are the subject.
 
+use ringside_lab::slo::Severity;
 use ringside_lab::timeline::MarkKind;
-use ringside_viewer::state::layout::{SidePanel, StalenessChart};
+use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Shortcut, ViewFrame};
 
@@ -40,10 +41,6 @@ fn with_overdue_write() -> Tab {
 #[test]
 fn a_write_by_hand_shows_its_alert_only_beside_the_slos() {
     let mut tab = with_overdue_write();
-    assert!(!shows_alert(&tab));
-    tab.open_panel(SidePanel::Slos);
-    assert!(shows_alert(&tab));
-    tab.send(LayoutMessage::ShowPanel(None));
     assert!(!shows_alert(&tab));
     open_slo_chart(&mut tab);
     assert!(shows_alert(&tab));
@@ -86,7 +83,7 @@ fn only_the_lesson_about_slos_shows_alerts() {
 fn the_captions_of_the_lesson_about_slos_agree_with_its_figure_and_its_alert() {
     let mut tab = Browser::default().open("?lesson=slo");
     for (caption, verdict, is_above_target) in
-        [("The shop sets a target", "met", false), ("The alert has fired", "missed", true)]
+        [("The shop sets a target", "met", false), ("The alert has fired", "page", true)]
     {
         while !tab.caption().contains(caption) {
             assert!(tab.model().is_lesson_shown(), "no step says {caption:?}");
@@ -97,7 +94,11 @@ fn the_captions_of_the_lesson_about_slos_agree_with_its_figure_and_its_alert() {
         let ViewFrame::Strips(chart) = &tab.model().snapshot.view_frame else { panic!("no chart") };
         let strip = &chart.strips[0];
         let slo = strip.slo.as_ref().expect("an SLO");
-        assert_eq!((slo.verdict, slo.clearing.is_some()), (verdict, is_above_target), "{caption}");
+        assert_eq!(
+            (slo.verdict, slo.severity != Severity::Fine),
+            (verdict, is_above_target),
+            "{caption}"
+        );
         assert_eq!(
             strip.lines[0].is_alarming, is_above_target,
             "{caption}: {:?}",

@@ -168,7 +168,7 @@ fn every_view_and_panel_shows_every_line_and_the_run_goes_on_by_hand() {
             SidePanel::Request,
             SidePanel::Why,
             SidePanel::Guarantees,
-            SidePanel::Slos,
+            SidePanel::Measurements,
             SidePanel::Log,
             SidePanel::Network,
             SidePanel::Run,

@@ -106,7 +106,7 @@ fn go_on_under_traffic(tab: &mut Tab) {
     tab.play_for_ms(6_000);
     assert_says(tiles(tab), ": 0% stale");
     tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
-    assert_says(tab.caption(), "firing");
+    assert_says(tab.caption(), "% of reads were stale. An alert looks back");
     tab.look(ViewKind::Ring);
     click(tab, Message::Request(Verb::Get), "The read gets brown.");
     let before = tab.now();

@@ -159,7 +159,7 @@ fn a_remote_plays_each_demo_and_the_teacher_can_act_in_between() {
     for demo in DEMOS {
         let source = built_in(demo.lesson).expect("a lesson").expect("it is valid");
         assert!(demo_miniatures(demo, &source).is_some(), "{demo:?}");
-        let run = source.demo_run();
+        let run = source.demo_run(0);
         let mut tab = Tab::first_visit();
         tab.send(LessonMessage::OpenDemo(demo.lesson.to_owned()));
         tab.send(Command::Crash(B));
@@ -179,6 +179,25 @@ fn a_remote_plays_each_demo_and_the_teacher_can_act_in_between() {
             let editor = tab.model().snapshot.example.clone().expect("the editor");
             assert!(editor.error.is_none() && editor.text.lines().eq(&run.example), "{demo:?}");
         }
+    }
+}
+
+#[test]
+fn a_demo_goes_on_through_all_parts_of_its_lesson() {
+    for demo in ringside_test_size::one_in(4, DEMOS) {
+        let source = built_in(demo.lesson).expect("a lesson").expect("it is valid");
+        let mut tab = open(&format!("{}.demo", demo.lesson));
+        for part in 0..source.runs.len() {
+            for expected in source.demo_run(part).steps {
+                tab.wait_until(|model| !model.playing && model.seeking.is_none());
+                assert_eq!(section(&tab), Section::Demo(part));
+                assert_says(tab.caption(), source.text.get(&expected.caption_key));
+                tab.send(Shortcut::RemoteKey { forward: true });
+            }
+        }
+        tab.reload();
+        tab.wait_ms(1_000);
+        assert_eq!(section(&tab), Section::Demo(source.runs.len() - 1));
     }
 }
 

@@ -6,6 +6,7 @@ mod alerts;
 mod availability;
 mod compatibility;
 mod course;
+mod dashboard;
 mod data_types;
 mod demo;
 mod example;

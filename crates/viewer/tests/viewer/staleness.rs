@@ -5,27 +5,28 @@ use std::rc::Rc;
 use ringside_lab::format::rough_share_of;
 use ringside_lab::scenario::{Scenario, Workload};
 use ringside_lab::settings::ReadRepair;
+use ringside_lab::slo::Severity;
 use ringside_lab::story::opening;
 use ringside_lab::{Anomaly, Command, Duration, EntryKind, Focus, Outcome, Response, Settings};
-use ringside_viewer::pictures::strips::{Strip, Strips};
+use ringside_viewer::pictures::strips::{Mark, Strip, Strips};
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Mechanism, Message, ViewFrame};
 
 use crate::harness::{Browser, C, Tab, assert_says, at_ms};
-use crate::random_user::every_view_caption_agrees_with_its_picture;
+use crate::random_user::{check_chart, every_view_caption_agrees_with_its_picture};
 
 /// The lines of "Over time" and of "SLOs", from the top.
 const STALE: usize = 0;
 const FAILED: usize = 1;
-const LATENCY: usize = 2;
-const BEHIND: usize = 3;
+const LATENCY: usize = 3;
+const BEHIND: usize = 4;
 const AGE: usize = 2;
 const OLDEST_WRITE: usize = 4;
 
 /// Opens the view on a first visit, and takes its offer.
-fn with_traffic() -> Tab {
+pub(crate) fn with_traffic() -> Tab {
     let mut tab = Tab::first_visit();
     tab.look(ViewKind::Staleness);
     assert_says(tab.caption(), "There is no traffic.");
@@ -34,11 +35,11 @@ fn with_traffic() -> Tab {
 }
 
 fn take(tab: &mut Tab, offer: Offer) {
-    assert_eq!(tab.model().snapshot.offers, [offer, Offer::Measure]);
+    assert!(tab.model().snapshot.offers.ends_with(&[offer, Offer::Measure]));
     tab.send(offer);
 }
 
-fn chart(tab: &Tab) -> Rc<Strips> {
+pub(crate) fn chart(tab: &Tab) -> Rc<Strips> {
     let ViewFrame::Strips(strips) = &tab.model().snapshot.view_frame else {
         panic!("no live chart")
     };
@@ -62,7 +63,7 @@ fn two_partitions_explain_cap() {
     let latency = last(&tab, LATENCY);
     assert!(stale > 0.0);
 
-    take(&mut tab, Offer::Partition);
+    tab.click_partition();
     tab.wait_ms(6_000);
     assert!(last(&tab, STALE) > 1.5 * stale && last(&tab, BEHIND) > 10.0);
     assert_says(tab.caption(), "stays available, and gives up consistency");
@@ -75,15 +76,18 @@ fn two_partitions_explain_cap() {
     tab.wait_ms(5_000);
     assert_says(tab.caption(), "R 3, W 3: stale reads fell from");
     assert!(last(&tab, LATENCY) > latency);
-    take(&mut tab, Offer::Partition);
+    tab.click_partition();
     tab.wait_ms(2_000);
     assert!(last(&tab, FAILED) > 0.0, "a toggle shows within two seconds");
     tab.wait_ms(3_000);
     assert_says(tab.caption(), "stays consistent, and gives up availability");
 
     let chart = chart(&tab);
-    let labels: Vec<&str> = chart.marks.iter().map(|mark| mark.label.as_str()).collect();
-    assert_eq!(labels, ["R 1, W 1", "Anti-entropy on", "R 3, W 3"]);
+    let labels: Vec<String> = chart.marks.iter().map(Mark::label).collect();
+    assert_eq!(
+        labels,
+        ["N 5, R 1, W 1", "partition", "healed; Anti-entropy on", "N 5, R 3, W 3", "partition"]
+    );
     assert_eq!(chart.partitions.len(), 2);
     assert!((chart.time.to - chart.time.from - 40e3).abs() < 1.0, "the axis has grown");
 }
@@ -100,7 +104,7 @@ fn the_chart_runs_in_real_time_and_marks_a_switch() {
     assert!((passed_ms - 3_000.0).abs() < 100.0, "{passed_ms}");
     tab.send(Message::SwitchMechanism(Mechanism::SloppyQuorum, true));
     tab.wait_ms(200);
-    assert_eq!(chart(&tab).marks.last().map(|mark| mark.label.as_str()), Some("Sloppy quorum on"));
+    assert_says(chart(&tab).marks.last().expect("a mark").label(), "Sloppy quorum on");
 }
 
 #[test]
@@ -122,14 +126,14 @@ fn the_chart_keeps_a_point_for_each_second_of_a_long_run() {
 fn a_partition_raises_alerts_in_the_chart_of_the_slos() {
     let mut tab = with_traffic();
     tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
-    take(&mut tab, Offer::Partition);
+    tab.click_partition();
     tab.wait_ms(20_000);
     let chart = chart(&tab);
     assert_eq!(chart.strips.len(), 5);
     for (index, strip) in chart.strips.iter().enumerate().skip(AGE) {
         let slo = strip.slo.as_ref().expect("an SLO");
-        assert!(last(&tab, index) > slo.threshold.value && slo.verdict == "missed", "{slo:?}");
-        assert!(!slo.alerts.is_empty() && slo.clearing.is_some(), "{slo:?}");
+        assert!(last(&tab, index) > slo.limit.value && slo.verdict == "page", "{slo:?}");
+        assert!(!slo.alerts.is_empty() && slo.severity != Severity::Fine, "{slo:?}");
     }
     assert_says(tab.caption(), "Alerts are firing for 5 SLOs.");
 }
@@ -140,16 +144,17 @@ fn the_figures_agree_with_the_caption_before_during_and_after_a_partition() {
     let watch = |tab: &mut Tab, seconds: u32| {
         for _ in 0..seconds {
             tab.wait_ms(1_000);
-            for chart in [StalenessChart::Slos, StalenessChart::OverTime] {
+            for chart in [StalenessChart::Slos, StalenessChart::Nodes, StalenessChart::OverTime] {
                 tab.send(LayoutMessage::ShowChart(chart));
                 every_view_caption_agrees_with_its_picture(&tab.model());
+                check_chart(tab);
             }
         }
     };
     watch(&mut tab, 8);
     tab.set_quorum(3, 2, 2);
     watch(&mut tab, 3);
-    take(&mut tab, Offer::Partition);
+    tab.click_partition();
     watch(&mut tab, 6);
     take(&mut tab, Offer::Heal);
     watch(&mut tab, 8);
@@ -338,9 +343,10 @@ fn the_convergence_alert_fires_and_clears_within_two_minutes() {
     assert_says(tab.caption(), "It counts stale reads from before this chart.");
     tab.wait_ms(12_000);
     assert_says(tab.caption(), "All SLOs are met, and no alert");
-    take(&mut tab, Offer::Partition);
+    tab.click_partition();
     tab.wait_ms(15_000);
-    let is_firing = |strip: &Strip| strip.slo.as_ref().is_some_and(|slo| slo.clearing.is_some());
+    let is_firing =
+        |strip: &Strip| strip.slo.as_ref().is_some_and(|slo| slo.severity != Severity::Fine);
     // Requests fail and time out, and writes do not converge, but no read is stale.
     assert_eq!(
         chart(&tab).strips.iter().map(is_firing).collect::<Vec<_>>(),

@@ -28,7 +28,7 @@ const FIRST: [&str; 7] = [
 
 /// The most that the first screen and the whole site may weigh, in bytes of brotli. The whole site is what an offline copy
 /// downloads. Languages do not count: each is loaded by those who read it.
-const BUDGET: [u64; 2] = [590_000, 1_960_000];
+const BUDGET: [u64; 2] = [590_000, 2_040_000];
 
 /// The folder of the languages.
 const LANGUAGES: &str = "languages/";

@@ -12,7 +12,7 @@ use ringside_viewer::state::theme::Theme;
 use yew::prelude::*;
 
 use crate::components::compare::sizes;
-use crate::components::staleness::ChartCanvas;
+use crate::components::staleness::{ChartData, ChartPicture};
 
 /// The least latency in milliseconds that is told apart from zero.
 const LEAST_MS: f64 = 0.001;
@@ -22,10 +22,15 @@ pub(super) fn front(advice: &Advice, selected: Option<Quorum>, theme: Theme) -> 
     let on_front = advice.rows.iter().filter(|row| row.is_on_pareto_front);
     let names: Vec<String> =
         on_front.filter_map(quorum_of).map(|quorum| format!("({})", sizes(quorum))).collect();
+    let description = text!(
+        "Choices that no other choice beats on every measure: {choices}",
+        choices = names.join(", ")
+    );
+    let data =
+        ChartData::Plot { plot: Rc::new(plot(advice, selected)), legend: Vec::new(), description };
     html! {
         <figure class="chart">
-            <ChartCanvas plot={Rc::new(plot(advice, selected))} {theme} paint_index={0}
-                summary={text!("Choices that no other choice beats on every measure: {choices}", choices = names.join(", "))} />
+            <ChartPicture {data} {theme} />
             <figcaption>
                 { text!("Higher means more stale reads. Further right means slower reads and writes. No \
                      choice beats a filled dot on every measure.") }

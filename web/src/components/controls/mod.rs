@@ -16,7 +16,7 @@ mod workload;
 mod writer;
 
 pub(crate) use fault_buttons::fault_buttons;
-pub(crate) use mechanisms::MechanismsPanel;
+pub(crate) use mechanisms::{MechanismsPanel, repair_rates};
 pub(crate) use network::NetworkPanel;
 pub(crate) use quorum::QuorumPanel;
 pub(crate) use request_options::RequestOptions;

@@ -7,6 +7,7 @@ use ringside_lab::ring::RingFrame;
 use ringside_lab::{Command, Level, Levels, Quorum};
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
+use ringside_viewer::state::compare::level_name;
 use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 
@@ -56,15 +57,17 @@ pub(crate) fn QuorumPanel(props: &QuorumPanelProps) -> Html {
     let locked = props.is_locked.then(|| text!("The lesson sets N, R and W."));
     let fixed =
         centres.map(|_| text!("N is the sum of the replicas in all data centres")).or(locked);
+    // Lessons do not teach the levels, and data centres have their own lists.
+    let alias = |size| level_name(n, size).filter(|_| !props.is_locked && centres.is_none());
     html! {
         <section class="card quorum" aria-label={text!("Quorum")}>
             <div class="steppers">
                 <Stepper name="N" term={Term::N} meaning={text!("replicas of each key")} value={n}
                     most={props.nodes as u16} {fixed}
                     on_set={set(|quorum, n| (n, quorum.r().min(n), quorum.w().min(n)))} />
-                <Stepper name="R" term={Term::R} meaning={text!("must answer a read")} value={r} most={n} fixed={locked}
+                <Stepper name="R" term={Term::R} meaning={text!("must answer a read")} value={r} alias={alias(r)} most={n} fixed={locked}
                     on_set={set(|quorum, r| (quorum.n(), r, quorum.w()))} />
-                <Stepper name="W" term={Term::W} meaning={text!("must store a write")} value={w} most={n} fixed={locked}
+                <Stepper name="W" term={Term::W} meaning={text!("must store a write")} value={w} alias={alias(w)} most={n} fixed={locked}
                     on_set={set(|quorum, w| (quorum.n(), quorum.r(), w))} />
             </div>
             if centres.is_some() {

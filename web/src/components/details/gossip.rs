@@ -3,9 +3,11 @@
 use std::rc::Rc;
 
 use ringside_lab::gossip::{PeerViews, PhiTrace};
+use ringside_lab::plot::Table;
 use ringside_lab::{Detection, NodeId};
 use ringside_language::{count, number, text};
 use ringside_viewer::features::gossip::{GossipFrame, GossipViewMessage, Opinion};
+use ringside_viewer::pictures::charts::{phi_plot, phi_summary, phi_table};
 use ringside_viewer::state::theme::Theme;
 use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
@@ -14,7 +16,7 @@ use super::select;
 use crate::components::staleness::{Chart, max_rows};
 use crate::components::widgets::glossary::Term;
 use crate::components::widgets::text_table;
-use crate::graphics::charts::{Table, phi_plot, phi_summary, phi_table};
+
 use crate::runtime::Runtime;
 
 /// The maximum number of nodes in the matrix. In a larger cluster, the matrix shows the nodes that are involved in the

@@ -32,6 +32,7 @@ pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
         ViewFrame::Nothing
         | ViewFrame::Messages(_)
         | ViewFrame::Strips(_)
+        | ViewFrame::Nodes(_)
         | ViewFrame::History(_)
         | ViewFrame::Diagram(_) => Html::default(),
     };

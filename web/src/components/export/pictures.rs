@@ -179,14 +179,14 @@ fn shown(view: ViewKind) -> Vec<Subject> {
         title: view.title().to_owned(),
         element,
     });
-    let alone =
-        find(&format!("#{VIEW_BODY} :is(.view-frame > .scene > svg, #{VIEW_BODY} > .scene > svg, .curve canvas, .live)")).map(|element| {
-            Subject {
-                name: format!("{} picture", view.name()),
-                title: text!("The picture alone").to_owned(),
-                element,
-            }
-        });
+    let alone = find(&format!(
+        "#{VIEW_BODY} :is(.view-frame > .scene > svg, #{VIEW_BODY} > .scene > svg, .nodes, .live)"
+    ))
+    .map(|element| Subject {
+        name: format!("{} picture", view.name()),
+        title: text!("The picture alone").to_owned(),
+        element,
+    });
     let figures = document.query_selector_all("main figure.chart").ok();
     let figures = figures.iter().flat_map(|list| {
         (0..list.length()).filter_map(|index| list.item(index)?.dyn_into::<Element>().ok())

@@ -18,7 +18,7 @@ pub(crate) fn lesson_caption(runtime: &Runtime, model: &ViewModel) -> Html {
     add_styles();
     let below = model.snapshot.lesson.as_deref().and_then(|frame| match frame.position.section {
         Section::Practice => task(runtime, frame),
-        Section::Demo => demo_bar(runtime, model, frame),
+        Section::Demo(part) => demo_bar(runtime, model, frame, part),
         _ => goals(frame),
     });
     sentence_with(runtime, model, caption_content(model, with_terms), below.unwrap_or_default())
@@ -65,12 +65,19 @@ fn task(runtime: &Runtime, frame: &LessonFrame) -> Option<Html> {
     })
 }
 
-fn demo_bar(runtime: &Runtime, model: &ViewModel, frame: &LessonFrame) -> Option<Html> {
-    let has_text = !frame.lesson.as_ref()?.demo_run().example.is_empty();
+fn demo_bar(
+    runtime: &Runtime,
+    model: &ViewModel,
+    frame: &LessonFrame,
+    part: usize,
+) -> Option<Html> {
+    let lesson = frame.lesson.as_ref()?;
+    let has_text = !lesson.demo_run(part).example.is_empty();
+    let is_over = model.guide.story()?.is_at_end() && part + 1 >= lesson.runs.len();
     Some(html! {
         <div class="lesson-demo">
             <button type="button" disabled={!model.has_step(false)} onclick={runtime.send_callback(StoryMessage::Previous)}>{ text!("Back") }</button>
-            <button type="button" class="primary" disabled={model.guide.story()?.is_at_end()} onclick={runtime.send_callback(LessonMessage::Next)}>
+            <button type="button" class="primary" disabled={is_over} onclick={runtime.send_callback(LessonMessage::Next)}>
                 { frame.awaited_action.as_deref().unwrap_or(text!("Next step")) }
             </button>
             if has_text {

@@ -75,6 +75,7 @@ fn text(key: usize, text: &Text) -> Html {
         TextColour::Plain => None,
         TextColour::Inverse => Some("is-inverse"),
         TextColour::Bad => Some("is-bad"),
+        TextColour::Warning => Some("is-amber"),
     };
     let anchor = match text.align {
         Align::Start => "start",

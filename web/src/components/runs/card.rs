@@ -2,7 +2,7 @@
 
 use ringside_lab::{BUILT_IN, BuiltIn};
 use ringside_language::{text, translated};
-use ringside_teaching::gallery::themes;
+use ringside_teaching::gallery::{FOR_OPERATORS, themes};
 use ringside_teaching::keywords::Keywords;
 use ringside_teaching::lesson::{self, DEMOS, Demo};
 use ringside_viewer::LayoutMessage;
@@ -37,17 +37,25 @@ pub(super) struct Card {
     miniatures: Vec<Scene>,
 }
 
-/// Lists all cards under their headings: the editor and the tour, the runs worth knowing, and the other scenarios.
-pub(super) fn sections() -> [(&'static str, Vec<Card>); 3] {
+/// Lists all cards under their headings.
+pub(super) fn sections() -> [(&'static str, Vec<Card>); 4] {
     let shown: Vec<_> =
         themes().unwrap_or_default().into_iter().flat_map(|theme| theme.cards).collect();
     let recommended =
         shown.iter().filter_map(|card| Card::of_run(card.built_in()?, Some(&card.shows)));
-    let others = BUILT_IN
-        .into_iter()
-        .filter(|built_in| shown.iter().all(|card| card.scenario != built_in.name));
+    let others = BUILT_IN.into_iter().filter(|built_in| {
+        shown.iter().all(|card| card.scenario != built_in.name)
+            && !FOR_OPERATORS.contains(&built_in.name)
+    });
     [
         (text!("Ready demos"), DEMOS.into_iter().filter_map(Card::of_demo).collect()),
+        (
+            text!("For operators"),
+            FOR_OPERATORS
+                .into_iter()
+                .filter_map(|name| Card::of_run(BuiltIn::find(name)?, None))
+                .collect(),
+        ),
         (
             text!("Teach: with a presenter\u{2019}s remote"),
             vec![Card::of_example(), Card::of_tour()],
@@ -143,7 +151,7 @@ impl Card {
         let href = with_fragment(&match opens {
             Opens::Example => "?example=0".to_owned(),
             Opens::Demo => {
-                format!("?lesson={}", LessonPosition::goal(name).at(Section::Demo).encode())
+                format!("?lesson={}", LessonPosition::goal(name).at(Section::Demo(0)).encode())
             }
             Opens::Tour => "?tour=1".to_owned(),
             Opens::Scenario(_) => format!("?scenario={name}"),

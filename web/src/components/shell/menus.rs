@@ -33,7 +33,7 @@ fn entry(menu: &'static str, label: &'static str, onclick: Callback<MouseEvent>)
 
 /// Renders the further views, and the panels that inspect and change the cluster.
 pub(super) fn more(runtime: &Runtime) -> Html {
-    use SidePanel::{Guarantees, Log, Mechanisms, Network, Slos};
+    use SidePanel::{Guarantees, Log, Mechanisms, Network};
     let view_entry = |view: &ViewKind| {
         entry(MORE_MENU, view.title(), runtime.send_callback(LayoutMessage::ShowView(*view)))
     };
@@ -52,7 +52,7 @@ pub(super) fn more(runtime: &Runtime) -> Html {
             </div>
             <div>
                 <small>{ text!("Inspect") }</small>
-                { for [Guarantees, Slos, Log].map(panel) }
+                { for [Guarantees, Log].map(panel) }
             </div>
             <div>
                 <small>{ text!("Change") }</small>

@@ -2,7 +2,7 @@
 
 use ringside_language::text;
 use ringside_viewer::state::notice::{Notice, NoticeTone};
-use ringside_viewer::{BrowserMessage, Message, ViewModel};
+use ringside_viewer::{BrowserMessage, Message, TimeMessage, ViewModel};
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
@@ -23,8 +23,11 @@ pub(crate) fn notices(runtime: &Runtime, model: &ViewModel) -> Html {
             <div role="status" aria-live="polite">
                 if let Some(share) = model.snapshot.replay_progress {
                     <p class="notice">
-                        <span>{ text!("Replaying the linked run\u{2026}") }</span>
-                        <progress max="1" value={format!("{share:.2}")} aria-label={text!("Replaying the run")} />
+                        <span>{ if model.snapshot.skip_from.is_some() { text!("Skipping ten minutes\u{2026}") } else { text!("Replaying the run\u{2026}") } }</span>
+                        <progress max="1" value={format!("{share:.2}")} aria-label={text!("Progress")} />
+                        if model.snapshot.skip_from.is_some() {
+                            <button type="button" onclick={runtime.send_callback(TimeMessage::StopSkipping)}>{ text!("Stop") }</button>
+                        }
                     </p>
                 }
                 if let Some(notice) = polite {

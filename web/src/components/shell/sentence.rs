@@ -2,7 +2,7 @@
 
 use ringside_language::text;
 use ringside_viewer::guide::ShownCaption;
-use ringside_viewer::state::layout::StalenessChart;
+use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::offer::Offer;
@@ -138,7 +138,7 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
             }
             <>{ for snapshot.offers.iter().filter(is_in_caption).zip(0..).map(offer) }</>
             if let Some(alert) = &snapshot.alert {
-                <button type="button" class="link offer-alert" onclick={runtime.callback(show_slos)}>{ alert }</button>
+                <button type="button" class="link offer-alert" onclick={runtime.callback(show_runbook)}>{ alert }</button>
             }
             if let Some(tour) = tour {
                 if tour.has_user_deviated() {
@@ -155,8 +155,8 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
     }
 }
 
-fn show_slos(runtime: &Runtime) {
+fn show_runbook(runtime: &Runtime) {
     runtime.send(LayoutMessage::ShowView(ViewKind::Staleness));
     runtime.send(LayoutMessage::ShowChart(StalenessChart::Slos));
-    super::view_tabs::focus_view();
+    runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Measurements)));
 }

@@ -13,7 +13,8 @@ use ringside_viewer::Snapshot;
 use ringside_viewer::format::{capitalised, measured_duration_ms, moment_ms};
 use yew::prelude::*;
 
-use super::slo::{badge, class, of_alert};
+use crate::components::widgets::glossary::Term;
+use crate::components::widgets::{Picture, icon};
 
 /// The props of `Alerts`.
 #[derive(PartialEq, Properties)]
@@ -33,15 +34,14 @@ pub(super) fn Alerts(props: &AlertsProps) -> Html {
     let (lasting, ended): (Vec<&AlertOf<Sli>>, Vec<&AlertOf<Sli>>) =
         slo_status.alerts.iter().partition(|alert| alert.until_ms.is_none());
     let runbook = readings.details.as_ref().map(|details| &details.runbook);
-    // If both a paging alert and a warning fire for the same SLO, one runbook is enough.
+    // If both a paging alert and a warning fire for the same SLO, one card is enough.
     let is_worst = |alert: &AlertOf<Sli>| {
         let same = lasting.iter().filter(|other| other.objective == alert.objective);
         same.map(|other| other.severity).max() == Some(alert.severity)
     };
-    let lasting = lasting.iter().filter_map(|alert| {
+    let lasting = lasting.iter().filter(|alert| is_worst(alert)).filter_map(|alert| {
         let status = status(alert)?;
-        let look_at = runbook.filter(|_| is_worst(alert));
-        let look_at = look_at.map(|runbook| runbook_list(status, runbook));
+        let look_at = runbook.map(|runbook| runbook_list(status, runbook));
         Some(in_force(alert, status, frame, look_at.unwrap_or_default()))
     });
     let lasting: Vec<Html> = lasting.collect();
@@ -49,7 +49,10 @@ pub(super) fn Alerts(props: &AlertsProps) -> Html {
     let ended: Vec<Html> = ended.filter_map(|alert| Some(over(alert, status(alert)?))).collect();
     html! {
         <section class="alerts" aria-labelledby="alerts-heading">
-            <h3 id="alerts-heading">{ text!("Alerts") }</h3>
+            <h3 id="alerts-heading" data-term={Term::Slo.english_name()}>{ text!("Runbook") }</h3>
+            if let Some(runbook) = runbook.filter(|runbook| !runbook.lagging.is_empty()) {
+                <p class="look-figures">{ runbook.figures(RunbookEntry::LaggingReplicas) }</p>
+            }
             if lasting.is_empty() && ended.is_empty() {
                 <p class="empty">
                     { text!("None yet. Partition the network or crash a node while the workload runs. \
@@ -83,9 +86,9 @@ fn in_force(
         value = text!("The latest bad interval had {value}");
     }
     html! {
-        <li key={key(alert)} class={classes!("alert", class(of_alert(alert.severity)))}>
+        <li key={key(alert)} class={classes!("alert", class(alert.severity))}>
             <p class="alert-head">
-                { badge(of_alert(alert.severity)) }
+                { badge(alert.severity) }
                 <b>{ capitalised(&indicator_name(indicator)) }</b>
             </p>
             <p>
@@ -131,7 +134,7 @@ fn over(alert: &AlertOf<Sli>, status: &TargetStatusOf<Sli>) -> Html {
     html! {
         <li key={key(alert)} class="alert is-over">
             <p class="alert-head">
-                { badge(of_alert(alert.severity)) }
+                { badge(alert.severity) }
                 <b>{ capitalised(&indicator_name(indicator)) }</b>
                 <span class="alert-over">{ text!("ended at {time}", time = moment_ms(until_ms)) }</span>
             </p>
@@ -148,4 +151,14 @@ fn over(alert: &AlertOf<Sli>, status: &TargetStatusOf<Sli>) -> Html {
 
 fn key(alert: &AlertOf<Sli>) -> String {
     format!("{}-{}-{}", alert.objective, severity_name(alert.severity), alert.since_ms)
+}
+
+fn class(severity: Severity) -> &'static str {
+    if severity == Severity::Page { "is-page" } else { "is-warning" }
+}
+
+/// Renders a severity as a shape and a word.
+fn badge(severity: Severity) -> Html {
+    let picture = if severity == Severity::Page { Picture::SevereAlert } else { Picture::Warning };
+    html! { <span class={classes!("slo-state", class(severity))}>{ icon(picture) }{ severity_name(severity) }</span> }
 }

@@ -3,18 +3,19 @@
 use std::rc::Rc;
 
 use ringside_lab::guarantees::Exception;
-use ringside_lab::pbs::Coordinator;
-use ringside_language::{count, text};
+use ringside_language::text;
 use ringside_viewer::features::staleness::{Predictions, ReadingDetails, StalenessReadings};
+use ringside_viewer::pictures::charts::Freshness;
 use ringside_viewer::state::compare::QuorumChoice;
 use ringside_viewer::{LayoutMessage, ViewModel, format};
 use yew::prelude::*;
 
 use super::caveats::Caveats;
-use super::chart::{ChartCanvas, data_table};
+use super::chart::data_table;
+use super::picture::{ChartData, ChartPicture};
 use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{DetentSlider, TIME_AFTER_WRITE, label_text};
-use crate::graphics::charts::Freshness;
+
 use crate::runtime::use_runtime;
 
 /// Renders the curve with its legend.
@@ -29,15 +30,7 @@ pub(super) fn curve(model: &ViewModel) -> Html {
         predictions.previous_curve.as_ref().map(|(quorum, forecast)| (name(*quorum), &**forecast));
     let previous = previous.as_ref().map(|(name, forecast)| (name.as_str(), *forecast));
     let plot = Rc::new(freshness.plot(&name(shown), previous));
-    let reads: u64 = details.curve.iter().map(|point| point.reads).sum();
-    let outside = freshness.reads_outside(&plot);
-    // The Traffic switch changes who coordinates, and so the prediction.
-    let coordinator =
-        details.model_parameters.as_ref().ok().map(|model| match model.wars.coordinator() {
-            Coordinator::Replica => text!("coordinator: a replica"),
-            Coordinator::Any { .. } => text!("coordinator: any node"),
-            Coordinator::Apart => text!("coordinator: not a replica"),
-        });
+    let coordinator = details.model_parameters.as_ref().ok().map(|model| model.wars.coordinator());
     let line = match &predictions.curve {
         Some(Ok(_)) if exceptions(details, choice).is_empty() => {
             text!("line: predicted (PBS), without faults").to_owned()
@@ -46,15 +39,11 @@ pub(super) fn curve(model: &ViewModel) -> Html {
         Some(Err(reason)) => text!("PBS can\u{2019}t predict this run: {reason}."),
         None => text!("PBS is predicting\u{2026}").to_owned(),
     };
+    let legend = freshness.legend(&plot, line, coordinator);
+    let description = format!("{} {}", freshness.describe_at(0.0), legend.join("; "));
     html! {
-        <figure class="curve" aria-label={text!("After a write")}>
-            <ChartCanvas {plot} theme={model.layout.theme} paint_index=0 summary={freshness.describe_at(0.0)} />
-            <figcaption>
-                <span data-term={Term::Pbs.english_name()}>{ line }</span>
-                <span>{ coordinator }</span>
-                <span>{ count!(reads, "dots: # read of this run", "dots: # reads of this run") }</span>
-                if outside > 0 { <span>{ text!("{number} of them outside the plot", number = format::thousands(outside)) }</span> }
-            </figcaption>
+        <figure class="live" aria-label={text!("After a write")}>
+            <ChartPicture data={ChartData::Plot { plot, legend, description }} theme={model.layout.theme} />
         </figure>
     }
 }

@@ -1,18 +1,21 @@
-//! The Staleness view with its three charts, and the panels of the measurements and the SLOs.
+//! The Staleness view with its four charts, and their details.
 
 mod alerts;
 mod caveats;
 mod chart;
-mod charts;
+
 mod curve;
-mod live;
-mod slo;
-mod slo_panel;
+mod details;
+mod nodes;
+mod picker;
+mod picture;
+mod runbook;
 mod view;
 
-pub(crate) use chart::{Chart, ChartCanvas, max_rows};
-pub(crate) use slo_panel::SloPanel;
-pub(crate) use view::{measurements_panel, staleness_view};
+pub(crate) use chart::{Chart, max_rows};
+pub(crate) use details::measurements_panel;
+pub(crate) use picture::{ChartData, ChartPicture};
+pub(crate) use view::staleness_view;
 
 use crate::browser::styles;
 
@@ -20,4 +23,5 @@ use crate::browser::styles;
 pub(crate) fn add_styles() {
     styles::add(include_str!("../../../../static/styles/staleness/view.css"));
     styles::add(include_str!("../../../../static/styles/staleness/slos.css"));
+    styles::add(include_str!("../../../../static/styles/staleness/nodes.css"));
 }

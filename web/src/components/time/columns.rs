@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ringside_lab::Instant;
 use ringside_lab::timeline::{ChangeKind, Column};
 use ringside_language::text;
+use ringside_viewer::state::timeline_position::quorum_labels;
 use ringside_viewer::{TimeMessage, format};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -70,26 +71,6 @@ fn stale_height(column: &Column) -> Option<f64> {
 /// Whether a column shows the value of its write. The last value of many would say nothing.
 const fn has_value(column: &Column) -> bool {
     !column.is_traffic && column.writes == 1 && column.events <= 2
-}
-
-/// Returns the label of each column that changes N, R or W. A label is left out where it would touch a later one, which
-/// names the numbers that were in force in the end.
-fn quorum_labels(line: &[Column], alerts: &[usize]) -> Vec<Option<String>> {
-    // A label is as wide as three columns at their widest, and as a third of a phone's timeline.
-    let apart = (line.len() / 3).max(3);
-    let mut labels = vec![None; line.len()];
-    let mut later = None;
-    for (index, column) in line.iter().enumerate().rev() {
-        let is_near_alert = alerts.iter().any(|alert| alert.abs_diff(index) <= apart / 2);
-        if let Some(quorum) = column.quorum
-            && !is_near_alert
-            && later.is_none_or(|later| later - index >= apart)
-        {
-            labels[index] = Some(format!("N{} R{} W{}", quorum.n(), quorum.r(), quorum.w()));
-            later = Some(index);
-        }
-    }
-    labels
 }
 
 /// Renders what a column has beside its reads, or returns `None` if it has nothing.

@@ -33,8 +33,6 @@ pub(crate) enum Picture {
     Unknown,
     /// A dash in a circle.
     HeldWithoutGuarantee,
-    /// An arrow up through a line.
-    Above,
     /// Three dots in a row.
     More,
 }
@@ -62,7 +60,6 @@ impl Picture {
                  1v.3M8 11v.6"
             }
             Self::HeldWithoutGuarantee => "M8 1.8a6.2 6.2 0 1 0 0 12.4A6.2 6.2 0 0 0 8 1.8zM5 8h6",
-            Self::Above => "M8 14.2V2M4.4 5.6L8 2l3.6 3.6M2 9h12",
             Self::More => "M2 6.8h2.4v2.4H2zM6.8 6.8h2.4v2.4H6.8zM11.6 6.8H14v2.4h-2.4z",
         }
     }
@@ -79,7 +76,6 @@ impl Picture {
             | Self::Fine
             | Self::Warning
             | Self::SevereAlert
-            | Self::Above
             | Self::HeldWithoutGuarantee
             | Self::Unknown => "icon lines",
             _ => "icon",

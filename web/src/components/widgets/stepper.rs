@@ -18,6 +18,9 @@ pub(crate) struct StepperProps {
     pub(crate) term: Option<Term>,
     /// The meaning of the number, in a few words.
     pub(crate) meaning: AttrValue,
+    /// Another name of the number, such as QUORUM.
+    #[prop_or_default]
+    pub(crate) alias: Option<&'static str>,
     /// The number in force.
     pub(crate) value: u16,
     /// The largest number; the smallest is one.
@@ -33,7 +36,7 @@ pub(crate) struct StepperProps {
 /// nearest bound.
 #[component]
 pub(crate) fn Stepper(props: &StepperProps) -> Html {
-    let StepperProps { name, term, meaning, value, most, fixed, on_set } = props;
+    let StepperProps { name, term, meaning, alias, value, most, fixed, on_set } = props;
     let value = *value;
     let most = *most;
     // With `value` as an attribute, any rendering would wipe out a number that is being typed.
@@ -79,7 +82,7 @@ pub(crate) fn Stepper(props: &StepperProps) -> Html {
                 <button type="button" aria-label={text!("Increase {name}")}
                     disabled={fixed.is_some() || value >= most} onclick={set_to(value + 1)}>{ "+" }</button>
             </div>
-            <span id={meaning_id} class="stepper-meaning">{ meaning }</span>
+            <span id={meaning_id} class="stepper-meaning">{ meaning }{ " " }<b>{ *alias }</b></span>
         </div>
     }
 }

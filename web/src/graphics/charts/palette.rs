@@ -1,51 +1,47 @@
-//! The colours and fonts of charts, read from the stylesheet.
+//! The colours of charts, read from the stylesheet.
 
 use plotters::style::RGBColor;
+use ringside_viewer::pictures::charts::Ink;
 use web_sys::Element;
 
 use crate::graphics::css_number;
 
-/// The colours and fonts of a chart.
-#[derive(Clone, Debug)]
-pub(super) struct Palette {
-    /// The background colour, in CSS notation.
-    pub(super) ground: String,
-    /// The colour of text, in CSS notation.
-    pub(super) text_colour: String,
-    /// The colour of thresholds and intervals.
-    pub(super) muted_colour: RGBColor,
-    /// The colour of the grid lines at the ticks.
-    pub(super) grid_colour: RGBColor,
-    /// The colour of lines and points.
-    pub(super) data_colour: RGBColor,
-    /// The colour of stale reads, failures and partitions.
-    pub(super) bad: RGBColor,
+/// The colour of each [`Ink`], and the size of small letters.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Palette {
+    data: RGBColor,
+    muted: RGBColor,
+    grid: RGBColor,
+    bad: RGBColor,
+    warning: RGBColor,
     /// The font size, in CSS pixels.
-    pub(super) size_px: f64,
-    /// The font family.
-    pub(super) face: String,
+    pub(crate) letters_px: f64,
 }
 
 impl Palette {
-    /// Reads the palette from the computed style of a canvas, or returns `None` if the browser has no style
-    /// for it.
-    pub(super) fn of(canvas: &Element) -> Option<Self> {
-        let style = gloo::utils::window().get_computed_style(canvas).ok().flatten()?;
-        let read = |name: &str| {
-            style.get_property_value(name).map(|text| text.trim().to_owned()).unwrap_or_default()
-        };
-        let colour = |name: &str| parse(&read(name));
-        let size = read("font-size");
+    /// Reads the computed style of an element, or returns `None` if the browser has none for it.
+    pub(crate) fn of(element: &Element) -> Option<Self> {
+        let style = gloo::utils::window().get_computed_style(element).ok().flatten()?;
+        let read = |name: &str| style.get_property_value(name).unwrap_or_default();
+        let colour = |name: &str| parse(read(name).trim());
         Some(Self {
-            ground: read("--page"),
-            text_colour: read("--ink-soft"),
-            muted_colour: colour("--ink-soft"),
-            grid_colour: colour("--rule"),
-            data_colour: colour("--ink"),
+            data: colour("--ink"),
+            muted: colour("--ink-soft"),
+            grid: colour("--rule"),
             bad: colour("--bad"),
-            size_px: css_number(&size).unwrap_or(12.0),
-            face: read("font-family"),
+            warning: colour("--warning"),
+            letters_px: css_number(&read("font-size"))?,
         })
+    }
+
+    pub(super) const fn colour(&self, ink: Ink) -> RGBColor {
+        match ink {
+            Ink::Data => self.data,
+            Ink::Muted => self.muted,
+            Ink::Grid => self.grid,
+            Ink::Bad => self.bad,
+            Ink::Warning => self.warning,
+        }
     }
 }
 

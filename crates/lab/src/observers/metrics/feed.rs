@@ -108,6 +108,9 @@ impl MetricsObserver {
         if let Intervention::Settings(settings) = act {
             self.oracle_rules.change_settings(settings);
         }
+        // PBS predicts a cluster without faults.
+        self.outages.apply(act);
+        self.monitor.pause_curve(self.outages.has_partition() || self.outages.has_stopped_node());
         let changes_model = matches!(
             act,
             Intervention::Quorum(_)

@@ -16,7 +16,7 @@ mod truth;
 mod updates;
 
 pub use alert_metrics::{AlertMetrics, Buckets};
-pub(crate) use nodes::KEPT_SECONDS;
+pub(crate) use nodes::{KEPT_SECONDS, request_end};
 pub use nodes::{NodeTotals, RepairCounts};
 pub(crate) use operations::OracleRules;
 pub use quorums::QuorumFigures;
@@ -36,7 +36,7 @@ use ringside_staleness::slo::{RequestWatch, Timescale};
 use ringside_staleness::{Finding, Monitor};
 use ringside_store::{Instant, Quorum, RequestId};
 
-use super::Anomaly;
+use super::{Anomaly, Outages};
 use crate::scenario::Scenario;
 use quorums::QuorumMeter;
 use truth::TrueValues;
@@ -65,6 +65,7 @@ pub(crate) struct MetricsObserver {
     pub(crate) true_values: TrueValues,
     /// The latest workload. It is remembered after the workload is switched off.
     workload: Option<Workload>,
+    outages: Outages,
     /// The current N: the number of replicas of a key.
     n: u16,
     /// The store's settings that affect the oracle's findings.
@@ -116,6 +117,7 @@ impl MetricsObserver {
             quorum_meter: QuorumMeter::new(quorum),
             update_meter: UpdateMeter::default(),
             true_values: TrueValues::default(),
+            outages: Outages::default(),
             workload,
             n,
             oracle_rules,

@@ -7,7 +7,9 @@ use ringside_sim::{Endpoint, Entry, EntryKind, MessageKind, Outcome};
 use ringside_sorted::HashTable;
 use ringside_staleness::OperationKind;
 use ringside_staleness::slo::RequestEnd;
-use ringside_store::{Event, Instant, NodeId, Operation, RequestId, Response, UnavailableReason};
+use ringside_store::{
+    Duration, Event, Instant, NodeId, Operation, RequestId, Response, UnavailableReason,
+};
 use serde::Serialize;
 
 /// The number of the latest seconds for which each node's figures are kept.
@@ -53,7 +55,7 @@ pub(crate) struct NodeSecond {
 #[derive(Clone, Copy, Debug)]
 struct OpenRequest {
     invoked: Instant,
-    kind: OperationKind,
+    operation: Operation,
     coordinator: Option<NodeId>,
 }
 
@@ -83,29 +85,15 @@ impl NodeMeter {
     pub(super) fn observe(&mut self, entry: &Entry) -> Option<RequestEnd> {
         match &entry.kind {
             EntryKind::Invoked { request, operation, .. } => {
-                let kind = if *operation == Operation::Get {
-                    OperationKind::Read
-                } else {
-                    OperationKind::Write
-                };
-                self.open
-                    .insert(*request, OpenRequest { invoked: entry.at, kind, coordinator: None });
+                self.open.insert(
+                    *request,
+                    OpenRequest { invoked: entry.at, operation: *operation, coordinator: None },
+                );
             }
             EntryKind::Returned { request, outcome } => {
-                let OpenRequest { invoked, kind, coordinator } = self.open.swap_remove(request)?;
-                let end = RequestEnd {
-                    kind,
-                    latency_us: entry.at.since(invoked).as_us(),
-                    has_failed: !outcome.is_ok(),
-                    has_timed_out: matches!(
-                        outcome,
-                        Outcome::Silence
-                            | Outcome::Answered(Response::Unavailable {
-                                cause: UnavailableReason::Timeout,
-                                ..
-                            })
-                    ),
-                };
+                let OpenRequest { invoked, operation, coordinator } =
+                    self.open.swap_remove(request)?;
+                let end = request_end(operation, entry.at.since(invoked), outcome);
                 self.current.requests.push((coordinator, end));
                 return Some(end);
             }
@@ -167,5 +155,22 @@ impl NodeMeter {
         let totals = &mut self.current.totals;
         totals.resize(totals.len().max(node.index() + 1), NodeTotals::default());
         &mut totals[node.index()]
+    }
+}
+
+/// Describes the end of a request for the SLOs and the latencies.
+pub(crate) fn request_end(operation: Operation, wait: Duration, outcome: &Outcome) -> RequestEnd {
+    RequestEnd {
+        kind: if operation == Operation::Get { OperationKind::Read } else { OperationKind::Write },
+        latency_us: wait.as_us(),
+        has_failed: !outcome.is_ok(),
+        has_timed_out: matches!(
+            outcome,
+            Outcome::Silence
+                | Outcome::Answered(Response::Unavailable {
+                    cause: UnavailableReason::Timeout,
+                    ..
+                })
+        ),
     }
 }

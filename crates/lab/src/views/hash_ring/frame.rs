@@ -83,15 +83,20 @@ pub struct FetchFrame {
     pub fetched_fraction: f64,
 }
 
-/// Counts, for each node, the keys that have been in its backlog for longer than the request timeout. The result is
-/// indexed by node ID.
-pub fn overdue_keys(lab: &Lab) -> Vec<u32> {
+/// Counts the stale copies of each node that lags. A node whose stale copies are all younger than the request timeout
+/// gets zero, because those writes may still be on their way.
+pub fn lagging_copy_counts(lab: &Lab) -> Vec<u32> {
     let mut overdue = vec![0; lab.cluster().nodes().count()];
     for status in lab.checker.metrics.key_statuses() {
         // `debtors` lists each replica that has this key in its backlog, with the time since which the replica has
         // lacked an acknowledged write.
         for (node, since_us) in status.debtors() {
             overdue[node.index()] += u32::from(is_overdue(lab, since_us));
+        }
+    }
+    for (node, stale_copies) in lab.checker.metrics.monitor.oracle().backlog_by_node() {
+        if overdue[node.index()] > 0 {
+            overdue[node.index()] = *stale_copies as u32;
         }
     }
     overdue

@@ -5,7 +5,7 @@ mod handover;
 
 pub use frame::hash_ring_data;
 pub use frame::key_sample;
-pub use frame::overdue_keys;
+pub use frame::lagging_copy_counts;
 pub use frame::{Agreement, FetchFrame, HashRingData, HashRingNode, KeyPoint};
 pub use handover::handover;
 pub use handover::last_member_change;

@@ -10,13 +10,19 @@ pub use crate::observers::metrics::{
     AlertMetrics, Buckets, COMPRESSION, MessageReport, NodeTotals, OperationReport, Quantiles,
     QuorumFigures, RepairCounts, RingReport, SECOND_US, Summary, SummaryReport, Updates,
 };
-pub use changes::{ClusterChange, PartitionSpan, changes_since, partitions_since, previous_quorum};
+pub use changes::{
+    ClusterChange, FaultSpan, Subject, changes, downtimes_since, former_quorums, partitions_since,
+    previous_quorum, resulting_state,
+};
 pub use model::{ModelError, ModelParameters, model, model_level, model_parameters};
-pub use nodes::{NodeFigures, RECENT_SECONDS, node_figures, present_node_figures, read_latency_ms};
+pub use nodes::{
+    NodeFigures, RECENT_SECONDS, lagging_nodes, node_figures, present_node_figures,
+    read_latency_ms, repairs_since,
+};
 pub use ringside_staleness::slo::Timescale;
 pub use ringside_staleness::{
-    Ages, Backlog, ClientSessions, Conflicts, Convergence, CurvePoint, HintQueue, Lags, Measured,
-    Quorums, Repairs, ReplicaLag, Sessions, Staleness, Tallies, Window,
+    Ages, Backlog, ClientSessions, Conflicts, Convergence, CurvePoint, HintQueue, Lags, Latencies,
+    Measured, OperationKind, Quorums, Repairs, ReplicaLag, Sessions, Staleness, Tallies, Window,
 };
 
 use ringside_staleness::slo::{Sli, SloStatus, SloStatusOf};
@@ -98,7 +104,8 @@ impl Lab {
     }
 
     /// Lists the points of the measured staleness curve that have reads, by time since the commit. The curve
-    /// restarts whenever a setting changes on which predictions depend.
+    /// restarts whenever a setting changes on which predictions depend, and leaves out the reads during a partition
+    /// or while a node is down.
     pub fn curve(&self) -> Vec<CurvePoint> {
         self.checker.metrics.monitor.curve()
     }
@@ -156,4 +163,27 @@ pub fn user_reads(lab: &Lab) -> Vec<(Instant, bool)> {
             )
         })
         .collect()
+}
+
+/// Lists the latencies of each of [`Lab::phases`].
+pub fn phase_latencies(lab: &Lab) -> impl Iterator<Item = &Latencies> {
+    let phases = &lab.observers.phases;
+    phases.past_latencies.iter().map(AsRef::as_ref).chain([&phases.latencies])
+}
+
+/// Lists the closed windows of the whole run, or the seconds of the last minute. Their latencies count timeouts too.
+pub fn chart_windows(lab: &Lab, is_whole_run: bool) -> Vec<Window> {
+    let series = lab.observers.phases.series.clone();
+    let now_us = lab.now().as_us();
+    let (mut windows, latencies) = if is_whole_run {
+        (lab.series(), series.into_windows(now_us))
+    } else {
+        (lab.recent_seconds(), series.into_recent_seconds(now_us))
+    };
+    for (window, latency) in windows.iter_mut().zip(latencies) {
+        window.read_ms = latency.read_ms;
+        window.write_ms = latency.write_ms;
+    }
+    windows.pop_if(|_| is_whole_run);
+    windows
 }

@@ -1,15 +1,19 @@
 //! How each node is doing: the one set of figures for the runbook, the node's panel and the command line.
 
+use std::cmp::Reverse;
 use std::ops::Range;
 
 use ringside_language::{count, text};
 use ringside_sim::NodeGauges;
+use ringside_sorted::sort_by_key;
 use ringside_staleness::slo::RequestEnd;
 use ringside_store::{Instant, NodeId};
 use serde::Serialize;
 
+use super::RepairCounts;
 use crate::lab::Lab;
 use crate::observers::metrics::{NodeTotals, SECOND_US};
+use crate::views::hash_ring::lagging_copy_counts;
 
 /// The number of whole seconds whose requests the present figures cover, besides the current second.
 pub const RECENT_SECONDS: u64 = 10;
@@ -60,6 +64,40 @@ impl NodeFigures {
 pub fn present_node_figures(lab: &Lab) -> Vec<NodeFigures> {
     let second = lab.now().as_us() / SECOND_US;
     node_figures(lab, second.saturating_sub(RECENT_SECONDS)..second + 1)
+}
+
+/// Returns the present figures of the members that have had a stale copy for longer than the request timeout or still
+/// fetch keys, the worst first.
+pub fn lagging_nodes(lab: &Lab) -> Vec<NodeFigures> {
+    let members = lab.members();
+    let counts = lagging_copy_counts(lab);
+    let mut lagging = present_node_figures(lab);
+    lagging.retain(|figures| {
+        members.contains(&figures.node)
+            && (counts[figures.node.index()] > 0 || figures.gauges.keys_to_fetch > 0)
+    });
+    sort_by_key(&mut lagging, |figures| Reverse(figures.stale_copies));
+    lagging
+}
+
+/// Counts the repairs on all nodes since the start of a second. Returns `None` unless that second is the first of
+/// the run or lies in the last minute.
+pub fn repairs_since(lab: &Lab, second: u64) -> Option<RepairCounts> {
+    let meter = &lab.checker.metrics.node_meter;
+    let before = match second {
+        0 => &[][..],
+        _ => &meter.past.iter().rfind(|past| past.number < second)?.totals,
+    };
+    let since = |of: fn(RepairCounts) -> u64| {
+        let sum = |totals: &[NodeTotals]| totals.iter().map(|node| of(node.repaired)).sum::<u64>();
+        sum(&meter.current.totals) - sum(before)
+    };
+    Some(RepairCounts {
+        hints: since(|counts| counts.hints),
+        reads: since(|counts| counts.reads),
+        anti_entropy: since(|counts| counts.anti_entropy),
+        streaming: since(|counts| counts.streaming),
+    })
 }
 
 /// Returns the figures of all nodes for some seconds of the last minute. The seconds are numbered from zero.

@@ -12,13 +12,12 @@ use ringside_staleness::Measured;
 use ringside_staleness::slo::RunbookEntry;
 use ringside_store::{Duration, NodeId};
 
-use super::{NodeFigures, RepairCounts, present_node_figures};
+use super::{NodeFigures, RepairCounts, lagging_nodes, present_node_figures};
 use crate::format::{
     bytes, configured_duration, duration, fixed, list, measured_duration, percent, rounded,
 };
 use crate::lab::Lab;
 use crate::views::frame::{Focus, Frame, NodeFrame};
-use crate::views::hash_ring::overdue_keys;
 
 /// The maximum number of nodes or links that an entry lists by name.
 const MAX_LISTED: usize = 4;
@@ -30,7 +29,7 @@ pub struct Runbook {
     measured: Measured,
     /// The figures of the members.
     nodes: Vec<NodeFigures>,
-    /// The members that have had a stale copy for longer than the request timeout or still fetch keys, the worst first.
+    /// The figures of the [`lagging_nodes`].
     pub lagging: Vec<NodeFigures>,
 }
 
@@ -40,12 +39,7 @@ impl Runbook {
         let members = lab.members();
         let mut nodes = present_node_figures(lab);
         nodes.retain(|figures| members.contains(&figures.node));
-        let overdue = overdue_keys(lab);
-        let mut lagging = nodes.clone();
-        lagging.retain(|figures| {
-            overdue[figures.node.index()] > 0 || figures.gauges.keys_to_fetch > 0
-        });
-        sort_by_key(&mut lagging, |figures| Reverse(figures.stale_copies));
+        let lagging = lagging_nodes(lab);
         Self { frame: lab.frame(&Focus::default()), measured: lab.measured(), nodes, lagging }
     }
 

@@ -8,8 +8,9 @@ use super::Lessons;
 use super::quiz::Quiz;
 use super::runs::{action_key, tell_story_from};
 use crate::drawing::values::{first_proposed, proposed_after};
-use crate::features::navigation::open_with_undo;
 use crate::features::navigation::stories::cancel_planned_events;
+use crate::features::navigation::{open_scenario, open_with_undo};
+use crate::guide::StoryState;
 use crate::message::ExampleMessage;
 use crate::session::{Playback, Session};
 use crate::state::history::Origin;
@@ -49,15 +50,24 @@ fn has_teacher_acted(session: &Session) -> bool {
     session.guide.story().is_some_and(|story| !story.has_original_run())
 }
 
+/// Whether a part of a demo is over, and another follows.
+pub(super) fn awaits_next_part(session: &Session, lesson: &Lesson, part: usize) -> bool {
+    part + 1 < lesson.runs.len() && session.guide.story().is_some_and(StoryState::is_at_end)
+}
+
 /// Says what the main button of a demo does, if that is more than going to the next step.
-pub(super) fn next_demo_action(session: &Session, lesson: &Lesson) -> Option<String> {
+pub(super) fn next_demo_action(session: &Session, lesson: &Lesson, part: usize) -> Option<String> {
+    if awaits_next_part(session, lesson, part) {
+        return Some(text!("Next part").to_owned());
+    }
     if session.guide.story()?.is_at_end() {
         return Some(text!("End of the demo").to_owned());
     }
     if has_teacher_acted(session) {
         return Some(text!("Go on without my changes").to_owned());
     }
-    action_key(session, &lesson.demo_run()).map(|key| translated(lesson.text.get(key)).to_owned())
+    action_key(session, &lesson.demo_run(part))
+        .map(|key| translated(lesson.text.get(key)).to_owned())
 }
 
 /// Delivers the hints when the user has ended a fault. A typed example keeps them back until it is told to.
@@ -104,26 +114,25 @@ impl Lessons {
         }
     }
 
-    pub(super) fn open_demo(&mut self, session: &mut Session, name: &str) {
+    pub(super) fn open_demo(&mut self, session: &mut Session, name: &str, part: usize) {
         if let Some(lesson) = self.load_lesson(name)
-            && let Ok(scenario) = lesson.demo_run().scenario(&lesson.text)
-            && open_with_undo(session, scenario, Origin::Own, false)
+            && let Ok(scenario) = lesson.demo_run(part).scenario(&lesson.text)
+            && if part == 0 {
+                open_with_undo(session, scenario, Origin::Own, false)
+            } else {
+                open_scenario(session, scenario, Origin::Own)
+            }
         {
             session.reset_form();
-            self.go_to(session, Some(LessonPosition::goal(name).at(Section::Demo)));
+            self.go_to(session, Some(LessonPosition::goal(name).at(Section::Demo(part))));
         }
     }
 
     /// Tells the story of a demo. After a reload, it begins at the step that the run has reached, unless the
     /// teacher has changed the run.
-    pub(super) fn follow_demo(
-        &mut self,
-        session: &mut Session,
-        lesson: &Lesson,
-        position: LessonPosition,
-    ) {
+    pub(super) fn follow_demo(&mut self, session: &mut Session, lesson: &Lesson, part: usize) {
         deliver_hints_after_recovery(session);
-        let run = lesson.demo_run();
+        let run = lesson.demo_run(part);
         if self.quiz.is_none() {
             if matches!(session.playback, Playback::Replaying(..))
                 || !session.lab().commands().is_empty()
@@ -139,6 +148,7 @@ impl Lessons {
             let step = story.and_then(|story| {
                 story.timed_story.steps.iter().position(|step| step.at >= reached)
             });
+            let position = LessonPosition::goal(&lesson.name).at(Section::Demo(part));
             self.quiz = Some(Quiz::new(position, &run, step.unwrap_or(0)));
         }
         // The rest of the demo would run into the teacher's own action. Her next step returns to the demo's run.
@@ -151,10 +161,12 @@ impl Lessons {
     }
 
     pub(super) fn edit_as_text(&mut self, session: &mut Session) {
-        if let Some((lesson, _)) = self.current_lesson(session) {
+        if let Some((lesson, position)) = self.current_lesson(session)
+            && let Section::Demo(part) = position.section
+        {
             session.post(ExampleMessage::OpenFile(
                 format!("{}.txt", lesson.text.get("title")),
-                lesson.demo_run().example.join("\n"),
+                lesson.demo_run(part).example.join("\n"),
             ));
         }
     }

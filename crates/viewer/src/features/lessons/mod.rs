@@ -166,7 +166,7 @@ impl Lessons {
         let scenario = match (challenge, &position.section) {
             (Some(challenge), _) => challenge.scenario(),
             (_, Section::Practice) => free_runs::practice_scenario(&lesson),
-            (_, Section::Demo) => lesson.demo_run().scenario(&lesson.text),
+            (_, Section::Demo(part)) => lesson.demo_run(*part).scenario(&lesson.text),
             _ => lesson.runs[run_index].scenario(&lesson.text),
         };
         let Ok(lab) = scenario.and_then(Lab::open) else { return };
@@ -271,7 +271,10 @@ impl Lessons {
         match position.section {
             Section::Goal => self.begin_run(session, &lesson, (0, 0)),
             Section::Practice => self.go_to(session, Some(position.at(Section::Rules))),
-            Section::Demo => play_to_next_step(session),
+            Section::Demo(part) if free_runs::awaits_next_part(session, &lesson, part) => {
+                self.open_demo(session, &lesson.name, part + 1);
+            }
+            Section::Demo(_) => play_to_next_step(session),
             Section::Run(index)
                 if self.questions_to_retry.is_some()
                     && self.quiz.as_ref().is_some_and(|quiz| {
@@ -351,7 +354,7 @@ impl Feature for Lessons {
                 self.apply_to_quiz(Event::Count(choice, hands));
             }
             LessonMessage::OpenFreePlay => self.open_free_play(session),
-            LessonMessage::OpenDemo(name) => self.open_demo(session, &name),
+            LessonMessage::OpenDemo(name) => self.open_demo(session, &name, 0),
             LessonMessage::EditAsText => self.edit_as_text(session),
             LessonMessage::Tap(choice) => self.tap(session, choice),
             LessonMessage::TapNode(node) => self.tap_node(session, node),
@@ -442,7 +445,7 @@ impl Feature for Lessons {
                 }
                 self.follow_run(session, &lesson, *index);
             }
-            (Section::Demo, _) => self.follow_demo(session, &lesson, position),
+            (Section::Demo(part), _) => self.follow_demo(session, &lesson, *part),
             (Section::Practice, _) => free_runs::deliver_hints_after_recovery(session),
             (Section::Rules, _) if session.guide.story().is_some() => {}
             (Section::Rules, _) => session
@@ -486,10 +489,10 @@ impl Feature for Lessons {
         };
         match (&lesson, position.section) {
             (None, _) | (_, Section::Practice) => {}
-            (Some(lesson), Section::Demo) => {
+            (Some(lesson), Section::Demo(part)) => {
                 frame.title =
                     lesson.demo().map_or(frame.title, |demo| demo.title.text().to_owned());
-                frame.awaited_action = free_runs::next_demo_action(session, lesson);
+                frame.awaited_action = free_runs::next_demo_action(session, lesson, part);
             }
             (Some(lesson), Section::Goal) => {
                 frame.prerequisites =

@@ -65,7 +65,12 @@ impl Link {
     }
 
     fn replay(&self) -> Option<Replay> {
-        self.moment.map(|until| Replay { until, position: self.view.position, then_play: false })
+        self.moment.map(|until| Replay {
+            until,
+            position: self.view.position,
+            then_play: false,
+            skip_from: None,
+        })
     }
 }
 

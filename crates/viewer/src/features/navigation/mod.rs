@@ -15,6 +15,7 @@ use ringside_lab::model_checking::{Question, ShortestRun};
 use ringside_lab::story::opening;
 use ringside_lab::{BuiltIn, Lab, LinkError, Scenario};
 use ringside_language::{text, translated};
+use ringside_teaching::gallery::FOR_OPERATORS;
 
 use super::url::{fragment, save_url, try_reserve_url_write};
 use crate::effect::{Effect, HistoryEffect};
@@ -23,7 +24,7 @@ use crate::features::Feature;
 use crate::format;
 use crate::guide::TourPosition;
 use crate::message::{FeatureMessage, Message};
-use crate::session::{PreviousRun, Replay, Run, Session};
+use crate::session::{Playback, PreviousRun, Replay, Run, Session};
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::notice::Notice;
 use crate::state::puzzle_address;
@@ -96,6 +97,7 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
         }
         RunMessage::SetVirtualNodes(is_on) => set_virtual_nodes(session, is_on),
         RunMessage::SetNodeCount(count) => set_node_count(session, count),
+        RunMessage::SetSloLimit(index, limit) => set_slo_limit(session, index, limit),
         RunMessage::ReplayOpening => {
             if open_with_undo(session, opening::scenario(), Origin::Own, false) {
                 session.show_view(ViewKind::Ring);
@@ -110,6 +112,32 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
         RunMessage::Undo => return_to_previous_run(session),
         RunMessage::CopyLink => copy_link(session),
     }
+}
+
+/// Replays the run up to the present moment, measured against another limit.
+fn set_slo_limit(session: &mut Session, index: usize, limit: f64) {
+    session.complete_seek();
+    let mut scenario = (*session.run.scenario).clone();
+    scenario.set_slo_limit(index, limit);
+    let lab = match session.lab().restart_with_scenario(scenario) {
+        Ok(lab) => lab,
+        Err(error) => return session.refuse(error.to_string()),
+    };
+    let replay = match session.playback {
+        Playback::Replaying(replay) => Replay { skip_from: None, ..replay },
+        _ => Replay {
+            until: session.run.timeline.furthest(),
+            position: Some(session.run.position()),
+            then_play: session.is_playing(),
+            skip_from: None,
+        },
+    };
+    let layout = session.layout;
+    let key = session.selection.key.clone();
+    open_lab(session, lab, Origin::Own);
+    session.layout = layout;
+    session.selection.key = key;
+    session.set_playback(Playback::Replaying(replay));
 }
 
 /// Resets the run and the form. If the run is the opening or a lesson's challenge, it then stays paused until the
@@ -185,6 +213,13 @@ fn tell_story_or_play(session: &mut Session) {
     if session.guide.chosen_speed(session.speed).is_automatic && session.guide.lesson().is_none() {
         tell_story(session);
     } else {
+        if let Origin::BuiltIn(name) = session.run.origin
+            && FOR_OPERATORS.contains(&name)
+            && let Some(view) =
+                BuiltIn::find(name).and_then(|built_in| built_in.story().ok()?.steps[0].look.view)
+        {
+            session.set_story_view(view);
+        }
         session.set_playing(!session.environment.reduced_motion);
     }
 }

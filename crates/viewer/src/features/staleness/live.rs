@@ -3,45 +3,60 @@
 //! A chart is a stack of *strips*, which have a point for each second. A `Window` holds the measurements of one second.
 //! A *mark* is a label on the time axis for a change to the cluster.
 
-use ringside_lab::staleness::{ClusterChange, Window, changes_since, partitions_since};
-use ringside_lab::{Instant, Lab, Levels, Quorum};
+use ringside_lab::staleness::{
+    ClusterChange, FaultSpan, OperationKind, Subject, Window, changes, chart_windows,
+    downtimes_since, partitions_since, phase_latencies, resulting_state,
+};
+use ringside_lab::{Instant, Lab};
 use ringside_language::text;
 
 use crate::drawing::strips::{Mark, NamedPhase, SPAN, Strips, TimeSpan, time_axis};
 use crate::format;
-use crate::state::mechanism::Mechanism;
+use crate::state::layout::ChartSpan;
 
-/// A user who changes R and then W within this many milliseconds means that as one change.
-const ONE_CHANGE_MS: f64 = 4_000.0;
-
-/// Returns a chart without strips, and the seconds that it shows.
-pub(super) fn empty_chart(lab: &Lab) -> (Strips, Vec<Window>) {
+/// Returns a chart without strips, and the windows that it shows. Its phases have the latencies of one `kind` of request.
+pub(super) fn empty_chart(
+    lab: &Lab,
+    span: ChartSpan,
+    kind: OperationKind,
+) -> (Strips, Vec<Window>) {
     let now_ms = lab.now().as_ms();
-    let partitions = partitions_since(lab, Instant::ZERO).into_iter().map(|span| TimeSpan {
-        from_ms: span.from.as_ms(),
-        to_ms: span.until.map_or(now_ms, Instant::as_ms),
-    });
-    let phases = named_phases(lab);
-    let first = phases.iter().find(|phase| phase.span.to_ms > now_ms - SPAN.as_ms());
-    let time = time_axis(first.map_or(0.0, |phase| phase.span.from_ms), now_ms);
-    let mut seconds = lab.recent_seconds();
-    seconds.retain(|second| second.from_ms >= time.from);
+    let changes = changes(lab);
+    let is_whole_run = span == ChartSpan::WholeRun;
+    let mut windows = chart_windows(lab, is_whole_run);
+    let phases = named_phases(lab, &changes, &windows, kind);
+    let minute_ms = (now_ms - SPAN.as_ms()).max(0.0);
+    let from_ms = match phases.iter().find(|phase| phase.span.to_ms >= minute_ms) {
+        _ if is_whole_run => 0.0,
+        Some(first) => first.span.from_ms.max(minute_ms),
+        None => minute_ms,
+    };
+    windows.retain(|window| window.from_ms >= from_ms);
+    let start = Instant::from_us((from_ms * 1e3).round() as u64);
+    let span = |fault: FaultSpan| TimeSpan {
+        from_ms: fault.from.as_ms(),
+        to_ms: fault.until.map_or(now_ms, Instant::as_ms),
+    };
     let chart = Strips {
         strips: Vec::new(),
-        partitions: partitions.filter(|span| span.to_ms > time.from).collect(),
-        marks: marks(lab, Instant::from_us((time.from * 1e3).round() as u64)),
+        partitions: partitions_since(lab, start).into_iter().map(span).collect(),
+        downtimes: downtimes_since(lab, start).into_iter().map(span).collect(),
+        marks: marks(&changes, start),
         phases,
-        time,
+        time: time_axis(from_ms, now_ms),
     };
-    (chart, seconds)
+    (chart, windows)
 }
 
-fn named_phases(lab: &Lab) -> Vec<NamedPhase> {
+fn named_phases(
+    lab: &Lab,
+    changes: &[ClusterChange],
+    windows: &[Window],
+    kind: OperationKind,
+) -> Vec<NamedPhase> {
     let phases = lab.phases();
-    let changes = changes_since(lab, phases[0].from);
-    let partitions = partitions_since(lab, phases[0].from);
     let mut named: Vec<NamedPhase> = Vec::new();
-    for (index, phase) in phases.iter().enumerate() {
+    for (index, (phase, latencies)) in phases.iter().zip(phase_latencies(lab)).enumerate() {
         let next = phases.get(index + 1);
         let span = TimeSpan {
             from_ms: phase.from.as_ms(),
@@ -54,80 +69,60 @@ fn named_phases(lab: &Lab) -> Vec<NamedPhase> {
         if !(is_traffic || next.is_none() && lab.workload().on) {
             continue;
         }
-        let name = match changes.iter().rfind(|(at, _)| *at == phase.from) {
-            _ if partitions.iter().any(|span| span.from == phase.from) => {
-                text!("Partition").to_owned()
-            }
-            _ if partitions.iter().any(|span| span.until == Some(phase.from)) => {
-                text!("Healed").to_owned()
-            }
-            Some((_, change)) if follows_traffic => format::capitalised(&change_label(change)),
-            None if follows_traffic => text!("After the change").to_owned(),
-            _ => {
-                let quorum = quorum_at(lab, &changes, phase.from);
-                format::quorum_label(quorum, quorum)
-            }
+        let so_far = &changes[..changes.partition_point(|change| change.at <= phase.from)];
+        let cause = if follows_traffic {
+            resulting_state(&so_far[so_far.partition_point(|change| change.at < phase.from)..])
+        } else {
+            lasting_state(so_far)
         };
-        named.push(NamedPhase { name, span, counts: *phase });
+        let labels: Vec<String> = cause.into_iter().map(|change| change.label).collect();
+        named.push(NamedPhase {
+            name: match &labels[..] {
+                [] => text!("After the change").to_owned(),
+                _ => format::capitalised(&format::first_few(&labels, 2)),
+            },
+            span,
+            counts: *phase,
+            median_ms: latencies.quantile_ms(kind, 0.5),
+            p99_ms: latencies.quantile_ms(kind, 0.99),
+            convergence_ms: convergence_ms(lab, windows, span),
+        });
     }
     named
 }
 
-/// Lists a mark for each change to the cluster since `start`. Unless consistency levels are set, the list begins with a mark
-/// for the R and W of that time.
-pub(super) fn marks(lab: &Lab, start: Instant) -> Vec<Mark> {
-    let changes = changes_since(lab, start);
-    let mut quorum = quorum_at(lab, &changes, start);
-    let mut marks = Vec::new();
-    if lab.cluster().levels() == Levels::default() {
-        marks.push(Mark { at_ms: start.as_ms(), label: format::quorum_label(quorum, quorum) });
-    }
-    for (index, (at, change)) in changes.iter().enumerate() {
-        let label = match (change, changes.get(index + 1)) {
-            (ClusterChange::Quorum(..), Some((next, ClusterChange::Quorum(..))))
-                if next.since(*at).as_ms() < ONE_CHANGE_MS && lab.workload().on =>
-            {
-                continue;
-            }
-            (ClusterChange::Quorum(_, new), _) => {
-                format::quorum_label(std::mem::replace(&mut quorum, *new), *new)
-            }
-            _ => change_label(change),
-        };
-        marks.push(Mark { at_ms: at.as_ms(), label });
-    }
-    marks
+/// Returns the time, in whole seconds, within which a phase has cleared the backlog with which it began.
+fn convergence_ms(lab: &Lab, windows: &[Window], phase: TimeSpan) -> Option<f64> {
+    let (earlier, later) =
+        windows.split_at(windows.partition_point(|window| window.to_ms <= phase.from_ms));
+    let timeout_ms = lab.scenario().cluster.request_timeout.as_ms();
+    let before = earlier.last().filter(|before| before.oldest_pending_ms > Some(timeout_ms))?;
+    let cleared = later.iter().take_while(|window| window.to_ms <= phase.to_ms).find(|window| {
+        window.oldest_pending_ms < Some(window.to_ms - phase.from_ms) && window.debt < before.debt
+    })?;
+    Some(((cleared.to_ms - phase.from_ms) / 1e3).ceil() * 1e3)
 }
 
-/// Returns the N, R and W of a moment. `changes` must have all changes after it.
-fn quorum_at(lab: &Lab, changes: &[(Instant, ClusterChange<'_>)], moment: Instant) -> Quorum {
-    let replaced = changes.iter().find_map(|(at, change)| match change {
-        ClusterChange::Quorum(old, _) if *at > moment => Some(*old),
-        _ => None,
-    });
-    replaced.unwrap_or(lab.cluster().quorum())
+/// Returns the R and W and the faults that remain after some changes.
+fn lasting_state(changes: &[ClusterChange]) -> Vec<ClusterChange> {
+    let mut state = resulting_state(changes);
+    state.retain(|change| change.is_fault || change.subject == Subject::Quorum);
+    state
 }
 
-fn change_label(change: &ClusterChange<'_>) -> String {
-    match *change {
-        ClusterChange::Quorum(before, after) => format::quorum_label(before, after),
-        ClusterChange::Settings(before, after) => {
-            // If several mechanisms were switched at once, the label names only the first one that `find` reaches.
-            let mut mechanisms = Mechanism::MAIN.into_iter().rev().chain([Mechanism::Gossip]);
-            match mechanisms.find(|mechanism| mechanism.is_on(before) != mechanism.is_on(after)) {
-                Some(mechanism) if mechanism.is_on(after) => {
-                    text!("{name} on", name = mechanism.title())
-                }
-                Some(mechanism) => text!("{name} off", name = mechanism.title()),
-                None => text!("new settings").to_owned(),
-            }
-        }
-        ClusterChange::Down(node) => text!("{node} down"),
-        ClusterChange::Back(node) => text!("{node} back"),
-        ClusterChange::Join(node) => text!("{node} joins"),
-        ClusterChange::Slow(node) => text!("{node} slow"),
-        ClusterChange::Fast(node) => text!("{node} fast"),
-    }
+/// Lists a mark with the state at `start`, and then one for each later moment at which the cluster has changed.
+pub(super) fn marks(changes: &[ClusterChange], start: Instant) -> Vec<Mark> {
+    let (earlier, later) = changes.split_at(changes.partition_point(|change| change.at <= start));
+    let first = Mark { at_ms: start.as_ms(), changes: lasting_state(earlier) };
+    let moments = later.chunk_by(|one, other| one.at == other.at);
+    std::iter::once(first)
+        .chain(
+            moments.map(|moment| Mark {
+                at_ms: moment[0].at.as_ms(),
+                changes: resulting_state(moment),
+            }),
+        )
+        .collect()
 }
 
 pub(super) fn share(part: u64, whole: u64) -> Option<f64> {

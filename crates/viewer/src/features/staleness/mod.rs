@@ -5,6 +5,8 @@
 //! one row for each choice of N, R and W.
 
 mod live;
+mod node_caption;
+mod nodes;
 mod over_time;
 mod phase_caption;
 mod predictions;
@@ -18,24 +20,24 @@ use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::guarantee_under;
 use ringside_lab::guarantees::{ReadGuarantee, Strength};
 use ringside_lab::ring::Caption;
-use ringside_lab::slo::SloStatus;
 use ringside_lab::staleness;
 use ringside_lab::staleness::runbook::Runbook;
 use ringside_lab::staleness::{
-    CurvePoint, Measured, ModelError, ModelParameters, SECOND_US, Timescale, Window,
+    CurvePoint, Measured, ModelError, ModelParameters, OperationKind, SECOND_US, Timescale,
 };
 use ringside_language::text;
 use ringside_teaching::lesson::Figure;
 
+pub use nodes::{NodeCell, NodeColumn, NodeRow, NodeTable, Zone};
 use predictions::WorkerRequests;
 pub use predictions::{ForecastResult, Predictions, SELECTABLE_TIMES_MS, curve_times_ms};
 
-use crate::drawing::strips::Strips;
 use crate::features::{Feature, Snapshot, ViewFrame};
 use crate::format;
 use crate::session::{Change, Session};
 use crate::state::compare::QuorumChoice;
-use crate::state::layout::StalenessChart;
+use crate::state::layout::{ChartSpan, StalenessChart};
+use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
 use crate::workers::decode;
@@ -46,6 +48,9 @@ const READING_INTERVAL_MS: f64 = 400.0;
 /// The minimum real time between two updates of a live chart, in milliseconds. The chart scrolls by about a pixel in
 /// that time.
 const LIVE_CHART_INTERVAL_MS: f64 = 100.0;
+
+/// The same for the table of the nodes, whose numbers must stand long enough to be read.
+const TABLE_INTERVAL_MS: f64 = 1_000.0;
 
 /// The staleness measurements at one moment. `PartialEq` compares only `serial_number`, because the contents are too
 /// large to compare on every render.
@@ -66,14 +71,11 @@ impl PartialEq for StalenessReadings {
 /// The detailed readings that the Staleness view shows.
 #[derive(Clone, Debug)]
 pub struct ReadingDetails {
-    /// The status of the SLOs, including the thresholds that the charts show.
-    pub slo_status: SloStatus,
     /// The measurements of the run so far.
     pub measured: Measured,
     /// What the runbook quotes.
     pub runbook: Runbook,
-    /// The measurements as a time series, with one entry for each interval of the run.
-    pub windows: Vec<Window>,
+
     /// The points of the staleness curve.
     pub curve: Vec<CurvePoint>,
     /// The read guarantee for each N, R and W in the Compare view.
@@ -89,26 +91,40 @@ impl ReadingDetails {
     }
 }
 
+/// What a chart shows, and what the user can do about it.
+#[derive(Debug)]
+struct Finding {
+    caption: Caption,
+    offer: Option<Offer>,
+}
+
 /// A cached live chart with its caption, and the inputs that it was built from.
 #[derive(Debug)]
 struct LiveChart {
-    /// The chart's data: one horizontal strip for each plotted quantity.
-    strips: Rc<Strips>,
-    caption: Caption,
+    view_frame: ViewFrame,
+    finding: Finding,
     /// The run's position when the chart was built.
     position: Position,
-    chart_choice: (StalenessChart, Timescale),
+    chart_choice: ChartChoice,
     is_paused: bool,
     /// The real time at which the chart was built, in milliseconds.
     built_at_ms: f64,
+}
+
+/// What the user has chosen to see.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct ChartChoice {
+    chart: StalenessChart,
+    timescale: Timescale,
+    span: ChartSpan,
 }
 
 /// The feature that takes the detailed readings, and requests predictions from the worker.
 #[derive(Debug, Default)]
 pub struct Staleness {
     readings: Rc<StalenessReadings>,
-    /// The run's position and the SLOs' timescale at the latest readings, or `None` if the readings are outdated.
-    readings_inputs: Option<(Position, Timescale)>,
+    /// The run's position at the latest readings, or `None` if the readings are outdated.
+    readings_inputs: Option<Position>,
     /// The real time of the latest readings, in milliseconds.
     readings_taken_at_ms: f64,
     worker_requests: WorkerRequests,
@@ -120,20 +136,20 @@ impl Staleness {
     /// Takes new readings if the run has changed: immediately while paused, and a few times a second while time runs.
     fn update_readings(&mut self, session: &Session) {
         let position = session.run.position();
-        let timescale = session.layout.timescale;
+
         let now_ms = session.now_ms();
         let is_due = match self.readings_inputs {
-            Some((last_position, last_timescale)) if last_timescale == timescale => {
+            Some(last_position) => {
                 last_position != position
                     && (session.playback.is_paused()
                         || now_ms - self.readings_taken_at_ms >= READING_INTERVAL_MS)
             }
-            _ => true,
+            None => true,
         };
         if is_due {
-            self.readings_inputs = Some((position, timescale));
+            self.readings_inputs = Some(position);
             self.readings_taken_at_ms = now_ms;
-            let details = Some(take_readings(session.lab(), timescale));
+            let details = Some(take_readings(session.lab()));
             self.readings = Rc::new(StalenessReadings {
                 serial_number: self.readings.serial_number + 1,
                 details,
@@ -142,13 +158,22 @@ impl Staleness {
     }
 
     /// Returns the live chart that is open, and rebuilds it first if it is outdated.
-    fn live_chart(&mut self, session: &Session) -> &LiveChart {
+    fn live_chart(&mut self, session: &Session, frame: &Frame) -> &LiveChart {
         let position = session.run.position();
-        let chart_choice = (session.layout.staleness_chart, session.layout.timescale);
+        let chart_choice = ChartChoice {
+            chart: session.layout.staleness_chart,
+            timescale: session.layout.timescale,
+            span: session.layout.chart_span,
+        };
         let now_ms = session.now_ms();
         let is_paused = session.playback.is_paused();
         self.live_chart.take_if(|live_chart| {
-            let is_due = is_paused || now_ms - live_chart.built_at_ms >= LIVE_CHART_INTERVAL_MS;
+            let interval_ms = if chart_choice.chart == StalenessChart::Nodes {
+                TABLE_INTERVAL_MS
+            } else {
+                LIVE_CHART_INTERVAL_MS
+            };
+            let is_due = is_paused || now_ms - live_chart.built_at_ms >= interval_ms;
             // The SLOs change at the end of each second, and the link to an alert shows that at once.
             let is_due = is_due
                 || live_chart.position.at.as_us() / SECOND_US != position.at.as_us() / SECOND_US
@@ -162,26 +187,40 @@ impl Staleness {
                 || (live_chart.position != position && is_due)
         });
         self.live_chart.get_or_insert_with(|| {
-            let lab = session.lab();
-
-            let (strips, caption) = if session.layout.staleness_chart == StalenessChart::Slos {
-                slos::chart(lab, &lab.slos(session.layout.timescale), !session.guide.is_narrating())
-            } else {
-                let shows_writes = session
-                    .guide
-                    .challenge()
-                    .is_some_and(|challenge| challenge.limits(Figure::WriteP50Ms));
-                over_time::chart(lab, shows_writes, is_paused)
-            };
+            let (view_frame, finding) = build_chart(session, frame, chart_choice);
             LiveChart {
-                strips: Rc::new(strips),
-                caption,
+                view_frame,
+                finding,
                 position,
                 chart_choice,
                 is_paused,
                 built_at_ms: now_ms,
             }
         })
+    }
+}
+
+fn build_chart(session: &Session, frame: &Frame, choice: ChartChoice) -> (ViewFrame, Finding) {
+    let lab = session.lab();
+    match choice.chart {
+        StalenessChart::Nodes => {
+            let (table, finding) = nodes::table(lab, frame);
+            (ViewFrame::Nodes(Rc::new(table)), finding)
+        }
+        StalenessChart::Slos => {
+            let (strips, finding) =
+                slos::chart(lab, &lab.slos(choice.timescale), !session.guide.is_narrating());
+            (ViewFrame::Strips(Rc::new(strips)), finding)
+        }
+        StalenessChart::OverTime | StalenessChart::AfterWrite => {
+            let kind = match session.guide.challenge() {
+                Some(challenge) if challenge.limits(Figure::WriteP50Ms) => OperationKind::Write,
+                _ => over_time::latency_kind(lab),
+            };
+            let (strips, caption) =
+                over_time::chart(lab, kind, choice.span, session.playback.is_paused());
+            (ViewFrame::Strips(Rc::new(strips)), Finding { caption, offer: None })
+        }
     }
 }
 
@@ -210,7 +249,8 @@ impl Feature for Staleness {
             && matches!(session.layout.view, ViewKind::Compare | ViewKind::Staleness)
         {
             self.worker_requests.request_predictions(
-                session,
+                session.run.timeline.lab(),
+                &mut session.effects,
                 &details.model_parameters,
                 &mut self.predictions,
             );
@@ -222,6 +262,7 @@ impl Feature for Staleness {
             snapshot.staleness_readings = self.readings.clone();
             snapshot.predictions = self.predictions.clone();
         }
+        let mut remedy = None;
         match (session.layout.view, session.layout.staleness_chart) {
             (ViewKind::Compare, _) => {
                 snapshot.caption = compare_caption(&snapshot.frame);
@@ -231,12 +272,24 @@ impl Feature for Staleness {
                     snapshot.caption = caption;
                 }
             }
-            (ViewKind::Staleness, StalenessChart::OverTime | StalenessChart::Slos) => {
-                let live_chart = self.live_chart(session);
-                snapshot.view_frame = ViewFrame::Strips(live_chart.strips.clone());
-                snapshot.caption = live_chart.caption.clone();
+            (ViewKind::Staleness, _) => {
+                let live_chart = self.live_chart(session, &snapshot.frame);
+                snapshot.view_frame = live_chart.view_frame.clone();
+                snapshot.caption = live_chart.finding.caption.clone();
+                remedy = live_chart
+                    .finding
+                    .offer
+                    .filter(|offer| *offer != Offer::TuneRepairs || session.embedding().is_none());
             }
             _ => {}
+        }
+        if session.layout.view == ViewKind::Staleness {
+            let heal = (!snapshot.frame.cuts.is_empty() && remedy != Some(Offer::Heal))
+                .then_some(Offer::Heal);
+            snapshot.add_offers(
+                session,
+                [remedy, heal, Some(Offer::Measure)].into_iter().flatten().collect(),
+            );
         }
     }
 }
@@ -249,15 +302,14 @@ fn compared_choices(lab: &Lab) -> Vec<QuorumChoice> {
     choice_in_force(lab).rows(lab.cluster().placement())
 }
 
-fn take_readings(lab: &Lab, timescale: Timescale) -> ReadingDetails {
+fn take_readings(lab: &Lab) -> ReadingDetails {
     let guarantees = compared_choices(lab)
         .into_iter()
         .map(|choice| (choice, guarantee_under(lab, choice.quorum, choice.levels)));
     ReadingDetails {
-        slo_status: lab.slo_status(timescale),
         measured: lab.measured(),
         runbook: Runbook::of(lab),
-        windows: lab.series(),
+
         curve: lab.curve(),
         guarantees: guarantees.collect(),
         model_parameters: staleness::model_parameters(lab),

@@ -1,22 +1,49 @@
 //! The chart "Over time": stale reads and failed requests under traffic, or else the user's own reads.
 
-use ringside_lab::axis::{Axis, Tick, Unit, format_value};
-use ringside_lab::format::rough_share_of;
+use std::cmp::Reverse;
+
+use ringside_lab::axis::{Axis, Tick, Unit};
+use ringside_lab::format::{configured_duration_ms, measured_duration_ms, rough_share_of};
 use ringside_lab::ring::Caption;
-use ringside_lab::staleness::{Phase, Window, partitions_since, user_reads};
+use ringside_lab::sorted::sort_by_key;
+use ringside_lab::staleness::{
+    FaultSpan, OperationKind, Phase, RepairCounts, Window, changes, downtimes_since,
+    former_quorums, partitions_since, repairs_since, user_reads,
+};
 use ringside_lab::{Instant, Lab};
 use ringside_language::{count, text};
 
 use super::live::{empty_chart, marks, points, share};
 use super::phase_caption::phase_caption;
-use crate::drawing::strips::{Mark, PhaseLabel, Series, Strip, Strips, TimeSpan};
+use crate::drawing::strips::{Mark, NamedPhase, PhaseLabel, Series, Strip, Strips, TimeSpan};
+use crate::state::layout::ChartSpan;
 
 /// The most reads of the user that the chart shows.
 const MAX_USER_READS: usize = 12;
 
-/// Builds the chart and its caption. Its latency is that of reads, unless it `shows_writes`.
-pub(super) fn chart(lab: &Lab, shows_writes: bool, is_paused: bool) -> (Strips, Caption) {
-    let (mut chart, mut seconds) = empty_chart(lab);
+/// Chooses whose latency the chart shows: that of writes if the last change was one of W alone, or else of reads.
+pub(super) fn latency_kind(lab: &Lab) -> OperationKind {
+    let quorum = lab.cluster().quorum();
+    match former_quorums(lab).pop() {
+        Some((at, old))
+            if old.r() == quorum.r()
+                && old.w() != quorum.w()
+                && lab.traffic_phase().is_some_and(|phase| phase.from == at) =>
+        {
+            OperationKind::Write
+        }
+        _ => OperationKind::Read,
+    }
+}
+
+/// Builds the chart and its caption, with the latency of one `kind` of request.
+pub(super) fn chart(
+    lab: &Lab,
+    kind: OperationKind,
+    span: ChartSpan,
+    is_paused: bool,
+) -> (Strips, Caption) {
+    let (mut chart, mut seconds) = empty_chart(lab, span, kind);
     let traffic_end_ms = chart
         .phases
         .last()
@@ -64,46 +91,111 @@ pub(super) fn chart(lab: &Lab, shows_writes: bool, is_paused: bool) -> (Strips, 
     if let Some(last) = seconds.last_mut().filter(|_| is_paused || !lab.workload().on) {
         last.debt = lab.backlog();
     }
-    let mut stale_copies = small_strip(text!("stale copies"), Unit::Count, &seconds, &|second| {
-        Some(second.debt as f64)
-    });
-    stale_copies.lines[0]
-        .figure
-        .get_or_insert_with(|| format_value(Unit::Count, lab.backlog() as f64));
     chart.strips = vec![
-        Strip::new("", Unit::Share, 0.05, lines),
-        latency_strip(lab, &seconds, shows_writes),
-        stale_copies,
+        Strip::new(Unit::Share, 0.05, lines),
+        latency_strip(&chart, &seconds, kind),
+        backlog_strip(lab, &chart, &seconds),
     ];
-    let caption = phase_caption(lab, &chart, &seconds);
+    chart.strips.extend(conflict_strip(&seconds));
+    let caption = phase_caption(lab, &chart, &seconds, kind);
     (chart, caption)
 }
 
-fn latency_strip(lab: &Lab, seconds: &[Window], shows_writes: bool) -> Strip {
-    // `read_ms` and `write_ms` hold the median, p99 and p99.9. The queue of one busy node would not show in a median.
-    if shows_writes {
-        small_strip(text!("median write"), Unit::Ms, seconds, &|second| second.write_ms[0])
-    } else if lab.cluster().service().time.is_some() {
-        small_strip(text!("read p99"), Unit::Ms, seconds, &|second| second.read_ms[1])
-    } else {
-        small_strip(text!("median read"), Unit::Ms, seconds, &|second| second.read_ms[0])
+fn latency_strip(chart: &Strips, seconds: &[Window], kind: OperationKind) -> Strip {
+    // `read_ms` and `write_ms` hold the median, p99 and p99.9.
+    let values = |rank: usize| {
+        points(seconds, &|second| match kind {
+            OperationKind::Read => second.read_ms[rank],
+            OperationKind::Write => second.write_ms[rank],
+        })
+    };
+    let present = chart.phases.last().filter(|_| !seconds.is_empty());
+    let mut p99 = Series {
+        values: values(1),
+        figure: present.and_then(|phase| phase.p99_ms).map(measured_duration_ms),
+        name: match kind {
+            OperationKind::Read => text!("read p99"),
+            OperationKind::Write => text!("write p99"),
+        }
+        .to_owned(),
+        ..Series::default()
+    };
+    p99.labels = phase_labels(chart, &p99.values, &|phase| {
+        Some(format!("p99 {}", measured_duration_ms(phase.p99_ms?)))
+    });
+    let median = Series {
+        values: values(0),
+        figure: present.and_then(|phase| phase.median_ms).map(measured_duration_ms),
+        name: text!("median").to_owned(),
+        ..Series::default()
+    };
+    Strip::new(Unit::Ms, 10.0, vec![p99, median])
+}
+
+fn backlog_strip(lab: &Lab, chart: &Strips, seconds: &[Window]) -> Strip {
+    let values = points(seconds, &|second| Some(second.debt as f64));
+    let line = Series {
+        labels: phase_labels(chart, &values, &|phase| {
+            Some(text!(
+                "converged within {time}",
+                time = configured_duration_ms(phase.convergence_ms?)
+            ))
+        }),
+        values,
+        figure: Some(seconds.last().map_or(lab.backlog(), |last| last.debt).to_string()),
+        name: text!("stale copies").to_owned(),
+        ..Series::default()
+    };
+    Strip {
+        note: describe_repairs(lab, chart.time.from),
+        ..Strip::new(Unit::Count, 20.0, vec![line])
     }
 }
 
-fn small_strip(
-    name: &str,
-    unit: Unit,
-    seconds: &[Window],
-    value: &dyn Fn(&Window) -> Option<f64>,
-) -> Strip {
+/// Says which mechanisms have repaired how many stale copies since a moment, the largest number first.
+fn describe_repairs(lab: &Lab, since_ms: f64) -> Option<String> {
+    let RepairCounts { hints, reads, anti_entropy, streaming } =
+        repairs_since(lab, (since_ms / 1e3) as u64)?;
+    let mut parts = vec![
+        (hints, text!("{hints} by hints")),
+        (reads, text!("{reads} by reads")),
+        (anti_entropy, text!("{anti_entropy} by anti-entropy")),
+        (streaming, text!("{streaming} by streaming")),
+    ];
+    parts.retain(|(count, _)| *count > 0);
+    sort_by_key(&mut parts, |(count, _)| Reverse(*count));
+    let parts: Vec<String> = parts.into_iter().map(|(_, part)| part).collect();
+    (!parts.is_empty()).then(|| text!("repaired: {counts}", counts = parts.join(", ")))
+}
+
+/// Returns the strip of the reads that found siblings, if there were any. Its figure covers the whole chart.
+fn conflict_strip(seconds: &[Window]) -> Option<Strip> {
+    let conflicts: u64 = seconds.iter().map(|second| second.conflicts).sum();
     let line = Series {
-        values: points(seconds, value),
-        figure: seconds.last().and_then(value).map(|last| format_value(unit, last)),
-        name: name.to_owned(),
+        values: points(seconds, &|second| share(second.conflicts, second.reads)),
+        figure: Some(rough_share_of(conflicts, seconds.iter().map(|second| second.reads).sum())),
+        name: text!("read conflicts").to_owned(),
         ..Series::default()
     };
-    let least_top = if unit == Unit::Ms { 10.0 } else { 20.0 };
-    Strip::new(name, unit, least_top, vec![line])
+    (conflicts > 0).then(|| Strip::new(Unit::Share, 0.05, vec![line]))
+}
+
+/// Puts the `text` of each phase at the highest value that a line has in that phase.
+fn phase_labels(
+    chart: &Strips,
+    values: &[(f64, Option<f64>)],
+    text: &dyn Fn(&NamedPhase) -> Option<String>,
+) -> Vec<PhaseLabel> {
+    let label = |phase: &NamedPhase| {
+        let span = phase.span;
+        // The first and the last second may belong to two phases.
+        let within = values
+            .iter()
+            .filter(|(at_ms, _)| (span.from_ms + 1e3..span.to_ms - 500.0).contains(at_ms));
+        let value = within.filter_map(|(_, value)| *value).reduce(f64::max)?;
+        Some(PhaseLabel { span, value, text: text(phase)? })
+    };
+    chart.phases.iter().filter_map(label).collect()
 }
 
 /// Builds a line whose figures are those of the phases. `counts` gives the part and the whole of a phase's share.
@@ -118,18 +210,9 @@ fn share_line(
         let [part, whole] = counts(phase);
         (whole > 0).then(|| rough_share_of(part, whole))
     };
-    let labels = chart.phases.iter().filter_map(|phase| {
-        let span = phase.span;
-        // The first and the last second may belong to two phases.
-        let within = values
-            .iter()
-            .filter(|(at_ms, _)| (span.from_ms + 1e3..span.to_ms - 500.0).contains(at_ms));
-        let value = within.filter_map(|(_, value)| *value).reduce(f64::max)?;
-        Some(PhaseLabel { span, value, text: label(&phase.counts, figure(&phase.counts)?)? })
-    });
     let present = lab.traffic_phase().unwrap_or_default();
     Series {
-        labels: labels.collect(),
+        labels: phase_labels(chart, &values, &|phase| label(&phase.counts, figure(&phase.counts)?)),
         figure: figure(&present),
         is_alarming: counts(&present)[0] > 0,
         values,
@@ -157,12 +240,8 @@ fn chart_of_user_reads(lab: &Lab, chart: Strips, reads: &[(Instant, bool)]) -> (
             labels: Vec::new(),
         }
     };
-    let mut strip = Strip::new(
-        "",
-        Unit::Count,
-        1.0,
-        vec![dots(true, text!("stale")), dots(false, text!("fresh"))],
-    );
+    let mut strip =
+        Strip::new(Unit::Count, 1.0, vec![dots(true, text!("stale")), dots(false, text!("fresh"))]);
     let ticks = [1.0, 0.0]
         .into_iter()
         .zip(&strip.lines)
@@ -170,10 +249,10 @@ fn chart_of_user_reads(lab: &Lab, chart: Strips, reads: &[(Instant, bool)]) -> (
     strip.axis = Axis { from: -0.5, to: 1.5, ticks: ticks.collect(), ..strip.axis };
     let slots = (number + 2).max(6);
     let ticks = (1..=slots).map(|index| Tick { value: index as f64, text: index.to_string() });
-    let partitions = partitions_since(lab, reads[0].0).into_iter().map(|span| TimeSpan {
+    let band = |span: FaultSpan| TimeSpan {
         from_ms: place(span.from.as_ms()),
         to_ms: span.until.map_or(slots as f64 + 0.5, |until| place(until.as_ms())),
-    });
+    };
     let chart = Strips {
         time: Axis {
             unit: Unit::Count,
@@ -183,8 +262,9 @@ fn chart_of_user_reads(lab: &Lab, chart: Strips, reads: &[(Instant, bool)]) -> (
             ..chart.time
         },
         strips: vec![strip],
-        partitions: partitions.collect(),
-        marks: marks(lab, reads[0].0)
+        partitions: partitions_since(lab, reads[0].0).into_iter().map(band).collect(),
+        downtimes: downtimes_since(lab, reads[0].0).into_iter().map(band).collect(),
+        marks: marks(&changes(lab), reads[0].0)
             .into_iter()
             .map(|mark| Mark { at_ms: place(mark.at_ms), ..mark })
             .collect(),

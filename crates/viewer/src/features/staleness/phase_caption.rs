@@ -1,25 +1,61 @@
 //! The caption of "Over time", which compares the phases before and after the last change.
 
-use std::cmp::Ordering;
-
-use ringside_lab::format::rough_share_of;
+use ringside_lab::Lab;
+use ringside_lab::axis::{Unit, format_value};
+use ringside_lab::format::{
+    capitalised, configured_duration, configured_duration_ms, rough_share_of,
+};
 use ringside_lab::ring::Caption;
 use ringside_lab::slo::READS_FOR_A_RATE;
-use ringside_lab::staleness::{ClusterChange, Phase, Window, changes_since};
-use ringside_lab::{Instant, Lab};
+use ringside_lab::sorted::sort_by;
+use ringside_lab::staleness::{OperationKind, Phase, Window, former_quorums, repairs_since};
 use ringside_language::{count, text};
 
+use super::live::share;
 use crate::drawing::strips::{NamedPhase, Strips};
-use crate::format::{first_few, measured_duration_ms};
+use crate::format::first_few;
 
 /// A shorter phase than this, in milliseconds, was only a step on the way, as between a change of R and one of W.
 const LEAST_PHASE_MS: f64 = 2_500.0;
 /// Two shares count as different if they are this many standard errors apart.
 const SIGNIFICANT: f64 = 2.5;
 /// Fewer stale copies than this are just the writes that are on their way.
-const FEW_STALE_COPIES: u64 = 15;
+const FEW_STALE_COPIES: f64 = 15.0;
 
-pub(super) fn phase_caption(lab: &Lab, chart: &Strips, seconds: &[Window]) -> Caption {
+/// A latency or a backlog counts as changed if it has grown or shrunk by this factor.
+const LEAST_FACTOR: f64 = 1.5;
+
+/// A figure that differs between two phases.
+struct Shift {
+    /// The figure's name within a sentence.
+    name: &'static str,
+    old: String,
+    new: String,
+    /// The new value divided by the old one, which makes figures with different units comparable.
+    ratio: f64,
+}
+
+impl Shift {
+    fn factor(&self) -> f64 {
+        self.ratio.max(1.0 / self.ratio)
+    }
+
+    fn describe(&self) -> String {
+        let Self { name, old, new, .. } = self;
+        if self.ratio > 1.0 {
+            text!("{name} rose from {old} to {new}.")
+        } else {
+            text!("{name} fell from {old} to {new}.")
+        }
+    }
+}
+
+pub(super) fn phase_caption(
+    lab: &Lab,
+    chart: &Strips,
+    seconds: &[Window],
+    kind: OperationKind,
+) -> Caption {
     let Some((present, earlier)) = chart.phases.split_last().filter(|_| lab.workload().on) else {
         let detail = match chart.phases.last().map(|phase| phase.counts) {
             Some(last) if last.reads >= READS_FOR_A_RATE => text!(
@@ -42,36 +78,88 @@ pub(super) fn phase_caption(lab: &Lab, chart: &Strips, seconds: &[Window]) -> Ca
         phase.counts.requests >= READS_FOR_A_RATE
             && phase.span.to_ms - phase.span.from_ms >= LEAST_PHASE_MS
     });
+    let mut shifts =
+        before.map(|before| shifts(before, present, seconds, kind)).unwrap_or_default();
+    let headline = match shifts.pop() {
+        Some(largest) if now.reads > 0 => format!("{}: {}", present.name, largest.describe()),
+        _ => steady_headline(before.map(|phase| &phase.counts), present),
+    };
+    let failures = rough_share_of(now.failed, now.requests);
     let facts = [
         lab.describe_overload(),
         blame_earlier_writes(lab, now),
-        describe_failures(before.map(|phase| &phase.counts), now),
+        describe_convergence(lab, present),
+        shifts.pop().map(|shift| capitalised(&shift.describe())),
         describe_fault(lab, now),
-        before.and_then(|_| describe_stale_copies(now, seconds)),
-        before.and_then(|before| describe_latency(before, present, seconds)),
+        (now.failed > 0).then(|| text!("{new} of requests fail.", new = failures)),
     ];
     let facts: Vec<String> = facts.into_iter().flatten().take(2).collect();
     let detail =
         if facts.is_empty() { text!("No request fails.").to_owned() } else { facts.join(" ") };
-    Caption::new(headline(before.map(|phase| &phase.counts), present), detail)
+    Caption::new(headline, detail)
 }
 
-/// Compares a share, given as its part and its whole, with an earlier one. Shares that chance can explain are equal.
-fn trend(before: [u64; 2], now: [u64; 2]) -> Ordering {
+/// Lists the figures that differ between two phases, the one that has changed most last.
+fn shifts(
+    before: &NamedPhase,
+    present: &NamedPhase,
+    seconds: &[Window],
+    kind: OperationKind,
+) -> Vec<Shift> {
+    // Each value gets a small floor, or any step from zero would be the largest change.
+    let of_share = |name, counts: fn(&Phase) -> [u64; 2]| {
+        let [old, new] = [before, present].map(|phase| counts(&phase.counts));
+        let ratio = (share(new[0], new[1])? + 0.002) / (share(old[0], old[1])? + 0.002);
+        is_significant(old, new).then(|| Shift {
+            name,
+            old: rough_share_of(old[0], old[1]),
+            new: rough_share_of(new[0], new[1]),
+            ratio,
+        })
+    };
+    let of_value = |name, unit, floor: f64, values: Option<(f64, f64)>| {
+        let (old, new) = values?;
+        let shift = Shift {
+            name,
+            old: format_value(unit, old),
+            new: format_value(unit, new),
+            ratio: (new + floor) / (old + floor),
+        };
+        Some(shift).filter(|shift| shift.factor() >= LEAST_FACTOR)
+    };
+    let [p99, median] = match kind {
+        OperationKind::Read => [text!("the p99 of reads"), text!("the median read")],
+        OperationKind::Write => [text!("the p99 of writes"), text!("the median write")],
+    };
+    let at_change = seconds.iter().rfind(|second| second.to_ms <= present.span.from_ms);
+    let backlogs =
+        at_change.zip(seconds.last()).map(|(old, new)| (old.debt as f64, new.debt as f64));
+    let shifts = [
+        of_share(text!("stale reads" in "rose or fell"), |phase| [phase.stale, phase.reads]),
+        of_share(text!("failed requests" in "rose or fell"), |phase| {
+            [phase.failed, phase.requests]
+        }),
+        of_value(p99, Unit::Ms, 5.0, before.p99_ms.zip(present.p99_ms)),
+        of_value(median, Unit::Ms, 5.0, before.median_ms.zip(present.median_ms)),
+        of_value(text!("stale copies" in "rose or fell"), Unit::Count, FEW_STALE_COPIES, backlogs),
+    ];
+    let mut shifts: Vec<Shift> = shifts.into_iter().flatten().collect();
+    sort_by(&mut shifts, |one, other| one.factor().total_cmp(&other.factor()));
+    shifts
+}
+
+/// Whether two shares, each given as its part and its whole, differ by more than chance can explain.
+fn is_significant(before: [u64; 2], now: [u64; 2]) -> bool {
     let [[old_part, old_whole], [part, whole]] =
         [before, now].map(|counts| counts.map(|count| count as f64));
     let pooled = (old_part + part) / (old_whole + whole);
     let error = (pooled * (1.0 - pooled) * (1.0 / old_whole + 1.0 / whole)).sqrt();
     let difference = part / whole - old_part / old_whole;
     let looks_different = rough_share_of(before[0], before[1]) != rough_share_of(now[0], now[1]);
-    if looks_different && difference.abs() > SIGNIFICANT * error {
-        difference.total_cmp(&0.0)
-    } else {
-        Ordering::Equal
-    }
+    looks_different && difference.abs() > SIGNIFICANT * error
 }
 
-fn headline(before: Option<&Phase>, present: &NamedPhase) -> String {
+fn steady_headline(before: Option<&Phase>, present: &NamedPhase) -> String {
     let change = &present.name;
     let now = &present.counts;
     let new = rough_share_of(now.stale, now.reads);
@@ -82,11 +170,10 @@ fn headline(before: Option<&Phase>, present: &NamedPhase) -> String {
         return text!("{change}: {new} of the reads are stale.");
     };
     let old = rough_share_of(before.stale, before.reads);
-    match trend([before.stale, before.reads], [now.stale, now.reads]) {
-        Ordering::Less => text!("{change}: stale reads fell from {old} to {new}."),
-        Ordering::Greater => text!("{change}: stale reads rose from {old} to {new}."),
-        Ordering::Equal if old == new => text!("{change}: stale reads stay at {new}."),
-        Ordering::Equal => text!("{change}: stale reads are at {new}, and were at {old}."),
+    if old == new {
+        text!("{change}: stale reads stay at {new}.")
+    } else {
+        text!("{change}: stale reads are at {new}, and were at {old}.")
     }
 }
 
@@ -99,27 +186,11 @@ fn blame_earlier_writes(lab: &Lab, now: &Phase) -> Option<String> {
     {
         return None;
     }
-    let (until, w) = changes_since(lab, Instant::ZERO).into_iter().rev().find_map(
-        |(at, change)| match change {
-            ClusterChange::Quorum(old, _) if old.w() + quorum.r() <= quorum.n() => {
-                Some((at, old.w()))
-            }
-            _ => None,
-        },
-    )?;
+    let (until, old) =
+        former_quorums(lab).into_iter().rfind(|(_, old)| old.w() + quorum.r() <= quorum.n())?;
+    let w = old.w();
     (now.stale_since <= until + lab.scenario().cluster.request_timeout)
         .then(|| text!("The stale reads missed earlier writes, for which W = {w} was enough."))
-}
-
-fn describe_failures(before: Option<&Phase>, now: &Phase) -> Option<String> {
-    let new = rough_share_of(now.failed, now.requests);
-    let before = before.unwrap_or(now);
-    let old = rough_share_of(before.failed, before.requests);
-    match trend([before.failed, before.requests], [now.failed, now.requests]) {
-        Ordering::Greater => Some(text!("{new} of requests fail, up from {old}.")),
-        Ordering::Less => Some(text!("{new} of requests fail, down from {old}.")),
-        Ordering::Equal => (now.failed > 0).then(|| text!("{new} of requests fail.")),
-    }
 }
 
 fn describe_fault(lab: &Lab, now: &Phase) -> Option<String> {
@@ -143,27 +214,22 @@ fn describe_fault(lab: &Lab, now: &Phase) -> Option<String> {
     Some(sentence.to_owned())
 }
 
-fn describe_stale_copies(now: &Phase, seconds: &[Window]) -> Option<String> {
-    let old = seconds.iter().rfind(|second| second.to_ms <= now.from.as_ms())?.debt;
-    let new = seconds.last()?.debt;
-    (old.max(new) >= FEW_STALE_COPIES).then(|| text!("Stale copies: {old} before, {new} now."))
-}
-
-/// Compares the last seconds of two phases, if the latency of reads or of writes has at least doubled or halved.
-fn describe_latency(
-    before: &NamedPhase,
-    present: &NamedPhase,
-    seconds: &[Window],
-) -> Option<String> {
-    let earlier = seconds.iter().rfind(|second| second.to_ms <= before.span.to_ms)?;
-    let last = seconds.last().filter(|second| second.from_ms >= present.span.from_ms)?;
-    let changed = |old: Option<f64>, new: Option<f64>| {
-        let (old, new) = old.zip(new)?;
-        (old.max(new) > 2.0 * old.min(new) + 1.0).then(|| [old, new].map(measured_duration_ms))
-    };
-    if let Some([old, new]) = changed(earlier.read_ms[0], last.read_ms[0]) {
-        return Some(text!("The median read took {old}, and now takes {new}."));
-    }
-    let [old, new] = changed(earlier.write_ms[0], last.write_ms[0])?;
-    Some(text!("The median write took {old}, and now takes {new}."))
+/// Says how soon a phase has converged, with the setting of the background repair that has done most of the work.
+fn describe_convergence(lab: &Lab, phase: &NamedPhase) -> Option<String> {
+    let time = configured_duration_ms(phase.convergence_ms?);
+    let repairs = repairs_since(lab, (phase.span.from_ms / 1e3) as u64).unwrap_or_default();
+    let settings = lab.cluster().settings();
+    Some(if repairs.anti_entropy > repairs.hints {
+        text!(
+            "Converged within {time}, with anti-entropy every {period}.",
+            period = configured_duration(settings.anti_entropy.period)
+        )
+    } else if repairs.hints > 0 {
+        text!(
+            "Converged within {time}, with hints at {rate} keys/s.",
+            rate = settings.hints.keys_per_second
+        )
+    } else {
+        text!("Converged within {time}.")
+    })
 }

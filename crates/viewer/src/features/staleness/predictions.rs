@@ -5,16 +5,16 @@
 //! the input of PBS: N, R and W, and the delays of the four message legs (write, acknowledgement, read and answer).
 //! A [`Forecast`] is the worker's result for the curve or for one row.
 
+use std::collections::VecDeque;
 use std::rc::Rc;
 
-use ringside_lab::Quorum;
 use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
 use ringside_lab::sorted::sort_by;
 use ringside_lab::staleness::{ModelError, ModelParameters, model_level, previous_quorum};
+use ringside_lab::{Lab, Quorum};
 
 use super::{choice_in_force, compared_choices};
 use crate::effect::Effect;
-use crate::session::Session;
 use crate::state::compare::QuorumChoice;
 use crate::workers::forecast::{Answer, Forecast, Job, PredictorRequest, Purpose};
 use crate::workers::{WordedError, WorkerKind, encode};
@@ -111,7 +111,8 @@ impl WorkerRequests {
     /// Requests the predictions for the run's model, unless they have already been requested.
     pub(super) fn request_predictions(
         &mut self,
-        session: &mut Session,
+        lab: &Lab,
+        effects: &mut VecDeque<Effect>,
         model: &Result<ModelParameters, ModelError>,
         predictions: &mut Rc<Predictions>,
     ) {
@@ -127,18 +128,18 @@ impl WorkerRequests {
             }
         };
         let model_quorum = [wars.n(), wars.r(), wars.w()];
-        let previous_quorum = previous_quorum(session.lab());
+        let previous_quorum = previous_quorum(lab);
         if self.curve_inputs.as_ref() != Some(wars) || self.previous_quorum != previous_quorum {
             self.curve_request_number += 1;
             self.curve_inputs = Some(wars.clone());
-            self.curve_choice = Some(choice_in_force(session.lab()));
+            self.curve_choice = Some(choice_in_force(lab));
             self.previous_quorum = previous_quorum;
             let job = prediction_job(wars, model_quorum, curve_times_ms(), CURVE_TRIALS);
-            send(session, &PredictorRequest::Curve(self.curve_request_number, Box::new(job)));
-            self.request_previous_curve(session, wars, Rc::make_mut(predictions));
+            send(effects, &PredictorRequest::Curve(self.curve_request_number, Box::new(job)));
+            self.request_previous_curve(effects, wars, Rc::make_mut(predictions));
         }
         let rows_inputs = RowsInputs {
-            choices: compared_choices(session.lab()),
+            choices: compared_choices(lab),
             legs: wars.legs().clone(),
             reads_to: wars.reads_to(),
             coordinator: wars.coordinator(),
@@ -151,7 +152,7 @@ impl WorkerRequests {
             let jobs = rows_inputs.choices.iter().map(row_job).collect();
             self.rows_request_number += 1;
             self.rows_inputs = Some(rows_inputs);
-            send(session, &PredictorRequest::Rows(self.rows_request_number, jobs));
+            send(effects, &PredictorRequest::Rows(self.rows_request_number, jobs));
         }
     }
 
@@ -159,7 +160,7 @@ impl WorkerRequests {
     /// arrives.
     fn request_previous_curve(
         &self,
-        session: &mut Session,
+        effects: &mut VecDeque<Effect>,
         wars: &Wars,
         predictions: &mut Predictions,
     ) {
@@ -172,7 +173,7 @@ impl WorkerRequests {
         }
         let sizes = [quorum.n(), quorum.r(), quorum.w()];
         let job = prediction_job(wars, sizes, curve_times_ms(), CURVE_TRIALS);
-        send(session, &PredictorRequest::PreviousCurve(self.curve_request_number, Box::new(job)));
+        send(effects, &PredictorRequest::PreviousCurve(self.curve_request_number, Box::new(job)));
     }
 
     /// Stores an answer to one of the latest requests, and drops any other answer.
@@ -200,8 +201,8 @@ impl WorkerRequests {
     }
 }
 
-fn send(session: &mut Session, request: &PredictorRequest) {
-    session.emit(Effect::SendToWorker(WorkerKind::Predictor, encode(request)));
+fn send(effects: &mut VecDeque<Effect>, request: &PredictorRequest) {
+    effects.push_back(Effect::SendToWorker(WorkerKind::Predictor, encode(request)));
 }
 
 /// Returns the job that predicts the given N, R and W with the delays in `wars`. The consistency levels in `wars` are

@@ -3,27 +3,38 @@
 //! An *SLO* (service level objective, `objective` in field names) consists of an *indicator*, which is a measured quantity,
 //! and a *target*, which is the limit for that quantity. A `TargetStatus` is the status of one SLO.
 
-use ringside_lab::Lab;
 use ringside_lab::axis::{Tick, Unit};
-use ringside_lab::format::{indicator_name, indicator_value, standing_name};
+use ringside_lab::format::{
+    capitalised, first_few, indicator_name, indicator_value, severity_name, standing_name,
+};
 use ringside_lab::ring::Caption;
-use ringside_lab::slo::{Indicator, Lasting, Severity, Sli, SloStatusOf, Standing, TargetStatusOf};
-use ringside_lab::staleness::{Window, read_latency_ms};
+use ringside_lab::settings::Order;
+use ringside_lab::slo::{Indicator, Severity, Sli, SloStatusOf, Standing, TargetStatusOf};
+use ringside_lab::staleness::{OperationKind, Window, lagging_nodes, read_latency_ms};
+use ringside_lab::{Lab, Levels, NodeId};
 use ringside_language::{count, text};
 
+use super::Finding;
 use super::live::{empty_chart, points, share};
 use crate::drawing::strips::{Series, SloRow, Strip, Strips, TimeSpan};
 use crate::format::{configured_duration_ms, percent};
+use crate::state::layout::ChartSpan;
+use crate::state::offer::Offer;
 
 /// The maximum number of SLOs that get a strip in the chart.
 const MAX_STRIPS: usize = 6;
 /// The time without a bad second after which the caption expects the alerts to end, in milliseconds.
 const CALM_MS: f64 = 10_000.0;
 
+/// The limits that the user can choose for a share, and for a time in milliseconds.
+const SHARE_LIMITS: [f64; 8] = [0.000_1, 0.001, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25];
+const TIME_LIMITS_MS: [f64; 12] =
+    [10.0, 25.0, 50.0, 100.0, 250.0, 500.0, 1e3, 2e3, 5e3, 1e4, 3e4, 6e4];
+
 /// Builds one strip for each SLO. The line is measured second by second, and the figure over the SLO's whole window.
 /// A story or a lesson about staleness leaves out the strips for requests while these are fine.
-pub(super) fn chart(lab: &Lab, slos: &SloStatusOf<Sli>, shows_requests: bool) -> (Strips, Caption) {
-    let (chart, seconds) = empty_chart(lab);
+pub(super) fn chart(lab: &Lab, slos: &SloStatusOf<Sli>, shows_requests: bool) -> (Strips, Finding) {
+    let (chart, seconds) = empty_chart(lab, ChartSpan::LastMinute, OperationKind::Read);
     let (of_staleness, of_requests): (Vec<usize>, Vec<usize>) = (0..slos.objectives.len())
         .partition(|index| {
             matches!(slos.objectives[*index].objective.indicator, Sli::Staleness(_))
@@ -35,7 +46,8 @@ pub(super) fn chart(lab: &Lab, slos: &SloStatusOf<Sli>, shows_requests: bool) ->
     let shown = of_requests.into_iter().filter(is_shown).chain(of_staleness);
     let strips = shown.filter_map(|index| strip(lab, slos, index, &seconds));
     let chart = Strips { strips: strips.take(MAX_STRIPS).collect(), ..chart };
-    (chart, caption(lab, slos, &seconds))
+    let finding = finding(lab, slos, &chart, &seconds);
+    (chart, finding)
 }
 
 /// Whether an SLO is met, or `None` if too little was measured. An alert can fire before a target is missed.
@@ -43,54 +55,93 @@ fn is_met(status: &TargetStatusOf<Sli>) -> Option<bool> {
     status.value.filter(|_| !status.has_few_events()).map(|value| value <= status.objective.target)
 }
 
-/// Returns the strip of an SLO, or `None` if its indicator has no value for each second.
+/// Returns the strip of an SLO, or `None` for lost writes while these are no concern.
 fn strip(lab: &Lab, slos: &SloStatusOf<Sli>, index: usize, seconds: &[Window]) -> Option<Strip> {
     let status = &slos.objectives[index];
     let indicator = status.objective.indicator;
     let target = status.objective.target;
-    let limit = indicator_value(indicator, target);
-    let (statement, line_name) = match indicator {
-        Sli::Staleness(Indicator::StaleReadRate) => {
-            (text!("At most {limit} of reads are stale"), "")
-        }
-        Sli::Staleness(Indicator::StalenessAge { quantile }) => (
-            text!("{share} of reads are at most {limit} out of date", share = percent(quantile)),
-            "",
-        ),
-        Sli::Staleness(Indicator::Convergence { quantile }) => (
-            text!("{share} of writes reach all replicas within {limit}", share = percent(quantile)),
-            text!("oldest unconverged write"),
-        ),
-        Sli::Staleness(Indicator::LostWrites) => return None,
-        Sli::FailedRequests => (text!("At most {limit} of requests fail"), ""),
-        Sli::ReadLatency { quantile } => {
-            (text!("{share} of reads take at most {limit}", share = percent(quantile)), "")
-        }
+    let has_timestamps = lab.cluster().settings().order() == Order::LastWriteWins;
+    if indicator == Indicator::LostWrites.into()
+        && status.bad == 0
+        && status.state == Severity::Fine
+        && !has_timestamps
+    {
+        return None;
+    }
+    let tick = |value: f64| Tick {
+        value,
+        text: match indicator {
+            Sli::FailedRequests => percent(1.0 - value),
+            _ => indicator_value(indicator, value),
+        },
+    };
+    let (unit, limits) = if indicator.quantile().is_none() {
+        (Unit::Share, &SHARE_LIMITS[..])
+    } else {
+        (Unit::Ms, &TIME_LIMITS_MS[..])
     };
     let line = Series {
         values: points(seconds, &|second| line_value(lab, indicator, second)),
-        figure: status.value.map(|value| indicator_value(indicator, value)),
-        name: text!("last {period}", period = configured_duration_ms(slos.window_ms)),
+        figure: status.value.map(|value| tick(value).text),
+        name: match indicator {
+            Sli::Staleness(Indicator::Convergence { .. }) => {
+                text!("oldest unconverged write").to_owned()
+            }
+            _ => indicator_name(indicator),
+        },
         is_alarming: is_met(status) == Some(false),
         ..Series::default()
     };
+    let alerts = slos.alerts.iter().filter(|alert| alert.objective == index).map(|alert| {
+        (
+            alert.severity,
+            TimeSpan {
+                from_ms: alert.since_ms,
+                to_ms: alert.until_ms.unwrap_or(lab.now().as_ms()),
+            },
+        )
+    });
     let slo = SloRow {
-        statement,
-        threshold: Tick { value: target, text: text!("limit {limit}") },
+        index,
+        words: words_around_limit(indicator),
+        limit: tick(target),
+        choices: limits.iter().copied().map(tick).collect(),
         verdict: match is_met(status) {
+            _ if status.state != Severity::Fine => severity_name(status.state),
             Some(true) => text!("met" in "SLO"),
             Some(false) => text!("missed" in "SLO"),
             None if status.events + status.unjudged == 0 => standing_name(Standing::NoData),
             None => standing_name(Standing::Measuring),
         },
-        alerts: alert_spans(slos, index, lab.now().as_ms()),
-        clearing: (status.state != Severity::Fine).then(|| describe_clearing(slos, status)),
+        severity: status.state,
+        alerts: alerts.collect(),
+        budget: status
+            .budget_left
+            .filter(|_| !status.has_few_events())
+            .map(|left| left.clamp(0.0, 1.0)),
     };
-    let unit = if indicator.quantile().is_none() { Unit::Share } else { Unit::Ms };
-    Some(Strip {
-        slo: Some(slo),
-        ..Strip::new(line_name, unit, 2.0 * target.max(1e-4), vec![line])
-    })
+    Some(Strip { slo: Some(slo), ..Strip::new(unit, 2.0 * target.max(1e-4), vec![line]) })
+}
+
+/// Words an SLO, and leaves a gap for its limit, which is a button.
+fn words_around_limit(indicator: Sli) -> [String; 2] {
+    let limit = '\n';
+    let share = percent(indicator.quantile().unwrap_or_default());
+    let statement = match indicator {
+        Sli::FailedRequests => text!("{limit} of requests succeed"),
+        Sli::ReadLatency { .. } => text!("{share} of reads take at most {limit}"),
+        Sli::Staleness(Indicator::StaleReadRate) => text!("At most {limit} of reads are stale"),
+        Sli::Staleness(Indicator::StalenessAge { .. }) => {
+            text!("{share} of reads are at most {limit} out of date")
+        }
+        Sli::Staleness(Indicator::Convergence { .. }) => {
+            text!("{share} of writes reach all replicas within {limit}")
+        }
+        Sli::Staleness(Indicator::LostWrites) => text!("At most {limit} of writes are lost"),
+    };
+    let (before, after) =
+        statement.split_once(limit).expect("a translation keeps its placeholders");
+    [before.to_owned(), after.to_owned()]
 }
 
 fn line_value(lab: &Lab, indicator: Sli, second: &Window) -> Option<f64> {
@@ -120,57 +171,99 @@ fn staleness_age(second: &Window, quantile: f64) -> Option<f64> {
     }
 }
 
-/// Lists the times in which any alert of an SLO was firing. A warning and an urgent alert that overlap share one span.
-fn alert_spans(slos: &SloStatusOf<Sli>, index: usize, now_ms: f64) -> Vec<TimeSpan> {
-    let mut spans: Vec<TimeSpan> = Vec::new();
-    // The alerts are sorted by their ends, the latest first.
-    for alert in slos.alerts.iter().filter(|alert| alert.objective == index) {
-        let to_ms = alert.until_ms.unwrap_or(now_ms);
-        match spans.last_mut() {
-            Some(later) if to_ms >= later.from_ms => {
-                later.from_ms = later.from_ms.min(alert.since_ms);
-            }
-            _ => spans.push(TimeSpan { from_ms: alert.since_ms, to_ms }),
-        }
-    }
-    spans
-}
-
-/// Says what will end the warning, which outlasts an urgent alert.
-fn describe_clearing(slos: &SloStatusOf<Sli>, status: &TargetStatusOf<Sli>) -> String {
-    let rule = status.objective.warning;
-    let limit = indicator_value(status.objective.indicator, rule.above);
-    let window = configured_duration_ms(slos.window_ms);
-    match rule.lasting {
-        Lasting::AtOnce => text!("Alert, until the figure is below {limit}"),
-        Lasting::Within { ms } => text!(
-            "Alert, until the line is within {limit} for over {time} of {window}",
-            time = configured_duration_ms(slos.window_ms - ms / slos.compression)
-        ),
-        Lasting::Running { .. } => text!("Alert, until the line is within {limit}"),
-    }
-}
-
-fn caption(lab: &Lab, slos: &SloStatusOf<Sli>, seconds: &[Window]) -> Caption {
+fn finding(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips, seconds: &[Window]) -> Finding {
     let firing: Vec<&TargetStatusOf<Sli>> =
         slos.objectives.iter().filter(|status| status.state != Severity::Fine).collect();
     let missed =
         slos.objectives.iter().filter(|status| is_met(status) == Some(false)).count() as u64;
-    let headline = match firing[..] {
-        [] if slos.objectives.iter().all(|status| is_met(status) == Some(true)) => {
+    let lagging: Vec<NodeId> = lagging_nodes(lab).iter().map(|figures| figures.node).collect();
+    let worst = firing
+        .iter()
+        .max_by_key(|status| (status.state, status.objective.indicator == Sli::FailedRequests));
+    let headline = match worst {
+        Some(status) => {
+            format!("{}: {}.", capitalised(severity_name(status.state)), describe_symptom(status))
+        }
+        None if slos.objectives.iter().all(|status| is_met(status) == Some(true)) => {
             text!("All SLOs are met, and no alert is firing.").to_owned()
         }
-        [] if missed > 0 => count!(
+        None if missed > 0 => count!(
             missed,
             "# SLO is missed, but no alert is firing.",
             "# SLOs are missed, but no alert is firing."
         ),
-        [] => text!("No alert is firing.").to_owned(),
-        [status] => {
-            text!("An alert is firing: {name}.", name = indicator_name(status.objective.indicator))
-        }
-        _ => text!("Alerts are firing for {number} SLOs.", number = firing.len()),
+        None => text!("No alert is firing.").to_owned(),
     };
+    let quorum = lab.cluster().quorum();
+    let (mut detail, offer) = if !firing.is_empty() && !lagging.is_empty() {
+        let nodes = first_few(&lagging, 4);
+        (
+            count!(lagging.len() as u64, "{nodes} is behind.", "{nodes} are behind."),
+            Some(Offer::ShowNodes),
+        )
+    } else if lagging.is_empty() && are_quorums_to_blame(lab, slos, chart) {
+        (
+            text!("Nothing is broken: with R + W \u{2264} N, a read can miss the last write.")
+                .to_owned(),
+            Some(Offer::ChangeR(quorum.r(), quorum.n() - quorum.w() + 1)),
+        )
+    } else {
+        (describe_window(lab, slos, &firing, seconds), None)
+    };
+    if firing.len() > 1 {
+        detail = format!(
+            "{} {detail}",
+            text!("Alerts are firing for {number} SLOs.", number = firing.len())
+        );
+    }
+    Finding { caption: Caption::new(headline, detail), offer }
+}
+
+/// Says in a clause what an SLO with an alert has measured over its window.
+fn describe_symptom(status: &TargetStatusOf<Sli>) -> String {
+    let indicator = status.objective.indicator;
+    // A rule about bad stretches can fire while the figure of the whole window is fine.
+    let Some(value) = status.value.filter(|value| *value > status.objective.warning.above) else {
+        return text!("{name} was too high for too long", name = indicator_name(indicator));
+    };
+    let value = indicator_value(indicator, value);
+    match indicator {
+        Sli::FailedRequests => text!("{value} of requests have failed"),
+        Sli::ReadLatency { .. } => text!("some reads have taken {value}"),
+        Sli::Staleness(Indicator::StaleReadRate) => text!("{value} of reads were stale"),
+        Sli::Staleness(Indicator::StalenessAge { .. }) => {
+            text!("some reads were {value} out of date")
+        }
+        Sli::Staleness(Indicator::Convergence { .. }) => {
+            text!("some writes have not reached all replicas for {value}")
+        }
+        Sli::Staleness(Indicator::LostWrites) => text!("{value} of writes were lost"),
+    }
+}
+
+/// Whether reads are too stale although the chart has no fault, because their quorum need not overlap that of a write.
+fn are_quorums_to_blame(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips) -> bool {
+    let cluster = lab.cluster();
+    let quorum = cluster.quorum();
+    let is_too_stale = |status: &TargetStatusOf<Sli>| {
+        matches!(
+            status.objective.indicator,
+            Sli::Staleness(Indicator::StaleReadRate | Indicator::StalenessAge { .. })
+        ) && (status.state != Severity::Fine || is_met(status) == Some(false))
+    };
+    quorum.r() + quorum.w() <= quorum.n()
+        && cluster.levels() == Levels::default()
+        && slos.objectives.iter().any(is_too_stale)
+        && !chart.marks.iter().flat_map(|mark| &mark.changes).any(|change| change.is_fault)
+}
+
+/// Says how the window of the SLOs explains what the chart shows.
+fn describe_window(
+    lab: &Lab,
+    slos: &SloStatusOf<Sli>,
+    firing: &[&TargetStatusOf<Sli>],
+    seconds: &[Window],
+) -> String {
     let window = configured_duration_ms(slos.window_ms);
     let is_bad = |second: &&Window| {
         firing.iter().any(|status| {
@@ -179,7 +272,7 @@ fn caption(lab: &Lab, slos: &SloStatusOf<Sli>, seconds: &[Window]) -> Caption {
         })
     };
     let are_all = |indicator| firing.iter().all(|status| status.objective.indicator == indicator);
-    let detail = match seconds.iter().rfind(is_bad) {
+    match seconds.iter().rfind(is_bad) {
         _ if firing.is_empty() => {
             text!("An SLO is measured over the last {window}. Each line shows single seconds.")
         }
@@ -200,13 +293,12 @@ fn caption(lab: &Lab, slos: &SloStatusOf<Sli>, seconds: &[Window]) -> Caption {
         Some(last) if lab.cluster().cuts().is_empty() && seconds.last() != Some(last) => {
             text!("An alert looks back over {window}, so it outlasts its cause.")
         }
-        _ if missed == 0 => {
+        _ if firing.iter().all(|status| is_met(status) != Some(false)) => {
             text!("An alert can fire before its target is missed over the last {window}.")
         }
         _ if !lab.cluster().cuts().is_empty() => {
             text!("Writes cannot reach the replicas beyond the partition.").to_owned()
         }
         _ => text!("An SLO is measured over the last {window}. Each line shows single seconds."),
-    };
-    Caption::new(headline, detail)
+    }
 }

@@ -124,11 +124,11 @@ impl RingPicture<'_> {
         let is_on_card = holder.is_some_and(|holder| is_silent || holder.role == Role::NextReplica);
         let word = format::node_state(state).filter(|_| !is_on_card);
         let hints: u32 = state.hints.iter().map(|(_, count)| count).sum();
-        let stale_keys = model.snapshot.overdue_key_counts[node.index()];
-        let count = match (hints, stale_keys) {
+        let stale_copies = model.snapshot.lagging_copy_counts[node.index()];
+        let count = match (hints, stale_copies) {
             _ if !self.frame.workload.on && !model.scenario.workload.on => None,
             (1.., _) => Some(count!(hints, "# hint", "# hints")),
-            (_, 1..) => Some(count!(stale_keys, "# stale key", "# stale keys")),
+            (_, 1..) => Some(count!(stale_copies, "# stale copy", "# stale copies")),
             _ => None,
         };
         match (word, count) {

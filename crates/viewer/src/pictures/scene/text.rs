@@ -46,6 +46,8 @@ pub enum TextColour {
     Inverse,
     /// Red.
     Bad,
+    /// Amber.
+    Warning,
 }
 
 /// The part of a text that stands at its point.

@@ -15,7 +15,7 @@ use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::features::versions::VersionsMessage;
 use ringside_viewer::guide::StoryPosition;
-use ringside_viewer::state::layout::{SidePanel, StalenessChart};
+use ringside_viewer::state::layout::{ChartSpan, SidePanel, StalenessChart};
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
 use ringside_viewer::state::view::ViewKind;
@@ -221,15 +221,10 @@ fn guides() -> BoxedStrategy<Action> {
 }
 
 fn views() -> BoxedStrategy<Action> {
-    let panels = [
-        SidePanel::Request,
-        SidePanel::Why,
-        SidePanel::Guarantees,
-        SidePanel::Slos,
-        SidePanel::Details,
-    ];
+    let panels = [SidePanel::Request, SidePanel::Why, SidePanel::Guarantees, SidePanel::Details];
     let panels = panels.map(Some).into_iter().chain([None]);
     prop_oneof![
+        1 => one_of([ChartSpan::LastMinute, ChartSpan::WholeRun].map(LayoutMessage::SetChartSpan)),
         1 => one_of(StalenessChart::ALL.map(LayoutMessage::ShowChart)),
         1 => one_of([true, false].map(LayoutMessage::ShowRanges)),
         3 => one_of(ViewKind::ALL.map(LayoutMessage::ShowView)),

@@ -60,6 +60,7 @@ impl Laws {
         super::check_linked_views(tab);
         self.no_notice_outlives_its_cause(action, tab);
         every_scene_can_be_read(tab);
+        super::check_chart(tab);
         no_guarantee_breaks_while_it_is_given(tab);
     }
 
@@ -259,8 +260,10 @@ fn a_new_request_leads_the_caption(before: &Before, action: &Action, tab: &Tab) 
 }
 
 fn every_scene_can_be_read(tab: &Tab) {
-    let has_scene =
-        !matches!(tab.model().snapshot.view_frame, ViewFrame::Nothing | ViewFrame::Strips(_));
+    let has_scene = !matches!(
+        tab.model().snapshot.view_frame,
+        ViewFrame::Nothing | ViewFrame::Strips(_) | ViewFrame::Nodes(_)
+    );
     if has_scene && tab.model().seeking.is_none() {
         crate::pictures::assert_readable(tab, "a random visit");
     }

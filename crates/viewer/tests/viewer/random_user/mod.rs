@@ -2,6 +2,7 @@
 
 mod actions;
 mod captions;
+mod charts;
 mod labels;
 mod laws;
 mod linked_views;
@@ -17,6 +18,7 @@ use ringside_viewer::{LayoutMessage, Message, TimeMessage};
 
 use crate::harness::Browser;
 use actions::{Action, action};
+pub(crate) use charts::check_chart;
 use laws::Laws;
 pub(crate) use linked_views::check_linked_views;
 pub(crate) use view_captions::every_view_caption_agrees_with_its_picture;

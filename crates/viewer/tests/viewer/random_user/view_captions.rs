@@ -1,11 +1,8 @@
 //! The law about the captions of the views other than the ring. It looks each claim up in the picture and the figures
 //! beside the caption, or in the cluster.
 
-use std::cmp::Ordering;
-
-use ringside_lab::format::{moment, rough_share_of};
+use ringside_lab::format::moment;
 use ringside_lab::merkle::{ExchangeEnding, ExchangeFrame, ShownNode, ShownTrees};
-use ringside_lab::staleness::Phase;
 use ringside_lab::versions::{ClockEntry, Lineage, LineageVersion, WriteOutcome};
 use ringside_viewer::features::gossip::{GossipFrame, Opinion};
 use ringside_viewer::features::merkle::MerkleFrame;
@@ -13,13 +10,13 @@ use ringside_viewer::features::messages::MessagesFrame;
 use ringside_viewer::features::ranges::RangesFrame;
 use ringside_viewer::features::twins::TwinsFrame;
 use ringside_viewer::features::versions::{StatesFrame, VersionsFrame};
-use ringside_viewer::pictures::strips::Strips;
 use ringside_viewer::state::compare::QuorumChoice;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Snapshot, ViewFrame, ViewModel};
 
 use super::captions::{items, parts};
+use super::charts::{of_nodes, of_over_time, of_slos};
 
 /// Asserts that the law knows the headline, and that neither line is untrue.
 #[track_caller]
@@ -35,6 +32,7 @@ pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
             of_slos(text, chart, snapshot)
         }
         ViewFrame::Strips(chart) => of_over_time(text, chart, snapshot),
+        ViewFrame::Nodes(table) => of_nodes(text, table, snapshot),
         ViewFrame::Versions(frame) => of_versions(text, frame),
         ViewFrame::States(frame) => of_states(text, frame),
         ViewFrame::Gossip(frame) => of_gossip(text, frame),
@@ -52,7 +50,7 @@ pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
 }
 
 /// Whether a text names these items in any order, or names some and counts the others: `A, B and 2 more`.
-fn names<T: ToString>(named: &str, all: impl IntoIterator<Item = T>) -> bool {
+pub(super) fn names<T: ToString>(named: &str, all: impl IntoIterator<Item = T>) -> bool {
     let mut all: Vec<String> = all.into_iter().map(|item| item.to_string()).collect();
     all.sort();
     let Some([first, more]) = parts(named, "* and * more") else { return items(named) == all };
@@ -63,91 +61,6 @@ fn names<T: ToString>(named: &str, all: impl IntoIterator<Item = T>) -> bool {
 /// Whether a text is a value, or its shortened form.
 fn is_named(named: &str, value: &str) -> bool {
     named == value || named.strip_suffix('\u{2026}').is_some_and(|start| value.starts_with(start))
-}
-
-fn of_over_time(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option<bool> {
-    if text == "There is no traffic." {
-        return Some(!snapshot.frame.workload.on);
-    }
-    if text.starts_with("Measuring") {
-        return Some(
-            chart.strips[0].lines[0].figure.as_ref().is_none_or(|figure| !figure.contains('%')),
-        );
-    }
-    let (present, earlier) = chart.phases.split_last()?;
-    let Phase { stale, reads, failed, .. } = present.counts;
-    let is_figure =
-        |line: usize, figure: &str| chart.strips[0].lines[line].figure.as_deref() == Some(figure);
-    let is_change = |old: &str, new: &str, order: Option<Ordering>| {
-        is_figure(0, new)
-            && earlier.iter().any(|phase| {
-                let before = phase.counts;
-                rough_share_of(before.stale, before.reads) == old
-                    && order.is_none_or(|order| {
-                        (stale * before.reads).cmp(&(before.stale * reads)) == order
-                    })
-            })
-    };
-    if let Some(claim) = text.strip_prefix(&format!("{}: ", present.name)) {
-        return Some(if let Some([old, new]) = parts(claim, "stale reads fell from * to *.") {
-            is_change(old, new, Some(Ordering::Less))
-        } else if let Some([old, new]) = parts(claim, "stale reads rose from * to *.") {
-            is_change(old, new, Some(Ordering::Greater))
-        } else if let Some([new, old]) = parts(claim, "stale reads are at *, and were at *.") {
-            is_change(old, new, None)
-        } else if let Some([new]) = parts(claim, "stale reads stay at *.") {
-            is_change(new, new, None)
-        } else if let Some([new]) = parts(claim, "* of the reads are stale.") {
-            is_figure(0, new)
-        } else {
-            claim == "no read gets an answer." && reads == 0
-        });
-    }
-    let claims = [
-        ("costs both", stale > 0 && failed > 0),
-        ("gives up consistency", stale > 0 && failed == 0),
-        ("gives up availability", stale == 0 && failed > 0),
-        ("Every request reaches", failed == 0),
-        ("No request fails", failed == 0),
-        (
-            " of requests fail",
-            text.contains(&format!(
-                "{} of requests fail",
-                rough_share_of(failed, present.counts.requests)
-            )),
-        ),
-    ];
-    claims.into_iter().filter(|(words, _)| text.contains(words)).map(|(_, is_true)| is_true).min()
-}
-
-fn of_slos(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option<bool> {
-    let rows = chart.strips.iter().filter_map(|strip| strip.slo.as_ref());
-    for (strip, row) in chart.strips.iter().zip(rows.clone()) {
-        assert_eq!(strip.lines[0].is_alarming, row.verdict == "missed", "{strip:?}");
-    }
-    let firing = rows.clone().filter(|row| row.clearing.is_some()).count();
-    assert_eq!(snapshot.alert, None, "the link to the SLOs stands beside them");
-    // The SLO on lost writes has no strip.
-    Some(if text.to_lowercase().ends_with("no alert is firing.") {
-        firing == 0
-            && text.contains("missed") == rows.clone().any(|row| row.verdict == "missed")
-            && (!text.contains("are met") || rows.clone().all(|row| row.verdict == "met"))
-    } else if let Some([name]) = parts(text, "An alert is firing: *.") {
-        let words = [
-            ("staleness age", "out of date"),
-            ("stale-read", "are stale"),
-            ("convergence", "all replicas"),
-            ("failed requests", "requests fail"),
-            ("read latency", "reads take"),
-        ];
-        let is_named = |statement: &str| {
-            words.iter().any(|(start, part)| name.starts_with(start) && statement.contains(part))
-        };
-        rows.clone().all(|row| row.clearing.is_some() == is_named(&row.statement))
-    } else {
-        let [number] = parts(text, "Alerts are firing for * SLOs.")?;
-        [firing, firing + 1].contains(&number.parse().ok()?)
-    })
 }
 
 /// Checks the captions of Compare and of the chart "After a write".

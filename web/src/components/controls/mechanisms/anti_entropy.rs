@@ -47,14 +47,24 @@ fn controls(handle: &SettingsHandle) -> Html {
     let anti_entropy = handle.settings().anti_entropy;
     html! {
         <>
-            { slider(label!("Every"), &PERIOD, anti_entropy.period.as_ms(),
-                handle.change(|settings, ms| settings.anti_entropy.period = duration(ms))) }
+            { pace(handle) }
             { slider(label!("Peers at once"), &COUNT, f64::from(anti_entropy.concurrency),
                 handle.change(|settings, peers| settings.anti_entropy.concurrency = whole(peers))) }
-            { slider(label!("Sends"), &KEYS_PER_SECOND, f64::from(anti_entropy.keys_per_second),
-                handle.change(|settings, rate| settings.anti_entropy.keys_per_second = whole(rate))) }
             { slider(label!("Tree depth"), &MERKLE_DEPTH, f64::from(anti_entropy.depth),
                 handle.change(|settings, depth| settings.anti_entropy.depth = whole(depth))) }
+        </>
+    }
+}
+
+/// Renders the controls for how fast it repairs.
+pub(super) fn pace(handle: &SettingsHandle) -> Html {
+    let anti_entropy = &handle.settings().anti_entropy;
+    html! {
+        <>
+            { slider(label!("Every"), &PERIOD, anti_entropy.period.as_ms(),
+                handle.change(|settings, ms| settings.anti_entropy.period = duration(ms))) }
+            { slider(label!("Sends"), &KEYS_PER_SECOND, f64::from(anti_entropy.keys_per_second),
+                handle.change(|settings, rate| settings.anti_entropy.keys_per_second = whole(rate))) }
         </>
     }
 }

@@ -78,6 +78,16 @@ fn controls(handle: &SettingsHandle) -> Html {
                 handle.change(|settings, ms| settings.hints.window = duration(ms))) }
             { slider(label!("Limit per replica"), &COUNT, f64::from(hints.most_per_target),
                 handle.change(|settings, most| settings.hints.most_per_target = whole(most))) }
+            { pace(handle) }
+        </>
+    }
+}
+
+/// Renders the controls for how fast it repairs.
+pub(super) fn pace(handle: &SettingsHandle) -> Html {
+    let hints = &handle.settings().hints;
+    html! {
+        <>
             { slider(label!("Retry every"), &PERIOD, hints.period.as_ms(),
                 handle.change(|settings, ms| settings.hints.period = duration(ms))) }
             { slider(label!("Delivery rate"), &KEYS_PER_SECOND, f64::from(hints.keys_per_second),

@@ -20,4 +20,4 @@ mod spec;
 mod streaming;
 mod versions;
 
-pub(crate) use panel::MechanismsPanel;
+pub(crate) use panel::{MechanismsPanel, repair_rates};

@@ -2,17 +2,20 @@
 
 use std::rc::Rc;
 
+use ringside_lab::frame::Frame;
+use ringside_language::text;
 use ringside_viewer::Snapshot;
 use ringside_viewer::state::disclosures::{Disclosure, Disclosures, MechanismGroup};
-use ringside_viewer::state::layout::{SidePanel, StalenessChart};
-use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 
 use super::catalog::{GROUPS, spec_of};
 use super::group::MechanismSection;
 use super::handle::{InForce, SettingsHandle};
+use super::spec::Spec;
+use super::{anti_entropy, hints, streaming};
 use crate::components::widgets::Panel;
-use crate::runtime::use_runtime;
+use crate::runtime::{Runtime, use_runtime};
 
 /// The state that the panel shows.
 #[derive(PartialEq, Properties)]
@@ -27,19 +30,6 @@ pub(crate) struct MechanismsPanelProps {
 #[component]
 pub(crate) fn MechanismsPanel(props: &MechanismsPanelProps) -> Html {
     let runtime = use_runtime();
-    let layout = runtime.model().layout;
-    // "Tune anti-entropy" leads here from the SLOs.
-    use_effect_with(
-        layout.view == ViewKind::Staleness && layout.staleness_chart == StalenessChart::Slos,
-        |is_beside_slos| {
-            let id = format!("mechanism-{}-body", MechanismGroup::AntiEntropy as u8);
-            if let Some(sliders) =
-                gloo::utils::document().get_element_by_id(&id).filter(|_| *is_beside_slos)
-            {
-                sliders.scroll_into_view_with_bool(false);
-            }
-        },
-    );
     let MechanismsPanelProps { snapshot, disclosures } = props;
     let frame = &snapshot.frame;
     let handle = SettingsHandle { runtime, in_force: Rc::new(InForce::of(frame)) };
@@ -54,5 +44,27 @@ pub(crate) fn MechanismsPanel(props: &MechanismsPanelProps) -> Html {
         <Panel name="mechanisms" title={SidePanel::Mechanisms.title()}>
             <div class="mechanism-list">{ for GROUPS.into_iter().map(group) }</div>
         </Panel>
+    }
+}
+
+/// Renders only the period and the rate of each background repair.
+pub(crate) fn repair_rates(runtime: &Runtime, frame: &Frame) -> Html {
+    let handle = SettingsHandle { runtime: runtime.clone(), in_force: Rc::new(InForce::of(frame)) };
+    let section = |spec: &Spec, sliders: Html| {
+        let name = spec.title.text();
+        let is_on = spec.switch.is_some_and(|switch| *switch(&mut frame.settings.clone()));
+        html! {
+                <section class="repair-rates" aria-label={name}>
+                    <h3>{ if is_on { text!("{name} on") } else { text!("{name} off") } }</h3>
+                    { sliders }
+                </section>
+        }
+    };
+    html! {
+            <>
+                { section(&anti_entropy::SPEC, anti_entropy::pace(&handle)) }
+                { section(&hints::SPEC, hints::pace(&handle)) }
+                { section(&streaming::SPEC, streaming::pace(&handle)) }
+            </>
     }
 }

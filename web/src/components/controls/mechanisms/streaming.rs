@@ -52,10 +52,20 @@ fn controls(handle: &SettingsHandle) -> Html {
     let streaming = handle.settings().streaming;
     html! {
         <>
-            { slider(label!("Sends"), &KEYS_PER_SECOND, f64::from(streaming.keys_per_second),
-                handle.change(|settings, rate| settings.streaming.keys_per_second = whole(rate))) }
+            { pace(handle) }
             { slider(label!("Batch size"), &COUNT, f64::from(streaming.keys_per_message),
                 handle.change(|settings, keys| settings.streaming.keys_per_message = whole(keys))) }
         </>
     }
+}
+
+/// Renders the controls for how fast it repairs.
+pub(super) fn pace(handle: &SettingsHandle) -> Html {
+    let streaming = &handle.settings().streaming;
+    slider(
+        label!("Sends"),
+        &KEYS_PER_SECOND,
+        f64::from(streaming.keys_per_second),
+        handle.change(|settings, rate| settings.streaming.keys_per_second = whole(rate)),
+    )
 }

@@ -4,9 +4,9 @@ use ringside_lab::gossip::PhiTrace;
 use ringside_lab::{Detection, Instant};
 use ringside_language::{number, text};
 
+use crate::format;
 use ringside_lab::axis::Axis;
 use ringside_lab::plot::{Line, Plot, Stroke, Table, Threshold};
-use ringside_viewer::format;
 
 /// The length of the chart's window, in virtual milliseconds.
 const WINDOW_MS: f64 = 30_000.0;
@@ -16,7 +16,7 @@ const WINDOW_MS: f64 = 30_000.0;
 const MAX_THRESHOLDS: f64 = 3.0;
 
 /// Plots the last half minute of a pair's phi trace.
-pub(crate) fn phi_plot(phi_trace: &PhiTrace) -> Plot {
+pub fn phi_plot(phi_trace: &PhiTrace) -> Plot {
     let now_ms = phi_trace.now.as_ms();
     let from_ms = (now_ms - WINDOW_MS).max(0.0);
     let corners = phi_trace.corners(Instant::from_us((from_ms * 1e3) as u64));
@@ -45,7 +45,7 @@ pub(crate) fn phi_plot(phi_trace: &PhiTrace) -> Plot {
 
 /// Builds the table of a pair's phi trace, newest first: one row for the present and one per heartbeat, with
 /// the value that the detector had reached by then. At most `most` rows are kept.
-pub(crate) fn phi_table(phi_trace: &PhiTrace, most: usize) -> Table {
+pub fn phi_table(phi_trace: &PhiTrace, most: usize) -> Table {
     let (name, written): (&str, fn(f64) -> String) = match phi_trace.detection {
         Detection::PhiAccrual { .. } => ("phi", |phi| number(&format!("{phi:.2}"))),
         Detection::Timeout { .. } => (text!("silence"), format::measured_duration_ms),
@@ -70,7 +70,7 @@ pub(crate) fn phi_table(phi_trace: &PhiTrace, most: usize) -> Table {
 }
 
 /// Describes the present value and the threshold, for screen readers.
-pub(crate) fn phi_summary(phi_trace: &PhiTrace) -> String {
+pub fn phi_summary(phi_trace: &PhiTrace) -> String {
     // A silence is measured, and its threshold was set: each is written as such.
     let written = |value: f64, time: fn(f64) -> String| match phi_trace.detection {
         Detection::PhiAccrual { .. } => text!("phi {value:.1}"),

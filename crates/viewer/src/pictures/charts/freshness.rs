@@ -2,14 +2,14 @@
 //! the start of the read. The data holds the share of fresh reads, but the plot shows its complement, the share of
 //! stale reads.
 
+use crate::features::staleness::SELECTABLE_TIMES_MS;
+use crate::format;
+use crate::workers::forecast::Forecast;
 use ringside_lab::axis::{Axis, round_step};
-use ringside_lab::pbs::Share;
+use ringside_lab::pbs::{Coordinator, Share};
 use ringside_lab::plot::{Line, Plot, Point, PointSeries, Stroke, Table};
 use ringside_lab::staleness::CurvePoint;
 use ringside_language::{count, text};
-use ringside_viewer::features::staleness::SELECTABLE_TIMES_MS;
-use ringside_viewer::format;
-use ringside_viewer::workers::forecast::Forecast;
 
 /// A measured point with fewer reads than this is unreliable. It is drawn faintly, and described by a count instead of
 /// a percentage.
@@ -20,22 +20,22 @@ const FLAT_CURVE_MS: f64 = 100.0;
 
 /// The staleness curve, predicted and measured.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Freshness<'a> {
+pub struct Freshness<'a> {
     /// The prediction of the PBS (probabilistically bounded staleness) model, or `None` if there is none.
-    pub(crate) forecast: Option<&'a Forecast>,
+    pub forecast: Option<&'a Forecast>,
     /// The points that were measured in the run. Each point covers the reads in one range of times after a write.
-    pub(crate) measured: &'a [CurvePoint],
+    pub measured: &'a [CurvePoint],
 }
 
 impl Freshness<'_> {
     /// Whether the curve has neither a forecast nor a measured point.
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.forecast.is_none() && self.measured.is_empty()
     }
 
     /// Returns the predicted chance of a fresh read `ms` after a write, interpolated linearly between the forecast's
     /// points. Returns `None` if there is no forecast, or if `ms` is after the forecast's last point.
-    pub(crate) fn predicted_at(&self, ms: f64) -> Option<f64> {
+    pub fn predicted_at(&self, ms: f64) -> Option<f64> {
         let forecast_points = &self.forecast?.fresh;
         let next_index = forecast_points.partition_point(|(at, _)| *at < ms);
         let (next_ms, next_share) = forecast_points.get(next_index)?;
@@ -49,14 +49,14 @@ impl Freshness<'_> {
     }
 
     /// Returns the measured point whose range of times contains `ms`.
-    pub(crate) fn measured_at(&self, ms: f64) -> Option<&CurvePoint> {
+    pub fn measured_at(&self, ms: f64) -> Option<&CurvePoint> {
         self.measured.iter().find(|point| (point.from_ms..point.to_ms).contains(&ms))
     }
 
     /// Returns the root mean square difference between the predicted and measured shares of fresh reads, from 0 to 1.
     /// Each point is weighted by its number of reads. Returns `None` if no read was measured or the forecast does not
     /// cover a point.
-    pub(crate) fn rms_error(&self) -> Option<f64> {
+    pub fn rms_error(&self) -> Option<f64> {
         let mut reads = 0.0;
         let mut weighted_squares = 0.0;
         for point in self.measured {
@@ -68,7 +68,7 @@ impl Freshness<'_> {
     }
 
     /// Returns a sentence with the measured and predicted chance of a fresh read `ms` after a write.
-    pub(crate) fn describe_at(&self, ms: f64) -> String {
+    pub fn describe_at(&self, ms: f64) -> String {
         let start = if ms > 0.0 {
             text!(
                 "A read that starts {span} after a write is acknowledged",
@@ -93,11 +93,11 @@ impl Freshness<'_> {
         }
     }
 
-    /// Joins neighbouring points until each has enough reads. One stale read in six would lie far above the axis, and
+    /// Joins neighbouring points up to a time until each has enough reads. One stale read in six would lie far above the axis, and
     /// leave only the points without stale reads in sight.
-    fn pooled(&self) -> Vec<CurvePoint> {
+    fn pooled(&self, last_ms: f64) -> Vec<CurvePoint> {
         let mut pooled: Vec<CurvePoint> = Vec::new();
-        for point in self.measured {
+        for point in self.measured.iter().filter(|point| point.mean_ms <= last_ms) {
             match pooled.last_mut().filter(|last| last.reads < MIN_RELIABLE_READS) {
                 Some(last) => *last = joined(last, point),
                 None => pooled.push(*point),
@@ -106,26 +106,28 @@ impl Freshness<'_> {
         pooled
     }
 
-    /// Counts the reads whose points lie beyond the axes of the plot.
-    pub(crate) fn reads_outside(&self, plot: &Plot) -> u64 {
+    /// Counts the reads whose points lie above the plot.
+    fn reads_outside(&self, plot: &Plot) -> u64 {
         let outside = self
-            .pooled()
+            .pooled(plot.x_axis.to)
             .into_iter()
-            .filter(|point| !is_within(point, plot.x_axis.to, plot.y_axis.to));
+            .filter(|point| 1.0 - point.fresh.value > plot.y_axis.to);
         outside.map(|point| point.reads).sum()
     }
 
     /// Builds the plot of stale reads. `name` labels the forecast's line. `previous_forecast` is an earlier forecast
     /// with its own label, which is drawn in grey.
-    /// Both axes fit the curves.
-    pub(crate) fn plot(&self, name: &str, previous_forecast: Option<(&str, &Forecast)>) -> Plot {
+    /// Both axes fit the predictions, or the measurements if there are none. One point stands for all later reads.
+    pub fn plot(&self, name: &str, previous_forecast: Option<(&str, &Forecast)>) -> Plot {
         let forecasts =
             self.forecast.into_iter().chain(previous_forecast.map(|(_, forecast)| forecast));
         let predicted = forecasts
             .flat_map(|forecast| &forecast.fresh)
             .map(|(at, share)| (*at, 1.0 - share.value));
-        let pooled = self.pooled();
-        let reliable = pooled.iter().filter(|point| point.reads >= MIN_RELIABLE_READS);
+        let pooled = self.pooled(f64::INFINITY);
+        let reliable = pooled
+            .iter()
+            .filter(|point| point.reads >= MIN_RELIABLE_READS && self.forecast.is_none());
         let all = predicted.chain(reliable.map(|point| (point.mean_ms, 1.0 - point.fresh.value)));
         let highest = all.clone().map(|(_, stale)| stale).fold(0.0, f64::max);
         let last_visible_ms =
@@ -154,18 +156,22 @@ impl Freshness<'_> {
             previous_forecast
                 .map(|(name, forecast)| stale_line(name, Stroke::Grey, &visible_points(forecast))),
         );
-        let points =
-            pooled.iter().filter(|point| is_within(point, axis_end_ms, y_axis.to)).map(|point| {
-                Point {
-                    at: point.mean_ms,
-                    value: 1.0 - point.fresh.value,
-                    // `low` and `high` bound the confidence interval. They swap places, because stale is 1 minus fresh.
-                    low: 1.0 - point.fresh.high,
-                    high: 1.0 - point.fresh.low,
-                    is_faint: point.reads < MIN_RELIABLE_READS,
-                    label: None,
-                }
-            });
+        let points = self
+            .pooled(axis_end_ms)
+            .into_iter()
+            .map(|point| stale_point(&point))
+            .filter(|point| point.value <= y_axis.to);
+        let later = self
+            .measured
+            .iter()
+            .copied()
+            .filter(|point| point.mean_ms > axis_end_ms)
+            .reduce(|all, next| joined(&all, &next));
+        let points = points.chain(later.map(|later| Point {
+            at: axis_end_ms,
+            label: Some(text!("later: {share}", share = format_chance(1.0 - later.fresh.value))),
+            ..stale_point(&later)
+        }));
         let x_axis =
             Axis::linear_then_log(text!("time since the write"), axis_end_ms / 10.0, axis_end_ms);
         Plot {
@@ -179,9 +185,37 @@ impl Freshness<'_> {
         }
     }
 
+    /// Says what the line and the dots of a plot stand for. `line` describes the prediction.
+    pub fn legend(
+        &self,
+        plot: &Plot,
+        line: String,
+        coordinator: Option<Coordinator>,
+    ) -> Vec<String> {
+        let reads: u64 = self.measured.iter().map(|point| point.reads).sum();
+        let outside = self.reads_outside(plot);
+        // The Traffic switch changes who coordinates, and so the prediction.
+        let coordinator = coordinator.map(|coordinator| match coordinator {
+            Coordinator::Replica => text!("a replica coordinates, and answers itself first"),
+            Coordinator::Any { .. } => {
+                text!("any node coordinates, so a write has longer to spread")
+            }
+            Coordinator::Apart => text!("coordinator: not a replica"),
+        });
+        let lines = [
+            Some(line),
+            coordinator.map(str::to_owned),
+            Some(count!(reads, "dots: # read outside faults", "dots: # reads outside faults")),
+            (outside > 0).then(|| {
+                text!("{number} of them outside the plot", number = format::thousands(outside))
+            }),
+        ];
+        lines.into_iter().flatten().collect()
+    }
+
     /// Builds the table, with one row for each measured point. If nothing was measured, it has one row for each time in
     /// `SELECTABLE_TIMES_MS`.
-    pub(crate) fn table(&self) -> Table {
+    pub fn table(&self) -> Table {
         let predicted_cell = |ms: f64| self.predicted_at(ms).map_or_else(empty_cell, format_chance);
         let headers =
             [text!("since the write"), "PBS", text!("measured"), text!("interval"), text!("reads")];
@@ -214,8 +248,16 @@ impl Freshness<'_> {
     }
 }
 
-fn is_within(point: &CurvePoint, last_ms: f64, highest_stale_share: f64) -> bool {
-    point.mean_ms <= last_ms && 1.0 - point.fresh.value <= highest_stale_share
+fn stale_point(point: &CurvePoint) -> Point {
+    Point {
+        at: point.mean_ms,
+        value: 1.0 - point.fresh.value,
+        // `low` and `high` bound the confidence interval. They swap places, because stale is 1 minus fresh.
+        low: 1.0 - point.fresh.high,
+        high: 1.0 - point.fresh.low,
+        is_faint: point.reads < MIN_RELIABLE_READS,
+        label: None,
+    }
 }
 
 fn joined(earlier: &CurvePoint, later: &CurvePoint) -> CurvePoint {
@@ -255,7 +297,7 @@ fn describe_fresh_reads(point: &CurvePoint) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ringside_viewer::features::staleness::curve_times_ms;
+    use crate::features::staleness::curve_times_ms;
 
     use super::*;
 
@@ -332,12 +374,20 @@ mod tests {
     #[test]
     fn sparse_points_are_joined_so_that_their_stale_reads_stay_in_sight() {
         let sparse = |from_ms, fresh| CurvePoint { reads: 10, ..point(from_ms, fresh) };
-        let measured = [sparse(1.0, 1.0), sparse(2.0, 0.1), sparse(4.0, 1.0), point(900.0, 1.0)];
+        let measured = [
+            sparse(1.0, 1.0),
+            sparse(2.0, 0.1),
+            sparse(4.0, 1.0),
+            point(900.0, 1.0),
+            point(4e3, 0.2),
+        ];
         let curve = Freshness { forecast: Some(&forecast()), measured: &measured };
         let plot = curve.plot("", None);
-        let [dot] = &plot.point_series[0].points[..] else { panic!("{plot:?}") };
+        let [dot, later] = &plot.point_series[0].points[..] else { panic!("{plot:?}") };
         assert!((dot.at - 3.5).abs() < 1e-9 && (dot.value - 0.3).abs() < 1e-9);
-        assert_eq!(curve.reads_outside(&plot), 40);
+        assert_eq!(later.label.as_deref(), Some("later: 40%"));
+        assert_eq!(plot.x_axis, Freshness { measured: &[], ..curve }.plot("", None).x_axis);
+        assert_eq!(curve.reads_outside(&plot), 0);
     }
 
     #[test]

@@ -1,0 +1,59 @@
+//! The markers of a chart over time, and their labels.
+
+use ringside_lab::staleness::resulting_state;
+
+use super::{Chart, Field, Form, GAP, Ink, LINE, Trace, abridge, fits, wrap};
+use crate::drawing::strips::Mark;
+use crate::pictures::Point;
+use crate::pictures::scene::{Align, Text, TextStyle};
+
+/// A marker with less room than this always leaves its label to the next one, as when the user changes R and then W.
+const LEAST_ROOM: f64 = 40.0;
+
+/// A marker with this much room always gets its label, if necessary without its last words.
+const AMPLE_ROOM: f64 = 110.0;
+
+/// A label on the time axis.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PlacedMark {
+    /// The state that results from the marker's own changes and from those of the unlabelled markers before it.
+    pub mark: Mark,
+    /// The lines of the label.
+    pub lines: Vec<String>,
+}
+
+impl Chart {
+    /// Adds a line for each mark. A label stands between its own line and the next, so it is true of the time below it.
+    pub(super) fn markers(&mut self, field: &Field<'_>, marks: &[Mark]) {
+        let mut unlabelled = Vec::new();
+        for (index, mark) in marks.iter().enumerate() {
+            let x = field.x(mark.at_ms);
+            if index > 0 {
+                self.traces.push(Trace {
+                    ink: Ink::Muted,
+                    opacity: 0.6,
+                    form: Form::Dashed(1.0),
+                    points: vec![Point::new(x, LINE), Point::new(x, field.bottom)],
+                });
+            }
+            let end =
+                marks.get(index + 1).map_or(self.scene.size.width, |next| field.x(next.at_ms));
+            let room = end - x - GAP;
+            let mark = Mark {
+                at_ms: mark.at_ms,
+                changes: resulting_state(unlabelled.iter().chain(&mark.changes)),
+            };
+            if room < LEAST_ROOM
+                || (room < AMPLE_ROOM && !fits(&wrap(&mark.label(), room), room, 2))
+            {
+                unlabelled = mark.changes;
+                continue;
+            }
+            unlabelled.clear();
+            let lines = abridge(&mark.label(), room, 2);
+            let at = Point::new(x + GAP / 2.0, LINE * (2.5 - lines.len() as f64));
+            self.try_lines(&Text::new(TextStyle::StrongNote, at, "").aligned(Align::Start), &lines);
+            self.marks.push(PlacedMark { mark, lines });
+        }
+    }
+}

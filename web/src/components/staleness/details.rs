@@ -1,0 +1,110 @@
+//! The panel "Details" of each chart.
+
+use ringside_lab::axis::Unit;
+use ringside_language::text;
+use ringside_viewer::pictures::strips::NamedPhase;
+use ringside_viewer::state::compare::QuorumChoice;
+use ringside_viewer::state::layout::{ChartSpan, SidePanel, StalenessChart};
+use ringside_viewer::state::offer::Offer;
+use ringside_viewer::{LayoutMessage, TimeMessage, ViewFrame, ViewModel, format};
+use yew::prelude::*;
+
+use super::chart::{data_table, max_rows};
+use super::curve::CurveDetails;
+use super::runbook::runbook;
+use crate::components::controls::repair_rates;
+use crate::components::picture::{Tool, buttons};
+use crate::components::widgets::{Panel, text_table};
+use crate::runtime::Runtime;
+
+/// Renders the details of the open chart.
+pub(crate) fn measurements_panel(runtime: &Runtime, model: &ViewModel) -> Html {
+    super::add_styles();
+    let snapshot = &model.snapshot;
+    let shown = model.layout.staleness_chart;
+    let details = match shown {
+        StalenessChart::OverTime => over_time(runtime, model),
+        StalenessChart::AfterWrite => html! {
+            <>
+                <p>{ buttons(runtime, fast_forward(model)) }</p>
+                <CurveDetails readings={snapshot.staleness_readings.clone()} predictions={snapshot.predictions.clone()}
+                    read_out_ms={model.layout.selected_curve_time_ms} choice={QuorumChoice::of(&snapshot.frame)} />
+            </>
+        },
+        StalenessChart::Slos => runbook(runtime, model),
+        StalenessChart::Nodes => repair_rates(runtime, &snapshot.frame),
+    };
+    html! {
+        <Panel name="measurements" title={SidePanel::Measurements.title()}>
+            { details }
+            if let ViewFrame::Strips(strips) = &snapshot.view_frame {
+                if strips.time.unit == Unit::Moment { { data_table(shown.title(), &strips.table(max_rows(model.playing))) } }
+            }
+        </Panel>
+    }
+}
+
+/// Lists the ways to run ahead at full speed. A lesson keeps time to itself.
+fn fast_forward(model: &ViewModel) -> Vec<Tool> {
+    if model.guide.has_lesson_card() {
+        return Vec::new();
+    }
+    vec![
+        Tool::action(text!("Skip ten minutes"), Some(TimeMessage::SkipTenMinutes.into())),
+        Tool::action(Offer::Measure.label(), Some(Offer::Measure.into())),
+    ]
+}
+
+fn over_time(runtime: &Runtime, model: &ViewModel) -> Html {
+    let span = |label, span| {
+        Tool::choice(
+            label,
+            LayoutMessage::SetChartSpan(span).into(),
+            span == model.layout.chart_span,
+        )
+    };
+    let totals = model.snapshot.staleness_readings.details.as_ref().map(|details| {
+        let measured = &details.measured;
+        text!(
+            "So far, {stale} of {reads} reads were stale, and {conflicts} returned siblings.",
+            stale = measured.staleness.stale,
+            reads = measured.staleness.reads,
+            conflicts = measured.conflicts.reads
+        )
+    });
+    html! {
+        <>
+            <div class="view-tools">{ buttons(runtime, vec![span(text!("Last minute"), ChartSpan::LastMinute), span(text!("Whole run"), ChartSpan::WholeRun)]) }</div>
+            <p>{ buttons(runtime, fast_forward(model)) }</p>
+            <p class="sentence">{ totals }</p>
+            if let ViewFrame::Strips(strips) = &model.snapshot.view_frame { { phase_table(&strips.phases) } }
+        </>
+    }
+}
+
+/// Renders the figures of all phases, the latest first.
+fn phase_table(phases: &[NamedPhase]) -> Option<Html> {
+    let count = |part: u64, cases: u64| text!("{part} of {cases}");
+    let time = |ms: Option<f64>| ms.map_or("\u{2013}".to_owned(), format::measured_duration_ms);
+    let row = |phase: &NamedPhase| {
+        let counts = phase.counts;
+        vec![
+            format!("{}: {}", format::seconds(counts.from), phase.name),
+            count(counts.stale, counts.reads),
+            count(counts.failed, counts.requests),
+            time(phase.median_ms),
+            time(phase.p99_ms),
+            time(phase.convergence_ms),
+        ]
+    };
+    let heads = [
+        text!("Phase"),
+        text!("Stale reads"),
+        text!("Failed requests"),
+        text!("median"),
+        "p99",
+        text!("Convergence"),
+    ];
+    (!phases.is_empty())
+        .then(|| text_table(text!("Phases"), &heads, phases.iter().rev().map(row).collect()))
+}

@@ -1,0 +1,151 @@
+//! A chart that is laid out for the room that it has on the screen.
+
+use std::rc::Rc;
+
+use ringside_lab::axis::Tick;
+use ringside_lab::plot::Plot;
+use ringside_language::text;
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::pictures::charts::Chart;
+use ringside_viewer::pictures::scene::{Size, TextStyle};
+use ringside_viewer::pictures::strips::Strips;
+use ringside_viewer::state::theme::Theme;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::picker::picker;
+use crate::browser::resize_observer::ResizeWatcher;
+use crate::components::picture::DrawnScene;
+use crate::graphics::charts::{Palette, paint};
+use crate::runtime::use_runtime;
+
+/// The size from which a chart grows with its room.
+const USUAL: Size = Size { width: 900.0, height: 560.0 };
+
+/// What a chart shows.
+#[derive(PartialEq)]
+pub(crate) enum ChartData {
+    Strips(Rc<Strips>),
+    Plot { plot: Rc<Plot>, legend: Vec<String>, description: String },
+}
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct ChartPictureProps {
+    pub(crate) data: ChartData,
+    pub(crate) theme: Theme,
+    /// Whether a click on the limit of an SLO changes it.
+    #[prop_or_default]
+    pub(crate) can_set_limits: bool,
+}
+
+/// The room of a chart, in CSS pixels, with its style.
+#[derive(Clone, Copy, PartialEq)]
+struct Room {
+    width: f64,
+    height: f64,
+    palette: Palette,
+}
+
+impl Room {
+    /// Measures an element, or returns `None` if it is not displayed.
+    fn of(element: &Element) -> Option<Self> {
+        let room = Self {
+            width: element.client_width().into(),
+            height: element.client_height().into(),
+            palette: Palette::of(element)?,
+        };
+        (room.width.min(room.height) > 50.0).then_some(room)
+    }
+
+    /// Lays out a chart, and returns it with the length of its unit in CSS pixels.
+    fn lay_out(self, data: &ChartData) -> (Chart, f64) {
+        let to_fit = |size: Size| (self.width / size.width).min(self.height / size.height);
+        let mut unit_px = to_fit(USUAL).max(self.palette.letters_px / TextStyle::Note.size());
+        if matches!(data, ChartData::Strips(_)) {
+            unit_px = unit_px.min(to_fit(Chart::LEAST_FOR_STRIPS));
+        }
+        let size =
+            Size { width: (self.width / unit_px).floor(), height: (self.height / unit_px).floor() };
+        let chart = match data {
+            ChartData::Strips(strips) => Chart::of_strips(strips, size),
+            ChartData::Plot { plot, legend, description } => {
+                Chart::of_plot(plot, legend, description, size)
+            }
+        };
+        (chart, unit_px)
+    }
+}
+
+/// A canvas with the traces of a chart, under its texts.
+#[component]
+pub(crate) fn ChartPicture(props: &ChartPictureProps) -> Html {
+    let frame = use_node_ref();
+    let canvas = use_node_ref();
+    let room = use_state_eq(|| None);
+    let setter = room.setter();
+    // A new watcher reports at once, and so reads the colours of a new theme.
+    use_effect_with((frame.clone(), props.theme), move |(frame, _)| {
+        let element = frame.cast::<Element>();
+        setter.set(element.as_ref().and_then(Room::of));
+        let watcher = ResizeWatcher::watch(element.clone().as_ref(), move || {
+            setter.set(element.as_ref().and_then(Room::of));
+        });
+        move || drop(watcher)
+    });
+    let laid_out = room.map(|room| (room.lay_out(&props.data), room.palette));
+    let texts = laid_out.as_ref().map(|((chart, unit_px), _)| texts(props, chart, *unit_px));
+    let target = canvas.clone();
+    use_effect(move || {
+        if let Some((canvas, ((chart, unit_px), palette))) = target.cast().zip(laid_out) {
+            paint(&canvas, &chart, unit_px, &palette);
+        }
+    });
+    html! { <div ref={frame} class="scene chart-picture"><canvas ref={canvas} aria-hidden="true" /><>{ texts }</></div> }
+}
+
+fn texts(props: &ChartPictureProps, chart: &Chart, unit_px: f64) -> Html {
+    let drawn = DrawnScene { scene: Rc::new(chart.scene.clone()), unit_px };
+    let strips = match &props.data {
+        ChartData::Strips(strips) => &strips.strips[..],
+        ChartData::Plot { .. } => &[],
+    };
+    let slos = strips.iter().filter_map(|strip| strip.slo.as_ref());
+    let statements = slos.zip(&chart.statements).map(|(slo, area)| {
+        html! {
+            <div key={slo.index} class="over slo-statement" style={format!("{};{}", drawn.style_over(*area), drawn.font_style())}>
+                if props.can_set_limits {
+                    { &slo.words[0] }
+                    <Limit index={slo.index} statement={slo.statement()} limit={slo.limit.text.clone()} choices={slo.choices.clone()} />
+                    { &slo.words[1] }
+                } else {
+                    { slo.statement() }
+                }
+            </div>
+        }
+    });
+    html! { <>{ drawn.svg() }<>{ for statements }</></> }
+}
+
+#[derive(PartialEq, Properties)]
+struct LimitProps {
+    index: usize,
+    statement: String,
+    limit: String,
+    choices: Vec<Tick>,
+}
+
+/// The limit of an SLO, which opens the other limits.
+#[component]
+fn Limit(LimitProps { index, statement, limit, choices }: &LimitProps) -> Html {
+    let choice =
+        |tick: &Tick| (tick.text.clone(), vec![RunMessage::SetSloLimit(*index, tick.value).into()]);
+    let runtime = use_runtime();
+    let prompt = text!("{statement}. Replay this run with another limit:");
+    picker(
+        &runtime,
+        &format!("limit-{index}"),
+        limit,
+        &prompt,
+        choices.iter().map(choice).collect(),
+    )
+}
