@@ -129,7 +129,7 @@ fn built_in_texts() -> BTreeSet<String> {
         texts.insert(theme.name);
         texts.extend(theme.cards.into_iter().map(|card| card.shows));
     }
-    for name in lesson::LESSONS {
+    for name in lesson::LESSONS.iter().chain(lesson::INCIDENTS) {
         let lesson = lesson::built_in(name).expect("a name").expect("a lesson");
         // Role cards are only in the teacher's guide, which is English.
         let shown_keys = lesson.text.keys().filter(|key| !key.starts_with("role."));

@@ -3,7 +3,7 @@
 use ringside_lab::answers::answers_of;
 use ringside_teaching::course::{TERMS, split_at_terms, unit_names};
 use ringside_teaching::example::Script;
-use ringside_teaching::lesson::{LESSONS, Lesson};
+use ringside_teaching::lesson::{INCIDENTS, LESSONS, Lesson};
 use ringside_teaching::puzzle::{LEVELS, Level, objection_to};
 
 use crate::lessons::lesson;
@@ -25,7 +25,7 @@ fn student_texts(lesson: &Lesson) -> impl Iterator<Item = &str> {
 fn the_course_has_each_unit_once_and_the_lessons_in_their_order() {
     assert!(LESSONS.iter().copied().map(position).is_sorted());
     assert!(LEVELS.iter().all(|level| unit_names().any(|name| name == level.name)));
-    assert_eq!(unit_names().count(), LESSONS.len() + LEVELS.len());
+    assert_eq!(unit_names().count(), LESSONS.len() + LEVELS.len() + INCIDENTS.len());
 }
 
 #[test]

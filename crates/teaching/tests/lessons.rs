@@ -294,6 +294,15 @@ fn the_example_of_the_documentation_is_a_lesson_without_flaws() {
 }
 
 #[test]
+fn the_incident_of_the_documentation_has_no_flaws() {
+    let text = include_str!("../../../docs/writing-lessons.md");
+    let example = text.split("```json").nth(3).and_then(|block| block.split("```").next());
+    let lesson = Lesson::parse(example.expect("an example")).expect("a lesson");
+    assert!(lesson.incident().is_some());
+    assert_eq!(lesson.examine().expect("it can be run").flaws, []);
+}
+
+#[test]
 fn a_lesson_needs_no_challenge() {
     let mut file = serde_json::to_value(lesson("stale")).expect("it is JSON");
     file.as_object_mut().expect("an object").remove("challenge");

@@ -11,6 +11,7 @@ mod example_laws;
 mod examples;
 mod find;
 mod gallery;
+mod incidents;
 mod lessons;
 #[cfg(not(target_arch = "wasm32"))]
 mod misreads;

@@ -25,6 +25,8 @@ pub enum Part {
     LessonCaption,
     /// The picture of a lesson's arithmetic question.
     Illustration,
+    /// The screen of an incident.
+    Incident,
     /// The editor of typed examples.
     Example,
     /// The puzzles, with their board.
@@ -55,6 +57,7 @@ impl Part {
     /// Returns the parts whose data this part shows.
     pub(crate) const fn dependencies(self) -> &'static [Self] {
         match self {
+            Self::Incident => &[Self::Lessons],
             Self::Panel(SidePanel::Node) => &[Self::Inspector],
             Self::View(ViewKind::Staleness | ViewKind::Compare) => &[Self::Staleness],
             Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],

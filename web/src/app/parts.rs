@@ -29,6 +29,7 @@ use super::{compare, dialogs, panels};
 use crate::components::details::details_panel;
 use crate::components::example::example_panel;
 use crate::components::host::host_listeners;
+use crate::components::incident::incident_screen;
 use crate::components::inspector::{message_card, node_panel};
 use crate::components::lessons::lesson_caption;
 use crate::components::picture::{illustration, scene_view};
@@ -54,6 +55,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Host => lazy!(navigation: PartCode = both::<Host>(host_listeners)),
         Part::Staleness => lazy!(staleness: PartCode = feature::<Staleness>()),
         Part::Lessons => lazy!(lessons: PartCode = both::<Lessons>(panels::lesson)),
+        Part::Incident => lazy!(staleness: PartCode = components(incident_screen)),
         Part::LessonCaption => lazy!(lessons: PartCode = components(lesson_caption)),
         Part::Illustration => lazy!(views: PartCode = components(illustration)),
         Part::Ranges => lazy!(views: PartCode = both::<Ranges>(ring_with_ranges)),

@@ -27,6 +27,9 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     if model.embedding == Some(Embedding::SecondWindow) {
         return part(runtime, model, Part::SecondWindow);
     }
+    if model.guide.is_in_incident() {
+        return part(runtime, model, Part::Incident);
+    }
     if model.guide.is_in_puzzle() {
         return part(runtime, model, Part::Puzzles);
     }

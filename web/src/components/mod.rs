@@ -9,6 +9,7 @@ pub(crate) mod editor;
 pub(crate) mod example;
 pub(crate) mod export;
 pub(crate) mod host;
+pub(crate) mod incident;
 pub(crate) mod inspector;
 pub(crate) mod invariants;
 pub(crate) mod lessons;

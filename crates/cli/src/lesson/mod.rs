@@ -144,11 +144,13 @@ pub(crate) fn list(arguments: &ListArguments) -> Result<()> {
 pub(crate) fn run_lesson_command(arguments: &LessonArguments) -> Result<ExitCode> {
     match &arguments.command {
         LessonCommand::Check(arguments) => return check(&arguments.name.lesson, arguments.json),
-        LessonCommand::Guide(name) => print(guide::guide(&open_lesson(&name.lesson)?)?.trim_end())?,
+        LessonCommand::Guide(name) => {
+            print(guide::guide(&open_taught_lesson(&name.lesson)?)?.trim_end())?;
+        }
         LessonCommand::List(arguments) => list(arguments)?,
         LessonCommand::Simplified => print(guide::simplifications_page()?.trim_end())?,
         LessonCommand::Handout(arguments) => {
-            let lesson = open_lesson(&arguments.name.lesson)?;
+            let lesson = open_taught_lesson(&arguments.name.lesson)?;
             print(handout::handout(&lesson, !arguments.no_key)?.trim_end())?;
         }
     }
@@ -197,13 +199,15 @@ fn check(name: &str, json: bool) -> Result<ExitCode> {
     }
     // `stories_ms` is the real time that the app takes to play the lesson's stories.
     let playback_time = measured_duration(Duration::from_us((report.stories_ms * 1e3) as u64));
-    let mut lines = vec![format!(
-        "{}: {} in {} of stories, for a lesson of {}",
-        lesson.name,
-        count(report.question_count as u64, "question"),
-        playback_time,
-        count(lesson.minutes, "minute")
-    )];
+    let minutes = count(lesson.minutes, "minute");
+    let questions = count(report.question_count as u64, "question");
+    let mut lines = vec![match lesson.incident() {
+        Some(_) => format!("{}: an incident of {minutes}", lesson.name),
+        None => format!(
+            "{}: {questions} in {playback_time} of stories, for a lesson of {minutes}",
+            lesson.name
+        ),
+    }];
     lines.extend(report.flaws.iter().map(|flaw| format!("  {flaw}")));
     if report.flaws.is_empty() {
         lines.push("  The runs agree with the lesson's answers.".to_owned());
@@ -231,4 +235,15 @@ fn answered_questions(lesson: &Lesson) -> Result<Vec<QuestionJson<'_>>> {
         }));
     }
     Ok(questions)
+}
+
+/// Opens a lesson that has runs and questions to print.
+fn open_taught_lesson(name: &str) -> Result<Lesson> {
+    let lesson = open_lesson(name)?;
+    if lesson.incident().is_some() {
+        bail!(
+            "{name} is an incident, which has no guide or handout; see docs/teaching/workshop.md"
+        );
+    }
+    Ok(lesson)
 }

@@ -26,7 +26,7 @@ pub struct Chapter {
 }
 
 /// The chapters, in order.
-pub static CHAPTERS: [Chapter; 6] = [
+pub static CHAPTERS: [Chapter; 7] = [
     Chapter {
         title: label!("Replicas"),
         summary: label!("Replicas survive a crash, but they can disagree."),
@@ -75,6 +75,13 @@ pub static CHAPTERS: [Chapter; 6] = [
             "trust-no-clock",
         ],
     },
+    Chapter {
+        title: label!("On call"),
+        summary: label!(
+            "You are paged. Find the cause, and end the incident. This needs none of the lessons."
+        ),
+        units: lesson::INCIDENTS,
+    },
 ];
 
 /// A lesson or a puzzle of the course.
@@ -122,10 +129,14 @@ impl Unit {
             minutes: lesson.minutes,
             level: None,
             question_count: lesson.question_count(),
-            has_challenge: lesson
-                .challenge
-                .is_some_and(|challenge| challenge.replacing_puzzle().is_none()),
+            has_challenge: lesson.incident().is_none()
+                && lesson.challenge.is_some_and(|challenge| challenge.replacing_puzzle().is_none()),
         })
+    }
+
+    /// Whether the unit is an incident.
+    pub fn is_incident(&self) -> bool {
+        lesson::INCIDENTS.contains(&self.name)
     }
 
     /// Returns the unit that follows the lesson or the level with this name.

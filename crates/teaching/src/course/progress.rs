@@ -12,7 +12,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::unit_names;
-use crate::lesson::{LESSONS, Lesson};
+use crate::lesson::{INCIDENTS, LESSONS, Lesson};
 use crate::puzzle::{Level, Progress};
 
 /// The edition of the built-in lessons. The places and questions in a record mean nothing in another edition.
@@ -181,14 +181,14 @@ impl CourseProgress {
 
     /// Writes the results and the solutions as a text that needs no escaping in a URL. [`Progress::decode`] reads its puzzles.
     pub fn to_link(&self, solutions: &Progress) -> String {
-        let built_in = self.lessons.iter().filter(|record| LESSONS.contains(&record.name.as_str()));
+        let built_in = self.lessons.iter().filter(|record| is_built_in(&record.name));
         solutions.encode_with(built_in.map(LessonRecord::link_entry).collect())
     }
 
     /// Adds the lessons in a result of [`Self::to_link`]. Nothing that is done gets lost.
     pub fn add_link(&mut self, text: &str) {
         let entries = text.split('~').filter_map(|entry| entry.split_once('.'));
-        for (name, words) in entries.filter(|(name, _)| LESSONS.contains(name)) {
+        for (name, words) in entries.filter(|(name, _)| is_built_in(name)) {
             let record = self.record_mut(name);
             words.split('.').for_each(|word| record.add_link_word(word));
         }
@@ -233,4 +233,8 @@ impl CourseProgress {
                 || (*name == self.last_unit && self.lesson(name).place.is_some())
         })
     }
+}
+
+fn is_built_in(name: &str) -> bool {
+    LESSONS.contains(&name) || INCIDENTS.contains(&name)
 }

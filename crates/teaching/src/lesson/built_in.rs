@@ -27,13 +27,34 @@ lessons! {
     "crdts", "merkle", "deletes", "durability", "linearizable", "slo",
 }
 
-/// Parses a built-in lesson, or returns `None` if no lesson has this name.
+/// Embeds the incidents. Each is one file with its texts, like a leader's own.
+macro_rules! incidents {
+    ($($name:literal),+ $(,)?) => {
+        /// The names of the built-in incidents, from easy to hard. A name tells the complaint, and not the cause.
+        pub const INCIDENTS: &[&str] = &[$($name),+];
+
+        fn incident_file(name: &str) -> Option<&'static str> {
+            match name {
+                $($name => Some(include_str!(concat!("../../incidents/", $name, ".json"))),)+
+                _ => None,
+            }
+        }
+    };
+}
+
+incidents! {
+    "old-prices", "missing-accounts", "checkout-errors", "error-pages", "vanishing-edits", "server-is-back", "rush-hour",
+}
+
+/// Parses a built-in lesson or incident, or returns `None` if no lesson has this name.
 ///
 /// # Errors
 ///
 /// Returns an error if an embedded file is invalid, which a test rules out.
 pub fn built_in(name: &str) -> Option<Result<Lesson, ScenarioError>> {
-    let [structure, text] = files(name)?;
+    let Some([structure, text]) = files(name) else {
+        return incident_file(name).map(Lesson::parse_unchecked);
+    };
     Some(
         Lesson::parse_unchecked(structure)
             .and_then(|lesson| Ok(Lesson { text: Text::parse(text)?, ..lesson })),

@@ -12,14 +12,14 @@ use ringside_sorted::SortedSet;
 use ringside_store::{Duration, Instant};
 
 use super::grade::{GradeError, grade};
-use super::{Challenge, FORMAT, Lesson, Text};
+use super::{Challenge, FORMAT, INCIDENT_SUFFIX, Lesson, Text};
 use crate::puzzle::Level;
 use ringside_lab::BuiltIn;
 use ringside_lab::Command;
 use ringside_lab::Lab;
 use ringside_lab::ScenarioError;
 use ringside_lab::scenario::bounds::{check_length, check_range};
-use ringside_lab::scenario::read_json;
+use ringside_lab::scenario::{Event, read_json};
 
 /// The maximum number of runs in a lesson, and of questions in a run.
 const MAX_LIST_LENGTH: usize = 20;
@@ -58,7 +58,9 @@ impl Lesson {
 
     /// Parses a lesson without the checks, which would run all its examples.
     pub(super) fn parse_unchecked(json: &str) -> Result<Self, ScenarioError> {
-        ringside_lab::scenario::deserialize(&read_json(json)?)
+        let mut lesson: Self = ringside_lab::scenario::deserialize(&read_json(json)?)?;
+        lesson.challenge.iter_mut().for_each(Challenge::add_incident_defaults);
+        Ok(lesson)
     }
 
     /// Returns the number of questions in all runs.
@@ -87,7 +89,11 @@ impl Lesson {
             );
         }
         check_range("minutes", self.minutes, 1..=60)?;
-        if self.runs.is_empty() || self.runs.len() > MAX_LIST_LENGTH {
+        if self.incident().is_some() && !self.runs.is_empty() {
+            return fail("runs", text!("an incident has none").to_owned());
+        }
+        if (self.runs.is_empty() && self.incident().is_none()) || self.runs.len() > MAX_LIST_LENGTH
+        {
             let run_count = self.runs.len();
             return fail(
                 "runs",
@@ -198,28 +204,40 @@ impl Lesson {
             lab.command(command.clone()).map_err(to_scenario_error)?;
         }
         lab.advance_to(Instant::ZERO + challenge.ends_at);
-        Ok(format!("{}?lesson={}", lab.link(), super::challenge_parameter_value(&self.name)))
+        let parameter = match &challenge.diagnosis {
+            Some(diagnosis) => {
+                format!("{}{INCIDENT_SUFFIX}{}", self.name, diagnosis.right_guess().encode())
+            }
+            None => super::challenge_parameter_value(&self.name),
+        };
+        Ok(format!("{}?lesson={parameter}", lab.link()))
     }
 
     /// Checks that the challenge passes with its solution, and fails without any commands.
     fn examine_challenge(&self, report: &mut Report) -> Result<(), ScenarioError> {
         let Some(challenge) = &self.challenge else { return Ok(()) };
-        let solution = challenge
-            .solution
-            .iter()
-            .map(|event| (Instant::ZERO + event.at, event.command.clone()));
+
         let lesson = Arc::new(self.clone());
-        let attempt = |commands: &[(Instant, Command)]| {
-            let link = self.attempt_link(commands).map_err(|error| error.within("challenge"))?;
+        let attempt = |events: &[Event]| {
+            let commands: Vec<_> = events
+                .iter()
+                .map(|event| (Instant::ZERO + event.at, event.command.clone()))
+                .collect();
+            let link = self.attempt_link(&commands).map_err(|error| error.within("challenge"))?;
             let grading = grade(&lesson, &link).map_err(|error| Flaw::new("challenge", error))?;
             Ok::<_, ScenarioError>((link, grading))
         };
-        let (link, grading) = attempt(&solution.collect::<Vec<_>>())?;
+        let (link, grading) = attempt(&challenge.solution)?;
         if let Some(failed) = grading.first_failure() {
             let reason = format!("the solution fails at {}: {}", failed.at, failed.description);
             report.flaws.push(Flaw::new("challenge", reason));
         }
         report.warnings.extend(challenge.warnings(&link, &grading));
+        if let Some(diagnosis) = &challenge.diagnosis
+            && attempt(&diagnosis.tempting)?.1.passed()
+        {
+            report.flaws.push(Flaw::new("challenge.diagnosis.tempting", "it solves the incident"));
+        }
         if attempt(&[])?.1.passed() {
             report.flaws.push(Flaw::new("challenge", "it is solved without any action"));
         }
@@ -230,8 +248,11 @@ impl Lesson {
     fn text_flaws(&self) -> Vec<Flaw> {
         // Every lesson needs a title, a goal, a rule to remember, a suggestion of what to try, and a note for the
         // teacher.
-        let mut required_keys: SortedSet<String> =
-            ["title", "goal", "rule.1", "try", "note.1"].map(str::to_owned).into_iter().collect();
+        let basics = match self.incident() {
+            Some(_) => ["title", "change.1", "cause", "review", "tempting"],
+            None => ["title", "goal", "rule.1", "try", "note.1"],
+        };
+        let mut required_keys: SortedSet<String> = basics.map(str::to_owned).into_iter().collect();
         for run in &self.runs {
             required_keys.extend(run.steps.iter().map(|step| step.caption_key.clone()));
             required_keys.extend(run.steps.iter().filter_map(|step| step.action_key.clone()));
@@ -252,7 +273,7 @@ impl Lesson {
         for key in self.text.keys() {
             // Keys such as `rule.2` are entries of numbered lists, which may have any length. Such keys never count as
             // unused.
-            let is_numbered = ["rule.", "note.", "wrong.", "hint.", "role.", "former."]
+            let is_numbered = ["rule.", "note.", "wrong.", "hint.", "role.", "change.", "former."]
                 .iter()
                 .any(|prefix| key.starts_with(prefix));
             let owner =
@@ -407,7 +428,18 @@ impl super::LessonRun {
 
 impl Challenge {
     fn check_fields(&self) -> Result<(), ScenarioError> {
-        self.scenario()?;
+        let scenario = self.scenario()?;
+        if let Some(diagnosis) = &self.diagnosis {
+            diagnosis.check_fields(&scenario).map_err(|error| error.within("diagnosis"))?;
+        }
+        let store = serde_json::to_value(&scenario.store).unwrap_or_default();
+        let is_unknown = |path: &&String| {
+            *path != "n"
+                && path.split('.').try_fold(&store, |group, name| group.get(name)).is_none()
+        };
+        if let Some(path) = self.settings.iter().flatten().find(is_unknown) {
+            return Err(ScenarioError::new("settings", text!("the store has no setting {path}")));
+        }
         if self.begins_at > Duration::ZERO && self.begins_at >= self.ends_at {
             return Err(ScenarioError::new(
                 "begins",

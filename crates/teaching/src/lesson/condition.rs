@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 
 use super::figure::Figure;
 use crate::clocks::{Clocks, Relation};
-use ringside_lab::ScenarioError;
 use ringside_lab::format::{joined, list, rounded};
 use ringside_lab::guarantees::Invariant;
 use ringside_lab::guarantees::QuorumFacts;
 use ringside_lab::story::Trigger;
+use ringside_lab::{Duration, ScenarioError};
 
 /// A condition on a time interval of a run. "At the end" refers to the end of that interval.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -121,6 +121,9 @@ pub struct Bounds {
     /// The maximum value, or `None` for no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max: Option<f64>,
+    /// The time before the end in which the figure is counted, or `None` for the whole run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last: Option<Duration>,
 }
 
 /// A combination of N, R and W, with the properties that it is expected to have. Properties that are `None` are not
@@ -188,6 +191,12 @@ impl Condition {
                 conditions.iter().try_for_each(Self::validate)
             }
             Self::Not(condition) => condition.validate(),
+            Self::Figure(Bounds { figure, last: Some(_), .. }) if !figure.counts_events() => {
+                Err(ScenarioError::new(
+                    "figure.last",
+                    text!("needs a figure that counts events, such as stale_reads"),
+                ))
+            }
             _ => Ok(()),
         }
     }
@@ -287,6 +296,9 @@ impl Bounds {
     fn describe(&self) -> String {
         let format_number = |value: f64| rounded(value, 3);
         let figure = match self.figure.unit() {
+            _ if let Some(time) = self.last => {
+                text!("{figure} in the last {time}", figure = self.figure.describe())
+            }
             "" => self.figure.describe().to_owned(),
             _ => text!("{figure}, in ms,", figure = self.figure.describe()),
         };

@@ -10,6 +10,8 @@ use strum::{IntoStaticStr, VariantNames};
 use ringside_lab::format::rounded;
 use ringside_lab::{Lab, Quorum, merkle};
 
+use super::Harm;
+
 /// A number that is measured on a run. Counts and percentiles cover the whole run so far.
 ///
 /// Some variants are serialised under other names, to keep the format of lesson files stable.
@@ -81,6 +83,16 @@ pub enum Figure {
     DifferingHashes,
     /// The number of hashes that the latest Merkle exchange has compared.
     ComparedHashes,
+    /// The number of reads and writes that failed.
+    Failed,
+    /// The number of reads that were answered too late for their SLO.
+    SlowReads,
+    /// The sum of the failed requests, the stale reads, the lost writes and the slow reads.
+    Harm,
+    /// The number of members that are down now.
+    NodesDown,
+    /// R + W - N, as they are now.
+    Overlap,
 }
 
 impl Figure {
@@ -103,6 +115,20 @@ impl Figure {
             Self::Messages => count(lab.cluster().journal().messages().sent.iter().sum()),
             Self::SmallestN => Some(smallest(lab, lab.scenario().cluster.n, Quorum::n).into()),
             Self::SmallestW => Some(smallest(lab, lab.scenario().cluster.w, Quorum::w).into()),
+            Self::Failed => count(Harm::of(lab).failed),
+            Self::SlowReads => count(lab.slow_reads()),
+            Self::Harm => count(Harm::of(lab).total()),
+            Self::NodesDown => count(
+                lab.members()
+                    .into_iter()
+                    .filter_map(|node| lab.cluster().node(node))
+                    .filter(|view| !view.up)
+                    .count() as u64,
+            ),
+            Self::Overlap => {
+                let quorum = lab.cluster().quorum();
+                Some(f64::from(quorum.r() + quorum.w()) - f64::from(quorum.n()))
+            }
             Self::DifferingHashes => count(differing_hashes(lab)?.len() as u64),
             Self::ComparedHashes => {
                 let latest = merkle::exchanges(lab).first()?.id;
@@ -134,6 +160,26 @@ impl Figure {
                 }
             }
         }
+    }
+
+    /// Whether it counts events, so that it has a value for any stretch of the run.
+    pub(super) const fn counts_events(self) -> bool {
+        matches!(
+            self,
+            Self::StaleReads
+                | Self::Succeeded
+                | Self::FailedReads
+                | Self::FailedWrites
+                | Self::Failed
+                | Self::LostWrites
+                | Self::SlowReads
+                | Self::Harm
+                | Self::Conflicts
+                | Self::BackwardReads
+                | Self::ReadRepairs
+                | Self::MerkleRepairs
+                | Self::Messages
+        )
     }
 
     /// Formats a value of the figure with its unit.
@@ -193,6 +239,11 @@ impl Figure {
             Self::RingMoved => text!("the share of the ring that has moved"),
             Self::RingImbalance => text!("the largest node\u{2019}s share, divided by the mean,"),
             Self::Messages => text!("the number of messages"),
+            Self::Failed => text!("the number of failed requests"),
+            Self::SlowReads => text!("the number of slow reads"),
+            Self::Harm => text!("the number of failed, stale, lost or slow requests"),
+            Self::NodesDown => text!("the number of nodes that are down"),
+            Self::Overlap => "R + W \u{2212} N",
             Self::SmallestN => text!("the smallest N"),
             Self::SmallestW => text!("the smallest W"),
             Self::DifferingHashes => text!("the number of hashes that differ"),

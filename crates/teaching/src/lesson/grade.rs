@@ -1,8 +1,8 @@
 //! Grades a student's attempt at a lesson's challenge, in which the student gives commands to meet some goals.
 //!
 //! The student hands in a link, which contains the scenario, the commands and the time that the run had reached. The
-//! grader replays that run, and checks each *criterion*. Every goal is a criterion. There are up to two more: the run
-//! must last long enough, and it must use only the allowed commands.
+//! grader replays that run, and checks each *criterion*. Every goal is a criterion. There are up to three more: the run
+//! must last long enough, it must use only the allowed commands, and an incident needs its diagnosis.
 
 use std::sync::Arc;
 
@@ -10,9 +10,9 @@ use ringside_language::{text, translated};
 use ringside_store::Instant;
 use thiserror::Error;
 
-use super::Condition;
 use super::Lesson;
 use super::trial::Trial;
+use super::{Challenge, Condition, Guess, INCIDENT_SUFFIX};
 use ringside_lab::Lab;
 use ringside_lab::LinkError;
 use ringside_lab::clean_link;
@@ -111,11 +111,11 @@ pub enum GradeError {
     InvalidChallenge(String),
 }
 
-/// Returns the name of the lesson whose challenge the link attempts, if the link names a lesson.
-fn lesson_of(link: &str) -> Option<&str> {
+/// Returns the value of a link's `lesson` parameter.
+fn lesson_parameter(link: &str) -> Option<&str> {
     let query = link.split_once('?')?.1;
     let mut parameters = query.split('&').filter_map(|parameter| parameter.split_once('='));
-    challenge_lesson_name(parameters.find(|(name, _)| *name == LESSON_PARAMETER)?.1)
+    Some(parameters.find(|(name, _)| *name == LESSON_PARAMETER)?.1)
 }
 
 impl Grading {
@@ -136,6 +136,8 @@ pub struct Grader {
     lesson: Arc<Lesson>,
     /// The virtual time that the student's run had reached when the link was copied.
     link_time: Instant,
+    /// The diagnosis that the link records.
+    guess: Option<Guess>,
     /// The replay, which evaluates the conditions of the challenge's goals.
     trial: Trial,
 }
@@ -156,7 +158,9 @@ impl Grader {
         }
         // Undo what mail programs do to a link, such as escaping it or wrapping it in a redirect.
         let link = clean_link(link);
-        let linked_lesson = lesson_of(&link);
+        let linked_lesson = lesson_parameter(&link).and_then(challenge_lesson_name);
+        let guess = lesson_parameter(&link)
+            .and_then(|value| Guess::decode(value.split_once(INCIDENT_SUFFIX)?.1));
         if let Some(found) = linked_lesson.filter(|found| *found != lesson.name) {
             let found = found.to_owned();
             let wanted = lesson.name.clone();
@@ -181,7 +185,7 @@ impl Grader {
             .map_err(|error| GradeError::InvalidChallenge(error.to_string()))?;
         let end = Instant::ZERO + challenge.ends_at;
         let trial = challenge.trial(lab, link_time.min(end));
-        Ok(Self { lesson, link_time, trial })
+        Ok(Self { lesson, link_time, guess, trial })
     }
 
     /// Continues the replay for about `max_entries` journal entries. Returns whether the run is over.
@@ -192,43 +196,13 @@ impl Grader {
     /// Returns the result of the grading. Call this after [`Self::advance`] has returned `true`.
     ///
     /// The criteria are, in order: only allowed commands were used (if the challenge restricts them), the run lasted
-    /// long enough, and each goal of the challenge is met.
+    /// long enough, the cause of an incident is named, and each goal of the challenge is met.
     pub fn grading(&self) -> Grading {
-        let Self { lesson, link_time, trial } = self;
+        let Self { lesson, trial, .. } = self;
         let Some(challenge) = &lesson.challenge else {
             unreachable!("`Grader::new` rejects a lesson without a challenge")
         };
-        let end = Instant::ZERO + challenge.ends_at;
-        let mut verdicts: Vec<CriterionVerdict> = Vec::new();
-        let event_count = trial.lab().scenario().events.len();
-        let commands = trial.lab().commands();
-        let disallowed =
-            commands.iter().find(|(_, command)| !challenge.allows(command, event_count));
-        if !challenge.allowed.is_empty() || disallowed.is_some() {
-            let description = match disallowed {
-                Some((_, command)) => text!(
-                    "\u{201c}{command}\u{201d} is not allowed here",
-                    command = command.describe()
-                ),
-                None => text!("Only allowed actions were used").to_owned(),
-            };
-            let at = disallowed.map_or(trial.until(), |timed_command| timed_command.0);
-            verdicts.push(CriterionVerdict {
-                description,
-                met: disallowed.is_none(),
-                at,
-                reached: None,
-                advice: None,
-            });
-        }
-        let description = text!("The run lasts {length}", length = challenge.ends_at);
-        verdicts.push(CriterionVerdict {
-            description,
-            met: *link_time >= end,
-            at: end.min(*link_time),
-            reached: None,
-            advice: None,
-        });
+        let mut verdicts = self.verdicts_on_rules(challenge);
         let goals = challenge.goals.iter().zip(trial.findings()).zip(trial.reached());
         verdicts.extend(goals.map(|((goal, finding), reached)| CriterionVerdict {
             description: match lesson.text.find(&goal.description_key) {
@@ -256,6 +230,52 @@ impl Grader {
                 .enumerate()
                 .all(|(index, verdict)| verdict.met != (Some(index) == guarantee));
         Grading { verdicts, score, score_value, was_lucky }
+    }
+
+    /// Judges the criteria that are not goals.
+    fn verdicts_on_rules(&self, challenge: &Challenge) -> Vec<CriterionVerdict> {
+        let verdict = |description, met, at| CriterionVerdict {
+            description,
+            met,
+            at,
+            reached: None,
+            advice: None,
+        };
+        let scenario = self.trial.lab().scenario();
+        // Nobody can prevent an incident before she is paged.
+        let is_too_early =
+            |at: &Instant| challenge.diagnosis.is_some() && at.since_start() < challenge.begins_at;
+        let disallowed = self.trial.lab().commands().iter().find(|(at, command)| {
+            !challenge.allows(command, scenario.events.len())
+                || !challenge.allows_settings(command, scenario)
+                || is_too_early(at)
+        });
+        let until = self.trial.until();
+        let mut verdicts = Vec::from_iter(match disallowed {
+            Some((at, command)) => Some(verdict(
+                text!(
+                    "\u{201c}{command}\u{201d} is not allowed here",
+                    command = command.describe()
+                ),
+                false,
+                *at,
+            )),
+            None if challenge.allowed.is_empty() => None,
+            None => Some(verdict(text!("Only allowed actions were used").to_owned(), true, until)),
+        });
+        verdicts.push(verdict(
+            text!("The run lasts {length}", length = challenge.ends_at),
+            self.link_time.since_start() >= challenge.ends_at,
+            until,
+        ));
+        if let Some(diagnosis) = &challenge.diagnosis {
+            verdicts.push(verdict(
+                text!("The cause is named").to_owned(),
+                self.guess.is_some_and(|guess| diagnosis.confirms(guess)),
+                until,
+            ));
+        }
+        verdicts
     }
 }
 

@@ -22,7 +22,9 @@ mod evidence;
 mod figure;
 mod grade;
 mod illustration;
+mod incident;
 mod question;
+mod refutation;
 mod run;
 mod simplified;
 mod source;
@@ -31,7 +33,7 @@ mod trial;
 mod used_settings;
 mod warnings;
 
-pub use built_in::{LESSONS, built_in};
+pub use built_in::{INCIDENTS, LESSONS, built_in};
 pub use check::{Flaw, Report};
 pub use condition::Condition;
 pub use demo::{DEMOS, Demo};
@@ -42,6 +44,7 @@ pub use grade::{
     challenge_parameter_value, grade,
 };
 pub use illustration::Illustration;
+pub use incident::{Cause, Diagnosis, Guess, Harm, INCIDENT_SUFFIX, node_tools};
 pub use question::{Answer, Choice, Question};
 pub use run::{LessonRun, LessonStep};
 pub use simplified::{Simplified, simplified};
@@ -80,7 +83,8 @@ pub struct Lesson {
     #[serde(default)]
     #[serde(rename = "after")]
     pub prerequisites: Vec<String>,
-    /// The runs, in order.
+    /// The runs, in order. An incident has none.
+    #[serde(default)]
     pub runs: Vec<LessonRun>,
     /// A scenario that the student can explore freely after the lesson. Without one, she continues the last run.
     #[serde(default, rename = "free", skip_serializing_if = "Option::is_none")]
@@ -116,6 +120,12 @@ pub struct Challenge {
     /// The names of the allowed commands. An empty list allows all commands.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub allowed: Vec<String>,
+    /// The paths of the store's settings that may change, such as `hints` or `hints.window`, and `n`. `None` allows all.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub settings: Option<Vec<String>>,
+    /// The hidden cause, which makes the lesson an incident.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub diagnosis: Option<Diagnosis>,
     /// The view and the key with which the challenge opens. They are not part of its run.
     #[serde(default, skip_serializing_if = "Look::is_default")]
     pub look: Look,

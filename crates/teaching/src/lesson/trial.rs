@@ -13,7 +13,7 @@ use ringside_language::text;
 use ringside_sim::{Entry, EntryKind, Outcome};
 use ringside_store::{Duration, Instant, NodeId, RequestId, Response};
 
-use super::condition::{Condition, ExpectedRead, ExpectedValues, quoted};
+use super::condition::{Bounds, Condition, ExpectedRead, ExpectedValues, quoted};
 use super::evidence::Finding;
 use super::figure::differing_hashes;
 use super::figure::{Figure, Placement};
@@ -69,6 +69,8 @@ struct Leaf {
     last_read_values: Option<Vec<String>>,
     /// Whether reads count by now, for a `Condition::Returns`.
     counts_reads: bool,
+    /// The samples of the figure, for a `Condition::Figure` with a time window.
+    samples: Vec<(Instant, f64)>,
 }
 
 impl Trial {
@@ -103,6 +105,7 @@ impl Trial {
             request: None,
             last_read_values: None,
             counts_reads: false,
+            samples: Vec::new(),
         };
         let leaves = leaf_conditions.iter().map(new_leaf).collect();
         let next_sample_at = uses_figures.then_some(from + SAMPLE_INTERVAL);
@@ -201,11 +204,15 @@ impl Trial {
 
     /// Returns the present value of the first figure in the condition with this index, with its unit.
     pub fn measurement(&self, index: usize) -> Option<String> {
-        let figure = self.leaves_of(index).find_map(|leaf| match &leaf.condition {
-            Condition::Figure(bounds) => Some(bounds.figure),
+        let (leaf, bounds) = self.leaves_of(index).find_map(|leaf| match &leaf.condition {
+            Condition::Figure(bounds) => Some((leaf, bounds)),
             _ => None,
         })?;
-        Some(figure.format_for_goal(Some(self.value_of(figure)?)))
+        Some(bounds.figure.format_for_goal(Some(leaf.within_window(
+            bounds,
+            self.until,
+            self.value_of(bounds.figure),
+        )?)))
     }
 
     /// Says for each condition what the run has reached. A condition with several parts is described by the first part
@@ -225,7 +232,11 @@ impl Trial {
         Some(match &leaf.condition {
             Condition::Figure(bounds) => text!(
                 "Reached: {value}.",
-                value = bounds.figure.format_for_goal(self.value_of(bounds.figure))
+                value = bounds.figure.format_for_goal(leaf.within_window(
+                    bounds,
+                    self.until,
+                    self.value_of(bounds.figure)
+                ))
             ),
             Condition::Happens(_) | Condition::InPartition(_) if finding.holds => {
                 text!("It happened at {at}.")
@@ -302,7 +313,9 @@ impl Trial {
         let (lab, Some(initial_placement)) = (&self.lab, &self.initial_placement) else { return };
         for leaf in &mut self.leaves {
             let Condition::Figure(bounds) = &leaf.condition else { continue };
-            let is_out_of_bounds = !bounds.contains(bounds.figure.value(lab, initial_placement));
+            let value = bounds.figure.value(lab, initial_placement);
+            leaf.samples.extend(bounds.last.and(value).map(|value| (now, value)));
+            let is_out_of_bounds = !bounds.contains(leaf.within_window(bounds, now, value));
             leaf.evidence_at = is_out_of_bounds.then(|| leaf.evidence_at.unwrap_or(now));
         }
     }
@@ -375,6 +388,13 @@ impl Trial {
 }
 
 impl Leaf {
+    /// Subtracts from a figure's `value` what was counted before the time window of its bounds.
+    fn within_window(&self, bounds: &Bounds, now: Instant, value: Option<f64>) -> Option<f64> {
+        let before =
+            bounds.last.and_then(|last| self.samples.iter().rfind(|(at, _)| *at + last <= now));
+        Some(value? - before.map_or(0.0, |(_, earlier)| *earlier))
+    }
+
     /// Returns the trigger of a `Happens` or a `Never` condition, which describes the event to look for.
     const fn trigger(&self) -> Option<&Trigger> {
         match &self.condition {

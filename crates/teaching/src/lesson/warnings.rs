@@ -161,7 +161,7 @@ impl Challenge {
                     reasons.map(|reason| Flaw::new(format!("challenge.goals[{index}]"), reason)),
                 );
             }
-            if !is_stored(&lab, key) && scheduled != Some(key) {
+            if !is_stored(&lab, key) && scheduled != Some(key) && self.diagnosis.is_none() {
                 let reason = format!(
                     "it opens on the key \"{key}\", which its run never writes; set \"look\""
                 );

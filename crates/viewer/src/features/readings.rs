@@ -96,7 +96,7 @@ impl Readings {
     /// readings are always needed: a screen reader reads the log, and a check can find an anomaly in the operation
     /// that is shown.
     fn are_needed(session: &Session) -> bool {
-        !session.is_playing() || session.layout.panel.is_some()
+        (!session.is_playing() || session.layout.panel.is_some()) && !session.guide.is_in_incident()
     }
 
     /// Returns the milliseconds until the key's next check, or `None` if the latest verdict is still up to date. A

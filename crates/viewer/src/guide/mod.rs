@@ -16,6 +16,7 @@ mod caption;
 mod commands;
 mod events;
 mod example;
+mod incident;
 mod lesson;
 mod opening;
 mod pace;

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::{Command, NodeId, Scenario, ScenarioError};
+use ringside_teaching::lesson::Guess;
 use ringside_teaching::ordering::Consistency;
 
 /// An action that moves through a story.
@@ -35,6 +36,8 @@ pub enum LessonMessage {
     OpenFile(String, String),
     /// Ends the lesson.
     Close,
+    /// Acts in an incident.
+    Incident(IncidentMessage),
     /// Performs the action of the lesson's main button. A presenter's remote also sends this message.
     Next,
     /// Goes to the next question of the run, or else to the next run.
@@ -64,6 +67,17 @@ pub enum LessonMessage {
     /// Ends the lesson, and opens this scenario in the Versions view. The scenario comes from the clock calculator, a
     /// form in which the user compares two vector clocks.
     OpenClockComparison(Rc<Result<Scenario, ScenarioError>>),
+}
+
+/// An action in an incident. There, [`LessonMessage::Next`] lets time pass.
+#[derive(Clone, Copy, Debug)]
+pub enum IncidentMessage {
+    /// Names the cause.
+    Diagnose(Guess),
+    /// Runs the incident to its end, grades it, and reveals its cause.
+    Review,
+    /// Leaves the review for the same run on the ordinary ring.
+    ReplayOnRing,
 }
 
 /// An action in the editor.

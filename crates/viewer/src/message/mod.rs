@@ -14,7 +14,7 @@ mod runs;
 mod views;
 
 pub use advisor::{AdvisorMessage, Field, LatencySource};
-pub use guides::{ExampleMessage, LessonMessage, StoryMessage, StoryPosition};
+pub use guides::{ExampleMessage, IncidentMessage, LessonMessage, StoryMessage, StoryPosition};
 pub use puzzles::{PendingChoice, PuzzleMessage};
 pub use runs::{
     FileMessage, FindMessage, HostMessage, ReadFileError, RunMessage, ShareMessage, UrlMessage,

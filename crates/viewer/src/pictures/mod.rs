@@ -8,6 +8,7 @@ mod diagram;
 mod gossip;
 mod history;
 mod illustration;
+pub mod incident;
 mod lanes;
 mod merkle;
 pub mod messages;

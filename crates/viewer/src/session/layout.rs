@@ -157,6 +157,9 @@ impl Session {
         if self.embedding() == Some(Embedding::SecondWindow) {
             return vec![Part::SecondWindow];
         }
+        if self.guide.is_in_incident() {
+            return vec![Part::Incident, Part::Url, Part::Overlays];
+        }
         let layout = &self.layout;
         let mut parts = Vec::from_iter(self.guide.is_in_puzzle().then_some(Part::Puzzles));
         if layout.view != ViewKind::Ring {

@@ -188,6 +188,7 @@ impl Session {
     /// unhandled, with the part that contains the feature.
     pub(crate) fn handle(&mut self, message: Message) -> Option<(Part, Message)> {
         match message {
+            _ if self.guide.withholds(&message) => {}
             Message::Selection(SelectionMessage::InspectNode(node)) if self.guide.is_asking() => {
                 self.post(LessonMessage::TapNode(node));
             }
@@ -197,7 +198,9 @@ impl Session {
             | Message::DrawPartition(..)
             | Message::Layout(LayoutMessage::ShowView(_))
                 if self.guide.is_asking() => {}
-            Message::Command(command) if self.guide.is_lesson_shown() => {
+            Message::Command(command)
+                if self.guide.is_lesson_shown() || self.guide.is_in_incident() =>
+            {
                 self.post(LessonMessage::Act(command));
             }
             Message::Request(verb) => self.send_request(verb, None),

@@ -2,7 +2,9 @@
 
 use std::rc::Rc;
 
-use ringside_teaching::lesson::{challenge_lesson_name, challenge_parameter_value};
+use ringside_teaching::lesson::{
+    Guess, INCIDENT_SUFFIX, challenge_lesson_name, challenge_parameter_value,
+};
 
 /// A lesson, and the section of it that is shown.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,6 +26,9 @@ pub enum Section {
     Rules,
     /// The challenge.
     Challenge,
+    /// The challenge of an incident, with the student's encoded [`Guess`] if she has
+    /// made one. A link names this section, so that the cause is hidden even before the lesson has loaded.
+    Incident(Rc<str>),
     /// Free experiments in the last run, with the task above the picture.
     Practice,
     /// The part of the lesson's demo with this index: a run without questions, with all controls.
@@ -52,8 +57,18 @@ impl LessonPosition {
         !matches!(self.section, Section::Practice | Section::Demo(_))
     }
 
+    /// Returns the cause that the student has named in an incident.
+    pub fn guess(&self) -> Option<Guess> {
+        if let Section::Incident(guess) = &self.section { Guess::decode(guess) } else { None }
+    }
+
     /// Reads the value of a URL's parameter.
     pub fn parse(text: &str) -> Self {
+        if let Some((name, rest)) = text.rsplit_once('~')
+            && let Some(guess) = rest.strip_prefix(&INCIDENT_SUFFIX[1..])
+        {
+            return Self::goal(name).at(Section::Incident(guess.into()));
+        }
         if let Some(name) = challenge_lesson_name(text) {
             return Self::goal(name).at(Section::Challenge);
         }
@@ -73,6 +88,7 @@ impl LessonPosition {
     pub fn encode(&self) -> String {
         match &self.section {
             Section::Challenge => challenge_parameter_value(&self.name),
+            Section::Incident(guess) => format!("{}{INCIDENT_SUFFIX}{guess}", self.name),
             Section::Goal => self.name.to_string(),
             Section::Run(index) => format!("{}.{}", self.name, index + 1),
             Section::Practice => format!("{}.free", self.name),

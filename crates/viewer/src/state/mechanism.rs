@@ -47,7 +47,7 @@ impl Mechanism {
     }
 
     /// Switches the mechanism on with all that it needs, or switches only the mechanism off.
-    pub(crate) const fn switch(self, settings: &mut Settings, on: bool) {
+    pub const fn switch(self, settings: &mut Settings, on: bool) {
         match self {
             Self::ReadRepair if on => settings.read_repair = ReadRepair::Asynchronous,
             Self::ReadRepair => settings.read_repair = ReadRepair::Off,

@@ -16,6 +16,7 @@ mod first_visit;
 mod guide;
 mod harness;
 mod held_messages;
+mod incidents;
 mod inspector;
 mod labels;
 mod lecture;

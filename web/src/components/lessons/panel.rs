@@ -39,7 +39,8 @@ pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonF
         (Section::Run(index), Some(progress)) => html! {
             <div key={*index} class="lesson-run">{ run(runtime, model, frame, lesson, *index, progress) }</div>
         },
-        (Section::Run(_), None) | (Section::Practice | Section::Demo(_), _) => Html::default(),
+        (Section::Run(_), None)
+        | (Section::Practice | Section::Demo(_) | Section::Incident(_), _) => Html::default(),
         (Section::Rules, _) => rules(runtime, lesson, frame),
         (Section::Challenge, _) => challenge(runtime, model, lesson, frame),
     };
@@ -85,7 +86,7 @@ fn heading(title: &str, position: &str, on_close: Callback<MouseEvent>) -> Html 
 fn whereabouts(lesson: &Lesson, section: &Section) -> String {
     let minutes = lesson.minutes;
     match section {
-        Section::Goal | Section::Demo(_) => text!("Lesson of {minutes} min"),
+        Section::Goal | Section::Demo(_) | Section::Incident(_) => text!("Lesson of {minutes} min"),
         Section::Run(run) => text!(
             "Part {part} of {parts}, {minutes} min in all",
             part = run + 1,

@@ -44,6 +44,14 @@ const PICTURES: [[&str; LAYERS.len()]; CHAPTERS.len()] = [
     ],
     // A measurement that crosses its target.
     ["M6 6v68h90M6 64l14-4 12 4 14-46 12 8 12 36 24-3", "M6 38h90", "", "", "M46 18h0"],
+    // A magnifying glass over one of three nodes.
+    [
+        "M50 14a20 20 0 1 0 .1 0M64 49L84 72",
+        "",
+        "M12 34h0M50 34h0M88 34h0",
+        "M50 34h0",
+        "M12 34h0M88 34h0",
+    ],
 ];
 
 /// Renders the picture of the chapter with this index.

@@ -58,6 +58,11 @@ impl MetricsObserver {
         let at = entry.at;
         if let Some(request) = self.node_meter.observe(entry) {
             self.request_watch.record(request);
+            self.slow_reads += u64::from(
+                request.has_read_latency()
+                    && !request.has_failed
+                    && request.latency_us > self.read_time_us,
+            );
         }
         match &entry.kind {
             EntryKind::Invoked { .. } | EntryKind::Returned { .. } => {

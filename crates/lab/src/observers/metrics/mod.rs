@@ -58,6 +58,10 @@ pub(crate) struct MetricsObserver {
     pub(crate) quorum_meter: QuorumMeter,
     /// The SLOs for failures and latency.
     pub(crate) request_watch: RequestWatch,
+    /// The longest time of a quick read, by that SLO.
+    read_time_us: u64,
+    /// The number of reads that were answered, but took longer.
+    pub(crate) slow_reads: u64,
     pub(crate) node_meter: nodes::NodeMeter,
     /// Counts read-modify-writes, and detects lost updates.
     pub(crate) update_meter: UpdateMeter,
@@ -113,6 +117,8 @@ impl MetricsObserver {
                 COMPRESSION,
             ),
             request_watch: RequestWatch::new(targets, &scenario.slo, COMPRESSION),
+            read_time_us: (targets.read_time_ms * 1e3) as u64,
+            slow_reads: 0,
             node_meter: nodes::NodeMeter::default(),
             quorum_meter: QuorumMeter::new(quorum),
             update_meter: UpdateMeter::default(),

@@ -98,6 +98,11 @@ impl Lab {
         self.checker.metrics.request_watch.status(timescale)
     }
 
+    /// Counts the reads that were answered later than their SLO allows.
+    pub const fn slow_reads(&self) -> u64 {
+        self.checker.metrics.slow_reads
+    }
+
     /// Returns the status of the SLOs for staleness.
     pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
         self.checker.metrics.monitor.slo_status(timescale)

@@ -2,29 +2,35 @@
 
 use std::rc::Rc;
 
+use ringside_lab::Scenario;
 use ringside_lab::story::View;
 use ringside_language::translated;
-use ringside_teaching::lesson::{Challenge, Grader, Lesson, challenge_parameter_value};
+use ringside_teaching::lesson::{Challenge, Grader, Lesson};
 
 use super::goals::LiveGoals;
 use super::{AfterGrading, ChallengeError, Lessons};
 use crate::environment::Deadline;
+use crate::guide::Guide;
 use crate::message::FormMessage;
 use crate::session::{Playback, Session};
 use crate::state::lesson::{LessonPosition, Section};
 
 /// Puts a challenge in force in its run, which has just been opened, and goes to its beginning.
 pub(super) fn begin_challenge(session: &mut Session, challenge: &Challenge) {
-    session.set_story_view(challenge.look.view.unwrap_or(View::Ring));
+    session.set_story_view(challenge.look.view.unwrap_or(if challenge.diagnosis.is_some() {
+        View::Slos
+    } else {
+        View::Ring
+    }));
     session.reset_form();
-    enforce_challenge(session, challenge);
+    enforce_challenge(&mut session.guide, &session.run.scenario, challenge);
     session.go_to_challenge_start();
     select_challenge_key(session, challenge);
 }
 
-/// Applies a challenge's rules to the open run, whose scripted events belong to the task.
-fn enforce_challenge(session: &mut Session, challenge: &Challenge) {
-    session.guide.begin_challenge(Rc::new(challenge.clone()), session.run.scenario.events.len());
+/// Applies a challenge's rules to a run of its scenario, whose scripted events belong to the task.
+fn enforce_challenge(guide: &mut Guide, scenario: &Scenario, challenge: &Challenge) {
+    guide.begin_challenge(Rc::new(challenge.clone()), scenario.events.len());
 }
 
 /// Selects the challenge's own key and value, if it has them.
@@ -49,7 +55,11 @@ impl Lessons {
     /// Opens a lesson's challenge, or its scenario for free experiments if it has none.
     pub(super) fn open_challenge(&mut self, session: &mut Session, lesson: &Lesson) {
         let Some(challenge) = &lesson.challenge else { return self.open_free_play(session) };
-        let position = LessonPosition::goal(&lesson.name).at(Section::Challenge);
+        let position = LessonPosition::goal(&lesson.name).at(if challenge.diagnosis.is_some() {
+            Section::Incident("".into())
+        } else {
+            Section::Challenge
+        });
         if self.open_scenario_at(session, challenge.scenario(), Some(position)) {
             begin_challenge(session, challenge);
         }
@@ -76,7 +86,7 @@ impl Lessons {
         challenge: &Challenge,
     ) {
         if !session.guide.is_in_challenge() {
-            enforce_challenge(session, challenge);
+            enforce_challenge(&mut session.guide, &session.run.scenario, challenge);
             restore_challenge_look(session, challenge);
         }
         if !session.is_seeking() {
@@ -114,10 +124,10 @@ impl Lessons {
 
     /// Begins to grade the run so far, in the same way as `ringside grade` grades the run's link.
     fn begin_grading(&mut self, session: &mut Session, after_grading: AfterGrading) {
-        let Some((lesson, _)) = self.current_lesson(session) else { return };
+        let Some((lesson, position)) = self.current_lesson(session) else { return };
         // The grader reads the lesson's name from the link's `lesson` parameter.
         let grader = session.run.timeline.link().map_err(ChallengeError::Link).and_then(|link| {
-            let link = format!("{link}?lesson={}", challenge_parameter_value(&lesson.name));
+            let link = format!("{link}?lesson={}", position.encode());
             Grader::new(&lesson, &link).map_err(ChallengeError::Grade)
         });
         match grader {

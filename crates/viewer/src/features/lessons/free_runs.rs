@@ -115,7 +115,7 @@ impl Lessons {
     }
 
     pub(super) fn open_demo(&mut self, session: &mut Session, name: &str, part: usize) {
-        if let Some(lesson) = self.load_lesson(name)
+        if let Some(lesson) = self.load_lesson(name).filter(|lesson| lesson.incident().is_none())
             && let Ok(scenario) = lesson.demo_run(part).scenario(&lesson.text)
             && if part == 0 {
                 open_with_undo(session, scenario, Origin::Own, false)

@@ -8,12 +8,13 @@ mod challenge;
 mod frame;
 mod free_runs;
 mod goals;
+mod incident;
 mod progress;
 mod quiz;
 mod runs;
 mod self_paced;
 
-pub use crate::message::LessonMessage;
+pub use crate::message::{IncidentMessage, LessonMessage};
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -77,6 +78,7 @@ pub struct Lessons {
     /// The button that leads on in the course, with the name of the lesson that it belongs to.
     way_on: Option<(Rc<str>, (String, Message))>,
     goals: LiveGoals,
+    replays: incident::IncidentReplays,
     /// The grader that is still running.
     grader: Option<(Grader, AfterGrading)>,
     /// `Some` while the challenge runs to its end in order to be graded.
@@ -100,6 +102,12 @@ impl Lessons {
     fn current_lesson(&mut self, session: &Session) -> Option<(Arc<Lesson>, LessonPosition)> {
         let position = session.guide.lesson().cloned()?;
         let lesson = self.load_lesson(&position.name)?;
+        // An incident has only one section, whichever an address names, and no other lesson has that section.
+        let position = match (lesson.incident(), session.guide.is_in_incident()) {
+            (Some(_), false) => position.at(Section::Incident("".into())),
+            (None, true) => position.at(Section::Goal),
+            _ => position,
+        };
         if position.section != Section::Challenge {
             return Some((lesson, position));
         }
@@ -115,9 +123,16 @@ impl Lessons {
         match Lesson::parse(text) {
             Ok(lesson) => {
                 let name = lesson.name.clone();
+                let is_awaited = session.guide.is_in_incident()
+                    && self.current_lesson(session).is_none()
+                    && session.run.has_begun()
+                    && session.guide.lesson().is_some_and(|position| *position.name == name);
                 self.loaded.retain(|other| other.name != lesson.name);
                 self.loaded.push(Arc::new(lesson));
-                self.open(session, &name);
+                // A link or a reload has brought the run of this incident, which has only waited for its file.
+                if !is_awaited {
+                    self.open(session, &name);
+                }
                 let warnings = duplicate_field_warnings(text).join("; ");
                 if !warnings.is_empty() {
                     session.notify(Notice::info(text!(
@@ -133,6 +148,9 @@ impl Lessons {
     /// Opens a lesson at its goal, with its first run waiting behind it.
     fn open(&mut self, session: &mut Session, name: &str) {
         let lesson = self.load_lesson(name);
+        if let Some(incident) = lesson.as_ref().filter(|lesson| lesson.incident().is_some()) {
+            return self.open_challenge(session, incident);
+        }
         if let Some(Ok(scenario)) =
             lesson.as_ref().map(|lesson| lesson.runs[0].scenario(&lesson.text))
         {
@@ -158,8 +176,10 @@ impl Lessons {
     /// Replaces the run with that of the lesson's open section, without a new entry in the browser's history.
     fn show_own_run(&mut self, session: &mut Session) {
         let Some((lesson, position)) = self.current_lesson(session) else { return };
-        let challenge =
-            lesson.challenge.as_ref().filter(|_| position.section == Section::Challenge);
+        let challenge = lesson
+            .challenge
+            .as_ref()
+            .filter(|_| matches!(position.section, Section::Challenge | Section::Incident(_)));
         let run_index = if let Section::Run(index) = position.section { index } else { 0 };
         // A part that is gone opens the lesson's start.
         let run_index = if run_index < lesson.runs.len() { run_index } else { 0 };
@@ -206,6 +226,7 @@ impl Lessons {
         self.grader = None;
         self.pending_grading = None;
         self.grade = None;
+        self.replays = incident::IncidentReplays::default();
     }
 
     /// Opens a scenario and goes to a position in the lesson. Returns whether the scenario could be opened.
@@ -294,6 +315,7 @@ impl Lessons {
                 Some(puzzle) => session.post(RunMessage::OpenPuzzle(puzzle.to_owned())),
                 None => self.open_challenge(session, &lesson),
             },
+            Section::Incident(_) => incident::take_turn(session, None),
             Section::Challenge => self.grade_challenge(session, AfterGrading::ShowGrade),
         }
     }
@@ -358,6 +380,10 @@ impl Feature for Lessons {
             LessonMessage::EditAsText => self.edit_as_text(session),
             LessonMessage::Tap(choice) => self.tap(session, choice),
             LessonMessage::TapNode(node) => self.tap_node(session, node),
+            LessonMessage::Incident(message) => self.handle_incident(session, message),
+            LessonMessage::Act(command) if session.guide.is_in_incident() => {
+                incident::take_turn(session, Some(command));
+            }
             LessonMessage::Act(command) => self.act(session, command),
             LessonMessage::TryAgain => self.try_again(session),
             LessonMessage::GradeAndShare => {
@@ -410,7 +436,11 @@ impl Feature for Lessons {
             let grading = grader.grading();
             if let Some(position) = session.guide.lesson().cloned().filter(|_| grading.passed()) {
                 change_course_progress(session, |progress| {
-                    progress.work_on(&position.name).is_challenge_solved = true;
+                    let record = progress.work_on(&position.name);
+                    match position.section {
+                        Section::Incident(_) => record.is_finished = true,
+                        _ => record.is_challenge_solved = true,
+                    }
                 });
             }
             self.grade = Some(Rc::new(Ok(grading)));
@@ -432,6 +462,13 @@ impl Feature for Lessons {
         match (&position.section, &lesson.challenge) {
             (Section::Challenge, Some(challenge)) => {
                 self.follow_challenge(session, &lesson, challenge);
+            }
+            (Section::Incident(_), Some(challenge)) => {
+                if !session.guide.is_in_incident() {
+                    session.guide.set_lesson(Some(position.clone()));
+                }
+                self.follow_challenge(session, &lesson, challenge);
+                self.replays.update(session.lab(), challenge, &position, self.grade.is_some());
             }
             // For anybody but the student who is taking the lesson, a link's run stays at its moment, behind the goal.
             (Section::Run(index), _)
@@ -485,6 +522,7 @@ impl Feature for Lessons {
             missed_count: 0,
             way_on: None,
             grade: self.grade.clone(),
+            replays: self.replays.clone(),
             is_grading: self.pending_grading.is_some() || self.grader.is_some(),
         };
         match (&lesson, position.section) {
@@ -501,7 +539,7 @@ impl Feature for Lessons {
             (Some(lesson), Section::Run(index)) => {
                 self.show_run(session, lesson, index, &mut frame);
             }
-            (Some(lesson), Section::Rules | Section::Challenge) => {
+            (Some(lesson), Section::Rules | Section::Challenge | Section::Incident(_)) => {
                 frame.missed_count =
                     course_progress(session).lesson(&lesson.name).missed(lesson).len();
                 self.way_on.take_if(|(name, _)| *name != position.name);

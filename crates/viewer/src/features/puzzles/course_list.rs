@@ -82,7 +82,8 @@ impl CourseFrame {
         };
         let has_begun = *solutions != Progress::default() || *progress != CourseProgress::default();
         let puzzles = text!("Puzzles: {score}.", score = solutions.describe(&LEVELS.each_ref()));
-        let lessons = || chapters.iter().flatten().filter(|unit| unit.level.is_none());
+        let lessons =
+            || chapters.iter().flatten().filter(|unit| unit.level.is_none() && !unit.is_incident());
         let done = lessons().filter(|unit| progress.is_done(unit.name, solutions)).count();
         let next = progress
             .unit_to_continue(solutions)
@@ -121,6 +122,11 @@ fn card(unit: &Unit, progress: &CourseProgress, solutions: &Progress) -> UnitCar
             )
         });
         (text!("Puzzle {number}", number = level.number()), result)
+    } else if unit.is_incident() {
+        (
+            text!("Incident").to_owned(),
+            record.is_finished.then(|| format!("\u{2713} {}", text!("Solved!"))),
+        )
     } else if record.is_finished {
         let Score { right, all } = record.score(unit.question_count);
         (text!("Lesson").to_owned(), Some(format!("\u{2713} {}", text!("{right} of {all} right"))))

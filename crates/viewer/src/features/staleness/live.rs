@@ -115,7 +115,9 @@ pub(super) fn marks(changes: &[ClusterChange], start: Instant) -> Vec<Mark> {
     let (earlier, later) = changes.split_at(changes.partition_point(|change| change.at <= start));
     let first = Mark { at_ms: start.as_ms(), changes: lasting_state(earlier) };
     let moments = later.chunk_by(|one, other| one.at == other.at);
-    std::iter::once(first)
+    Some(first)
+        .filter(|first| !first.changes.is_empty())
+        .into_iter()
         .chain(
             moments.map(|moment| Mark {
                 at_ms: moment[0].at.as_ms(),

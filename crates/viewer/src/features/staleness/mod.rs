@@ -7,6 +7,7 @@
 mod live;
 mod node_caption;
 mod nodes;
+mod on_call;
 mod over_time;
 mod phase_caption;
 mod predictions;
@@ -29,6 +30,7 @@ use ringside_language::text;
 use ringside_teaching::lesson::Figure;
 
 pub use nodes::{NodeCell, NodeColumn, NodeRow, NodeTable, Zone};
+pub(crate) use on_call::{chart_on_call, harm_chart, page};
 use predictions::WorkerRequests;
 pub use predictions::{ForecastResult, Predictions, SELECTABLE_TIMES_MS, curve_times_ms};
 

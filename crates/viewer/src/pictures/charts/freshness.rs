@@ -306,7 +306,7 @@ mod tests {
     }
 
     fn forecast() -> Forecast {
-        let at = |ms: f64| (ms, share(1.0 - 0.5 * (-ms / 10.0).exp()));
+        let at = |ms: f64| (ms, share(1.0 - 0.5 * libm::exp(-ms / 10.0)));
         Forecast { fresh: curve_times_ms().into_iter().map(at).collect(), ..Forecast::default() }
     }
 
@@ -329,7 +329,7 @@ mod tests {
         let curve = Freshness { forecast: Some(&forecast), measured: &[] };
         for ms in [0.0, 0.7, 3.3, 61.0] {
             let chance = curve.predicted_at(ms).expect("a chance");
-            assert!((chance - (1.0 - 0.5 * (-ms / 10.0_f64).exp())).abs() < 2e-4, "{ms}: {chance}");
+            assert!((chance - (1.0 - 0.5 * libm::exp(-ms / 10.0))).abs() < 2e-4, "{ms}: {chance}");
         }
         assert_eq!(curve.predicted_at(1e9), None);
     }

@@ -28,7 +28,7 @@ impl Chart {
         let mut unlabelled = Vec::new();
         for (index, mark) in marks.iter().enumerate() {
             let x = field.x(mark.at_ms);
-            if index > 0 {
+            if x > field.left {
                 self.traces.push(Trace {
                     ink: Ink::Muted,
                     opacity: 0.6,

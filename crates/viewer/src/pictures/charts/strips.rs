@@ -162,7 +162,7 @@ fn heights(strips: &[Strip], whole: &Field<'_>) -> Vec<f64> {
     let is_tight =
         free > 0.0 && free < SLO_PLOT * strips.len() as f64 && strips.iter().any(is_in_trouble);
     let weight = |(index, strip): (usize, &Strip)| match strip.slo {
-        None if index == 0 => FIRST_WEIGHT,
+        None if index == 0 && strip.axis.unit == Unit::Share => FIRST_WEIGHT,
         Some(_) if is_tight && !is_in_trouble(strip) => 0.0,
         _ => 1.0,
     };

@@ -342,6 +342,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::Overlays
         | Part::SecondWindow
         | Part::LessonCaption
+        | Part::Incident
         | Part::Illustration
         | Part::Dialog(_)
         | Part::Panel(_)

@@ -10,7 +10,7 @@ mod reasons;
 mod view_captions;
 
 use proptest::prelude::*;
-use ringside_teaching::lesson::LESSONS;
+use ringside_teaching::lesson::{INCIDENTS, LESSONS};
 use ringside_test_size::size;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
@@ -89,6 +89,22 @@ proptest! {
     fn in_every_lesson(visits in prop::collection::vec(actions(), LESSONS.len())) {
         for (name, actions) in LESSONS.iter().zip(visits) {
             visit(&format!("?lesson={name}"), false, false, &actions);
+        }
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(size(3, 30)))]
+
+    #[test]
+    fn in_an_incident(name in prop::sample::select(INCIDENTS), actions in actions()) {
+        let mut tab = Browser::default().open(&format!("?lesson={name}"));
+        let scenario = tab.model().scenario.clone();
+        for action in actions.into_iter().chain(every_picture()).chain([Action::Reload, Action::Settle]) {
+            action.perform(&mut tab);
+            if tab.model().scenario.has_same_run(&scenario) {
+                crate::incidents::the_cause_is_hidden(&tab);
+            }
         }
     }
 }

@@ -74,8 +74,7 @@ fn controls(handle: &SettingsHandle) -> Html {
             { switch(label!("Counts towards W"),
                 label!("With a sloppy quorum, a stored hint counts as an acknowledgement."),
                 hints.count, handle.change(|settings, on| settings.hints.count = on)) }
-            { slider(label!("Window"), &RETENTION_TIME, hints.window.as_ms(),
-                handle.change(|settings, ms| settings.hints.window = duration(ms))) }
+            { window(handle) }
             { slider(label!("Limit per replica"), &COUNT, f64::from(hints.most_per_target),
                 handle.change(|settings, most| settings.hints.most_per_target = whole(most))) }
             { pace(handle) }
@@ -94,4 +93,13 @@ pub(super) fn pace(handle: &SettingsHandle) -> Html {
                 handle.change(|settings, rate| settings.hints.keys_per_second = whole(rate))) }
         </>
     }
+}
+
+pub(super) fn window(handle: &SettingsHandle) -> Html {
+    slider(
+        label!("Window"),
+        &RETENTION_TIME,
+        handle.settings().hints.window.as_ms(),
+        handle.change(|settings, ms| settings.hints.window = duration(ms)),
+    )
 }

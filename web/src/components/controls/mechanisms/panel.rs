@@ -47,7 +47,7 @@ pub(crate) fn MechanismsPanel(props: &MechanismsPanelProps) -> Html {
     }
 }
 
-/// Renders only the period and the rate of each background repair.
+/// Renders only the period and the rate of each background repair, and the hint window.
 pub(crate) fn repair_rates(runtime: &Runtime, frame: &Frame) -> Html {
     let handle = SettingsHandle { runtime: runtime.clone(), in_force: Rc::new(InForce::of(frame)) };
     let section = |spec: &Spec, sliders: Html| {
@@ -63,7 +63,7 @@ pub(crate) fn repair_rates(runtime: &Runtime, frame: &Frame) -> Html {
     html! {
             <>
                 { section(&anti_entropy::SPEC, anti_entropy::pace(&handle)) }
-                { section(&hints::SPEC, hints::pace(&handle)) }
+                { section(&hints::SPEC, html! { <>{ hints::pace(&handle) }{ hints::window(&handle) }</> }) }
                 { section(&streaming::SPEC, streaming::pace(&handle)) }
             </>
     }

@@ -1,0 +1,137 @@
+//! The dashboard in an incident, and the chart of its review.
+
+use std::rc::Rc;
+
+use ringside_lab::axis::Unit;
+use ringside_lab::frame::Frame;
+use ringside_lab::slo::Severity;
+use ringside_lab::sorted::sort_by_key;
+use ringside_lab::staleness::{ClusterChange, OperationKind, Subject, Timescale, changes};
+use ringside_lab::{Instant, Lab};
+use ringside_language::text;
+use ringside_teaching::lesson::Harm;
+
+use super::live::marks;
+use super::{NodeColumn, nodes, over_time, slos};
+use crate::drawing::strips::{Series, Strip, Strips, time_axis};
+use crate::features::ViewFrame;
+use crate::format::thousands;
+use crate::state::layout::{ChartSpan, StalenessChart};
+
+/// Returns the words of the worst alert, which name a symptom and never a node.
+pub(crate) fn page(lab: &Lab) -> String {
+    slos::chart(lab, &lab.slos(Timescale::Compressed), true).1.caption.headline
+}
+
+/// Builds a chart with only the measurements, and markers for the student's own actions.
+pub(crate) fn chart_on_call(lab: &Lab, frame: &Frame, chart: StalenessChart) -> ViewFrame {
+    let Strips { time, mut strips, .. } = match chart {
+        StalenessChart::Nodes => {
+            let (mut table, _) = nodes::table(lab, frame);
+            table.column = NodeColumn::Failed;
+            table
+                .rows
+                .iter_mut()
+                .flat_map(|row| &mut row.cells)
+                .for_each(|cell| cell.is_marked = false);
+            return ViewFrame::Nodes(Rc::new(table));
+        }
+        StalenessChart::Slos => slos::chart(lab, &lab.slos(Timescale::Compressed), true).0,
+        _ => over_time::chart(lab, OperationKind::Read, ChartSpan::WholeRun, true).0,
+    };
+    strips.iter_mut().flat_map(|strip| &mut strip.lines).for_each(|line| line.labels.clear());
+    let mut marks = marks(&own_changes(lab), Instant::ZERO);
+    marks.retain(|mark| mark.at_ms >= time.from);
+    ViewFrame::Strips(Rc::new(Strips {
+        time,
+        strips,
+        marks,
+        partitions: Vec::new(),
+        downtimes: Vec::new(),
+        phases: Vec::new(),
+    }))
+}
+
+/// Lists the student's changes, except at a moment at which the scenario acts too.
+fn own_changes(lab: &Lab) -> Vec<ClusterChange> {
+    let is_own = |change: &ClusterChange| {
+        lab.commands().iter().any(|(at, _)| *at == change.at)
+            && !matches!(change.subject, Subject::Hints(_))
+            && lab.scenario().events.iter().all(|event| event.at != change.at.since_start())
+    };
+    let mut own = changes(lab);
+    own.retain(is_own);
+    for change in &mut own {
+        change.label = text!("you: {action}", action = change.label);
+    }
+    own
+}
+
+/// Sets each kind of harm in a run beside that of doing nothing, under the fault, the page and the student's actions.
+pub(crate) fn harm_chart(
+    lab: &Lab,
+    runs: &[Vec<Harm>; 2],
+    fault_at: Instant,
+    fault: &str,
+) -> Strips {
+    let strip = |name: &str, count: fn(&Harm) -> u64| {
+        let total = |run: &[Harm]| run.last().map_or(0, count);
+        let line = |run: &[Harm], name: &str| Series {
+            values: (0..)
+                .zip(run.windows(2))
+                .map(|(second, ends)| {
+                    (
+                        (f64::from(second) + 0.5) * 1e3,
+                        Some(count(&ends[1]).saturating_sub(count(&ends[0])) as f64),
+                    )
+                })
+                .collect(),
+            figure: Some(thousands(total(run))),
+            name: name.to_owned(),
+            ..Series::default()
+        };
+        let lines = vec![
+            Series { is_harm: true, is_alarming: true, ..line(&runs[0], text!("in your run")) },
+            line(&runs[1], text!("had you done nothing")),
+        ];
+        (
+            runs.iter().any(|run| total(run) > 0),
+            Strip { note: Some(text!("{name} per second")), ..Strip::new(Unit::Count, 5.0, lines) },
+        )
+    };
+    let mut strips = vec![
+        strip(text!("Failed requests"), |harm| harm.failed),
+        strip(text!("Stale reads"), |harm| harm.stale),
+        strip(text!("Lost writes"), |harm| harm.lost),
+        strip(text!("Slow reads"), |harm| harm.slow),
+    ];
+    let has_any = strips.iter().any(|(has_harm, _)| *has_harm);
+    strips.retain(|(has_harm, _)| *has_harm || !has_any);
+    let event = |at, label: &str| ClusterChange {
+        at,
+        subject: Subject::Setting(label.to_owned()),
+        label: label.to_owned(),
+        is_fault: true,
+    };
+    let pages = lab
+        .slos(Timescale::Compressed)
+        .alerts
+        .into_iter()
+        .filter(|alert| alert.severity == Severity::Page);
+    let paged_at = pages
+        .map(|alert| Instant::from_us((alert.since_ms * 1e3) as u64))
+        .filter(|at| *at >= fault_at)
+        .min();
+    let mut changes = own_changes(lab);
+    changes.push(event(fault_at, fault));
+    changes.extend(paged_at.map(|at| event(at, text!("paged"))));
+    sort_by_key(&mut changes, |change| change.at);
+    Strips {
+        time: time_axis(0.0, lab.now().as_ms()),
+        strips: strips.into_iter().map(|(_, strip)| strip).collect(),
+        marks: marks(&changes, Instant::ZERO),
+        partitions: Vec::new(),
+        downtimes: Vec::new(),
+        phases: Vec::new(),
+    }
+}

@@ -1,0 +1,115 @@
+//! An incident from the page to the review, and what it must not show before.
+
+use ringside_lab::{Command, NodeId};
+use ringside_teaching::lesson::{Cause, Guess, INCIDENTS, built_in};
+use ringside_test_size::one_in;
+use ringside_viewer::features::lessons::{IncidentMessage, LessonMessage};
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::pictures::incident::IncidentScreen;
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{SelectionMessage, ViewFrame};
+
+use crate::harness::{A, Browser, C, Tab, assert_says};
+
+/// The words with which the ordinary app names a fault.
+const FAULT_WORDS: [&str; 8] =
+    ["partition", " cut", "slow", "overload", "behind", "wrong", "joins", "hint window for"];
+
+fn screen(tab: &mut Tab) -> IncidentScreen {
+    tab.wait_ms(1_000);
+    IncidentScreen::of(&tab.viewer).expect("an incident")
+}
+
+fn diagnose(tab: &mut Tab, cause: Cause, node: NodeId) -> (bool, String) {
+    tab.send(LessonMessage::Incident(IncidentMessage::Diagnose(Guess { cause, node })));
+    screen(tab).diagnosis.expect("an answer")
+}
+
+/// The law that the run of an incident is shown only on its own screen, which does not tell its cause.
+pub(crate) fn the_cause_is_hidden(tab: &Tab) {
+    let model = tab.model();
+    assert!(model.guide.is_in_incident(), "{:?}", model.guide.lesson());
+    assert!(model.snapshot.log.is_empty() && model.layout.dialog.is_none() && !model.playing);
+    let Some(screen) = IncidentScreen::of(&tab.viewer) else { return };
+    let shown = format!("{screen:?} {}", model.title).replace("partitions: []", "");
+    assert!(
+        FAULT_WORDS.iter().all(|word| !shown.contains(word)) && !shown.contains("is_marked: true"),
+        "{shown}"
+    );
+    if let ViewFrame::Strips(chart) = &screen.chart {
+        assert!(chart.marks.iter().all(|mark| mark.label().starts_with("you: ")));
+    }
+}
+
+#[test]
+fn each_incident_pages_and_can_be_solved_from_its_address() {
+    for name in one_in(4, INCIDENTS) {
+        let lesson = built_in(name).expect("an incident").expect("it is valid");
+        let (challenge, diagnosis) = lesson.incident().expect("an incident");
+        let mut tab = Browser::default().open(&format!("?lesson={name}"));
+        assert_says(screen(&mut tab).caption.headline, "Page: ");
+        assert_eq!(tab.now().since_start(), challenge.begins_at, "{name}");
+        for event in &challenge.solution {
+            tab.send(event.command.clone());
+        }
+        for _ in 0..4 {
+            tab.send(LessonMessage::Next);
+        }
+        the_cause_is_hidden(&tab);
+        assert!(diagnose(&mut tab, diagnosis.cause, diagnosis.right_guess().node).0);
+        tab.reload();
+        assert!(screen(&mut tab).is_under_control, "{name}");
+        tab.send(LessonMessage::Incident(IncidentMessage::Review));
+        let review = screen(&mut tab);
+        assert_eq!(review.caption.headline, format!("Solved. {}.", lesson.text.get("cause")));
+        assert_eq!(
+            review.grading.and_then(|grading| grading.score_value),
+            challenge.best,
+            "{name}"
+        );
+        tab.send(LessonMessage::Incident(IncidentMessage::ReplayOnRing));
+        tab.wait_ms(500);
+        assert!(!tab.model().guide.is_in_incident() && tab.model().layout.view == ViewKind::Ring);
+        assert_eq!(tab.now().since_start(), challenge.begins_at);
+    }
+}
+
+#[test]
+fn a_wrong_diagnosis_gets_evidence_and_a_wrong_action_runs() {
+    let mut tab = Browser::default().open("?lesson=checkout-errors");
+    assert_says(diagnose(&mut tab, Cause::Overload, C).1, "0 messages waited at C.");
+    assert_says(
+        diagnose(&mut tab, Cause::Network, A).1,
+        "A suspected no running node, and 0 of its last",
+    );
+    tab.send(SelectionMessage::InspectNode(C));
+    tab.send(Command::Get { key: "k1".into(), through: Some(C) });
+    assert_says(
+        screen(&mut tab).node.and_then(|login| login.answer).expect("an answer"),
+        "through C failed after",
+    );
+    tab.send(Command::Quorum { n: 3, r: 1, w: 1 });
+    tab.send(LessonMessage::Incident(IncidentMessage::Review));
+    assert!(!diagnose(&mut tab, Cause::Network, C).0, "the review has told the answer");
+    let ViewFrame::Strips(chart) = screen(&mut tab).chart else { panic!("no chart") };
+    let stale = &chart.strips[1].lines;
+    assert!(
+        stale[0].figure != stale[1].figure && stale[1].figure.as_deref() == Some("0"),
+        "{stale:?}"
+    );
+}
+
+#[test]
+fn the_link_to_a_leaders_incident_waits_for_its_file() {
+    let file = include_str!("../../../teaching/incidents/checkout-errors.json")
+        .replace("checkout-errors", "mine");
+    let mut tab = Tab::first_visit();
+    tab.drop_file("mine.json", &file);
+    tab.send(LessonMessage::Next);
+    tab.send(RunMessage::CopyLink);
+    let mut other = Browser::default().open(&tab.fragment());
+    other.wait_ms(1_000);
+    the_cause_is_hidden(&other);
+    other.drop_file("mine.json", &file);
+    assert_eq!(screen(&mut other).time, "09:00:45, 50 s left");
+}

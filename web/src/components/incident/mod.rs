@@ -1,0 +1,83 @@
+//! The screen of an incident. It draws the run only from `IncidentScreen`, which leaves out what an operator cannot see.
+
+mod review;
+mod task;
+mod tools;
+
+use ringside_language::text;
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::guide::Guide;
+use ringside_viewer::pictures::incident::IncidentScreen;
+use ringside_viewer::state::puzzle_address;
+use ringside_viewer::{LayoutMessage, ViewModel, WindowMessage};
+use yew::prelude::*;
+
+use super::shell::notices;
+use super::staleness::{self, chart_choice, live_chart};
+use crate::browser::styles;
+use crate::runtime::Runtime;
+
+/// Renders the bar, the dashboard, and the task or the review.
+pub(crate) fn incident_screen(runtime: &Runtime, model: &ViewModel) -> Html {
+    staleness::add_styles();
+    styles::add(include_str!("../../../../static/styles/incident.css"));
+    let is_unknown = model.snapshot.lesson.as_ref().is_some_and(|frame| frame.lesson.is_none());
+    let waiting = || {
+        let reason = if is_unknown {
+            text!("This incident is not built in. Drop its file here.")
+        } else {
+            text!("Loading\u{2026}")
+        };
+        html! { <p class="awaited" role="status">{ reason }</p> }
+    };
+    html! {
+        <div class="screen has-view incident">
+            <header class="bar">
+                <h1 aria-label="Ringside"><span>{ "Ringside" }</span></h1>
+                <span class="bar-title">{ text!("On call") }</span>
+                { notices(runtime, model) }
+                <button type="button" onclick={runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()))}>{ text!("Learn") }</button>
+                <button type="button" onclick={runtime.send_callback(RunMessage::CopyLink)}>{ text!("Copy link") }</button>
+                <button type="button" class="bar-stage incident-window" onclick={runtime.send_callback(WindowMessage::Open)}>{ text!("Second window") }</button>
+                <button type="button" class="bar-stage" aria-pressed={model.layout.is_stage_on.to_string()}
+                    onclick={runtime.send_callback(LayoutMessage::ToggleStage)}>{ text!("Stage") }</button>
+            </header>
+            <main>{ body(runtime, model).unwrap_or_else(waiting) }</main>
+        </div>
+    }
+}
+
+fn body(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
+    let screen = runtime.read(IncidentScreen::of)?;
+    let frame = model.snapshot.lesson.as_ref()?;
+    let lesson = frame.lesson.as_ref()?;
+    let card = match &screen.grading {
+        Some(grading) => review::review(runtime, lesson, frame, grading)?,
+        None => task::task(runtime, model, lesson, &screen)?,
+    };
+    Some(html! {
+        <>
+            <p class="incident-caption" role="status" aria-label={text!("What happens")}>
+                <b>{ &screen.caption.headline }</b>{ " " }{ &screen.caption.detail }
+            </p>
+            <section class="incident-story" aria-label={frame.title.clone()}>
+                <h2>{ &frame.title }</h2>
+                if screen.grading.is_none() { { task::complaint(lesson) } }
+            </section>
+            <div class="incident-chart">
+                <div class="view-tools">{ chart_choice(runtime, &Guide::INCIDENT_CHARTS, model.layout.staleness_chart) }</div>
+                { live_chart(&screen.chart, &model.layout, false) }
+            </div>
+            <div class="card incident-card">{ card }</div>
+        </>
+    })
+}
+
+/// Renders a goal with its tick or cross.
+fn goal(description: &str, is_met: bool) -> Html {
+    html! {
+        <li class={is_met.then_some("is-met")}>
+            <span class="visually-hidden">{ if is_met { text!("met: ") } else { text!("not met: ") } }</span>{ description }
+        </li>
+    }
+}
