@@ -26,7 +26,7 @@ const SYNONYMS: [&[&str]; 23] = [
     &["leave", "decommission", "remove a node", "remove node"],
     &["token", "virtual node", "vnode", "consistent hashing", "shard"],
     &["expir", "ttl", "time to live"],
-    &["skew", "drift", "ntp"],
+    &["skew", "drift", "ntp", "clock behind", "clock ahead"],
 ];
 
 /// The text that a search is matched against.

@@ -131,6 +131,7 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
             }
             <QuorumPanel quorum={frame.quorum} guarantee={frame.read_guarantee.clone()} levels={frame.levels}
                 centres={frame.centres_guarantee} ring={snapshot.ring.clone()}
+                has_several_centres={frame.placement.as_ref().is_some_and(|placement| placement.replicas.len() > 1)}
                 nodes={snapshot.members.len().max(1)} {is_locked}>
                 { runtime.render(Part::ModelCheckingResults, model) }
             </QuorumPanel>

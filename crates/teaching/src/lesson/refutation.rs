@@ -45,8 +45,8 @@ impl Guess {
             Cause::MissedWrites if !is_behind => text!("{node} was not behind."),
             Cause::MissedWrites => count!(
                 stale_copies,
-                "{node} had # stale copy, but that is only a side effect.",
-                "{node} had # stale copies, but that is only a side effect."
+                "{node} had # stale copy, which repair could cure. There is a worse problem.",
+                "{node} had # stale copies, which repair could cure. There is a worse problem."
             ),
             Cause::DeletedData if frame.mechanisms.tombstones.collected == 0 => {
                 text!("No node had dropped a tombstone, so no delete was forgotten.").to_owned()

@@ -27,6 +27,8 @@ pub struct Strips {
     pub downtimes: Vec<TimeSpan>,
     /// The changes of the cluster, oldest first.
     pub marks: Vec<Mark>,
+    /// The time in milliseconds and the name of the fault that an incident's review reveals.
+    pub fault: Option<(f64, String)>,
     /// The phases of traffic, oldest first, including those that have left the chart.
     pub phases: Vec<NamedPhase>,
 }
@@ -98,6 +100,8 @@ pub struct SloRow {
     pub words: [String; 2],
     /// Its limit.
     pub limit: Tick,
+    /// Whether the line is drawn upside down, because it measures failures and the SLO speaks of successes.
+    pub falls: bool,
     /// The limits that the user can choose from.
     pub choices: Vec<Tick>,
     /// Its alert, or else whether it is met, in a word.

@@ -77,6 +77,9 @@ impl IncidentScreen {
         let task = match (is_named, are_goals_met) {
             (true, true) => text!("Open the review."),
             (true, false) if seconds == 0 => text!("Time is up. Open the review."),
+            (true, false) if !lab.commands().is_empty() => {
+                text!("Let time pass to see whether that was enough, or try something else.")
+            }
             (true, false) => text!("End the incident: act, and then let time pass."),
             (false, false) if seconds > 0 => text!("Find the cause, and end the incident."),
             (false, _) => text!("Name the cause, and then open the review."),
@@ -129,7 +132,11 @@ impl IncidentScreen {
             } else {
                 text!("Not solved. {cause}.")
             },
-            text!("Requests harmed: {own}. Had you done nothing: {idle}."),
+            if harm.iter().flatten().all(|harm| harm.total() == 0) {
+                text!("No request was harmed.").to_owned()
+            } else {
+                text!("Requests harmed: {own}. Had you done nothing: {idle}.")
+            },
         );
         if chart == StalenessChart::OverTime {
             self.chart = ViewFrame::Strips(Rc::new(harm_chart(

@@ -6,6 +6,7 @@
 use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::ring::{RingFrame, Topic};
+use ringside_lab::settings::Order;
 use ringside_lab::{Command, Endpoint, Lab, NodeId, Operation, Person};
 use ringside_teaching::lesson::LESSONS;
 
@@ -133,6 +134,11 @@ impl Session {
         }
         match ring.lagging_replicas.first() {
             Some(stale_node) => vec![Offer::ReadFrom(*stale_node), Offer::ShowTrees],
+            // A wrong clock shows only in a write that its node coordinates.
+            None if user_answer.is_none() && frame.settings.order() == Order::LastWriteWins => {
+                let skewed = frame.nodes.iter().find(|node| node.up && node.skew_us != 0);
+                Vec::from_iter(skewed.map(|node| Offer::WriteThrough(node.id)))
+            }
             None => Vec::new(),
         }
     }
@@ -166,6 +172,7 @@ impl Session {
             Offer::RewindWithW(w) => self.repeat_with_w(w),
             Offer::Write => self.send_request(Verb::Put, None),
             Offer::WriteAsBen => self.send_request_as(Person::SECOND, Verb::Put),
+            Offer::WriteThrough(node) => self.send_request(Verb::Put, Some(node)),
             Offer::Read => self.send_request(Verb::Get, None),
             Offer::ReadFrom(node) => self.send_request(Verb::Get, Some(node)),
             Offer::Merge if self.layout.view == ViewKind::Versions => {

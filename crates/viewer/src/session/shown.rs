@@ -109,9 +109,10 @@ impl Session {
             return None;
         }
         let status = self.lab().slos(self.layout.timescale);
-        let mut firing = status.objectives.iter().filter(|slo| slo.state != Severity::Fine);
-        let name = indicator_name(firing.next()?.objective.indicator);
-        Some(match firing.count() {
+        let firing = status.objectives.iter().filter(|slo| slo.state != Severity::Fine);
+        let name =
+            indicator_name(firing.clone().rev().max_by_key(|slo| slo.state)?.objective.indicator);
+        Some(match firing.count() - 1 {
             0 => text!("Alert: {name}"),
             more => text!("Alert: {name} and {more} more"),
         })

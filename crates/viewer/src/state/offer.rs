@@ -22,6 +22,8 @@ pub enum Offer {
     Read,
     /// Reads the key with this node as the coordinator.
     ReadFrom(NodeId),
+    /// Writes the selected key, with this node as coordinator.
+    WriteThrough(NodeId),
     /// Writes one value in place of the siblings that were just read. In Versions, it reads them first.
     Merge,
     /// Lets Ann and Ben write the key at the same moment.
@@ -79,6 +81,7 @@ impl Offer {
             Self::ChangeR(from, to) => return format!("R {from} \u{2192} {to}"),
             Self::ChangeW(from, to) => return format!("W {from} \u{2192} {to}"),
             Self::RewindWithW(w) => return text!("Rewind and use W = {w}"),
+            Self::WriteThrough(node) => return text!("Write through {node}"),
             Self::ReadFrom(node) => return text!("Read from {node}"),
             Self::Crash(node) => return text!("Crash {node}"),
             Self::Restart(node) => return text!("Restart {node}"),

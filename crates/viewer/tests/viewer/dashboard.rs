@@ -173,6 +173,8 @@ fn quorum_survives_a_zone_but_not_two() {
     tab.play_to(at_ms(31_000));
     tab.scrub_to(at_ms(31_000));
     assert_eq!(nodes(&tab).rows[0].cells[NodeColumn::Failed as usize].figure, "100%");
+    assert_says(finding(&tab), "100% of requests failed.");
+    assert_eq!(nodes(&tab).rows[2].cells[NodeColumn::Latency as usize].figure, "\u{2013}");
     assert_says(finding(&lab_at("zones", 44)), "No replica is behind.");
 }
 

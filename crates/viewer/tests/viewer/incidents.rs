@@ -37,6 +37,7 @@ pub(crate) fn the_cause_is_hidden(tab: &Tab) {
         "{shown}"
     );
     if let ViewFrame::Strips(chart) = &screen.chart {
+        assert!(chart.fault.is_none());
         assert!(chart.marks.iter().all(|mark| mark.label().starts_with("you: ")));
     }
 }
@@ -71,12 +72,17 @@ fn each_incident_pages_and_can_be_solved_from_its_address() {
         tab.wait_ms(500);
         assert!(!tab.model().guide.is_in_incident() && tab.model().layout.view == ViewKind::Ring);
         assert_eq!(tab.now().since_start(), challenge.begins_at);
+        tab.back();
+        assert!(screen(&mut tab).is_under_control, "{name}");
     }
 }
 
 #[test]
 fn a_wrong_diagnosis_gets_evidence_and_a_wrong_action_runs() {
     let mut tab = Browser::default().open("?lesson=checkout-errors");
+    tab.wait_ms(1_000);
+    let goals = tab.model().snapshot.lesson.as_ref().expect("an incident").goals.clone();
+    assert!(!goals[0].is_met && goals[3].is_met, "requests fail, and R + W > N holds: {goals:?}");
     assert_says(diagnose(&mut tab, Cause::Overload, C).1, "0 messages waited at C.");
     assert_says(
         diagnose(&mut tab, Cause::Network, A).1,
@@ -92,6 +98,7 @@ fn a_wrong_diagnosis_gets_evidence_and_a_wrong_action_runs() {
     tab.send(LessonMessage::Incident(IncidentMessage::Review));
     assert!(!diagnose(&mut tab, Cause::Network, C).0, "the review has told the answer");
     let ViewFrame::Strips(chart) = screen(&mut tab).chart else { panic!("no chart") };
+    assert_eq!(chart.fault, Some((15_000.0, "C could send, but not receive".to_owned())));
     let stale = &chart.strips[1].lines;
     assert!(
         stale[0].figure != stale[1].figure && stale[1].figure.as_deref() == Some("0"),

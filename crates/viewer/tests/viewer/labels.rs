@@ -81,6 +81,17 @@ fn a_clock_is_a_whole_minute_behind_in_a_young_run() {
 }
 
 #[test]
+fn a_wrong_clock_offers_the_write_that_shows_it() {
+    let mut tab = after_one_write();
+    tab.change_settings(|settings| settings.versions.order = Order::LastWriteWins);
+    tab.act_on(A, "clock 1 min behind");
+    settle(&mut tab);
+    tab.take(Offer::WriteThrough(A));
+    settle(&mut tab);
+    assert_says(tab.caption(), "(11:59:0");
+}
+
+#[test]
 fn all_missed_siblings_and_all_repaired_replicas_are_named() {
     let mut tab = on_three_sides(Verb::Put);
     tab.read_at(A);

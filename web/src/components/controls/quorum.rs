@@ -27,6 +27,8 @@ pub(crate) struct QuorumPanelProps {
     pub(crate) levels: Levels,
     /// The read guarantee across data centres, or `None` if the cluster has no data centres.
     pub(crate) centres: Option<CentresGuarantee>,
+    /// Whether there is more than one data centre, and not just one with zones.
+    pub(crate) has_several_centres: bool,
     /// The replicas and fallbacks of the selected key.
     pub(crate) ring: Rc<RingFrame>,
     /// The number of nodes, which N cannot exceed.
@@ -78,7 +80,7 @@ pub(crate) fn QuorumPanel(props: &QuorumPanelProps) -> Html {
             if centres.is_none() {
                 { inequality(*quorum) }
             }
-            { guarantee_summary(&runtime, guarantee, *centres, props.children.clone()) }
+            { guarantee_summary(&runtime, guarantee, centres.filter(|_| props.has_several_centres), props.children.clone()) }
         </section>
     }
 }

@@ -57,6 +57,7 @@ fn body(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
     };
     Some(html! {
         <>
+            <StartAtTop place={(lesson.name.clone(), screen.grading.is_some())} />
             <p class="incident-caption" role="status" aria-label={text!("What happens")}>
                 <b>{ &screen.caption.headline }</b>{ " " }{ &screen.caption.detail }
             </p>
@@ -80,4 +81,17 @@ fn goal(description: &str, is_met: bool) -> Html {
             <span class="visually-hidden">{ if is_met { text!("met: ") } else { text!("not met: ") } }</span>{ description }
         </li>
     }
+}
+
+#[derive(PartialEq, Properties)]
+struct StartAtTopProps {
+    /// The incident's name, and whether its review is open.
+    place: (String, bool),
+}
+
+/// Scrolls a phone to the caption at each new place.
+#[component]
+fn StartAtTop(StartAtTopProps { place }: &StartAtTopProps) -> Html {
+    use_effect_with(place.clone(), |_| gloo::utils::document_element().set_scroll_top(0));
+    Html::default()
 }

@@ -1,7 +1,7 @@
 //! The task of an incident: the complaint, the diagnosis and the goals.
 
 use ringside_language::{text, translated};
-use ringside_teaching::lesson::{Cause, Guess, Lesson};
+use ringside_teaching::lesson::{Cause, Condition, Guess, Lesson};
 use ringside_viewer::features::lessons::{IncidentMessage, LessonMessage};
 use ringside_viewer::pictures::incident::IncidentScreen;
 use ringside_viewer::{SelectionMessage, ViewModel};
@@ -31,10 +31,14 @@ pub(super) fn task(
 ) -> Option<Html> {
     let standings = &model.snapshot.lesson.as_ref()?.goals;
     let goals = lesson.challenge.as_ref()?.goals.iter().enumerate().map(|(index, own)| {
-        goal(
-            translated(lesson.text.get(&own.description_key)),
-            standings.get(index).is_some_and(|standing| standing.is_met),
-        )
+        let standing = standings.get(index).cloned().unwrap_or_default();
+        let description = translated(lesson.text.get(&own.description_key));
+        match standing.measurement {
+            Some(figure) if !standing.is_met && matches!(own.condition, Condition::Figure(_)) => {
+                goal(&text!("{description} (now: {figure})"), false)
+            }
+            _ => goal(description, standing.is_met),
+        }
     });
     let nodes = model.snapshot.members.iter().map(|&node| {
         Tool::choice(

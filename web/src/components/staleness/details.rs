@@ -77,34 +77,31 @@ fn over_time(runtime: &Runtime, model: &ViewModel) -> Html {
             <div class="view-tools">{ buttons(runtime, vec![span(text!("Last minute"), ChartSpan::LastMinute), span(text!("Whole run"), ChartSpan::WholeRun)]) }</div>
             <p>{ buttons(runtime, fast_forward(model)) }</p>
             <p class="sentence">{ totals }</p>
-            if let ViewFrame::Strips(strips) = &model.snapshot.view_frame { { phase_table(&strips.phases) } }
+            if let ViewFrame::Strips(strips) = &model.snapshot.view_frame { { phase_tables(&strips.phases) } }
         </>
     }
 }
 
-/// Renders the figures of all phases, the latest first.
-fn phase_table(phases: &[NamedPhase]) -> Option<Html> {
-    let count = |part: u64, cases: u64| text!("{part} of {cases}");
-    let time = |ms: Option<f64>| ms.map_or("\u{2013}".to_owned(), format::measured_duration_ms);
-    let row = |phase: &NamedPhase| {
-        let counts = phase.counts;
-        vec![
-            format!("{}: {}", format::seconds(counts.from), phase.name),
-            count(counts.stale, counts.reads),
-            count(counts.failed, counts.requests),
-            time(phase.median_ms),
-            time(phase.p99_ms),
-            time(phase.convergence_ms),
-        ]
+/// Renders the figures of all phases, the latest first. One table would be too wide for the panel.
+fn phase_tables(phases: &[NamedPhase]) -> Option<Html> {
+    let rows = |cells: &dyn Fn(&NamedPhase) -> Vec<String>| {
+        let row = |phase: &NamedPhase| {
+            [vec![format!("{}: {}", format::seconds(phase.counts.from), phase.name)], cells(phase)]
+                .concat()
+        };
+        phases.iter().rev().map(row).collect()
     };
-    let heads = [
-        text!("Phase"),
-        text!("Stale reads"),
-        text!("Failed requests"),
-        text!("median"),
-        "p99",
-        text!("Convergence"),
-    ];
-    (!phases.is_empty())
-        .then(|| text_table(text!("Phases"), &heads, phases.iter().rev().map(row).collect()))
+    let count = |part: u64, cases: u64| text!("{part} of {cases}");
+    let counts = rows(&|NamedPhase { counts, .. }| {
+        vec![count(counts.stale, counts.reads), count(counts.failed, counts.requests)]
+    });
+    let time = |ms: Option<f64>| ms.map_or("\u{2013}".to_owned(), format::measured_duration_ms);
+    let times =
+        rows(&|phase| [phase.median_ms, phase.p99_ms, phase.convergence_ms].map(time).into());
+    (!phases.is_empty()).then(|| html! {
+        <>
+            { text_table(text!("Phases"), &[text!("Phase"), text!("Stale reads"), text!("Failed requests")], counts) }
+            { text_table(text!("Times"), &[text!("Phase"), text!("median"), "p99", text!("Convergence")], times) }
+        </>
+    })
 }

@@ -9,7 +9,7 @@ use crate::environment::Deadline;
 /// How a goal stands so far.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GoalStanding {
-    /// Whether the goal would be met if the challenge ended now. No goal is met before time has moved.
+    /// Whether the goal would be met if the challenge ended now.
     pub is_met: bool,
     /// The present value of the figure that the goal limits, if it limits one.
     pub measurement: Option<String>,
@@ -21,7 +21,7 @@ pub(super) struct LiveGoals {
     /// The replay, with the commands that it knows.
     trial: Option<(Trial, Vec<(Instant, Command)>)>,
     pub(super) is_behind: bool,
-    /// One standing for each goal, or none before time has moved.
+    /// One standing for each goal, or none before time has moved. An incident has a past, and so always has them.
     pub(super) standings: Vec<GoalStanding>,
 }
 
@@ -30,7 +30,9 @@ impl LiveGoals {
     pub(super) fn follow(&mut self, challenge: &Challenge, lab: &Lab) {
         let now = lab.now();
         match &mut self.trial {
-            _ if now.since_start() <= challenge.begins_at => *self = Self::default(),
+            _ if now.since_start() <= challenge.begins_at && challenge.diagnosis.is_none() => {
+                *self = Self::default();
+            }
             Some((trial, commands)) if trial.until() <= now && *commands == lab.commands() => {
                 self.is_behind |= trial.until() < now;
                 trial.extend_to(now);

@@ -7,10 +7,13 @@ use ringside_language::text;
 use ringside_teaching::lesson::{Challenge, Guess, Harm};
 
 use super::{AfterGrading, Lessons};
+use crate::features::navigation::open_lab;
 use crate::message::{IncidentMessage, TimeMessage};
 use crate::session::{Playback, Session};
+use crate::state::history::Origin;
 use crate::state::layout::StalenessChart;
 use crate::state::lesson::{LessonPosition, Section};
+use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
 
 /// The time that passes at one click.
@@ -103,7 +106,10 @@ impl Lessons {
                 self.grade_challenge(session, AfterGrading::ShowGrade);
             }
             IncidentMessage::ReplayOnRing if self.grade.is_some() => {
+                let lab = session.lab().clone();
+                open_lab(session, lab, Origin::Own);
                 self.go_to(session, None);
+                session.notify(Notice::undoable(text!("You left the incident.")));
                 session.show_view(ViewKind::Ring);
                 session.post(TimeMessage::ToMoment(Instant::ZERO + challenge.begins_at));
             }

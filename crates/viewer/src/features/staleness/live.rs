@@ -42,6 +42,7 @@ pub(super) fn empty_chart(
         partitions: partitions_since(lab, start).into_iter().map(span).collect(),
         downtimes: downtimes_since(lab, start).into_iter().map(span).collect(),
         marks: marks(&changes, start),
+        fault: None,
         phases,
         time: time_axis(from_ms, now_ms),
     };

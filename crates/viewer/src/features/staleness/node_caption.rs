@@ -1,6 +1,6 @@
 //! The caption of "Nodes": which replica lags, why no mechanism has cured it, and the remedy.
 
-use ringside_lab::format::{configured_duration, first_few};
+use ringside_lab::format::{configured_duration, first_few, list, rough_share_of};
 use ringside_lab::frame::Frame;
 use ringside_lab::ring::Caption;
 use ringside_lab::staleness::{NodeFigures, RECENT_SECONDS, lagging_nodes};
@@ -9,6 +9,7 @@ use ringside_language::{count, text};
 
 use super::Finding;
 use super::nodes::{LONG_QUEUE, NodeColumn};
+
 use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
 
@@ -33,16 +34,21 @@ pub(super) fn node_finding(lab: &Lab, frame: &Frame, members: &[NodeFigures]) ->
         }
         stale => (NodeColumn::Stale, count!(stale, "# stale copy", "# stale copies")),
     };
-    let names = first_few(&nodes, 3);
+    let names = if nodes.len() > 3 { first_few(&nodes, 3) } else { list(&nodes) };
     let headline = count!(
         nodes.len() as u64,
         "{names} is behind: it has {lack}.",
         "{names} are behind: they have {lack}."
     );
-    let (reason, offer) = obstacle(frame, worst).unwrap_or_else(|| {
+    let (mut reason, offer) = obstacle(frame, worst).unwrap_or_else(|| {
         let (reason, offer) = state_of_repair(&frame.settings, worst);
         (reason, Some(offer))
     });
+    let failed: u64 = members.iter().map(|figures| figures.failed).sum();
+    if failed > 0 {
+        let share = rough_share_of(failed, members.iter().map(|figures| figures.requests).sum());
+        reason = text!("{reason} In the last {RECENT_SECONDS} s, {share} of requests failed.");
+    }
     NodeFinding {
         finding: Finding { caption: Caption::new(headline, reason), offer },
         column,

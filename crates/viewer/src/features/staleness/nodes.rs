@@ -143,6 +143,12 @@ pub(super) fn table(lab: &Lab, frame: &Frame) -> (NodeTable, Finding) {
     let present = present_node_figures(lab);
     let mut members: Vec<NodeFigures> =
         lab.members().iter().map(|node| present[node.index()]).collect();
+    // A stopped node answers nothing, however quick it was a few seconds ago.
+    for figures in members.iter_mut().filter(|figures| !frame.nodes[figures.node.index()].up) {
+        figures.p99_ms = None;
+        figures.requests = 0;
+        figures.failed = 0;
+    }
     let NodeFinding { finding, column, nodes: marked } = node_finding(lab, frame, &members);
     let history = history(lab);
     let tops = NodeColumn::ALL.map(|column| {
@@ -245,11 +251,12 @@ fn zone(frame: &Frame, node: &NodeFrame) -> Option<Zone> {
 fn status(lab: &Lab, frame: &Frame, figures: &NodeFigures) -> String {
     let node = &frame.nodes[figures.node.index()];
     let is_running = |other: &NodeFrame| other.up && !other.paused;
-    let accusers = frame
+    let accusers: Vec<NodeId> = frame
         .nodes
         .iter()
         .filter(|other| is_running(other) && other.suspects.contains(&node.id))
-        .count();
+        .map(|other| other.id)
+        .collect();
     let keys = count!(figures.gauges.keys_to_fetch, "# key to fetch", "# keys to fetch");
     let restart = lab
         .interventions()
@@ -263,8 +270,11 @@ fn status(lab: &Lab, frame: &Frame, figures: &NodeFigures) -> String {
             count!(figures.gauges.queue, "# message waiting", "# messages waiting")
         }
         _ if figures.gauges.keys_to_fetch > 0 => keys,
-        _ if accusers > 0 && accusers >= node.suspects.len() => {
-            text!("suspected by {nodes}", nodes = accusers)
+        _ if accusers.len() >= node.suspects.len().max(3) => {
+            text!("suspected by {number} nodes", number = accusers.len())
+        }
+        _ if accusers.len() >= node.suspects.len().max(1) => {
+            text!("suspected by {nodes}", nodes = format::joined(&accusers))
         }
         _ if node.suspects.len() > 2 => {
             text!("suspects {number} nodes", number = node.suspects.len())

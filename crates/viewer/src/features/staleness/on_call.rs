@@ -7,7 +7,7 @@ use ringside_lab::frame::Frame;
 use ringside_lab::slo::Severity;
 use ringside_lab::sorted::sort_by_key;
 use ringside_lab::staleness::{ClusterChange, OperationKind, Subject, Timescale, changes};
-use ringside_lab::{Instant, Lab};
+use ringside_lab::{Command, Instant, Lab};
 use ringside_language::text;
 use ringside_teaching::lesson::Harm;
 
@@ -28,7 +28,8 @@ pub(crate) fn chart_on_call(lab: &Lab, frame: &Frame, chart: StalenessChart) -> 
     let Strips { time, mut strips, .. } = match chart {
         StalenessChart::Nodes => {
             let (mut table, _) = nodes::table(lab, frame);
-            table.column = NodeColumn::Failed;
+            let has_failures = lab.measured().quorums.failed_reads > 0;
+            table.column = if has_failures { NodeColumn::Failed } else { NodeColumn::Stale };
             table
                 .rows
                 .iter_mut()
@@ -46,6 +47,7 @@ pub(crate) fn chart_on_call(lab: &Lab, frame: &Frame, chart: StalenessChart) -> 
         time,
         strips,
         marks,
+        fault: None,
         partitions: Vec::new(),
         downtimes: Vec::new(),
         phases: Vec::new(),
@@ -62,6 +64,12 @@ fn own_changes(lab: &Lab) -> Vec<ClusterChange> {
     let mut own = changes(lab);
     own.retain(is_own);
     for change in &mut own {
+        // The restart after a wipe must not replace its marker.
+        if let Subject::Node(node) = change.subject
+            && lab.commands().contains(&(change.at, Command::Wipe(node)))
+        {
+            change.label = text!("{node} wiped");
+        }
         change.label = text!("you: {action}", action = change.label);
     }
     own
@@ -105,14 +113,12 @@ pub(crate) fn harm_chart(
         strip(text!("Lost writes"), |harm| harm.lost),
         strip(text!("Slow reads"), |harm| harm.slow),
     ];
-    let has_any = strips.iter().any(|(has_harm, _)| *has_harm);
-    strips.retain(|(has_harm, _)| *has_harm || !has_any);
-    let event = |at, label: &str| ClusterChange {
-        at,
-        subject: Subject::Setting(label.to_owned()),
-        label: label.to_owned(),
-        is_fault: true,
-    };
+    if strips.iter().any(|(has_harm, _)| *has_harm) {
+        strips.retain(|(has_harm, _)| *has_harm);
+    } else {
+        strips = vec![strip(text!("Harm"), |harm| harm.total())];
+    }
+
     let pages = lab
         .slos(Timescale::Compressed)
         .alerts
@@ -123,13 +129,18 @@ pub(crate) fn harm_chart(
         .filter(|at| *at >= fault_at)
         .min();
     let mut changes = own_changes(lab);
-    changes.push(event(fault_at, fault));
-    changes.extend(paged_at.map(|at| event(at, text!("paged"))));
+    changes.extend(paged_at.map(|at| ClusterChange {
+        at,
+        subject: Subject::Setting("page".to_owned()),
+        label: text!("paged").to_owned(),
+        is_fault: true,
+    }));
     sort_by_key(&mut changes, |change| change.at);
     Strips {
         time: time_axis(0.0, lab.now().as_ms()),
         strips: strips.into_iter().map(|(_, strip)| strip).collect(),
         marks: marks(&changes, Instant::ZERO),
+        fault: Some((fault_at.as_ms(), fault.to_owned())),
         partitions: Vec::new(),
         downtimes: Vec::new(),
         phases: Vec::new(),

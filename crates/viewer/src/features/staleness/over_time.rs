@@ -96,7 +96,7 @@ pub(super) fn chart(
         latency_strip(&chart, &seconds, kind),
         backlog_strip(lab, &chart, &seconds),
     ];
-    chart.strips.extend(conflict_strip(&seconds));
+    chart.strips.extend(conflict_strip(&chart, &seconds));
     let caption = phase_caption(lab, &chart, &seconds, kind);
     (chart, caption)
 }
@@ -168,16 +168,22 @@ fn describe_repairs(lab: &Lab, since_ms: f64) -> Option<String> {
     (!parts.is_empty()).then(|| text!("repaired: {counts}", counts = parts.join(", ")))
 }
 
-/// Returns the strip of the reads that found siblings, if there were any. Its figure covers the whole chart.
-fn conflict_strip(seconds: &[Window]) -> Option<Strip> {
-    let conflicts: u64 = seconds.iter().map(|second| second.conflicts).sum();
+/// Returns the strip of the reads that found siblings, if there were any. Its figure covers the present phase.
+fn conflict_strip(chart: &Strips, seconds: &[Window]) -> Option<Strip> {
+    let since_ms = chart.phases.last()?.span.from_ms;
+    let present = seconds.iter().filter(|second| second.from_ms >= since_ms);
+    let conflicts = present.clone().map(|second| second.conflicts).sum();
+    let reads = present.map(|second| second.reads).sum();
     let line = Series {
         values: points(seconds, &|second| share(second.conflicts, second.reads)),
-        figure: Some(rough_share_of(conflicts, seconds.iter().map(|second| second.reads).sum())),
+        figure: (reads > 0).then(|| rough_share_of(conflicts, reads)),
         name: text!("read conflicts").to_owned(),
         ..Series::default()
     };
-    (conflicts > 0).then(|| Strip::new(Unit::Share, 0.05, vec![line]))
+    seconds
+        .iter()
+        .any(|second| second.conflicts > 0)
+        .then(|| Strip::new(Unit::Share, 0.05, vec![line]))
 }
 
 /// Puts the `text` of each phase at the highest value that a line has in that phase.
@@ -268,6 +274,7 @@ fn chart_of_user_reads(lab: &Lab, chart: Strips, reads: &[(Instant, bool)]) -> (
             .into_iter()
             .map(|mark| Mark { at_ms: place(mark.at_ms), ..mark })
             .collect(),
+        fault: None,
         phases: chart.phases,
     };
     (

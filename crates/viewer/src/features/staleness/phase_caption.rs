@@ -7,7 +7,7 @@ use ringside_lab::format::{
 };
 use ringside_lab::ring::Caption;
 use ringside_lab::slo::READS_FOR_A_RATE;
-use ringside_lab::sorted::sort_by;
+use ringside_lab::sorted::{sort_by, sort_by_key};
 use ringside_lab::staleness::{OperationKind, Phase, Window, former_quorums, repairs_since};
 use ringside_language::{count, text};
 
@@ -80,6 +80,10 @@ pub(super) fn phase_caption(
     });
     let mut shifts =
         before.map(|before| shifts(before, present, seconds, kind)).unwrap_or_default();
+    // After a fault, a figure that got worse leads. One that got better is mostly still recovering from before.
+    if chart.marks.last().is_some_and(|mark| mark.changes.iter().any(|change| change.is_fault)) {
+        sort_by_key(&mut shifts, |shift| shift.ratio > 1.0);
+    }
     let headline = match shifts.pop() {
         Some(largest) if now.reads > 0 => format!("{}: {}", present.name, largest.describe()),
         _ => steady_headline(before.map(|phase| &phase.counts), present),

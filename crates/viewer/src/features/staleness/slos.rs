@@ -5,7 +5,7 @@
 
 use ringside_lab::axis::{Tick, Unit};
 use ringside_lab::format::{
-    capitalised, first_few, indicator_name, indicator_value, severity_name, standing_name,
+    capitalised, first_few, indicator_name, indicator_value, list, severity_name, standing_name,
 };
 use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
@@ -105,6 +105,7 @@ fn strip(lab: &Lab, slos: &SloStatusOf<Sli>, index: usize, seconds: &[Window]) -
         index,
         words: words_around_limit(indicator),
         limit: tick(target),
+        falls: indicator == Sli::FailedRequests,
         choices: limits.iter().copied().map(tick).collect(),
         verdict: match is_met(status) {
             _ if status.state != Severity::Fine => severity_name(status.state),
@@ -196,7 +197,7 @@ fn finding(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips, seconds: &[Window
     };
     let quorum = lab.cluster().quorum();
     let (mut detail, offer) = if !firing.is_empty() && !lagging.is_empty() {
-        let nodes = first_few(&lagging, 4);
+        let nodes = if lagging.len() > 4 { first_few(&lagging, 4) } else { list(&lagging) };
         (
             count!(lagging.len() as u64, "{nodes} is behind.", "{nodes} are behind."),
             Some(Offer::ShowNodes),
@@ -237,7 +238,9 @@ fn describe_symptom(status: &TargetStatusOf<Sli>) -> String {
         Sli::Staleness(Indicator::Convergence { .. }) => {
             text!("some writes have not reached all replicas for {value}")
         }
-        Sli::Staleness(Indicator::LostWrites) => text!("{value} of writes were lost"),
+        Sli::Staleness(Indicator::LostWrites) => {
+            count!(status.bad, "# write was lost", "# writes were lost")
+        }
     }
 }
 

@@ -68,7 +68,7 @@ impl Chart {
         let Some(budget) = slo.budget else { return };
         let bar_top = row.top + 1.2 * style.size() + 3.0;
         let bar = [bar_top, bar_top + style.size() / 3.0];
-        self.fill(Ink::Grid, 1.0, [left, right], bar);
+        self.fill(Ink::Muted, 0.18, [left, right], bar);
         self.fill(ink, 1.0, [left, left + budget * (right - left)], bar);
         let words = wrap(&describe_budget(budget), right - left);
         if fits(&words, right - left, ((row.bottom - bar[1] - 3.0) / LINE) as usize) {

@@ -23,8 +23,23 @@ pub struct PlacedMark {
 }
 
 impl Chart {
+    /// Marks a revealed fault, and returns the height of its label, which has rows of its own above the other labels.
+    pub(super) fn fault(&mut self, field: &Field<'_>, at_ms: f64, name: &str) -> f64 {
+        let x = field.x(at_ms);
+        self.trace(
+            Ink::Bad,
+            Form::Dashed(2.0),
+            vec![Point::new(x, 0.0), Point::new(x, field.bottom)],
+        );
+        let lines = abridge(name, self.scene.size.width - x - GAP, 3);
+        let first = Text::new(TextStyle::StrongNote, Point::new(x + GAP / 2.0, LINE / 2.0), "");
+        self.try_lines(&first.aligned(Align::Start).bad_if(true), &lines);
+        LINE * lines.len() as f64
+    }
+
     /// Adds a line for each mark. A label stands between its own line and the next, so it is true of the time below it.
     pub(super) fn markers(&mut self, field: &Field<'_>, marks: &[Mark]) {
+        let foot = field.top - 2.0;
         let mut unlabelled = Vec::new();
         for (index, mark) in marks.iter().enumerate() {
             let x = field.x(mark.at_ms);
@@ -33,7 +48,7 @@ impl Chart {
                     ink: Ink::Muted,
                     opacity: 0.6,
                     form: Form::Dashed(1.0),
-                    points: vec![Point::new(x, LINE), Point::new(x, field.bottom)],
+                    points: vec![Point::new(x, foot - LINE), Point::new(x, field.bottom)],
                 });
             }
             let end =
@@ -51,7 +66,7 @@ impl Chart {
             }
             unlabelled.clear();
             let lines = abridge(&mark.label(), room, 2);
-            let at = Point::new(x + GAP / 2.0, LINE * (2.5 - lines.len() as f64));
+            let at = Point::new(x + GAP / 2.0, foot + LINE * (0.5 - lines.len() as f64));
             self.try_lines(&Text::new(TextStyle::StrongNote, at, "").aligned(Align::Start), &lines);
             self.marks.push(PlacedMark { mark, lines });
         }

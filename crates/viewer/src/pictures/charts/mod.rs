@@ -205,15 +205,31 @@ fn margin_for<'text>(texts: impl Iterator<Item = &'text String>) -> f64 {
     texts.map(|text| TextStyle::Note.width(text)).fold(0.0, f64::max) + GAP + 1.0
 }
 
+/// Splits a text at the spaces where a line may end, so that `W 2` and `4 s` each stay together.
+fn words(text: &str) -> Vec<String> {
+    let mut words: Vec<String> = Vec::new();
+    for word in text.split(' ') {
+        match words.last_mut() {
+            Some(last)
+                if ["N", "R", "W"].contains(&last.as_str()) || ["s", "ms"].contains(&word) =>
+            {
+                last.extend([" ", word]);
+            }
+            _ => words.push(word.to_owned()),
+        }
+    }
+    words
+}
+
 /// Breaks a small text into lines. Only a single word can exceed the width.
 fn wrap(text: &str, width: f64) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
-    for word in text.split(' ') {
+    for word in words(text) {
         match lines.last_mut() {
             Some(line) if TextStyle::Note.width(&format!("{line} {word}")) <= width => {
-                line.extend([" ", word]);
+                line.extend([" ", &word]);
             }
-            _ => lines.push(word.to_owned()),
+            _ => lines.push(word),
         }
     }
     lines

@@ -37,7 +37,7 @@ impl Chart {
         let legend: Vec<String> =
             legend.iter().flat_map(|line| wrap(line, 0.75 * (field.right - field.left))).collect();
         chart.try_lines(
-            &Text::note(Point::new(field.right, field.top + LINE), "").aligned(Align::End),
+            &Text::note(Point::new(field.right - GAP, field.top + LINE), "").aligned(Align::End),
             &legend,
         );
         chart.confidence_band(&field, plot);

@@ -26,7 +26,7 @@ impl Chart {
         let mut chart = Self::new(size);
         chart.scene.describe(&describe(data));
         let plain = data.strips.iter().filter(|strip| strip.slo.is_none());
-        let whole = Field {
+        let mut whole = Field {
             across: &data.time,
             up: &data.time,
             left: margin_for(plain.flat_map(|strip| &strip.axis.ticks).map(|tick| &tick.text)),
@@ -34,6 +34,9 @@ impl Chart {
             top: 2.0 * LINE + 2.0,
             bottom: size.height - LINE - 7.0,
         };
+        if let Some((at_ms, name)) = &data.fault {
+            whole.top += chart.fault(&whole, *at_ms, name);
+        }
         for (ink, spans) in [(Ink::Muted, &data.downtimes), (Ink::Bad, &data.partitions)] {
             for span in spans {
                 chart.fill(
@@ -138,6 +141,11 @@ impl Chart {
         }
         let field = Field { top: row.top + height, bottom: row.bottom - 11.0, ..*row };
         if field.bottom - field.top >= 8.0 {
+            let field = if slo.falls {
+                Field { top: field.bottom, bottom: field.top, ..field }
+            } else {
+                field
+            };
             self.trace(Ink::Muted, Form::Dashed(1.0), field.level(slo.limit.value));
             self.line(&field, &strip.lines[0].values, Ink::Data, Stroke::Solid, 3.0);
         }
@@ -191,6 +199,7 @@ fn describe(data: &Strips) -> String {
         sentences.extend(strip.slo.as_ref().and_then(|slo| slo.budget).map(describe_budget));
         sentences.extend(strip.note.clone());
     }
+    sentences.extend(data.fault.iter().map(|(at_ms, name)| format!("{}: {name}", time(*at_ms))));
     sentences
         .extend(data.marks.iter().map(|mark| format!("{}: {}", time(mark.at_ms), mark.label())));
     text!("A chart. {facts}", facts = sentences.join(". ") + ".")

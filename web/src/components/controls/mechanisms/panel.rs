@@ -56,7 +56,7 @@ pub(crate) fn repair_rates(runtime: &Runtime, frame: &Frame) -> Html {
         html! {
                 <section class="repair-rates" aria-label={name}>
                     <h3>{ if is_on { text!("{name} on") } else { text!("{name} off") } }</h3>
-                    { sliders }
+                    if is_on { { sliders } }
                 </section>
         }
     };
