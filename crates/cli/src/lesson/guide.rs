@@ -71,7 +71,7 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
     let mut question_section = Vec::new();
     for run in &lesson.runs {
         if !run.example.is_empty() && !run.questions.is_empty() {
-            question_section.extend(["The run, as a typed example:".to_owned(), String::new()]);
+            question_section.extend(["The typed example:".to_owned(), String::new()]);
             let example_lines = run.example.iter().flat_map(|entry| entry.lines());
             question_section.extend(example_lines.map(|line| format!("    {line}")));
             question_section.push(String::new());
@@ -106,7 +106,7 @@ fn escape_markdown(text: &str) -> String {
 /// Explains how to open a lesson. The app can open built-in lessons by name, and other lessons from a file.
 fn how_to_open(name: &str) -> String {
     if lesson::LESSONS.contains(&name) {
-        format!("In the app, open it from Learn, or append `#?lesson={name}` to the app's address.")
+        format!("Open it from Learn, or at `#?lesson={name}`.")
     } else {
         "To open it, drag its file onto the app.".to_owned()
     }
@@ -184,7 +184,7 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
     );
     lines.extend([
         String::new(),
-        format!("It uses the run {}. One solution:", describe_scenario(&scenario)),
+        format!("Run: {}. One solution:", describe_scenario(&scenario)),
         String::new(),
     ]);
     let solution = challenge.solution.iter();
@@ -206,19 +206,16 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
     }
     let hints: Vec<String> = text.list("hint").map(escape_markdown).collect();
     if !hints.is_empty() {
-        lines.extend([String::new(), format!("The hints in the app: {}", hints.join(" "))]);
+        lines.extend([String::new(), format!("Hints: {}", hints.join(" "))]);
     }
     if let (Some(figure), Some(_)) = (challenge.score, challenge.best) {
-        let score = format!(
-            "The score is {}. The best known is {}.",
-            figure.describe(),
-            figure.format(challenge.best)
-        );
+        let score =
+            format!("Score: {}. Best known: {}.", figure.describe(), figure.format(challenge.best));
         lines.extend([String::new(), score]);
     }
     lines.extend([
         String::new(),
-        format!("`ringside grade {} LINK...` grades the links that students hand in.", lesson.name),
+        format!("`ringside grade {} LINK...` grades students' links.", lesson.name),
     ]);
     Ok(lines)
 }
