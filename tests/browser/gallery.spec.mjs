@@ -24,7 +24,8 @@ test('the gallery opens by keyboard, and a card tells the story of its run', { t
   const demos = gallery.getByRole('region', { name: 'Ready demos' }).getByRole('listitem');
   await expect(demos).toHaveCount(12);
   for (const card of await demos.all()) await expect(card.locator('svg').first()).toBeVisible();
-  await expect(gallery.getByRole('region', { name: 'More scenarios' }).getByRole('listitem')).toHaveCount(51);
+  await expect(gallery.getByRole('region', { name: 'More scenarios' }).getByRole('listitem')).toHaveCount(49);
+  await expect(gallery.getByRole('region', { name: 'For operators' }).getByRole('listitem')).toHaveCount(6);
   await page.keyboard.press('Escape');
   await expect(gallery).toBeHidden();
   await expect(button).toBeFocused();

@@ -50,7 +50,7 @@ test('controls explain their terms with the focus, and keys lead to all others',
   await expect(r).toHaveAccessibleDescription(/must answer a read.*Now 2 of 3/);
   await page.keyboard.press('Escape');
   await expect(tip(page)).toHaveCount(0);
-  await expect(r).toHaveAccessibleDescription('must answer a read');
+  await expect(r).toHaveAccessibleDescription('must answer a read QUORUM');
 
   const opener = page.getByRole('button', { name: /^Explain the terms/ });
   await opener.focus();

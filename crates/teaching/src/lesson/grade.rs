@@ -232,7 +232,7 @@ impl Grader {
         Grading { verdicts, score, score_value, was_lucky }
     }
 
-    /// Judges the criteria that are not goals.
+    /// Checks the criteria that are not goals.
     fn verdicts_on_rules(&self, challenge: &Challenge) -> Vec<CriterionVerdict> {
         let verdict = |description, met, at| CriterionVerdict {
             description,

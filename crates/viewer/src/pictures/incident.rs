@@ -23,7 +23,7 @@ const LISTED_KEYS: usize = 5;
 /// An incident as it is drawn.
 #[derive(Debug)]
 pub struct IncidentScreen {
-    /// The page, or the result.
+    /// The alert, or the result.
     pub caption: Caption,
     /// The open chart.
     pub chart: ViewFrame,

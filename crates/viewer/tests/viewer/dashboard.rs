@@ -69,7 +69,7 @@ fn a_page_leads_to_the_lagging_node_and_its_remedy() {
 }
 
 #[test]
-fn a_new_limit_judges_the_same_run_and_stays_in_the_link() {
+fn a_new_limit_applies_to_the_same_run_and_stays_in_the_link() {
     let mut tab = fast_traffic(StalenessChart::Slos);
     tab.set_quorum(3, 1, 1);
     tab.play_for_ms(5_000);

@@ -1,4 +1,4 @@
-//! An incident from the page to the review, and what it must not show before.
+//! An incident from the alert to the review, and what it must not show before.
 
 use ringside_lab::{Command, NodeId};
 use ringside_teaching::lesson::{Cause, Guess, INCIDENTS, built_in};

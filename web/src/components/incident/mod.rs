@@ -63,7 +63,7 @@ fn body(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
             </p>
             <section class="incident-story" aria-label={frame.title.clone()}>
                 <h2>{ &frame.title }</h2>
-                if screen.grading.is_none() { { task::complaint(lesson) } }
+                { task::complaint(lesson) }
             </section>
             <div class="incident-chart">
                 <div class="view-tools">{ chart_choice(runtime, &Guide::INCIDENT_CHARTS, model.layout.staleness_chart) }</div>

@@ -33,8 +33,10 @@ pub(super) fn task(
     let goals = lesson.challenge.as_ref()?.goals.iter().enumerate().map(|(index, own)| {
         let standing = standings.get(index).cloned().unwrap_or_default();
         let description = translated(lesson.text.get(&own.description_key));
+        let has_maximum =
+            matches!(&own.condition, Condition::Figure(bounds) if bounds.max.is_some());
         match standing.measurement {
-            Some(figure) if !standing.is_met && matches!(own.condition, Condition::Figure(_)) => {
+            Some(figure) if !standing.is_met && has_maximum => {
                 goal(&text!("{description} (now: {figure})"), false)
             }
             _ => goal(description, standing.is_met),

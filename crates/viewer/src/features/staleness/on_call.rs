@@ -75,7 +75,7 @@ fn own_changes(lab: &Lab) -> Vec<ClusterChange> {
     own
 }
 
-/// Sets each kind of harm in a run beside that of doing nothing, under the fault, the page and the student's actions.
+/// Sets each kind of harm in a run beside that of doing nothing, under the fault, the alert and the student's actions.
 pub(crate) fn harm_chart(
     lab: &Lab,
     runs: &[Vec<Harm>; 2],

@@ -1,5 +1,8 @@
 //! The markers of a chart over time, and their labels.
 
+use std::cmp::Reverse;
+
+use ringside_lab::sorted::sort_by_key;
 use ringside_lab::staleness::resulting_state;
 
 use super::{Chart, Field, Form, GAP, Ink, LINE, Trace, abridge, fits, wrap};
@@ -54,17 +57,20 @@ impl Chart {
             let end =
                 marks.get(index + 1).map_or(self.scene.size.width, |next| field.x(next.at_ms));
             let room = end - x - GAP;
-            let mark = Mark {
+            let mut mark = Mark {
                 at_ms: mark.at_ms,
                 changes: resulting_state(unlabelled.iter().chain(&mark.changes)),
             };
-            if room < LEAST_ROOM
-                || (room < AMPLE_ROOM && !fits(&wrap(&mark.label(), room), room, 2))
-            {
+            let is_whole = fits(&wrap(&mark.label(), room), room, 2);
+            if room < LEAST_ROOM || (room < AMPLE_ROOM && !is_whole) {
                 unlabelled = mark.changes;
                 continue;
             }
             unlabelled.clear();
+            if !is_whole {
+                // The oldest changes are those to leave out.
+                sort_by_key(&mut mark.changes, |change| Reverse(change.at));
+            }
             let lines = abridge(&mark.label(), room, 2);
             let at = Point::new(x + GAP / 2.0, foot + LINE * (0.5 - lines.len() as f64));
             self.try_lines(&Text::new(TextStyle::StrongNote, at, "").aligned(Align::Start), &lines);
