@@ -39,7 +39,7 @@ impl FileKind {
         let Ok(value) = read_json(text) else { return Self::Scenario };
         let has = |names: &[&str]| names.iter().any(|name| value.get(name).is_some());
         match () {
-            () if has(&["runs"]) => Self::Lesson,
+            () if has(&["runs", "challenge"]) => Self::Lesson,
             () if has(&LATENCY_FIELDS) => Self::Latencies,
             () => Self::Scenario,
         }
@@ -59,6 +59,7 @@ mod tests {
             ("{\"format\": 2,\n oops", FileKind::Scenario),
             ("", FileKind::Scenario),
             ("{\"runs\": []}", FileKind::Lesson),
+            ("{\"challenge\": {}}", FileKind::Lesson),
             ("{\"status\": \"success\"}", FileKind::Latencies),
             ("{\"legs\": {\"w\": {}}}", FileKind::Latencies),
             ("{\"node_gets\": 5}", FileKind::Latencies),

@@ -189,7 +189,9 @@ fn open_with_progress(file: &str) -> Tab {
 fn assert_lessons_open_whole(file: &str) -> String {
     let stored: serde_json::Value = serde_json::from_str(file).expect("valid JSON");
     let course = learn(&mut open_with_progress(file));
-    let cards = course.chapters.iter().flat_map(|chapter| &chapter.cards);
+    let (on_call, chapters) = course.chapters.split_last().expect("chapters");
+    assert!(on_call.cards.len() == 7 && on_call.cards.iter().all(|card| card.result.is_none()));
+    let cards = chapters.iter().flat_map(|chapter| &chapter.cards);
     let lessons: Vec<_> = cards.filter(|card| !card.is_puzzle).collect();
     assert_eq!(lessons.len(), 17);
     for card in lessons {

@@ -147,6 +147,8 @@ fn all_levels_can_be_solved_one_after_the_other() {
         }
         tab.wait_ms(1_000);
     }
+    assert!(tab.model().guide.is_in_incident(), "the chapter after the last puzzle");
+    tab.send(RunMessage::OpenPuzzle("all".to_owned()));
     tab.send(PuzzleMessage::CopySolutions);
     let link = tab.clipboard().unwrap().to_owned();
     assert_eq!(Progress::from_link(&link), Ok(progress(&tab)));

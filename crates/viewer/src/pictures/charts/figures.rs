@@ -58,13 +58,19 @@ impl Chart {
         let is_large = row.bottom - row.top >= 64.0 && TextStyle::Big.width(figure) <= room;
         let style = if is_large { TextStyle::Big } else { TextStyle::StrongNote };
         let y = row.top + 3.0 + style.size() / 2.0;
-        let verdict =
-            Text { tone, ..Text::note(Point::new(right, y), slo.verdict).aligned(Align::End) };
-        self.scene.try_text(if ink == Ink::Data { verdict } else { verdict.strong() });
         self.scene.try_text(Text {
             tone,
             ..Text::new(style, Point::new(left, y), figure).aligned(Align::Start)
         });
+        let mut write_verdict = |y| {
+            let verdict =
+                Text { tone, ..Text::note(Point::new(right, y), slo.verdict).aligned(Align::End) };
+            self.scene.try_text(if ink == Ink::Data { verdict } else { verdict.strong() })
+        };
+        // A verdict without room beside the figure takes the place of the budget.
+        if !write_verdict(y) && write_verdict(y + LINE) {
+            return;
+        }
         let Some(budget) = slo.budget else { return };
         let bar_top = row.top + 1.2 * style.size() + 3.0;
         let bar = [bar_top, bar_top + style.size() / 3.0];
