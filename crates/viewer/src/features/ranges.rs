@@ -157,9 +157,10 @@ impl Feature for Ranges {
                 .map(|(key, step)| owner_caption(&key.key, step.token.node)),
             None => None,
         };
-        // The caption of a handover is itself the outcome of a join or a leave.
+        // The caption of a handover is itself the outcome of a join or a leave, but not of a request at that moment.
         snapshot.action_at.take_if(|at| {
-            ring_frame.handover.as_ref().is_some_and(|handover| handover.change.at == *at)
+            snapshot.ring.topic != Topic::Operation
+                && ring_frame.handover.as_ref().is_some_and(|handover| handover.change.at == *at)
         });
         if let Some(caption) = caption {
             snapshot.caption = caption;

@@ -225,6 +225,7 @@ pub(super) fn of_slos(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option
             ("have failed", "succeed"),
             ("have taken", "reads take"),
             ("were lost", "are lost"),
+            ("was lost", "are lost"),
         ];
         let (_, part) = words.into_iter().find(|(said, _)| symptom.contains(said))?;
         let named = rows().find(|row| row.statement().contains(part))?;
@@ -246,7 +247,7 @@ pub(super) fn of_nodes(text: &str, table: &NodeTable, snapshot: &Snapshot) -> Op
     };
     Some(if text == "No replica is behind." {
         marked().count() == 0
-    } else if text.ends_with("anti-entropy is off.") {
+    } else if text.contains("anti-entropy is off.") {
         !snapshot.frame.settings.anti_entropy.on
     } else if let Some([node]) = parts(text, "No repair can reach * while it is down.") {
         table.rows.iter().all(|row| row.name != node || row.status == "down")

@@ -140,7 +140,8 @@ fn each_time_is_that_of_the_journal(tab: &Tab, model: &ViewModel, lab: &Lab) {
             previous.map_or(!is_journal_whole(lab), |(from, to)| is_time(time, from, to))
         } else if text.strip_suffix(" ms").is_some_and(|number| number.parse::<u32>().is_ok()) {
             // The time of a vote follows the voter's name.
-            is_vote(pair[0], text) || (pair[0].len() > 1 && is_time(text, *sent, ended))
+            let follows_node = lab.cluster().nodes().any(|node| node.id.to_string() == pair[0]);
+            if follows_node { is_vote(pair[0], text) } else { is_time(text, *sent, ended) }
         } else {
             true
         };
