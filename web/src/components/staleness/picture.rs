@@ -15,7 +15,7 @@ use yew::prelude::*;
 
 use super::picker::picker;
 use crate::browser::resize_observer::ResizeWatcher;
-use crate::components::picture::DrawnScene;
+use crate::components::picture::{DrawnScene, shapes};
 use crate::graphics::charts::{Palette, paint};
 use crate::runtime::use_runtime;
 
@@ -92,13 +92,11 @@ pub(crate) fn ChartPicture(props: &ChartPictureProps) -> Html {
         });
         move || drop(watcher)
     });
-    let laid_out = room.map(|room| (room.lay_out(&props.data), room.palette));
-    let texts = laid_out.as_ref().map(|((chart, unit_px), _)| texts(props, chart, *unit_px));
-    let target = canvas.clone();
-    use_effect(move || {
-        if let Some((canvas, ((chart, unit_px), palette))) = target.cast().zip(laid_out) {
-            paint(&canvas, &chart, unit_px, &palette);
-        }
+    // On a slow machine, Yew would run an effect or a child component a frame later, so the whole chart is drawn here.
+    let texts = room.zip(canvas.cast()).map(|(room, canvas)| {
+        let (chart, unit_px) = room.lay_out(&props.data);
+        paint(&canvas, &chart, unit_px, &room.palette);
+        texts(props, &chart, unit_px)
     });
     html! { <div ref={frame} class="scene chart-picture"><canvas ref={canvas} aria-hidden="true" /><>{ texts }</></div> }
 }
@@ -123,7 +121,15 @@ fn texts(props: &ChartPictureProps, chart: &Chart, unit_px: f64) -> Html {
             </div>
         }
     });
-    html! { <>{ drawn.svg() }<>{ for statements }</></> }
+
+    html! {
+        <>
+            <svg viewBox={drawn.view_box()} role="img" aria-label={chart.scene.description.clone()}>
+                { for chart.scene.groups.iter().map(|group| shapes(&group.shapes)) }
+            </svg>
+            <>{ for statements }</>
+        </>
+    }
 }
 
 #[derive(PartialEq, Properties)]
