@@ -134,10 +134,13 @@ impl Session {
         }
         match ring.lagging_replicas.first() {
             Some(stale_node) => vec![Offer::ReadFrom(*stale_node), Offer::ShowTrees],
-            // A wrong clock shows only in a write that its node coordinates.
-            None if user_answer.is_none() && frame.settings.order() == Order::LastWriteWins => {
+            // A wrong clock shows only under last write wins, in a write that its node coordinates.
+            None if user_answer.is_none() => {
                 let skewed = frame.nodes.iter().find(|node| node.up && node.skew_us != 0);
-                Vec::from_iter(skewed.map(|node| Offer::WriteThrough(node.id)))
+                Vec::from_iter(skewed.map(|node| match frame.settings.order() {
+                    Order::LastWriteWins => Offer::WriteThrough(node.id),
+                    Order::Dotted | Order::Plain => Offer::LastWriteWins,
+                }))
             }
             None => Vec::new(),
         }
@@ -188,6 +191,11 @@ impl Session {
             Offer::Crash(node) => _ = self.execute_user_command(Command::Crash(node)),
             Offer::Restart(node) => _ = self.execute_user_command(Command::Restart(node)),
             Offer::SwitchOn(mechanism) => self.switch_mechanism(mechanism, true),
+            Offer::LastWriteWins => {
+                let mut settings = self.lab().cluster().settings().clone();
+                settings.versions.order = Order::LastWriteWins;
+                _ = self.execute_user_command(Command::Settings(Box::new(settings)));
+            }
             Offer::AddNode => self.add_node(),
             Offer::StartTraffic | Offer::StartReads => self.switch_traffic(true),
             Offer::ShowNodes => self.layout.staleness_chart = StalenessChart::Nodes,

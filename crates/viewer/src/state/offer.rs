@@ -24,6 +24,8 @@ pub enum Offer {
     ReadFrom(NodeId),
     /// Writes the selected key, with this node as coordinator.
     WriteThrough(NodeId),
+    /// Lets timestamps order the versions.
+    LastWriteWins,
     /// Writes one value in place of the siblings that were just read. In Versions, it reads them first.
     Merge,
     /// Lets Ann and Ben write the key at the same moment.
@@ -89,6 +91,9 @@ impl Offer {
                 return text!("Switch on: {name}", name = mechanism.title());
             }
             Self::TourPart(index) => return text!("Reset for part {number}", number = index + 1),
+            Self::LastWriteWins => {
+                return text!("Switch on: {name}", name = text!("Last write wins"));
+            }
             Self::Write => text!("Write" in "button"),
             Self::WriteAsBen => text!("Write on the other side"),
             Self::Read => text!("Read" in "button"),

@@ -83,8 +83,9 @@ fn a_clock_is_a_whole_minute_behind_in_a_young_run() {
 #[test]
 fn a_wrong_clock_offers_the_write_that_shows_it() {
     let mut tab = after_one_write();
-    tab.change_settings(|settings| settings.versions.order = Order::LastWriteWins);
     tab.act_on(A, "clock 1 min behind");
+    settle(&mut tab);
+    tab.take(Offer::LastWriteWins);
     settle(&mut tab);
     tab.take(Offer::WriteThrough(A));
     settle(&mut tab);
