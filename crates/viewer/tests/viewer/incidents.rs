@@ -83,6 +83,8 @@ fn a_wrong_diagnosis_gets_evidence_and_a_wrong_action_runs() {
     tab.wait_ms(1_000);
     let goals = tab.model().snapshot.lesson.as_ref().expect("an incident").goals.clone();
     assert!(!goals[0].is_met && goals[3].is_met, "requests fail, and R + W > N holds: {goals:?}");
+    let ViewFrame::Nodes(table) = screen(&mut tab).chart else { panic!("no table") };
+    assert!(table.rows.iter().all(|row| row.status == "up"), "only a panel has suspicions");
     assert_says(diagnose(&mut tab, Cause::Overload, C).1, "0 messages waited at C.");
     assert_says(
         diagnose(&mut tab, Cause::Network, A).1,

@@ -206,7 +206,7 @@ fn build_chart(session: &Session, frame: &Frame, choice: ChartChoice) -> (ViewFr
     let lab = session.lab();
     match choice.chart {
         StalenessChart::Nodes => {
-            let (table, finding) = nodes::table(lab, frame);
+            let (table, finding) = nodes::table(lab, frame, false);
             (ViewFrame::Nodes(Rc::new(table)), finding)
         }
         StalenessChart::Slos => {

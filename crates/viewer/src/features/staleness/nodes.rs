@@ -138,8 +138,8 @@ impl NodeColumn {
     }
 }
 
-/// Builds the table and its caption.
-pub(super) fn table(lab: &Lab, frame: &Frame) -> (NodeTable, Finding) {
+/// Builds the table and its caption. In an incident, only a node's panel tells of its queue and its suspicions.
+pub(super) fn table(lab: &Lab, frame: &Frame, is_incident: bool) -> (NodeTable, Finding) {
     let present = present_node_figures(lab);
     let mut members: Vec<NodeFigures> =
         lab.members().iter().map(|node| present[node.index()]).collect();
@@ -179,7 +179,7 @@ pub(super) fn table(lab: &Lab, frame: &Frame) -> (NodeTable, Finding) {
         node: Some(figures.node),
         name: figures.node.to_string(),
         zone: zone(frame, &frame.nodes[figures.node.index()]),
-        status: status(lab, frame, figures),
+        status: status(lab, frame, figures, is_incident),
         cells: cells(&[*figures]),
     };
     let mut rows: Vec<NodeRow> = members.iter().map(row).collect();
@@ -248,15 +248,12 @@ fn zone(frame: &Frame, node: &NodeFrame) -> Option<Zone> {
     })
 }
 
-fn status(lab: &Lab, frame: &Frame, figures: &NodeFigures) -> String {
+const fn is_running(node: &NodeFrame) -> bool {
+    node.up && !node.paused
+}
+
+fn status(lab: &Lab, frame: &Frame, figures: &NodeFigures, is_incident: bool) -> String {
     let node = &frame.nodes[figures.node.index()];
-    let is_running = |other: &NodeFrame| other.up && !other.paused;
-    let accusers: Vec<NodeId> = frame
-        .nodes
-        .iter()
-        .filter(|other| is_running(other) && other.suspects.contains(&node.id))
-        .map(|other| other.id)
-        .collect();
     let keys = count!(figures.gauges.keys_to_fetch, "# key to fetch", "# keys to fetch");
     let restart = lab
         .interventions()
@@ -266,25 +263,29 @@ fn status(lab: &Lab, frame: &Frame, figures: &NodeFigures) -> String {
     match format::node_state(node) {
         Some(state) if !is_running(node) || node.status == Status::Leaving => state.to_owned(),
         Some(state) if node.status == Status::Joining => format!("{state}: {keys}"),
-        _ if figures.gauges.queue >= LONG_QUEUE => {
+        _ if !is_incident && figures.gauges.queue >= LONG_QUEUE => {
             count!(figures.gauges.queue, "# message waiting", "# messages waiting")
         }
         _ if figures.gauges.keys_to_fetch > 0 => keys,
-        _ if accusers.len() >= node.suspects.len().max(3) => {
-            text!("suspected by {number} nodes", number = accusers.len())
-        }
-        _ if accusers.len() >= node.suspects.len().max(1) => {
-            text!("suspected by {nodes}", nodes = format::joined(&accusers))
-        }
-        _ if node.suspects.len() > 2 => {
-            text!("suspects {number} nodes", number = node.suspects.len())
-        }
-        _ if !node.suspects.is_empty() => {
-            text!("suspects {nodes}", nodes = format::joined(&node.suspects))
-        }
+        _ if !is_incident && let Some(suspicions) = describe_suspicions(frame, node) => suspicions,
         _ if let Some(restart) = restart => {
             text!("up for {seconds} s", seconds = lab.now().since(restart.at).as_us() / SECOND_US)
         }
         _ => text!("up" in "a node").to_owned(),
     }
+}
+
+/// Says who suspects a node, or whom it suspects if those are more.
+fn describe_suspicions(frame: &Frame, node: &NodeFrame) -> Option<String> {
+    let accusers =
+        frame.nodes.iter().filter(|other| is_running(other) && other.suspects.contains(&node.id));
+    let accusers: Vec<NodeId> = accusers.map(|other| other.id).collect();
+    let number = accusers.len().max(node.suspects.len());
+    Some(match (accusers.len() == number, number) {
+        (_, 0) => return None,
+        (true, 3..) => text!("suspected by {number} nodes"),
+        (true, _) => text!("suspected by {nodes}", nodes = format::joined(&accusers)),
+        (false, 3..) => text!("suspects {number} nodes"),
+        (false, _) => text!("suspects {nodes}", nodes = format::joined(&node.suspects)),
+    })
 }

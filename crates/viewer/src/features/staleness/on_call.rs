@@ -27,7 +27,7 @@ pub(crate) fn page(lab: &Lab) -> String {
 pub(crate) fn chart_on_call(lab: &Lab, frame: &Frame, chart: StalenessChart) -> ViewFrame {
     let Strips { time, mut strips, .. } = match chart {
         StalenessChart::Nodes => {
-            let (mut table, _) = nodes::table(lab, frame);
+            let (mut table, _) = nodes::table(lab, frame, true);
             let has_failures = lab.measured().quorums.failed_reads > 0;
             table.column = if has_failures { NodeColumn::Failed } else { NodeColumn::Stale };
             table
