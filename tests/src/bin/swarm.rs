@@ -69,6 +69,7 @@ mod sweep {
         case_counts: CaseCounts,
         in_force_counts: InForceCounts,
         in_force_after_toggles: InForceCounts,
+        in_force_in_tiny_runs: InForceCounts,
         /// Each seed that failed, with a description of its failure.
         failures: Vec<(u64, String)>,
         /// The number of events that the simulators took from their event queues.
@@ -175,6 +176,7 @@ mod sweep {
         results.case_counts.add(&report.case_counts);
         results.in_force_counts.add(&report.in_force_counts);
         results.in_force_after_toggles.add(&report.in_force_after_toggles);
+        results.in_force_in_tiny_runs.add(&report.in_force_in_tiny_runs);
         results.handled_events += report.handled_events;
         results.seeds_run += 1;
         if let Some(failure) = &report.failure {
@@ -204,6 +206,7 @@ mod sweep {
                 &membership::NEVER_IN_FORCE[..],
             ),
             ("after a toggle", &results.in_force_after_toggles, &[]),
+            ("at the end of a tiny run", &results.in_force_in_tiny_runs, &[]),
         ] {
             println!("\nin force {when}:");
             for (invariant, count) in counts.iter() {

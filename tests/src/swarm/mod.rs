@@ -4,7 +4,7 @@
 //! Like the model checker Stateright, the swarm checks three kinds of property:
 //!
 //! - *Always*: no journal entry may break a rule in [`rules`], and the checks in [`accounts`] (an audit of the
-//!   metrics), [`checkers`], [`membership`], [`toggles`], [`proofs`] (the tests of the model checker) and
+//!   metrics), [`checkers`], [`membership`], [`toggles`], [`tiny`], [`proofs`] (the tests of the model checker) and
 //!   [`data_types`] must pass.
 //! - *Eventually*: after the faults, the cluster must reach [`quiescence`], which means that all replicas agree and no
 //!   repair is pending. Each hint must have come to one of the ends that [`hints`] allows.
@@ -13,6 +13,7 @@
 
 pub mod accounts;
 pub mod checkers;
+mod commands;
 mod data_type_reads;
 pub mod data_types;
 pub mod hints;
@@ -23,6 +24,7 @@ pub mod proofs;
 pub mod quiescence;
 pub mod rules;
 pub mod sometimes;
+pub mod tiny;
 pub mod toggles;
 
 use anyhow::{Context, Result, anyhow};
@@ -46,6 +48,8 @@ const SLICE_ENTRIES: u64 = 4_096;
 const RERUN_SLICE_ENTRIES: u64 = 97;
 /// One seed in this many is run a second time, with `RERUN_SLICE_ENTRIES`.
 const RERUN_EVERY: u64 = 32;
+/// The number of tiny runs for each seed with the slow checks.
+const TINY_RUNS: u64 = 20;
 
 /// The result of one seed.
 #[derive(Clone, Debug)]
@@ -58,14 +62,16 @@ pub struct SeedReport {
     pub in_force_counts: InForceCounts,
     /// The guarantees that were in force after settings had changed.
     pub in_force_after_toggles: InForceCounts,
+    /// The guarantees that were in force at the end of the tiny runs.
+    pub in_force_in_tiny_runs: InForceCounts,
     /// The digest of the run's journal.
     pub digest: Digest,
     /// The number of events that the simulator took from its event queue.
     pub handled_events: u64,
 }
 
-/// Runs one seed, and passes each journal entry to `sink`. The checks in [`checkers`], [`proofs`] and [`data_types`]
-/// take as long as several runs, so they are made only if `includes_slow_checks` is true.
+/// Runs one seed, and passes each journal entry to `sink`. The checks in [`checkers`], [`tiny`], [`proofs`] and
+/// [`data_types`] take as long as several runs, so they are made only if `includes_slow_checks` is true.
 ///
 /// # Panics
 ///
@@ -85,6 +91,13 @@ pub fn run(seed: u64, includes_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) 
     if report.failure.is_none() {
         let result = toggles::check(seed).map(|counts| report.in_force_after_toggles = counts);
         report.failure = describe_failure(result);
+    }
+    if includes_slow_checks && report.failure.is_none() {
+        let result = (0..TINY_RUNS).try_for_each(|index| {
+            let counts = tiny::check(seed.wrapping_mul(TINY_RUNS).wrapping_add(index));
+            counts.map(|counts| report.in_force_in_tiny_runs.add(&counts))
+        });
+        report.failure = describe_failure(result.context("in a tiny run"));
     }
     if includes_slow_checks && report.failure.is_none() {
         report.failure =
@@ -132,6 +145,7 @@ fn run_once(
         case_counts: run.case_counts,
         in_force_counts: InForceCounts::default(),
         in_force_after_toggles: InForceCounts::default(),
+        in_force_in_tiny_runs: InForceCounts::default(),
         digest,
         handled_events,
     }

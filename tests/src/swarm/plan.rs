@@ -27,6 +27,7 @@ mod stream {
     pub(super) const PLACEMENT: u64 = 6;
     pub(super) const MEMBERSHIP: u64 = 7;
     pub(super) const TOGGLES: u64 = 8;
+    pub(super) const TINY: u64 = 9;
 }
 
 /// A random cluster and its faults, drawn from one seed.
@@ -144,6 +145,11 @@ pub(super) fn toggle_draws(seed: u64) -> Draws {
     Seed::new(seed).child(stream::PLAN).child(stream::TOGGLES).draws()
 }
 
+/// Returns the random numbers for a run of [`super::tiny`].
+pub(super) fn tiny_draws(seed: u64) -> Draws {
+    Seed::new(seed).child(stream::PLAN).child(stream::TINY).draws()
+}
+
 /// Draws one of `values`, each with the same probability. Callers repeat a value to make it more likely.
 pub(super) fn one_of<T: Clone>(draws: &mut Draws, values: &[T]) -> T {
     values[draws.below(values.len() as u64) as usize].clone()
@@ -154,7 +160,7 @@ pub(super) fn draw_duration_ms(draws: &mut Draws, low: u64, high: u64) -> Durati
     Duration::from_ms(low + draws.below(high - low))
 }
 
-fn draw_service(draws: &mut Draws) -> Service {
+pub(super) fn draw_service(draws: &mut Draws) -> Service {
     let mean = Duration::from_us(one_of(draws, &[100, 1_000, 4_000]));
     Service { time: Some(LatencyModel::Exponential { mean }), mailbox: 4 + draws.below(30) as u32 }
 }
@@ -249,7 +255,7 @@ fn draw_placement(draws: &mut Draws, cluster: &mut Cluster, network: &mut Networ
     network.regions = Some(Regions { count: 2, apart: draw_duration_ms(draws, 1, 20) });
 }
 
-fn draw_clock(draws: &mut Draws, node: NodeId) -> Clock {
+pub(super) fn draw_clock(draws: &mut Draws, node: NodeId) -> Clock {
     let skew_us = draws.below(2_000_000).cast_signed() - 1_000_000;
     Clock { node, skew: Skew(skew_us), drift_ppm: (draws.below(2_000) as i32) - 1_000 }
 }
@@ -318,7 +324,7 @@ pub(super) fn draw_settings(draws: &mut Draws) -> Settings {
     }
 }
 
-fn draw_workload(draws: &mut Draws) -> Workload {
+pub(super) fn draw_workload(draws: &mut Draws) -> Workload {
     Workload {
         on: true,
         rate: 10.0 + draws.unit() * 110.0,

@@ -1,18 +1,21 @@
 //! Checks the guarantees while N, R, W and the mechanisms change under requests and faults.
 //!
 //! Each seed's plan runs once more, with toggles between its faults. Most of these runs begin with settings that give
-//! the guarantees, and most toggles are undone later, as in a lecture.
+//! the guarantees, and most toggles are undone later, as in a lecture. Each run ends with three commands of any kind.
 
 use anyhow::{Context, Result};
 use ringside_lab::guarantees::invariants_of_all_keys;
+use ringside_lab::scenario::CommandKind;
 use ringside_lab::settings::{ReadRepair, Settings};
 use ringside_lab::{Command, Duration, Instant, Lab, Level};
 use ringside_random::Draws;
+use strum::VariantArray;
 
 use super::checkers::check_guarantees;
 use super::in_force::InForceCounts;
 use super::membership::draw_scenario;
 use super::plan::{Plan, draw_duration_ms, draw_settings, one_of, toggle_draws};
+use super::tiny::act;
 
 /// Runs a seed's plan with toggles, and returns the guarantees that are in force after the first one.
 ///
@@ -49,7 +52,11 @@ pub fn check(seed: u64) -> Result<InForceCounts> {
             counts = Some(InForceCounts::of(&lab));
         }
     }
-    lab.advance_to(at + Duration::from_secs(3));
+    for _ in 0..3 {
+        let kind = one_of(draws, CommandKind::VARIANTS);
+        act(&mut lab, draws, kind);
+    }
+    lab.advance_to(lab.now().max(at + Duration::from_secs(3)));
     let statuses = invariants_of_all_keys(&lab);
     check_guarantees(&mut lab, &statuses).context("while settings change")?;
     Ok(counts.unwrap_or_default())

@@ -4,7 +4,7 @@ use ringside_language::{number, text};
 use ringside_sim::{ClientId, CoordinatorChoice, MAX_NODES, MessageId, Regions};
 use ringside_store::{Duration, Level, Levels, NodeId, Operation, Settings};
 use serde::{Deserialize, Serialize};
-use strum::IntoStaticStr;
+use strum::{EnumDiscriminants, IntoStaticStr, VariantArray};
 
 use super::bounds::{
     CheckResult, check_length, check_max_duration, check_node, check_positive, check_range,
@@ -26,9 +26,10 @@ use crate::scenario::ScenarioError;
 /// In files a command is written as `{"crash": "A"}` or `"heal"`.
 ///
 /// A link in this file is the network connection from one node to another. A person is a named client, such as Ann.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, IntoStaticStr, EnumDiscriminants)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 #[strum(serialize_all = "snake_case")]
+#[strum_discriminants(name(CommandKind), derive(VariantArray))]
 pub enum Command {
     /// Write a value, replacing the versions that the user has read of the key.
     Put {

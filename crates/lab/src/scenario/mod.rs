@@ -33,7 +33,7 @@ pub use built_in::{BUILT_IN, BuiltIn};
 pub use check::{MAX_EVENTS, MAX_EXAMPLE_BYTES, MAX_KEY_BYTES, MAX_VALUE_BYTES};
 pub use clock::{Clock, Skew};
 pub(crate) use command::link_endpoints;
-pub use command::{Command, DirectedLink};
+pub use command::{Command, CommandKind, DirectedLink};
 pub use error::{ErrorLocation, ScenarioError};
 pub use json::{duplicate_field_warnings, is_json_object, read_json};
 pub use keys::DeclaredKey;
