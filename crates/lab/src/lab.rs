@@ -145,7 +145,7 @@ impl Lab {
     /// # Errors
     ///
     /// Fails if the run is too long for a link.
-    pub(crate) fn whole_link(&self, furthest: Instant) -> Result<String, LinkError> {
+    pub fn whole_link(&self, furthest: Instant) -> Result<String, LinkError> {
         self.run.link_with_future_commands(furthest).try_pack()
     }
 
@@ -443,6 +443,7 @@ impl Lab {
     fn record_observation(&mut self, observation: Observation) {
         if self.interest.has_details() {
             self.observers.record(&observation);
+            self.hazards.on_observation(&observation.kind, &self.checker.metrics);
         }
         self.checker.on_observation(observation);
     }

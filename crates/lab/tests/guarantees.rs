@@ -358,14 +358,20 @@ fn a_register_that_may_have_lost_its_ranks_has_no_overlap() {
     scenario.store.quorum.register = true;
     [scenario.cluster.n, scenario.cluster.r, scenario.cluster.w] = [3, 2, 2];
     let mut lab = Lab::open(scenario).expect("a valid scenario");
-    answers(&mut lab, &[("v", 0)]);
-    lab.command(Command::Wipe(NodeId(0))).expect("a node");
-    assert_eq!(guarantees::read_guarantee(&lab).exceptions, []);
-    for node in 1..lab.scenario().cluster.nodes {
-        lab.command(Command::Wipe(NodeId(node))).expect("a node");
-    }
-    assert!(
-        guarantees::read_guarantee(&lab).exceptions.contains(&Exception::Open(Hazard::RanksLost))
+    let replicas = lab.cluster().preference_list(&lab.key("cart"));
+    lab.command(Command::Crash(replicas[2])).expect("a node");
+    answers(&mut lab, &[("v", replicas[0].0)]);
+    let lacking = |node| Exception::UnderReplicated(1, Cause::DiskLost(node));
+    lab.command(Command::Wipe(replicas[0])).expect("a node");
+    assert_eq!(guarantees::read_guarantee(&lab).exceptions, [lacking(replicas[0])]);
+    lab.command(Command::Wipe(replicas[1])).expect("a node");
+    assert_eq!(
+        guarantees::read_guarantee(&lab).exceptions,
+        [
+            Exception::Open(Hazard::DisksLost(2, 2)),
+            Exception::Open(Hazard::RanksLost),
+            lacking(replicas[1])
+        ]
     );
 }
 
@@ -380,9 +386,7 @@ fn a_register_loses_a_rank_with_its_tombstone_although_all_replicas_had_it() {
     lab.advance_to(lab.now() + Duration::from_secs(1));
     assert_eq!(guarantees::read_guarantee(&lab).exceptions, []);
     lab.advance_to(lab.now() + Duration::from_secs(5));
-    assert!(
-        guarantees::read_guarantee(&lab).exceptions.contains(&Exception::Open(Hazard::RanksLost))
-    );
+    assert_eq!(guarantees::read_guarantee(&lab).exceptions, [Exception::Open(Hazard::RanksLost)]);
 }
 
 #[test]

@@ -1,7 +1,10 @@
 //! Hazards open only with a cause, name it, and close again.
 
 use ringside_lab::guarantees::Invariant::{Agreement, Durable, MonotonicReads, Overlap};
-use ringside_lab::guarantees::{Coverage, Invariant, Violation, audit, invariants, why_key_lacks};
+use ringside_lab::guarantees::{
+    Coverage, Invariant, InvariantStatus, Violation, audit, invariants, why_key_lacks,
+};
+use ringside_lab::scenario::{read_json, set};
 use ringside_lab::settings::{Order, ReadRepair, Settings};
 use ringside_lab::{Command, Duration, Lab, NodeId, Scenario};
 use serde_json::json;
@@ -183,4 +186,57 @@ fn the_audit_does_not_depend_on_the_steps_of_the_run() {
     };
     assert!(given_at(&whole)[0] > 1);
     assert_eq!(given_at(&whole), given_at(&stepped));
+}
+
+/// Plays steps such as `wipe A / hints.on = true / {"loss": 0}`. No guarantee may break while it is given.
+fn play_text(lab: &mut Lab, steps: &str) {
+    for step in steps.split(" / ").filter(|step| !step.is_empty()) {
+        let command = match step.split(' ').collect::<Vec<_>>()[..] {
+            _ if step.starts_with(['{', '"']) => read_json(step).expect("JSON"),
+            [path, "=", value] => {
+                let mut settings = json!(lab.cluster().settings());
+                set(&mut settings, path, value).expect("a setting");
+                json!({ "settings": settings })
+            }
+            ["put", node] => {
+                json!({ "put": { "key": "x", "value": lab.now().to_string(), "through": node } })
+            }
+            [verb @ ("get" | "delete"), node] => json!({ verb: { "key": "x", "through": node } }),
+            ["remove", node] => json!({ "remove": { "node": node } }),
+            ["clock", node, skew] => json!({ "clock": { "node": node, "skew": skew } }),
+            [verb, node] => json!({ verb: node }),
+            _ => panic!("{step} is no step"),
+        };
+        play(lab, &[serde_json::from_value(command).expect("a command")]);
+    }
+    assert!(!invariants(lab, None).iter().any(InvariantStatus::is_bug), "{steps}");
+}
+
+#[test]
+fn each_hazard_opens_with_its_cause_and_closes_with_its_fact() {
+    let repair = "anti_entropy.period = 500ms / anti_entropy.on = true / get A / put A";
+    for line in include_str!("hazards.txt").lines().filter(|line| !line.starts_with('#')) {
+        let [id, cause, words, cure] = line.split(" | ").collect::<Vec<_>>()[..] else {
+            panic!("{line}")
+        };
+        let invariant = serde_json::from_value(json!(id)).expect("an invariant");
+        let mut lab = open(2, 2);
+        play_text(&mut lab, cause);
+        let given = reason(&lab, invariant);
+        assert!(given.contains(words) || (given.is_empty() && words == "given"), "{line}: {given}");
+        play_text(&mut lab, &cure.replace("never", "repair").replace("repair", repair));
+        let given = reason(&lab, invariant);
+        assert_eq!(given.is_empty(), cure != "never", "{line}: in the end: {given}");
+    }
+}
+
+#[test]
+fn a_write_is_lost_with_its_last_holder_unless_that_node_can_hand_it_over() {
+    for (steps, lost) in
+        [("crash A / crash B / remove A / remove B", 1), ("remove A / remove B", 0)]
+    {
+        let mut lab = open(2, 2);
+        play_text(&mut lab, &format!("crash C / put A / restart C / {steps}"));
+        assert_eq!(lab.measured().convergence_ms.lost, lost, "{steps}");
+    }
 }

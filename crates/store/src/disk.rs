@@ -3,7 +3,7 @@
 use ringside_sorted::SortedMap;
 
 use crate::hints::HintStore;
-use crate::membership::{Membership, Status};
+use crate::membership::{Member, Membership, Status};
 use crate::range_set::RangeSet;
 use crate::storage::Storage;
 use crate::version::{Actor, Siblings};
@@ -108,6 +108,11 @@ impl Disk {
     /// Returns the node's own status in the ring, as far as the node has heard.
     pub fn status(&self) -> Status {
         self.membership.get(self.actor.node).map_or(Status::Left, |own| own.status)
+    }
+
+    /// Returns what the node knows about a member.
+    pub fn member(&self, node: NodeId) -> Option<&Member> {
+        self.membership.get(node)
     }
 
     /// The number of disks that the node had before this one.

@@ -376,6 +376,11 @@ impl Node {
         self.coordinations.len()
     }
 
+    /// Lists the requests that the node is coordinating.
+    pub fn coordinated_requests(&self) -> impl Iterator<Item = RequestId> {
+        self.coordinations.keys().copied()
+    }
+
     /// Whether the node is coordinating a request. It may still be collecting answers after it has replied.
     pub fn is_coordinating(&self, request: RequestId) -> bool {
         self.coordinations.contains_key(&request)

@@ -132,6 +132,7 @@ pub(super) fn draw_command(draws: &mut Draws, lab: &Lab, kind: CommandKind) -> C
         Kind::Deliver => Command::Deliver(Vec::new()),
         Kind::HoldHints => Command::HoldHints,
         Kind::DeliverHints => Command::DeliverHints,
+        Kind::ReleaseHints => Command::ReleaseHints,
         Kind::Sync => Command::Sync(node, other),
         Kind::Plan => Command::Plan(Planned {
             at: (lab.now() + by).since_start(),

@@ -27,7 +27,8 @@ pub mod sometimes;
 pub mod tiny;
 pub mod toggles;
 
-use anyhow::{Context, Result, anyhow};
+use anyhow::{Context, Result, anyhow, ensure};
+use ringside_lab::guarantees::Invariant;
 use ringside_lab::{Command, Digest, Duration, Entry, Instant, Lab};
 
 use accounts::MetricsAudit;
@@ -185,6 +186,14 @@ impl SwarmRun<'_> {
             self.advance(self.lab.now() + CHECK_PERIOD)?;
             quiescence_result = quiescence::check(self.lab.cluster())
                 .and_then(|()| accounts::check_quiescent(&self.lab));
+        }
+        // Nodes that have removed each other never gossip again.
+        if quiescence_result.is_err() && quiescence::is_split(self.lab.cluster()) {
+            ensure!(
+                checkers::unguaranteed_invariants(&self.lab).contains(&Invariant::Overlap),
+                "overlap is given in a split cluster"
+            );
+            return Ok(());
         }
         quiescence_result
             .with_context(|| format!("not quiescent {QUIESCENCE_TIMEOUT} after healing"))?;

@@ -26,6 +26,18 @@ pub fn check(cluster: &Cluster) -> Result<()> {
     check_replicas(cluster, &nodes, &ring)
 }
 
+/// Whether administrators have made two clusters: the views of two members have no member in common.
+pub(super) fn is_split(cluster: &Cluster) -> bool {
+    let counts = |view: &NodeView<'_>, node| {
+        view.disk.member(node).is_some_and(|member| !member.status.is_gone())
+    };
+    let members = || cluster.nodes().filter(|view| counts(view, view.id));
+    members().any(|one| {
+        members()
+            .any(|other| !members().any(|third| counts(&one, third.id) && counts(&other, third.id)))
+    })
+}
+
 /// Returns the ring that all members see, or `None` if no member is left.
 ///
 /// # Errors

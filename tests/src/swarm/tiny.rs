@@ -105,6 +105,7 @@ fn end_faults(lab: &mut Lab) {
     let mut commands = vec![
         Command::Chaos(0.0),
         Command::Heal,
+        Command::ReleaseHints,
         Command::Loss(0.0),
         Command::Deliver(Vec::new()),
         Command::Latency(network.latency.clone()),

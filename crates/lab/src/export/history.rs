@@ -39,7 +39,7 @@ const EXPIRY_PROCESS: u64 = 1 << 16;
 /// - A result is `partial` if the read found a tombstone beside a value.
 /// - A result is `unordered` if it does not cover everything that the client had seen: some version that the client
 ///   had seen is neither in the result nor replaced by it. If a write got no answer, its version is unknown, so the
-///   write counts as `unordered` if its client had seen any version of the key.
+///   write counts as `unordered` if its client had seen any version of the key. So does a write with a truncated clock.
 ///
 /// A `Transcript` keeps the state that it needs for later lines, but not the lines that it has already written.
 #[derive(Clone, Debug)]
@@ -166,6 +166,12 @@ impl Transcript {
                     self.names_by_dot.insert((key.clone(), *dot), name.clone());
                 }
             }
+            // A truncated clock may lack a version that `seen_versions` has dropped as replaced.
+            EntryKind::Node { event: NodeEvent::Truncated { request, .. }, .. } => {
+                if let Some(open) = self.open_operations.get_mut(request) {
+                    open.operation.is_unordered = true;
+                }
+            }
             EntryKind::Returned { request, outcome } => {
                 self.write_completion(*request, outcome, file)?;
             }
@@ -258,7 +264,7 @@ impl Transcript {
             Outcome::Answered(Response::Stored { version }) => {
                 let covers_seen_versions =
                     self.record_seen_versions(request, &open, &[Arc::clone(version)]);
-                open.operation.is_unordered = !covers_seen_versions;
+                open.operation.is_unordered |= !covers_seen_versions;
                 if version.expires.is_some() && open.expiry_id.is_none() {
                     self.begin_expiry(&mut open, file)?;
                 }

@@ -9,10 +9,24 @@ use ringside_store::NodeId;
 pub(crate) struct Outages {
     stopped_nodes: SortedSet<NodeId>,
     cut_links: SortedSet<(NodeId, NodeId)>,
+    crashed_nodes: SortedSet<NodeId>,
+    removed_nodes: SortedSet<NodeId>,
 }
 
 impl Outages {
     pub(crate) fn apply(&mut self, intervention: &Intervention) {
+        match intervention {
+            Intervention::Crash(node) | Intervention::Wipe(node) => {
+                _ = self.crashed_nodes.insert(*node);
+            }
+            Intervention::Restart(node) => _ = self.crashed_nodes.remove(node),
+            Intervention::Remove { node, .. } => _ = self.removed_nodes.insert(*node),
+            Intervention::Join(node) => {
+                self.crashed_nodes.remove(node);
+                self.removed_nodes.remove(node);
+            }
+            _ => {}
+        }
         match intervention {
             Intervention::Crash(node) | Intervention::Wipe(node) | Intervention::Pause(node) => {
                 self.stopped_nodes.insert(*node);
@@ -35,6 +49,15 @@ impl Outages {
             Intervention::Heal => self.cut_links = SortedSet::default(),
             _ => {}
         }
+    }
+
+    /// Lists the removed nodes that are down. A removed node that runs still hands its keys over.
+    pub(crate) fn abandoned_nodes(&self) -> Vec<NodeId> {
+        self.removed_nodes
+            .iter()
+            .filter(|node| self.crashed_nodes.contains(node))
+            .copied()
+            .collect()
     }
 
     pub(crate) fn has_partition(&self) -> bool {

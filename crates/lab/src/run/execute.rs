@@ -28,10 +28,9 @@ impl Run {
             | Command::Ask { .. }
             | Command::Request(_) => return self.start_request(command).map(Some),
             Command::Retry(person) => {
-                let last_request = self.last_requests.get(person).cloned();
-                return self
-                    .start_request(&last_request.ok_or(CommandError::NothingToRetry(*person))?)
-                    .map(Some);
+                let last =
+                    self.last_requests.get(person).ok_or(CommandError::NothingToRetry(*person));
+                return self.start_request(&last?.clone()).map(Some);
             }
             // Gives the key a starting value on all its replicas.
             Command::Preload { key, value } => {
@@ -42,6 +41,7 @@ impl Run {
             // After `HoldHints`, nodes deliver their hints only on `DeliverHints`.
             Command::HoldHints => cluster.hold_hints(),
             Command::DeliverHints => cluster.deliver_hints(),
+            Command::ReleaseHints => cluster.release_hints(),
             // Begins one anti-entropy exchange between the two nodes.
             Command::Sync(node, peer) => cluster.sync(*node, *peer)?,
             // These commands only ask for output. They do not change the cluster.

@@ -271,6 +271,8 @@ pub enum Command {
         /// The additional time; zero resets it.
         by: Duration,
     },
+    /// End [`Command::HoldHints`], so that nodes deliver their hints by themselves again.
+    ReleaseHints,
 }
 
 /// A link in one direction.
@@ -409,7 +411,7 @@ impl Command {
             }
             Self::Deliver(_) => text!("deliver late messages").to_owned(),
             Self::HoldHints => text!("hold hints").to_owned(),
-            Self::DeliverHints => text!("deliver hints").to_owned(),
+            Self::DeliverHints | Self::ReleaseHints => text!("deliver hints").to_owned(),
             Self::Sync(node, peer) => text!("sync {node} with {peer}"),
             Self::Show(key) | Self::ShowClocks(key) => text!("show {key}", key = client_text(key)),
             Self::Inform { key, through } => {

@@ -120,6 +120,11 @@ impl<T> Mailbox<T> {
         in_service.into_iter().chain(self.waiting.drain(..)).collect()
     }
 
+    /// Lists the message in service and those that wait.
+    pub(super) fn messages(&self) -> impl Iterator<Item = &T> {
+        self.service.iter().map(|service| &service.message).chain(&self.waiting)
+    }
+
     pub(super) const fn is_paused(&self) -> bool {
         self.paused_since.is_some()
     }

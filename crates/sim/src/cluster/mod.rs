@@ -26,8 +26,8 @@ use std::sync::Arc;
 
 use ringside_random::{PopularityError, Seed};
 use ringside_store::{
-    Config as NodeConfig, Disk, Duration, Event, Instant, Key, Node, NodeId, Output, RequestId,
-    Ring, Rings,
+    Config as NodeConfig, Disk, Duration, Event, Instant, Key, MessageKind, Node, NodeId, Output,
+    RequestId, Ring, Rings,
 };
 
 use crate::clients::Clients;
@@ -349,6 +349,19 @@ impl Cluster {
             let (contents, key) = packet.payload.contents(key_of_interest);
             (packet.in_flight(), contents, key)
         })
+    }
+
+    /// Lists the requests and repairs that a message, a mailbox or a coordinator still carries, some of them repeatedly.
+    pub fn unfinished_work(&self) -> impl Iterator<Item = RequestId> {
+        let hosts = || self.hosts.members.iter().chain(&self.hosts.people);
+        let packets = self.packets().chain(hosts().flat_map(|host| host.mailbox.messages()));
+        packets
+            .map(Packet::in_flight)
+            .filter(|message| {
+                !matches!(message.kind, MessageKind::Gossip | MessageKind::GossipAnswer)
+            })
+            .map(|message| message.request)
+            .chain(hosts().filter_map(Host::node).flat_map(Node::coordinated_requests))
     }
 
     fn packets(&self) -> impl Iterator<Item = &Packet> {

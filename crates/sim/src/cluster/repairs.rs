@@ -13,6 +13,13 @@ impl Cluster {
         self.reconfigure_all();
     }
 
+    /// Ends [`Cluster::hold_hints`]: the nodes deliver their hints now, and by themselves from now on.
+    pub fn release_hints(&mut self) {
+        self.config.holds_hints = false;
+        self.reconfigure_all();
+        self.deliver_hints();
+    }
+
     /// Whether hints wait for [`Cluster::deliver_hints`].
     pub const fn holds_hints(&self) -> bool {
         self.config.holds_hints

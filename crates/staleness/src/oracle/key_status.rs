@@ -103,8 +103,8 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
     }
 
     /// Lists, for each write of the frontier, which of `nodes` lack it at the time `at_us`. The nodes need not be the
-    /// intended replicas. An empty node lacks a delete only if another of `nodes` holds an older version, because a read
-    /// of both would return that version.
+    /// intended replicas. An empty node lacks a delete only if a disk or a hint has an older version, which a read
+    /// may come to return.
     pub fn lacking_by_write(
         &self,
         nodes: &[S::Node],
@@ -116,8 +116,11 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
                     self.state.versions_at(*node).filter(|versions| !is_empty::<S>(versions));
                 versions.map(|versions| !S::has(versions, write))
             };
-            let do_empty_nodes_lack =
-                !has_vanished || nodes.iter().any(|node| holds_only_others(node) == Some(true));
+            let do_empty_nodes_lack = !has_vanished
+                || self
+                    .state
+                    .held_and_hinted()
+                    .any(|versions| !is_empty::<S>(versions) && !S::has(versions, write));
             nodes
                 .iter()
                 .copied()
@@ -134,6 +137,21 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
     /// update of a counter or a set.
     pub const fn is_lost(&self) -> bool {
         self.state.has_unrecovered_loss || self.state.lost_delete.is_some()
+    }
+
+    /// Whether the last write has lost to a rank or a timestamp that should not have won.
+    pub const fn has_hidden_write(&self) -> bool {
+        self.state.has_hidden_write
+    }
+
+    /// Lists, for each version on a node's disk or in its hints, whether another node has that write too.
+    pub fn are_shared(&self, node: S::Node) -> impl Iterator<Item = bool> {
+        let own = self.state.versions_by_node().filter(move |(holder, _)| *holder == node);
+        own.flat_map(|(_, versions)| S::writes(versions)).map(move |write| {
+            self.state
+                .versions_by_node()
+                .any(|(other, versions)| other != node && S::has(versions, write))
+        })
     }
 
     /// Whether a version set has everything that any intended replica has.

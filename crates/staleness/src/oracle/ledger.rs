@@ -25,6 +25,8 @@ pub(super) struct Ledger<Node> {
     /// The number of pending writes by the second of their acknowledgement.
     pub(super) by_second: BTreeMap<u64, u32>,
     pub(super) given_up: u64,
+    /// The nodes that were removed and are down. Nobody fetches a write from them.
+    pub(super) abandoned_nodes: Vec<Node>,
 }
 
 impl<Node: Copy + Eq> Ledger<Node> {
@@ -39,6 +41,7 @@ impl<Node: Copy + Eq> Ledger<Node> {
             pending: PendingList::new(),
             by_second: BTreeMap::new(),
             given_up: 0,
+            abandoned_nodes: Vec::new(),
         }
     }
 

@@ -98,8 +98,3 @@ pub(super) fn is_empty<S: StoreModel>(versions: &S::Copy) -> bool {
 pub(super) fn adjusted_start<S: StoreModel>(answer: &S::Copy, began: u64) -> u64 {
     if S::has_value(answer) { began } else { began.max(1) }
 }
-
-/// Whether a hint can restore a write.
-pub(super) fn is_hinted<S: StoreModel>(hints: &[(S::Node, S::Copy)], write: S::Write) -> bool {
-    hints.iter().any(|(_, versions)| S::has(versions, write))
-}

@@ -1,10 +1,11 @@
 //! The hazards, and the causes that open them.
 
-use ringside_sim::{ClientId, ClockSkew, Cluster, Entry, EntryKind, Intervention};
+use ringside_sim::{ClientId, ClockSkew, Cluster, Entry, EntryKind, Intervention, ObservationKind};
 use ringside_store::settings::Order;
-use ringside_store::{Event, NodeId, Operation};
+use ringside_store::{Event, NodeId, Operation, RequestId};
 
 use super::{Hazards, Moment, Setup, rings::may_miss_change};
+use crate::observers::metrics::MetricsObserver;
 
 /// Something that has happened in a run, and may still do harm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,14 +34,25 @@ pub enum Hazard {
     InexactVectors,
     /// Timestamps from wrong clocks order versions.
     WrongTimestamps,
-    /// Registers were switched on after writes without ranks.
-    RanksBegan,
+
     /// Registers were switched off, and their ranks may hide later writes.
     RanksEnded,
     /// A register has ranked a write after a read that may have been stale.
-    StaleRanks,
-    /// A register may have lost its highest rank, which can return from another node.
+    StaleRanks(Cause),
+    /// A register may have lost its highest rank.
     RanksLost,
+    /// An acknowledged write is only on nodes that are not its replicas.
+    Stranded,
+}
+
+/// What a disk holds, with its hints.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum DiskContents {
+    Nothing,
+    /// Other nodes have all of its writes.
+    Shared,
+    /// It has a write that no other node has.
+    Unique,
 }
 
 /// A reason why replicas may lack a write that the present quorums rely on.
@@ -63,6 +75,27 @@ pub enum Cause {
 }
 
 impl Hazards {
+    /// Reads an observation, of which `keys` does not know yet.
+    pub(crate) fn on_observation(&mut self, observation: &ObservationKind, keys: &MetricsObserver) {
+        match observation {
+            ObservationKind::Copy { siblings, .. } | ObservationKind::Hinted { siblings, .. } => {
+                self.times.latest_timestamp = siblings
+                    .iter()
+                    .map(|version| version.written)
+                    .fold(self.times.latest_timestamp, Ord::max);
+            }
+            ObservationKind::Wiped(node) => {
+                self.wiped =
+                    match keys.key_statuses().filter_map(|key| key.are_shared(*node).min()).min() {
+                        None => DiskContents::Nothing,
+                        Some(true) => DiskContents::Shared,
+                        Some(false) => DiskContents::Unique,
+                    };
+            }
+            _ => {}
+        }
+    }
+
     /// Reads an entry of the journal. `cluster` may be ahead of it, but not after a command or while rings change.
     pub(crate) fn on_entry(&mut self, entry: &Entry, cluster: &Cluster) {
         self.now = Moment { at: entry.at, entry: entry.number };
@@ -70,6 +103,7 @@ impl Hazards {
             EntryKind::Invoked { request, operation, ttl, .. } => {
                 self.use_setup();
                 self.requests.insert(*request, entry.number);
+                self.new_request_at.get_or_insert(entry.at);
                 self.on_request(*operation, ttl.is_some());
             }
             EntryKind::Returned { request, .. } => _ = self.requests.swap_remove(request),
@@ -86,8 +120,8 @@ impl Hazards {
         let w = self.used.quorum.w();
         self.fewest_acks = Some(self.fewest_acks.unwrap_or(w).min(w));
         let expires = has_ttl || self.used.settings.deletes.default_ttl.is_some();
-        self.has_expiry |= expires;
-        self.has_wrong_timestamps |= !self.used.wrong_clocks.is_empty();
+        self.times.has_expiry |= expires;
+
         if expires && !self.used.wrong_clocks.is_empty() {
             self.open(Hazard::Expiry);
         }
@@ -111,20 +145,41 @@ impl Hazards {
             self.use_setup();
         }
         let has_fallbacks = self.used.is_sloppy() || self.is_open(Hazard::Fallbacks);
-        let can_be_stale = || has_fallbacks || self.used.overlap() <= 0 || !self.open.is_empty();
+
         match event {
             Event::Coordinating { operation, .. } => {
                 self.on_request(*operation, false);
+                self.times.has_wrong_timestamps |=
+                    *operation != Operation::Get && self.used.wrong_clocks.contains(&node);
                 if self.are_rings_changing && may_miss_change(cluster, node) {
                     self.open(Hazard::FewReplicas(Cause::RingsDiffered));
                 }
             }
-            Event::Ranked { .. } if can_be_stale() => self.open(Hazard::StaleRanks),
+            Event::Ranked { request, .. } if let Some(cause) = self.why_read_can_miss(*request) => {
+                self.open(Hazard::StaleRanks(cause));
+            }
             Event::Truncated { .. } => self.open(Hazard::InexactVectors),
             Event::TombstoneCollected { .. } => self.lose_versions(Hazard::TombstoneDropped),
             Event::HintsExpired { .. } if has_fallbacks => self.lose_versions(Hazard::Fallbacks),
             _ => {}
         }
+    }
+
+    /// Returns the reason why the read of a request may have missed a write, at any time since the request began.
+    fn why_read_can_miss(&self, request: RequestId) -> Option<Cause> {
+        let later_periods = self
+            .periods
+            .iter()
+            .rev()
+            .take_while(|period| period.earlier_requests.contains(&request));
+        self.periods.iter().rev().take(later_periods.count() + 1).find_map(|period| {
+            let lacks_overlap = period.setup.is_sloppy() || period.setup.overlap() <= 0;
+            let mut causes = period.hazards.iter().filter_map(|hazard| match hazard {
+                Hazard::FewReplicas(cause) | Hazard::UnstableReads(cause) => Some(*cause),
+                _ => None,
+            });
+            causes.next().or(lacks_overlap.then_some(Cause::OtherQuorums))
+        })
     }
 
     fn on_intervention(&mut self, intervention: &Intervention, cluster: &Cluster) {
@@ -139,13 +194,33 @@ impl Hazards {
                 setup.wrong_clocks.retain(|other| *other != node);
                 setup.wrong_clocks.extend((skew != ClockSkew::default()).then_some(node));
                 self.change_setup(setup);
-                if self.has_expiry {
+                if self.times.has_expiry {
                     self.open(Hazard::Expiry);
                 }
             }
-            I::Wipe(node) | I::Remove { node, .. } => self.lose_disk(node),
-            I::Restart(node) => self.nodes_without_disk.retain(|other| *other != node),
-            I::Join(_) | I::Leave(_) => {
+            // While keys move, even an empty disk has the record of the ranges that it still lacks.
+            I::Wipe(_) if self.wiped == DiskContents::Nothing && !self.are_rings_changing => {}
+            I::Wipe(node) => self.lose_disk(node, self.wiped),
+            I::Remove { node, .. } => {
+                // Its versions are not gone for good, because it hands them over whenever it runs.
+                self.lose_disk(node, DiskContents::Shared);
+                self.removed_nodes.push(node);
+            }
+            I::Restart(node) => {
+                self.counted_nodes.retain(|other| *other != node);
+                // While the node was down, hazards have closed without a look at the replicas on its ring.
+                let has_had_hazard =
+                    || self.periods.iter().any(|period| period.hazards.contains(&Hazard::BelowW));
+                let restarted = cluster.node(node).and_then(|view| view.node);
+                if self.are_rings_changing
+                    && restarted.is_some_and(|node| node.ring().nodes() != cluster.ring().nodes())
+                    && has_had_hazard()
+                {
+                    self.open(Hazard::FewReplicas(Cause::RingsDiffered));
+                }
+            }
+            I::Join(node) | I::Leave(node) => {
+                self.counted_nodes.retain(|other| *other != node);
                 self.use_setup();
                 self.open(Hazard::UnstableReads(Cause::Members));
             }
@@ -153,17 +228,20 @@ impl Hazards {
         }
     }
 
-    fn lose_disk(&mut self, node: NodeId) {
+    fn lose_disk(&mut self, node: NodeId, contents: DiskContents) {
         self.use_setup();
         self.open(Hazard::FewReplicas(Cause::DiskLost(node)));
         let Some(fewest_acks) = self.fewest_acks else { return };
-        if !self.nodes_without_disk.contains(&node) {
-            self.nodes_without_disk.push(node);
+        if contents != DiskContents::Nothing && !self.counted_nodes.contains(&node) {
+            self.counted_nodes.push(node);
             self.lost_disks = self.lost_disks.saturating_add(1);
         }
-        self.open(Hazard::SeenVersionLost);
-        if self.lost_disks >= fewest_acks {
-            self.lose_versions(Hazard::DisksLost(self.lost_disks, fewest_acks));
+        let hazard = Hazard::DisksLost(self.lost_disks, fewest_acks);
+        match (self.lost_disks >= fewest_acks, contents == DiskContents::Unique) {
+            (true, true) => self.lose_versions(hazard),
+            (true, false) => self.open(hazard),
+            (false, true) => self.open(Hazard::SeenVersionLost),
+            (false, false) => {}
         }
     }
 
@@ -198,11 +276,15 @@ impl Hazards {
             (Hazard::FewReplicas(Cause::OtherQuorums), has_other_replicas),
             (Hazard::Fallbacks, old.is_sloppy() && !new.is_sloppy()),
             (Hazard::PartialContexts, hides_context(old) && !hides_context(new)),
-            (Hazard::SeenVersionLost, has_other_order && new.orders_by(Order::LastWriteWins)),
+            (
+                Hazard::SeenVersionLost,
+                has_other_order
+                    && new.settings.order() == Order::LastWriteWins
+                    && self.may_have_siblings,
+            ),
             (Hazard::OtherOrder, has_other_order),
             (Hazard::InexactVectors, has_other_order && either_orders_by(Order::Plain)),
-            (Hazard::WrongTimestamps, self.has_wrong_timestamps && uses_timestamps),
-            (Hazard::RanksBegan, is_ranked && !was_ranked),
+            (Hazard::WrongTimestamps, self.times.has_wrong_timestamps && uses_timestamps),
             (Hazard::RanksEnded, was_ranked && !is_ranked),
         ];
         hazards.into_iter().filter(|(_, opens)| *opens).map(|(hazard, _)| hazard).collect()

@@ -23,6 +23,7 @@ pub(crate) use rings::{MAX_LISTED, are_ranges_moving, missed_change};
 pub(crate) use setup::Setup;
 
 use super::metrics::MetricsObserver;
+use causes::DiskContents;
 
 const REVIEW_PERIOD_US: u64 = 200_000;
 
@@ -52,9 +53,21 @@ pub(crate) struct Period {
     pub(crate) earlier_requests: Vec<RequestId>,
 }
 
+/// What the writes have taken from the wall clocks.
+#[derive(Clone, Copy, Debug, Default)]
+struct WrittenTimes {
+    latest_timestamp: Instant,
+    has_wrong_timestamps: bool,
+    has_expiry: bool,
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct Hazards {
     pub(crate) periods: Vec<Arc<Period>>,
+    /// The periods in which requests have begun, after a review of their hazards, each with its first request's time.
+    pub(crate) served: Vec<(Instant, Arc<Period>)>,
+    /// The time of the first request since the last review.
+    new_request_at: Option<Instant>,
     /// The open hazards, with the latest cause first.
     open: Vec<OpenHazard>,
     /// The setup that was used last, and a newer one that nothing has used yet.
@@ -62,12 +75,21 @@ pub(crate) struct Hazards {
     unused: Option<(Arc<Setup>, Moment)>,
     /// The requests in progress, each with the number of its first entry.
     requests: HashTable<RequestId, u64>,
+    /// The unfinished work at the last review, each with an entry that was not after its start.
+    work: HashTable<RequestId, u64>,
     /// The fewest replicas that a write was sure to reach, and the disks that were lost since.
     fewest_acks: Option<u16>,
     lost_disks: u16,
-    nodes_without_disk: Vec<NodeId>,
-    has_expiry: bool,
-    has_wrong_timestamps: bool,
+    /// The nodes that were removed at some time.
+    removed_nodes: Vec<NodeId>,
+    /// The nodes that `lost_disks` counts, until they return.
+    counted_nodes: Vec<NodeId>,
+    /// What was on the disk that was wiped last.
+    wiped: DiskContents,
+
+    /// Whether a key may have had concurrent versions when the setup last changed.
+    may_have_siblings: bool,
+    times: WrittenTimes,
     are_rings_changing: bool,
     last_cause_entry: u64,
     reviewed: Moment,
@@ -78,15 +100,21 @@ impl Hazards {
     pub(crate) fn begin(cluster: &Cluster) -> Self {
         let mut hazards = Self {
             periods: Vec::new(),
+            served: Vec::new(),
+            new_request_at: None,
             open: Vec::new(),
             used: Arc::new(Setup::new(cluster, cluster.quorum(), cluster.levels())),
             unused: None,
             requests: HashTable::default(),
+            work: HashTable::default(),
             fewest_acks: None,
             lost_disks: 0,
-            nodes_without_disk: Vec::new(),
-            has_expiry: false,
-            has_wrong_timestamps: false,
+            removed_nodes: Vec::new(),
+            counted_nodes: Vec::new(),
+            wiped: DiskContents::Nothing,
+
+            may_have_siblings: true,
+            times: WrittenTimes::default(),
             are_rings_changing: false,
             last_cause_entry: 0,
             reviewed: Moment::default(),
@@ -120,14 +148,20 @@ impl Hazards {
 
     /// Closes the hazards that are over, if a review is due.
     pub(crate) fn review(&mut self, cluster: &Cluster, keys: &MetricsObserver, at_command: bool) {
-        let has_changed =
-            self.last_cause_entry >= self.reviewed.entry || cluster.now() > self.reviewed.at;
+        let has_changed = self.last_cause_entry >= self.reviewed.entry
+            || self.new_request_at.is_some()
+            || cluster.now() > self.reviewed.at;
         if self.now.at <= self.end_of_review_period() && !(at_command && has_changed) {
             return;
         }
         self.now = Moment { at: cluster.now(), entry: cluster.journal().written() };
         let setup = Arc::clone(&self.used);
-        let facts = Facts::new(cluster, keys, &setup);
+        let facts = Facts::new(cluster, keys, &setup, self);
+        self.work = cluster.unfinished_work().map(|work| (work, self.start_of(work))).collect();
+        if at_command && self.unused.is_some() {
+            self.may_have_siblings =
+                !self.work.is_empty() || facts.is_any_key_exposed(Hazard::OtherOrder);
+        }
         let before = std::mem::take(&mut self.open);
         for open in &before {
             if let Some(safe_keys) = facts.first_unsafe_key(self, open) {
@@ -135,13 +169,26 @@ impl Hazards {
             } else if open.hazard == Hazard::BelowW {
                 self.fewest_acks = self.fewest_acks.and(Some(setup.quorum.w()));
                 self.lost_disks = 0;
+                self.counted_nodes.clear();
+            } else if open.hazard == Hazard::WrongTimestamps {
+                self.times.has_wrong_timestamps = false;
             }
         }
         if self.open.len() < before.len() {
             self.begin_period();
         }
+        if let Some((at, period)) = self.new_request_at.take().zip(self.periods.last())
+            && self.served.last().is_none_or(|(_, last)| !Arc::ptr_eq(last, period))
+        {
+            self.served.push((at, Arc::clone(period)));
+        }
         self.review_rings(cluster, facts.are_keys_moving());
         self.reviewed = self.now;
+    }
+
+    /// Returns an entry that was not after the start of some unfinished work.
+    fn start_of(&self, work: RequestId) -> u64 {
+        self.requests.get(&work).or(self.work.get(&work)).copied().unwrap_or(self.reviewed.entry)
     }
 
     fn review_rings(&mut self, cluster: &Cluster, are_keys_moving: bool) {

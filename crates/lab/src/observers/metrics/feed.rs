@@ -113,8 +113,10 @@ impl MetricsObserver {
         if let Intervention::Settings(settings) = act {
             self.oracle_rules.change_settings(settings);
         }
-        // PBS predicts a cluster without faults.
         self.outages.apply(act);
+        let abandoned = self.outages.abandoned_nodes();
+        self.feed_oracle(at, |oracle, at| oracle.abandoned(at, abandoned));
+        // PBS predicts a cluster without faults.
         self.monitor.pause_curve(self.outages.has_partition() || self.outages.has_stopped_node());
         let changes_model = matches!(
             act,

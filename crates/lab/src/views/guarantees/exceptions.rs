@@ -27,7 +27,7 @@ pub enum Exception {
 
 /// Lists the hazards that a request meets if it begins now under `setup`.
 pub(super) fn open_hazards(lab: &Lab, setup: &Setup) -> Vec<Exception> {
-    let facts = Facts::new(lab.cluster(), &lab.checker.metrics, setup);
+    let facts = Facts::new(lab.cluster(), &lab.checker.metrics, setup, &lab.hazards);
     let mut found = Vec::from_iter(missed_change(lab.cluster()).map(Exception::RingsDiffer));
     for hazard in lab.hazards.open_now(&facts) {
         found.push(match hazard {
@@ -39,6 +39,10 @@ pub(super) fn open_hazards(lab: &Lab, setup: &Setup) -> Vec<Exception> {
             }
             _ => Exception::Open(hazard),
         });
+    }
+    // This hazard needs no record, because it withholds only agreement, which no operation can break.
+    if !found.is_empty() && facts.is_any_key_exposed(Hazard::Stranded) {
+        found.push(Exception::Open(Hazard::Stranded));
     }
     found
 }
@@ -121,20 +125,28 @@ fn describe_hazard(hazard: Hazard) -> String {
             text!("Earlier writes did not say all that their writers had seen.")
         }
         Hazard::SeenVersionLost => text!(
-            "A version that a client has seen may be gone with a disk, a hint, a tombstone or a change of order."
+            "A version that a client has seen may be gone for good, with a disk, a hint, a tombstone or a change of order."
         ),
         Hazard::InexactVectors => {
-            text!("Plain or truncated vectors have lost what writers had seen.")
+            text!(
+                "Plain or truncated vectors have lost what writers had seen, and no repair restores that."
+            )
         }
         Hazard::WrongTimestamps => {
             text!("A clock was wrong earlier, and its timestamps may still hide later writes.")
         }
-        Hazard::RanksBegan | Hazard::RanksEnded => {
-            text!("Registers were switched on or off, and earlier versions follow another order.")
-        }
-        Hazard::StaleRanks => text!("A register has ranked a write without this guarantee."),
+        Hazard::RanksEnded => text!(
+            "Registers were switched off, but their versions keep their ranks, which may hide later writes."
+        ),
+        Hazard::StaleRanks(cause) => &text!(
+            "{cause}: a register may have ranked a write below an older one.",
+            cause = describe_cause(cause)
+        ),
         Hazard::RanksLost => text!(
-            "After the loss of a disk or a tombstone, a register may rank a new write below an older one."
+            "A rank is gone for good with a disk, a hint or a tombstone, so a register may rank a new write below an older one."
+        ),
+        Hazard::Stranded => text!(
+            "A write is only on former replicas or in hints, where anti-entropy does not look."
         ),
     };
     sentence.to_owned()

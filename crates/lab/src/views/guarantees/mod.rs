@@ -21,7 +21,10 @@ use ringside_store::{Levels, NodeId, Quorum};
 pub use crate::observers::hazards::{Cause, CentresGuarantee, Hazard, MissedChange};
 pub use exceptions::Exception;
 pub use invariants::{Coverage, Finding, Invariant, InvariantStatus, Outcome, Violation, audit};
-pub use invariants::{invariants, invariants_from_verdicts, invariants_of_all_keys, why_key_lacks};
+pub use invariants::{
+    first_request_without, invariants, invariants_from_verdicts, invariants_of_all_keys,
+    why_key_lacks,
+};
 pub use needs::{DependentSetting, UnmetDependency, unmet_dependencies};
 pub use quorum_facts::{QuorumFacts, p_stale_at_once};
 pub use tolerance::{FailureScope, Tolerance};

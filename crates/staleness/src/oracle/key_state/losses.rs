@@ -1,10 +1,20 @@
 //! Finds the acknowledged writes of a key that are lost.
 
-use super::KeyState;
-use crate::oracle::StoreModel;
+use super::{Holder, KeyState};
 use crate::oracle::ledger::Ledger;
-use crate::oracle::store_model::is_hinted;
+use crate::oracle::{Oracle, StoreModel};
+
 use crate::oracle::write_chain::PendingWrite;
+
+impl<S: StoreModel> Oracle<S> {
+    /// Records which nodes were removed and are down. A write that only they have is lost.
+    pub fn abandoned(&mut self, at: u64, nodes: Vec<S::Node>) {
+        if nodes != self.ledger.abandoned_nodes {
+            self.ledger.abandoned_nodes = nodes;
+            self.assigned(at, self.ring.clone());
+        }
+    }
+}
 
 impl<S: StoreModel> KeyState<S> {
     /// Removes the overwritten writes, reports them as lost, and returns whether there were any. A write X is
@@ -30,11 +40,10 @@ impl<S: StoreModel> KeyState<S> {
     /// and no hint can restore it. Hints are ignored for a write that an intended replica dropped in a merge.
     pub(super) fn remove_lost(&mut self, ledger: &mut Ledger<S::Node>) -> bool {
         let non_replicas = &self.holders[self.n..];
+        let abandoned = ledger.abandoned_nodes.clone();
         let is_lost = |pending: &PendingWrite<S::Write>| {
-            let no_other_node_has_it =
-                || !non_replicas.iter().any(|other| S::has(&other.versions, pending.write));
-            (pending.is_dropped || !is_hinted::<S>(&self.hints, pending.write))
-                && no_other_node_has_it()
+            (pending.is_dropped || !is_hinted::<S>(&self.hints, &abandoned, pending.write))
+                && !is_held(non_replicas, &abandoned, pending.write)
         };
         let mut found_any = false;
         for chain in &mut self.chains {
@@ -54,14 +63,29 @@ impl<S: StoreModel> KeyState<S> {
     /// that write back. The write is reported as lost, unless its value has vanished anyway. Returns whether any write
     /// was removed.
     pub(super) fn forget_unrecoverable(&mut self, at: u64, ledger: &mut Ledger<S::Node>) -> bool {
-        let Self { holders, hints, frontier, has_unrecovered_loss, .. } = self;
+        let Self { holders, n, hints, frontier, has_unrecovered_loss, .. } = self;
+        let (replicas, others) = holders.split_at(*n);
+        let abandoned = ledger.abandoned_nodes.clone();
         let is_gone = |write, has_vanished| {
-            (has_vanished || !is_hinted::<S>(hints, write))
-                && !holders.iter().any(|holder| S::has(&holder.versions, write))
+            (has_vanished || !is_hinted::<S>(hints, &abandoned, write)) && !is_held(replicas, &[], write)
+// A delete is not counted as lost, so the replicas go on lacking it.
+&& !is_held(others, if has_vanished { &[] } else { &abandoned }, write)
         };
         frontier.remove_gone(at, is_gone, |request| {
             *has_unrecovered_loss = true;
             ledger.lost_after_converging(request);
         })
     }
+}
+
+fn is_held<S: StoreModel>(holders: &[Holder<S>], except: &[S::Node], write: S::Write) -> bool {
+    holders.iter().any(|holder| !except.contains(&holder.node) && S::has(&holder.versions, write))
+}
+
+fn is_hinted<S: StoreModel>(
+    hints: &[(S::Node, S::Copy)],
+    except: &[S::Node],
+    write: S::Write,
+) -> bool {
+    hints.iter().any(|(node, versions)| !except.contains(node) && S::has(versions, write))
 }

@@ -32,6 +32,9 @@ use crate::Finding;
 /// The maximum number of chains of pending writes for a key.
 const CHAINS_MAX: usize = 64;
 
+/// The maximum number of concurrent deletes of a key that are remembered after their tombstones were dropped.
+const DROPPED_MAX: usize = 16;
+
 #[derive(Clone, Debug)]
 pub(super) struct KeyState<S: StoreModel> {
     /// The key's index in the oracle's list of keys.
@@ -55,8 +58,10 @@ pub(super) struct KeyState<S: StoreModel> {
     pub(super) has_unrecovered_loss: bool,
     /// A delete that was wiped with its last disk while a value remained, until all replicas have it again.
     pub(super) lost_delete: Option<S::Write>,
-    /// The tombstones that an intended replica has dropped last.
-    dropped_tombstones: S::Copy,
+    /// Whether a write has lost to a rank or a timestamp that should not have won, and no write has followed.
+    pub(super) has_hidden_write: bool,
+    /// The newest tombstones that intended replicas have dropped.
+    dropped_tombstones: Vec<S::Copy>,
     /// Whether a disk or a hint has held a deleted value after an intended replica dropped its tombstone.
     pub(super) has_outlived_tombstone: bool,
     /// The number of operations on the key.
@@ -93,7 +98,8 @@ impl<S: StoreModel> KeyState<S> {
             chains: SmallVec::new(),
             has_unrecovered_loss: false,
             lost_delete: None,
-            dropped_tombstones: S::Copy::default(),
+            has_hidden_write: false,
+            dropped_tombstones: Vec::new(),
             has_outlived_tombstone: false,
             operation_count: 0,
             wake_at: NEVER,
@@ -115,18 +121,22 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Lists the versions on all disks and in all hints.
     pub(super) fn held_and_hinted(&self) -> impl Iterator<Item = &S::Copy> {
-        let hinted = self.hints.iter().map(|(_, versions)| versions);
-        self.holders.iter().map(|holder| &holder.versions).chain(hinted)
+        self.versions_by_node().map(|(_, versions)| versions)
+    }
+
+    /// Lists the same versions, each with its node.
+    pub(super) fn versions_by_node(&self) -> impl Iterator<Item = (S::Node, &S::Copy)> {
+        let hinted = self.hints.iter().map(|(node, versions)| (*node, versions));
+        self.holders.iter().map(|holder| (holder.node, &holder.versions)).chain(hinted)
     }
 
     /// Whether some node holds a value that the dropped tombstones replace.
     fn holds_deleted_value(&self) -> bool {
-        let tombstones = &self.dropped_tombstones;
-        let is_deleted = |write| S::has(tombstones, write) && !contains::<S>(tombstones, write);
-        !is_empty::<S>(tombstones)
-            && self
-                .held_and_hinted()
+        self.dropped_tombstones.iter().any(|tombstones| {
+            let is_deleted = |write| S::has(tombstones, write) && !contains::<S>(tombstones, write);
+            self.held_and_hinted()
                 .any(|versions| S::has_value(versions) && S::writes(versions).any(is_deleted))
+        })
     }
 
     /// Records the versions that a node now holds.
@@ -164,7 +174,12 @@ impl<S: StoreModel> KeyState<S> {
             self.chains.iter_mut().for_each(|chain| chain.schedule_vanishing(&old_versions, at));
             self.frontier.vanish(&old_versions, at);
             if slot < self.n {
-                self.dropped_tombstones = old_versions;
+                let dropped = &mut self.dropped_tombstones;
+                dropped.retain(|earlier| {
+                    S::writes(earlier).any(|write| !S::has(&old_versions, write))
+                });
+                dropped.insert(0, old_versions);
+                dropped.truncate(DROPPED_MAX);
             }
         }
         self.has_outlived_tombstone = self.has_outlived_tombstone || self.holds_deleted_value();
@@ -258,7 +273,11 @@ impl<S: StoreModel> KeyState<S> {
             self.frontier.add(request.into(), write.write, versions, write.vanishes_at);
         // A new value replaces a lost value, but an update of a counter or a set replaces no other update.
         self.has_unrecovered_loss &= self.updates.is_some();
-        self.lost_delete = None;
+        // A delete can be wiped while its acknowledgement is on the way.
+        self.lost_delete = (write.vanishes_at != NEVER)
+            .then(|| self.needed_delete_among(write.acknowledged_at, versions))
+            .flatten();
+        self.has_hidden_write = false;
         let AcknowledgedWrite { acknowledged_at: at, vanishes_at: own_vanishing, .. } = write;
         let request = request.into();
         // `overwrites` guards the write, which means that it watches whether the write gets overwritten.
@@ -503,7 +522,7 @@ impl<S: StoreModel> KeyState<S> {
     /// hold only a version that was not allowed to replace it. In that case, the write is lost.
     /// [`WriteOrder`](super::WriteOrder) defines which versions may replace a write.
     fn remove_converged(&mut self, at: u64, ledger: &mut Ledger<S::Node>) {
-        let Self { holders, n, chains, overwrites, history, .. } = self;
+        let Self { holders, n, chains, overwrites, history, has_hidden_write, .. } = self;
         let version_sets = holders[..*n]
             .iter()
             .map(|holder| &holder.versions)
@@ -519,6 +538,7 @@ impl<S: StoreModel> KeyState<S> {
                     version_sets.clone(),
                     &mut causal_past_cache,
                 ) {
+                    *has_hidden_write = true;
                     ledger.lost(&pending);
                 } else {
                     ledger.converged(at, &pending);

@@ -3,7 +3,7 @@
 use ringside_store::Instant;
 
 use super::table::{KeyKind, why_not_guaranteed};
-use super::{Invariant, Violation};
+use super::{Invariant, Violation, why_key_lacks};
 use crate::lab::Lab;
 use crate::observers::hazards::Moment;
 use crate::views::guarantees::Exception;
@@ -28,7 +28,10 @@ pub fn audit(lab: &Lab, invariant: Invariant, violation: &Violation) -> Coverage
     let periods = &lab.hazards.periods;
     // The oracle finds a loss just before the journal has its cause.
     let is_with_loss = |at| invariant == Invariant::Durable && at == violation.at;
-    let is_in_time = |start: Moment| start.entry < violation.entry || is_with_loss(start.at);
+    let is_in_time = |start: Moment| {
+        start.entry < violation.entry
+            || (invariant == Invariant::Durable && start.at <= violation.at)
+    };
     let count = periods.partition_point(|period| is_in_time(period.start));
     let mut at = violation.at;
     for period in periods[..count].iter().rev() {
@@ -47,4 +50,21 @@ pub fn audit(lab: &Lab, invariant: Invariant, violation: &Violation) -> Coverage
         }
     }
     Coverage::Given
+}
+
+/// Finds the first request of a run that began without a guarantee for a key, and returns its time and the reason.
+/// Before the first request, the present moment counts.
+pub fn first_request_without(
+    lab: &Lab,
+    invariant: Invariant,
+    key: &str,
+) -> Option<(Instant, String)> {
+    if lab.hazards.served.is_empty() {
+        return Some((lab.now(), why_key_lacks(lab, invariant, key)?));
+    }
+    lab.hazards.served.iter().find_map(|(at, period)| {
+        let kind = KeyKind::of(lab, &period.setup, Some(key));
+        let hazards: Vec<_> = period.hazards.iter().copied().map(Exception::Open).collect();
+        Some((*at, why_not_guaranteed(invariant, kind, &period.setup, &hazards)?))
+    })
 }

@@ -14,7 +14,7 @@ use ringside_store::{Instant, RequestId};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
-pub use audit::{Coverage, audit};
+pub use audit::{Coverage, audit, first_request_without};
 pub(super) use table::{KeyKind, tolerates};
 
 use super::exceptions::open_hazards;

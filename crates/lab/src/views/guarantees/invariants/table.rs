@@ -77,18 +77,41 @@ pub(crate) fn tolerates(invariant: Invariant, kind: KeyKind, hazard: Hazard) -> 
         || invariant == I::Overlap
         || (needs_no_read && invariant == I::ReadYourWrites);
     match hazard {
+        // A hint can expire, and neither reads nor anti-entropy find it.
         H::Fallbacks => needs_only_contexts,
+        // Anti-entropy compares only replicas. `FewReplicas` covers the reads.
+        H::Stranded => invariant != I::Agreement,
+        // Replicas may keep different winners. A counter or a set merges without any order.
+        H::OtherOrder => is_crdt,
+        // Replicas can agree on a wrong or an old value.
         _ if invariant == I::Agreement => true,
+        // It does harm only with a lost disk or a move, which open their own hazards.
         H::BelowW => true,
+        // The write is still there, although a read may miss it.
         H::FewReplicas(_) => is_kept_on_disk,
-        H::UnstableReads(_) | H::SeenVersionLost | H::StaleRanks => needs_only_acknowledged_writes,
-        H::DisksLost(..) => needs_only_acknowledged_writes && invariant != I::Durable,
+        // A version that is gone cannot hide a later write.
+        H::SeenVersionLost if invariant == I::Durable => true,
+        // These concern what a read has returned, and not which writes were acknowledged.
+        H::UnstableReads(_) | H::SeenVersionLost | H::StaleRanks(_) => {
+            needs_only_acknowledged_writes
+        }
+        // `FewReplicas` covers the reads of a lost write. A register also needs the ranks on those disks.
+        H::DisksLost(..) => {
+            needs_only_contexts
+                || (needs_no_read && matches!(invariant, I::Overlap | I::ReadYourWrites))
+        }
+        // An expired write is not lost, and counters and sets never expire.
         H::Expiry => is_crdt || is_kept_on_disk,
+        // An old value returns or wins, but each write still says what it replaces.
         H::TombstoneDropped | H::RanksLost => is_crdt || needs_only_contexts,
+        // A write that replaces too little leaves siblings, and loses nothing. A register reads for itself.
         H::PartialContexts => is_crdt || !invariant.is_per_key() || invariant == I::Linearizable,
+        // Timestamps choose the wrong version, but make no siblings.
         H::WrongTimestamps => is_crdt || invariant == I::Siblings,
-        H::InexactVectors | H::RanksBegan => is_crdt || invariant == I::Overlap,
-        H::OtherOrder | H::RanksEnded => is_crdt,
+        // A read still finds the write, or a version that claims to replace it.
+        H::InexactVectors => is_crdt || invariant == I::Overlap,
+        // Counters and sets have no ranks.
+        H::RanksEnded => is_crdt,
     }
 }
 
