@@ -203,14 +203,16 @@ impl Lesson {
             let to_scenario_error = |error| ScenarioError::new(format!("solution[{index}]"), error);
             lab.command(command.clone()).map_err(to_scenario_error)?;
         }
-        lab.advance_to(Instant::ZERO + challenge.ends_at);
+        let link = lab
+            .whole_link(Instant::ZERO + challenge.ends_at)
+            .map_err(|error| ScenarioError::new("solution", error))?;
         let parameter = match &challenge.diagnosis {
             Some(diagnosis) => {
                 format!("{}{INCIDENT_SUFFIX}{}", self.name, diagnosis.right_guess().encode())
             }
             None => super::challenge_parameter_value(&self.name),
         };
-        Ok(format!("{}?lesson={parameter}", lab.link()))
+        Ok(format!("{link}?lesson={parameter}"))
     }
 
     /// Checks that the challenge passes with its solution, and fails without any commands.
