@@ -146,3 +146,13 @@ fn stored_homework_keeps_its_result_and_its_score() {
         assert_eq!(found, recorded[format!("homework {name}")], "{name}");
     }
 }
+
+#[test]
+fn a_lucky_change_of_n_does_not_win() {
+    let mut commands = at_start(
+        json!([{ "quorum": { "n": 5, "r": 3, "w": 3 } }, { "quorum": { "n": 4, "r": 2, "w": 3 } }]),
+    );
+    commands[1].0 = Instant::ZERO + Duration::from_ms(5_500);
+    let lesson = Arc::new(lesson("quorums"));
+    assert!(wins(&lesson, &commands[..1]) && !wins(&lesson, &commands));
+}

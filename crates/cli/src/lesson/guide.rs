@@ -171,7 +171,7 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
     let scenario = challenge.scenario().with_context(|| lesson.name.clone())?;
     let mut lines = vec![
         String::new(),
-        "## Challenge".to_owned(),
+        format!("## Challenge{}", if challenge.is_warm_up { ": a warm-up" } else { "" }),
         String::new(),
         escape_markdown(text.get("challenge")),
     ];

@@ -57,7 +57,7 @@ pub struct Inquiry {
 impl Inquiry {
     /// Prepares a search over the interleavings of the question's default script.
     pub fn new(setup: &ModelSetup, question: Question, limits: Limits) -> Self {
-        Self::of_script(setup, question.script(), question, limits)
+        Self::of_script(setup, setup.script(question), question, limits)
     }
 
     /// Prepares a search that uses the scenario's own nodes and scheduled requests. It picks the earliest few requests

@@ -200,7 +200,7 @@ fn describe_faults(faults: Faults, may_lose_disks: bool) -> Vec<String> {
 /// skew, by beginning in several different states.
 fn describe_starting_states(setup: &ModelSetup, script: &Script) -> Vec<String> {
     let store = &setup.store;
-    let mut clauses = vec![match script.initial_value {
+    let mut clauses = vec![match &script.initial_value {
         Some(_) => text!("all replicas hold an old value, which the clients have seen"),
         None => text!("the key is new"),
     }];

@@ -42,7 +42,7 @@ pub struct ScriptedOperation {
 pub struct Script {
     pub(super) key: String,
     /// The value that all replicas hold and all clients have seen at the start, or `None` if the key is new.
-    pub(super) initial_value: Option<&'static str>,
+    pub(super) initial_value: Option<String>,
     pub(super) operations: Vec<ScriptedOperation>,
     /// Whether the model checker also looks for lost writes. It then inspects the disks, and lets a crash wipe a disk.
     pub(super) looks_for_lost_writes: bool,
@@ -52,7 +52,7 @@ impl Default for Script {
     fn default() -> Self {
         Self {
             key: DEFAULT_KEY.to_owned(),
-            initial_value: Some(INITIAL_VALUE),
+            initial_value: Some(INITIAL_VALUE.to_owned()),
             operations: Vec::new(),
             looks_for_lost_writes: false,
         }
@@ -99,6 +99,20 @@ impl Script {
                 looks_for_lost_writes: false,
             })
         })
+    }
+
+    /// Uses another key and its values, and swaps the two people, so that Ann writes as she does in the lessons.
+    pub(super) fn about(mut self, key: &str, values: &[&str]) -> Self {
+        key.clone_into(&mut self.key);
+        for scripted in &mut self.operations {
+            scripted.client =
+                if scripted.client == ClientId::USER { ClientId::OTHER } else { ClientId::USER };
+        }
+        let written = self.operations.iter_mut().filter_map(|scripted| scripted.value.as_mut());
+        for (default, value) in self.initial_value.iter_mut().chain(written).zip(values) {
+            (*value).clone_into(default);
+        }
+        self
     }
 
     /// Returns the key that all operations use.

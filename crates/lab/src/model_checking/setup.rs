@@ -6,10 +6,10 @@ use ringside_store::settings::Order;
 use ringside_store::{Duration, NodeId, Quorum, Settings};
 use serde::{Deserialize, Serialize};
 
-use super::{ModelCheckError, Script};
+use super::{ModelCheckError, Question, Script};
 use crate::lab::Lab;
 use crate::scenario::check::checked_quorum;
-use crate::scenario::{Clock, Cluster, Command, Event, Service, Skew, Tokens};
+use crate::scenario::{Clock, Cluster, Command, Event, Scenario, Service, Skew, Tokens};
 use crate::views::frame::{Focus, Frame};
 
 /// The maximum number of replicas that model checking supports.
@@ -33,6 +33,9 @@ pub struct ModelSetup {
     pub(super) store: Settings,
     pub(super) faults: Faults,
     pub(super) left_out: LeftOut,
+    /// The scenario and the key that questions are about, if not the default ones. No worker is asked such questions.
+    #[serde(skip)]
+    pub(super) subject: Option<Box<(Scenario, String)>>,
 }
 
 /// The parts of a run that its setup does not have. The scope of a search names them.
@@ -89,6 +92,26 @@ impl ModelSetup {
         setup.left_out.clocks |= has_drift && !uses_timestamp_order(&frame.settings);
         setup.left_out.data_types = frame.has_data_types;
         Ok(setup)
+    }
+
+    /// Makes the questions about a key of a scenario, with its values and on its ring, unless that is too large.
+    #[must_use]
+    pub fn about(mut self, scenario: &Scenario, key: &str) -> Self {
+        if (self.cluster.nodes..=MAX_NODES).contains(&scenario.cluster.nodes) {
+            let Cluster { nodes, tokens, partitions, .. } = scenario.cluster.clone();
+            self.cluster = Cluster { nodes, tokens, partitions, ..self.cluster };
+            self.uses_scenario_nodes = true;
+            self.subject = Some(Box::new((scenario.clone(), key.to_owned())));
+        }
+        self
+    }
+
+    /// Returns the operations of a question.
+    pub fn script(&self, question: Question) -> Script {
+        match self.subject.as_deref() {
+            Some((scenario, key)) => question.script().about(key, &scenario.values_of(key)),
+            None => question.script(),
+        }
     }
 
     /// Like [`ModelSetup::of_run`], but keeps the scenario's own nodes and ring. This is needed to check the scenario's
@@ -192,6 +215,7 @@ impl ModelSetup {
             store: store.clone(),
             faults: Faults::default(),
             left_out,
+            subject: None,
         })
     }
 

@@ -67,7 +67,7 @@ impl Replay {
             at,
             key: self.puzzle.key().to_owned(),
             request,
-            initial_value: self.puzzle.script.initial_value.map(str::to_owned),
+            initial_value: self.puzzle.script.initial_value.clone(),
             start_description,
             steps: self.steps,
             is_shortest,

@@ -13,14 +13,14 @@ use ringside_model_checker::{Faults, Through};
 use ringside_sim::ClientId;
 use ringside_staleness::slo::Slo;
 use ringside_store::settings::{AntiEntropy, Ask, Deletes, Gossip, Order, Truncation};
-use ringside_store::{Duration, Key, NodeId, Operation, Settings};
+use ringside_store::{Duration, NodeId, Operation, Settings};
 
 use super::setup::{MAX_CLIENT_WAIT, REQUEST_TIMEOUT};
 use super::{ModelCheckError, ModelSetup, Puzzle, Script};
 use crate::format::joined;
 use crate::lab::Lab;
 use crate::scenario::{
-    Clock, Cluster, Command, FORMAT, LatencyModel, Network, Scenario, Skew, Workload,
+    Clock, Cluster, Command, DeclaredKey, FORMAT, LatencyModel, Network, Scenario, Skew, Workload,
 };
 
 /// The time that a message takes when an interleaving is replayed, unless clock skew or gossip requires a shorter
@@ -37,6 +37,9 @@ const MAX_CLOCK_WAIT_US: i64 = 10_000_000;
 pub(super) struct StartState {
     cluster: Cluster,
     settings: Settings,
+    /// The seed of the ring's tokens, and the keys with positions of their own.
+    seed: u64,
+    keys: Vec<DeclaredKey>,
     /// All nodes in ring order, starting at the key, so the replicas come first.
     ring_order: Vec<NodeId>,
     /// The nodes that the script names as coordinators.
@@ -116,8 +119,11 @@ impl StartState {
                 Through::Node(node) => Some(node),
                 Through::Any | Through::Another | Through::Among(_) => None,
             });
+        let scenario = setup.subject.as_deref().map(|(scenario, _)| scenario);
         let mut start = Self {
             cluster,
+            seed: scenario.map_or(1, |scenario| scenario.seed),
+            keys: scenario.map(|scenario| scenario.keys.clone()).unwrap_or_default(),
             settings: without_timers(&setup.store, setup.is_sloppy()),
             ring_order: Vec::new(),
             named_coordinators: named_coordinators.collect(),
@@ -126,7 +132,7 @@ impl StartState {
             description: Vec::new(),
         };
         let lab = Lab::open(start.scenario())?;
-        let position = Key::new(&script.key).position();
+        let position = lab.key(&script.key).position();
         start.ring_order =
             lab.cluster().ring().preference_list(position, start.cluster.nodes).to_vec();
         Ok(start)
@@ -269,7 +275,7 @@ impl StartState {
         let wait = |lab: &mut Lab, us: u64| lab.advance_to(lab.now() + Duration::from_us(us));
         // A slow clock shows zero until its lag has passed. Wait for that, so that its timestamps have the full skew.
         wait(&mut lab, self.max_clock_lag_us().min(MAX_CLOCK_WAIT_US).unsigned_abs());
-        if let Some(initial_value) = script.initial_value {
+        if let Some(initial_value) = script.initial_value.as_deref() {
             // One client writes the value and the other client reads it, so that both have seen it.
             let operations = [
                 (ClientId::USER, Operation::Put, Some(initial_value)),
@@ -317,7 +323,8 @@ impl StartState {
             format: FORMAT,
             title: String::new(),
             description: String::new(),
-            seed: 1,
+            seed: self.seed,
+            keys: self.keys.clone(),
             duration: MAX_CLIENT_WAIT,
             cluster,
             store: self.settings.clone(),

@@ -97,8 +97,8 @@ pub struct Unit {
     pub level: Option<&'static Level>,
     /// The number of questions in a lesson.
     pub question_count: usize,
-    /// Whether the course offers a challenge after the lesson.
-    pub has_challenge: bool,
+    /// The label of the challenge that the course offers after the lesson, if it offers one.
+    pub challenge: Option<&'static str>,
 }
 
 /// Lists the names of all lessons and levels, in the order of the course.
@@ -118,7 +118,7 @@ impl Unit {
                 minutes: PUZZLE_MINUTES,
                 level: Some(level),
                 question_count: 0,
-                has_challenge: false,
+                challenge: None,
             });
         }
         let lesson = lesson::built_in(name)?.ok()?;
@@ -129,8 +129,12 @@ impl Unit {
             minutes: lesson.minutes,
             level: None,
             question_count: lesson.question_count(),
-            has_challenge: lesson.incident().is_none()
-                && lesson.challenge.is_some_and(|challenge| challenge.replacing_puzzle().is_none()),
+            challenge: lesson
+                .challenge
+                .filter(|challenge| {
+                    challenge.diagnosis.is_none() && challenge.replacing_puzzle().is_none()
+                })
+                .map(|challenge| challenge.label()),
         })
     }
 

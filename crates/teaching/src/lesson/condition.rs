@@ -28,6 +28,13 @@ pub enum Condition {
     /// At the end, a node holds exactly these values of a key.
     #[serde(rename = "holds")]
     NodeHolds(ExpectedValues),
+    /// At the end, one of a node's values lists exactly these items, in any case, order and separator.
+    HoldsItems(ExpectedValues),
+    /// At the end, no replica of the key holds siblings.
+    NoSiblings {
+        /// The key.
+        key: String,
+    },
     /// At the end, the key has these replicas, in ring order.
     Replicas {
         /// The key.
@@ -48,7 +55,7 @@ pub enum Condition {
         /// The key.
         key: String,
     },
-    /// Every request has run under settings that guarantee an invariant for a key, so that no luck was needed.
+    /// Every request has begun while an invariant was guaranteed for a key, so that no luck was needed.
     Guaranteed {
         /// The invariant.
         invariant: Invariant,
@@ -235,7 +242,9 @@ impl Condition {
                 )
             }
             Self::Returns(expected) => expected.describe(),
-            Self::NodeHolds(ExpectedValues { key, node, values }) => {
+            Self::NoSiblings { key } => text!("in the end {key} has no siblings"),
+            Self::NodeHolds(ExpectedValues { key, node, values })
+            | Self::HoldsItems(ExpectedValues { key, node, values }) => {
                 text!("in the end {node} holds {values} of {key}", values = quoted(values))
             }
             Self::Replicas { key, nodes } => {

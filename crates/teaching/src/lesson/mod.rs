@@ -30,7 +30,7 @@ mod simplified;
 mod source;
 mod text;
 mod trial;
-mod used_settings;
+
 mod warnings;
 
 pub use built_in::{INCIDENTS, LESSONS, built_in};
@@ -52,6 +52,7 @@ pub use source::Source;
 pub use text::Text;
 pub use trial::Trial;
 
+use ringside_language::text;
 use ringside_store::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -138,6 +139,9 @@ pub struct Challenge {
     /// Whether a solution depends on quick clicks. The course then offers the puzzle in place of the challenge.
     #[serde(default, skip_serializing_if = "is_default")]
     pub needs_quick_clicks: bool,
+    /// Whether the challenge needs no idea of its own, and only practises the lesson.
+    #[serde(default, skip_serializing_if = "is_default", rename = "warm_up")]
+    pub is_warm_up: bool,
     /// The goals, which must all be met.
     pub goals: Vec<Goal>,
     /// The measurement that scores a solution, if any. Lower values are better.
@@ -189,6 +193,11 @@ impl Lesson {
 }
 
 impl Challenge {
+    /// Returns what the course calls the challenge.
+    pub fn label(&self) -> &'static str {
+        if self.is_warm_up { text!("Warm-up") } else { text!("Challenge") }
+    }
+
     /// Returns the puzzle that the course offers in place of the challenge, if there is one.
     pub fn replacing_puzzle(&self) -> Option<&str> {
         self.puzzle.as_deref().filter(|_| self.needs_quick_clicks)

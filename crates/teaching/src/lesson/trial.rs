@@ -8,7 +8,7 @@
 //! a figure to be within bounds.
 
 use ringside_lab::format::{list, moment};
-use ringside_lab::guarantees::invariants;
+use ringside_lab::guarantees::{first_request_without, invariants};
 use ringside_language::text;
 use ringside_sim::{Entry, EntryKind, Outcome};
 use ringside_store::{Duration, Instant, NodeId, RequestId, Response};
@@ -18,7 +18,6 @@ use super::evidence::Finding;
 use super::figure::differing_hashes;
 use super::figure::{Figure, Placement};
 use super::question::Answer;
-use super::used_settings::UsedSettings;
 use ringside_lab::Focus;
 use ringside_lab::Lab;
 use ringside_lab::Scenario;
@@ -44,7 +43,6 @@ pub struct Trial {
     leaves: Vec<Leaf>,
     /// The key, value and kind of each operation that has begun. Conditions use this data to filter events.
     watched_operations: WatchedOperations,
-    used_settings: UsedSettings,
     from: Instant,
     until: Instant,
     /// The next time at which to sample the figures, or `None` if no condition uses a figure.
@@ -111,7 +109,6 @@ impl Trial {
         let next_sample_at = uses_figures.then_some(from + SAMPLE_INTERVAL);
         let watched_operations = WatchedOperations::default();
         Self {
-            used_settings: UsedSettings::new(lab.scenario()),
             lab,
             conditions,
             leaves,
@@ -230,6 +227,11 @@ impl Trial {
         let finding = self.evaluate(leaf);
         let at = moment(finding.at);
         Some(match &leaf.condition {
+            Condition::Figure(Bounds { figure: Figure::FailedWrites, last: None, .. }) => text!(
+                "Writes: {failed} failed, {succeeded} succeeded.",
+                failed = self.lab.measured().quorums.failed_writes,
+                succeeded = self.lab.summary().report().writes.ok
+            ),
             Condition::Figure(bounds) => text!(
                 "Reached: {value}.",
                 value = bounds.figure.format_for_goal(leaf.within_window(
@@ -252,7 +254,8 @@ impl Trial {
                 Some(values) => text!("The last read returned {values}.", values = quoted(values)),
                 None => text!("No such read was answered.").to_owned(),
             },
-            Condition::NodeHolds(ExpectedValues { key, node, .. }) => {
+            Condition::NodeHolds(ExpectedValues { key, node, .. })
+            | Condition::HoldsItems(ExpectedValues { key, node, .. }) => {
                 let values = values_at(&self.key_frame(key)?, *node).unwrap_or_default();
                 text!("{node} holds {words}.", words = quoted(&values))
             }
@@ -262,7 +265,7 @@ impl Trial {
                 text!("It is stored on {nodes}.", nodes = list(&nodes))
             }
             Condition::Guaranteed { invariant, key } => {
-                self.used_settings.first_without(*invariant, key, self.until)?.1
+                first_request_without(&self.lab, *invariant, key)?.1
             }
             Condition::Agreed { .. } if finding.holds => text!("They are equal.").to_owned(),
             Condition::Agreed { .. } => text!("They still differ.").to_owned(),
@@ -282,7 +285,6 @@ impl Trial {
         for entry in entries {
             // Note the start of each operation even before `from`, because the operation may end within the interval.
             let request = self.watched_operations.observe(entry);
-            self.used_settings.observe(entry);
             // The interval excludes `from` itself, unless the interval starts at time zero.
             if entry.at <= self.from && self.from > Instant::ZERO {
                 continue;
@@ -343,6 +345,16 @@ impl Trial {
                 let held_values = self.key_frame(key).and_then(|frame| values_at(&frame, *node));
                 has_same_values(&held_values.unwrap_or_default(), values)
             }
+            Condition::HoldsItems(ExpectedValues { key, node, values }) => {
+                let held_values = self.key_frame(key).and_then(|frame| values_at(&frame, *node));
+                held_values
+                    .iter()
+                    .flatten()
+                    .any(|held| has_same_values(&items(held), &items(&values.join(" "))))
+            }
+            Condition::NoSiblings { key } => self.key_frame(key).is_some_and(|frame| {
+                frame.replicas.iter().all(|replica| replica.versions.len() <= 1)
+            }),
             Condition::Replicas { key, nodes } => self.key_frame(key).is_some_and(|frame| {
                 frame.replicas.iter().map(|replica| replica.node).eq(nodes.iter().copied())
             }),
@@ -351,7 +363,7 @@ impl Trial {
                 return Finding::new(violated_at.is_none(), violated_at.unwrap_or(end));
             }
             Condition::Guaranteed { invariant, key } => {
-                let failure = self.used_settings.first_without(*invariant, key, end);
+                let failure = first_request_without(&self.lab, *invariant, key);
                 return Finding::new(failure.is_none(), failure.map_or(end, |(at, _)| at));
             }
             Condition::HashDiffers(number) => {
@@ -452,4 +464,10 @@ fn sorted(values: &[String]) -> Vec<&str> {
     let mut sorted: Vec<&str> = values.iter().map(String::as_str).collect();
     ringside_sorted::sort_few(&mut sorted);
     sorted
+}
+
+/// Splits a list such as "Tea and pen" into its words, in small letters.
+fn items(list: &str) -> Vec<String> {
+    let words = list.split(|character: char| !character.is_alphanumeric()).map(str::to_lowercase);
+    words.filter(|word| !["", "and", "und"].contains(&word.as_str())).collect()
 }

@@ -20,6 +20,7 @@ use super::{Playback, Session};
 use crate::drawing::values::ValueMarks;
 use crate::effect::Timer;
 use crate::guide::Pacer;
+use crate::state::layout::SidePanel;
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::storage::StorageKey;
 use crate::state::timeline_position::TimelinePosition;
@@ -71,7 +72,11 @@ impl Session {
         }
         self.last_shown.refusal = refusal;
         self.close_outdated_menu();
-        if self.selection.inspected.is_some_and(|node| self.lab().cluster().node(node).is_none()) {
+        let has_node =
+            self.selection.inspected.is_some_and(|node| self.lab().cluster().node(node).is_some());
+        if !has_node
+            && (self.selection.inspected.is_some() || self.layout.panel == Some(SidePanel::Node))
+        {
             self.show_panel(None);
         }
         self.update_is_too_fast();

@@ -6,8 +6,9 @@ use ringside_test_size::one_in;
 use ringside_viewer::features::lessons::{IncidentMessage, LessonMessage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::pictures::incident::IncidentScreen;
+use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{SelectionMessage, ViewFrame};
+use ringside_viewer::{LayoutMessage, SelectionMessage, ViewFrame};
 
 use crate::harness::{A, Browser, C, Tab, assert_says};
 
@@ -83,6 +84,7 @@ fn a_wrong_diagnosis_gets_evidence_and_a_wrong_action_runs() {
     tab.wait_ms(1_000);
     let goals = tab.model().snapshot.lesson.as_ref().expect("an incident").goals.clone();
     assert!(!goals[0].is_met && goals[3].is_met, "requests fail, and R + W > N holds: {goals:?}");
+    tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
     let ViewFrame::Nodes(table) = screen(&mut tab).chart else { panic!("no table") };
     assert!(table.rows.iter().all(|row| row.status == "up"), "only a panel has suspicions");
     assert_says(diagnose(&mut tab, Cause::Overload, C).1, "0 messages waited at C.");

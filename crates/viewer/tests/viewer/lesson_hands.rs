@@ -226,6 +226,7 @@ fn a_restarted_node_gets_its_hint_in_practice_and_in_the_demo() {
         tab.send(Command::Restart(B));
         tab.wait_ms(20_000);
         assert!(do_replicas_agree(&tab), "{address}: {} {:?}", tab.caption(), tab.now());
+        assert!(!tab.viewer.lab().cluster().holds_hints(), "later hints need no command either");
     }
 }
 

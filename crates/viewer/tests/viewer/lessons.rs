@@ -3,12 +3,16 @@
 use std::rc::Rc;
 
 use ringside_lab::Command;
+use ringside_lab::model_checking::Question;
 use ringside_teaching::lesson::{Grading, LESSONS, built_in};
 use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, QuestionStage};
 use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::features::puzzles::PuzzleMessage;
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::request_form::Verb;
-use ringside_viewer::{LayoutMessage, Mechanism, Message, Part, Shortcut, TimeMessage, ViewModel};
+use ringside_viewer::{
+    FormMessage, LayoutMessage, Mechanism, Message, Part, Shortcut, TimeMessage, ViewModel,
+};
 
 use crate::harness::{A, Browser, D, Tab, assert_says, at_ms, shown_view};
 
@@ -164,7 +168,7 @@ fn the_last_hint_of_a_challenge_works_without_haste_and_after_a_reload() {
     tab.wait_ms(20_000);
     tab.reload();
     tab.click_write();
-    assert_eq!(check(&mut tab), [true; 5]);
+    assert_eq!(check(&mut tab), [true; 6]);
 
     let mut tab = challenge("deletes");
     tab.send(Command::Wipe(ringside_lab::NodeId(4)));
@@ -307,6 +311,17 @@ fn a_check_runs_to_the_end_and_another_quorum_begins_the_challenge_again() {
 
     tab.set_quorum(4, 2, 2);
     assert_eq!(check(&mut tab), [true, true, true, true, false]);
+    tab.send(PuzzleMessage::ShowMe(Question::StaleRead));
+    tab.wait_ms(20_000);
+    let board = format!("{:?}", tab.model().snapshot.puzzle);
+    assert!(
+        ["Back to the challenge", "Ann\u{2019}s write", "\"12\""]
+            .iter()
+            .all(|words| board.contains(words))
+            && !board.contains("colour"),
+        "{board}"
+    );
+    tab.send(PuzzleMessage::Close);
     assert!(grade(&tab).is_some_and(|grading| grading.was_lucky));
     tab.set_quorum(4, 3, 2);
     assert_eq!((tab.now(), tab.model().playing, grade(&tab)), (at_ms(0), false, None));
@@ -317,6 +332,34 @@ fn a_check_runs_to_the_end_and_another_quorum_begins_the_challenge_again() {
         (tab.now(), tab.cluster().quorum.r(), section(&tab)),
         (at_ms(0), 2, Section::Challenge)
     );
+}
+
+#[test]
+fn a_cart_is_refused_only_for_the_mistake_that_was_made() {
+    for (cart, waits, is_right) in [
+        ("Pen, Tea", true, true),
+        ("tea and pen", true, true),
+        ("tea;pen", false, true),
+        ("book, pen, tea", true, false),
+    ] {
+        let mut tab = challenge("carts");
+        tab.send(Message::Request(Verb::Get));
+        assert_says(tab.caption(), "Your read is still under way.");
+        if waits {
+            tab.wait_until(|model| !model.playing);
+        }
+        tab.send(FormMessage::SetValue(cart.to_owned()));
+        tab.send(Message::Request(Verb::Put));
+        assert_eq!(check(&mut tab)[3..], [waits, is_right], "{cart}");
+    }
+}
+
+#[test]
+fn a_hint_that_is_kept_but_not_delivered_points_to_the_switch() {
+    let mut tab = challenge("handoff");
+    tab.change_settings(|settings| settings.anti_entropy.on = true);
+    tab.click_write();
+    assert_eq!(check(&mut tab)[2..5], [true, true, false]);
 }
 
 #[test]

@@ -140,6 +140,8 @@ fn verdict(
     };
     // The criteria about allowed commands and the length of the run come first, and matter only if they fail.
     let first_goal = grading.verdicts.len() - challenge.goals.len();
+    // Later goals often fail only because of the first, so only that one gets advice.
+    let first_missed = grading.verdicts.iter().position(|verdict| !verdict.met);
     let criteria = grading
         .verdicts
         .iter()
@@ -149,7 +151,7 @@ fn verdict(
         <>
             <h3 class="lesson-grade">{ if grading.passed() { text!("Solved!") } else if grading.was_lucky { text!("Not yet: this run was only lucky.") } else { text!("Not yet.") } }</h3>
             if grading.was_lucky { { counterexample(model, challenge) } }
-            <ul class="lesson-criteria">{ for criteria.map(|(_, verdict)| criterion(verdict)) }</ul>
+            <ul class="lesson-criteria">{ for criteria.map(|(index, verdict)| criterion(verdict, Some(index) == first_missed)) }</ul>
             if let (Some(score), Some(figure)) = (&grading.score, challenge.score.filter(|_| grading.passed())) {
                 <p class="lesson-hint">{ score }{ ". " }{ challenge.best.map(|best| best_known(figure, best)) }</p>
             }
@@ -162,10 +164,10 @@ fn counterexample(model: &ViewModel, challenge: &Challenge) -> Option<Html> {
     let question = Question::of_invariant(challenge.required_guarantee()?)?;
     let answer = model.snapshot.model_check_results.get(model.snapshot.frame.quorum, question)?;
     matches!(**answer, ModelCheckResult::Possible { .. })
-        .then(|| html! { <p><Proof answer={answer.clone()} {question} /></p> })
+        .then(|| html! { <p>{ text!("It can break.") }{ " " }<Proof answer={answer.clone()} {question} is_brief=true /></p> })
 }
 
-fn criterion(result: &CriterionVerdict) -> Html {
+fn criterion(result: &CriterionVerdict, has_advice: bool) -> Html {
     let (picture, class, word) = if result.met {
         (Picture::Fine, "is-met", text!("met: "))
     } else {
@@ -176,7 +178,7 @@ fn criterion(result: &CriterionVerdict) -> Html {
             { icon(picture) }
             <span>
                 <span class="visually-hidden">{ word }</span>{ translated(&result.description) }{ " " }
-                <small>{ result.reached.clone() }{ " " }{ result.advice.clone().filter(|_| !result.met) }</small>
+                <small>{ result.reached.clone() }{ " " }{ result.advice.clone().filter(|_| has_advice) }</small>
             </span>
         </li>
     }

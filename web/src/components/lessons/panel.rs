@@ -1,7 +1,7 @@
 //! The panel of a lesson: its goal, the questions of its runs, its rules and its challenge.
 
 use ringside_language::{text, translated};
-use ringside_teaching::lesson::Lesson;
+use ringside_teaching::lesson::{Challenge, Lesson};
 use ringside_viewer::ViewModel;
 use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, Progress, QuestionStage};
 use ringside_viewer::features::navigation::StoryMessage;
@@ -93,7 +93,9 @@ fn whereabouts(lesson: &Lesson, section: &Section) -> String {
             parts = lesson.runs.len()
         ),
         Section::Rules | Section::Practice => text!("The end of the lesson").to_owned(),
-        Section::Challenge => text!("Challenge").to_owned(),
+        Section::Challenge => {
+            lesson.challenge.as_ref().map(Challenge::label).unwrap_or_default().to_owned()
+        }
     }
 }
 

@@ -54,14 +54,14 @@ pub(crate) fn puzzles_screen(runtime: &Runtime, model: &ViewModel) -> Html {
 fn bar(runtime: &Runtime, model: &ViewModel, table: Option<&Table>) -> Html {
     let button =
         |label: &str, onclick| html! { <button type="button" {onclick}>{ label }</button> };
-    let covers_run = table.is_some_and(|table| table.covers_run);
+
     html! {
         <header class="bar">
             <h1><button type="button" title={text!("Play the first run again")} onclick={runtime.send_callback(RunMessage::ReplayOpening)}>{ "Ringside" }</button></h1>
             <span class="bar-title">{ table.map_or(text!("Learn"), |table| &table.title) }</span>
             { notices(runtime, model) }
-            if covers_run {
-                { button(text!("Back to the run"), runtime.send_callback(PuzzleMessage::Close)) }
+            if let Some(way_back) = table.and_then(|table| table.way_back) {
+                { button(way_back, runtime.send_callback(PuzzleMessage::Close)) }
             } else if table.is_some() {
                 { button(text!("Learn"), runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()))) }
                 { share_button(runtime, model) }

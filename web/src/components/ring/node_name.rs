@@ -7,7 +7,7 @@ use ringside_viewer::format;
 /// The number of siblings that are named one by one.
 const NAMED: usize = 5;
 
-pub(super) fn describe_node(frame: &Frame, node: &NodeFrame) -> String {
+pub(super) fn describe_node(frame: &Frame, node: &NodeFrame, shows_replicas: bool) -> String {
     let mut parts = vec![
         text!("Node {node}", node = node.id),
         format::node_state(node).unwrap_or(text!("up")).to_owned(),
@@ -20,7 +20,9 @@ pub(super) fn describe_node(frame: &Frame, node: &NodeFrame) -> String {
         parts.push(count!(*held, "keeps # hint for {target}", "keeps # hints for {target}"));
     }
     let mut replicas = frame.key.iter().flat_map(|key| &key.replicas).zip(1..);
-    if let Some((replica, rank)) = replicas.find(|(replica, _)| replica.node == node.id) {
+    if let Some((replica, rank)) =
+        replicas.find(|(replica, _)| shows_replicas && replica.node == node.id)
+    {
         parts.push(text!("{rank} replica of the selected key", rank = format::ordinal(rank)));
         parts.push(text!("holds {versions}", versions = describe_versions(&replica.versions)));
     }

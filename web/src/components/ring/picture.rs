@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::story::RingDetail;
 use ringside_lab::{MAX_NODES, NodeId};
 use ringside_language::text;
 use ringside_viewer::features::navigation::RunMessage;
@@ -117,7 +118,8 @@ fn layers(
     let state_of = |node: NodeId| model.snapshot.frame.nodes.get(node.index());
     let node_button = |placed: &PlacedNode| {
         let node = placed.node;
-        let name = describe_node(&model.snapshot.frame, state_of(node)?);
+        let shows_replicas = !model.selection.hidden.contains(&RingDetail::Walk);
+        let name = describe_node(&model.snapshot.frame, state_of(node)?, shows_replicas);
         Some(html! {
             <NodeButton key={node.0} {node} {name} style={drawn.style_over(placed.disc.bounds())}
                 is_selected={model.selection.nodes.contains(&node)} {is_read_only} />

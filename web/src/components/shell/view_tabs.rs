@@ -89,7 +89,7 @@ fn Tab(TabProps { view, is_chosen, tile, marks }: &TabProps) -> Html {
     let scene = tiles::draw(&tile.miniature, marks);
     // The line describes the tab and is no part of its label, which stays the same for voice control.
     html! {
-        <div class={if tile.is_warning { "tile is-warning" } else { "tile" }}>
+        <div class={classes!("tile", tile.is_warning.then_some("is-warning"), tile.line.is_empty().then_some("is-covered"))}>
             { button }
             { miniature(&scene) }
             <small id={line_id} aria-hidden="true">{ &tile.line }</small>

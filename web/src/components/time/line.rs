@@ -2,6 +2,7 @@
 
 use ringside_lab::frame::Frame;
 use ringside_language::{number, text};
+use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::timeline_position::{RunName, TimelinePosition};
 use ringside_viewer::{LayoutMessage, TimeMessage, ViewModel, format};
@@ -57,12 +58,20 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
             if model.embedding.is_none() {
                 { speed_menu(runtime, model) }
             }
-            if model.guide.is_in_challenge() && !model.is_lesson_shown() {
-                <button type="button" class="line-measure" onclick={runtime.send_callback(TimeMessage::RunToMeasure)}>
-                    { text!("Run to the end") }
+            if model.guide.is_in_challenge() && snapshot.lesson.as_ref().is_some_and(|lesson| lesson.grade.is_none()) {
+                <button type="button" class="line-measure" onclick={runtime.callback(check_challenge)}>
+                    { text!("Check" in "a challenge") }
                 </button>
             }
         </footer>
+    }
+}
+
+/// Checks the run, and scrolls to the card with the result, which lies below the screen on a phone.
+fn check_challenge(runtime: &Runtime) {
+    runtime.send(LessonMessage::Next);
+    if let Ok(Some(card)) = gloo::utils::document().query_selector(".lesson-body") {
+        card.scroll_into_view();
     }
 }
 

@@ -2,18 +2,20 @@
 
 use std::rc::Rc;
 
-use ringside_lab::Scenario;
 use ringside_lab::story::View;
-use ringside_language::translated;
+use ringside_lab::{Operation, Scenario};
+use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Challenge, Grader, Lesson};
 
 use super::goals::LiveGoals;
 use super::{AfterGrading, ChallengeError, Lessons};
+use crate::drawing::values::ValueMarks;
 use crate::environment::Deadline;
 use crate::guide::Guide;
 use crate::message::FormMessage;
 use crate::session::{Playback, Session};
 use crate::state::lesson::{LessonPosition, Section};
+use crate::state::view::ViewKind;
 
 /// Puts a challenge in force in its run, which has just been opened, and goes to its beginning.
 pub(super) fn begin_challenge(session: &mut Session, challenge: &Challenge) {
@@ -24,6 +26,9 @@ pub(super) fn begin_challenge(session: &mut Session, challenge: &Challenge) {
     }));
     session.reset_form();
     enforce_challenge(&mut session.guide, &session.run.scenario, challenge);
+    // The values get their shapes in the order in which they are written, as in the lesson.
+    let values = session.run.scenario.values_of(challenge.look.key.as_deref().unwrap_or_default());
+    ValueMarks::assign_shared(&mut session.value_marks, &values);
     session.go_to_challenge_start();
     select_challenge_key(session, challenge);
 }
@@ -93,8 +98,21 @@ impl Lessons {
             self.goals.follow(challenge, session.lab());
         }
         let has_moved = session.run.timeline.now().since_start() > challenge.begins_at;
+        // Versions shows what the replicas hold, which the student may take for the answer to her read.
+        let is_reading = session.layout.view == ViewKind::Versions
+            && session
+                .lab()
+                .commands()
+                .last()
+                .and_then(|(_, command)| command.request())
+                .is_some_and(|request| request.operation == Operation::Get)
+            && session
+                .lab()
+                .in_flight()
+                .any(|message| session.lab().cluster().deadline(message.request).is_some());
+        let task = (!has_moved).then(|| translated(lesson.text.get("challenge")));
         session.guide.set_lesson_caption(
-            (!has_moved).then(|| translated(lesson.text.get("challenge")).to_owned()),
+            is_reading.then(|| text!("Your read is still under way.")).or(task).map(str::to_owned),
         );
         // If time has stopped before the end, the user has paused, which cancels the grading.
         if let Some(after_grading) = self.pending_grading.take_if(|_| !session.is_playing())

@@ -70,34 +70,14 @@ pub(super) fn next_demo_action(session: &Session, lesson: &Lesson, part: usize) 
         .map(|key| translated(lesson.text.get(key)).to_owned())
 }
 
-/// Delivers the hints when the user has ended a fault. A typed example keeps them back until it is told to.
-pub(super) fn deliver_hints_after_recovery(session: &mut Session) {
+/// Lets hints move by themselves once the user has acted. A typed example keeps them back until it is told to.
+pub(super) fn release_hints(session: &mut Session) {
     let lab = session.lab();
     let is_live = !session.run.timeline.is_in_the_past()
         && !matches!(session.playback, Playback::Replaying(_));
-    if !is_live || !lab.cluster().holds_hints() {
-        return;
-    }
-    let mut since_delivery = lab
-        .commands()
-        .iter()
-        .rev()
-        .map(|(_, command)| command)
-        .take_while(|command| **command != Command::DeliverHints);
-    let has_recovered = since_delivery
-        .any(|command| matches!(command, Command::Restart(_) | Command::Resume(_) | Command::Heal));
-    // A node sends no hint to a replica that it still suspects.
-    let is_up = |node| lab.cluster().node(node).is_some_and(|view| view.up);
-    let holders = || lab.cluster().nodes_and_people().filter_map(|view| view.node);
-    let is_noticed = !holders().any(|holder| {
-        holder
-            .disk()
-            .hints()
-            .targets()
-            .any(|(target, _)| is_up(target) && !holder.believes_up(target))
-    });
-    if has_recovered && is_noticed {
-        _ = session.execute(Command::DeliverHints);
+    let has_hints = lab.cluster().nodes_and_people().any(|view| !view.disk.hints().is_empty());
+    if is_live && has_hints && lab.cluster().holds_hints() && !lab.commands().is_empty() {
+        _ = session.execute(Command::ReleaseHints);
     }
 }
 
@@ -131,7 +111,7 @@ impl Lessons {
     /// Tells the story of a demo. After a reload, it begins at the step that the run has reached, unless the
     /// teacher has changed the run.
     pub(super) fn follow_demo(&mut self, session: &mut Session, lesson: &Lesson, part: usize) {
-        deliver_hints_after_recovery(session);
+        release_hints(session);
         let run = lesson.demo_run(part);
         if self.quiz.is_none() {
             if matches!(session.playback, Playback::Replaying(..))

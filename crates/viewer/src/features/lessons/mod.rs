@@ -483,7 +483,7 @@ impl Feature for Lessons {
                 self.follow_run(session, &lesson, *index);
             }
             (Section::Demo(part), _) => self.follow_demo(session, &lesson, *part),
-            (Section::Practice, _) => free_runs::deliver_hints_after_recovery(session),
+            (Section::Practice, _) => free_runs::release_hints(session),
             (Section::Rules, _) if session.guide.story().is_some() => {}
             (Section::Rules, _) => session
                 .guide

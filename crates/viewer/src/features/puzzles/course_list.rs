@@ -136,7 +136,7 @@ fn card(unit: &Unit, progress: &CourseProgress, solutions: &Progress) -> UnitCar
     let challenge = if record.is_challenge_solved {
         Some(text!("\u{2713} Challenge solved"))
     } else {
-        unit.has_challenge.then(|| text!("Challenge"))
+        unit.challenge
     };
     UnitCard {
         kind: format!("{kind} \u{b7} {minutes}"),

@@ -69,8 +69,8 @@ pub struct Table {
     pub overlap: Option<[(String, u16); 2]>,
     /// Whether the puzzle is solved.
     pub is_solved: bool,
-    /// Whether the board covers a run, to which the user can return.
-    pub covers_run: bool,
+    /// The label of the button that returns to the run, if the board covers one.
+    pub way_back: Option<&'static str>,
 }
 
 /// A button.
@@ -151,7 +151,7 @@ impl Table {
             scope: None,
             overlap: None,
             is_solved: false,
-            covers_run: false,
+            way_back: None,
         }
     }
 }

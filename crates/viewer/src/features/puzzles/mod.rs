@@ -33,6 +33,7 @@ use super::course::{change_course_progress, course_progress};
 use super::navigation::open_and_tell;
 use super::url::puzzle_fragment;
 use super::{Feature, Snapshot};
+use crate::Message;
 use crate::effect::Timer;
 use crate::environment::Deadline;
 use crate::features::navigation::sharing::copy_fragment;
@@ -66,6 +67,8 @@ pub struct Puzzles {
     parked: Screen,
     /// Whether the player has asked for that run or lesson, which has not opened yet.
     is_leaving: bool,
+    /// Whether the last "Show me" has covered a challenge.
+    covers_challenge: bool,
 }
 
 #[derive(Default)]
@@ -183,7 +186,12 @@ impl Puzzles {
 
     fn show_me(&mut self, session: &mut Session, question: Question) {
         session.complete_seek();
-        let setup = ModelSetup::of_run(session.lab());
+        self.covers_challenge = session.guide.is_in_challenge();
+        let key = session.guide.challenge().and_then(|challenge| challenge.look.key.as_deref());
+        let setup = ModelSetup::of_run(session.lab()).map(|setup| match key {
+            Some(key) => setup.about(session.lab().scenario(), key),
+            None => setup,
+        });
         match setup.and_then(|setup| Trial::new(Subject::Run(question), setup)) {
             Ok(trial) => {
                 session.interrupt_guide();
@@ -407,7 +415,14 @@ impl Feature for Puzzles {
             Screen::Game(game) => game.table(),
             Screen::Trial(trial) => trial.table(),
         };
-        let table = Table { covers_run: self.address.is_none(), ..table };
+        let mut table =
+            Table { way_back: self.address.is_none().then(|| text!("Back to the run")), ..table };
+        if table.way_back.is_some() && self.covers_challenge {
+            table.way_back = Some(text!("Back to the challenge"));
+            table.actions.retain(|action| {
+                !matches!(action.message, Some(Message::Puzzle(PuzzleMessage::OpenAsRun)))
+            });
+        }
         snapshot.puzzle = Some(Rc::new(PuzzleFrame::Table(Box::new(table))));
     }
 }

@@ -47,7 +47,7 @@ impl Trial {
                 Requirement::WorksWithNodesDown(_) => (Question::StaleRead, None),
             },
         };
-        let shown = Replay::new(&Arc::new(Puzzle::of_script(&setup, &question.script())?));
+        let shown = Replay::new(&Arc::new(Puzzle::of_script(&setup, &setup.script(question))?));
         Ok(Self {
             subject,
             setup,

@@ -251,6 +251,9 @@ impl<'view> RingPicture<'view> {
         if !state.up || state.paused {
             return format::node_state(state);
         }
+        if state.wipe_count > 0 && state.key_count + state.tombstone_key_count == 0 {
+            return Some(text!("wiped"));
+        }
         Some(match holder.divergence.filter(|_| !hidden.contains(&RingDetail::Flags))? {
             Divergence::Stale => text!("stale"),
             Divergence::LacksFailedWrite => text!("lacks a failed write"),

@@ -86,10 +86,8 @@ impl RingPicture<'_> {
 
     /// Names the other keys, if they are few and no request needs the room.
     pub(super) fn label_keys(&mut self) {
-        if self.layout.has_band
-            || self.ring.answer.is_some()
-            || self.layout.key_dots.len() > MAX_NAMED_KEYS
-        {
+        let most_named = if self.layout.has_band { MAX_NAMED_KEYS / 4 } else { MAX_NAMED_KEYS };
+        if self.ring.answer.is_some() || self.layout.key_dots.len() > most_named {
             return;
         }
         let dots = self.layout.key_dots.clone();
