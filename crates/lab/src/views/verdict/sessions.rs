@@ -195,7 +195,10 @@ fn first_answer_revealing<'log>(
     seen_versions: &SeenVersions<'log>,
 ) -> Option<ViolatingAnswer> {
     let written = seen_versions.written(&history.operations[operation_index]);
+    let invoked = history.operations[operation_index].invoked;
     let reveals_result = |index: usize| match history.operations[index].result {
+        // An earlier read reveals nothing, even if its version has a higher rank.
+        _ if history.operations[index].returned < Some(invoked) => false,
         OperationResult::Found(_) | OperationResult::Stored(_) if index == operation_index => true,
         OperationResult::Found(versions) => written.is_some_and(|written| {
             let is_last_write_wins = history.operations[index].is_last_write_wins;
