@@ -3,7 +3,7 @@
 // BUILD names the build, and FILES lists its files; `cargo xtask build` writes both before this text. The program is in a
 // folder whose name changes with its content, so that a page never mixes the files of two builds.
 
-/** How long the network may take to answer for index.html, in milliseconds. */
+/** How long the network may take to deliver the whole of a file that is kept, in milliseconds. */
 const PATIENCE_MS = 3_000;
 
 /** The beginning of the names of this copy's caches. Another path of the same host may have a copy with caches of its own. */
@@ -53,20 +53,21 @@ const kept = async (request) => (await caches.open(CACHE)).match(request, { igno
 /** Whether an address is that of this copy's page, and not of another copy in a folder of it. */
 const isPage = (url) => url.replace(/[?#].*$/, '').replace(/index\.html$/, '') === registration.scope;
 
-/** Asks the network first, so that a new build is found, and returns the kept file after an error. */
+/** Asks the network first, so that a new build is found, and returns the kept file after an error or a stall. */
 async function newest(request) {
-  const file = isPage(request.url) ? './' : request;
+  const old = await kept(isPage(request.url) ? './' : request);
+  if (!old) return fetch(request, { cache: 'no-cache' });
   try {
     const answer = await fetch(request, { cache: 'no-cache', signal: AbortSignal.timeout(PATIENCE_MS) });
-    return answer.status < 400 ? answer : ((await kept(file)) ?? answer);
-  } catch (error) {
-    const old = await kept(file);
-    if (old) return old;
-    throw error;
+    if (answer.type === 'opaqueredirect') return answer;
+    // The timeout also aborts a body that nobody has read yet.
+    return answer.status < 400 ? await withoutAddress(answer) : old;
+  } catch {
+    return old;
   }
 }
 
-/** Returns the same answer without an address of its own: a worker then has the one that it was started with. */
+/** Reads a whole answer, and returns it without an address: a worker then has the one that it was started with. */
 const withoutAddress = async (answer) => {
   const { status, headers } = await answer;
   return new Response(await (await answer).blob(), { status, headers });

@@ -7,7 +7,7 @@ import { Chromium } from '../engines/chromium.mjs';
 import { play } from '../engines/story.mjs';
 import { expect, runFor, settle, test as base } from './clock.mjs';
 import { Ringside, show } from './ringside.mjs';
-import { DIST, SUB_PATH, answerFrom } from './server.mjs';
+import { DIST, SUB_PATH, answerFrom, fileFor } from './server.mjs';
 import { Time } from './time.mjs';
 
 const test = base.extend({
@@ -24,10 +24,15 @@ test.use({ serviceWorkers: 'allow', storageState: { cookies: [], origins: [] } }
 async function serveCopy() {
   const folder = mkdtempSync(join(tmpdir(), 'ringside-'));
   cpSync(DIST, folder, { recursive: true });
-  const site = { folder, isDown: false, hasError: false };
+  const site = { folder, isDown: false, hasError: false, stallMs: 0 };
   const server = createServer((request, response) => {
     if (site.isDown) return request.socket.destroy();
     if (site.hasError) return response.writeHead(503).end('The server is unavailable.');
+    if (site.stallMs && fileFor(folder, request.url)) {
+      const body = readFileSync(fileFor(folder, request.url));
+      response.write(body.subarray(0, body.length >> 1));
+      return setTimeout(() => response.end(body.subarray(body.length >> 1)), site.stallMs).unref();
+    }
     return answerFrom(folder, request, response, 'max-age=600');
   });
   await new Promise((listens) => server.listen(0, '127.0.0.1', listens));
@@ -89,6 +94,17 @@ test('the second visit works without a network, with all parts of the app', asyn
 test.describe('in real time', () => {
   // The smoke test is written for any engine, so it cannot run the clock.
   test.use({ hasRealClock: true });
+
+  test('the saved files stand in for those that stall halfway, and any other file is waited for', async ({ page, site }) => {
+    test.slow();
+    await visit(page, site);
+    writeFileSync(join(site.folder, 'own.txt'), 'A teacher’s file');
+    site.stallMs = 4_000;
+    await page.goto('about:blank');
+    await page.goto(`${site.address}#?lang=de`);
+    await expect(page.getByRole('button', { name: 'Schreiben', exact: true })).toBeVisible({ timeout: 30_000 });
+    expect(await page.evaluate(async () => (await fetch('own.txt')).text())).toBe('A teacher’s file');
+  });
 
   test('the smoke test passes without a network', { tag: '@release' }, async ({ page, site }) => {
     test.setTimeout(240_000);
