@@ -1,7 +1,7 @@
 //! Reads class lists, which have one line or row for each student, with a link somewhere in it.
 
+use super::html;
 use super::links::{distinct, is_homework_link, join_wrapped_links, link_score};
-use super::{html, names};
 
 /// Words that mark a column header as a student's name, in English and German.
 const NAME_HEADERS: [&str; 8] =
@@ -62,10 +62,13 @@ impl ClassList {
         self.entries.iter().filter(has_link).map(|entry| entry.name.as_str())
     }
 
-    /// Whether the links have labels such as "First try", and no label names a person.
-    pub(super) fn has_only_own_labels(&self) -> bool {
-        self.link_labels().any(names::is_own_label)
-            && self.link_labels().all(|label| names::person_in(label).is_none())
+    /// Whether every link stands after a phrase, such as "First try" or "here is my link".
+    pub(super) fn is_prose(&self) -> bool {
+        let is_phrase = |label: &str| {
+            begins_like_sentence(label)
+                || label.split_whitespace().filter(|word| is_lower_case(word)).count() > 2
+        };
+        self.link_labels().next().is_some() && self.link_labels().all(is_phrase)
     }
 }
 
@@ -180,13 +183,26 @@ fn is_title(row: &[String]) -> bool {
     filled_cells(row).next().is_some_and(|cell| has_word(cell, &TITLE_WORDS))
 }
 
+/// Whether a word is in lower case, and is not one that can follow a first name.
+fn is_lower_case(word: &str) -> bool {
+    const PARTICLES: &str = "al bin da de del della der di dos du el la le van von";
+    word.starts_with(char::is_lowercase) && PARTICLES.split(' ').all(|particle| particle != word)
+}
+
+/// Whether a text begins with a capital, and goes on in lower case.
+fn begins_like_sentence(text: &str) -> bool {
+    let mut words = text.split_whitespace();
+    words.next().is_some_and(|first| !first.starts_with(char::is_lowercase))
+        && words.next().is_some_and(|second| is_lower_case(second) && !second.contains('@'))
+}
+
 /// Whether a row begins like a comment or a sentence, and not like a name.
 fn is_remark(row: &[String]) -> bool {
     let Some(first_cell) = filled_cells(row).next() else { return false };
     let has_more_than_a_name =
         first_cell.split_whitespace().count() > 3 || first_cell.ends_with(['.', ':', '!']);
     ["# ", "## ", "//", "("].iter().any(|prefix| first_cell.starts_with(prefix))
-        || (names::begins_like_sentence(first_cell) && has_more_than_a_name)
+        || (begins_like_sentence(first_cell) && has_more_than_a_name)
 }
 
 /// Extracts the name and the links from a row. If no name columns are known, the name is the text before the first

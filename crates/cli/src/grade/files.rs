@@ -6,16 +6,14 @@ use std::path::{Path, PathBuf};
 use anyhow::{Result, bail};
 use walkdir::WalkDir;
 
-use super::class_list::{self, ClassList, has_word};
-use super::{html, links, names};
+use super::class_list::{self, ClassList};
+use super::{html, links};
 use crate::input;
 
 /// What operating systems leave in folders, besides names that begin with a dot.
 const SYSTEM_FILES: [&str; 3] = ["__MACOSX", "Thumbs.db", "desktop.ini"];
-/// Words that mark the name of a file as that of a class list, in English and German.
-const LIST_WORDS: [&str; 9] =
-    ["class", "group", "list", "roster", "section", "students", "gruppe", "kurs", "liste"];
-/// A file or a folder with this many names beside links is more likely a class than one student's attempts.
+
+/// A folder in which this many entries have links is more likely a class than one student's attempts.
 const MIN_CLASS_SIZE: usize = 10;
 
 /// A file or a folder, with what it contains.
@@ -95,85 +93,55 @@ impl Item {
         }
     }
 
-    /// Lists the people whom the rows of a file, or the entries of a folder, could name beside their links.
-    fn people(&self) -> BTreeSet<String> {
-        match &self.content {
-            Content::Text { list, .. } => list.link_labels().filter_map(names::person_in).collect(),
-            Content::Unreadable(_) => BTreeSet::new(),
-            Content::Folder(items) => {
-                let with_link = items.iter().filter(|item| item.has_link());
-                with_link.filter_map(|item| names::person_in(&item.name())).collect()
-            }
-        }
+    fn entries(&self) -> &[Self] {
+        if let Content::Folder(items) = &self.content { items } else { &[] }
     }
 
+    /// Decides by structure alone, because no rule tells a student's labels from the names of people.
     pub(super) fn owner(&self) -> Owner {
-        match &self.content {
-            Content::Text { list, .. } => self.owner_of_text(list),
-            Content::Folder(_) if self.people().len() >= MIN_CLASS_SIZE => Owner::Class,
-            Content::Folder(items)
-                if self.people().len() > 1
-                    || items.iter().any(|item| item.owner() != Owner::Student) =>
-            {
-                Owner::Unclear
-            }
-            _ => Owner::Student,
+        if matches!(&self.content, Content::Text { list, .. } if list.has_student_columns) {
+            return Owner::Class;
         }
-    }
-
-    fn owner_of_text(&self, list: &ClassList) -> Owner {
-        let people = self.people().len();
-        let rows = list.link_labels().count();
-        let full_names = list.link_labels().filter(|label| names::is_full_name(label)).count();
-        let is_table = has_extension(&self.path, &["csv", "tsv"]);
-        let names_people = people > 1 && full_names * 2 > rows;
-        if list.has_student_columns
-            || names_people
-            || people >= MIN_CLASS_SIZE
-            || (people > 0 && (is_table || has_word(&self.name(), &LIST_WORDS)))
-        {
-            Owner::Class
-        } else if list.has_only_own_labels() {
-            Owner::Student
-        } else if people > 1 || rows >= MIN_CLASS_SIZE || (is_table && rows > 1) {
-            Owner::Unclear
-        } else {
-            Owner::Student
+        match self.entries().iter().filter(|item| item.has_link()).count() {
+            MIN_CLASS_SIZE.. => Owner::Class,
+            0 | 1 if self.entries().iter().all(|item| item.owner() == Owner::Student) => {
+                Owner::Student
+            }
+            _ => Owner::Unclear,
         }
     }
 }
 
-/// What the items in one place show about an item among them whose owner is unclear.
+/// What the items in one place show about a folder among them whose owner is unclear.
 pub(super) struct Neighbours {
-    has_student_file: bool,
-    are_most_folders_personal: bool,
-    /// The number of items in which each name occurs.
+    has_student_folder: bool,
+    /// The number of folders in which each name of an entry occurs.
     name_counts: BTreeMap<String, usize>,
 }
 
 impl Neighbours {
     pub(super) fn of(items: &[Item]) -> Self {
-        let with_link = items.iter().filter(|item| item.has_link());
-        let (folders, files): (Vec<_>, Vec<_>) = with_link.partition(|item| item.is_folder());
-        let personal = folders.iter().filter(|folder| folder.owner() == Owner::Student).count();
         let mut name_counts = BTreeMap::new();
-        for name in items.iter().flat_map(Item::people) {
+        for name in items
+            .iter()
+            .flat_map(|item| item.entries().iter().map(Item::name).collect::<BTreeSet<_>>())
+        {
             *name_counts.entry(name).or_default() += 1;
         }
+        let mut folders = items.iter().filter(|item| item.is_folder() && item.has_link());
         Self {
-            has_student_file: files.iter().any(|file| file.owner() == Owner::Student),
-            are_most_folders_personal: folders.is_empty() || personal * 2 > folders.len(),
+            has_student_folder: folders.any(|folder| folder.owner() == Owner::Student),
             name_counts,
         }
     }
 
-    /// Whether an item is one student's, because those beside it are, or because they use the same labels.
-    pub(super) fn make_personal(&self, item: &Item) -> bool {
-        let people = item.people();
-        let shared = people.iter().filter(|name| self.name_counts[*name] > 1).count();
-        let is_among_students =
-            if item.is_folder() { self.are_most_folders_personal } else { self.has_student_file };
-        is_among_students || (shared > 1 && shared * 2 > people.len())
+    /// Whether a folder is one student's, because another one is, or because others have files of the same names.
+    pub(super) fn make_personal(&self, folder: &Item) -> bool {
+        let with_link = || folder.entries().iter().filter(|item| item.has_link());
+        let shared = with_link()
+            .filter(|item| self.name_counts[&item.name()] > 1 && item.owner() == Owner::Student)
+            .count();
+        self.has_student_folder || shared * 2 >= with_link().count()
     }
 }
 

@@ -9,8 +9,8 @@ use ringside_lab::format::shortened;
 
 use super::class_list::ClassList;
 use super::files::{Content, Item, Neighbours, Owner};
+use super::links;
 use super::platforms::{canvas_student, is_canvas_download, moodle_student};
-use super::{links, names};
 use crate::input;
 use crate::terminal::note;
 
@@ -95,14 +95,15 @@ fn is_link(argument: &str) -> bool {
         && (looks_like_link || path.extension().is_none())
 }
 
-/// Whether a file that the teacher has named herself is a class list, although it is not clearly a table of students.
-fn is_named_list(list: &ClassList, is_alone: bool) -> bool {
+/// Whether a file that is given alone is a class list, although it has no header with a column of students.
+fn is_list_without_header(file: &Item, list: &ClassList) -> bool {
     let with_link: Vec<_> = list.entries.iter().filter(|entry| !entry.links.is_empty()).collect();
-    if is_alone {
-        !list.has_only_own_labels() && !matches!(with_link[..], [only] if only.name.is_empty())
+    let has_rows = if file.is_page() {
+        with_link.iter().filter(|entry| !entry.name.is_empty()).count() > 1
     } else {
-        with_link.len() == 1 && list.entries.iter().all(|entry| names::is_full_name(&entry.name))
-    }
+        !matches!(with_link[..], [only] if only.name.is_empty())
+    };
+    has_rows && !list.is_prose()
 }
 
 /// The submissions that have been read so far.
@@ -151,7 +152,12 @@ impl Class {
             _ => item.files().len() > 1,
         };
         if has_several_parts && student.is_none() {
-            note(&format!("{} is read as the work of one student", input::name(path)));
+            let advice = if item.is_folder() {
+                "grade a group's folder alone"
+            } else {
+                "a class list needs a header such as Name,Link"
+            };
+            note(&format!("{} is read as the work of one student; {advice}", input::name(path)));
         }
         let name = student.clone().unwrap_or_else(|| item.name());
         let longer_name = Some(input::name(path));
@@ -173,7 +179,7 @@ impl Class {
             }
             Content::Text { list, .. }
                 if input::is_standard_stream(&item.path)
-                    || (!is_from_platform && !item.is_page() && is_named_list(list, is_alone)) =>
+                    || (!is_from_platform && is_alone && is_list_without_header(item, list)) =>
             {
                 self.add_list(&item.path, list);
             }

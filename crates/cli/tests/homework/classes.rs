@@ -51,12 +51,15 @@ prop_compose! {
     fn work()(
         links in prop::collection::vec(select(&["LINK", "OTHER"][..]), 0..=3),
         greeting in select(&GREETINGS[..]),
-        labels in select(&LABELS[..]),
+        labels in prop_oneof![
+            select(&LABELS[..]).prop_map(|labels| labels.map(str::to_owned)),
+            prop::array::uniform3("[A-Z][a-z]{2,8}( [A-Za-z][a-z]{2,8}| [0-9]{1,4}){0,2}(: |,|\t)"),
+        ],
         closing in select(&CLOSINGS[..]),
         second_attempt in prop::option::of(select(&["LINK", "OTHER"][..])),
         attachment in prop::option::of(select(&ATTACHMENTS[..])),
     ) -> Work {
-        let lines = labels.iter().zip(&links).flat_map(|(label, link)| [label, link, "\n"]);
+        let lines = labels.iter().zip(&links).flat_map(|(label, link)| [label.as_str(), link, "\n"]);
         let letter = [greeting, &lines.collect::<String>(), closing].concat();
         Work { links, letter, second_attempt, attachment }
     }

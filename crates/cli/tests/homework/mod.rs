@@ -126,8 +126,8 @@ fn a_folder_with_several_links_is_read_like_the_folders_beside_it() {
     let rows = ["ann: pass", "mia: pass", "tom: pass"];
     let students = ["ann/link.txt", "mia/first.txt", "mia/second.txt", "tom/link.txt"];
     assert_rows(&students.map(|name| (name, "LINK")), &["."], &rows);
-    let mixed = ["monday/ann.txt", "monday/mia.txt", "tom/link.txt"];
-    assert_rows(&mixed.map(|name| (name, "LINK")), &["."], &rows);
+    let groups = ["monday/ann.txt", "monday/mia.txt", "tuesday/tom.txt", "tuesday/zoe.txt"];
+    assert_rows(&groups.map(|name| (name, "LINK")), &["."], &[&rows[..], &["zoe: pass"]].concat());
 }
 
 #[test]
@@ -172,7 +172,7 @@ fn a_form_has_a_row_for_each_account() {
 #[test]
 fn a_table_may_have_html() {
     let cells = "Mia,<p>ESCAPED</p>\n<b>Tom</b>,\"<p><a href=\"\"ESCAPED\"\">ESCAPED</a><br></p>\"";
-    assert_download(&[("class.csv", cells)], &["Mia: pass", "<b>Tom</b>: pass"]);
+    assert_rows(&[("class.csv", cells)], &["class.csv"], &["Mia: pass", "<b>Tom</b>: pass"]);
     let page = "<table><tr><th>Name</th><th>Link</th></tr><tr><td>Zo&euml;</td><td><p>ESCAPED</p></td></tr><tr><td>Tom</td><td><a href='ESCAPED'>here</a></td></tr></table>";
     assert_download(&[("class.html", page)], &["Zoë: pass", "Tom: pass"]);
 }
@@ -197,19 +197,23 @@ fn gradescope_always_gets_a_result() {
 }
 
 #[test]
-fn lists_without_a_header_stay_lists_among_other_files() {
+fn a_list_needs_a_header_only_among_other_files() {
     let list = ("monday.txt", "Mia Stone: LINK\nTom Reed: LINK");
-    assert_download(
-        &[list, ("zoe.txt", "LINK")],
-        &["Mia Stone: pass", "Tom Reed: pass", "zoe: pass"],
-    );
+    assert_rows(&[list], &[list.0], &["Mia Stone: pass", "Tom Reed: pass"]);
+    assert_download(&[list, ("zoe.txt", "LINK")], &["monday: pass", "zoe: pass"]);
+    for output in grade(&[list], &["."]) {
+        assert!(String::from_utf8_lossy(&output.stderr).contains("needs a header"), "{output:?}");
+    }
     let rows = ["mia: pass", "tom: pass", "ann: pass", "zoe: pass"];
     for [first, second] in [
         ["monday.txt", "tuesday.txt"],
         ["monday/all.csv", "tuesday/all.csv"],
         ["hw_1_2026_monday.csv", "lab_2_2026_tuesday.csv"],
     ] {
-        assert_download(&[(first, "mia,LINK\ntom,LINK"), (second, "ann,LINK\nzoe,LINK")], &rows);
+        assert_download(
+            &[(first, "Name,Link\nmia,LINK\ntom,LINK"), (second, "Name,Link\nann,LINK\nzoe,LINK")],
+            &rows,
+        );
     }
 }
 
