@@ -101,23 +101,61 @@ pub(super) fn find_operation_column(
 /// Whether a header and a cell below it, or a label and its value, say that an operation has failed.
 pub(super) fn is_failure(header: &str, cell: &str) -> bool {
     let header: String = series::split_words(header).collect::<String>().to_lowercase();
+    // `is_success` and `error_message` mean the same as `success` and `error`.
+    let header = header.trim_start_matches("is").trim_start_matches("has");
+    let stem = ["message", "msg", "text", "type", "class", "code", "reason"]
+        .iter()
+        .find_map(|ending| header.strip_suffix(ending));
     let says_no = FALSE_VALUES.iter().any(|no| no.eq_ignore_ascii_case(cell));
-    if OUTCOME_HEADERS.contains(&&*header) {
+    if OUTCOME_HEADERS.contains(&header) {
         // A read that finds nothing has succeeded.
         let is_http_error =
             cell.parse().is_ok_and(|code: u16| (400..600).contains(&code) && code != 404);
-        is_http_error
-            || has_word(cell, &FAILURE_WORDS)
-            || cell.ends_with("Exception")
-            || cell.eq_ignore_ascii_case("false")
-    } else if SUCCESS_HEADERS.contains(&&*header) {
+        is_http_error || has_failure_word(cell) || cell.eq_ignore_ascii_case("false")
+    } else if SUCCESS_HEADERS.contains(&header) {
         says_no
     } else {
-        FAILURE_HEADERS.contains(&&*header) && !cell.is_empty() && !says_no
+        FAILURE_HEADERS.contains(&stem.unwrap_or(header))
+            && !["", "ok"].contains(&&*cell.to_lowercase())
+            && !says_no
     }
 }
 
 /// Whether a column with this header can mark an operation as failed.
 pub(super) fn has_outcomes(header: &str) -> bool {
     is_failure(header, "error") || is_failure(header, "false")
+}
+
+/// Whether a status such as `timed out` or `WriteTimeout` names a failure. `NoError` does not.
+fn has_failure_word(status: &str) -> bool {
+    let mut words = String::new();
+    for letter in status.chars() {
+        if letter.is_uppercase() && words.ends_with(char::is_lowercase) {
+            words.push(' ');
+        }
+        words.push(letter);
+    }
+    let is_denied = words.replace([' ', '_'], "").eq_ignore_ascii_case("noerror");
+    !is_denied
+        && (has_word(&words, &FAILURE_WORDS)
+            || ["exception", "timeout", "error"]
+                .iter()
+                .any(|word| status.to_lowercase().ends_with(word)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_failure;
+
+    #[test]
+    fn failures_are_found_inside_a_status_and_in_columns_of_errors() {
+        for (header, good, bad) in [
+            ("status", "NoError", "WriteTimeout"),
+            ("status", "Transferred", "OperationTimedOut"),
+            ("error_message", "", "request timed out"),
+            ("is_success", "true", "false"),
+        ] {
+            assert!(!is_failure(header, good) && is_failure(header, bad), "{header} {bad}");
+        }
+    }
 }

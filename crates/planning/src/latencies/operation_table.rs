@@ -9,6 +9,7 @@
 
 use std::collections::BTreeMap;
 
+use ringside_lab::format::{first_few, shortened};
 use ringside_language::count;
 use ringside_sorted::SortedSet;
 
@@ -197,12 +198,19 @@ pub(super) fn read(
     let mut parse_report = ParseReport::for_sheet(sheet);
     // Maps each operation's name to a histogram: the number of latencies in each bucket (see `DROPPED_BITS`).
     let mut histograms: BTreeMap<String, BTreeMap<u64, f64>> = BTreeMap::new();
-    let mut failed_count = 0_u64;
+    // The number of rows with each status, for the successful rows and for the failed ones.
+    let mut statuses = [BTreeMap::<String, u64>::new(), BTreeMap::new()];
     for row in data_rows() {
         check_cells_are_in_named_columns(&row, &names)?;
-        let says_failure = |column: &usize| columns::is_failure(&names[*column], row.cell(*column));
-        if outcome_columns.iter().any(says_failure) {
-            failed_count += 1;
+        let failure = outcome_columns
+            .iter()
+            .find(|column| columns::is_failure(&names[**column], row.cell(**column)));
+        if let Some(column) = failure.or(outcome_columns.first()) {
+            *statuses[usize::from(failure.is_some())]
+                .entry(row.cell(*column).to_owned())
+                .or_default() += 1;
+        }
+        if failure.is_some() {
             continue;
         }
         for (index, column) in
@@ -217,22 +225,15 @@ pub(super) fn read(
                 1.0;
         }
     }
-    if failed_count > 0 {
-        parse_report.left_out.push(count!(
-            failed_count,
-            "# failed operation",
-            "# failed operations"
-        ));
+    if let failed_count @ 1.. = statuses[1].values().sum::<u64>() {
+        let failed = count!(failed_count, "# failed operation", "# failed operations");
+        parse_report.left_out.push(failed + &describe_statuses(&statuses[1]));
     }
-    let is_used = |column: usize| {
-        latency_columns.contains(&column)
-            || operation_column == Some(column)
-            || outcome_columns.contains(&column)
-    };
-    for (_, name) in
-        names.iter().enumerate().filter(|(column, name)| !is_used(*column) && !name.is_empty())
-    {
-        parse_report.leave_out_column(name);
+    let used = [&latency_columns, operation_column.as_slice(), &outcome_columns].concat();
+    for (column, name) in names.iter().enumerate() {
+        if !used.contains(&column) && !name.is_empty() {
+            parse_report.leave_out_column(name);
+        }
     }
     parse_report.columns = latency_column_names;
     let series = series_from_histograms(&histograms, unused_tag)?;
@@ -242,11 +243,19 @@ pub(super) fn read(
         series.iter().filter_map(|series| series.distribution.count()).sum();
     let count_text = count!(measurement_count as u64, "# measurement", "# measurements");
     parse_report.into_latencies(
-        &format!("{}, {count_text}", Format::Operations.name()),
+        &format!("{}, {count_text}{}", Format::Operations.name(), describe_statuses(&statuses[0])),
         file_name,
         series,
         options,
     )
+}
+
+/// Lists the statuses with their numbers of rows, in brackets after a space. Without any, the text is empty.
+fn describe_statuses(counts: &BTreeMap<String, u64>) -> String {
+    let named = counts.iter().filter(|(status, _)| !status.is_empty());
+    let parts: Vec<String> =
+        named.map(|(status, rows)| format!("{}: {rows}", shortened(status, 30))).collect();
+    if parts.is_empty() { String::new() } else { format!(" ({})", first_few(&parts, 8)) }
 }
 
 /// Fails if the row has a cell to the right of the last named column. Always succeeds if there are no column `names`.

@@ -16,7 +16,7 @@ pub(crate) fn parse_quantile(label: &str) -> Option<f64> {
         "min" | "minimum" => "0",
         "med" | "median" => "50",
         "max" | "maximum" => "100",
-        _ => label.strip_prefix('p').or_else(|| {
+        _ => label.strip_prefix('p').map(|digits| digits.trim_end_matches("th")).or_else(|| {
             ["%", "th"].iter().find_map(|end| label.strip_suffix(end)).map(str::trim_end)
         })?,
     };

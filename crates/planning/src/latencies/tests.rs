@@ -100,6 +100,7 @@ fn tables_of_percentiles_have_one_meaning() {
         "|  | get | put |\n|---|---|---|\n| median | 1.3 ms | 800 us |\n| p99 | 9.2 ms | 5.1 ms |",
         "Percentile  Read Latency (ms)  Write Latency (ms)\n50%  1.3  0.8\n99%  9.2  5.1",
         "op,count,p50 (ms),99th percentile (ms)\nread,7,1.3,9.2\nwrite,8,0.8,5.1",
+        "op,count,p50th_ms,p99th_ms\nread,7,1.3,9.2\nwrite,8,0.8,5.1",
         "read_p50_ms\tread_p99_ms\twrite_p50_ms\twrite_p99_ms\n1.3\t9.2\t0.8\t5.1",
     ] {
         assert_eq!(
