@@ -55,7 +55,7 @@ jobs:
             target
           key: checks-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml') }}
           restore-keys: checks-
-      - run: .ci/run
+      - run: .ci/run --missing fail
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

@@ -30,7 +30,7 @@ jobs:
         uses: actions/configure-pages@v6
       - run: rustup toolchain install
       # This builds dist/, and opens it in a browser.
-      - run: cargo xtask test --only smoke
+      - run: cargo xtask test --only smoke --missing fail
       # Most chats fetch a preview only by its full URL.
       - run: sed -i "s|content=\"preview.png\"|content=\"$SITE/preview.png\"|" dist/index.html
         env:

@@ -67,6 +67,9 @@ pub(crate) struct TestOptions {
     /// Stop at the first failure.
     #[arg(long)]
     pub(crate) fail_fast: bool,
+    /// What a missing program, such as a browser, does to the check that needs it.
+    #[arg(long, value_parser = ["skip", "fail"], default_value = "skip")]
+    pub(crate) missing: String,
 }
 
 #[derive(Args, Debug)]

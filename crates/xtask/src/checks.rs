@@ -159,11 +159,10 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
             check.prerequisites.iter().find(|prerequisite| !report.has_passed(prerequisite))
         {
             report.not_run(check.name, &format!("it needs {prerequisite}"));
-        } else if let Some(program) = missing_program.filter(|_| has_declined_install) {
-            report.not_run(
-                check.name,
-                &format!("{} is missing, and you declined to install it", program.title),
-            );
+        } else if let Some(program) =
+            missing_program.filter(|_| has_declined_install || options.missing == "fail")
+        {
+            report.not_run(check.name, &format!("{} is not installed", program.title));
         } else {
             let run = || (check.run)(context);
             report.run_check(check.name, check.description, &context.times, run);

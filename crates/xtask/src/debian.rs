@@ -67,11 +67,21 @@ impl Installer {
             packages.join(" ")
         );
         self.apt(project, &["update"], &advice)?;
+        let unpacking = unpacked.iter().try_for_each(|package| unpack(project, package));
         if !packages.is_empty() {
-            let options = ["install", "--yes", "--no-install-recommends"];
-            self.apt(project, &[&options, packages].concat(), &advice)?;
+            let mut arguments = vec!["install", "--yes", "--no-install-recommends"];
+            arguments.extend(packages.iter().map(|package| match *package {
+                // Newer releases have renamed this package.
+                "webkit2gtk-driver"
+                    if program::succeeds("apt-cache", &["show", "webkitgtk-webdriver"]) =>
+                {
+                    "webkitgtk-webdriver"
+                }
+                other => other,
+            }));
+            self.apt(project, &arguments, &advice)?;
         }
-        unpacked.iter().try_for_each(|package| unpack(project, package))
+        unpacking
     }
 
     fn apt(&self, project: &Project, arguments: &[&str], advice: &str) -> Result<()> {

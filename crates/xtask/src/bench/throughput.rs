@@ -129,7 +129,7 @@ fn run_in_wasm(context: &Context) -> Result<String> {
 
 /// The comparison as a text table.
 fn table(native: &Measurements, wasm: &Measurements) -> String {
-    let heading = ["events a second", "native", "wasm", "native / wasm"];
+    let heading = ["per second", "native", "wasm", "native / wasm"];
     let mut rows = vec![heading.map(str::to_owned)];
     let rate = |measurements: &Measurements, name: &str| measurements.rates.get(name).copied();
     for name in native.rates.keys() {
