@@ -93,6 +93,8 @@ pub(crate) struct RunAnswers {
     expectations: Vec<Expectation>,
     /// The lines with an everyday wording, in the form of the manual.
     readings: Vec<(u32, String)>,
+    /// The line that says how the text was read.
+    summary: Option<String>,
 }
 
 /// A statement or a request, as it is printed.
@@ -111,10 +113,11 @@ impl RunAnswers {
         // A scenario file can carry any text, so the text may be invalid.
         let example = lab.scenario().example.as_ref();
         let script = example.and_then(|example| Script::parse(&example.text).ok());
+        let summary = script.as_ref().map(|script| script.summary(lab.scenario()));
         let (expectations, readings) = script
             .map(|script| (script.review(&mut answers), script.readings()))
             .unwrap_or_default();
-        Self { answers, reports: recorder.reports(lab), expectations, readings }
+        Self { answers, reports: recorder.reports(lab), expectations, readings, summary }
     }
 
     fn expectation(&self, answer: &Answer) -> Option<&Expectation> {
@@ -148,7 +151,7 @@ impl RunAnswers {
             answer: Some(answer.summary.clone()),
             remarks: vec![answer.reason.clone()],
         }));
-        table(&rows)
+        self.summary.iter().cloned().chain(table(&rows)).collect()
     }
 
     fn row_of_line(&self, number: u32, line: &str, statement: String) -> Row {

@@ -8,7 +8,7 @@ use ringside_teaching::clocks::{Clocks, Relation};
 use serde::Serialize;
 
 use crate::output::{print_json, print_scenario_link};
-use crate::terminal::print_wrapped;
+use crate::terminal::{print_wrapped, warn};
 
 #[derive(Args, Debug)]
 pub(crate) struct Clock {
@@ -45,6 +45,9 @@ struct ClockSummary {
 /// Compares two clocks.
 pub(crate) fn clock(arguments: &Clock) -> Result<()> {
     let clocks = Clocks::parse(&arguments.first, &arguments.second)?;
+    if let Some(warning) = clocks.warning() {
+        warn(&warning);
+    }
     if arguments.link {
         return print_scenario_link(clocks.scenario()?);
     }

@@ -25,7 +25,7 @@ pub(crate) fn run_diagram(name: &str, text: &str, arguments: &RunArguments) -> R
     } else if arguments.json {
         print_json(&to_json(&diagram, title))?;
     } else {
-        print(&format!("{}\n\n{}", printable(title), table(&diagram)))?;
+        print(&format!("{}\n{}\n\n{}", printable(title), diagram.summary(), table(&diagram)))?;
         for question in &diagram.questions {
             print_wrapped(&format!("\n{}", diagram.answer(*question).join("\n  ")))?;
         }

@@ -5,7 +5,6 @@ use std::process::ExitCode;
 use anyhow::{Context as _, Result};
 use ringside_lab::checker::register::SearchLimits;
 use ringside_teaching::example::{TextbookHistory, Warning, text_only_scenario};
-use ringside_teaching::ordering::Consistency;
 use serde_json::{Value, json};
 
 use crate::arguments::RunArguments;
@@ -18,13 +17,11 @@ pub(crate) fn run_history(name: &str, text: &str, arguments: &RunArguments) -> R
     arguments.refuse_run_options("a history")?;
     let typed = TextbookHistory::parse(text).with_context(|| name.to_owned())?;
     let title = typed.title.clone().unwrap_or_else(|| title_of(name));
-    let (initial, remark) = typed.initial_value();
+    let (_, remark) = typed.initial_value();
     for warning in typed.warnings.iter().map(Warning::message).chain(remark.map(str::to_owned)) {
         warn(&format!("{name}: {warning}"));
     }
-    let check =
-        |model: &Consistency| model.check(&typed.record.history, &initial, SearchLimits::default());
-    let verdicts = typed.models().iter().map(check);
+    let verdicts = typed.models().iter().map(|model| typed.check(*model, SearchLimits::default()));
     if arguments.link {
         print_scenario_link(text_only_scenario(text, &title))?;
     } else if arguments.json {
@@ -35,7 +32,11 @@ pub(crate) fn run_history(name: &str, text: &str, arguments: &RunArguments) -> R
     } else {
         let paragraphs = verdicts
             .map(|verdict| format!("{}\n  {}", verdict.headline(), verdict.sentences.join("\n  ")));
-        print_wrapped(&paragraphs.collect::<Vec<_>>().join("\n\n"))?;
+        print_wrapped(&format!(
+            "{}\n\n{}",
+            typed.summary,
+            paragraphs.collect::<Vec<_>>().join("\n\n")
+        ))?;
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -52,7 +52,7 @@ pub(crate) fn run_puzzle(name: &str, text: &str, arguments: &RunArguments) -> Re
     if arguments.json {
         print_json(&json!({ "title": typed.title, "puzzle": summary }))?;
     } else {
-        print_wrapped(&lines(&typed.title, &summary).join("\n"))?;
+        print_wrapped(&lines(&format!("{}\n{}", typed.title, typed.summary), &summary).join("\n"))?;
     }
     Ok(ExitCode::SUCCESS)
 }

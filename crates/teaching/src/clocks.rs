@@ -19,6 +19,8 @@ use ringside_lab::scenario::{Event, Tokens};
 use ringside_lab::story::{Look, OperationFilter, Step, Story, Trigger, View};
 use ringside_lab::{BuiltIn, Scenario};
 
+use crate::plain_word::why_not_plain;
+
 /// The maximum number of writes in a scenario that the calculator generates.
 const MAX_WRITES: u64 = 60;
 /// The maximum number of distinct node names in the two clocks together.
@@ -104,6 +106,14 @@ impl Clocks {
         };
         let vectors = [parse_one(first, false)?, parse_one(second, true)?];
         Ok(Self { names, vectors })
+    }
+
+    /// Warns about the first name that is no plain word.
+    pub fn warning(&self) -> Option<String> {
+        // Unlike a process, a node has only one word.
+        self.names
+            .iter()
+            .find_map(|name| Some(format!("{name}: {}", why_not_plain(&name.replace(' ', ","))?)))
     }
 
     /// Returns the relation of the first clock to the second.
@@ -405,7 +415,16 @@ fn pairs_with_colons(text: &str) -> String {
 }
 
 /// Removes the name that figure 3 of the Dynamo paper puts before a list of pairs: the `D1` of `D1([Sx,1])`.
+/// Also removes the label before a list of counters without names: the `V1 =` of `V1 = 1, 2, 0`.
 fn without_version_name(text: &str) -> &str {
+    if let Some((label, counters)) = text.split_once(['=', ':'])
+        && label.trim().chars().all(char::is_alphanumeric)
+        && counters.contains(',')
+        && !counters.contains(['=', ':'])
+        && !counters.contains(char::is_alphabetic)
+    {
+        return counters;
+    }
     let clock = text.trim_start().trim_start_matches(char::is_alphanumeric).trim_start();
     let is_list = clock
         .strip_prefix(['(', '['])
@@ -426,7 +445,9 @@ fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, Clo
     let mut seen_indices = Vec::new();
     for (index, entry) in inner.split([',', ';']).map(str::trim).enumerate() {
         let (name, counter) = match entry.split_once([':', '=']) {
-            Some((name, counter)) => (name.trim().trim_matches('"').to_owned(), counter.trim()),
+            Some((name, counter)) => {
+                (name.trim().trim_matches(['"', '\'']).to_owned(), counter.trim())
+            }
             None => (NodeId(index as u16).to_string(), entry),
         };
         let counter: u64 =
@@ -476,6 +497,17 @@ mod tests {
         assert_eq!(relation("(2,7,3)", "(5,7,3)"), Relation::Before);
         assert_eq!(relation("A:1,B:3", "{C:3, A:1}"), Relation::Concurrent);
         assert_eq!(relation("{}", "A:0"), Relation::Equal);
+        assert_eq!(relation("{'A': 2, 'B': 1}", "A:2,B:2"), Relation::Before);
+        assert_eq!(relation("V1 = 1, 2, 0", "V2: (1, 3, 1)"), Relation::Before);
+        for (clock, is_plain) in
+            [("eu-1:2", true), ("A-C:1", false), ("V1 A:1", false), ("“A”:1", false)]
+        {
+            assert_eq!(
+                Clocks::parse(clock, "A:1").expect(clock).warning().is_none(),
+                is_plain,
+                "{clock}"
+            );
+        }
     }
 
     #[test]

@@ -9,4 +9,5 @@ pub mod gallery;
 pub mod keywords;
 pub mod lesson;
 pub mod ordering;
+mod plain_word;
 pub mod puzzle;

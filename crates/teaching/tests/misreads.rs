@@ -256,3 +256,88 @@ fn a_tie_break_names_the_value_that_it_drops() {
         last("with lww / Ann writes x = b via A / meanwhile Ben writes x = a via B / Cy reads x");
     assert!(answer.starts_with("a | ") && answer.ends_with("write of b is lost."), "{answer}");
 }
+
+/// Returns how a text was read and answered, or `None` after a warning or a refusal.
+fn silent_answer(text: &str) -> Option<String> {
+    match TextKind::of(text) {
+        TextKind::Script => {
+            let script = Script::parse(text).ok().filter(|script| script.warnings().is_empty())?;
+            let scenario = script.compile("").ok()?.scenario;
+            Some(format!("{} {:?}", script.summary(&scenario), scenario.events))
+        }
+        TextKind::Puzzle => TypedPuzzle::parse(text)
+            .ok()
+            .filter(|typed| typed.warnings.is_empty())
+            .map(|typed| format!("{} {:?}", typed.summary, typed.puzzle.requests())),
+        TextKind::Diagram => EventDiagram::parse(text)
+            .ok()
+            .filter(|typed| typed.warnings().is_empty())
+            .map(|typed| format!("{} {:?}", typed.summary(), typed.events)),
+        TextKind::History => TextbookHistory::parse(text)
+            .ok()
+            .filter(|typed| typed.warnings.is_empty())
+            .map(|typed| format!("{} {:?}", typed.summary, typed.record.history)),
+    }
+}
+
+#[test]
+fn a_remark_a_quote_a_label_or_a_range_never_changes_an_answer_silently() {
+    let samples = STARTERS.iter().map(|starter| starter.text).chain(blocks("text"));
+    let mut misread = Vec::new();
+    for sample in samples.step_by(ringside_test_size::size(4, 1)) {
+        let answer = silent_answer(sample).expect(sample);
+        for (at, _) in sample.match_indices([' ', '\n']) {
+            for extra in ["(local)", "[see above]", "\"local\"", "Note:", "P-T", "n1..n5"] {
+                let (before, after) = sample.split_at(at);
+                // Quotes are the way to give a set any member.
+                if extra.starts_with('"')
+                    && before.lines().last().is_some_and(|line| line.contains("is a set"))
+                {
+                    continue;
+                }
+                let texts = [
+                    format!("{before} {extra}{after}"),
+                    format!("{before}{}{extra} {}", &after[..1], &after[1..]),
+                ];
+                misread.extend(
+                    texts
+                        .into_iter()
+                        .filter(|text| silent_answer(text).is_some_and(|other| other != answer)),
+                );
+            }
+        }
+    }
+    assert!(misread.is_empty(), "{misread:?}");
+}
+
+#[test]
+fn the_notations_of_exercises_get_a_warning_at_their_word() {
+    for (lines, word) in [
+        ("P: r (internal), s / Q: t / s -> t", "(internal)"),
+        ("P: r, then s / Q: t / s -> t", "then"),
+        ("NW = 5 / Ann writes x = 1", "NW"),
+        ("gc_grace_seconds = 5 / Ann writes x = 1", "gc_grace_seconds"),
+        ("H: w1(x)a w2(x)b", "w2"),
+        ("ring 64 / nodes N5 at 5, N14 at 14 / N=1 / show K10", "K10"),
+        ("nodes A-E / show x", "A-E"),
+    ] {
+        assert!(warnings(lines).concat().contains(&format!("at “{word}”")), "{lines}");
+    }
+    let plain = "nodes eu-1 eu-2 Zürich\nO’Neil writes user:42 = 1, W=ONE";
+    assert!(
+        silent_answer(plain)
+            .expect(plain)
+            .starts_with("Nodes: eu-1, eu-2, Zürich. N=3 R=2 W=2. Keys: user:42. People: O’Neil.")
+    );
+    for level in ["at LOCAL_QUORUM", "at ANY", ", W=LOCAL_ONE"] {
+        let error = compile(&format!("Ann writes x = 1 {level}")).expect_err(level);
+        assert!(error.reason.contains("supports the levels"), "{error}");
+    }
+}
+
+#[test]
+fn a_key_just_after_a_token_is_not_printed_at_that_token() {
+    let scenario = compile("ring 16\nnodes A at 2, D at 14\nN=1\nshow x").expect("an example");
+    let tokens = scenario.placed_tokens().expect("tokens");
+    assert_eq!([14.0, 14.1, 15.5].map(|at| tokens.number_at(at / 16.0)), [14, 15, 0].map(Some));
+}

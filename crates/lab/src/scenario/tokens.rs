@@ -140,7 +140,8 @@ impl PlacedTokens {
         /// The rounding error that is tolerated, so that 24.9999999 counts as 25.
         const TOLERANCE: f64 = 1e-6;
         let exact = turn.rem_euclid(1.0) * f64::from(self.ring) + TOLERANCE;
-        let position = exact as u32 % self.ring;
+        // A point just after a token belongs to the next token, so its number is rounded up.
+        let position = (exact - 2.0 * TOLERANCE).ceil() as u32 % self.ring;
         if self.numbers.is_empty() {
             return Some(position.into());
         }

@@ -8,13 +8,13 @@ use std::collections::BTreeMap;
 
 use ringside_lab::format::first_few;
 use ringside_lab::scenario::{
-    LONGEST_NODE_NAME, LONGEST_PERSON_NAME, MAX_KEY_BYTES, MAX_VALUE_BYTES, check_name,
+    Cluster, LONGEST_NODE_NAME, LONGEST_PERSON_NAME, MAX_KEY_BYTES, MAX_VALUE_BYTES, check_name,
 };
 use ringside_lab::{MAX_NODES, Names, NodeId, Person};
 use ringside_language::text;
 
 use super::cursor::RESERVED_WORDS;
-use super::error::ExampleError;
+use super::error::{ExampleError, first_names};
 use super::line::{Line, Token};
 use super::statement::{NewNode, ParsedLine, Statement};
 
@@ -167,6 +167,20 @@ impl Cast {
         }
         self.key_spellings.entry(key.lowercase()).or_insert_with(|| key.text.clone());
         Ok(())
+    }
+
+    /// Says in one line how the text was read. `cluster` is the one that its setup has made.
+    pub(super) fn summary(&self, Cluster { n, r, w, .. }: &Cluster) -> String {
+        let listed = |names: &[String]| match names {
+            [] => text!("none").to_owned(),
+            _ => first_names(names),
+        };
+        text!(
+            "Nodes: {nodes}. N={n} R={r} W={w}. Keys: {keys}. People: {people}.",
+            nodes = listed(&self.names.nodes[..self.initial_node_count.into()]),
+            keys = listed(&self.key_spellings.values().cloned().collect::<Vec<_>>()),
+            people = listed(&self.names.people)
+        )
     }
 
     pub(super) fn has_key(&self, word: &Token) -> bool {

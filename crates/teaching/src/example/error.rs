@@ -2,8 +2,10 @@
 
 use std::fmt;
 
-use ringside_lab::format::{client_text, shortened};
+use ringside_lab::format::{client_text, first_few, shortened};
 use ringside_language::text;
+
+use crate::plain_word::why_not_plain;
 
 /// An error in a line that cannot be parsed or run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,6 +48,11 @@ pub struct Warning {
 }
 
 impl Warning {
+    /// Returns the warning for a name that is no plain word.
+    pub(super) fn about_name(line: u32, name: &str) -> Option<Self> {
+        Some(Self::new(line, name, why_not_plain(name)?))
+    }
+
     pub(super) fn new(line: u32, word: &str, reason: impl Into<String>) -> Self {
         Self { line, word: word.to_owned(), reason: reason.into() }
     }
@@ -67,6 +74,11 @@ fn located(line: u32, word: &str, reason: &str) -> String {
 /// Shortens a user's word for a message, and replaces its control characters.
 pub(super) fn displayed_word(word: &str) -> String {
     client_text(&shortened(&word.replace(char::is_control, "\u{fffd}"), 40))
+}
+
+/// Lists the first few of a user's names, for the line that says how a text was read.
+pub(super) fn first_names(names: &[String]) -> String {
+    first_few(&names.iter().map(|name| displayed_word(name)).collect::<Vec<_>>(), 6)
 }
 
 impl fmt::Display for ExampleError {

@@ -113,6 +113,13 @@ impl Script {
             .unwrap_or_default()
     }
 
+    /// Says in one line how the text was read. `scenario` is what it was compiled to.
+    pub fn summary(&self, scenario: &Scenario) -> String {
+        Cast::from_lines(&self.lines)
+            .map(|cast| cast.summary(&scenario.cluster))
+            .unwrap_or_default()
+    }
+
     /// Lists the lines that use an everyday wording, each with its number and in the form of the manual.
     pub fn readings(&self) -> Vec<(u32, String)> {
         let rewritten = self.lines.iter().filter(|parsed| parsed.is_rewritten);

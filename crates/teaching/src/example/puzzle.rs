@@ -30,6 +30,8 @@ pub struct TypedPuzzle {
     pub texts: PuzzleTexts,
     /// The lines that are accepted, but probably mean something else.
     pub warnings: Vec<Warning>,
+    /// One line that says how the text was read.
+    pub summary: String,
 }
 
 impl TypedPuzzle {
@@ -72,6 +74,7 @@ impl TypedPuzzle {
         let requests = scripted_requests(own, start_lines, request_lines, &cast)?;
         let title = scenario.title.clone();
         let names = scenario.names.clone();
+        let summary = cast.summary(&scenario.cluster);
         let start = names.in_texts(|| open_start(start_lines, &cast, scenario))?;
         let puzzle = Puzzle::new(start.lab, key, requests, own.faults, &start.wrong_clocks);
         let mut warnings = warnings::find(&lines, &cast);
@@ -81,6 +84,7 @@ impl TypedPuzzle {
             puzzle: Arc::new(puzzle.with_start_description(start.description)),
             texts: own.texts.clone(),
             warnings,
+            summary,
         })
     }
 }

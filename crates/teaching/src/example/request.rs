@@ -237,6 +237,12 @@ fn parse_quorum(cursor: &mut TokenCursor<'_>) -> Result<RequestQuorum, ExampleEr
         RequestQuorum::Majority
     } else if cursor.take_any_keyword("all n").is_some() {
         RequestQuorum::All
+    } else if let Some((token, value)) = ["one", "two", "three"]
+        .iter()
+        .zip(1..)
+        .find_map(|(level, value)| Some((cursor.take_any_keyword(level)?, value)))
+    {
+        RequestQuorum::Size(Number { value, token: token.clone() })
     } else {
         RequestQuorum::Size(cursor.take_number()?)
     })

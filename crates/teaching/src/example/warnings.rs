@@ -52,7 +52,7 @@ pub(super) fn find(lines: &[ParsedLine], cast: &Cast) -> Vec<Warning> {
             Statement::Nodes(nodes) => about_verb_among_nodes(&parsed.line, nodes),
             _ => None,
         };
-        about_statement.into_iter().chain(about_comment(&parsed.line))
+        about_statement.or_else(|| about_names(parsed)).into_iter().chain(about_comment(&parsed.line))
     });
     about_lines
         .chain(about_replaced_sizes(lines))
@@ -60,6 +60,21 @@ pub(super) fn find(lines: &[ParsedLine], cast: &Cast) -> Vec<Warning> {
         .chain(about_unwritten_keys(&uses))
         .take(MAX_WARNINGS)
         .collect()
+}
+
+/// Warns about the first node, person, key or member of a set in a line that is no plain word.
+fn about_names(ParsedLine { line, statement, .. }: &ParsedLine) -> Option<Warning> {
+    // Quotes make any text a key or a member.
+    let has_no_quotes = |token: &&Token| token.text.len() == token.end - token.start;
+    let mut names = match statement {
+        Statement::Nodes(nodes) => nodes.iter().map(|node| &node.name).collect(),
+        Statement::Join(node) => vec![&node.name],
+        Statement::Request(request) => vec![&request.person],
+        Statement::KeyType { values, .. } => values.iter().filter(has_no_quotes).collect(),
+        _ => Vec::new(),
+    };
+    names.extend(statement.key().filter(has_no_quotes));
+    names.iter().find_map(|name| Warning::about_name(line.number, &line.text[name.start..name.end]))
 }
 
 /// Warns about an N, R or W that a later line of the setup replaces before it has had any effect.
@@ -105,8 +120,13 @@ fn about_numbers_as_names(lines: &[ParsedLine], cast: &Cast, uses: &KeyUses<'_>)
         })
     };
     uses.values()
-        .filter(|key_use| key_use.key.is_number() && !is_placed(key_use.key))
-        .map(|KeyUse { line, key, .. }| line.warning(key, reason(&format!("{0} at {0}", key.text))))
+        .filter_map(|KeyUse { line, key, .. }| {
+            // The Chord paper calls the key at position 10 "K10".
+            let after_k = key.text.strip_prefix('K').filter(|digits| digits.parse::<u64>().is_ok());
+            let position = after_k.or(key.is_number().then_some(&key.text))?;
+            (!is_placed(key))
+                .then(|| line.warning(key, reason(&format!("{} at {position}", key.text))))
+        })
         .collect()
 }
 
@@ -150,13 +170,18 @@ fn about_person(line: &Line, request: &Request) -> Option<Warning> {
 
 /// Warns about a line such as `RF = 3`, which gives a value to a key that nobody reads.
 fn about_setting(line: &Line, key: &Token, uses: &KeyUses<'_>) -> Option<Warning> {
-    const SETTINGS: &str =
-        "rf replicas replication replication_factor quorum nodes cl consistency read_repair";
+    const SETTINGS: &str = "rf nr nw replicas replication quorum nodes cl consistency";
     let reason = text!(
         "This word is read as a key. A setting is a line such as \u{201c}N=3 R=2 W=2\u{201d}, \u{201c}nodes 5\u{201d} or \u{201c}with read repair\u{201d}."
     );
-    (key.is_any_keyword(SETTINGS) && !uses[&key.lowercase()].is_read)
-        .then(|| line.warning(key, reason))
+    let key_use = &uses[&key.lowercase()];
+    // Other stores spell their settings like `gc_grace_seconds`, `writeQuorum` or `PW`.
+    let is_spelt_like_setting =
+        key.text.chars().skip(1).any(|letter| "_.".contains(letter) || letter.is_uppercase())
+            && !key.text.contains(char::is_numeric);
+    let is_setting =
+        key.is_any_keyword(SETTINGS) || (is_spelt_like_setting && key_use.write_count == 1);
+    (is_setting && !key_use.is_read).then(|| line.warning(key, reason))
 }
 
 /// Warns about a line such as `cart = {milk, eggs}`, unless the example goes on to write whole values.

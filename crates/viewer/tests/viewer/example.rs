@@ -86,6 +86,7 @@ fn the_last_good_run_stays_while_a_line_is_broken_and_after_a_reload() {
 #[test]
 fn a_doubtful_line_gets_a_warning_that_the_class_does_not_see() {
     let mut tab = typed("Ann writes colour = red\nBen reads color");
+    assert_says(editor(&tab).summary.clone().unwrap_or_default(), "Keys: color, colour.");
     assert_says(editor(&tab).notes.join(" "), "Line 2, at \u{201c}color\u{201d}: Nobody writes");
     tab.send(ExampleMessage::Present(true));
     assert!(editor(&tab).notes.is_empty());

@@ -66,6 +66,7 @@ pub(crate) fn example_panel(runtime: &Runtime, model: &ViewModel) -> Html {
                 </header>
                 <ExampleText frame={frame.clone()} />
                 <div id="example-remarks" role="status">
+                    if let Some(summary) = &frame.summary { <p class="example-summary">{ summary }</p> }
                     { frame.error.as_ref().map(|error| mistake(runtime, error)) }
                     <>{ for frame.notes.iter().map(|note| html! { <p>{ note }</p> }) }</>
                 </div>

@@ -24,6 +24,7 @@ pub(crate) fn ClockCalculator() -> Html {
                 clocks.merged().iter().map(|(name, counter)| format!("{name}:{counter}")).collect();
             html! {
                 <>
+                    if let Some(warning) = clocks.warning() { <p>{ warning }</p> }
                     <p>{ clocks.describe() }</p>
                     <p>{ text!("Merged: {clock}", clock = merged.join(", ")) }</p>
                 </>

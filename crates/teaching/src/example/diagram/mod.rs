@@ -18,8 +18,9 @@ mod timestamps;
 use ringside_lab::format::{client_text, first_few, joined};
 use ringside_language::text;
 
-use super::error::ExampleError;
+use super::error::{ExampleError, Warning, displayed_word, first_names};
 use super::line::{check_size_and_characters, normalized};
+use super::warnings::MAX_WARNINGS;
 
 /// The maximum number of events that a sentence lists.
 const MAX_LISTED_EVENTS: usize = 12;
@@ -31,6 +32,8 @@ pub struct EventDiagram {
     pub title: Option<String>,
     /// The names of the processes, in the order of their lines.
     pub processes: Vec<String>,
+    /// The first line of each process.
+    process_lines: Vec<u32>,
     /// The events, process by process.
     pub events: Vec<TimedEvent>,
     /// Each message, as the event that sends it and the event that receives it.
@@ -120,6 +123,52 @@ impl EventDiagram {
         let (mut diagram, message_lines) = parse::parse(&text)?;
         timestamps::assign(&mut diagram, &message_lines)?;
         Ok(diagram)
+    }
+
+    /// Says in one line how the text was read.
+    pub fn summary(&self) -> String {
+        let describe = |(process, name): (usize, &String)| {
+            let events = self.events.iter().filter(|event| event.process == process);
+            let names: Vec<String> = events.map(|event| event.name.clone()).collect();
+            format!("{} ({})", displayed_word(name), first_names(&names))
+        };
+        let processes: Vec<String> = self.processes.iter().enumerate().map(describe).collect();
+        text!(
+            "Processes: {processes}. Messages: {messages}.",
+            processes = first_few(&processes, 6),
+            messages = self.messages.len()
+        )
+    }
+
+    /// Lists the first few words that are accepted, but probably mean something else.
+    pub fn warnings(&self) -> Vec<Warning> {
+        let about_names = self.events.iter().filter_map(|event| {
+            if event.name.eq_ignore_ascii_case("then") {
+                return Some(Warning::new(
+                    event.line,
+                    &event.name,
+                    text!("This word is read as an event. List only the names of the events."),
+                ));
+            }
+            Warning::about_name(event.line, &event.name)
+                .filter(|_| !named_messages::names_message(&event.name))
+        });
+        let processes = self.processes.iter().zip(&self.process_lines).enumerate();
+        let about_processes = processes.filter_map(|(process, (name, line))| {
+            if self.events.iter().all(|event| event.process != process) {
+                return Some(Warning::new(
+                    *line,
+                    name,
+                    text!("This is read as a process without events."),
+                ));
+            }
+            Warning::about_name(*line, name)
+        });
+        about_processes
+            .chain(about_names)
+            .chain(self.about_unreached_events())
+            .take(MAX_WARNINGS)
+            .collect()
     }
 
     /// Whether `earlier` happened before `later`, or is the same event.

@@ -6,7 +6,6 @@ use ringside_language::text;
 
 use super::EventDiagram;
 use crate::example::error::{Warning, displayed_word};
-use crate::example::warnings::MAX_WARNINGS;
 
 const SEND_VERBS: [&str; 4] = ["send", "sends", "snd", "broadcast"];
 const RECEIVE_VERBS: [&str; 5] = ["recv", "receive", "receives", "rcv", "rec"];
@@ -26,6 +25,10 @@ fn message_name(event_name: &str, verbs: &[&str]) -> Option<String> {
 
 pub(super) fn sends_named_message(event_name: &str) -> bool {
     message_name(event_name, &SEND_VERBS).is_some()
+}
+
+pub(super) fn names_message(event_name: &str) -> bool {
+    sends_named_message(event_name) || message_name(event_name, &RECEIVE_VERBS).is_some()
 }
 
 /// Pairs each `recv(m)` that no arrow reaches with the only `send(m)`, unless arrows say where that message goes.
@@ -51,10 +54,10 @@ pub(super) fn pairs(diagram: &EventDiagram) -> Vec<[usize; 2]> {
 }
 
 impl EventDiagram {
-    /// Warns about the first few events that are named like a receive, but get no message.
-    pub fn warnings(&self) -> Vec<Warning> {
+    /// Warns about the events that are named like a receive, but get no message.
+    pub(super) fn about_unreached_events(&self) -> impl Iterator<Item = Warning> {
         let unreached = self.events.iter().filter(|event| event.senders.is_empty());
-        let warnings = unreached.filter_map(|event| {
+        unreached.filter_map(|event| {
             let ending = after_verb(&event.name, &RECEIVE_VERBS)?;
             let elsewhere = self.events.iter().filter(|other| other.process != event.process);
             let sender = elsewhere.min_by_key(|other| match after_verb(&other.name, &SEND_VERBS) {
@@ -67,7 +70,6 @@ impl EventDiagram {
                 receiver = displayed_word(&event.name)
             );
             Some(Warning::new(event.line, &event.name, reason))
-        });
-        warnings.take(MAX_WARNINGS).collect()
+        })
     }
 }

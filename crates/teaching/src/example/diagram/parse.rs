@@ -11,6 +11,7 @@ use crate::example::error::{ExampleError, Suggestion};
 use crate::example::line::{ARROWS, Line, MAX_LINES, normalized, strip_bullets};
 use crate::example::puzzle_lines::refusal;
 use crate::example::{TextbookHistory, statement};
+use crate::plain_word::why_not_plain;
 
 const MAX_PROCESSES: usize = 100;
 const MAX_EVENTS: usize = 10_000;
@@ -189,6 +190,7 @@ fn add_events(
         let process = known.unwrap_or(diagram.processes.len());
         if known.is_none() {
             diagram.processes.push((*process_name).to_owned());
+            diagram.process_lines.push(*number);
         }
         diagram.events.extend(names.iter().map(|name| TimedEvent {
             name: (*name).to_owned(),
@@ -211,7 +213,9 @@ fn add_events(
         if indices.insert(event.name.to_lowercase(), index).is_some() {
             let reason =
                 text!("Another event has this name. Letter case does not matter in names.");
-            return Err(refusal(event.line, &event.name, reason));
+            let as_remark =
+                why_not_plain(&event.name).filter(|_| !named_messages::names_message(&event.name));
+            return Err(refusal(event.line, &event.name, as_remark.unwrap_or(reason)));
         }
         if !event.name.contains(char::is_alphanumeric) {
             let reason = text!("The name of an event needs a letter or a digit.");

@@ -9,6 +9,7 @@ mod operation;
 mod processes;
 mod warnings;
 
+use ringside_lab::checker::register::{SearchLimits, presumed_initial};
 use ringside_lab::checker::{Datum, History, RecordedHistory};
 use ringside_lab::scenario::MAX_EXAMPLE_BYTES;
 use ringside_language::text;
@@ -16,7 +17,7 @@ use ringside_language::text;
 use super::error::{ExampleError, Suggestion, Warning};
 use super::line::{check_size_and_characters, normalized, strip_bullets};
 use super::{line::Line, statement};
-use crate::ordering::Consistency;
+use crate::ordering::{Consistency, ExplainedVerdict, holds_from_zero};
 pub use bars::Bar;
 use operation::{
     Operation, begins_with_other_bar, lacks_brackets, parse_start, parse_whole_value, skip_gap,
@@ -45,6 +46,8 @@ pub struct TextbookHistory {
     pub title: Option<String>,
     /// The first few lines that are accepted, but probably mean something else.
     pub warnings: Vec<Warning>,
+    /// One line that says how the text was read.
+    pub summary: String,
 }
 
 impl TextbookHistory {
@@ -59,6 +62,28 @@ impl TextbookHistory {
             );
         }
         (self.initial.clone().unwrap_or_default(), None)
+    }
+
+    /// Decides a model. If the history fails only for want of an initial value, the verdict begins by asking for it.
+    pub fn check(&self, model: Consistency, limits: SearchLimits) -> ExplainedVerdict {
+        let history = &self.record.history;
+        let mut verdict = model.check(history, &self.initial_value().0, limits);
+        if verdict.holds != Some(false) || self.initial.is_some() || self.is_zero_assumed {
+            return verdict;
+        }
+        // Without real time, only a value that nobody writes, or a 0, is likely to be the initial one.
+        let is_unwritten = |value: &&Datum| {
+            history.operations().iter().all(|operation| operation.call.written() != Some(value))
+        };
+        let unwritten = presumed_initial(history, &Datum::Nil)
+            .filter(is_unwritten)
+            .filter(|value| model.check(history, value, limits).holds == Some(true));
+        if let Some(value) =
+            unwritten.or_else(|| holds_from_zero(history, model, limits).then_some(&Datum::Int(0)))
+        {
+            verdict.sentences.insert(0, text!("Did the keys begin with {value}? With the line “initially {value}”, the answer is yes."));
+        }
+        verdict
     }
 
     /// Lists the models that the history can be checked against, from the strongest.
@@ -123,12 +148,13 @@ impl TextbookHistory {
         for line in &process_lines {
             processes.add_line(line, has_bars)?;
         }
+        let summary = processes.summary();
+        let warnings = std::mem::take(&mut processes.warnings);
         let (record, bars) = processes.into_record()?;
         let initial = initial_values.into_value(&record.history)?;
         let is_zero_assumed = initial.is_none() && keys_appear_to_start_at_zero(&record.history);
         let bars = if has_bars { bars } else { Vec::new() };
-        let mut typed =
-            Self { record, bars, initial, is_zero_assumed, title, warnings: Vec::new() };
+        let mut typed = Self { record, bars, initial, is_zero_assumed, title, warnings, summary };
         typed.warnings = warnings::find(&typed, &text);
         Ok(typed)
     }

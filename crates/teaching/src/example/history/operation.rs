@@ -16,6 +16,8 @@ const VALUE_PREFIXES: [&str; 6] = ["=>", "=", ":=", ":", "<-", "\u{2190}"];
 /// An operation parsed from the start of a string.
 pub(super) struct Operation<'text> {
     pub(super) is_write: bool,
+    /// The verb with its subscript, as in `w1`.
+    pub(super) verb: &'text str,
     pub(super) key: &'text str,
     pub(super) value: Datum,
     /// The unparsed text after the operation.
@@ -33,7 +35,8 @@ impl<'text> Operation<'text> {
             let (value, rest) = parse_value(strip_value_prefix(after.trim_start()).trim_start())?;
             (inside.trim(), value, rest)
         };
-        is_word(key).then_some(Self { is_write, key, value, rest })
+        let verb = text.split('(').next()?.trim_end();
+        is_word(key).then_some(Self { is_write, verb, key, value, rest })
     }
 
     /// Parses a capital W or R, one letter and a number, as in `Wx1`.
@@ -44,7 +47,13 @@ impl<'text> Operation<'text> {
         let value = Datum::Int(after_key[..after_key.len() - rest.len()].parse().ok()?);
         let key = &after_verb[..after_verb.len() - after_key.len()];
         let ends_here = rest.is_empty() || skip_gap(rest).len() < rest.len();
-        ends_here.then_some(Self { is_write: text.starts_with('W'), key, value, rest })
+        ends_here.then_some(Self {
+            is_write: text.starts_with('W'),
+            verb: &text[..1],
+            key,
+            value,
+            rest,
+        })
     }
 }
 

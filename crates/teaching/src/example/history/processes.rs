@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 
 use ringside_lab::checker::{Call, Datum, History, OperationId, RecordedHistory};
-use ringside_language::text;
+use ringside_lab::format::first_few;
+use ringside_language::{count, text};
 use ringside_sorted::sort_by;
 
 use super::bars::{self, Bar};
 use super::operation::{Operation, begins_with_other_bar, skip_gap};
 use super::{error, strip_decoration};
-use crate::example::error::{ExampleError, Suggestion};
+use crate::example::error::{ExampleError, Suggestion, Warning, displayed_word, first_names};
 
 /// The maximum number of operations in a history.
 const MAX_OPERATIONS: usize = 10_000;
@@ -46,6 +47,31 @@ impl<'text> ProcessLine<'text> {
             return Err(missing_name_error(number, line));
         };
         Ok(Self { number, whole_line, name: name.trim().to_owned(), operations })
+    }
+
+    fn warning(&self, operations: &[(Operation<'_>, Bar)]) -> Option<Warning> {
+        if operations.is_empty() {
+            return Some(Warning::new(
+                self.number,
+                &self.name,
+                text!("This is read as a process without operations."),
+            ));
+        }
+        let subscript = |verb: &str| verb.replace(char::is_alphabetic, "");
+        let mut verbs = operations
+            .iter()
+            .map(|(operation, _)| operation.verb)
+            .filter(|verb| verb.ends_with(char::is_numeric));
+        if let Some(first) = verbs.next()
+            && let Some(other) = verbs.find(|verb| subscript(verb) != subscript(first))
+        {
+            let reason = text!(
+                "This number is ignored, so the whole line is one process. Give each process its own line."
+            );
+            return Some(Warning::new(self.number, other, reason));
+        }
+        let keys = operations.iter().map(|(operation, _)| operation.key);
+        keys.chain([self.name.as_str()]).find_map(|name| Warning::about_name(self.number, name))
     }
 
     /// Parses the operations of a line without bars.
@@ -97,6 +123,8 @@ pub(super) struct Processes<'text> {
     numbers: BTreeMap<String, u64>,
     /// The first spelling of each key, indexed by the lowercase key.
     key_spellings: BTreeMap<String, &'text str>,
+    /// At most one warning for each line, about its names and subscripts.
+    pub(super) warnings: Vec<Warning>,
 }
 
 impl<'text> Processes<'text> {
@@ -110,7 +138,7 @@ impl<'text> Processes<'text> {
         if process == next_number {
             self.names.push(&line.name);
         }
-        let operations = if !has_bars {
+        let operations: Vec<_> = if !has_bars {
             // Without bars, each operation ends before the next one begins.
             let times = (self.operations.len()..).map(|index| index as f64);
             let bars = times.map(|start| Bar { start, end: start + 0.5 });
@@ -120,6 +148,7 @@ impl<'text> Processes<'text> {
         } else {
             bars::parse_line(line.number, line.whole_line, line.operations)?
         };
+        self.warnings.extend(line.warning(&operations));
         for (mut operation, bar) in operations {
             operation.key =
                 self.key_spellings.entry(operation.key.to_lowercase()).or_insert(operation.key);
@@ -136,6 +165,26 @@ impl<'text> Processes<'text> {
             return Err(ExampleError { suggestion: Suggestion::Nothing, ..error });
         }
         Ok(())
+    }
+
+    /// Says in one line how the text was read.
+    pub(super) fn summary(&self) -> String {
+        let describe = |(name, process): (&&str, u64)| {
+            let number = self.operations.iter().filter(|timed| timed.process == process).count();
+            count!(
+                number as u64,
+                "{name} (# operation)",
+                "{name} (# operations)",
+                name = displayed_word(name)
+            )
+        };
+        let processes: Vec<String> = self.names.iter().zip(0..).map(describe).collect();
+        let keys: Vec<String> = self.key_spellings.values().map(ToString::to_string).collect();
+        text!(
+            "Processes: {processes}. Keys: {keys}.",
+            processes = first_few(&processes, 6),
+            keys = first_names(&keys)
+        )
     }
 
     /// Returns the history, and the bar of each of its operations.

@@ -20,7 +20,14 @@ pub(super) fn find(typed: &TextbookHistory, text: &str) -> Vec<Warning> {
         is_attached.then(|| Warning::new(number, word, attached_comment_reason()))
     });
     let about_operations = about_unwritten_values(typed).chain(about_touching_bars(typed));
-    about_comments.chain(about_operations).take(MAX_WARNINGS).collect()
+    typed
+        .warnings
+        .iter()
+        .cloned()
+        .chain(about_comments)
+        .chain(about_operations)
+        .take(MAX_WARNINGS)
+        .collect()
 }
 
 /// Warns about each bar that begins in the column in which another bar of its key ends.

@@ -39,7 +39,21 @@ fn has_known_nodes(parsed: &ParsedLine, cast: &Cast) -> bool {
 
 /// Parses a line, which may use an everyday wording.
 pub(super) fn parse(line: Line) -> Result<ParsedLine, ExampleError> {
-    expected::parse(&line).or_else(|error| rewrite(line, &|_| true)?.ok_or(error))
+    expected::parse(&line).or_else(|error| {
+        let error = level_error(&line).unwrap_or(error);
+        rewrite(line, &|_| true)?.ok_or(error)
+    })
+}
+
+/// Returns the error for a consistency level that an example cannot have.
+fn level_error(line: &Line) -> Option<ExampleError> {
+    let is_level = |token: &&Token| {
+        token.text == "ANY"
+            || token.is_any_keyword("local_one local_quorum each_quorum local_serial serial")
+    };
+    let reason =
+        text!("An example has one data centre, and supports the levels ONE, TWO, QUORUM and ALL.");
+    Some(line.error(line.tokens.iter().find(is_level)?, reason, "Ann writes x = v1, W=QUORUM"))
 }
 
 /// Rewrites the lines that name an unknown node, if another reading of them names only known nodes.
@@ -72,7 +86,9 @@ fn rewrite(
             if let [Some(first), Some(second)] =
                 [first, second].map(|meaning| apply(&line, pattern, meaning))
             {
-                return Err(two_meanings_error(&first, &second));
+                return Err(
+                    level_error(&line).unwrap_or_else(|| two_meanings_error(&first, &second))
+                );
             }
             continue;
         }

@@ -22,6 +22,7 @@ pub(super) struct ParsedText {
     pub(super) text: Rc<str>,
     pub(super) content: Content,
     pub(super) warnings: Vec<Warning>,
+    pub(super) summary: String,
     /// The view that shows the text best.
     pub(super) view: View,
 }
@@ -44,6 +45,7 @@ impl ParsedText {
         let text_only =
             |own_title: Option<&str>| text_only_scenario(&text, own_title.unwrap_or(title));
         let mut view = View::Diagram;
+        let summary;
         let (scenario, warnings, content) = match TextKind::of(&text) {
             TextKind::Script => {
                 let script = Script::parse(&text)?;
@@ -52,16 +54,19 @@ impl ParsedText {
                 if script.is_about_ring() {
                     view = View::Ranges;
                 }
+                summary = script.summary(&scenario);
                 let player = LinePlayer::new(&script, example);
                 (scenario, script.warnings(), Content::Example(Box::new(player)))
             }
             TextKind::Puzzle => {
                 let typed = TypedPuzzle::parse(&text)?;
                 let content = Content::Puzzle(Box::new(PuzzleCheck::new(&typed)));
+                summary = typed.summary;
                 (text_only(Some(&typed.title)), typed.warnings, content)
             }
             TextKind::Diagram => {
                 let diagram = EventDiagram::parse(&text)?;
+                summary = diagram.summary();
                 let scenario = text_only(diagram.title.as_deref());
                 (
                     scenario,
@@ -72,6 +77,7 @@ impl ParsedText {
             TextKind::History => {
                 let history = TextbookHistory::parse(&text)?;
                 let scenario = text_only(history.title.as_deref());
+                summary = history.summary.clone();
                 let warnings = history.warnings.clone();
                 (
                     scenario,
@@ -80,7 +86,7 @@ impl ParsedText {
                 )
             }
         };
-        Ok((Self { text, content, warnings, view }, scenario))
+        Ok((Self { text, content, warnings, summary, view }, scenario))
     }
 }
 

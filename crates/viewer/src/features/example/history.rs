@@ -11,7 +11,7 @@ use ringside_lab::checker::{OperationId, RecordedHistory};
 use ringside_lab::ring::Caption;
 use ringside_language::text;
 use ringside_teaching::example::{Bar, TextbookHistory};
-use ringside_teaching::ordering::{Consistency, ExplainedVerdict, holds_from_zero, notation};
+use ringside_teaching::ordering::{Consistency, ExplainedVerdict, notation};
 
 use super::{ExampleFrame, Subject};
 use crate::features::{Snapshot, ViewFrame};
@@ -64,8 +64,7 @@ pub(super) struct HistorySlides {
     bars: Vec<Bar>,
     /// A remark for the user, if the initial value of the keys had to be assumed.
     remark: Option<&'static str>,
-    /// The verdicts, each with whether the history fails only for want of the line `initially 0`.
-    verdicts: Vec<(ExplainedVerdict, bool)>,
+    verdicts: Vec<ExplainedVerdict>,
     /// The slide that is shown. Each verdict has two slides: an even one asks the audience, and an odd one answers. The
     /// editor opens at slide 1, but a presentation begins at slide 0.
     slide: usize,
@@ -73,24 +72,19 @@ pub(super) struct HistorySlides {
 
 impl HistorySlides {
     pub(super) fn new(typed_history: TextbookHistory) -> Self {
-        let (initial, remark) = typed_history.initial_value();
-        let models = typed_history.models();
+        let (_, remark) = typed_history.initial_value();
+        let verdicts = typed_history
+            .models()
+            .iter()
+            .map(|model| typed_history.check(*model, LIMITS))
+            .collect();
         let TextbookHistory { record: recorded, bars, .. } = typed_history;
-        let is_initial_unknown = typed_history.initial.is_none() && remark.is_none();
-        let verdicts = models.iter().map(|model| {
-            let verdict = model.check(&recorded.history, &initial, LIMITS);
-            let needs_initial_zero = is_initial_unknown
-                && verdict.holds == Some(false)
-                && holds_from_zero(&recorded.history, *model, LIMITS);
-            (verdict, needs_initial_zero)
-        });
-        let verdicts = verdicts.collect();
         Self { recorded, bars, remark, verdicts, slide: 1 }
     }
 
     /// Goes to the slide with the verdict for `model`.
     pub(super) fn show_model(&mut self, model: Consistency) {
-        if let Some(index) = self.verdicts.iter().position(|(verdict, _)| verdict.model == model) {
+        if let Some(index) = self.verdicts.iter().position(|verdict| verdict.model == model) {
             self.slide = 2 * index + 1;
         }
     }
@@ -112,8 +106,8 @@ impl HistorySlides {
         snapshot: &mut Snapshot,
         frame: &mut ExampleFrame,
     ) {
-        let (current, needs_initial_zero) = &self.verdicts[self.slide / 2];
-        let all = self.verdicts.iter().map(|(verdict, _)| verdict);
+        let current = &self.verdicts[self.slide / 2];
+        let all = self.verdicts.iter();
         frame.models =
             all.clone().map(|other| (other.model, other.model == current.model)).collect();
         frame.subject = if self.bars.is_empty() { Subject::Figure } else { Subject::Bars };
@@ -140,12 +134,7 @@ impl HistorySlides {
             .cloned()
             .collect();
         frame.notes.extend(self.remark.map(str::to_owned));
-        if verdict.is_some() && *needs_initial_zero {
-            let question = text!(
-                "Did the keys begin with 0? With the line \u{201c}initially 0\u{201d}, the answer is yes."
-            );
-            frame.notes.push(question.to_owned());
-        }
+
         if session.layout.view == ViewKind::Messages {
             snapshot.view_frame = ViewFrame::History(Rc::new(self.picture(verdict, frame.line)));
         }

@@ -67,6 +67,8 @@ pub struct ExampleFrame {
     /// The warnings about lines that probably mean something else, and the sentences that explain the verdict on a
     /// textbook history.
     pub notes: Vec<String>,
+    /// The line that says how the text was read, unless it has a mistake or is being presented.
+    pub summary: Option<String>,
     /// The consistency models that a textbook history is checked against, each with whether its verdict is shown.
     pub models: Vec<(Consistency, bool)>,
     /// What the last valid text describes.
@@ -497,6 +499,7 @@ impl Feature for Editor {
             line: position.line(),
             answers: Vec::new(),
             notes: Vec::new(),
+            summary: None,
             models: Vec::new(),
             subject: Subject::Store,
             puzzle: None,
@@ -519,6 +522,7 @@ impl Feature for Editor {
             frame.answers.retain(|answer| answer.line as usize <= unchanged_line_count);
         } else if !frame.is_presenting {
             let warnings = parsed.warnings.iter().map(|warning| capitalised(&warning.message()));
+            frame.summary = Some(parsed.summary.clone());
             frame.notes = warnings.chain(frame.notes).collect();
         }
         snapshot.example = Some(Rc::new(frame));

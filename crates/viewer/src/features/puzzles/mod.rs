@@ -33,11 +33,10 @@ use super::course::{change_course_progress, course_progress};
 use super::navigation::open_and_tell;
 use super::url::puzzle_fragment;
 use super::{Feature, Snapshot};
-use crate::Message;
 use crate::effect::Timer;
 use crate::environment::Deadline;
 use crate::features::navigation::sharing::copy_fragment;
-use crate::message::{ExampleMessage, LessonMessage, RunMessage};
+use crate::message::{ExampleMessage, LessonMessage, Message, RunMessage};
 use crate::session::{Change, Session};
 use crate::state::notice::Notice;
 use crate::state::puzzle_address;
@@ -216,6 +215,7 @@ impl Puzzles {
             puzzle: Arc::new(run.to_puzzle()),
             texts: PuzzleTexts::default(),
             warnings: Vec::new(),
+            summary: String::new(),
         };
         self.screen = Screen::game(typed, None);
     }
