@@ -140,13 +140,16 @@ impl PlacedTokens {
         /// The rounding error that is tolerated, so that 24.9999999 counts as 25.
         const TOLERANCE: f64 = 1e-6;
         let exact = turn.rem_euclid(1.0) * f64::from(self.ring) + TOLERANCE;
-        // A point just after a token belongs to the next token, so its number is rounded up.
-        let position = (exact - 2.0 * TOLERANCE).ceil() as u32 % self.ring;
+        let position = exact as u32 % self.ring;
+        let is_exact = exact.fract() < 2.0 * TOLERANCE;
         if self.numbers.is_empty() {
-            return Some(position.into());
+            // A point just after a token belongs to the next token, so it must not have this token's number.
+            let mut tokens = self.at.iter().chain(self.also_at.iter().flatten());
+            let is_past_token = !is_exact && tokens.any(|at| *at == position);
+            return Some(((position + u32::from(is_past_token)) % self.ring).into());
         }
         let index = self.numbers.binary_search_by_key(&position, |(at, _)| *at).ok()?;
-        (exact.fract() < 2.0 * TOLERANCE).then(|| self.numbers[index].1)
+        is_exact.then(|| self.numbers[index].1)
     }
 
     /// Scales a position to the store's ring, which has 2^64 positions.
