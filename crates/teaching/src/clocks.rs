@@ -420,6 +420,7 @@ fn without_version_name(text: &str) -> &str {
     if let Some((label, counters)) = text.split_once(['=', ':'])
         && label.trim().chars().all(char::is_alphanumeric)
         && counters.contains(',')
+        && (text.contains('=') || counters.trim_start().starts_with(['(', '[']))
         && !counters.contains(['=', ':'])
         && !counters.contains(char::is_alphabetic)
     {
@@ -497,6 +498,7 @@ mod tests {
         assert_eq!(relation("(2,7,3)", "(5,7,3)"), Relation::Before);
         assert_eq!(relation("A:1,B:3", "{C:3, A:1}"), Relation::Concurrent);
         assert_eq!(relation("{}", "A:0"), Relation::Equal);
+        assert_eq!(relation("Sx:2,7", "Sx:2,B:7"), Relation::Equal);
         assert_eq!(relation("{'A': 2, 'B': 1}", "A:2,B:2"), Relation::Before);
         assert_eq!(relation("V1 = 1, 2, 0", "V2: (1, 3, 1)"), Relation::Before);
         for (clock, is_plain) in

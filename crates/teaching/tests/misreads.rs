@@ -299,10 +299,18 @@ fn a_remark_a_quote_a_label_or_a_range_never_changes_an_answer_silently() {
                     format!("{before} {extra}{after}"),
                     format!("{before}{}{extra} {}", &after[..1], &after[1..]),
                 ];
+                // A value in brackets is any text, so the words must arrive in that value, and change nothing else.
+                let expected = match before.rsplit_once("= [") {
+                    Some((_, start)) if !start.contains(']') => answer.replace(
+                        &format!("[{start}"),
+                        &format!("[{start} {}", extra.escape_debug()),
+                    ),
+                    _ => answer.clone(),
+                };
                 misread.extend(
                     texts
                         .into_iter()
-                        .filter(|text| silent_answer(text).is_some_and(|other| other != answer)),
+                        .filter(|text| silent_answer(text).is_some_and(|other| other != expected)),
                 );
             }
         }
@@ -320,6 +328,7 @@ fn the_notations_of_exercises_get_a_warning_at_their_word() {
         ("H: w1(x)a w2(x)b", "w2"),
         ("ring 64 / nodes N5 at 5, N14 at 14 / N=1 / show K10", "K10"),
         ("nodes A-E / show x", "A-E"),
+        ("P: a b / Q: c d / a -> c / b -> d Note:", "b -> d Note"),
     ] {
         assert!(warnings(lines).concat().contains(&format!("at “{word}”")), "{lines}");
     }
@@ -329,6 +338,9 @@ fn the_notations_of_exercises_get_a_warning_at_their_word() {
             .expect(plain)
             .starts_with("Nodes: eu-1, eu-2, Zürich. N=3 R=2 W=2. Keys: user:42. People: O’Neil.")
     );
+    assert!(
+        compile("Ann writes serial 5").is_err_and(|error| error.reason.contains("A key needs"))
+    );
     for level in ["at LOCAL_QUORUM", "at ANY", ", W=LOCAL_ONE"] {
         let error = compile(&format!("Ann writes x = 1 {level}")).expect_err(level);
         assert!(error.reason.contains("supports the levels"), "{error}");
@@ -337,7 +349,9 @@ fn the_notations_of_exercises_get_a_warning_at_their_word() {
 
 #[test]
 fn a_key_just_after_a_token_is_not_printed_at_that_token() {
-    let scenario = compile("ring 16\nnodes A at 2, D at 14\nN=1\nshow x").expect("an example");
+    let scenario =
+        compile("ring 16\nnodes A at 2, D at 14, E at 15\nN=1\nshow x").expect("an example");
     let tokens = scenario.placed_tokens().expect("tokens");
     assert_eq!([14.0, 14.1, 15.5].map(|at| tokens.number_at(at / 16.0)), [14, 15, 0].map(Some));
+    assert_eq!(tokens.number_at(7.5 / 16.0), Some(7));
 }

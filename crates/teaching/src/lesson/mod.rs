@@ -30,7 +30,6 @@ mod simplified;
 mod source;
 mod text;
 mod trial;
-
 mod warnings;
 
 pub use built_in::{INCIDENTS, LESSONS, built_in};

@@ -143,15 +143,12 @@ impl EventDiagram {
     /// Lists the first few words that are accepted, but probably mean something else.
     pub fn warnings(&self) -> Vec<Warning> {
         let about_names = self.events.iter().filter_map(|event| {
-            if event.name.eq_ignore_ascii_case("then") {
-                return Some(Warning::new(
-                    event.line,
-                    &event.name,
-                    text!("This word is read as an event. List only the names of the events."),
-                ));
-            }
-            Warning::about_name(event.line, &event.name)
-                .filter(|_| !named_messages::names_message(&event.name))
+            let reason = if event.name.eq_ignore_ascii_case("then") {
+                text!("This word is read as an event. List only the names of the events.")
+            } else {
+                named_messages::why_name_is_doubtful(&event.name)?
+            };
+            Some(Warning::new(event.line, &event.name, reason))
         });
         let processes = self.processes.iter().zip(&self.process_lines).enumerate();
         let about_processes = processes.filter_map(|(process, (name, line))| {

@@ -6,6 +6,7 @@ use ringside_language::text;
 
 use super::EventDiagram;
 use crate::example::error::{Warning, displayed_word};
+use crate::plain_word::why_not_plain;
 
 const SEND_VERBS: [&str; 4] = ["send", "sends", "snd", "broadcast"];
 const RECEIVE_VERBS: [&str; 5] = ["recv", "receive", "receives", "rcv", "rec"];
@@ -27,8 +28,11 @@ pub(super) fn sends_named_message(event_name: &str) -> bool {
     message_name(event_name, &SEND_VERBS).is_some()
 }
 
-pub(super) fn names_message(event_name: &str) -> bool {
-    sends_named_message(event_name) || message_name(event_name, &RECEIVE_VERBS).is_some()
+/// Returns the warning for an event that is neither a plain word nor like `send(m)`.
+pub(super) fn why_name_is_doubtful(event_name: &str) -> Option<&'static str> {
+    let names_message =
+        sends_named_message(event_name) || message_name(event_name, &RECEIVE_VERBS).is_some();
+    why_not_plain(event_name).filter(|_| !names_message)
 }
 
 /// Pairs each `recv(m)` that no arrow reaches with the only `send(m)`, unless arrows say where that message goes.

@@ -11,7 +11,6 @@ use crate::example::error::{ExampleError, Suggestion};
 use crate::example::line::{ARROWS, Line, MAX_LINES, normalized, strip_bullets};
 use crate::example::puzzle_lines::refusal;
 use crate::example::{TextbookHistory, statement};
-use crate::plain_word::why_not_plain;
 
 const MAX_PROCESSES: usize = 100;
 const MAX_EVENTS: usize = 10_000;
@@ -213,8 +212,7 @@ fn add_events(
         if indices.insert(event.name.to_lowercase(), index).is_some() {
             let reason =
                 text!("Another event has this name. Letter case does not matter in names.");
-            let as_remark =
-                why_not_plain(&event.name).filter(|_| !named_messages::names_message(&event.name));
+            let as_remark = named_messages::why_name_is_doubtful(&event.name);
             return Err(refusal(event.line, &event.name, as_remark.unwrap_or(reason)));
         }
         if !event.name.contains(char::is_alphanumeric) {

@@ -48,8 +48,8 @@ pub(super) fn parse(line: Line) -> Result<ParsedLine, ExampleError> {
 /// Returns the error for a consistency level that an example cannot have.
 fn level_error(line: &Line) -> Option<ExampleError> {
     let is_level = |token: &&Token| {
-        token.text == "ANY"
-            || token.is_any_keyword("local_one local_quorum each_quorum local_serial serial")
+        ["ANY", "SERIAL"].contains(&token.text.as_str())
+            || token.is_any_keyword("local_one local_quorum each_quorum local_serial")
     };
     let reason =
         text!("An example has one data centre, and supports the levels ONE, TWO, QUORUM and ALL.");
