@@ -40,8 +40,15 @@ pub(super) fn open_hazards(lab: &Lab, setup: &Setup) -> Vec<Exception> {
             _ => Exception::Open(hazard),
         });
     }
-    // This hazard needs no record, because it withholds only agreement, which no operation can break.
-    if !found.is_empty() && facts.is_any_key_exposed(Hazard::Stranded) {
+    found
+}
+
+/// Adds the hazard of a stranded write, which takes a look at every key. It withholds only agreement, which no operation
+/// can break, so it needs no record.
+pub(super) fn hazards_of_invariants(lab: &Lab, setup: &Setup) -> Vec<Exception> {
+    let mut found = open_hazards(lab, setup);
+    let facts = || Facts::new(lab.cluster(), &lab.checker.metrics, setup, &lab.hazards);
+    if !found.is_empty() && facts().is_any_key_exposed(Hazard::Stranded) {
         found.push(Exception::Open(Hazard::Stranded));
     }
     found

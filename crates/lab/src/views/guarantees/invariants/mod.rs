@@ -17,7 +17,7 @@ use strum::IntoStaticStr;
 pub use audit::{Coverage, audit, first_request_without};
 pub(super) use table::{KeyKind, tolerates};
 
-use super::exceptions::open_hazards;
+use super::exceptions::hazards_of_invariants;
 use crate::format::{client_text, moment};
 use crate::lab::Lab;
 use crate::views::verdict::Verdict;
@@ -282,7 +282,7 @@ pub fn invariants_of_all_keys(lab: &Lab) -> Vec<InvariantStatus> {
 /// Like [`invariants_of_all_keys`], for a caller that already has the verdicts on all keys.
 pub fn invariants_from_verdicts(lab: &Lab, verdicts: &[Verdict]) -> Vec<InvariantStatus> {
     let setup = lab.hazards.setup();
-    let open = open_hazards(lab, setup);
+    let open = hazards_of_invariants(lab, setup);
     let status_of = |invariant: Invariant| {
         let why_not =
             |key| why_not_guaranteed(invariant, KeyKind::of(lab, setup, key), setup, &open);
@@ -322,5 +322,5 @@ impl Finding {
 pub fn why_key_lacks(lab: &Lab, invariant: Invariant, key: &str) -> Option<String> {
     let setup = lab.hazards.setup();
     let kind = KeyKind::of(lab, setup, Some(key));
-    why_not_guaranteed(invariant, kind, setup, &open_hazards(lab, setup))
+    why_not_guaranteed(invariant, kind, setup, &hazards_of_invariants(lab, setup))
 }
