@@ -325,8 +325,6 @@ pub enum TimeMessage {
     ToEvidence(Invariant, Violation),
     /// Shows the branch with this index, at the moment at which the user left it.
     SwitchBranch(usize),
-    /// Runs as fast as possible to collect measurements: to the end of the open challenge, or else for 1,000 reads.
-    RunToMeasure,
     /// Runs ten minutes as fast as possible, and shows the whole run.
     SkipTenMinutes,
     /// Ends that skip where it is.

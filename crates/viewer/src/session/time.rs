@@ -43,7 +43,6 @@ impl Session {
                 self.seek_evidence(invariant, &evidence);
             }
             TimeMessage::SwitchBranch(index) => self.switch_branch(index),
-            TimeMessage::RunToMeasure => self.start_measurement(),
             TimeMessage::SkipTenMinutes => self.skip_ten_minutes(),
             TimeMessage::StopSkipping => self.end_replay(),
         }

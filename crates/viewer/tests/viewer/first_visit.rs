@@ -6,7 +6,7 @@ use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::guide::Mode;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Effect, Shortcut, TimeMessage};
+use ringside_viewer::{Effect, Message, Shortcut, TimeMessage};
 
 use crate::harness::{Browser, Tab, assert_says};
 
@@ -79,7 +79,7 @@ fn the_timeline_leads_back_to_each_operation() {
 #[test]
 fn a_measurement_takes_a_thousand_reads_and_restores_the_workload() {
     let mut tab = at_first_answer();
-    tab.send(TimeMessage::RunToMeasure);
+    tab.send(Message::TakeOffer(Offer::Measure));
     assert!(tab.cluster().workload.on);
     tab.wait_until(|model| !model.playing);
     let stale = tab.cluster().totals.stale_reads;

@@ -7,7 +7,7 @@ use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{FormMessage, LayoutMessage, Mechanism, Message, TimeMessage, ViewFrame};
+use ringside_viewer::{FormMessage, LayoutMessage, Mechanism, Message, ViewFrame};
 
 use crate::harness::{Tab, assert_says};
 use crate::random_user::check_linked_views;
@@ -199,7 +199,7 @@ fn a_measurement_gives_its_own_result_also_under_traffic() {
     tab.send(Message::SwitchTraffic(true));
     tab.play_for_ms(3_000);
     let before = tab.cluster().totals.stale_reads;
-    tab.send(TimeMessage::RunToMeasure);
+    tab.send(Message::TakeOffer(Offer::Measure));
     tab.wait_until(|model| model.caption.to_string().contains("Measured"));
     let stale = tab.cluster().totals.stale_reads - before;
     assert_says(tab.caption(), &format!("000 reads, {stale} got a stale value"));

@@ -9,6 +9,7 @@ use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, QuestionSta
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::puzzles::PuzzleMessage;
 use ringside_viewer::state::lesson::Section;
+use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::{
     FormMessage, LayoutMessage, Mechanism, Message, Part, Shortcut, TimeMessage, ViewModel,
@@ -208,7 +209,7 @@ fn a_challenge_refuses_what_it_does_not_allow_and_ends_in_time() {
     assert_says(tab.notice(), "\u{201c}crash A\u{201d} is not allowed here");
     tab.send(Command::Join(D));
     assert_eq!(tab.cluster().nodes.len(), 4);
-    tab.send(TimeMessage::RunToMeasure);
+    tab.send(Message::TakeOffer(Offer::Measure));
     tab.wait_until(|model| !model.playing);
     assert_eq!(tab.now(), at_ms(20_000));
     tab.click_read();
@@ -251,7 +252,7 @@ fn a_challenge_outlives_a_reset_and_a_reload_but_no_other_run() {
 #[test]
 fn a_challenge_is_graded_before_its_link_is_copied() {
     let mut tab = challenge("stale");
-    tab.send(TimeMessage::RunToMeasure);
+    tab.send(Message::TakeOffer(Offer::Measure));
     tab.wait_until(|model| !model.playing);
     tab.send(LessonMessage::GradeAndShare);
     assert_eq!(tab.clipboard(), None);

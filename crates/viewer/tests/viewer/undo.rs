@@ -130,7 +130,7 @@ fn only_a_change_of_the_quorum_lets_the_opening_go_on() {
 
 #[test]
 fn an_answer_ends_with_a_change_of_the_cluster_or_a_measurement() {
-    for message in [Message::from(Command::Crash(D)), TimeMessage::RunToMeasure.into()] {
+    for message in [Message::from(Command::Crash(D)), Message::TakeOffer(Offer::Measure)] {
         let mut tab = at_first_answer();
         assert!(tab.model().snapshot.ring.answer.is_some());
         tab.send(message);

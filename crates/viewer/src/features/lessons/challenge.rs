@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::story::View;
-use ringside_lab::{Operation, Scenario};
+use ringside_lab::{ClientId, Lab, Operation, Scenario};
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Challenge, Grader, Lesson};
 
@@ -56,6 +56,16 @@ fn restore_challenge_look(session: &mut Session, challenge: &Challenge) {
     }
 }
 
+/// Whether the student's last command is a read, and she still waits for an answer. The workload's requests do not count.
+fn awaits_read(lab: &Lab) -> bool {
+    let Some(last) = lab.commands().last().and_then(|(_, command)| command.request()) else {
+        return false;
+    };
+    let is_awaited =
+        |request| ClientId::of(request) == last.client && lab.cluster().deadline(request).is_some();
+    last.operation == Operation::Get && lab.in_flight().any(|message| is_awaited(message.request))
+}
+
 impl Lessons {
     /// Opens a lesson's challenge, or its scenario for free experiments if it has none.
     pub(super) fn open_challenge(&mut self, session: &mut Session, lesson: &Lesson) {
@@ -99,17 +109,7 @@ impl Lessons {
         }
         let has_moved = session.run.timeline.now().since_start() > challenge.begins_at;
         // Versions shows what the replicas hold, which the student may take for the answer to her read.
-        let is_reading = session.layout.view == ViewKind::Versions
-            && session
-                .lab()
-                .commands()
-                .last()
-                .and_then(|(_, command)| command.request())
-                .is_some_and(|request| request.operation == Operation::Get)
-            && session
-                .lab()
-                .in_flight()
-                .any(|message| session.lab().cluster().deadline(message.request).is_some());
+        let is_reading = session.layout.view == ViewKind::Versions && awaits_read(session.lab());
         let task = (!has_moved).then(|| translated(lesson.text.get("challenge")));
         session.guide.set_lesson_caption(
             is_reading.then(|| text!("Your read is still under way.")).or(task).map(str::to_owned),

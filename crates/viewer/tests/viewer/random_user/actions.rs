@@ -16,6 +16,7 @@ use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::features::versions::VersionsMessage;
 use ringside_viewer::guide::StoryPosition;
 use ringside_viewer::state::layout::{ChartSpan, SidePanel, StalenessChart};
+use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
 use ringside_viewer::state::view::ViewKind;
@@ -203,7 +204,7 @@ fn time() -> BoxedStrategy<Action> {
         2 => any::<Index>().prop_map(Action::Scrub),
         1 => any::<Index>().prop_map(Action::ClickColumn),
         2 => one_of([Shortcut::ToStart, Shortcut::ToEnd, Shortcut::ToMark { forward: true }, Shortcut::ToMark { forward: false }]),
-        1 => one_of([TimeMessage::SwitchBranch(0), TimeMessage::SwitchBranch(1), TimeMessage::RunToMeasure]),
+        1 => one_of([TimeMessage::SwitchBranch(0).into(), TimeMessage::SwitchBranch(1).into(), Message::TakeOffer(Offer::Measure)]),
     ]
     .boxed()
 }

@@ -13,8 +13,9 @@ use proptest::prelude::*;
 use ringside_teaching::lesson::{INCIDENTS, LESSONS};
 use ringside_test_size::size;
 use ringside_viewer::state::layout::StalenessChart;
+use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, Message, TimeMessage};
+use ringside_viewer::{LayoutMessage, Message};
 
 use crate::harness::Browser;
 use actions::{Action, action};
@@ -76,7 +77,7 @@ proptest! {
     #[test]
     fn in_every_view(name in prop::sample::select(&actions::SCENARIOS[..]), mut actions in actions()) {
         // The charts need some seconds of requests, which a slow playback would not reach.
-        actions.extend([Action::Send(TimeMessage::RunToMeasure.into()), Action::Settle]);
+        actions.extend([Action::Send(Message::TakeOffer(Offer::Measure)), Action::Settle]);
         actions.extend(every_picture());
         visit(&format!("?scenario={name}"), true, false, &actions);
     }
