@@ -142,7 +142,7 @@ pub(super) fn draw_command(draws: &mut Draws, lab: &Lab, kind: CommandKind) -> C
     }
 }
 
-/// Draws one group of settings anew.
+/// Draws new values for one group of settings.
 fn change_setting(draws: &mut Draws, mut settings: Settings) -> Settings {
     let Settings { versions, quorum, read_repair, hints, anti_entropy, gossip, streaming, deletes } =
         draw_settings(draws);

@@ -56,7 +56,7 @@ pub(super) struct ClassList {
 
 impl ClassList {
     /// Lists the text beside the links of each row that has a run or solutions.
-    pub(super) fn link_labels(&self) -> impl Iterator<Item = &str> {
+    fn link_labels(&self) -> impl Iterator<Item = &str> {
         let has_link =
             |entry: &&StudentEntry| entry.links.iter().any(|link| is_homework_link(link));
         self.entries.iter().filter(has_link).map(|entry| entry.name.as_str())
@@ -259,7 +259,7 @@ fn is_header(row: &[String]) -> bool {
     !has_links && ((has_name && !has_numbered_student) || row.iter().any(is_known_header))
 }
 
-pub(super) fn has_word(cell: &str, keywords: &[&str]) -> bool {
+fn has_word(cell: &str, keywords: &[&str]) -> bool {
     cell.split(|character: char| !character.is_alphabetic())
         .any(|word| keywords.contains(&&*word.to_lowercase()))
 }

@@ -6,7 +6,6 @@ mod files;
 mod grading;
 mod html;
 mod links;
-
 mod platforms;
 mod submissions;
 

@@ -34,7 +34,6 @@ pub enum Hazard {
     InexactVectors,
     /// Timestamps from wrong clocks order versions.
     WrongTimestamps,
-
     /// Registers were switched off, and their ranks may hide later writes.
     RanksEnded,
     /// A register has ranked a write after a read that may have been stale.
@@ -121,7 +120,6 @@ impl Hazards {
         self.fewest_acks = Some(self.fewest_acks.unwrap_or(w).min(w));
         let expires = has_ttl || self.used.settings.deletes.default_ttl.is_some();
         self.times.has_expiry |= expires;
-
         if expires && !self.used.wrong_clocks.is_empty() {
             self.open(Hazard::Expiry);
         }
@@ -145,7 +143,6 @@ impl Hazards {
             self.use_setup();
         }
         let has_fallbacks = self.used.is_sloppy() || self.is_open(Hazard::Fallbacks);
-
         match event {
             Event::Coordinating { operation, .. } => {
                 self.on_request(*operation, false);

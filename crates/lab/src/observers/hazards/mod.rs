@@ -86,7 +86,6 @@ pub(crate) struct Hazards {
     counted_nodes: Vec<NodeId>,
     /// What was on the disk that was wiped last.
     wiped: DiskContents,
-
     /// Whether a key may have had concurrent versions when the setup last changed.
     may_have_siblings: bool,
     times: WrittenTimes,
@@ -112,7 +111,6 @@ impl Hazards {
             removed_nodes: Vec::new(),
             counted_nodes: Vec::new(),
             wiped: DiskContents::Nothing,
-
             may_have_siblings: true,
             times: WrittenTimes::default(),
             are_rings_changing: false,

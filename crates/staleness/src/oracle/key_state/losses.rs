@@ -2,9 +2,8 @@
 
 use super::{Holder, KeyState};
 use crate::oracle::ledger::Ledger;
-use crate::oracle::{Oracle, StoreModel};
-
 use crate::oracle::write_chain::PendingWrite;
+use crate::oracle::{Oracle, StoreModel};
 
 impl<S: StoreModel> Oracle<S> {
     /// Records which nodes were removed and are down. A write that only they have is lost.
@@ -67,9 +66,11 @@ impl<S: StoreModel> KeyState<S> {
         let (replicas, others) = holders.split_at(*n);
         let abandoned = ledger.abandoned_nodes.clone();
         let is_gone = |write, has_vanished| {
-            (has_vanished || !is_hinted::<S>(hints, &abandoned, write)) && !is_held(replicas, &[], write)
-// A delete is not counted as lost, so the replicas go on lacking it.
-&& !is_held(others, if has_vanished { &[] } else { &abandoned }, write)
+            // A delete is not counted as lost, so the replicas go on lacking it.
+            let ignored = if has_vanished { &[][..] } else { &abandoned };
+            (has_vanished || !is_hinted::<S>(hints, ignored, write))
+                && !is_held(replicas, &[], write)
+                && !is_held(others, ignored, write)
         };
         frontier.remove_gone(at, is_gone, |request| {
             *has_unrecovered_loss = true;
