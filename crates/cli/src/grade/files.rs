@@ -114,7 +114,7 @@ impl Item {
 
 /// What the items in one place show about a folder among them whose owner is unclear.
 pub(super) struct Neighbours {
-    has_student_folder: bool,
+    student_folder_count: usize,
     /// The number of folders in which each name of an entry occurs.
     name_counts: BTreeMap<String, usize>,
 }
@@ -128,20 +128,22 @@ impl Neighbours {
         {
             *name_counts.entry(name).or_default() += 1;
         }
-        let mut folders = items.iter().filter(|item| item.is_folder() && item.has_link());
+        let folders = items.iter().filter(|item| item.is_folder() && item.has_link());
         Self {
-            has_student_folder: folders.any(|folder| folder.owner() == Owner::Student),
+            student_folder_count: folders.filter(|folder| folder.owner() == Owner::Student).count(),
             name_counts,
         }
     }
 
-    /// Whether a folder is one student's, because another one is, or because others have files of the same names.
+    /// Whether a folder is one student's, by itself, because others are, or because they have files of the same names.
     pub(super) fn make_personal(&self, folder: &Item) -> bool {
         let with_link = || folder.entries().iter().filter(|item| item.has_link());
         let shared = with_link()
             .filter(|item| self.name_counts[&item.name()] > 1 && item.owner() == Owner::Student)
             .count();
-        self.has_student_folder || shared * 2 >= with_link().count()
+        folder.owner() == Owner::Student
+            || self.student_folder_count > 1
+            || shared * 2 >= with_link().count()
     }
 }
 

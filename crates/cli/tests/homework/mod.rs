@@ -126,6 +126,8 @@ fn a_folder_with_several_links_is_read_like_the_folders_beside_it() {
     let rows = ["ann: pass", "mia: pass", "tom: pass"];
     let students = ["ann/link.txt", "mia/first.txt", "mia/second.txt", "tom/link.txt"];
     assert_rows(&students.map(|name| (name, "LINK")), &["."], &rows);
+    let mixed = ["monday/ann.txt", "monday/mia.txt", "tom/link.txt"];
+    assert_rows(&mixed.map(|name| (name, "LINK")), &["."], &rows);
     let groups = ["monday/ann.txt", "monday/mia.txt", "tuesday/tom.txt", "tuesday/zoe.txt"];
     assert_rows(&groups.map(|name| (name, "LINK")), &["."], &[&rows[..], &["zoe: pass"]].concat());
 }
