@@ -109,6 +109,7 @@ fn end_faults(lab: &mut Lab) {
         Command::Loss(0.0),
         Command::Deliver(Vec::new()),
         Command::Latency(network.latency.clone()),
+        Command::Legs(network.legs.clone()),
         Command::Regions(network.regions),
     ];
     commands.extend(lab.in_flight().map(|message| Command::Release(message.id)));

@@ -80,6 +80,8 @@ impl<'a> Facts<'a> {
     /// Whether a hazard is over for a key. If it `has_older_work`, a message from before its cause may still arrive.
     fn is_safe(&self, key: &Status<'_>, hazard: Hazard, has_older_work: bool) -> bool {
         let Setup { quorum, replicas, read_needs, wrong_clocks, .. } = self.setup;
+        // A review examines the hazards before its setup knows that a node has left.
+        let replicas = (*replicas).min(self.rings[0].nodes().len() as u16);
         let held = || self.cluster.nodes().filter_map(|view| view.disk.get(key.key()));
         let is_in_order = || key.is_settled() && !key.has_hidden_write();
         match hazard {
@@ -105,8 +107,8 @@ impl<'a> Facts<'a> {
             Hazard::WrongTimestamps => {
                 is_in_order() && wrong_clocks.is_empty() && self.are_timestamps_past
             }
-            // No node has the deleted value. If one had it, nothing would be left to delete it again.
-            Hazard::TombstoneDropped => key.is_settled() && !key.has_outlived_tombstone(),
+            // No node has the deleted value, which nothing would delete again, and no older sibling is left alone.
+            Hazard::TombstoneDropped => is_in_order() && !key.has_outlived_tombstone(),
             // The values have expired by every clock.
             Hazard::Expiry => {
                 let mut times = held().flat_map(|held| held.iter().filter_map(|one| one.expires));
