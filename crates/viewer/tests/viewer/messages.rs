@@ -208,6 +208,16 @@ fn the_sloppy_quorum_starter_shows_its_partition_its_hints_and_their_handoff() {
 }
 
 #[test]
+fn only_the_messages_of_a_register_show_ranks() {
+    let writes = "Ann writes x = 12 via A\nBen writes x = 15 via C";
+    let texts = |example: &str| scene_texts(&typed(example).scene()).join("; ");
+    assert!(!texts(writes).contains("rank"));
+    let ranked = texts(&format!("with linearizable registers\n{writes}"));
+    assert_says(&ranked, "rank 1");
+    assert_says(&ranked, "rank 2");
+}
+
+#[test]
 fn a_crash_a_repair_and_a_merkle_exchange_are_drawn() {
     let tab = typed(
         "with read repair\nx = v0\ncrash C\nAnn writes x = v1\nrestart C\nBen reads x from A C\nwipe B\nsync A B",

@@ -135,6 +135,7 @@ impl Task<'_> {
                 sent: self.sent_entry(message).map(|entry| (entry.number, entry.at)),
                 ending,
                 contents: self.contents(message),
+                rank: self.rank(message),
                 is_late_answer: is_answer
                     && ending == MessageEnding::Delivered
                     && is_quorum_decided(),
@@ -176,6 +177,19 @@ impl Task<'_> {
             ) => Contents::Acknowledgement,
             _ => Contents::Other,
         }
+    }
+
+    fn rank(&self, message: &Envelope) -> Option<u64> {
+        let rank = self.events().find_map(|event| match (message.kind, event) {
+            (MessageKind::Write, Event::Ranked { rank, .. }) => Some(*rank),
+            (MessageKind::ReadAnswer, Event::Answered { from, siblings, .. })
+                if message.from == Endpoint::Node(*from) =>
+            {
+                siblings.iter().map(|version| version.rank).max()
+            }
+            _ => None,
+        });
+        rank.filter(|rank| *rank > 0)
     }
 
     /// Returns what a handoff delivers: the last write that its sender has kept as a hint for the receiver.

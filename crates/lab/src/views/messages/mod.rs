@@ -132,6 +132,8 @@ pub struct Arrow {
     pub ending: MessageEnding,
     /// The contents of the message, or [`Contents::Other`] if the journal does not tell them.
     pub contents: Contents,
+    /// The rank of the register's version that the message carries, if it carries one.
+    pub rank: Option<u64>,
     /// Whether this is a replica's answer that arrives after the coordinator has decided the outcome.
     pub is_late_answer: bool,
 }

@@ -235,6 +235,9 @@ impl Labels<'_, '_> {
                 text!("{time} too late", time = format::measured_duration(lateness))
             }
             _ if let Some(kind_label) = kind_label => kind_label.to_owned(),
+            _ if let Some(rank) = column.step.arrow().and_then(|arrow| arrow.rank) => {
+                text!("rank {rank}")
+            }
             _ if let Some(latency) = long_latency => {
                 text!("took {time}", time = format::measured_duration(latency))
             }
