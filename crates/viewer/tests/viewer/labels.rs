@@ -89,6 +89,7 @@ fn a_wrong_clock_offers_the_write_that_shows_it() {
     settle(&mut tab);
     tab.take(Offer::WriteThrough(A));
     settle(&mut tab);
+    assert_says(tab.caption(), "is lost. The clock of A is 1 min behind. By their timestamps");
     assert_says(tab.caption(), "(11:59:0");
 }
 

@@ -179,7 +179,7 @@ fn describe_slowness(lab: &Lab, frame: &Frame, replica_versions: &ReplicaVersion
     }
 }
 
-fn clock_caption(lab: &Lab, node: NodeId, skew_us: i64) -> Caption {
+pub(super) fn clock_caption(lab: &Lab, node: NodeId, skew_us: i64) -> Caption {
     let time = configured_duration(Duration::from_us(skew_us.unsigned_abs()));
     let headline = if skew_us > 0 {
         text!("The clock of {node} is {time} ahead.")

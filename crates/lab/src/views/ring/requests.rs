@@ -14,6 +14,7 @@ use ringside_store::{NodeId, Operation};
 use super::caption::{
     Caption, list_nodes, list_sibling_values, list_values, shorten, version_name,
 };
+use super::changes::clock_caption;
 use super::repairs::{Repair, can_arrive};
 use super::{HolderFrame, sloppy_obstacle};
 use crate::analysis::{AcknowledgedWrite, OperationAnalysis, Unconfirmed};
@@ -171,8 +172,11 @@ impl OperationContext<'_> {
         if self.analysis.is_lost(lab) {
             return Caption::new(
                 text!("The write was confirmed, and is lost."),
-                self.compare_timestamps()
-                    .unwrap_or_else(|| text!("No replica has it any more.").to_owned()),
+                match (self.slow_clock(lab), self.compare_timestamps()) {
+                    (Some(clock), Some(timestamps)) => format!("{clock} {timestamps}"),
+                    (None, Some(timestamps)) => timestamps,
+                    (_, None) => text!("No replica has it any more.").to_owned(),
+                },
             );
         }
         // The written version, if the key is a counter or a set. Only versions of these types have a `state`.
@@ -226,6 +230,14 @@ impl OperationContext<'_> {
                 .unwrap_or_else(|| self.describe_write_votes())
         };
         Caption { headline, detail }
+    }
+
+    /// Says how far the coordinator's clock is behind, if it is.
+    fn slow_clock(&self, lab: &Lab) -> Option<String> {
+        let node =
+            lab.cluster().nodes().find(|node| Some(node.id) == self.operation.coordinator)?;
+        let skew_us = node.clock.offset_us(lab.now()) as i64;
+        (skew_us < 0).then(|| clock_caption(lab, node.id, skew_us).headline)
     }
 
     /// Compares two timestamps, if last write wins has decided between two writes whose writers had not seen each other,

@@ -291,6 +291,9 @@ impl Claims<'_> {
                 parts(text, "By their timestamps, * (*) beats * (*).")
             {
                 (later.len(), later) >= (earlier.len(), earlier)
+            } else if let Some([node, _, timestamps]) = parts(text, "The clock of * is * behind. *")
+            {
+                self.node(node).skew_us < 0 && self.of_reason(timestamps)?
             } else if let Some([nodes]) = parts(text, "It merged the states of *.") {
                 self.frame.has_data_types && names_voters(nodes, operation)
             } else if let Some([parent]) =
