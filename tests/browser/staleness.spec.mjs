@@ -122,6 +122,7 @@ test('an operator crashes a zone, finds its repair, and changes a limit', async 
   await page.getByRole('dialog').getByRole('button', { name: 'Crash' }).click();
   await runTo(page, 3);
   await expect(page.getByRole('rowheader', { name: /down$/ })).toHaveText(['A down', 'D down']);
+  await expect(page.locator('.nodes .is-down')).toHaveCount(2);
   await ringside.click('Details');
   await expect(page.getByRole('slider', { name: 'Sends' }).first()).toBeInViewport();
   await expectNoViolations(page);

@@ -79,7 +79,6 @@ fn load_panel(panel: SidePanel) -> Loading<PartCode> {
             lazy!(operation: PartCode = both::<Explanations>(panels::why))
         }
         SidePanel::Guarantees => lazy!(panels: PartCode = components(panels::guarantees)),
-
         SidePanel::Measurements => lazy!(staleness: PartCode = components(measurements_panel)),
         SidePanel::Details => lazy!(panels: PartCode = components(details_panel)),
         SidePanel::Log => lazy!(panels: PartCode = components(panels::log)),

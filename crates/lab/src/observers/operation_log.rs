@@ -73,7 +73,6 @@ pub(crate) struct OperationRecord {
     pub(crate) rule: VersionRule,
     /// The dot of a write that a coordinator has accepted.
     pub(crate) dot: Option<Dot>,
-
     /// The nodes that have stored a write, the earliest first.
     pub(crate) stored: Vec<Stored>,
     /// The outcome, once the client has its answer or has given up.

@@ -220,7 +220,6 @@ impl SidePanel {
             Self::Request => text!("Request options"),
             Self::Why => text!("Why?"),
             Self::Guarantees => text!("Guarantees"),
-
             Self::Measurements | Self::Details => text!("Details"),
             Self::Log => text!("Log"),
             Self::Node => text!("Node"),

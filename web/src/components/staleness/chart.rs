@@ -32,7 +32,6 @@ pub(crate) struct ChartProps {
     pub(crate) empty_text: AttrValue,
     /// The colour theme.
     pub(crate) theme: Theme,
-
     /// Whether the table is shown instead of the picture.
     pub(crate) shows_table: bool,
     /// Called to switch between the picture and the table.

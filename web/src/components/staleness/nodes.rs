@@ -91,7 +91,7 @@ fn row(runtime: &Runtime, row: &NodeRow, zone: Option<Html>, chosen: NodeColumn)
         }
     };
     html! {
-        <tr>
+        <tr class={row.is_down.then_some("is-down")}>
             { zone }
             <th scope="row" onclick={onclick.clone()}>
                 if let Some(node) = row.node {

@@ -77,7 +77,6 @@ pub struct ReadingDetails {
     pub measured: Measured,
     /// What the runbook quotes.
     pub runbook: Runbook,
-
     /// The points of the staleness curve.
     pub curve: Vec<CurvePoint>,
     /// The read guarantee for each N, R and W in the Compare view.
@@ -311,7 +310,6 @@ fn take_readings(lab: &Lab) -> ReadingDetails {
     ReadingDetails {
         measured: lab.measured(),
         runbook: Runbook::of(lab),
-
         curve: lab.curve(),
         guarantees: guarantees.collect(),
         model_parameters: staleness::model_parameters(lab),

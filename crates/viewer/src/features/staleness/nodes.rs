@@ -63,6 +63,8 @@ pub struct NodeRow {
     pub zone: Option<Zone>,
     /// The state in a few words.
     pub status: String,
+    /// Whether the row has one node, which is stopped.
+    pub is_down: bool,
     /// One cell for each of [`NodeColumn::ALL`].
     pub cells: [NodeCell; 5],
 }
@@ -180,6 +182,7 @@ pub(super) fn table(lab: &Lab, frame: &Frame, is_incident: bool) -> (NodeTable, 
         name: figures.node.to_string(),
         zone: zone(frame, &frame.nodes[figures.node.index()]),
         status: status(lab, frame, figures, is_incident),
+        is_down: !frame.nodes[figures.node.index()].up,
         cells: cells(&[*figures]),
     };
     let mut rows: Vec<NodeRow> = members.iter().map(row).collect();
@@ -188,6 +191,7 @@ pub(super) fn table(lab: &Lab, frame: &Frame, is_incident: bool) -> (NodeTable, 
         name: text!("+{more} more", more = rest.len()),
         zone: None,
         status: text!("at most").to_owned(),
+        is_down: false,
         cells: cells(&rest),
     }));
     (NodeTable { rows, column }, finding)
