@@ -156,7 +156,10 @@ impl Hazards {
                 self.open(Hazard::StaleRanks(cause));
             }
             Event::Truncated { .. } => self.open(Hazard::InexactVectors),
-            Event::TombstoneCollected { .. } => self.lose_versions(Hazard::TombstoneDropped),
+            // A delete that arrives after its grace period is acknowledged, and leaves nothing.
+            Event::TombstoneCollected { .. } | Event::Stored { siblings: 0, .. } => {
+                self.lose_versions(Hazard::TombstoneDropped);
+            }
             Event::HintsExpired { .. } if has_fallbacks => self.lose_versions(Hazard::Fallbacks),
             _ => {}
         }
