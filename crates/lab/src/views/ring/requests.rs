@@ -63,8 +63,8 @@ impl OperationContext<'_> {
         {
             caption.detail = repair.describe(lab, &lab.key(&self.operation.key));
         }
-        if let Some(sentence) =
-            sloppy_obstacle(lab, self.operation).or_else(|| self.describe_wait())
+        if let Some(sentence) = sloppy_obstacle(lab, self.operation)
+            .or_else(|| self.describe_wait().filter(|_| !self.analysis.is_lost(lab)))
         {
             // The headline of a successful write ends with its time, which this sentence explains.
             caption.detail = if self.analysis.operation.acknowledged_version().is_some() {
