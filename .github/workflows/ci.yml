@@ -1,10 +1,10 @@
-# The checks of every push and pull request. The gate decides whether a tag becomes a release.
+# The checks of main and of every pull request. A tag becomes a release only if the rare checks pass too.
 # Time limits allow for two cores and an empty cache.
 name: ci
 
 on:
   push:
-    branches: ['**']
+    branches: [main]
     tags: ['v*']
   pull_request:
 
@@ -19,25 +19,7 @@ env:
   RINGSIDE_SUDO: 1
 
 jobs:
-  gate:
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v7
-      # rustup reads the version, the components and the target from rust-toolchain.toml.
-      - run: rustup toolchain install
-      - uses: actions/cache@v5
-        with:
-          path: |
-            ~/.cargo/registry/index
-            ~/.cargo/registry/cache
-            target
-          key: gate-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml') }}
-          restore-keys: gate-
-      - run: cargo xtask test --all --only tidy --only format --only clippy --only tests --only bundler
-
   checks:
-    if: github.ref_type == 'branch'
     runs-on: ubuntu-latest
     timeout-minutes: 150
     concurrency:
@@ -55,7 +37,10 @@ jobs:
             target
           key: checks-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml') }}
           restore-keys: checks-
-      - run: .ci/run --missing fail
+      - if: github.ref_type == 'branch'
+        run: .ci/run --missing fail
+      - if: github.ref_type == 'tag'
+        run: cargo xtask test --all --missing fail
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
@@ -75,7 +60,7 @@ jobs:
       - uses: actions/checkout@v7
       - run: rustup toolchain install
       - run: cargo xtask build
-      - run: cargo xtask test --all --only tests
+      - run: cargo xtask test --ci --only tests
 
   dependencies:
     runs-on: ubuntu-latest
@@ -84,7 +69,7 @@ jobs:
       - uses: EmbarkStudios/cargo-deny-action@v2
 
   programs:
-    needs: gate
+    needs: checks
     if: github.ref_type == 'tag'
     strategy:
       matrix:

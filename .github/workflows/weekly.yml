@@ -1,4 +1,4 @@
-# The swarm tries new seeds, and the dependencies are checked for new advisories.
+# Every check runs at its full size, the swarm tries new seeds, and the dependencies are checked for new advisories.
 # GitHub disables a workflow with a schedule in a fork, and after 60 days without activity.
 name: weekly
 
@@ -11,6 +11,17 @@ permissions:
   contents: read
 
 jobs:
+  all:
+    runs-on: ubuntu-latest
+    timeout-minutes: 150
+    steps:
+      - uses: actions/checkout@v7
+      - run: rustup toolchain install
+      - run: cargo xtask test --all --missing fail
+        env:
+          # The tests may install missing browsers.
+          RINGSIDE_SUDO: 1
+
   swarm:
     runs-on: ubuntu-latest
     timeout-minutes: 150

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use ringside_lab::settings::{Holder, ReadRepair};
 use ringside_lab::{Command, Instant, NodeId, Quorum, Scenario, Settings};
 use ringside_teaching::lesson::{Challenge, LESSONS, Lesson, built_in, grade};
+use ringside_test_size::large_size;
 
 /// Whether these settings should win a challenge.
 fn should_win(challenge: &str, quorum: Quorum, settings: &Settings) -> bool {
@@ -107,10 +108,11 @@ fn surprises(label: &str, lesson: &Arc<Lesson>) -> Vec<String> {
         .iter()
         .filter(|event| !matches!(event.command, Command::Quorum { .. } | Command::Settings(_)));
     let mut found = Vec::new();
-    for quorum in all_quorums(challenge, &scenario) {
-        for (number, settings) in
-            all_settings(&lesson.name, challenge, &scenario).into_iter().enumerate()
-        {
+    for (index, quorum) in all_quorums(challenge, &scenario).into_iter().enumerate() {
+        let settings = all_settings(&lesson.name, challenge, &scenario).into_iter().enumerate();
+        // Below the full size, each quorum after the first gets another fifth of the switches.
+        let step = if index == 0 { 1 } else { large_size(5, 5, 1).min(settings.len()) };
+        for (number, settings) in settings.skip(index % step).step_by(step) {
             let chosen = [
                 Command::Quorum { n: quorum.n(), r: quorum.r(), w: quorum.w() },
                 Command::Settings(Box::new(settings.clone())),

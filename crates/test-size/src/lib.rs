@@ -1,12 +1,51 @@
 //! The sizes of tests. A slow test is small by default, and has its full size with `cargo xtask test --all`.
 
-/// The environment variable that gives every test its full size.
+/// The environment variable that gives tests their full sizes. The value `ci` leaves out the largest.
 pub const THOROUGH_VARIABLE: &str = "RINGSIDE_THOROUGH";
 
-/// Chooses between the size in the quick suite and the full size. Tests that rewrite their files have the full size too.
+/// How much is tested.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Suite {
+    /// `cargo test` and `cargo xtask test`.
+    Quick,
+    /// `cargo xtask test --ci`.
+    Ci,
+    /// `cargo xtask test --all`, and tests that rewrite their files.
+    All,
+}
+
+impl Suite {
+    /// Returns the value of [`THOROUGH_VARIABLE`] that selects this suite.
+    pub const fn variable_value(self) -> Option<&'static str> {
+        match self {
+            Self::Quick => None,
+            Self::Ci => Some("ci"),
+            Self::All => Some("1"),
+        }
+    }
+
+    fn current() -> Self {
+        match std::env::var(THOROUGH_VARIABLE).ok().as_deref() {
+            _ if std::env::var_os("RINGSIDE_BLESS").is_some() => Self::All,
+            None => Self::Quick,
+            value if value == Self::Ci.variable_value() => Self::Ci,
+            Some(_) => Self::All,
+        }
+    }
+}
+
+/// Chooses between the size in the quick suite and the full size.
 pub fn size<T>(quick: T, full: T) -> T {
-    let is_set = |name| std::env::var_os(name).is_some();
-    if is_set(THOROUGH_VARIABLE) || is_set("RINGSIDE_BLESS") { full } else { quick }
+    if Suite::current() == Suite::Quick { quick } else { full }
+}
+
+/// Chooses the size of a test whose full size takes too long for every commit.
+pub fn large_size<T>(quick: T, ci: T, full: T) -> T {
+    match Suite::current() {
+        Suite::Quick => quick,
+        Suite::Ci => ci,
+        Suite::All => full,
+    }
 }
 
 /// Takes one of every `step` cases in the quick suite, and all cases otherwise.

@@ -51,10 +51,14 @@ pub(crate) struct ServeOptions {
 }
 
 #[derive(Args, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(crate) struct TestOptions {
     /// Run every check: also the lints, the release site, the long random runs, other browsers and more.
     #[arg(long)]
     pub(crate) all: bool,
+    /// Like --all, but without the checks that rarely break, and without the largest sizes.
+    #[arg(long, conflicts_with = "all")]
+    pub(crate) ci: bool,
     /// Run only this check and the checks that it needs; may be repeated.
     #[arg(long, value_name = "NAME")]
     pub(crate) only: Vec<String>,

@@ -2,14 +2,13 @@
 
 use std::path::Path;
 
-use anyhow::{Result, anyhow, bail};
+use anyhow::Result;
 
 use crate::checks;
 use crate::context::Context;
 use crate::invocation::Invocation;
 use crate::node;
 use crate::programs::{CHROMIUM, Program};
-use crate::report::Unavailable;
 
 /// Runs one project of the browser tests, in Chromium and in what `with` adds.
 pub(crate) fn playwright(
@@ -19,7 +18,7 @@ pub(crate) fn playwright(
 ) -> Result<()> {
     let project = &context.project;
     node::ensure()?;
-    let chromium = CHROMIUM.find(project)?.ok_or_else(|| anyhow!(CHROMIUM.not_found_message()))?;
+    let chromium = CHROMIUM.require(project)?;
     node::install_packages(project)?;
     // Not npx: if a package is missing, npx downloads one instead of failing.
     let playwright = Invocation::new(project, "node")
@@ -36,13 +35,7 @@ pub(crate) fn playwright(
 }
 
 /// Runs a project of the browser tests that needs another browser or a font.
-///
-/// # Errors
-///
-/// [`Unavailable`] if what is `needed` is not on this machine.
 pub(crate) fn playwright_with(context: &Context, name: &str, needed: &Program) -> Result<()> {
-    let Some(program) = needed.find(&context.project)? else {
-        bail!(Unavailable(needed.not_found_message()))
-    };
+    let program = needed.require(&context.project)?;
     playwright(context, name, |playwright| playwright.env(needed.path_variable, program))
 }

@@ -4,7 +4,7 @@ use std::env;
 use std::path::PathBuf;
 
 use anyhow::{Result, bail};
-use ringside_test_size::THOROUGH_VARIABLE;
+use ringside_test_size::{Suite, THOROUGH_VARIABLE};
 
 use crate::arguments::TestOptions;
 use crate::bench;
@@ -15,7 +15,6 @@ use crate::invocation::Invocation;
 use crate::node;
 use crate::packages::WASM_TARGET;
 use crate::programs::{self, CHROMIUM, FIREFOX, NOTO_SANS, PROMTOOL, Program, WEBKIT};
-use crate::promtool;
 use crate::report::Report;
 use crate::site::{self, BackgroundBuild, Profile};
 use crate::swarm;
@@ -62,6 +61,7 @@ const CHECKS: [Check; 26] = [
     Check { name: "tidy", description: "the house rules", prerequisites: &[], programs: &[], is_affected_by: |_| true, run: check_tidy },
     Check { name: "format", description: "rustfmt", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_formatting, run: check_format },
     Check { name: "clippy", description: "lints, natively", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_clippy },
+    Check { name: "clippy-wasm", description: "lints, for wasm", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_any_package, run: check_clippy_wasm },
     Check { name: "tests", description: "unit, property and whole-cluster tests", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_native_tests, run: check_tests },
     Check { name: "served-app", description: "the app as `serve` builds it", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_site, run: check_served_app },
     Check { name: "quick-browser", description: "its start, digests, demo, a lesson and a puzzle in Chromium", prerequisites: &["served-app"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: check_quick_browser },
@@ -72,8 +72,7 @@ const CHECKS: [Check; 26] = [
     Check { name: "swarm", description: "random clusters under random faults", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: swarm::check },
     Check { name: "prediction-accuracy", description: "the cluster against its prediction", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: wars::check },
     Check { name: "languages", description: "the texts that a language lacks, listed", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_translations, run: check_languages },
-    Check { name: "rules", description: "the exported alert rules in promtool", prerequisites: &[], programs: &[PROMTOOL], is_affected_by: Changes::affects_alert_rules, run: promtool::check },
-    Check { name: "clippy-wasm", description: "lints, for wasm", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_any_package, run: check_clippy_wasm },
+    Check { name: "rules", description: "the exported alert rules in promtool", prerequisites: &[], programs: &[PROMTOOL], is_affected_by: Changes::affects_alert_rules, run: check_rules },
     Check { name: "docs", description: "rustdoc", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_any_package, run: check_docs },
     Check { name: "wasm", description: "the tests in wasm, under node", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_wasm },
     Check { name: "site", description: "the app in release", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_site, run: check_site },
@@ -94,10 +93,14 @@ const DEFAULT_CHECKS: [&str; 3] = ["tests", "served-app", "quick-browser"];
 const WHAT_ALL_ADDS: &str = "This was the quick suite. `cargo xtask test --all` adds the slow tests at their full sizes,\n\
     all browser tests, the lints, the swarm, the release site, Firefox and WebKit.";
 
-/// The checks that `--all` leaves out, because `site` and `browser` do the same and more with the release site.
-const SERVED_CHECKS: [&str; 3] = ["served-app", "quick-browser", "served-browser"];
+/// The checks that `--all` leaves out, because `site` and `browser` do the same and more.
+const REPEATED_CHECKS: [&str; 4] = ["served-app", "quick-browser", "served-browser", "smoke"];
 
-/// The checks from which `--changed` chooses.
+/// The checks that rarely break. `--ci` leaves them out.
+const RARE_CHECKS: [&str; 7] =
+    ["benches", "docs", "wasm", "trunk", "single-file", "firefox", "webkit"];
+
+/// The checks from which `--changed` chooses, besides the rare ones.
 const CHANGED_CHECKS: [&str; 6] =
     ["tidy", "format", "clippy", "clippy-wasm", "tests", "served-browser"];
 
@@ -116,23 +119,28 @@ const ALIASES: [(&str, &[&str]); 3] = [
 pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     if options.list {
         for check in CHECKS {
-            let suffix = if DEFAULT_CHECKS.contains(&check.name) {
-                ""
-            } else if SERVED_CHECKS.contains(&check.name) {
-                " (with --changed)"
-            } else {
-                " (with --all)"
+            let suffix = match check.name {
+                name if is_in_suite(name, Suite::Quick) => "",
+                name if is_in_suite(name, Suite::Ci) => " (with --ci or --all)",
+                name if is_in_suite(name, Suite::All) => " (with --changed or --all)",
+                name if CHANGED_CHECKS.contains(&name) => " (with --changed)",
+                _ => " (with --only)",
             };
             println!("{:20} {}{suffix}", check.name, check.description);
         }
         return Ok(true);
     }
-    context.is_thorough.set(options.all);
+    let suite = match (options.all, options.ci) {
+        (true, _) => Suite::All,
+        (_, true) => Suite::Ci,
+        _ => Suite::Quick,
+    };
+    context.suite.set(suite);
     let mut names = options.only.clone();
-    if names.is_empty() && !options.all && options.changed.is_some() {
-        names.extend(CHANGED_CHECKS.map(str::to_owned));
+    if names.is_empty() && suite == Suite::Quick && options.changed.is_some() {
+        names.extend(CHANGED_CHECKS.into_iter().chain(RARE_CHECKS).map(str::to_owned));
     }
-    let mut checks = select_checks(&names, options.all)?;
+    let mut checks = select_checks(&names, suite)?;
     if let Some(base) = &options.changed {
         let changes = Changes::since(&context.project, base)?;
         checks = affected_checks(checks, &changes);
@@ -163,13 +171,15 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
             missing_program.filter(|_| has_declined_install || options.missing == "fail")
         {
             report.not_run(check.name, &format!("{} is not installed", program.title));
+        } else if let Some(program) = missing_program.filter(|program| **program != CHROMIUM) {
+            report.skip(check.name, program.not_found_message());
         } else {
             let run = || (check.run)(context);
             report.run_check(check.name, check.description, &context.times, run);
         }
     }
     let has_passed = report.finish_with_summary(&context.times);
-    if names.is_empty() && !options.all {
+    if names.is_empty() && suite == Suite::Quick {
         println!("\n{WHAT_ALL_ADDS}");
     }
     Ok(has_passed)
@@ -190,20 +200,18 @@ fn affected_checks(checks: Vec<Check>, changes: &Changes) -> Vec<Check> {
     kept
 }
 
-/// Returns the named checks and their prerequisites, in order. If `names` is empty, returns the default checks, or
-/// every check if `all` is set.
-fn select_checks(names: &[String], all: bool) -> Result<Vec<Check>> {
+fn is_in_suite(name: &str, suite: Suite) -> bool {
+    match suite {
+        Suite::Quick => DEFAULT_CHECKS.contains(&name),
+        Suite::Ci => !REPEATED_CHECKS.contains(&name) && !RARE_CHECKS.contains(&name),
+        Suite::All => !REPEATED_CHECKS.contains(&name),
+    }
+}
+
+/// Returns the named checks and their prerequisites, in order. If `names` is empty, returns the checks of `suite`.
+fn select_checks(names: &[String], suite: Suite) -> Result<Vec<Check>> {
     if names.is_empty() {
-        return Ok(CHECKS
-            .into_iter()
-            .filter(|check| {
-                if all {
-                    !SERVED_CHECKS.contains(&check.name)
-                } else {
-                    DEFAULT_CHECKS.contains(&check.name)
-                }
-            })
-            .collect());
+        return Ok(CHECKS.into_iter().filter(|check| is_in_suite(check.name, suite)).collect());
     }
     let mut wanted: Vec<&str> = Vec::new();
     for name in names {
@@ -281,35 +289,24 @@ pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &st
     let app = &context.packages()?.app()?.name;
     let is_only_app_affected =
         context.changes().is_some_and(|changes| !changes.affects_tests_outside_web());
-    let is_thorough = context.is_thorough.get() || seed.is_some();
+    let suite = if seed.is_some() { Suite::All } else { context.suite.get() };
     let targets: &[&str] = if is_only_app_affected {
         &["--bin", app]
-    } else if is_thorough || context.changes().is_some() {
+    } else if suite != Suite::Quick || context.changes().is_some() {
         // The unit tests of `lab` and of the app run only if their targets are named.
         &["--tests", "--lib", "--bin", app]
     } else {
         &["--tests"]
     };
     let has_nextest = crate::program::succeeds("cargo", &["nextest", "--version"]);
-    let (subcommand, profile_flag): (&[&str], _) = if has_nextest {
-        (&["nextest", "run"], "--cargo-profile")
-    } else {
-        (&["test"], "--profile")
-    };
-    let cargo = || {
-        let cargo =
-            Invocation::cargo(&context.project).args(subcommand).args([profile_flag, TEST_PROFILE]);
-        cargo.args(TESTED_PACKAGES).args(targets)
-    };
+    let subcommand: &[&str] =
+        if has_nextest { &["nextest", "run", "--cargo-profile"] } else { &["test", "--profile"] };
+    let cargo = || test_command(context, subcommand).args(targets);
     context.times.run_compilation(cargo().arg("--no-run"), SEE_ABOVE)?;
     let mut tests = cargo().arg("--no-fail-fast");
-    if is_thorough {
-        tests = tests.env(THOROUGH_VARIABLE, "1").args([
-            "--",
-            "--include-ignored",
-            "--skip",
-            MANUAL_TEST,
-        ]);
+    if let Some(value) = suite.variable_value() {
+        tests = tests.env(THOROUGH_VARIABLE, value);
+        tests = tests.args(["--", "--include-ignored", "--skip", MANUAL_TEST]);
     }
     if let Some(seed) = seed {
         tests = tests.env(PROPTEST_SEED_VARIABLE, seed.to_string());
@@ -317,12 +314,20 @@ pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &st
     context.times.run_tests(tests, advice)
 }
 
+/// Returns a cargo command for native tests. `subcommand` ends with the flag that takes the profile. All of these
+/// commands share their packages and [`crate::rustc_wrapper`], so that cargo compiles nothing twice.
+fn test_command(context: &Context, subcommand: &[&str]) -> Invocation {
+    Invocation::cargo(&context.project)
+        .env("RUSTC_WORKSPACE_WRAPPER", env::current_exe().unwrap_or_default())
+        .args(subcommand)
+        .arg(TEST_PROFILE)
+        .args(TESTED_PACKAGES)
+}
+
 /// Returns the command for one integration test of the command line and one of the package in `tests/`, which also builds
 /// the binaries of both. With only the first test, cargo would compile the macros and all their users a second time.
-pub(crate) fn binary_tests(context: &Context) -> Invocation {
-    Invocation::cargo(&context.project)
-        .args(["test", "--profile", TEST_PROFILE, "--test", "ringside", "--test", "golden"])
-        .args(TESTED_PACKAGES)
+fn binary_tests(context: &Context) -> Invocation {
+    test_command(context, &["test", "--test", "ringside", "--test", "golden", "--profile"])
 }
 
 /// Compiles a binary in the profile of the tests, and returns its path. `name` is `ringside` or a binary in
@@ -338,12 +343,15 @@ fn check_languages(context: &Context) -> Result<()> {
     Invocation::new(&context.project, build_binary(context, "languages")?).run(SEE_ABOVE)
 }
 
-fn check_doctests(context: &Context) -> Result<()> {
-    let cargo = Invocation::cargo(&context.project)
-        // Use the same packages and profile as the native tests, so that the compiled libraries are reused.
-        .args(["test", "--doc", "--profile", TEST_PROFILE])
-        .args(TESTED_PACKAGES);
+/// Tests the rules that `ringside export` writes.
+fn check_rules(context: &Context) -> Result<()> {
+    let promtool = PROMTOOL.require(&context.project)?;
+    let cargo = binary_tests(context).arg("export::").env(PROMTOOL.path_variable, promtool);
     context.times.run_tests(cargo, SEE_ABOVE)
+}
+
+fn check_doctests(context: &Context) -> Result<()> {
+    context.times.run_tests(test_command(context, &["test", "--doc", "--profile"]), SEE_ABOVE)
 }
 
 fn check_benches(context: &Context) -> Result<()> {
@@ -376,7 +384,7 @@ fn check_wasm(context: &Context) -> Result<()> {
     if packages.is_empty() {
         bail!("No package depends on wasm-bindgen-test, so nothing can be tested in wasm.");
     }
-    let runner = context.tools()?.test_runner();
+    let runner = tools::build(context)?.test_runner();
     let cargo = || {
         Invocation::cargo(&context.project)
             .args(["--config", &runner, "test", "--target", WASM_TARGET, "--profile", TEST_PROFILE])
@@ -464,7 +472,7 @@ mod tests {
 
     fn names(only: &[&str]) -> Vec<&'static str> {
         let only: Vec<String> = only.iter().map(|&name| name.to_owned()).collect();
-        select_checks(&only, false).unwrap().iter().map(|check| check.name).collect()
+        select_checks(&only, Suite::Quick).unwrap().iter().map(|check| check.name).collect()
     }
 
     #[test]
@@ -487,16 +495,22 @@ mod tests {
     #[test]
     fn the_long_checks_run_only_with_all() {
         assert_eq!(names(&[]), ["tests", "served-app", "quick-browser"]);
-        let all = select_checks(&[], true).unwrap();
-        let left_out = CHECKS
-            .iter()
-            .map(|check| check.name)
-            .filter(|name| all.iter().all(|check| check.name != *name));
-        assert_eq!(left_out.collect::<Vec<_>>(), ["served-app", "quick-browser", "served-browser"]);
+        let left_out = |suite| -> Vec<&str> {
+            let names = CHECKS.iter().map(|check| check.name);
+            names.filter(|name| !is_in_suite(name, suite)).collect()
+        };
+        assert_eq!(
+            left_out(Suite::All),
+            ["served-app", "quick-browser", "served-browser", "smoke"]
+        );
+        assert_eq!(
+            left_out(Suite::Ci)[3..],
+            ["benches", "docs", "wasm", "smoke", "trunk", "single-file", "firefox", "webkit"]
+        );
     }
 
     #[test]
     fn an_unknown_check_is_refused() {
-        assert!(select_checks(&["browsers".to_owned()], false).is_err());
+        assert!(select_checks(&["browsers".to_owned()], Suite::Quick).is_err());
     }
 }

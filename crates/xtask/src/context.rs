@@ -4,6 +4,7 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::sync::Arc;
 
 use anyhow::Result;
+use ringside_test_size::Suite;
 
 use crate::changes::Changes;
 use crate::packages::Packages;
@@ -11,9 +12,8 @@ use crate::progress::Progress;
 use crate::project::Project;
 use crate::site::BackgroundBuild;
 use crate::times::Times;
-use crate::tools::{self, Tools};
 
-/// The project with its tools and its packages.
+/// The project with its packages.
 #[derive(Debug)]
 pub(crate) struct Context {
     /// The folder of the project.
@@ -24,10 +24,9 @@ pub(crate) struct Context {
     pub(crate) background_build: RefCell<Option<BackgroundBuild>>,
     /// The progress of the site's build.
     pub(crate) progress: Arc<Progress>,
-    /// Whether the random tests run all their cases.
-    pub(crate) is_thorough: Cell<bool>,
+    /// The suite whose tests and sizes the checks use.
+    pub(crate) suite: Cell<Suite>,
     changes: OnceCell<Changes>,
-    tools: OnceCell<Tools>,
     packages: OnceCell<Packages>,
 }
 
@@ -40,9 +39,8 @@ impl Context {
             times: Times::default(),
             background_build: RefCell::new(None),
             progress: Arc::default(),
-            is_thorough: Cell::new(false),
+            suite: Cell::new(Suite::Quick),
             changes: OnceCell::new(),
-            tools: OnceCell::new(),
             packages: OnceCell::new(),
         })
     }
@@ -56,15 +54,6 @@ impl Context {
     /// The changes that the checks are limited to, or `None` if everything is checked.
     pub(crate) fn changes(&self) -> Option<&Changes> {
         self.changes.get()
-    }
-
-    /// The programs that run WebAssembly under node, and the WebAssembly target.
-    pub(crate) fn tools(&self) -> Result<&Tools> {
-        if let Some(tools) = self.tools.get() {
-            return Ok(tools);
-        }
-        let tools = tools::build(self)?;
-        Ok(self.tools.get_or_init(|| tools))
     }
 
     /// The packages of the workspace.

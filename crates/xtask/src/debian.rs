@@ -70,15 +70,7 @@ impl Installer {
         let unpacking = unpacked.iter().try_for_each(|package| unpack(project, package));
         if !packages.is_empty() {
             let mut arguments = vec!["install", "--yes", "--no-install-recommends"];
-            arguments.extend(packages.iter().map(|package| match *package {
-                // Newer releases have renamed this package.
-                "webkit2gtk-driver"
-                    if program::succeeds("apt-cache", &["show", "webkitgtk-webdriver"]) =>
-                {
-                    "webkitgtk-webdriver"
-                }
-                other => other,
-            }));
+            arguments.extend(packages.iter().map(|package| current_name(package)));
             self.apt(project, &arguments, &advice)?;
         }
         unpacking
@@ -93,6 +85,16 @@ impl Installer {
     }
 }
 
+/// Returns the package that has the program on this system. Newer releases have moved two programs.
+fn current_name(package: &str) -> &str {
+    let newer = match package {
+        "webkit2gtk-driver" => "webkitgtk-webdriver",
+        "prometheus" => "promtool",
+        _ => return package,
+    };
+    if program::succeeds("apt-get", &["download", "--print-uris", newer]) { newer } else { package }
+}
+
 /// Downloads a package and unpacks it below `.tools/`.
 fn unpack(project: &Project, package: &str) -> Result<()> {
     let folder = folder(package);
@@ -103,6 +105,6 @@ fn unpack(project: &Project, package: &str) -> Result<()> {
     };
     // An interrupted download may have left an older version.
     run("sh", &["-c", "rm -f *.deb"])?;
-    run("apt-get", &["download", package])?;
+    run("apt-get", &["download", current_name(package)])?;
     run("sh", &["-c", "dpkg-deb --extract *.deb . && rm *.deb"])
 }

@@ -21,8 +21,8 @@ mod program;
 mod programs;
 mod progress;
 mod project;
-mod promtool;
 mod report;
+mod rustc_wrapper;
 mod serve;
 mod site;
 mod swarm;
@@ -40,7 +40,7 @@ use clap::Parser;
 use context::Context;
 
 fn main() -> ExitCode {
-    match run(&Arguments::parse()) {
+    match rustc_wrapper::run_if_called().unwrap_or_else(|| run(&Arguments::parse())) {
         Ok(true) => ExitCode::SUCCESS,
         Ok(false) => ExitCode::FAILURE,
         Err(error) => {

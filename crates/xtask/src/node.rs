@@ -1,13 +1,10 @@
 //! Node and npm, needed by the browser tests and the WebAssembly tests.
 
-use std::fs;
-use std::path::Path;
-
 use anyhow::{Context as _, Result, bail};
 
 use crate::invocation::Invocation;
 use crate::program;
-use crate::project::Project;
+use crate::project::{Project, is_newer};
 
 /// The oldest node that Playwright runs on.
 const OLDEST: u32 = 20;
@@ -51,12 +48,6 @@ pub(crate) fn install_packages(project: &Project) -> Result<()> {
         // The tests use the browser of this machine; Playwright's own is 150 MB.
         .quiet_env("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")
         .run("npm's message above says why. Check the network and run the command again.")
-}
-
-/// Whether a file exists and is at least as new as another.
-fn is_newer(file: &Path, than: &Path) -> bool {
-    let time = |path: &Path| fs::metadata(path).and_then(|data| data.modified()).ok();
-    time(file).is_some_and(|file| time(than).is_some_and(|than| file >= than))
 }
 
 #[cfg(test)]

@@ -17,7 +17,7 @@ use crate::project::Project;
 const CONSENT_VARIABLE: &str = "RINGSIDE_SUDO";
 
 /// An external program, with the places to look for it and the packages that install it.
-#[derive(Debug)]
+#[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Program {
     /// The program's name in messages to the user.
     pub(crate) title: &'static str,
@@ -150,6 +150,11 @@ impl Program {
     /// Returns an error if the program is still missing afterwards.
     pub(crate) fn find_or_install(&self, project: &Project) -> Result<PathBuf> {
         install_missing(project, &[self])?;
+        self.require(project)
+    }
+
+    /// Returns the program's path, or an error that says how to install it.
+    pub(crate) fn require(&self, project: &Project) -> Result<PathBuf> {
         self.find(project)?.ok_or_else(|| anyhow!(self.not_found_message()))
     }
 

@@ -115,3 +115,9 @@ pub(crate) fn read(path: &Path) -> Result<String> {
     // A browser hashes a page's scripts and styles with LF, whatever an editor has saved.
     Ok(text.replace("\r\n", "\n"))
 }
+
+/// Whether a file exists and is at least as new as another.
+pub(crate) fn is_newer(file: &Path, than: &Path) -> bool {
+    let time = |path: &Path| fs::metadata(path).and_then(|data| data.modified()).ok();
+    time(file).is_some_and(|file| time(than).is_some_and(|than| file >= than))
+}

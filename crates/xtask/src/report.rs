@@ -5,8 +5,7 @@
     reason = "the time of a check is printed, and no run depends on it"
 )]
 
-use std::error::Error;
-use std::fmt::{self, Write};
+use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
@@ -26,18 +25,6 @@ enum CheckOutcome {
     /// It needs something that this machine lacks; that is neither a pass nor a failure.
     Skipped(String),
 }
-
-/// The error of a check that needs something that this machine lacks and cannot install, with the reason.
-#[derive(Debug)]
-pub(crate) struct Unavailable(pub(crate) String);
-
-impl fmt::Display for Unavailable {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        out.write_str(&self.0)
-    }
-}
-
-impl Error for Unavailable {}
 
 /// One row of the report.
 #[derive(Debug)]
@@ -66,31 +53,32 @@ impl Report {
     ) {
         println!("\n== {name}: {what}");
         let start = Instant::now();
-        let outcome = match run() {
-            Ok(()) => CheckOutcome::Passed,
-            Err(error) if error.is::<Unavailable>() => CheckOutcome::Skipped(error.to_string()),
-            Err(error) => CheckOutcome::Failed(error.to_string()),
-        };
+        let result = run();
         let took = start.elapsed();
-        let compiling = times.take_compiling();
-        match &outcome {
-            CheckOutcome::Passed => println!("-- {name}: passed, {}", seconds(took)),
-            CheckOutcome::Failed(why) => println!("-- {name}: FAILED, {}. {why}", seconds(took)),
-            CheckOutcome::Skipped(why) => println!("-- {name}: skipped. {why}"),
-            CheckOutcome::NotRun(_) => {}
-        }
-        self.rows.push(CheckRow { name, outcome, took, compiling });
+        let outcome = if let Err(error) = result {
+            println!("-- {name}: FAILED, {}. {error}", seconds(took));
+            CheckOutcome::Failed(error.to_string())
+        } else {
+            println!("-- {name}: passed, {}", seconds(took));
+            CheckOutcome::Passed
+        };
+        self.rows.push(CheckRow { name, outcome, took, compiling: times.take_compiling() });
     }
 
     /// Records that a check did not run.
     pub(crate) fn not_run(&mut self, name: &'static str, why: &str) {
         println!("\n== {name}: not run, because {why}");
-        self.rows.push(CheckRow {
-            name,
-            outcome: CheckOutcome::NotRun(why.to_owned()),
-            took: Duration::ZERO,
-            compiling: Duration::ZERO,
-        });
+        self.add_without_time(name, CheckOutcome::NotRun(why.to_owned()));
+    }
+
+    /// Records that a check needs something that this machine lacks.
+    pub(crate) fn skip(&mut self, name: &'static str, why: String) {
+        println!("\n== {name}: skipped. {why}");
+        self.add_without_time(name, CheckOutcome::Skipped(why));
+    }
+
+    fn add_without_time(&mut self, name: &'static str, outcome: CheckOutcome) {
+        self.rows.push(CheckRow { name, outcome, took: Duration::ZERO, compiling: Duration::ZERO });
     }
 
     /// Whether any check so far has failed.
@@ -189,9 +177,7 @@ mod tests {
     fn a_check_that_this_machine_cannot_run_is_neither_passed_nor_failed() {
         let mut report = Report::default();
         report.run_check("tidy", "", &Times::default(), || Ok(()));
-        report.run_check("firefox", "", &Times::default(), || {
-            bail!(Unavailable("Firefox was not found.".to_owned()))
-        });
+        report.skip("firefox", "Firefox was not found.".to_owned());
         assert!(!report.has_failure());
         assert!(!report.has_passed("firefox"));
         let summary = report.summary(&[]);

@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result};
 
 use crate::context::Context;
 use crate::invocation::Invocation;
-use crate::{browser, program};
+use crate::{browser, program, tools};
 
 /// The version that is installed if there is none on the PATH. Trunk.toml says which versions are accepted.
 const VERSION: &str = "0.21.14";
@@ -18,7 +18,7 @@ pub(crate) fn check(context: &Context) -> Result<()> {
     let site = folder.join("site");
     // Trunk downloads wasm-bindgen unless it finds the right version on the PATH.
     let tools = folder.join("tools");
-    context.tools()?.copy_as_wasm_bindgen(&tools)?;
+    tools::build(context)?.copy_as_wasm_bindgen(&tools)?;
     let path = env::var_os("PATH").unwrap_or_default();
     let path = env::join_paths([tools].into_iter().chain(env::split_paths(&path)))
         .context("The folder of the project can't be a part of the PATH.")?;

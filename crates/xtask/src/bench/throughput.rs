@@ -108,7 +108,7 @@ fn run_natively(project: &Project) -> Result<String> {
 /// Compiles the program for wasm and calls its function under node.
 fn run_in_wasm(context: &Context) -> Result<String> {
     let project = &context.project;
-    let tools = context.tools()?;
+    let tools = crate::tools::build(context)?;
     let target = &context.packages()?.target;
     Invocation::cargo(project)
         .args(["build", "--profile=page", "--target", WASM_TARGET])

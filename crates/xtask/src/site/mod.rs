@@ -8,6 +8,7 @@ mod offline;
 mod policy;
 mod single;
 
+use std::env::consts::EXE_EXTENSION;
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
@@ -92,22 +93,23 @@ pub(crate) fn build_in(context: &Context, profile: Profile, folder: &Path) -> Re
     write_site(context, &program_folder, folder)
 }
 
-/// Compiles the app, runs the bundler on it, and returns the folder with the bundler's output.
+/// Compiles the app, runs the bundler if either has changed, and returns the folder with the bundler's output.
 fn compile_and_bundle(context: &Context, profile: Profile) -> Result<PathBuf> {
     tools::ensure_wasm_target(&context.project)?;
     compile(context, profile)?;
-    let program_folder = context.packages()?.target.join("site");
-    recreate_folder(&program_folder)?;
-    let app_wasm = context
-        .packages()?
-        .target
-        .join(WASM_TARGET)
-        .join(profile.folder())
-        .join("ringside-web.wasm");
-    let bundler_path = context.packages()?.target.join("debug").join(profile.bundler());
-    Invocation::new(&context.project, bundler_path.with_extension(std::env::consts::EXE_EXTENSION))
-        .args([&app_wasm, &program_folder])
-        .run("The app compiled, but could not be bundled: the message above says why.")?;
+    let target = &context.packages()?.target;
+    let app_wasm = target.join(WASM_TARGET).join(profile.folder()).join("ringside-web.wasm");
+    let bundler = target.join("debug").join(profile.bundler()).with_extension(EXE_EXTENSION);
+    let program_folder = app_wasm.with_file_name(profile.bundler());
+    // It is written last, so that an aborted run does not count.
+    let stamp = program_folder.with_extension("done");
+    if !project::is_newer(&stamp, &app_wasm) || !project::is_newer(&stamp, &bundler) {
+        recreate_folder(&program_folder)?;
+        Invocation::new(&context.project, bundler)
+            .args([&app_wasm, &program_folder])
+            .run("The app compiled, but could not be bundled: the message above says why.")?;
+        write_file(&stamp, "done")?;
+    }
     Ok(program_folder)
 }
 

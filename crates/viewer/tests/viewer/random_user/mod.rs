@@ -11,7 +11,7 @@ mod view_captions;
 
 use proptest::prelude::*;
 use ringside_teaching::lesson::{INCIDENTS, LESSONS};
-use ringside_test_size::size;
+use ringside_test_size::large_size;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
@@ -55,7 +55,7 @@ fn actions() -> impl Strategy<Value = Vec<Action>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(size(12, 1_000)))]
+    #![proptest_config(ProptestConfig::with_cases(large_size(12, 300, 1_000)))]
 
     #[test]
     fn on_a_first_visit(is_fixed_speed: bool, reduced_motion: bool, has_traffic: bool, mut actions in actions()) {
@@ -84,7 +84,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(size(1, 60)))]
+    #![proptest_config(ProptestConfig::with_cases(large_size(1, 20, 60)))]
 
     #[test]
     fn in_every_lesson(visits in prop::collection::vec(actions(), LESSONS.len())) {
@@ -95,7 +95,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(size(3, 30)))]
+    #![proptest_config(ProptestConfig::with_cases(large_size(3, 15, 30)))]
 
     #[test]
     fn in_an_incident(name in prop::sample::select(INCIDENTS), actions in actions()) {
