@@ -1,7 +1,9 @@
 //! Reads class lists, which have one line or row for each student, with a link somewhere in it.
 
-use super::html;
+use std::collections::BTreeSet;
+
 use super::links::{distinct, is_homework_link, join_wrapped_links, link_score};
+use super::{html, names};
 
 /// Words that mark a column header as a student's name, in English and German.
 const NAME_HEADERS: [&str; 8] =
@@ -50,25 +52,45 @@ pub(super) struct ClassList {
     pub(super) entries: Vec<StudentEntry>,
     /// The text of each title and remark. The caller shows them, because one could be a student without a link.
     pub(super) remarks: Vec<String>,
-    /// Whether a header names the columns of a table of students, which a student's own text would not do.
-    pub(super) has_student_columns: bool,
+    pub(super) shape: Shape,
+}
+
+/// What the shape of a text shows about its rows.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Shape {
+    /// A header names the columns of a table of students, which a student's own text would not do.
+    StudentColumns,
+    /// Another header, such as `Run,Link`, or lines such as `Quick Way: link`.
+    Labels,
+    /// Rows without a header. Only their words tell a class from one student's attempts.
+    BareRows,
 }
 
 impl ClassList {
     /// Lists the text beside the links of each row that has a run or solutions.
-    fn link_labels(&self) -> impl Iterator<Item = &str> {
+    pub(super) fn link_labels(&self) -> impl Iterator<Item = &str> {
         let has_link =
             |entry: &&StudentEntry| entry.links.iter().any(|link| is_homework_link(link));
         self.entries.iter().filter(has_link).map(|entry| entry.name.as_str())
     }
 
-    /// Whether every link stands after a phrase, such as "First try" or "here is my link".
-    pub(super) fn is_prose(&self) -> bool {
-        let is_phrase = |label: &str| {
-            begins_like_sentence(label)
-                || label.split_whitespace().filter(|word| is_lower_case(word)).count() > 2
-        };
-        self.link_labels().next().is_some() && self.link_labels().all(is_phrase)
+    /// Lists the people whom the rows could name beside their links.
+    pub(super) fn people(&self) -> BTreeSet<String> {
+        self.link_labels().filter_map(names::person_in).collect()
+    }
+
+    /// Whether every row, with or without a link, has a first and a last name.
+    pub(super) fn has_only_full_names(&self) -> bool {
+        self.entries.iter().all(|entry| names::is_full_name(&entry.name))
+    }
+
+    /// Whether the links have labels such as "First try", and no label names a person.
+    pub(super) fn has_only_own_labels(&self) -> bool {
+        if self.shape == Shape::BareRows {
+            self.link_labels().any(names::is_own_label) && self.people().is_empty()
+        } else {
+            self.link_labels().next().is_some() && self.link_labels().all(names::is_phrase)
+        }
     }
 }
 
@@ -97,7 +119,14 @@ pub(super) fn read(text: &str) -> ClassList {
         first_run < rows.len() || header.iter().any(|cell| has_word(cell, &LINK_HEADERS));
     let has_student_columns =
         header.len() > 1 && (account_column.is_some() || (has_links && (has_names || is_form)));
-    let mut list = ClassList { entries: Vec::new(), remarks: Vec::new(), has_student_columns };
+    let shape = if has_student_columns {
+        Shape::StudentColumns
+    } else if filled_cells(&header).count() > 1 || has_labelled_links(&rows) {
+        Shape::Labels
+    } else {
+        Shape::BareRows
+    };
+    let mut list = ClassList { entries: Vec::new(), remarks: Vec::new(), shape };
     for (index, row) in rows.into_iter().enumerate().filter(|(_, row)| *row != header) {
         let is_above_students = index < first_run && list.entries.is_empty();
         let is_above_header = header_index.is_some_and(|header_index| index < header_index);
@@ -120,6 +149,16 @@ pub(super) fn read(text: &str) -> ClassList {
         }
     }
     list
+}
+
+/// Whether at least half of the rows with a link begin like `Label: link`.
+fn has_labelled_links(rows: &[Vec<String>]) -> bool {
+    let is_labelled = |row: &&Vec<String>| {
+        let words: Vec<&str> = row[0].split_whitespace().collect();
+        words.windows(2).any(|pair| pair[0].ends_with(':') && is_homework_link(pair[1]))
+    };
+    let labelled = rows.iter().filter(is_labelled).count();
+    labelled > 0 && labelled * 2 >= rows.iter().filter(|row| best_link_score(row) == 2).count()
 }
 
 /// Removes the HTML from a cell with a link. Any other cell stays as it is, because it may be a name.
@@ -183,26 +222,13 @@ fn is_title(row: &[String]) -> bool {
     filled_cells(row).next().is_some_and(|cell| has_word(cell, &TITLE_WORDS))
 }
 
-/// Whether a word is in lower case, and is not one that can follow a first name.
-fn is_lower_case(word: &str) -> bool {
-    const PARTICLES: &str = "al bin da de del della der di dos du el la le van von";
-    word.starts_with(char::is_lowercase) && PARTICLES.split(' ').all(|particle| particle != word)
-}
-
-/// Whether a text begins with a capital, and goes on in lower case.
-fn begins_like_sentence(text: &str) -> bool {
-    let mut words = text.split_whitespace();
-    words.next().is_some_and(|first| !first.starts_with(char::is_lowercase))
-        && words.next().is_some_and(|second| is_lower_case(second) && !second.contains('@'))
-}
-
 /// Whether a row begins like a comment or a sentence, and not like a name.
 fn is_remark(row: &[String]) -> bool {
     let Some(first_cell) = filled_cells(row).next() else { return false };
     let has_more_than_a_name =
         first_cell.split_whitespace().count() > 3 || first_cell.ends_with(['.', ':', '!']);
     ["# ", "## ", "//", "("].iter().any(|prefix| first_cell.starts_with(prefix))
-        || (begins_like_sentence(first_cell) && has_more_than_a_name)
+        || (names::begins_like_sentence(first_cell) && has_more_than_a_name)
 }
 
 /// Extracts the name and the links from a row. If no name columns are known, the name is the text before the first
@@ -259,7 +285,7 @@ fn is_header(row: &[String]) -> bool {
     !has_links && ((has_name && !has_numbered_student) || row.iter().any(is_known_header))
 }
 
-fn has_word(cell: &str, keywords: &[&str]) -> bool {
+pub(super) fn has_word(cell: &str, keywords: &[&str]) -> bool {
     cell.split(|character: char| !character.is_alphabetic())
         .any(|word| keywords.contains(&&*word.to_lowercase()))
 }

@@ -6,14 +6,18 @@ use std::path::{Path, PathBuf};
 use anyhow::{Result, bail};
 use walkdir::WalkDir;
 
-use super::class_list::{self, ClassList};
-use super::{html, links};
+use super::class_list::{self, ClassList, Shape, has_word};
+use super::{html, links, names};
 use crate::input;
 
 /// What operating systems leave in folders, besides names that begin with a dot.
 const SYSTEM_FILES: [&str; 3] = ["__MACOSX", "Thumbs.db", "desktop.ini"];
 
-/// A folder in which this many entries have links is more likely a class than one student's attempts.
+/// Words that mark the name of a file as that of a class list, in English and German.
+const LIST_WORDS: [&str; 9] =
+    ["class", "group", "list", "roster", "section", "students", "gruppe", "kurs", "liste"];
+
+/// A file or a folder in which this many entries have links is more likely a class than one student's attempts.
 const MIN_CLASS_SIZE: usize = 10;
 
 /// A file or a folder, with what it contains.
@@ -97,10 +101,20 @@ impl Item {
         if let Content::Folder(items) = &self.content { items } else { &[] }
     }
 
-    /// Decides by structure alone, because no rule tells a student's labels from the names of people.
+    /// Returns the rows of a text of this shape.
+    pub(super) fn list(&self, shape: Shape) -> Option<&ClassList> {
+        match &self.content {
+            Content::Text { list, .. } if list.shape == shape => Some(list),
+            _ => None,
+        }
+    }
+
     pub(super) fn owner(&self) -> Owner {
-        if matches!(&self.content, Content::Text { list, .. } if list.has_student_columns) {
+        if self.list(Shape::StudentColumns).is_some() {
             return Owner::Class;
+        }
+        if let Some(list) = self.list(Shape::BareRows) {
+            return self.owner_of_bare_rows(list);
         }
         match self.entries().iter().filter(|item| item.has_link()).count() {
             MIN_CLASS_SIZE.. => Owner::Class,
@@ -110,33 +124,71 @@ impl Item {
             _ => Owner::Unclear,
         }
     }
+
+    /// Guesses from the words. Scripts rely on these guesses, so they must not change.
+    fn owner_of_bare_rows(&self, list: &ClassList) -> Owner {
+        let people = list.people().len();
+        let rows = list.link_labels().count();
+        let full_names = list.link_labels().filter(|label| names::is_full_name(label)).count();
+        let is_table = has_extension(&self.path, &["csv", "tsv"]);
+        let looks_like_list = is_table
+            || has_word(&self.name(), &LIST_WORDS)
+            || (list.entries.len() > rows && list.has_only_full_names());
+        if people >= MIN_CLASS_SIZE
+            || (people > 1 && full_names * 2 > rows)
+            || (people > 0 && looks_like_list)
+        {
+            Owner::Class
+        } else if list.has_only_own_labels() {
+            Owner::Student
+        } else if people > 1 || rows >= MIN_CLASS_SIZE || (is_table && rows > 1) {
+            Owner::Unclear
+        } else {
+            Owner::Student
+        }
+    }
+
+    /// Lists the names of a folder's entries, or the people in a file without a header.
+    fn inner_names(&self) -> BTreeSet<String> {
+        let of_entries = || self.entries().iter().map(Self::name).collect();
+        self.list(Shape::BareRows).map_or_else(of_entries, ClassList::people)
+    }
 }
 
-/// What the items in one place show about a folder among them whose owner is unclear.
+/// What the items in one place show about an item among them whose owner is unclear.
 pub(super) struct Neighbours {
+    has_student_file: bool,
     student_folder_count: usize,
-    /// The number of folders in which each name of an entry occurs.
+    /// The number of items in which each name occurs.
     name_counts: BTreeMap<String, usize>,
 }
 
 impl Neighbours {
     pub(super) fn of(items: &[Item]) -> Self {
         let mut name_counts = BTreeMap::new();
-        for name in items
-            .iter()
-            .flat_map(|item| item.entries().iter().map(Item::name).collect::<BTreeSet<_>>())
-        {
+        for name in items.iter().flat_map(Item::inner_names) {
             *name_counts.entry(name).or_default() += 1;
         }
         let folders = items.iter().filter(|item| item.is_folder() && item.has_link());
+        let mut files = items.iter().filter(|item| !item.is_folder() && item.has_link());
         Self {
+            has_student_file: files.any(|file| file.owner() == Owner::Student),
             student_folder_count: folders.filter(|folder| folder.owner() == Owner::Student).count(),
             name_counts,
         }
     }
 
-    /// Whether a folder is one student's, by itself, because others are, or because they have files of the same names.
-    pub(super) fn make_personal(&self, folder: &Item) -> bool {
+    /// Whether an item is one student's, by itself, because others are, or because they use the same names.
+    pub(super) fn make_personal(&self, item: &Item) -> bool {
+        if item.is_folder() {
+            return self.make_folder_personal(item);
+        }
+        let people = item.inner_names();
+        let shared = people.iter().filter(|name| self.name_counts[*name] > 1).count();
+        self.has_student_file || (shared > 1 && shared * 2 > people.len())
+    }
+
+    fn make_folder_personal(&self, folder: &Item) -> bool {
         let with_link = || folder.entries().iter().filter(|item| item.has_link());
         let shared = with_link()
             .filter(|item| self.name_counts[&item.name()] > 1 && item.owner() == Owner::Student)

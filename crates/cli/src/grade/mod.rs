@@ -6,6 +6,7 @@ mod files;
 mod grading;
 mod html;
 mod links;
+mod names;
 mod platforms;
 mod submissions;
 

@@ -1,6 +1,6 @@
 //! Recognises a student in the names that learning platforms give to downloaded files.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 /// Returns `Mia Stone (11)` for a path in which a name begins with `Mia Stone_11_assignsubmission_`.
@@ -25,26 +25,38 @@ pub(super) fn is_canvas_download(paths: &[PathBuf]) -> bool {
     let names: BTreeSet<_> = files.iter().map(|file| file.student).collect();
     let ids: BTreeSet<_> = files.iter().map(|file| file.id).collect();
     let students: BTreeSet<_> = files.iter().map(|file| (file.student, file.id)).collect();
-    files.iter().any(|file| !file.is_attachment) || (names.len() > 1 && ids.len() == students.len())
+    files.iter().any(|file| file.attachment.is_none())
+        || (names.len() > 1 && ids.len() == students.len())
+}
+
+/// Whether no two students share the number of an attachment, as `hw_1_2026_a.csv` and `lab_2_2026_b.csv` would.
+pub(super) fn have_own_attachments(paths: &[PathBuf]) -> bool {
+    let files = paths.iter().filter_map(|path| CanvasFile::parse(path));
+    let mut attachments = files.filter_map(|file| Some((file.attachment?, file.id)));
+    let mut owners = BTreeMap::new();
+    attachments.all(|(number, id)| *owners.entry(number).or_insert(id) == id)
 }
 
 /// The parts of a file name in the form of Canvas.
 struct CanvasFile<'a> {
     student: &'a str,
     id: u64,
-    is_attachment: bool,
+    /// The number of an attachment, or `None` for one of Canvas's own pages.
+    attachment: Option<&'a str>,
 }
 
 impl<'a> CanvasFile<'a> {
     fn parse(path: &'a Path) -> Option<Self> {
         let parts = path.file_name()?.to_str()?.split('_');
         let parts: Vec<&str> = parts.filter(|part| !part.eq_ignore_ascii_case("late")).collect();
-        let (student, id, is_attachment) = match parts[..] {
-            [student, id, "link.html" | "text.html"] => (student, id, false),
-            [student, id, number, _, ..] if is_attachment_number(number) => (student, id, true),
+        let (student, id, attachment) = match parts[..] {
+            [student, id, "link.html" | "text.html"] => (student, id, None),
+            [student, id, number, _, ..] if is_attachment_number(number) => {
+                (student, id, Some(number))
+            }
             _ => return None,
         };
-        Some(Self { student, id: id.parse().ok()?, is_attachment })
+        Some(Self { student, id: id.parse().ok()?, attachment })
     }
 }
 

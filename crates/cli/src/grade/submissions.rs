@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use anyhow::{Result, bail};
 use ringside_lab::format::shortened;
 
-use super::class_list::ClassList;
+use super::class_list::{ClassList, Shape};
 use super::files::{Content, Item, Neighbours, Owner};
 use super::links;
-use super::platforms::{canvas_student, is_canvas_download, moodle_student};
+use super::platforms::{canvas_student, have_own_attachments, is_canvas_download, moodle_student};
 use crate::input;
 use crate::terminal::note;
 
@@ -56,12 +56,7 @@ impl Submission {
 pub(super) fn of_class(arguments: &[String]) -> Result<Vec<Submission>> {
     let paths = arguments.iter().filter(|argument| !is_link(argument));
     let items = paths.map(|path| Item::read(Path::new(path))).collect::<Result<Vec<_>>>()?;
-    let personal = items
-        .iter()
-        .flat_map(Item::files)
-        .filter(|file| file.is_page() || file.owner() != Owner::Class);
-    let personal: Vec<PathBuf> = personal.map(|file| file.path.clone()).collect();
-    let mut class = Class { is_from_canvas: is_canvas_download(&personal), ..Class::default() };
+    let mut class = Class { is_from_canvas: is_from_canvas(&items), ..Class::default() };
     let neighbours = Neighbours::of(&items);
     let mut items = items.iter().peekable();
     for argument in arguments {
@@ -71,6 +66,18 @@ pub(super) fn of_class(arguments: &[String]) -> Result<Vec<Submission>> {
         }
     }
     Ok(class.with_distinct_names())
+}
+
+/// Whether the files come from Canvas. The names of class lists can have Canvas's form by chance, so they count only
+/// without a header, and with numbers that Canvas could have given.
+fn is_from_canvas(items: &[Item]) -> bool {
+    let paths = |counts: fn(&Item) -> bool| -> Vec<PathBuf> {
+        let files = items.iter().flat_map(Item::files);
+        files.filter(|file| file.is_page() || counts(file)).map(|file| file.path.clone()).collect()
+    };
+    let without_header = paths(|file| file.list(Shape::StudentColumns).is_none());
+    is_canvas_download(&paths(|file| file.owner() != Owner::Class))
+        || (is_canvas_download(&without_header) && have_own_attachments(&without_header))
 }
 
 /// Reads the arguments of `ringside grade` as the work of one student.
@@ -95,15 +102,29 @@ fn is_link(argument: &str) -> bool {
         && (looks_like_link || path.extension().is_none())
 }
 
-/// Whether a file that is given alone is a class list, although it has no header with a column of students.
-fn is_list_without_header(file: &Item, list: &ClassList) -> bool {
+/// Whether a file on the command line is a class list, although it has no header with a column of students.
+fn is_list_without_header(file: &Item, list: &ClassList, is_alone: bool) -> bool {
     let with_link: Vec<_> = list.entries.iter().filter(|entry| !entry.links.is_empty()).collect();
+    if !is_alone {
+        let has_one_bare_link = list.shape == Shape::BareRows && with_link.len() == 1;
+        return has_one_bare_link && !file.is_page() && list.has_only_full_names();
+    }
     let has_rows = if file.is_page() {
         with_link.iter().filter(|entry| !entry.name.is_empty()).count() > 1
     } else {
         !matches!(with_link[..], [only] if only.name.is_empty())
     };
-    has_rows && !list.is_prose()
+    has_rows && !list.has_only_own_labels()
+}
+
+/// Says that an item is read as the work of a class, unless a header or a folder's size makes that plain.
+fn note_if_guessed(item: &Item) {
+    let name = input::name(&item.path);
+    if item.list(Shape::BareRows).is_some() {
+        note(&format!("{name} has no header, and is read as a class list"));
+    } else if item.owner() == Owner::Unclear {
+        note(&format!("{name} is read as the work of several students"));
+    }
 }
 
 /// The submissions that have been read so far.
@@ -179,8 +200,11 @@ impl Class {
             }
             Content::Text { list, .. }
                 if input::is_standard_stream(&item.path)
-                    || (!is_from_platform && is_alone && is_list_without_header(item, list)) =>
+                    || (!is_from_platform && is_list_without_header(item, list, is_alone)) =>
             {
+                if !is_alone {
+                    note_if_guessed(item);
+                }
                 self.add_list(&item.path, list);
             }
             _ => self.add_item(item, neighbours),
@@ -200,12 +224,12 @@ impl Class {
         let is_from_platform = |file: &&Item| self.platform_student(&file.path).is_some();
         let has_several_students = match item.owner() {
             _ if item.files().iter().any(is_from_platform) => item.is_folder(),
-            Owner::Class => true,
+            Owner::Class => {
+                note_if_guessed(item);
+                true
+            }
             Owner::Unclear if !neighbours.make_personal(item) => {
-                note(&format!(
-                    "{} is read as the work of several students",
-                    input::name(&item.path)
-                ));
+                note_if_guessed(item);
                 true
             }
             Owner::Unclear | Owner::Student => false,

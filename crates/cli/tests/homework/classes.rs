@@ -47,13 +47,19 @@ impl Work {
     }
 }
 
+fn label(end: &str) -> BoxedStrategy<String> {
+    let words = "[A-Z][a-z]{2,8}( [A-Za-z][a-z]{2,8}| [0-9]{1,4}){0,2}";
+    prop::string::string_regex(&format!("{words}({end})")).expect("a pattern").boxed()
+}
+
 prop_compose! {
-    fn work()(
+    /// Draws work in which any words may label a link, if the pattern `label_end` follows them.
+    fn work(label_end: &'static str)(
         links in prop::collection::vec(select(&["LINK", "OTHER"][..]), 0..=3),
         greeting in select(&GREETINGS[..]),
         labels in prop_oneof![
             select(&LABELS[..]).prop_map(|labels| labels.map(str::to_owned)),
-            prop::array::uniform3("[A-Z][a-z]{2,8}( [A-Za-z][a-z]{2,8}| [0-9]{1,4}){0,2}(: |,|\t)"),
+            prop::array::uniform3(label(label_end)),
         ],
         closing in select(&CLOSINGS[..]),
         second_attempt in prop::option::of(select(&["LINK", "OTHER"][..])),
@@ -127,12 +133,17 @@ fn assert_rows_are_students(class: &[Work], layout: Layout) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(ringside_test_size::size(1, 30)))]
+    #![proptest_config(ProptestConfig::with_cases(ringside_test_size::large_size(1, 6, 30)))]
 
     #[test]
-    fn the_rows_are_exactly_the_students(class in prop::collection::vec(work(), 2..=NAMES.len())) {
+    fn the_rows_are_exactly_the_students(
+        class in prop::collection::vec(work(": "), 2..=NAMES.len()),
+        class_with_tables in prop::collection::vec(work(": |,|\t"), 2..=NAMES.len()),
+    ) {
         for layout in LAYOUTS {
-            assert_rows_are_students(&class, layout);
+            // Unless a platform names the student, `Any Words,link` is a row of a class list.
+            let is_platform = matches!(layout, Layout::Moodle | Layout::Canvas);
+            assert_rows_are_students(if is_platform { &class_with_tables } else { &class }, layout);
         }
     }
 }

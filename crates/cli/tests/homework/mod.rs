@@ -174,7 +174,7 @@ fn a_form_has_a_row_for_each_account() {
 #[test]
 fn a_table_may_have_html() {
     let cells = "Mia,<p>ESCAPED</p>\n<b>Tom</b>,\"<p><a href=\"\"ESCAPED\"\">ESCAPED</a><br></p>\"";
-    assert_rows(&[("class.csv", cells)], &["class.csv"], &["Mia: pass", "<b>Tom</b>: pass"]);
+    assert_download(&[("class.csv", cells)], &["Mia: pass", "<b>Tom</b>: pass"]);
     let page = "<table><tr><th>Name</th><th>Link</th></tr><tr><td>Zo&euml;</td><td><p>ESCAPED</p></td></tr><tr><td>Tom</td><td><a href='ESCAPED'>here</a></td></tr></table>";
     assert_download(&[("class.html", page)], &["Zoë: pass", "Tom: pass"]);
 }
@@ -199,23 +199,56 @@ fn gradescope_always_gets_a_result() {
 }
 
 #[test]
-fn a_list_needs_a_header_only_among_other_files() {
+fn labelled_links_need_a_header_only_among_other_files() {
     let list = ("monday.txt", "Mia Stone: LINK\nTom Reed: LINK");
     assert_rows(&[list], &[list.0], &["Mia Stone: pass", "Tom Reed: pass"]);
     assert_download(&[list, ("zoe.txt", "LINK")], &["monday: pass", "zoe: pass"]);
     for output in grade(&[list], &["."]) {
         assert!(String::from_utf8_lossy(&output.stderr).contains("needs a header"), "{output:?}");
     }
+}
+
+#[test]
+fn lists_without_a_header_stay_lists_among_other_files() {
     let rows = ["mia: pass", "tom: pass", "ann: pass", "zoe: pass"];
     for [first, second] in [
         ["monday.txt", "tuesday.txt"],
         ["monday/all.csv", "tuesday/all.csv"],
         ["hw_1_2026_monday.csv", "lab_2_2026_tuesday.csv"],
     ] {
+        assert_download(&[(first, "mia,LINK\ntom,LINK"), (second, "ann,LINK\nzoe,LINK")], &rows);
         assert_download(
             &[(first, "Name,Link\nmia,LINK\ntom,LINK"), (second, "Name,Link\nann,LINK\nzoe,LINK")],
             &rows,
         );
+    }
+}
+
+#[test]
+fn a_list_without_a_header_gets_a_note_and_may_lack_links() {
+    for name in ["monday.csv", "monday.txt", "monday"] {
+        for separator in [',', ';', '\t'] {
+            let list = format!("Mia Stone{separator}LINK\nTom Reed{separator}");
+            let files = [(name, &*list), ("zoe.txt", "LINK")];
+            assert_rows(&files, &["."], &["Mia Stone: pass", "Tom Reed: refused", "zoe: pass"]);
+        }
+    }
+    for output in grade(&[("monday.csv", "Mia,LINK\nTom,")], &["."]) {
+        let notes = String::from_utf8_lossy(&output.stderr);
+        assert!(notes.contains("monday.csv has no header, and is read as a class list"), "{notes}");
+    }
+}
+
+#[test]
+fn a_table_stays_one_students_with_her_own_header_or_from_a_platform() {
+    let runs = "Quick Way,OTHER\nSafe Way,LINK";
+    let headed = format!("Run,Link\n{runs}");
+    assert_download(&[("mia.csv", &headed), ("tom.txt", "LINK")], &["mia: pass", "tom: pass"]);
+    for names in [
+        ["mia_11_507_runs.csv", "tom_12_508_runs.csv"],
+        ["mia_11_assignsubmission_file/runs.csv", "tom_12_assignsubmission_file/runs.csv"],
+    ] {
+        assert_download(&names.map(|name| (name, runs)), &["mia (11): pass", "tom (12): pass"]);
     }
 }
 

@@ -1,0 +1,72 @@
+//! Tells the name of a person from a student's own label, such as "First try", in a file without a header.
+
+use ringside_teaching::lesson::LESSONS;
+
+/// Lower-case words that can follow a first name.
+const NAME_PARTICLES: &str = "al bin da de del della der di dos du el la le van von";
+/// The words with which students label their work and greet their teacher, in English and German.
+const LABEL_WORDS: &str = "answer assignment attempt backup best better bonus challenge copy corrected dear draft \
+    exercise final first fixed hello here hi homework hw improved last lesson level link links my new notes old one \
+    part problem puzzle puzzles question readme regards result retry run second solution submission task thanks third \
+    three try two update url version abgabe antwort aufgabe blatt danke erster hallo lektion l\u{f6}sung mein meine neu \
+    teil versuch zweiter";
+/// A number with fewer digits counts tasks or attempts, and a longer number can be a student's.
+const MIN_STUDENT_NUMBER_DIGITS: usize = 3;
+
+fn is_listed(word: &str, list: &str) -> bool {
+    list.split(' ').any(|listed| listed == word)
+}
+
+fn is_label_word(word: &str) -> bool {
+    let word = word.trim_end_matches(char::is_numeric).to_lowercase();
+    is_listed(&word, LABEL_WORDS) || LESSONS.contains(&&*word)
+}
+
+fn is_lower_case(word: &str) -> bool {
+    word.starts_with(char::is_lowercase) && !is_listed(word, NAME_PARTICLES)
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|character: char| !character.is_alphanumeric()).filter(|word| !word.is_empty())
+}
+
+/// Whether a text begins with a capital, and goes on in lower case.
+pub(super) fn begins_like_sentence(text: &str) -> bool {
+    let mut words = text.split_whitespace();
+    words.next().is_some_and(|first| !first.starts_with(char::is_lowercase))
+        && words.next().is_some_and(|second| is_lower_case(second) && !second.contains('@'))
+}
+
+/// Whether a label is a phrase, such as "First try" or "here is my link".
+pub(super) fn is_phrase(label: &str) -> bool {
+    begins_like_sentence(label)
+        || label.split_whitespace().filter(|word| is_lower_case(word)).count() > 2
+}
+
+/// Returns the part of a label that could name a person: `mia` for `hw2_Mia`, and nothing for `Task 2`.
+pub(super) fn person_in(label: &str) -> Option<String> {
+    if label.contains('@') || label.to_lowercase().starts_with("student") {
+        return Some(label.to_lowercase());
+    }
+    if is_phrase(label) {
+        return None;
+    }
+    let is_counter = |word: &str| {
+        let digits = word.chars().filter(char::is_ascii_digit).count();
+        digits < MIN_STUDENT_NUMBER_DIGITS && word.len() <= digits + 1
+    };
+    let rest: Vec<&str> =
+        words(label).filter(|word| !is_label_word(word) && !is_counter(word)).collect();
+    (!rest.is_empty()).then(|| rest.join(" ").to_lowercase())
+}
+
+/// Whether a label is an email address, or has a first and a last name.
+pub(super) fn is_full_name(label: &str) -> bool {
+    let has_two_names = person_in(label).is_some_and(|person| person.contains(' '));
+    label.contains('@') || (has_two_names && !label.split_whitespace().any(is_lower_case))
+}
+
+/// Whether a label has words, but names nobody.
+pub(super) fn is_own_label(label: &str) -> bool {
+    person_in(label).is_none() && (words(label).any(is_label_word) || words(label).count() > 2)
+}
