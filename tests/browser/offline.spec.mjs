@@ -24,8 +24,9 @@ test.use({ serviceWorkers: 'allow', storageState: { cookies: [], origins: [] } }
 async function serveCopy() {
   const folder = mkdtempSync(join(tmpdir(), 'ringside-'));
   cpSync(DIST, folder, { recursive: true });
-  const site = { folder, isDown: false, hasError: false, stallMs: 0 };
+  const site = { folder, isDown: false, hasError: false, stallMs: 0, faultyFiles: /./ };
   const server = createServer((request, response) => {
+    if (!site.faultyFiles.test(request.url)) return answerFrom(folder, request, response, 'max-age=600');
     if (site.isDown) return request.socket.destroy();
     if (site.hasError) return response.writeHead(503).end('The server is unavailable.');
     if (site.stallMs && fileFor(folder, request.url)) {
@@ -194,6 +195,31 @@ test('the saved copy stands in for a server with an error', async ({ page, site 
   await page.reload();
   await expect(new Ringside(page).button('Write')).toBeVisible();
 });
+
+for (const [fault, settings] of Object.entries({
+  stalls: { stallMs: 600_000, faultyFiles: /main_bg\.wasm$/ },
+  fails: { hasError: true, faultyFiles: /\.wasm$/ },
+})) {
+  test(`the whole saved copy starts if the program of a new build ${fault}`, async ({ page, site }) => {
+    await visit(page, site);
+    await page.goto('about:blank');
+    publishUpdate(site);
+    const german = join(site.folder, 'languages/de.json');
+    writeFileSync(german, readFileSync(german, 'utf8').replaceAll('"Schreiben"', '"Neu schreiben"'));
+    Object.assign(site, settings);
+    const expectBuild = async (name, button) => {
+      await page.goto('about:blank');
+      await page.goto(`${site.address}#?lang=de`);
+      expect(await title(page).getAttribute('content')).toBe(name);
+      await expect(page.getByRole('button', { name: button, exact: true })).toBeVisible();
+    };
+    // The server would deliver the new translation, so the old one shows that the network was not asked again.
+    await expectBuild('Ringside', 'Schreiben');
+    await expectBuild('Ringside', 'Schreiben');
+    Object.assign(site, { stallMs: 0, hasError: false });
+    await expect(() => expectBuild('Newer', 'Neu schreiben')).toPass({ timeout: 60_000 });
+  });
+}
 
 test('a page whose program is gone asks for a reload', async ({ page, site }) => {
   const oldPage = readFileSync(join(site.folder, 'index.html'));
