@@ -3,7 +3,7 @@
 //! One key has three replicas, and a write misses one of them. A node joins, leaves or is removed, and a fault strikes
 //! at each phase of that change. The tests then look at the disks, and read through every node.
 
-use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus, invariants};
+use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus, invariants, read_guarantee};
 use ringside_lab::{Command, DirectedLink, Duration, EntryKind, Lab, NodeId, Scenario};
 use ringside_store::Event;
 use serde_json::json;
@@ -256,6 +256,27 @@ fn a_node_that_has_missed_the_end_of_a_leave_is_named() {
     wait(&mut lab, SETTLING_MS);
     let reason = status(&lab, Invariant::Overlap).why_not_guaranteed;
     assert_eq!(reason.as_deref(), Some("B does not know yet that C has left."));
+}
+
+#[test]
+fn a_split_is_the_reason_once_both_sides_have_removed_each_other() {
+    let split = "Nodes have removed each other, so the cluster is split.";
+    let mut lab = with_write_that_missed(4, A);
+    execute(&mut lab, Command::Partition(vec![A, B]));
+    for (node, by) in [(C, A), (NodeId(3), A), (A, C), (B, C)] {
+        assert_ne!(read_guarantee(&lab).reason().as_deref(), Some(split));
+        execute(&mut lab, Command::Remove { node, notified_node: Some(by) });
+        wait(&mut lab, SETTLING_MS);
+    }
+    execute(&mut lab, Command::Heal);
+    wait(&mut lab, SETTLING_MS);
+    for invariant in [Invariant::Durable, Invariant::Overlap, Invariant::ReadYourWrites] {
+        assert_eq!(status(&lab, invariant).why_not_guaranteed.as_deref(), Some(split));
+    }
+    let reads = read_guarantee(&lab);
+    assert_eq!(reads.exceptions.len(), 1);
+    assert_eq!(reads.reason().as_deref(), Some(split));
+    assert_eq!(reads.describe_simply(), "A read can miss the last write.");
 }
 
 #[test]

@@ -42,6 +42,8 @@ pub enum Hazard {
     RanksLost,
     /// An acknowledged write is only on nodes that are not its replicas.
     Stranded,
+    /// Running nodes have removed each other, and form separate clusters.
+    Split,
 }
 
 /// What a disk holds, with its hints.

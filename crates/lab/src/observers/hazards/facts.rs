@@ -4,7 +4,7 @@ use ringside_sim::Cluster;
 use ringside_staleness::oracle::KeyStatus;
 use ringside_store::{Needed, NodeId, PreferenceList, Ring};
 
-use super::rings::{are_ranges_moving, rings_in_use};
+use super::rings::{are_ranges_moving, is_split, rings_in_use};
 use super::{Cause, Hazard, Hazards, OpenHazard, Setup};
 use crate::observers::metrics::{MetricsObserver, RingsideStore};
 
@@ -58,6 +58,9 @@ impl<'a> Facts<'a> {
 
     /// Returns the index of the first key that keeps a hazard open, or `None` if the hazard is over.
     pub(super) fn first_unsafe_key(&self, record: &Hazards, open: &OpenHazard) -> Option<usize> {
+        if open.hazard == Hazard::Split {
+            return is_split(self.cluster, &record.removed_nodes).then_some(0);
+        }
         // A move that begins only now has not touched the keys of an earlier hazard.
         let is_with_move = record.are_rings_changing || open.caused.entry >= record.reviewed.entry;
         let is_unfinished = (is_with_move && self.are_keys_moving())
@@ -120,6 +123,8 @@ impl<'a> Facts<'a> {
             Hazard::Stranded => {
                 key.debtors_by_write().all(|debtors| debtors.count() < key.replicas().count())
             }
+            // It does not depend on the keys.
+            Hazard::Split => true,
             // No repair restores what the cluster has forgotten, or takes the rank from a version.
             Hazard::SeenVersionLost
             | Hazard::InexactVectors

@@ -196,6 +196,9 @@ impl Hazards {
             None => self.are_rings_changing && ring.contains(&view.id),
         };
         self.are_rings_changing = are_keys_moving || cluster.nodes().any(may_have_other_ring);
+        if !self.is_open(Hazard::Split) && rings::is_split(cluster, &self.removed_nodes) {
+            self.open(Hazard::Split);
+        }
         // Streaming relies on W replicas having each write.
         let is_safe = cluster.settings().streaming.on && !self.is_open(Hazard::BelowW);
         if are_keys_moving && !is_safe && self.is_open(Hazard::UnstableReads(Cause::Members)) {

@@ -84,6 +84,20 @@ pub(crate) fn missed_change(cluster: &Cluster) -> Option<MissedChange> {
     (!uninformed.is_empty()).then_some(MissedChange { uninformed, member, status })
 }
 
+/// Whether two running members have removed each other, and have no member in common that could tell them so.
+pub(super) fn is_split(cluster: &Cluster, removed_nodes: &[NodeId]) -> bool {
+    let status = |node: &Node, other| node.disk().member(other).map(|member| member.status);
+    let counts = |node: &Node, other| status(node, other).is_some_and(|status| !status.is_gone());
+    let running = || removed_nodes.iter().filter_map(|id| cluster.node(*id)?.node);
+    let members = || running().filter(|node| counts(node, node.id()));
+    let are_apart = |one: &Node, other: &Node| {
+        status(one, other.id()) == Some(Status::Removed)
+            && status(other, one.id()) == Some(Status::Removed)
+            && !one.members().any(|third| counts(one, third.node) && counts(other, third.node))
+    };
+    members().any(|one| members().any(|other| are_apart(one, other)))
+}
+
 /// Whether a change of members has gone on, or may go on, without a coordinator. It waits for no suspected node.
 pub(super) fn may_miss_change(cluster: &Cluster, coordinator: NodeId) -> bool {
     let suspects = |node: &Node| coordinator.person().is_none() && !node.believes_up(coordinator);

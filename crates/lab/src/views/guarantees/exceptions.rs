@@ -152,6 +152,7 @@ fn describe_hazard(hazard: Hazard) -> String {
         Hazard::RanksLost => text!(
             "A rank is gone for good with a disk, a hint or a tombstone, so a register may rank a new write below an older one."
         ),
+        Hazard::Split => text!("Nodes have removed each other, so the cluster is split."),
         Hazard::Stranded => text!(
             "A write is only on former replicas or in hints, where anti-entropy does not look."
         ),

@@ -34,6 +34,8 @@ use crate::observers::hazards::{Setup, are_ranges_moving, guarantee_between_cent
 use exceptions::open_hazards;
 use invariants::{KeyKind, tolerates};
 
+const SPLIT: Exception = Exception::Open(Hazard::Split);
+
 /// The guarantee for reads under one choice of N, R and W.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ReadGuarantee {
@@ -96,8 +98,10 @@ impl ReadGuarantee {
     pub fn describe_simply(&self) -> &'static str {
         match self.strength() {
             _ if self.is_sloppy => text!("With fallbacks, any read can be stale."),
-            Strength::Absent => text!("A read can miss the last write."),
-            Strength::Broken => text!("A read can miss the last write for now."),
+            Strength::Broken if self.exceptions != [SPLIT] => {
+                text!("A read can miss the last write for now.")
+            }
+            Strength::Absent | Strength::Broken => text!("A read can miss the last write."),
             Strength::Kept => text!("Reads see every successful write."),
         }
     }
@@ -149,6 +153,10 @@ fn guarantee_of(lab: &Lab, setup: &Setup) -> ReadGuarantee {
         exceptions.append(&mut open_hazards(lab, setup));
         let kind = KeyKind::of(lab, setup, None);
         exceptions.retain(|exception| !tolerates(Invariant::Overlap, kind, exception.hazard()));
+        // The others would speak of lost disks, and of news that never comes.
+        if exceptions.contains(&SPLIT) {
+            exceptions = vec![SPLIT];
+        }
     }
     ReadGuarantee {
         overlap: setup.overlap(),

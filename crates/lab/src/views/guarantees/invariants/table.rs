@@ -79,6 +79,8 @@ pub(crate) fn tolerates(invariant: Invariant, kind: KeyKind, hazard: Hazard) -> 
     match hazard {
         // A hint can expire, and neither reads nor anti-entropy find it.
         H::Fallbacks => needs_only_contexts,
+        // Each side has its own replicas, and never hears of the other side's writes.
+        H::Split => needs_only_contexts,
         // Anti-entropy compares only replicas. `FewReplicas` covers the reads.
         H::Stranded => invariant != I::Agreement,
         // Replicas may keep different winners. A counter or a set merges without any order.
@@ -123,6 +125,8 @@ pub(super) fn why_not_guaranteed(
     open: &[Exception],
 ) -> Option<String> {
     let unmet = requirements(invariant, kind).iter().find_map(|required| required.why_unmet(setup));
-    let harmful = open.iter().find(|exception| !tolerates(invariant, kind, exception.hazard()));
-    unmet.or_else(|| harmful.map(Exception::describe))
+    let harmful = open.iter().filter(|exception| !tolerates(invariant, kind, exception.hazard()));
+    // A split explains the other hazards of its removals.
+    let reason = harmful.min_by_key(|exception| exception.hazard() != Hazard::Split);
+    unmet.or_else(|| reason.map(Exception::describe))
 }
