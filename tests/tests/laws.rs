@@ -2,8 +2,11 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 use proptest::prelude::*;
+use ringside_lab::{Command, Duration, Instant, Lab, NodeId};
 use ringside_test_size::size;
-use ringside_tests::swarm;
+use ringside_tests::swarm::plan::Plan;
+use ringside_tests::swarm::split::Removals;
+use ringside_tests::swarm::{self, quiescence};
 
 proptest! {
     // A smaller seed is no simpler run.
@@ -22,4 +25,43 @@ fn the_laws_hold_for_failed_writes_dropped_tombstones_and_keys_that_move() {
     for seed in [1_389, 3_874, 4_564, 5_787, 7_014, 9_403, 9_549, 15_013] {
         assert_eq!(swarm::run(seed, true, &mut |_| {}).failure, None, "seed {seed}");
     }
+}
+
+/// Lists random clusters in which the two halves of a partition remove each other.
+fn plans_with_a_split() -> impl Iterator<Item = Plan> {
+    let can_split = |plan: &Plan| plan.scenario.store.gossip.on && plan.scenario.cluster.nodes > 3;
+    (0..).map(Plan::draw).filter(can_split).map(|mut plan| {
+        let nodes: Vec<NodeId> = (0..plan.scenario.cluster.nodes).map(NodeId).collect();
+        let (left, right) = nodes.split_at(nodes.len() / 2);
+        plan.commands = vec![(Instant::from_us(500_000), Command::Partition(left.to_vec()))];
+        for (own, others) in [(left, right), (right, left)] {
+            for (&by, &node) in own.iter().flat_map(|by| others.iter().map(move |node| (by, node)))
+            {
+                let removal = Command::Remove { node, notified_node: Some(by) };
+                plan.commands.push((Instant::from_us(2_000_000), removal));
+            }
+        }
+        plan
+    })
+}
+
+#[test]
+fn each_side_of_a_split_converges_and_the_run_is_counted() {
+    for (index, plan) in plans_with_a_split().take(size(2, 60)).enumerate() {
+        let report = swarm::run_plan(plan);
+        assert_eq!(report.failure, None, "plan {index}");
+        assert_eq!(report.case_counts.split_runs, 2, "plan {index}");
+    }
+}
+
+#[test]
+fn a_split_that_no_removal_explains_fails() {
+    let plan = plans_with_a_split().next().unwrap();
+    let mut lab = Lab::open(plan.scenario).unwrap();
+    for (_, command) in plan.commands {
+        lab.command(command).unwrap();
+    }
+    lab.advance_to(lab.now() + Duration::from_secs(1));
+    let error = quiescence::check(lab.cluster(), &Removals::default()).unwrap_err();
+    assert!(error.to_string().contains("have split off"), "{error}");
 }

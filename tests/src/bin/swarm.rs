@@ -199,6 +199,7 @@ mod sweep {
             println!("{count:>10}  {case}");
             unreached_cases += usize::from(count == 0);
         }
+        println!("{:>10}  a run that ended with a split cluster", results.case_counts.split_runs);
         for (when, counts, exempt) in [
             (
                 "during a change of membership with a fault",

@@ -24,6 +24,8 @@ use ringside_store::{Event, Key, UnavailableReason};
 use super::checkers::{check_none_was_guaranteed, unguaranteed_invariants};
 use super::data_type_reads::ReadRules;
 use super::plan::Plan;
+use super::sometimes::CaseCounts;
+use super::split::{Removals, Side};
 use super::{CHECK_PERIOD, QUIESCENCE_TIMEOUT, quiescence};
 
 /// The maximum number of keys in the workload. It is small, so that each key gets many concurrent updates.
@@ -60,15 +62,15 @@ struct Model {
     seen: BTreeMap<(ClientId, Key, Option<String>), VersionVector>,
     stale_read_count: u64,
     read_rules: ReadRules,
+    removals: Removals,
 }
 
-/// Runs the plan of a seed on counters and sets.
+/// Runs a plan on counters and sets. `seed` decides which keys are counters.
 ///
 /// # Errors
 ///
 /// Returns a description of the property that was violated.
-pub fn check(seed: u64) -> Result<()> {
-    let mut plan = Plan::draw(seed);
+pub fn check(mut plan: Plan, seed: u64, case_counts: &mut CaseCounts) -> Result<()> {
     let scenario = &mut plan.scenario;
     scenario.workload.keys = scenario.workload.keys.min(MAX_KEYS);
     scenario.workload.shared_keys = true;
@@ -95,10 +97,7 @@ pub fn check(seed: u64) -> Result<()> {
     while result.is_err() && lab.now() < plan.end + QUIESCENCE_TIMEOUT {
         let next_check = lab.now() + CHECK_PERIOD;
         model.advance(&mut lab, next_check);
-        result = quiescence::check(lab.cluster()).and_then(|()| model.check(&lab, &plan));
-    }
-    if quiescence::is_split(lab.cluster()) {
-        result = Ok(());
+        result = model.check(&lab, &plan, case_counts);
     }
     result
         .and_then(|()| check_none_was_guaranteed(&mut lab, model.read_rules.take_violations()))
@@ -120,6 +119,7 @@ impl Model {
 
     fn observe(&mut self, entry: &Entry) {
         self.read_rules.observe(entry);
+        self.removals.observe(entry);
         match &entry.kind {
             // An operation without a value is a read.
             EntryKind::Invoked { request, key, value: None, .. } => {
@@ -219,7 +219,8 @@ impl Model {
     }
 
     /// Checks a healed cluster against the model: the number of stale reads, and the value and durability of each key.
-    fn check(&self, lab: &Lab, plan: &Plan) -> Result<()> {
+    fn check(&self, lab: &Lab, plan: &Plan, case_counts: &mut CaseCounts) -> Result<()> {
+        let split = quiescence::check(lab.cluster(), &self.removals)?;
         // The oracle is the lab's own detector of stale reads.
         let counted = lab.measured().staleness.stale;
         ensure!(
@@ -227,23 +228,35 @@ impl Model {
             "the oracle counts {counted} stale reads, and the model {}",
             self.stale_read_count
         );
+        if let Some(sides) = split {
+            sides.iter().try_for_each(|side| self.check_keys(lab, plan, side))?;
+            case_counts.split_runs += 1;
+            return Ok(());
+        }
+        self.check_keys(lab, plan, &lab.cluster().nodes().map(|node| node.id).collect())?;
+        let agreement = invariants(lab, None)
+            .into_iter()
+            .find(|status| status.invariant == Invariant::Agreement);
+        if let Some(Finding::Broken(evidence)) = agreement.map(|status| status.finding) {
+            bail!("{}", evidence.why);
+        }
+        Ok(())
+    }
+
+    /// Checks each key on the nodes of one side, which are all nodes unless the cluster is split.
+    fn check_keys(&self, lab: &Lab, plan: &Plan, side: &Side) -> Result<()> {
         let is_durable = !unguaranteed_invariants(lab).contains(&Invariant::Durable);
         for declared in &plan.scenario.keys {
             let key = lab.key(&declared.key);
-            let mut replica_siblings = lab.cluster().nodes().filter_map(|node| node.disk.get(&key));
+            let nodes = lab.cluster().nodes().filter(|node| side.contains(&node.id));
+            let mut replica_siblings = nodes.filter_map(|node| node.disk.get(&key));
             let agreed_siblings = replica_siblings.next().cloned().unwrap_or_default();
             ensure!(
                 replica_siblings.all(|other| *other == agreed_siblings),
                 "the replicas of {key} differ"
             );
             self.check_value(&key, &agreed_siblings)?;
-            self.check_durability(&key, &agreed_siblings, plan, is_durable)?;
-        }
-        let agreement = invariants(lab, None)
-            .into_iter()
-            .find(|status| status.invariant == Invariant::Agreement);
-        if let Some(Finding::Broken(evidence)) = agreement.map(|status| status.finding) {
-            bail!("{}", evidence.why);
+            self.check_durability(&key, &agreed_siblings, plan, side, is_durable)?;
         }
         Ok(())
     }
@@ -299,6 +312,7 @@ impl Model {
         key: &Key,
         agreed_siblings: &Siblings,
         plan: &Plan,
+        side: &Side,
         is_guaranteed: bool,
     ) -> Result<()> {
         // A change of membership or of N moves keys to other nodes, and the journal does not say which disks hold an
@@ -314,7 +328,7 @@ impl Model {
         });
         let clock = agreed_siblings.clock();
         let may_be_lost = |update: &Update| {
-            update.holders.is_empty() || (can_keys_move && update.any_disk_lost_since)
+            update.holders.is_disjoint(side) || (can_keys_move && update.any_disk_lost_since)
         };
         for update in self.updates_of(key).filter(|update| update.acknowledged_entry.is_some()) {
             let is_included = update.dot.is_some_and(|dot| clock.contains(dot));

@@ -7,7 +7,8 @@
 //!   metrics), [`checkers`], [`membership`], [`toggles`], [`tiny`], [`proofs`] (the tests of the model checker) and
 //!   [`data_types`] must pass.
 //! - *Eventually*: after the faults, the cluster must reach [`quiescence`], which means that all replicas agree and no
-//!   repair is pending. Each hint must have come to one of the ends that [`hints`] allows.
+//!   repair is pending. Each hint must have come to one of the ends that [`hints`] allows. After a [`split`], that
+//!   holds for each side.
 //! - *Sometimes*: each rare situation (*case*) in [`sometimes`] must occur for at least one of many seeds. Otherwise
 //!   the swarm covers less than it should.
 
@@ -24,6 +25,7 @@ pub mod proofs;
 pub mod quiescence;
 pub mod rules;
 pub mod sometimes;
+pub mod split;
 pub mod tiny;
 pub mod toggles;
 
@@ -38,6 +40,7 @@ use in_force::InForceCounts;
 use plan::Plan;
 use rules::Rules;
 use sometimes::CaseCounts;
+use split::Removals;
 
 /// The virtual time in which a healed cluster must become quiescent.
 const QUIESCENCE_TIMEOUT: Duration = Duration::from_secs(120);
@@ -78,9 +81,10 @@ pub struct SeedReport {
 ///
 /// Panics if a node or the simulator panics, which also counts as a failure.
 pub fn run(seed: u64, includes_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
-    let mut report = run_once(seed, SLICE_ENTRIES, includes_slow_checks, sink);
+    let plan = Plan::draw(seed);
+    let mut report = run_once(&plan, SLICE_ENTRIES, includes_slow_checks, sink);
     if seed.is_multiple_of(RERUN_EVERY) && report.failure.is_none() {
-        let rerun = run_once(seed, RERUN_SLICE_ENTRIES, false, &mut |_| {});
+        let rerun = run_once(&plan, RERUN_SLICE_ENTRIES, false, &mut |_| {});
         let is_same_journal = rerun.digest == report.digest;
         let failure_text = || "the journal depends on the size of the steps of time".to_owned();
         report.failure = (!is_same_journal).then(failure_text);
@@ -111,7 +115,16 @@ pub fn run(seed: u64, includes_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) 
 fn check_model_checker_and_data_types(seed: u64, case_counts: &mut CaseCounts) -> Result<()> {
     // `proofs::check` returns the number of anomalies that both a random run and the model checker found.
     case_counts.count_confirmed(proofs::check(seed)?);
-    data_types::check(seed)
+    data_types::check(Plan::draw(seed), seed, case_counts)
+}
+
+/// Runs a plan of one's own with ordinary keys, and then with counters and sets.
+pub fn run_plan(plan: Plan) -> SeedReport {
+    let mut report = run_once(&plan, SLICE_ENTRIES, true, &mut |_| {});
+    if report.failure.is_none() {
+        report.failure = describe_failure(data_types::check(plan, 0, &mut report.case_counts));
+    }
+    report
 }
 
 /// Formats an error with all its causes, or returns `None` if the check has passed.
@@ -119,26 +132,26 @@ fn describe_failure(result: Result<()>) -> Option<String> {
     result.err().map(|error| format!("{error:#}"))
 }
 
-/// Runs the plan of a seed once, in slices of `slice_entries` journal entries.
+/// Runs a plan once, in slices of `slice_entries` journal entries.
 fn run_once(
-    seed: u64,
+    plan: &Plan,
     slice_entries: u64,
     includes_slow_checks: bool,
     sink: &mut dyn FnMut(&Entry),
 ) -> SeedReport {
-    let plan = Plan::draw(seed);
     let mut run = SwarmRun {
         lab: Lab::open(plan.scenario.clone()).expect("every plan has a valid scenario"),
-        rules: Rules::new(&plan),
+        rules: Rules::new(plan),
         metrics_audit: MetricsAudit::default(),
         hint_audit: HintAudit::default(),
+        removals: Removals::default(),
         checkers: None,
         case_counts: CaseCounts::default(),
         sink,
         slice_entries,
     };
     run.checkers = includes_slow_checks.then(|| Checkers::new(&run.lab));
-    let failure = describe_failure(run.run_plan(&plan));
+    let failure = describe_failure(run.run_plan(plan));
     let digest = run.lab.digest();
     let handled_events = run.lab.cluster().handled();
     SeedReport {
@@ -158,6 +171,7 @@ struct SwarmRun<'a> {
     rules: Rules,
     metrics_audit: MetricsAudit,
     hint_audit: HintAudit,
+    removals: Removals,
     checkers: Option<Checkers>,
     case_counts: CaseCounts,
     sink: &'a mut dyn FnMut(&Entry),
@@ -184,22 +198,26 @@ impl SwarmRun<'_> {
         let mut quiescence_result = Err(anyhow!("it was never checked"));
         while quiescence_result.is_err() && self.lab.now() < deadline {
             self.advance(self.lab.now() + CHECK_PERIOD)?;
-            quiescence_result = quiescence::check(self.lab.cluster())
-                .and_then(|()| accounts::check_quiescent(&self.lab));
-        }
-        // Nodes that have removed each other never gossip again.
-        if quiescence_result.is_err() && quiescence::is_split(self.lab.cluster()) {
-            ensure!(
-                checkers::unguaranteed_invariants(&self.lab).contains(&Invariant::Overlap),
-                "overlap is given in a split cluster"
-            );
-            return Ok(());
+            quiescence_result = self.check_quiescent();
         }
         quiescence_result
             .with_context(|| format!("not quiescent {QUIESCENCE_TIMEOUT} after healing"))?;
         self.rules.check_quiescent(self.lab.cluster())?;
         self.case_counts.count_redirected(self.hint_audit.check_quiescent(self.lab.cluster())?);
         self.metrics_audit.check(&mut self.lab)
+    }
+
+    fn check_quiescent(&mut self) -> Result<()> {
+        if quiescence::check(self.lab.cluster(), &self.removals)?.is_none() {
+            return accounts::check_quiescent(&self.lab);
+        }
+        // The metrics follow one ring, where the other side's writes stay in the backlog.
+        let withheld = checkers::unguaranteed_invariants(&self.lab);
+        for invariant in [Invariant::Overlap, Invariant::Durable, Invariant::Agreement] {
+            ensure!(withheld.contains(&invariant), "{invariant:?} is given in a split cluster");
+        }
+        self.case_counts.split_runs += 1;
+        Ok(())
     }
 
     /// Executes a command, and checks the resulting journal entries. The cluster may refuse a command that does not fit
@@ -230,6 +248,7 @@ impl SwarmRun<'_> {
         self.case_counts.observe(entry);
         self.metrics_audit.observe(entry);
         self.hint_audit.observe(entry);
+        self.removals.observe(entry);
         if let Some(checkers) = &mut self.checkers {
             checkers.observe(entry);
         }

@@ -3,50 +3,52 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use anyhow::{Result, bail, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use ringside_sim::{Cluster, NodeView};
 use ringside_store::version::{Dot, Siblings};
 use ringside_store::{Key, Member, Node, NodeId, Ring, Status};
 
-/// Checks that a cluster is quiescent.
+use super::split::{Removals, Side};
+
+/// Checks that a cluster is quiescent. If `removals` have split it, checks each side, and returns the sides.
 ///
 /// # Errors
 ///
 /// If it is not; the text names the first fault, or the first activity that is still in progress.
-pub fn check(cluster: &Cluster) -> Result<()> {
-    let nodes: Vec<NodeView<'_>> = cluster.nodes().filter(|node| node.up).collect();
+pub fn check(cluster: &Cluster, removals: &Removals) -> Result<Option<BTreeSet<Side>>> {
+    let running = || cluster.nodes().filter(|node| node.up);
+    let Some(sides) = removals.sides(cluster)? else {
+        let nodes: Vec<NodeView<'_>> = running().collect();
+        return check_nodes(cluster, &nodes, member_count(&nodes)).map(|()| None);
+    };
+    for side in &sides {
+        let nodes: Vec<NodeView<'_>> = running().filter(|node| side.contains(&node.id)).collect();
+        check_nodes(cluster, &nodes, side.len())
+            .with_context(|| format!("on the side {side:?}"))?;
+    }
+    Ok(Some(sides))
+}
+
+fn check_nodes(cluster: &Cluster, nodes: &[NodeView<'_>], member_count: usize) -> Result<()> {
     // Administrators on both sides of a partition can remove every node.
-    let Some(ring) = common_ring(&nodes)? else { return Ok(()) };
-    for node in &nodes {
+    let Some(ring) = common_ring(nodes, member_count)? else { return Ok(()) };
+    for node in nodes {
         if let Some((target, count)) = node.disk.hints().targets().next() {
             bail!("{} keeps {count} hints for {target}", node.id);
         }
         ensure!(node.coordinating == 0, "{} coordinates {} operations", node.id, node.coordinating);
     }
-    check_replicas(cluster, &nodes, &ring)
+    check_replicas(cluster, nodes, &ring)
 }
 
-/// Whether administrators have made two clusters: the views of two members have no member in common.
-pub(super) fn is_split(cluster: &Cluster) -> bool {
-    let counts = |view: &NodeView<'_>, node| {
-        view.disk.member(node).is_some_and(|member| !member.status.is_gone())
-    };
-    let members = || cluster.nodes().filter(|view| counts(view, view.id));
-    members().any(|one| {
-        members()
-            .any(|other| !members().any(|third| counts(&one, third.id) && counts(&other, third.id)))
-    })
-}
-
-/// Returns the ring that all members see, or `None` if no member is left.
+/// Returns the ring that all `count` members see, or `None` if no member is left.
 ///
 /// # Errors
 ///
 /// If their views differ, or a membership change or a suspicion is not resolved.
-fn common_ring(nodes: &[NodeView<'_>]) -> Result<Option<Ring>> {
+fn common_ring(nodes: &[NodeView<'_>], count: usize) -> Result<Option<Ring>> {
     let mut views: BTreeMap<NodeId, BTreeMap<NodeId, (Status, u32)>> = BTreeMap::new();
     let mut ring = None;
-    let count = member_count(nodes);
     if count == 0 {
         return Ok(None);
     }

@@ -33,6 +33,8 @@ pub const CASES: [&str; 22] = [
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CaseCounts {
     counts: [u64; CASES.len()],
+    /// The number of runs that ended with a split cluster. They are too rare to be required.
+    pub split_runs: u64,
     /// The number of links that are cut now.
     cut: usize,
 }
@@ -94,6 +96,7 @@ impl CaseCounts {
 
     /// Adds the counts of another run.
     pub fn add(&mut self, other: &Self) {
+        self.split_runs += other.split_runs;
         for (mine, theirs) in self.counts.iter_mut().zip(other.counts) {
             *mine += theirs;
         }
