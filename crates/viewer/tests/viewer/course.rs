@@ -179,7 +179,8 @@ fn damaged_progress_gives_a_course_that_has_not_begun() {
 fn open_with_progress(file: &str) -> Tab {
     let stored: serde_json::Value = serde_json::from_str(file).expect("valid JSON");
     let storage = ["ringside.course", "ringside.puzzles"]
-        .map(|key| (key, stored["local_storage"][key].as_str().expect("a text").to_owned()));
+        .into_iter()
+        .filter_map(|key| Some((key, stored["local_storage"][key].as_str()?.to_owned())));
     let mut browser = Browser::default();
     browser.storage.extend(storage);
     browser.open("")
@@ -208,6 +209,13 @@ fn assert_lessons_open_whole(file: &str) -> String {
         assert_eq!(Some((result + challenge).as_str()), recorded, "{name}");
     }
     results(&course)
+}
+
+#[test]
+fn the_progress_that_321006e0_stored_opens_whole() {
+    let file = include_str!("../../../../tests/compatibility/browser-321006e0.json");
+    let shown = results(&learn(&mut open_with_progress(file)));
+    assert_eq!(shown, "\u{2713} 1 of 2 right, Challenge | \u{2713} Solved!");
 }
 
 #[test]
