@@ -84,18 +84,22 @@ pub(crate) fn missed_change(cluster: &Cluster) -> Option<MissedChange> {
     (!uninformed.is_empty()).then_some(MissedChange { uninformed, member, status })
 }
 
-/// Whether two running members have removed each other, and have no member in common that could tell them so.
+/// Whether two running members each know of a removal that the other does not, and share no member that could tell them.
 pub(super) fn is_split(cluster: &Cluster, removed_nodes: &[NodeId]) -> bool {
     let status = |node: &Node, other| node.disk().member(other).map(|member| member.status);
     let counts = |node: &Node, other| status(node, other).is_some_and(|status| !status.is_gone());
-    let running = || removed_nodes.iter().filter_map(|id| cluster.node(*id)?.node);
-    let members = || running().filter(|node| counts(node, node.id()));
-    let are_apart = |one: &Node, other: &Node| {
-        status(one, other.id()) == Some(Status::Removed)
-            && status(other, one.id()) == Some(Status::Removed)
-            && !one.members().any(|third| counts(one, third.node) && counts(other, third.node))
+    let has_removed = |node: &Node, other| status(node, other) == Some(Status::Removed);
+    let has_own_removal = |one: &Node, other: &Node| {
+        removed_nodes.iter().any(|node| has_removed(one, *node) && !has_removed(other, *node))
     };
-    members().any(|one| members().any(|other| are_apart(one, other)))
+    let are_apart = |one: &Node, other: &Node| {
+        !one.members().any(|third| counts(one, third.node) && counts(other, third.node))
+            && has_own_removal(one, other)
+            && has_own_removal(other, one)
+    };
+    let members =
+        || cluster.nodes().filter_map(|view| view.node).filter(|node| counts(node, node.id()));
+    removed_nodes.len() > 1 && members().any(|one| members().any(|other| are_apart(one, other)))
 }
 
 /// Whether a change of members has gone on, or may go on, without a coordinator. It waits for no suspected node.

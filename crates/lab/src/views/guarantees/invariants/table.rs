@@ -77,10 +77,8 @@ pub(crate) fn tolerates(invariant: Invariant, kind: KeyKind, hazard: Hazard) -> 
         || invariant == I::Overlap
         || (needs_no_read && invariant == I::ReadYourWrites);
     match hazard {
-        // A hint can expire, and neither reads nor anti-entropy find it.
-        H::Fallbacks => needs_only_contexts,
-        // Each side has its own replicas, and never hears of the other side's writes.
-        H::Split => needs_only_contexts,
+        // A hint can expire, and neither reads nor anti-entropy find it. Nor do they find a write across a split.
+        H::Fallbacks | H::Split => needs_only_contexts,
         // Anti-entropy compares only replicas. `FewReplicas` covers the reads.
         H::Stranded => invariant != I::Agreement,
         // Replicas may keep different winners. A counter or a set merges without any order.
