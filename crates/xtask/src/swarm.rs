@@ -10,7 +10,7 @@ use crate::checks;
 use crate::context::Context;
 use crate::invocation::Invocation;
 
-/// The number of seeds that `cargo xtask test --all` runs: a minute at most on two cores.
+/// The number of seeds that `cargo xtask test --ci` and `--all` run.
 const SEEDS_IN_TEST: &str = "2000";
 
 /// The advice if a seed fails.

@@ -17,7 +17,6 @@ mod sweep {
     use std::path::{Path, PathBuf};
     use std::process::ExitCode;
     use std::sync::Mutex;
-    use std::sync::atomic::{AtomicU64, Ordering};
     use std::time::Instant;
 
     use clap::Parser;
@@ -93,7 +92,8 @@ mod sweep {
         }
         let saved_seeds = if arguments.saved { parse_seeds(SAVED_SEEDS) } else { Vec::new() };
         let start = Instant::now();
-        let bar = ProgressBar::new(arguments.seeds).with_style(progress_style());
+        let bar = ProgressBar::new(arguments.seeds.saturating_add(saved_seeds.len() as u64))
+            .with_style(progress_style());
         let results = sweep(&arguments, &saved_seeds, &bar);
         bar.finish_and_clear();
         print_summary(&arguments, &results, start.elapsed().as_secs_f64())
@@ -129,34 +129,24 @@ mod sweep {
         style.unwrap_or_else(|_| ProgressStyle::default_bar())
     }
 
-    /// Replays the saved seeds, and then runs the range of seeds on as many threads as there are cores.
+    /// Runs the saved seeds and then the range of seeds, on as many threads as there are cores.
     fn sweep(arguments: &Arguments, saved_seeds: &[u64], bar: &ProgressBar) -> SweepResults {
-        let next_seed_offset = AtomicU64::new(0);
+        let range = (0..arguments.seeds).map(|offset| arguments.from.wrapping_add(offset));
+        let seeds = Mutex::new(saved_seeds.iter().copied().chain(range));
+        let next_seed = || seeds.lock().expect("no thread panicked").next();
         let results = Mutex::new(SweepResults::default());
-        for &seed in saved_seeds {
-            SEED.set(seed);
-            add_report(&results, seed, &swarm::run(seed, true, &mut |_| {}), bar);
-        }
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
         std::thread::scope(|scope| {
             for _ in 0..threads {
                 scope.spawn(|| {
-                    loop {
-                        let seed_offset = next_seed_offset.fetch_add(1, Ordering::Relaxed);
-                        if seed_offset >= arguments.seeds {
-                            return;
-                        }
-                        let seed = arguments.from.wrapping_add(seed_offset);
+                    while let Some(seed) = next_seed() {
                         SEED.set(seed);
-                        let report = swarm::run(
-                            seed,
-                            seed.is_multiple_of(arguments.check_every),
-                            &mut |_| {},
-                        );
+                        let includes_slow_checks = saved_seeds.contains(&seed)
+                            || seed.is_multiple_of(arguments.check_every);
+                        let report = swarm::run(seed, includes_slow_checks, &mut |_| {});
                         bar.inc(1);
                         if !add_report(&results, seed, &report, bar) {
-                            // Too many seeds have failed. Skip to the end of the range, so that all threads stop.
-                            next_seed_offset.store(arguments.seeds, Ordering::Relaxed);
+                            return;
                         }
                     }
                 });

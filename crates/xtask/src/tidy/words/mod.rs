@@ -5,6 +5,8 @@
 
 mod source;
 
+use std::collections::BTreeSet;
+
 use proc_macro2::{TokenStream, TokenTree};
 
 use super::Finding;
@@ -54,12 +56,18 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
     let texts =
         user_text(file).into_iter().chain(source::comments(file)).chain(source::names(file));
     let mut findings = Vec::new();
+    // Most texts are names, and most names occur many times.
+    let mut clean_texts = BTreeSet::new();
     for (line, text) in texts {
+        if !clean_texts.insert(text.clone()) {
+            continue;
+        }
         let words = words(&text);
         for (phrases, term) in RETIRED {
             for phrase in phrases.iter().filter(|phrase| words.contains(&format!(" {phrase} "))) {
                 let message = format!("The wording \"{phrase}\" is retired: write \"{term}\".");
                 findings.push(Finding::new(file, line, message));
+                clean_texts.remove(&text);
             }
         }
     }
