@@ -218,6 +218,12 @@ pub(crate) fn print_run_table(lab: &Lab, recorder: &Recorder) -> Result<()> {
         lines.extend([String::new(), mechanism.to_owned()]);
         lines.extend(rows.iter().map(|(name, count)| format!("  {name:<24} {count:>8}")));
     }
+    if report.skipped_writes > 0 {
+        lines.push(format!(
+            "\nskipped writes: {} (not sent, because the client was still writing that key)",
+            report.skipped_writes
+        ));
+    }
     if report.in_progress > 0 {
         lines.push(format!("\n{} operations were still in progress", report.in_progress));
     }

@@ -431,6 +431,7 @@ impl Lab {
         }
         observations.for_each(|observation| self.record_observation(observation));
         self.checker.advance_to(self.run.now(), &journal);
+        self.checker.summary.skipped_writes = self.run.cluster.skipped_writes();
         self.observed_entry_count = journal.written();
         let capacity = if has_details { JOURNAL_CAPACITY } else { 0 };
         journal.forget_before(self.observed_entry_count.saturating_sub(capacity));

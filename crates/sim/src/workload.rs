@@ -1,6 +1,6 @@
 //! An open-loop workload: operations arrive at a rate, whether or not earlier operations have ended.
 //!
-//! A client skips a put or a delete while its previous write of that key is running, because the two would conflict.
+//! Their times and clients depend only on the seed. A write of a busy key moves or is skipped: see `cluster/busy_keys.rs`.
 
 use std::collections::BTreeMap;
 
@@ -172,6 +172,11 @@ impl Workload {
     /// Returns the key with this number, counted from zero. Its name is `k` followed by the number.
     pub fn key(number: u32) -> Key {
         Key::new(&format!("k{number}"))
+    }
+
+    /// Returns the number of a key that [`Self::key`] has named.
+    pub(crate) fn key_number(key: &Key) -> Option<u32> {
+        key.name().strip_prefix('k')?.parse().ok()
     }
 
     /// Returns the value that the arrival with this `ordinal` writes: `v` followed by the ordinal.

@@ -47,13 +47,22 @@ struct FirstDifference {
 }
 
 /// The content of a request. Two branches of a run may use the same request ID for different requests, so two
-/// operations are paired only if their contents are equal too.
-#[derive(Clone, Debug, PartialEq)]
+/// operations are paired only if their contents match too.
+#[derive(Clone, Debug)]
 struct ClientRequest {
     at: Instant,
     operation: Operation,
     key: Key,
     value: Option<Value>,
+}
+
+impl ClientRequest {
+    /// Whether both are the same request. A put of the workload is, even if it has moved to a free key in one run.
+    fn matches(&self, other: &Self, client: ClientId) -> bool {
+        let can_move = self.operation == Operation::Put && !client.is_user();
+        (self.at, self.operation, &self.value) == (other.at, other.operation, &other.value)
+            && (can_move || self.key == other.key)
+    }
 }
 
 /// An operation that has ended in one run.
@@ -230,7 +239,7 @@ impl Comparison {
         };
         let operations = if run_index == 0 { [ended, counterpart] } else { [counterpart, ended] };
         let [a, b] = &operations;
-        if a.client_request != b.client_request {
+        if !a.client_request.matches(&b.client_request, ClientId::of(request_id)) {
             return;
         }
         self.compared_count += 1;
@@ -280,6 +289,8 @@ fn build_difference(request_id: RequestId, operations: &[EndedOperation; 2]) -> 
     let [a, b] = operations;
     let ClientRequest { at, operation, key, .. } = &a.client_request;
     let client = capitalised(&client_name(ClientId::of(request_id)));
+    let other_key = &b.client_request.key;
+    let key = if key == other_key { key.to_string() } else { format!("{key} / {other_key}") };
     Difference {
         request: request_id,
         invoked: *at,

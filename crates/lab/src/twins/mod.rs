@@ -25,8 +25,9 @@ const SLICE: u64 = 4_000;
 /// Two runs that advance in lockstep.
 ///
 /// A random draw depends on the event that it is for, not on the order of draws. Two runs of one scenario and
-/// one seed therefore share all the randomness that they can: the same clients send the same requests at the
-/// same instants, and each message takes as long as its twin. Any difference is caused by what was changed.
+/// one seed therefore share all the randomness that they can: the same clients send requests at the same
+/// instants, and each message takes as long as its twin. A write whose key is busy in one run moves to another key
+/// there, or is skipped. Any difference is caused by what was changed.
 #[derive(Clone, Debug)]
 pub struct Twins {
     runs: [Lab; 2],

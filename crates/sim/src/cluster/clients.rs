@@ -18,6 +18,7 @@ use ringside_store::{
     Duration, Key, NodeId, Operation, PreferenceList, Request, RequestId, Response, Value,
 };
 
+use super::busy_keys::KeySearches;
 use super::{Cluster, Handling, ObservationKind, QueuedEvent, purpose};
 use crate::clients::{FollowUpPut, add_response_writes};
 use crate::journal::{EntryKind, Outcome};
@@ -288,6 +289,7 @@ impl Cluster {
         let seed = self.seed.child(purpose::WORKLOAD);
         self.workload = workload.map(|workload| Arrivals::new(workload, seed)).transpose()?;
         self.workload_epoch += 1;
+        self.key_searches = KeySearches::default();
         self.schedule_arrival();
         Ok(())
     }
@@ -340,11 +342,7 @@ impl Cluster {
                 coordinator: None,
             });
         }
-        if !matches!(kind, ArrivalKind::Get | ArrivalKind::Insert)
-            && self.clients.is_writing(client, &key)
-        {
-            return;
-        }
+        let Some(key) = self.key_for(client, kind, key) else { return };
         let is_put = operation == Operation::Put;
         self.start_operation(ClientOperation {
             id,
@@ -512,6 +510,7 @@ impl Cluster {
     pub(super) fn finish_operation(&mut self, id: RequestId, outcome: Outcome) {
         let Some(pending) = self.clients.remove_pending(id) else { return };
         self.inserted_keys.end(id);
+        self.key_searches.release(ClientId::of(id), pending.request.key());
         let put = match (pending.follow_up_put, &outcome) {
             (Some(follow_up_put), Outcome::Answered(Response::Found { siblings, .. })) => {
                 Some(put_after_read(id, pending.request.key(), siblings, follow_up_put))

@@ -3,6 +3,7 @@
 //! A *person*, such as Ann, is a named client that can have a hidden node of its own. That node coordinates the
 //! person's requests and stores no keys. An *intervention* is a change from outside, such as a crash.
 
+mod busy_keys;
 mod chaos;
 mod clients;
 mod exchange_observations;
@@ -143,6 +144,8 @@ pub struct Cluster {
     workload_epoch: u64,
     /// The number of workload operations started so far.
     workload_operation_count: u64,
+    skipped_writes: u64,
+    key_searches: busy_keys::KeySearches,
     /// The keys that workloads have inserted. They stay when the workload changes.
     inserted_keys: InsertedKeys,
     events_handled: u64,
@@ -214,6 +217,8 @@ impl Cluster {
             workload: None,
             workload_epoch: 0,
             workload_operation_count: 0,
+            skipped_writes: 0,
+            key_searches: busy_keys::KeySearches::default(),
             inserted_keys: InsertedKeys::default(),
             events_handled: 0,
             seed,

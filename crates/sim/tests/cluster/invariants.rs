@@ -29,7 +29,10 @@ fn equal_runs_have_equal_digests_and_other_seeds_others() {
 fn runs_that_differ_in_one_setting_share_their_draws() {
     let delays = |w| {
         let quorum = Quorum::new(3, 2, w).expect("possible");
-        let mut cluster = start(Config { quorum, load: Some(workload(50.0)), ..config() });
+        // With three nodes, a write that moves to another key still has the same replicas.
+        let coordinator = CoordinatorChoice::Any;
+        let load = Some(workload(50.0));
+        let mut cluster = start(Config { nodes: 3, quorum, coordinator, load, ..config() });
         run_for(&mut cluster, 1_000);
         let sent = cluster.journal().since(0).filter_map(|entry| match &entry.kind {
             EntryKind::Sent { message, arrives } if message.kind == MessageKind::Write => {
@@ -39,10 +42,8 @@ fn runs_that_differ_in_one_setting_share_their_draws() {
         });
         sent.collect::<BTreeMap<_, _>>()
     };
-    let mut weak = delays(1);
+    let weak = delays(1);
     let strong = delays(3);
-    // A client that waits longer skips more writes.
-    weak.retain(|(request, ..), _| strong.keys().any(|(other, ..)| other == request));
     assert!(weak.len() > 30);
     assert_eq!(weak, strong);
 }

@@ -1,5 +1,6 @@
 //! Tests of the cluster through its public interface, one file per group of calls.
 
+mod busy_keys;
 mod chaos;
 mod choice;
 mod faults;

@@ -185,6 +185,7 @@ fn operations(workload: Workload) -> BTreeMap<String, (u32, u32)> {
             *count = (count.0 + 1, count.1 + u32::from(ttl.is_some()));
         }
     }
+    counts.insert("skipped".to_owned(), (cluster.skipped_writes() as u32, 0));
     counts
 }
 
@@ -195,7 +196,10 @@ fn a_workload_has_deletes_and_puts_with_a_time_to_live() {
     let ttl = Some(Duration::from_secs(2));
     let odd = operations(Workload { delete_share: 0.3, ttl, ..workload(200.0) });
     assert_eq!(odd["get"], plain["get"]);
-    assert_eq!(odd["put"].0 + odd["delete"].0, plain["put"].0);
+    assert_eq!(
+        odd["put"].0 + odd["delete"].0 + odd["skipped"].0,
+        plain["put"].0 + plain["skipped"].0
+    );
     assert!(odd["delete"].0 > 50 && odd["put"].1 == odd["put"].0 && odd["delete"].1 == 0);
 }
 

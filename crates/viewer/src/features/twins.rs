@@ -376,7 +376,8 @@ fn caption(frame: &TwinsFrame) -> Caption {
         return Caption::new(text!("Two runs at the same time."), progress_text);
     };
     let setting_name = twin_setting.display_name();
-    let same_inputs_text = text!("Both runs get the same requests and the same delays.");
+    let same_inputs_text =
+        text!("Both runs have the same clients, times and delays, but not always the same keys.");
     // Collect the values that the selected operation returned in each run.
     let answers = frame.runs.iter().flatten().filter_map(|run| run.ring.answer.as_ref());
     let answers: Vec<_> =

@@ -41,6 +41,7 @@ mod staleness;
 mod stories;
 mod time;
 mod tour;
+mod traffic;
 mod undo;
 mod url;
 mod versions;

@@ -1,7 +1,7 @@
 //! The panel "Details" of each chart.
 
 use ringside_lab::axis::Unit;
-use ringside_language::text;
+use ringside_language::{count, text};
 use ringside_viewer::pictures::strips::NamedPhase;
 use ringside_viewer::state::compare::QuorumChoice;
 use ringside_viewer::state::layout::{ChartSpan, SidePanel, StalenessChart};
@@ -72,11 +72,19 @@ fn over_time(runtime: &Runtime, model: &ViewModel) -> Html {
             conflicts = measured.conflicts.reads
         )
     });
+    let skipped = model.snapshot.frame.totals.skipped_writes;
+    let skipped = (skipped > 0).then(|| {
+        count!(
+            skipped,
+            "# write was skipped, because its client was still writing that key. It is no failure.",
+            "# writes were skipped, because their clients were still writing those keys. They are no failures."
+        )
+    });
     html! {
         <>
             <div class="view-tools">{ buttons(runtime, vec![span(text!("Last minute"), ChartSpan::LastMinute), span(text!("Whole run"), ChartSpan::WholeRun)]) }</div>
             <p>{ buttons(runtime, fast_forward(model)) }</p>
-            <p class="sentence">{ totals }</p>
+            <p class="sentence">{ totals }{ " " }{ skipped }</p>
             if let ViewFrame::Strips(strips) = &model.snapshot.view_frame { { phase_tables(&strips.phases) } }
         </>
     }

@@ -20,6 +20,7 @@ pub struct Summary {
     messages: MessageCounts,
     reads: OperationCounters,
     writes: OperationCounters,
+    pub(crate) skipped_writes: u64,
     /// The counters of the store's mechanisms, such as hinted handoff, read repair and anti-entropy.
     mechanisms: Mechanisms,
     /// The start time and the kind of each operation that has not ended.
@@ -92,6 +93,7 @@ impl Summary {
             reads: self.reads.outcomes(),
             stale_reads,
             writes: self.writes.outcomes(),
+            skipped_writes: self.skipped_writes,
         }
     }
 
@@ -106,6 +108,7 @@ impl Summary {
             },
             reads: self.reads.report(),
             writes: self.writes.report(),
+            skipped_writes: self.skipped_writes,
             in_progress: self.in_progress.len() as u64,
             mechanisms: self.mechanisms.clone(),
         }
@@ -163,6 +166,8 @@ pub struct Totals {
     pub stale_reads: u64,
     /// The numbers of successful and failed writes.
     pub writes: OutcomeCounts,
+    /// The writes of the workload that were not sent, because their client was still writing that key.
+    pub skipped_writes: u64,
 }
 
 /// The numbers of operations that succeeded and failed.
@@ -185,6 +190,8 @@ pub struct SummaryReport {
     pub reads: OperationReport,
     /// The writes, including deletes.
     pub writes: OperationReport,
+    /// The writes of the workload that were not sent, because their client was still writing that key.
+    pub skipped_writes: u64,
     /// The number of operations that had not ended yet.
     pub in_progress: u64,
     /// The counters of each mechanism.
