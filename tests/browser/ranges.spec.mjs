@@ -62,10 +62,12 @@ test('the switches work by keyboard and keep the focus, and a click on a dot sel
   await page.mouse.click(dot.x, dot.y);
   await expect(page.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('name');
   await expect(ringside.ring).toHaveAccessibleName(/Its replicas are E, A, B/);
-  for (const [name, ranges] of [['Ranges', 5], ['Virtual nodes', 40]]) {
-    await ringside.switch(name).press('Enter');
+  const list = page.getByRole('combobox', { name: 'Virtual nodes' });
+  const steps = [[ringside.switch('Ranges'), 'Enter', 5], [list, 'End', 320], [list, 'ArrowUp', 40]];
+  for (const [control, key, ranges] of steps) {
+    await control.press(key);
     await expect(ringside.ring).toHaveAccessibleName(new RegExp(`It has ${ranges} ranges`));
-    await expect(ringside.switch(name)).toBeFocused();
+    await expect(control).toBeFocused();
     expect(await violations(page)).toEqual([]);
   }
 });

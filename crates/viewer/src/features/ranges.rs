@@ -11,16 +11,18 @@ use ringside_lab::frame::Frame;
 use ringside_lab::hash_ring;
 use ringside_lab::hash_ring::hash_ring_data;
 use ringside_lab::hash_ring::last_member_change;
-use ringside_lab::hash_ring::{Handover, HashRingData, MemberChange};
+use ringside_lab::hash_ring::{Handover, HashRingData, LargestShare, MemberChange};
 use ringside_lab::ring::join_progress;
 use ringside_lab::ring::{Caption, Join, RingToken, Topic};
 use ringside_lab::scenario::PlacedTokens;
-use ringside_lab::{NodeId, Token};
+use ringside_lab::sorted::sort_by_key;
+use ringside_lab::{Lab, NodeId, Token};
 use ringside_language::{count, text};
 
 use super::{Feature, Snapshot, ViewFrame};
 use crate::format;
 use crate::session::{Change, Session};
+use crate::state::tokens::TokenChoice;
 
 /// The maximum number of keys from which Details chooses.
 const MAX_KEYS: usize = 150;
@@ -152,9 +154,8 @@ impl Feature for Ranges {
         };
         let caption = match &ring_frame.handover {
             Some(handover) => Some(handover_caption(handover, ring_frame.has_shares())),
-            None if snapshot.ring.topic == Topic::Cluster => key
-                .zip(snapshot.ring.walk.first())
-                .map(|(key, step)| owner_caption(&key.key, step.token.node)),
+            None if snapshot.ring.topic == Topic::Cluster => share_caption(lab)
+                .or_else(|| Some(owner_caption(&key?.key, snapshot.ring.walk.first()?.token.node))),
             None => None,
         };
         // The caption of a handover is itself the outcome of a join or a leave, but not of a request at that moment.
@@ -180,6 +181,53 @@ fn ranges(tokens: &[Token]) -> Vec<Range> {
         owner: token.node,
     };
     previous_tokens.zip(tokens).enumerate().map(range).collect()
+}
+
+/// Compares the largest share with what one random token each would give, if the ring is one of "Virtual nodes".
+fn share_caption(lab: &Lab) -> Option<Caption> {
+    let is_one_ring = lab.cluster().placement().is_none() && lab.cluster().ring().nodes().len() > 1;
+    let choice = TokenChoice::of(lab.scenario())
+        .filter(|_| is_one_ring && lab.scenario().example.is_none())?;
+    let largest = LargestShare::of(lab);
+    let share = format::whole_percent(largest.present);
+    let chance = format::whole_percent(largest.with_one_token);
+    let even = format::whole_percent(largest.if_even);
+    let headline = match choice {
+        TokenChoice::Even => text!(
+            "Spaced by hand, the largest share is {share}; with one random token each, {chance}."
+        ),
+        TokenChoice::Random(1) => {
+            text!("With one random token each, the largest share is {share}.")
+        }
+        TokenChoice::Random(number) => text!(
+            "With {number} random tokens each, the largest share is {share}; with one, {chance}."
+        ),
+    };
+    let detail = if choice == TokenChoice::Even {
+        text!("A real store cannot stay evenly spaced: each join would move almost every token.")
+            .to_owned()
+    } else {
+        text!("An even share is {even}. More tokens tend to come closer to it.")
+    };
+    Some(Caption::new(headline, detail))
+}
+
+/// Names the nodes from which a new node takes ranges. Returns `None` after a leave.
+fn describe_relief(handover: &Handover) -> Option<String> {
+    let node = handover.change.node;
+    let taken = handover.transfers.iter().filter(|transfer| transfer.to == node);
+    let mut relieved: Vec<NodeId> = taken.map(|transfer| transfer.from).collect();
+    sort_by_key(&mut relieved, |other| *other);
+    relieved.dedup();
+    let mut owners = handover.tokens_after.iter().map(|token| token.node);
+    match relieved[..] {
+        [] => None,
+        [other] => Some(text!("{node} relieves only {other}.")),
+        _ if owners.all(|owner| owner == node || relieved.binary_search(&owner).is_ok()) => {
+            Some(text!("{node} relieves every other node."))
+        }
+        _ => Some(text!("{node} relieves {others}.", others = format::first_few(&relieved, 5))),
+    }
 }
 
 fn owner_caption(key: &str, owner: NodeId) -> Caption {
@@ -215,11 +263,10 @@ fn handover_caption(handover: &Handover, has_shares: bool) -> Caption {
             "{node} leaves and gives up # ranges: {share} of the ring gets a new owner."
         )
     };
-    Caption::new(
-        headline,
-        text!(
-            "With hash mod N, {share} would move.",
-            share = format::whole_percent(handover.modulo_share)
-        ),
-    )
+    let modulo = text!(
+        "With hash mod N, {share} would move.",
+        share = format::whole_percent(handover.modulo_share)
+    );
+    let detail: Vec<String> = describe_relief(handover).into_iter().chain([modulo]).collect();
+    Caption::new(headline, detail.join(" "))
 }

@@ -11,6 +11,7 @@ use thiserror::Error;
 use crate::state::embedding::Embedding;
 use crate::state::history::HistoryEntry;
 use crate::state::language::Language;
+use crate::state::tokens::TokenChoice;
 
 /// An action that opens another run, or shares the current run.
 #[derive(Clone, Debug)]
@@ -34,8 +35,8 @@ pub enum RunMessage {
     OpenScenario(Rc<Scenario>),
     /// Opens the same scenario with another seed.
     SetSeed(u64),
-    /// Opens the same cluster with eight tokens for each node (`true`), or with one.
-    SetVirtualNodes(bool),
+    /// Opens the same cluster with other tokens.
+    SetVirtualNodes(TokenChoice),
     /// Opens the same cluster with this many nodes.
     SetNodeCount(u16),
     /// Replays the run with another limit for the SLO that has this index in [`Lab::slos`](ringside_lab::Lab::slos).

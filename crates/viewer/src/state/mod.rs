@@ -21,5 +21,6 @@ pub mod speed;
 pub mod storage;
 pub mod theme;
 pub mod timeline_position;
+pub mod tokens;
 pub mod view;
 pub mod view_params;

@@ -7,6 +7,7 @@ use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::pictures::moving_layer_of;
 use ringside_viewer::pictures::scene::{Paint, Shape};
 use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Mechanism, Message, Shortcut};
 
@@ -137,12 +138,12 @@ fn a_new_node_stands_at_its_token_from_the_start_and_takes_the_place_of_a_replic
 fn virtual_nodes_open_the_same_cluster_with_eight_tokens_each() {
     let mut tab = free_play();
     tab.set_quorum(4, 2, 3);
-    tab.send(RunMessage::SetVirtualNodes(true));
+    tab.send(RunMessage::SetVirtualNodes(TokenChoice::Random(8)));
     let cluster = tab.model().scenario.cluster.clone();
     assert_eq!((cluster.nodes, cluster.n, cluster.r, cluster.w), (5, 4, 2, 3));
     assert_eq!(cluster.tokens, Tokens::Random(8));
     assert_eq!(tab.values_at(E), ["blue"]);
-    tab.send(RunMessage::SetVirtualNodes(false));
+    tab.send(RunMessage::SetVirtualNodes(TokenChoice::Even));
     assert_says(tab.scene().description, "Its replicas are A, B, C, D.");
 }
 

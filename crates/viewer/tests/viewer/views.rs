@@ -11,6 +11,7 @@ use ringside_viewer::features::twins::{CompareWith, TwinsFrame, TwinsMessage};
 use ringside_viewer::pictures::scene::{Paint, Shape};
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Mechanism, Message, TimeMessage, ViewFrame, ViewModel};
 
@@ -188,14 +189,14 @@ fn the_arrows_of_an_operation_stay_where_they_are_while_it_goes_on() {
 fn the_switch_ranges_shows_a_walk_then_a_join_and_after_a_request_the_walk_again() {
     let mut tab = Tab::first_visit();
     tab.show_ranges();
-    tab.send(RunMessage::SetVirtualNodes(true));
-    assert_says(tab.caption(), "C owns the range of \u{201c}colour\u{201d}.");
+    tab.send(RunMessage::SetVirtualNodes(TokenChoice::Random(8)));
     assert_says(tab.scene().description, "Its replicas are C, E, A.");
     tab.send(Message::AddNode);
     assert_says(
         tab.caption(),
-        "F joins and takes over 8 ranges: 17% of the ring gets a new owner. With hash mod N, 83% would move.",
+        "F joins and takes over 8 ranges: 17% of the ring gets a new owner.",
     );
+    assert_says(tab.caption(), "With hash mod N, 83% would move.");
     tab.send(RangesMessage::ShowHandover(false));
     assert_says(tab.scene().description, "Its replicas are");
     tab.send(Message::AddNode);
@@ -210,6 +211,7 @@ fn placed_tokens_and_keys_have_the_numbers_of_the_scenario() {
     let mut tab = Tab::scenario("placed-tokens");
     tab.show_ranges();
     tab.type_key("jack");
+    assert_says(tab.caption(), "B owns the range of \u{201c}jack\u{201d}.");
     let texts = scene_texts(&tab.scene());
     assert!(
         ["key jack: 168", "100", "300", "500"]

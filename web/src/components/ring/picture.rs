@@ -10,6 +10,7 @@ use ringside_viewer::features::ranges::RangesMessage;
 use ringside_viewer::pictures::ring::{PlacedNode, RingLayout};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::{LayoutMessage, Message, SelectionMessage, Snapshot, ViewFrame, ViewModel};
 use yew::prelude::*;
 
@@ -57,10 +58,28 @@ fn node_count(runtime: &Runtime, count: usize) -> Html {
     html! { <Select label={text!("Nodes")} {choices} value={count.to_string()} {on_choose} /> }
 }
 
+/// Renders the list of the ways to place tokens. It also has the run's own way, if that is none of the usual ones.
+fn virtual_nodes(runtime: &Runtime, present: Option<TokenChoice>) -> Html {
+    let value = present.map_or_else(|| text!("as in the run").to_owned(), TokenChoice::label);
+    let mut labels = Vec::from(TokenChoice::LISTED.map(TokenChoice::label));
+    if !labels.contains(&value) {
+        labels.push(value.clone());
+    }
+    let choices: Vec<Choice> =
+        labels.into_iter().map(|label| Choice::new(label.clone(), label)).collect();
+    let runtime = runtime.clone();
+    let on_choose = move |label: String| {
+        let chosen = TokenChoice::LISTED.into_iter().find(|choice| choice.label() == label);
+        if let Some(choice) = chosen {
+            runtime.send(RunMessage::SetVirtualNodes(choice));
+        }
+    };
+    html! { <Select label={text!("Virtual nodes")} {choices} {value} {on_choose} /> }
+}
+
 fn ring_view(runtime: &Runtime, model: &ViewModel, source: SceneSource, more_tools: Html) -> Html {
     let topology = &model.snapshot.ring.topology;
     let shows_ranges = model.layout.shows_ranges();
-    let has_virtual_nodes = topology.has_virtual_nodes;
     let has_band = topology.members.iter().any(|member| member.turn.is_none());
     html! {
         <section class={classes!("ring", has_band.then_some("has-band"))} aria-label={text!("The ring")}>
@@ -69,7 +88,7 @@ fn ring_view(runtime: &Runtime, model: &ViewModel, source: SceneSource, more_too
                     { named_switch(text!("Ranges"), shows_ranges, runtime.send_callback(LayoutMessage::ShowRanges(!shows_ranges))) }
                     // A challenge and a typed example are tied to their tokens.
                     if model.guide.lesson().is_none() && model.snapshot.example.is_none() {
-                        { named_switch(text!("Virtual nodes"), has_virtual_nodes, runtime.send_callback(RunMessage::SetVirtualNodes(!has_virtual_nodes))) }
+                        { virtual_nodes(runtime, TokenChoice::of(&model.scenario)) }
                         if !shows_ranges && model.snapshot.frame.placement.is_none() {
                             { node_count(runtime, topology.members.len()) }
                         }

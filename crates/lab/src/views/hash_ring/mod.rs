@@ -2,6 +2,7 @@
 
 mod frame;
 mod handover;
+mod shares;
 
 pub use frame::hash_ring_data;
 pub use frame::key_sample;
@@ -11,3 +12,4 @@ pub use handover::handover;
 pub use handover::last_member_change;
 pub(crate) use handover::transfers;
 pub use handover::{Handover, MemberChange, Transfer};
+pub use shares::LargestShare;

@@ -19,8 +19,6 @@ pub struct Topology {
     pub members: Vec<Member>,
     /// The tokens, clockwise. The list is empty if there are too many to draw.
     pub tokens: Vec<RingToken>,
-    /// Whether a node has more than one token.
-    pub has_virtual_nodes: bool,
     /// The sides of a partition, largest first. The list is empty without a partition.
     pub sides: Vec<Side>,
 }
@@ -109,7 +107,6 @@ impl Topology {
         Self {
             members,
             tokens: listed_tokens.iter().map(RingToken::from).collect(),
-            has_virtual_nodes,
             sides: sides.iter().enumerate().map(side).collect(),
         }
     }

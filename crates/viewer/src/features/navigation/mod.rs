@@ -95,7 +95,7 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
             let scenario = Scenario { seed, ..(*session.run.scenario).clone() };
             open_with_undo(session, scenario, origin, is_playing);
         }
-        RunMessage::SetVirtualNodes(is_on) => set_virtual_nodes(session, is_on),
+        RunMessage::SetVirtualNodes(choice) => set_virtual_nodes(session, choice),
         RunMessage::SetNodeCount(count) => set_node_count(session, count),
         RunMessage::SetSloLimit(index, limit) => set_slo_limit(session, index, limit),
         RunMessage::ReplayOpening => {

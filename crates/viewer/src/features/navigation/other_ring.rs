@@ -1,4 +1,4 @@
-//! The switch "Virtual nodes" and the number of nodes. Each opens the same cluster with another ring.
+//! The list "Virtual nodes" and the number of nodes. Each opens the same cluster with another ring.
 
 use ringside_lab::scenario::Tokens;
 use ringside_lab::story::opening;
@@ -7,14 +7,12 @@ use ringside_lab::{Duration, Lab, Scenario};
 use super::{open_scenario, open_with_undo, return_to_previous_run};
 use crate::session::Session;
 use crate::state::history::Origin;
+use crate::state::tokens::TokenChoice;
 
-/// The number of tokens that each node gets with virtual nodes.
-const TOKENS_PER_NODE: u16 = 8;
-
-pub(super) fn set_virtual_nodes(session: &mut Session, is_on: bool) {
+pub(super) fn set_virtual_nodes(session: &mut Session, choice: TokenChoice) {
     session.complete_seek();
     let scenario = present_scenario(session.lab());
-    open_with_tokens(session, scenario, is_on);
+    open_with_tokens(session, scenario, choice);
 }
 
 pub(super) fn set_node_count(session: &mut Session, count: u16) {
@@ -28,11 +26,11 @@ pub(super) fn set_node_count(session: &mut Session, count: u16) {
     cluster.n = cluster.n.min(count);
     cluster.r = cluster.r.min(count);
     cluster.w = cluster.w.min(count);
-    open_with_tokens(session, scenario, has_several_tokens(session.lab()));
+    open_with_tokens(session, scenario, nearest_choice(session.lab()));
 }
 
-fn open_with_tokens(session: &mut Session, mut scenario: Scenario, has_virtual_nodes: bool) {
-    replace_tokens(&mut scenario, has_virtual_nodes);
+fn open_with_tokens(session: &mut Session, mut scenario: Scenario, choice: TokenChoice) {
+    replace_tokens(&mut scenario, choice);
     let is_opening = opening::is_opening_scenario(&scenario);
     let layout = session.layout;
     let key = session.selection.key.clone();
@@ -45,7 +43,7 @@ fn open_with_tokens(session: &mut Session, mut scenario: Scenario, has_virtual_n
     let was_opened = if let Some(mut first) = first {
         let first_lab = first.run.timeline.lab();
         if present_scenario(first_lab).cluster.nodes == scenario.cluster.nodes
-            && has_several_tokens(first_lab) == has_virtual_nodes
+            && TokenChoice::of(first_lab.scenario()) == Some(choice)
         {
             session.url_state.previous = Some(first);
             return return_to_previous_run(session);
@@ -71,8 +69,11 @@ fn open_with_tokens(session: &mut Session, mut scenario: Scenario, has_virtual_n
     }
 }
 
-fn has_several_tokens(lab: &Lab) -> bool {
-    lab.tokens().len() > lab.cluster().ring().nodes().len()
+/// Returns the run's choice of tokens, or a similar one if its own positions cannot serve another number of nodes.
+fn nearest_choice(lab: &Lab) -> TokenChoice {
+    let has_several = lab.tokens().len() > lab.cluster().ring().nodes().len();
+    let similar = if has_several { TokenChoice::Random(8) } else { TokenChoice::Even };
+    TokenChoice::of(lab.scenario()).unwrap_or(similar)
 }
 
 /// Returns the run's scenario with the present nodes and settings.
@@ -93,14 +94,12 @@ fn present_scenario(lab: &Lab) -> Scenario {
     scenario
 }
 
-/// Gives each node several tokens, or one.
-fn replace_tokens(scenario: &mut Scenario, has_virtual_nodes: bool) {
+fn replace_tokens(scenario: &mut Scenario, choice: TokenChoice) {
     let cluster = &mut scenario.cluster;
     cluster.partitions = None;
-    cluster.tokens = if has_virtual_nodes {
-        Tokens::Random(TOKENS_PER_NODE)
-    } else {
-        Tokens::evenly_spaced(cluster.nodes)
+    cluster.tokens = match choice {
+        TokenChoice::Random(count) => Tokens::Random(count),
+        TokenChoice::Even => Tokens::evenly_spaced(cluster.nodes),
     };
     // Positions and replicas that were chosen by hand belong to the old tokens.
     scenario.keys.retain_mut(|key| {

@@ -19,6 +19,7 @@ use ringside_viewer::state::layout::{ChartSpan, SidePanel, StalenessChart};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
+use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::workers::WorkerKind;
 use ringside_viewer::{
@@ -253,7 +254,7 @@ fn navigation() -> BoxedStrategy<Action> {
     prop_oneof![
         2 => select(&SCENARIOS[..]).prop_map(Action::OpenScenario),
         1 => select(&SCENARIOS[..]).prop_map(Action::EnterScenario),
-        1 => one_of([true, false].map(RunMessage::SetVirtualNodes)),
+        1 => one_of(TokenChoice::LISTED.map(RunMessage::SetVirtualNodes)),
         3 => one_of([RunMessage::Reset, RunMessage::OpenTour(2), RunMessage::ReplayOpening, RunMessage::CopyLink]),
         3 => Just(Action::Reload),
         2 => select(vec![Action::Back, Action::Back, Action::Forward]),

@@ -1,6 +1,8 @@
 //! The law about the captions of the views other than the ring. It looks each claim up in the picture and the figures
 //! beside the caption, or in the cluster.
 
+use std::collections::BTreeSet;
+
 use ringside_lab::format::moment;
 use ringside_lab::merkle::{ExchangeEnding, ExchangeFrame, ShownNode, ShownTrees};
 use ringside_lab::versions::{ClockEntry, Lineage, LineageVersion, WriteOutcome};
@@ -198,6 +200,25 @@ fn of_ranges(text: &str, frame: &RangesFrame, snapshot: &Snapshot) -> Option<boo
             && owned.any(|range| {
                 (key.position - range.start).rem_euclid(1.0) <= range.end - range.start
             })
+    } else if let Some([tokens, share, _]) = parts(text, "*, the largest share is *%*") {
+        let owned = |node| frame.ranges.iter().filter(move |range| range.owner == node);
+        let shares = snapshot
+            .frame
+            .nodes
+            .iter()
+            .map(|node| owned(node.id).map(|range| range.end - range.start).sum::<f64>());
+        let each = parts(tokens, "With * random tokens each").map_or("1", |[number]| number);
+        owned(frame.ranges[0].owner).count().to_string() == each
+            && (share.parse::<f64>().ok()? - 100.0 * shares.fold(0.0, f64::max)).abs() <= 0.51
+    } else if let Some([node, whom, _]) = parts(text, "* relieves *. With hash mod N*") {
+        let transfers = frame.handover.as_ref()?.transfers.iter();
+        let taken = transfers.filter(|transfer| transfer.to.to_string() == node);
+        let relieved: BTreeSet<_> = taken.map(|transfer| transfer.from).collect();
+        let owners: BTreeSet<_> = frame.ranges.iter().map(|range| range.owner).collect();
+        match whom {
+            "every other node" => relieved.len() + 1 == owners.len(),
+            _ => names(whom.trim_start_matches("only "), relieved),
+        }
     } else {
         let [node, verb, _, share] = parts(text, "* * and *: *% of the ring gets a new owner.")?;
         let handover = frame.handover.as_ref()?;
