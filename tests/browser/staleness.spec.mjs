@@ -48,7 +48,7 @@ test('traffic starts at a click, and a partition shows in the live chart', async
   await ringside.click('Partition');
   const chart = figure(page, 'Over time');
   const picture = chart.getByRole('img');
-  await expect(picture).toHaveText(/of reads are stale.*of requests fail.*read p99.*median.*stale copies/);
+  await expect(picture).toHaveText(/Stale reads.*Failed requests.*Waiting.*median.*Stale copies/);
   await ringside.setSpeed('3×');
   await runUntilText(ringside.sentence, 'gives up availability', { timeout: 20_000 });
   await runUntilText(picture, /[1-9]\d% fail/);
@@ -96,10 +96,10 @@ test('the chart has a table, and the numbers are those of the store', async ({ p
   await runTo(page, 20);
   await openDetails(ringside, 'Over time');
   const rows = await cells(page.getByRole('table', { name: 'Over time' }));
-  expect(rows[0].slice(0, 6)).toEqual(['at', 'of reads are stale', 'of requests fail', 'read p99', 'median', 'stale copies']);
+  expect(rows[0].slice(0, 6)).toEqual(['at', 'Stale reads', 'Failed requests', 'Waiting, reads', 'Waiting, writes', 'Stale copies']);
   expect(rows.length).toBeGreaterThan(10);
   for (const row of rows) expect(row).toHaveLength(rows[0].length);
-  await expect(figure(page, 'Over time').getByRole('img')).toHaveAccessibleName(new RegExp(` ${rows[1][5]} stale copies`));
+  await expect(figure(page, 'Over time').getByRole('img')).toHaveAccessibleName(new RegExp(`Stale copies: ${rows[1][5]}\\.`));
 
   await ringside.click('Share');
   await expect(page.getByRole('status').filter({ hasText: 'link' })).toBeVisible();

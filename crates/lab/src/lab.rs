@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use ringside_sim::{Cluster, Digest, Entry, InFlight, Observation};
+use ringside_sim::{Cluster, Digest, Entry, EntryKind, InFlight, Observation};
 use ringside_sorted::SortedSet;
 use ringside_store::{Instant, Key, RequestId, Token};
 
@@ -425,6 +425,9 @@ impl Lab {
             self.checker.on_entry(entry);
             if has_details {
                 self.observers.observe(entry, &self.checker.anomalies);
+                if let EntryKind::Intervention(_) = entry.kind {
+                    self.observers.phases.note_state(entry, &self.checker.metrics);
+                }
                 self.hazards.on_entry(entry, &self.run.cluster);
             }
             sink(entry);

@@ -92,6 +92,7 @@ impl Count {
         NodeFigures {
             node,
             requests: waits.len() as u64,
+            requests_per_s: waits.len() as f64,
             failed: std::mem::take(&mut self.failed),
             p99_ms: waits.iter().nth_back(waits.len() / 100).map(|wait| wait.as_ms()),
             stale_copies: self.acknowledged.difference(&self.held).count() as u64,

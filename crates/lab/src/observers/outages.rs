@@ -1,8 +1,8 @@
-//! The nodes and links that are out of service, as the interventions tell.
+//! The nodes and links that are out of service or impaired, as the interventions tell.
 
 use ringside_sim::Intervention;
 use ringside_sorted::SortedSet;
-use ringside_store::NodeId;
+use ringside_store::{Duration, NodeId};
 
 /// What is out of service at one moment.
 #[derive(Clone, Debug, Default)]
@@ -11,10 +11,48 @@ pub(crate) struct Outages {
     cut_links: SortedSet<(NodeId, NodeId)>,
     crashed_nodes: SortedSet<NodeId>,
     removed_nodes: SortedSet<NodeId>,
+    impairments: Vec<Impairment>,
+}
+
+/// A fault that delays or loses messages.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Impairment {
+    SlowNode(NodeId),
+    Overload(NodeId),
+    SlowLink(NodeId, NodeId),
+    LossyLink(NodeId, NodeId),
+    Clog(NodeId, NodeId),
+    Loss,
+}
+
+impl Impairment {
+    /// Returns the impairment that an intervention sets, and whether it holds from then on.
+    fn set_by(intervention: &Intervention) -> Option<(Self, bool)> {
+        Some(match *intervention {
+            _ if let Some((node, by)) = intervention.slowed_sender() => {
+                (Self::SlowNode(node), by > Duration::ZERO)
+            }
+            Intervention::Slow { node, by } => (Self::Overload(node), by > Duration::ZERO),
+            Intervention::SlowLink { from, to, by } => {
+                (Self::SlowLink(from, to), by > Duration::ZERO)
+            }
+            Intervention::LossyLink { from, to, share } => {
+                (Self::LossyLink(from, to), share > Some(0.0))
+            }
+            Intervention::Clog { from, to } => (Self::Clog(from, to), true),
+            Intervention::Unclog { from, to, .. } => (Self::Clog(from, to), false),
+            Intervention::Loss(share) => (Self::Loss, share > 0.0),
+            _ => return None,
+        })
+    }
 }
 
 impl Outages {
     pub(crate) fn apply(&mut self, intervention: &Intervention) {
+        if let Some((impairment, holds)) = Impairment::set_by(intervention) {
+            self.impairments.retain(|other| *other != impairment);
+            self.impairments.extend(holds.then_some(impairment));
+        }
         match intervention {
             Intervention::Crash(node) | Intervention::Wipe(node) => {
                 _ = self.crashed_nodes.insert(*node);
@@ -64,7 +102,18 @@ impl Outages {
         !self.cut_links.is_empty()
     }
 
-    pub(crate) fn has_stopped_node(&self) -> bool {
-        !self.stopped_nodes.is_empty()
+    /// Whether the network is partitioned, or a node is stopped or slow. PBS predicts none of these.
+    pub(crate) fn defeats_predictions(&self) -> bool {
+        let is_of_node = |impairment: &Impairment| {
+            matches!(impairment, Impairment::SlowNode(_) | Impairment::Overload(_))
+        };
+        self.has_partition()
+            || !self.stopped_nodes.is_empty()
+            || self.impairments.iter().any(is_of_node)
+    }
+
+    /// Counts the faults that last. A partition is one fault.
+    pub(crate) fn fault_count(&self) -> usize {
+        usize::from(self.has_partition()) + self.stopped_nodes.len() + self.impairments.len()
     }
 }

@@ -2,18 +2,19 @@
 
 use std::sync::Arc;
 
-use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Intervention};
+use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Intervention, Outcome};
 use ringside_staleness::{Latencies, LatencySeries};
-use ringside_store::{HashTable, Instant, Operation, RequestId};
+use ringside_store::{Duration, HashTable, Instant, Operation, RequestId, Response};
 
 use super::marks::mark_for_entry;
-use super::metrics::request_end;
+use super::metrics::{MetricsObserver, RepairCounts, request_end};
 use super::{Anomalies, Anomaly, Observer};
 
 /// The number of the latest phases that are kept. Chaos at its highest rate begins 120 in a minute.
 const MAX_PHASES: usize = 200;
 
-/// The requests that began and ended between two changes. A request that straddles a change shows neither side of it.
+/// The requests that began and ended between two changes. A success that straddles a change shows neither side of it.
+/// Such a failure counts in the phase with the most faults, or else where it began.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Phase {
     /// The time of the change that began the phase.
@@ -24,12 +25,28 @@ pub struct Phase {
     pub requests: u64,
     /// The number of these that failed.
     pub failed: u64,
+    /// The number of reads that both began and failed in the phase.
+    pub own_failed_reads: u64,
+    /// The same for writes.
+    pub own_failed_writes: u64,
     /// The number of reads that were answered.
     pub reads: u64,
     /// The number of these that were stale.
     pub stale: u64,
     /// Every stale read has missed a write that was acknowledged by this time.
     pub stale_since: Instant,
+    /// The number of reads that returned siblings.
+    pub conflicts: u64,
+    /// The number of faults that last throughout the phase.
+    pub faults: usize,
+    /// The stale copies at the end of the last second before the phase.
+    pub backlog_before: u64,
+    /// The time of the oldest write that had not converged when the phase began.
+    pub oldest_pending_before: Option<Instant>,
+    /// The repairs of all earlier phases.
+    pub repairs_before: RepairCounts,
+    /// The number of the journal entry that began the phase.
+    first_entry: u64,
 }
 
 /// The latest phases, oldest first. There is always at least one.
@@ -41,8 +58,8 @@ pub(crate) struct Phases {
     pub(crate) latencies: Latencies,
     /// The latencies of all requests, including those that straddle a change.
     pub(crate) series: LatencySeries,
-    /// The number of the journal entry that began the last phase.
-    first_entry: u64,
+    pub(crate) last_failure: Instant,
+    pub(crate) last_stale_read: Instant,
     open: HashTable<RequestId, OpenRequest>,
 }
 
@@ -57,6 +74,64 @@ struct OpenRequest {
 pub(crate) fn begins_phase(entry: &Entry) -> bool {
     let EntryKind::Intervention(change) = &entry.kind else { return false };
     matches!(change, Intervention::Load(_)) || mark_for_entry(entry).is_some()
+}
+
+impl Phases {
+    /// Notes the state of the cluster after an intervention, which the metrics and the phases have both read.
+    pub(crate) fn note_state(&mut self, entry: &Entry, metrics: &MetricsObserver) {
+        let Some(phase) = self.list.last_mut() else { unreachable!("a run begins with a phase") };
+        phase.faults = metrics.outages.fault_count();
+        if phase.first_entry == entry.number {
+            let meter = &metrics.node_meter;
+            let backlog = meter.past.back().map_or(&[][..], |second| &second.backlog);
+            phase.backlog_before = backlog.iter().map(|(_, count)| count).sum();
+            phase.oldest_pending_before =
+                metrics.monitor.gauges().oldest_pending.map(Instant::from_us);
+            phase.repairs_before = RepairCounts::sum(&meter.current.totals);
+        }
+    }
+
+    /// Counts a request that has ended. A stale read has an age.
+    fn count(
+        &mut self,
+        at: Instant,
+        request: OpenRequest,
+        outcome: &Outcome,
+        age: Option<Duration>,
+    ) {
+        let end = request_end(request.operation, at.since(request.began), outcome);
+        self.series.record(at.as_us(), end);
+        if end.has_failed {
+            self.last_failure = at;
+        } else if age.is_some() {
+            self.last_stale_read = at;
+        }
+        let first = self.list.iter().rposition(|phase| phase.first_entry <= request.entry_number);
+        let touched = first.unwrap_or(0)..self.list.len();
+        let straddles = touched.len() > 1;
+        if straddles && !end.has_failed {
+            return;
+        }
+        let index = touched.rev().max_by_key(|index| self.list[*index].faults).unwrap_or(0);
+        self.past_latencies.get_mut(index).map_or(&mut self.latencies, Arc::make_mut).record(end);
+        let phase = &mut self.list[index];
+        phase.requests += 1;
+        phase.failed += u64::from(end.has_failed);
+        match outcome {
+            Outcome::Answered(Response::Found { siblings, .. }) => {
+                phase.reads += 1;
+                phase.conflicts += u64::from(siblings.len() > 1);
+            }
+            _ if straddles || !end.has_failed => {}
+            _ if request.operation == Operation::Get => phase.own_failed_reads += 1,
+            _ => phase.own_failed_writes += 1,
+        }
+        if let Some(age) = age {
+            let missed_at = Instant::from_us(request.began.as_us().saturating_sub(age.as_us()));
+            phase.stale += 1;
+            phase.stale_since = phase.stale_since.max(missed_at);
+        }
+    }
 }
 
 impl Observer for Phases {
@@ -79,35 +154,26 @@ impl Observer for Phases {
                 );
             }
             EntryKind::Returned { request, outcome }
-                if let Some(OpenRequest { began, entry_number, operation }) =
-                    self.open.swap_remove(request) =>
+                if let Some(open) = self.open.swap_remove(request) =>
             {
-                let end = request_end(operation, entry.at.since(began), outcome);
-                self.series.record(entry.at.as_us(), end);
-                if entry_number < self.first_entry {
-                    return;
-                }
-                self.latencies.record(end);
-                phase.requests += 1;
-                phase.failed += u64::from(!outcome.is_ok());
-                phase.reads += u64::from(outcome.is_ok() && operation == Operation::Get);
-                for anomaly in anomalies.for_request(*request) {
-                    if let Anomaly::Stale { age, .. } = anomaly {
-                        phase.stale += 1;
-                        phase.stale_since = phase
-                            .stale_since
-                            .max(Instant::from_us(began.as_us().saturating_sub(age.as_us())));
-                    }
-                }
+                let age =
+                    anomalies.for_request(*request).iter().find_map(|anomaly| match anomaly {
+                        Anomaly::Stale { age, .. } => Some(*age),
+                        _ => None,
+                    });
+                self.count(entry.at, open, outcome, age);
             }
             _ if entry.at > phase.from && begins_phase(entry) => {
                 if self.list.len() == MAX_PHASES {
                     self.list.remove(0);
                     self.past_latencies.remove(0);
                 }
-                self.list.push(Phase { from: entry.at, ..Phase::default() });
+                self.list.push(Phase {
+                    from: entry.at,
+                    first_entry: entry.number,
+                    ..Phase::default()
+                });
                 self.past_latencies.push(Arc::new(std::mem::take(&mut self.latencies)));
-                self.first_entry = entry.number;
             }
             _ => {}
         }

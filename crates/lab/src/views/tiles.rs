@@ -50,8 +50,8 @@ pub enum Miniature {
     Tree(Vec<u32>),
     /// Whether each of the last reads was stale.
     Reads(Vec<bool>),
-    /// The percentages of stale reads and of failed requests in each of the last seconds.
-    Chart(Vec<[u8; 2]>),
+    /// The percentage that the line names, in each of the last seconds.
+    Chart(Vec<u8>),
 }
 
 /// A member in the miniature ring.
@@ -271,9 +271,11 @@ fn traffic(lab: &Lab) -> Option<Tile> {
     let Phase { from, reads, stale, failed, requests, .. } = lab.traffic_phase()?;
     let seconds = lab.recent_seconds();
     let time = number(&format!("{:.1} s", from.as_ms() / 1e3));
-    let line = if reads.max(failed) < READS_FOR_A_RATE {
+    let has_rate = reads.max(failed) >= READS_FOR_A_RATE;
+    let names_failures = has_rate && failed > stale;
+    let line = if !has_rate {
         text!("reads since {time}: {count}", count = describe_reads(stale, reads))
-    } else if failed > stale {
+    } else if names_failures {
         text!("requests since {time}: {share} fail", share = rough_share_of(failed, requests))
     } else {
         text!("reads since {time}: {share} stale", share = rough_share_of(stale, reads))
@@ -289,10 +291,11 @@ fn traffic(lab: &Lab) -> Option<Tile> {
         second.from_ms < began.as_ms() || second.reads + second.writes + second.failed < 3
     });
     let points = busy.map(|second| {
-        [
-            percent(second.stale, second.reads),
-            percent(second.failed, second.reads + second.writes + second.failed),
-        ]
+        if names_failures {
+            percent(second.failed, second.reads + second.writes + second.failed)
+        } else {
+            percent(second.stale, second.reads)
+        }
     });
     Some(Tile {
         line,

@@ -5,8 +5,8 @@ use ringside_lab::axis::{Axis, Scale, Tick, Unit, format_value, round_step};
 use ringside_lab::format::configured_duration_ms;
 use ringside_lab::plot::Table;
 use ringside_lab::slo::Severity;
-use ringside_lab::staleness::{ClusterChange, Phase};
-use ringside_language::text;
+use ringside_lab::staleness::{ClusterChange, Phase, Subject};
+use ringside_language::{count, text};
 
 /// The longest span of virtual time that a scrolling chart shows.
 pub const SPAN: Duration = Duration::from_secs(60);
@@ -21,10 +21,8 @@ pub struct Strips {
     pub time: Axis,
     /// The strips, from the top.
     pub strips: Vec<Strip>,
-    /// The partitions, which shade all strips.
-    pub partitions: Vec<TimeSpan>,
-    /// The times in which a node was down.
-    pub downtimes: Vec<TimeSpan>,
+    /// The times in which a fault lasted.
+    pub faults: Vec<TimeSpan>,
     /// The changes of the cluster, oldest first.
     pub marks: Vec<Mark>,
     /// The time in milliseconds and the name of the fault that an incident's review reveals.
@@ -42,24 +40,32 @@ pub struct NamedPhase {
     pub span: TimeSpan,
     /// Its requests.
     pub counts: Phase,
-    /// The median latency of the kind of request that the chart shows.
-    pub median_ms: Option<f64>,
-    /// The 99th percentile of that latency.
-    pub p99_ms: Option<f64>,
+    /// The changes that began it.
+    pub changes: Vec<ClusterChange>,
+    /// The median and the p99 of its reads.
+    pub read_ms: [Option<f64>; 2],
+    /// The median and the p99 of its writes.
+    pub write_ms: [Option<f64>; 2],
+    /// Its last number of stale copies.
+    pub backlog: u64,
     /// If the phase began with a backlog: the time within which all earlier writes reached their replicas.
     pub convergence_ms: Option<f64>,
 }
 
-/// One plot of the chart.
+/// One row of the chart.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Strip {
+    /// The name of its quantity.
+    pub title: String,
+    /// Whether the caption is about it, which makes it taller.
+    pub is_subject: bool,
     /// The vertical axis, which is linear.
     pub axis: Axis,
     /// The lines. The first is solid, and a second is dashed.
     pub lines: Vec<Series>,
     /// The SLO that the strip is about.
     pub slo: Option<SloRow>,
-    /// A remark about the whole plot.
+    /// A remark beside the title.
     pub note: Option<String>,
 }
 
@@ -68,27 +74,44 @@ pub struct Strip {
 pub struct Series {
     /// The middle of each second in milliseconds, with its value or `None` if nothing was measured in it.
     pub values: Vec<(f64, Option<f64>)>,
-    /// The large figure beside the line, or `None` if nothing was measured.
-    pub figure: Option<String>,
-    /// The words below that figure.
+    /// The name that tells it from the other line of its strip. A lone line has none.
     pub name: String,
-    /// Whether the line is red.
+    /// Whether a value above zero is harm, and so red.
     pub is_harm: bool,
-    /// Whether the figure is red.
-    pub is_alarming: bool,
-    /// The figure of each phase.
-    pub labels: Vec<PhaseLabel>,
+    /// The figure of each phase, oldest first. The last is always drawn.
+    pub figures: Vec<Figure>,
 }
 
-/// The figure of a phase, which stands at its line.
+impl Series {
+    /// Returns the last figure.
+    pub fn figure(&self) -> &str {
+        self.figures.last().map_or(NO_FIGURE, |figure| &figure.text)
+    }
+}
+
+/// What stands in place of a figure if nothing was measured.
+const NO_FIGURE: &str = "\u{2013}";
+
+/// What a line has measured in a phase.
 #[derive(Clone, Debug, PartialEq)]
-pub struct PhaseLabel {
+pub struct Figure {
     /// The phase's beginning and end.
     pub span: TimeSpan,
-    /// The value above which the label stands.
+    /// The value, or zero if nothing was measured.
     pub value: f64,
-    /// The figure.
+    /// The value as it is drawn.
     pub text: String,
+}
+
+impl Figure {
+    /// Creates a figure that stands at a moment, and sums up the time before it.
+    pub(crate) const fn at(at_ms: f64, value: f64, text: String) -> Self {
+        Self { span: TimeSpan { from_ms: at_ms, to_ms: at_ms }, value, text }
+    }
+
+    pub(crate) fn unmeasured(span: TimeSpan) -> Self {
+        Self { span, value: 0.0, text: NO_FIGURE.to_owned() }
+    }
 }
 
 /// The state of an SLO.
@@ -100,8 +123,10 @@ pub struct SloRow {
     pub words: [String; 2],
     /// Its limit.
     pub limit: Tick,
-    /// Whether the line is drawn upside down, because it measures failures and the SLO speaks of successes.
-    pub falls: bool,
+    /// The period that its figure covers, in words.
+    pub period: String,
+    /// Whether its figure is above the limit.
+    pub is_missed: bool,
     /// The limits that the user can choose from.
     pub choices: Vec<Tick>,
     /// Its alert, or else whether it is met, in a word.
@@ -146,6 +171,29 @@ impl Mark {
     }
 }
 
+/// Names one change, or several in at most three words, or else counts them.
+pub(crate) fn short_name(changes: &[ClusterChange]) -> String {
+    let has_path = |change: &ClusterChange, start: &str| matches!(&change.subject, Subject::Setting(path) if path.starts_with(start));
+    // The switch of the sloppy quorum turns on what it needs.
+    let sloppy_at =
+        changes.iter().find(|change| has_path(change, "quorum.sloppy")).map(|change| change.at);
+    let is_side_effect = |change: &ClusterChange| {
+        Some(change.at) == sloppy_at && (has_path(change, "hints.") || has_path(change, "gossip."))
+    };
+    let labels: Vec<&str> = changes
+        .iter()
+        .filter(|change| !is_side_effect(change))
+        .map(|change| change.label.as_str())
+        .collect();
+    let name = labels.join("; ");
+    let words = name.split(' ').filter(|word| word.contains(char::is_lowercase)).count();
+    if labels.len() > 1 && words > 3 {
+        count!(labels.len() as u64, "# change", "# changes")
+    } else {
+        name
+    }
+}
+
 impl Strips {
     /// Returns the values of all lines as a table, the latest first.
     pub fn table(&self, max_rows: usize) -> Table {
@@ -157,13 +205,13 @@ impl Strips {
             let cells = lines().map(|(strip, line)| {
                 line.values[index]
                     .1
-                    .map_or("\u{2013}".to_owned(), |value| strip.axis.format_value(value))
+                    .map_or(NO_FIGURE.to_owned(), |value| strip.axis.format_value(value))
             });
             std::iter::once(self.time.format_value(*at_ms)).chain(cells).collect()
         };
         Table {
             headers: std::iter::once(text!("at" in "a time").to_owned())
-                .chain(lines().map(|(_, line)| line.name.clone()))
+                .chain(lines().map(|(strip, line)| strip.name_of(line)))
                 .collect(),
             rows: times.iter().enumerate().rev().take(max_rows).map(row).collect(),
             omitted_row_count: times.len().saturating_sub(max_rows),
@@ -192,7 +240,7 @@ pub(crate) fn time_axis(from: f64, now_ms: f64) -> Axis {
 
 impl Strip {
     /// Creates a strip whose axis runs from zero to a round value, which holds the lines and is at least `least_top`.
-    pub(crate) fn new(unit: Unit, least_top: f64, lines: Vec<Series>) -> Self {
+    pub(crate) fn new(title: &str, unit: Unit, least_top: f64, lines: Vec<Series>) -> Self {
         let values = lines.iter().flat_map(|line| &line.values).filter_map(|(_, value)| *value);
         let highest = values.fold(least_top, f64::max);
         let to = match unit {
@@ -201,11 +249,9 @@ impl Strip {
             }
             _ => round_step(highest),
         };
-        let step_count = if unit == Unit::Share && lines.len() > 1 { 5 } else { 1 };
-        let ticks = (0..=step_count).map(|step| {
-            let value = to * f64::from(step) / f64::from(step_count);
+        let ticks = [0.0, to].map(|value| {
             let text = match unit {
-                Unit::Ms if step == 0 => "0".to_owned(),
+                _ if value == 0.0 => "0".to_owned(),
                 Unit::Ms => configured_duration_ms(value),
                 _ => format_value(unit, value),
             };
@@ -217,8 +263,22 @@ impl Strip {
             unit,
             from: 0.0,
             to,
-            ticks: ticks.collect(),
+            ticks: ticks.into(),
         };
-        Self { axis, lines, slo: None, note: None }
+        Self { title: title.to_owned(), is_subject: false, axis, lines, slo: None, note: None }
+    }
+
+    /// Whether no line leaves zero.
+    pub(crate) fn is_zero(&self) -> bool {
+        self.lines.iter().flat_map(|line| &line.values).all(|(_, value)| *value <= Some(0.0))
+    }
+
+    /// Names one of its lines in full.
+    pub(crate) fn name_of(&self, line: &Series) -> String {
+        if line.name.is_empty() {
+            self.title.clone()
+        } else {
+            format!("{}, {}", self.title, line.name)
+        }
     }
 }

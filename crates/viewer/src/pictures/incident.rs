@@ -12,7 +12,7 @@ use ringside_teaching::lesson::{Challenge, Grading, Lesson, node_tools};
 
 use crate::features::ViewFrame;
 use crate::features::lessons::LessonFrame;
-use crate::features::staleness::{chart_on_call, harm_chart, page};
+use crate::features::staleness::{chart_on_call, explain_page, harm_chart, page};
 use crate::format;
 use crate::state::layout::StalenessChart;
 use crate::viewer::Viewer;
@@ -89,9 +89,11 @@ impl IncidentScreen {
         } else {
             page(lab)
         };
+        let is_new = lab.now().since_start() == challenge.begins_at;
+        let detail = if is_new { format!("{} {task}", explain_page()) } else { task.to_owned() };
         let key = &model.selection.key;
         let mut screen = Self {
-            caption: Caption::new(headline, task),
+            caption: Caption::new(headline, detail),
             chart: chart_on_call(lab, &snapshot.frame, model.layout.staleness_chart),
             time: text!("{time}, {seconds} s left", time = wall_clock(lab, 0)),
             is_time_up: seconds == 0,

@@ -159,19 +159,15 @@ fn draw_reads(scene: &mut Scene, reads: &[bool]) {
     }
 }
 
-fn draw_chart(scene: &mut Scene, seconds: &[[u8; 2]]) {
+fn draw_chart(scene: &mut Scene, seconds: &[u8]) {
     draw_rule(scene, FLOOR);
-    let highest = seconds.iter().flatten().copied().max().unwrap_or_default();
+    let Some(highest @ 1..) = seconds.iter().copied().max() else { return };
     let top = [5, 25, 50].into_iter().find(|top| highest <= *top).unwrap_or(100);
-    for (series, paint) in [(1, Paint::Strong), (0, Paint::Bad)] {
-        let mut path = "M".to_owned();
-        for (index, percents) in seconds.iter().enumerate() {
-            let x = 4.0 + (SIZE.width - 4.0) * index as f64 / CHART_SECONDS as f64;
-            let y = FLOOR - 50.0 * f64::from(percents[series]) / f64::from(top);
-            path.extend([&svg_point(Point::new(x, y)), " "]);
-        }
-        if seconds.iter().any(|percents| percents[series] > 0) {
-            scene.path(paint, path);
-        }
+    let mut path = "M".to_owned();
+    for (index, percent) in seconds.iter().enumerate() {
+        let x = 4.0 + (SIZE.width - 4.0) * index as f64 / CHART_SECONDS as f64;
+        let y = FLOOR - 50.0 * f64::from(*percent) / f64::from(top);
+        path.extend([&svg_point(Point::new(x, y)), " "]);
     }
+    scene.path(Paint::Bad, path);
 }

@@ -7,7 +7,7 @@ use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::ring::{RingFrame, Topic};
 use ringside_lab::settings::Order;
-use ringside_lab::{Command, Endpoint, Lab, NodeId, Operation, Person};
+use ringside_lab::{Command, Duration, Endpoint, Lab, NodeId, Operation, Person};
 use ringside_teaching::lesson::LESSONS;
 
 use super::advance::has_reads;
@@ -23,6 +23,9 @@ use crate::state::view::ViewKind;
 
 /// The separator in a value that combines siblings: `blue` and `green` merge to `blue+green`.
 const MERGE_SEPARATOR: &str = "+";
+
+/// The time in which the app's traffic reads and writes each of its busy keys several times.
+const BRIEF_HEALING: Duration = Duration::from_secs(2);
 
 impl Session {
     /// Lists the actions that the caption offers now, the likeliest first.
@@ -188,6 +191,7 @@ impl Session {
             Offer::CompareTrees => self.post(MerkleMessage::Compare),
             Offer::Partition => self.partition_selected_or_default(),
             Offer::Heal => _ = self.execute_user_command(Command::Heal),
+            Offer::PartitionAgain => self.partition_again(),
             Offer::Crash(node) => _ = self.execute_user_command(Command::Crash(node)),
             Offer::Restart(node) => _ = self.execute_user_command(Command::Restart(node)),
             Offer::SwitchOn(mechanism) => self.switch_mechanism(mechanism, true),
@@ -211,6 +215,16 @@ impl Session {
         }
         if let Some(bookmark) = next_bookmark {
             self.guide.go_to(bookmark);
+        }
+    }
+
+    fn partition_again(&mut self) {
+        let sides = self.lab().sides();
+        if self.execute_user_command(Command::Heal).is_ok() {
+            self.run.timeline.advance_to(self.lab().now() + BRIEF_HEALING);
+            for side in sides.into_iter().skip(1) {
+                _ = self.execute(Command::Partition(side));
+            }
         }
     }
 

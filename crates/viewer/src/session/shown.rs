@@ -10,6 +10,7 @@ use ringside_lab::ring;
 use ringside_lab::ring::shown_messages;
 use ringside_lab::ring::{Caption, Narration, RingFrame, ShownMessage, Topic};
 use ringside_lab::slo::Severity;
+use ringside_lab::staleness::calm_seconds;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{ClientId, Lab, Refusal, RequestId};
@@ -24,6 +25,7 @@ use crate::state::layout::SidePanel;
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::storage::StorageKey;
 use crate::state::timeline_position::TimelinePosition;
+use crate::state::view::ViewKind;
 
 /// The number of messages in flight above which the ring counts as crowded.
 const MAX_CALM_MESSAGES: usize = 60;
@@ -104,7 +106,7 @@ impl Session {
         lead != Lead::Over
     }
 
-    /// Names the SLOs whose alerts fire, for a link to them. Without traffic, or beside a story, an alert would only distract.
+    /// Names the SLOs whose harm goes on, for a link to them. Without traffic, or beside a story, an alert would only distract.
     pub(crate) fn alert(&self) -> Option<String> {
         if !self.lab().workload().on
             || self.shows_alerts()
@@ -115,9 +117,14 @@ impl Session {
         }
         let status = self.lab().slos(self.layout.timescale);
         let firing = status.objectives.iter().filter(|slo| slo.state != Severity::Fine);
-        let name =
-            indicator_name(firing.clone().rev().max_by_key(|slo| slo.state)?.objective.indicator);
-        Some(match firing.count() - 1 {
+        let harmful: Vec<_> =
+            firing.clone().filter(|slo| calm_seconds(self.lab(), slo).is_none()).collect();
+        let Some(worst) = harmful.iter().rev().max_by_key(|slo| slo.state) else {
+            return (firing.count() > 0 && self.layout.view == ViewKind::Staleness)
+                .then(|| text!("Alert about earlier requests").to_owned());
+        };
+        let name = indicator_name(worst.objective.indicator);
+        Some(match harmful.len() - 1 {
             0 => text!("Alert: {name}"),
             more => text!("Alert: {name} and {more} more"),
         })

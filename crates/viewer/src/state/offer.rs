@@ -40,6 +40,8 @@ pub enum Offer {
     Partition,
     /// Heals the network.
     Heal,
+    /// Heals the network for a moment, so that earlier writes can spread, and then partitions it as before.
+    PartitionAgain,
     /// Crashes a node.
     Crash(NodeId),
     /// Restarts a node.
@@ -104,6 +106,7 @@ impl Offer {
             Self::AddKeysAndLoseWrite => text!("Add 200 keys and lose a write"),
             Self::Partition => text!("Partition"),
             Self::Heal => text!("Heal"),
+            Self::PartitionAgain => text!("Heal, and partition again"),
             Self::AddNode => text!("Add a node"),
             Self::ShowTrees => text!("Show the Merkle trees"),
             Self::ShowNodes => text!("Show the nodes"),

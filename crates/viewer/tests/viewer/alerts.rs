@@ -99,10 +99,6 @@ fn the_captions_of_the_lesson_about_slos_agree_with_its_figure_and_its_alert() {
             (verdict, is_above_target),
             "{caption}"
         );
-        assert_eq!(
-            strip.lines[0].is_alarming, is_above_target,
-            "{caption}: {:?}",
-            strip.lines[0].figure
-        );
+        assert_eq!(slo.is_missed, is_above_target, "{caption}: {:?}", strip.lines[0].figure());
     }
 }

@@ -2,6 +2,9 @@
 
 use std::rc::Rc;
 
+use ringside_lab::slo::RunbookEntry;
+use ringside_lab::staleness::chart_windows;
+use ringside_lab::staleness::runbook::Runbook;
 use ringside_lab::{Command, Duration};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::staleness::{NodeColumn, NodeTable};
@@ -63,6 +66,9 @@ fn a_page_leads_to_the_lagging_node_and_its_remedy() {
         )
     );
     assert_says(&nodes(&tab).rows[0].status, "up for ");
+    let throttle = Runbook::of(tab.viewer.lab()).figures(RunbookEntry::RepairThrottle);
+    let rates: Vec<f64> = throttle.rsplit(' ').filter_map(|word| word.parse().ok()).collect();
+    assert!(rates[0] > rates[1], "the backlog falls, but: {throttle}");
     tab.take(Offer::SwitchOn(Mechanism::AntiEntropy));
     tab.play_for_ms(20_000);
     assert_says(finding(&tab), "No replica is behind.");
@@ -117,8 +123,9 @@ fn a_partition_counts_in_the_latency_and_not_in_the_curve() {
     let timeout_ms = Some(0.99 * tab.model().scenario.cluster.request_timeout.as_ms());
     let shown = chart(&tab);
     assert!(
-        shown.phases[1].p99_ms > timeout_ms
-            && shown.strips[1].lines[0].values.last().expect("a second").1 > timeout_ms
+        shown.phases[1].read_ms[1] > timeout_ms
+            && chart_windows(tab.viewer.lab(), false).last().expect("a second").read_ms[1]
+                > timeout_ms
     );
     assert_eq!(tab.viewer.lab().curve(), curve);
     tab.send(Command::Heal);
@@ -216,7 +223,53 @@ fn hints_repair_a_third_of_a_long_outage() {
     let shown = chart(&lab_at("long-outage", 41 * 60));
     let labels: Vec<String> = shown.marks.iter().map(Mark::label).collect();
     assert_eq!(labels[1..4], ["C down", "hint window for C over", "C back"]);
-    let note = shown.strips[2].note.as_ref().expect("the repairs");
+    let note = shown.strips[3].note.as_ref().expect("the repairs");
     let counts: Vec<f64> = note.split(' ').filter_map(|word| word.parse().ok()).collect();
     assert!(note.ends_with("by hints") && (1.6..2.4).contains(&(counts[0] / counts[1])), "{note}");
+}
+
+#[test]
+fn an_alert_leads_only_while_its_harm_goes_on() {
+    let mut tab = fast_traffic(StalenessChart::Slos);
+    tab.set_quorum(3, 2, 2);
+    tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
+    tab.click_partition();
+    tab.play_for_ms(8_000);
+    assert_says(finding(&tab), "of requests have failed (last ");
+    tab.look(ViewKind::Compare);
+    assert!(tab.model().snapshot.alert.is_some());
+    tab.send(Command::Heal);
+    let later = tab.now() + Duration::from_secs(20);
+    tab.play_to(later);
+    tab.scrub_to(later);
+    assert_eq!(tab.model().snapshot.alert, None);
+    tab.look(ViewKind::Staleness);
+    assert_says(finding(&tab), "No request has failed for 19 s.");
+    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+    assert_eq!(tab.model().snapshot.alert.as_deref(), Some("Alert about earlier requests"));
+
+    let failed: Vec<u64> = tab.viewer.lab().phases().iter().map(|phase| phase.failed).collect();
+    let totals = tab.cluster().totals;
+    assert!(failed.ends_with(&[totals.reads.failed + totals.writes.failed, 0]), "{failed:?}");
+}
+
+#[test]
+fn a_slow_node_is_named_wherever_it_matters() {
+    let mut tab = fast_traffic(StalenessChart::Nodes);
+    tab.play_for_ms(5_000);
+    let curve = tab.viewer.lab().curve();
+    tab.act_on(C, "Slow");
+    tab.play_for_ms(6_000);
+    assert!(!curve.is_empty() && tab.viewer.lab().curve() == curve, "a slow node is a fault");
+    let table = nodes(&tab);
+    assert_eq!(table.rows[C.index()].status, "slow");
+    let loads = table.rows.iter().map(|row| &row.cells[NodeColumn::Load as usize].figure);
+    let load: u32 = loads.map(|load| load.parse::<u32>().expect("a rate")).sum();
+    assert!((185..215).contains(&load), "{load}");
+    tab.look(ViewKind::Compare);
+    assert_says(finding(&tab), "any node as coordinator. The figures leave out the present fault.");
+    tab.look(ViewKind::Ring);
+    tab.write_at(C, "tea");
+    assert_says(tab.caption(), "The write waited for C, its slow coordinator.");
+    assert_says(tab.scene().description, "C (replica, slow)");
 }

@@ -32,13 +32,13 @@ pub(crate) fn the_cause_is_hidden(tab: &Tab) {
     assert!(model.guide.is_in_incident(), "{:?}", model.guide.lesson());
     assert!(model.snapshot.log.is_empty() && model.layout.dialog.is_none() && !model.playing);
     let Some(screen) = IncidentScreen::of(&tab.viewer) else { return };
-    let shown = format!("{screen:?} {}", model.title).replace("partitions: []", "");
+    let shown = format!("{screen:?} {}", model.title);
     assert!(
         FAULT_WORDS.iter().all(|word| !shown.contains(word)) && !shown.contains("is_marked: true"),
         "{shown}"
     );
     if let ViewFrame::Strips(chart) = &screen.chart {
-        assert!(chart.fault.is_none());
+        assert!(chart.fault.is_none() && chart.faults.is_empty());
         assert!(chart.marks.iter().all(|mark| mark.label().starts_with("you: ")));
     }
 }
@@ -104,10 +104,7 @@ fn a_wrong_diagnosis_gets_evidence_and_a_wrong_action_runs() {
     let ViewFrame::Strips(chart) = screen(&mut tab).chart else { panic!("no chart") };
     assert_eq!(chart.fault, Some((15_000.0, "C could send, but not receive".to_owned())));
     let stale = &chart.strips[1].lines;
-    assert!(
-        stale[0].figure != stale[1].figure && stale[1].figure.as_deref() == Some("0"),
-        "{stale:?}"
-    );
+    assert!(stale[0].figure() != stale[1].figure() && stale[1].figure() == "0", "{stale:?}");
 }
 
 #[test]

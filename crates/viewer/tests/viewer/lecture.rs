@@ -6,6 +6,7 @@ use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{FormMessage, LayoutMessage, Mechanism, Message, ViewFrame};
 
@@ -106,7 +107,7 @@ fn go_on_under_traffic(tab: &mut Tab) {
     tab.play_for_ms(6_000);
     assert_says(tiles(tab), ": 0% stale");
     tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
-    assert_says(tab.caption(), "% of reads were stale. An alert looks back");
+    assert_says(tab.caption(), "No read has been stale for 6 s. An alert looks back");
     tab.look(ViewKind::Ring);
     click(tab, Message::Request(Verb::Get), "The read gets brown.");
     let before = tab.now();
@@ -137,9 +138,9 @@ fn a_lecture_of_twenty_steps_keeps_its_thread() {
         "each step keeps its column"
     );
     let lecture = tab.moment();
-    for way_back in [RunMessage::SetVirtualNodes(false).into(), Message::Undo] {
+    for way_back in [RunMessage::SetVirtualNodes(TokenChoice::Even).into(), Message::Undo] {
         for counts in [&[][..], &[7, 6], &[3, 9, 6]] {
-            tab.send(RunMessage::SetVirtualNodes(true));
+            tab.send(RunMessage::SetVirtualNodes(TokenChoice::Random(8)));
             counts.iter().for_each(|count| tab.send(RunMessage::SetNodeCount(*count)));
             assert_ne!(tab.moment(), lecture);
             tab.send(way_back.clone());

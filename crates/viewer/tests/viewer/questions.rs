@@ -207,7 +207,10 @@ fn what_does_an_overloaded_node_do() {
     for node in [A, B, C] {
         let mut tab = free_play();
         tab.act_on(node, "Overload");
-        assert_says(tab.caption(), "A quorum does not wait for a slow replica.");
+        assert_says(
+            tab.caption(),
+            "A quorum does not wait for a slow replica, but the clients of that node do.",
+        );
         assert!(write(&mut tab));
         assert_says(tab.caption(), &format!("It did not wait for {node}."));
         tab.look(ViewKind::Staleness);

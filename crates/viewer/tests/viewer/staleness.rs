@@ -20,7 +20,7 @@ use crate::random_user::{check_chart, every_view_caption_agrees_with_its_picture
 /// The lines of "Over time" and of "SLOs", from the top.
 const STALE: usize = 0;
 const FAILED: usize = 1;
-const LATENCY: usize = 3;
+const LATENCY: usize = 2;
 const BEHIND: usize = 4;
 const AGE: usize = 2;
 const OLDEST_WRITE: usize = 4;
@@ -88,7 +88,7 @@ fn two_partitions_explain_cap() {
         labels,
         ["N 5, R 1, W 1", "partition", "healed; Anti-entropy on", "N 5, R 3, W 3", "partition"]
     );
-    assert_eq!(chart.partitions.len(), 2);
+    assert_eq!(chart.faults.len(), 2);
     assert!((chart.time.to - chart.time.from - 40e3).abs() < 1.0, "the axis has grown");
 }
 
@@ -135,7 +135,7 @@ fn a_partition_raises_alerts_in_the_chart_of_the_slos() {
         assert!(last(&tab, index) > slo.limit.value && slo.verdict == "page", "{slo:?}");
         assert!(!slo.alerts.is_empty() && slo.severity != Severity::Fine, "{slo:?}");
     }
-    assert_says(tab.caption(), "Alerts are firing for 5 SLOs.");
+    assert_says(tab.caption(), "A page is an alert that wakes");
 }
 
 #[test]
@@ -284,6 +284,7 @@ fn the_figure_of_each_phase_is_a_count_from_the_journal() {
     for mut tab in seeded(1, 1) {
         for change in [Command::Isolate(C), Command::Quorum { n: 3, r: 1, w: 2 }, Command::Heal] {
             tab.set_speed("1");
+            let is_fault = change == Command::Isolate(C);
             tab.send(change);
             let mut next_entry = tab.viewer.lab().entries_written();
             let mut begun = Vec::new();
@@ -294,7 +295,9 @@ fn the_figure_of_each_phase_is_a_count_from_the_journal() {
                 for entry in lab.journal(next_entry..u64::MAX) {
                     match &entry.kind {
                         EntryKind::Invoked { request, .. } => begun.push(*request),
-                        EntryKind::Returned { request, outcome } if begun.contains(request) => {
+                        EntryKind::Returned { request, outcome }
+                            if begun.contains(request) || (is_fault && !outcome.is_ok()) =>
+                        {
                             let operation = outcome.is_ok().then(|| {
                                 lab.frame(&Focus { key: None, operation: Some(*request) })
                                     .operation
@@ -324,8 +327,8 @@ fn the_figure_of_each_phase_is_a_count_from_the_journal() {
                 [phase.requests, phase.failed, phase.reads, phase.stale],
                 [requests, failed, reads, stale]
             );
-            let label = chart.strips[0].lines[STALE].labels.last().expect("a label");
-            assert_eq!(label.text, format!("{} stale", rough_share_of(stale, reads)));
+            let label = chart.strips[0].lines[STALE].figures.last().expect("a figure");
+            assert_eq!(label.text, rough_share_of(stale, reads));
         }
     }
 }
@@ -358,7 +361,7 @@ fn the_convergence_alert_fires_and_clears_within_two_minutes() {
     let end_s = caption
         .split("by about ")
         .nth(1)
-        .and_then(|rest| rest.strip_suffix(" s.")?.parse::<u64>().ok())
+        .and_then(|rest| rest.split(' ').next()?.parse::<u64>().ok())
         .expect(&caption);
     assert!(end_s < 120);
     tab.play_to(at_ms(end_s * 1_000));
@@ -397,5 +400,5 @@ fn stale_replicas_are_counted_without_traffic_too() {
     tab.wait_ms(8_000);
     tab.look(ViewKind::Staleness);
     let ViewFrame::Strips(chart) = &tab.model().snapshot.view_frame else { panic!("no chart") };
-    assert_eq!(chart.strips[2].lines[0].figure.as_deref(), Some("1"));
+    assert_eq!(chart.strips[3].lines[0].figure(), "1");
 }

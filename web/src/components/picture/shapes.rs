@@ -74,6 +74,7 @@ fn text(key: usize, text: &Text) -> Html {
     let tone = match text.tone {
         TextColour::Plain => None,
         TextColour::Inverse => Some("is-inverse"),
+        TextColour::Muted => Some("is-zero"),
         TextColour::Bad => Some("is-bad"),
         TextColour::Warning => Some("is-amber"),
     };

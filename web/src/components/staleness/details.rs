@@ -94,8 +94,13 @@ fn over_time(runtime: &Runtime, model: &ViewModel) -> Html {
 fn phase_tables(phases: &[NamedPhase]) -> Option<Html> {
     let rows = |cells: &dyn Fn(&NamedPhase) -> Vec<String>| {
         let row = |phase: &NamedPhase| {
-            [vec![format!("{}: {}", format::seconds(phase.counts.from), phase.name)], cells(phase)]
-                .concat()
+            let changes: Vec<&str> =
+                phase.changes.iter().map(|change| change.label.as_str()).collect();
+            [
+                vec![format!("{}: {}", format::seconds(phase.counts.from), changes.join("; "))],
+                cells(phase),
+            ]
+            .concat()
         };
         phases.iter().rev().map(row).collect()
     };
@@ -104,12 +109,16 @@ fn phase_tables(phases: &[NamedPhase]) -> Option<Html> {
         vec![count(counts.stale, counts.reads), count(counts.failed, counts.requests)]
     });
     let time = |ms: Option<f64>| ms.map_or("\u{2013}".to_owned(), format::measured_duration_ms);
-    let times =
-        rows(&|phase| [phase.median_ms, phase.p99_ms, phase.convergence_ms].map(time).into());
+    let reads = rows(&|phase| phase.read_ms.map(time).into());
+    let writes = rows(&|phase| phase.write_ms.map(time).into());
+    let backlogs = rows(&|phase| vec![phase.backlog.to_string(), time(phase.convergence_ms)]);
+    let percentiles = [text!("Phase"), text!("median"), "p99"];
     (!phases.is_empty()).then(|| html! {
         <>
             { text_table(text!("Phases"), &[text!("Phase"), text!("Stale reads"), text!("Failed requests")], counts) }
-            { text_table(text!("Times"), &[text!("Phase"), text!("median"), "p99", text!("Convergence")], times) }
+            { text_table(text!("Read latency"), &percentiles, reads) }
+            { text_table(text!("Write latency"), &percentiles, writes) }
+            { text_table(text!("Repairs"), &[text!("Phase"), text!("Stale copies"), text!("Convergence")], backlogs) }
         </>
     })
 }

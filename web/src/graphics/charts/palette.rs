@@ -11,6 +11,7 @@ use crate::graphics::css_number;
 pub(crate) struct Palette {
     data: RGBColor,
     muted: RGBColor,
+    card: RGBColor,
     grid: RGBColor,
     bad: RGBColor,
     warning: RGBColor,
@@ -27,6 +28,7 @@ impl Palette {
         Some(Self {
             data: colour("--ink"),
             muted: colour("--ink-soft"),
+            card: colour("--surface"),
             grid: colour("--rule"),
             bad: colour("--bad"),
             warning: colour("--warning"),
@@ -38,6 +40,7 @@ impl Palette {
         match ink {
             Ink::Data => self.data,
             Ink::Muted => self.muted,
+            Ink::Card => self.card,
             Ink::Grid => self.grid,
             Ink::Bad => self.bad,
             Ink::Warning => self.warning,

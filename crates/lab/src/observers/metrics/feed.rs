@@ -116,8 +116,7 @@ impl MetricsObserver {
         self.outages.apply(act);
         let abandoned = self.outages.abandoned_nodes();
         self.feed_oracle(at, |oracle, at| oracle.abandoned(at, abandoned));
-        // PBS predicts a cluster without faults.
-        self.monitor.pause_curve(self.outages.has_partition() || self.outages.has_stopped_node());
+        self.monitor.pause_curve(self.outages.defeats_predictions());
         let changes_model = matches!(
             act,
             Intervention::Quorum(_)
@@ -132,7 +131,7 @@ impl MetricsObserver {
                 | Intervention::Coordinator(_)
                 | Intervention::Settings(_)
         );
-        if changes_model {
+        if changes_model && act.slowed_sender().is_none() {
             self.monitor.restart_curve();
         }
         let is_new_workload = match act {

@@ -69,7 +69,7 @@ pub(crate) struct MetricsObserver {
     pub(crate) true_values: TrueValues,
     /// The latest workload. It is remembered after the workload is switched off.
     workload: Option<Workload>,
-    outages: Outages,
+    pub(super) outages: Outages,
     /// The current N: the number of replicas of a key.
     n: u16,
     /// The store's settings that affect the oracle's findings.

@@ -28,6 +28,20 @@ pub struct RepairCounts {
     pub streaming: u64,
 }
 
+impl RepairCounts {
+    /// Adds up the repairs of all nodes.
+    pub(crate) fn sum(totals: &[NodeTotals]) -> Self {
+        let mut sum = Self::default();
+        for NodeTotals { repaired, .. } in totals {
+            sum.hints += repaired.hints;
+            sum.reads += repaired.reads;
+            sum.anti_entropy += repaired.anti_entropy;
+            sum.streaming += repaired.streaming;
+        }
+        sum
+    }
+}
+
 /// What has happened to a node's hints and stale copies since the start of the run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct NodeTotals {

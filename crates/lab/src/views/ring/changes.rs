@@ -173,7 +173,8 @@ fn describe_slowness(lab: &Lab, frame: &Frame, replica_versions: &ReplicaVersion
     let replicas = replica_versions.replicas.iter().map(|(node, _)| &frame.nodes[node.index()]);
     let fast_count = replicas.filter(|node| node.up && !node.paused && !node.is_slow()).count();
     if frame.cuts.is_empty() && fast_count >= usize::from(frame.quorum.r().max(frame.quorum.w())) {
-        text!("A quorum does not wait for a slow replica.").to_owned()
+        text!("A quorum does not wait for a slow replica, but the clients of that node do.")
+            .to_owned()
     } else {
         replica_versions.describe_agreement(lab)
     }

@@ -105,6 +105,9 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
     {
         mark_operation(operation, &analysis, &mut holders);
         let context = OperationContext {
+            slow_coordinator: operation
+                .coordinator
+                .filter(|node| wait::was_slow(lab, *node, &analysis.operation)),
             operation,
             analysis: &analysis,
             holders: &holders,

@@ -31,6 +31,8 @@ pub(super) struct OperationContext<'run> {
     /// The nodes that hold the key: its replicas, and the fallbacks that keep a hint.
     pub(super) holders: &'run [HolderFrame],
     pub(super) shows_times: bool,
+    /// The coordinator, if it was slow. It delays the request to every other replica.
+    pub(super) slow_coordinator: Option<NodeId>,
 }
 
 impl OperationContext<'_> {

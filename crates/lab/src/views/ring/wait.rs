@@ -2,7 +2,7 @@
 
 use ringside_language::text;
 use ringside_sim::{EntryKind, Intervention};
-use ringside_store::{Duration, Operation};
+use ringside_store::{Duration, NodeId, Operation};
 
 use super::caption::list_nodes;
 use super::requests::OperationContext;
@@ -56,6 +56,17 @@ fn quorum_of(lab: &Lab, request: &OperationRecord) -> String {
     if request.is_write() { format!("W = {}", quorum.w()) } else { format!("R = {}", quorum.r()) }
 }
 
+/// Whether a node's messages were slow when a request began.
+pub(super) fn was_slow(lab: &Lab, node: NodeId, request: &OperationRecord) -> bool {
+    let mut earlier =
+        lab.interventions().rev().filter(|entry| entry.number < request.invoked.number);
+    let last = earlier.find_map(|entry| match &entry.kind {
+        EntryKind::Intervention(change) => change.slowed_sender().filter(|(slow, _)| *slow == node),
+        _ => None,
+    });
+    last.is_some_and(|(_, by)| by > Duration::ZERO)
+}
+
 impl OperationContext<'_> {
     /// Names the node whose vote ended the wait, or the nodes for which the request waited in vain. Returns `None` if the
     /// coordinator needed nobody else, or if the times are hidden.
@@ -76,6 +87,13 @@ impl OperationContext<'_> {
             .last()
             .map(|vote| vote.node)
             .filter(|node| Some(*node) != operation.coordinator)?;
+        if let Some(node) = self.slow_coordinator {
+            return Some(if operation.operation == Operation::Get {
+                text!("The read waited for {node}, its slow coordinator.")
+            } else {
+                text!("The write waited for {node}, its slow coordinator.")
+            });
+        }
         let is_slowest = self
             .holders
             .iter()

@@ -213,6 +213,7 @@ fn label_of(intervention: &Intervention) -> String {
         Intervention::Load(Some(workload)) => {
             text!("{rate} requests/s", rate = rounded(workload.rate, 1))
         }
+        Intervention::Sync(..) => text!("trees compared").to_owned(),
         Intervention::Load(None) => text!("{name} off", name = text!("Traffic")),
         other => match other.slowed_sender() {
             Some((node, Duration::ZERO)) => text!("{node} fast"),
@@ -254,14 +255,14 @@ pub fn previous_quorum(lab: &Lab) -> Option<Quorum> {
     former_quorums(lab).pop().map(|(_, quorum)| quorum)
 }
 
+/// Lists the times in which the cluster had a fault, if they have lasted beyond a moment, oldest first.
+pub fn faults_since(lab: &Lab, since: Instant) -> Vec<FaultSpan> {
+    spans_since(lab, since, |outages| outages.fault_count() > 0)
+}
+
 /// Lists the partitions that have lasted beyond a moment, oldest first.
 pub fn partitions_since(lab: &Lab, since: Instant) -> Vec<FaultSpan> {
     spans_since(lab, since, Outages::has_partition)
-}
-
-/// Lists the times in which some node was down or paused, if they have lasted beyond a moment, oldest first.
-pub fn downtimes_since(lab: &Lab, since: Instant) -> Vec<FaultSpan> {
-    spans_since(lab, since, Outages::has_stopped_node)
 }
 
 fn spans_since(lab: &Lab, since: Instant, has_fault: fn(&Outages) -> bool) -> Vec<FaultSpan> {

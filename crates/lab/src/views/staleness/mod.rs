@@ -1,6 +1,7 @@
 //! The measurements of a run, the parameters of its prediction, and the figures for the runbook.
 
 mod changes;
+mod harm;
 mod model;
 mod nodes;
 pub mod runbook;
@@ -11,13 +12,13 @@ pub use crate::observers::metrics::{
     QuorumFigures, RepairCounts, RingReport, SECOND_US, Summary, SummaryReport, Updates,
 };
 pub use changes::{
-    ClusterChange, FaultSpan, Subject, changes, downtimes_since, former_quorums, partitions_since,
+    ClusterChange, FaultSpan, Subject, changes, faults_since, former_quorums, partitions_since,
     previous_quorum, resulting_state,
 };
+pub use harm::{calm_seconds, indicator_in};
 pub use model::{ModelError, ModelParameters, model, model_level, model_parameters};
 pub use nodes::{
-    NodeFigures, RECENT_SECONDS, lagging_nodes, node_figures, present_node_figures,
-    read_latency_ms, repairs_since,
+    NodeFigures, RECENT_SECONDS, lagging_nodes, node_figures, present_node_figures, repairs_since,
 };
 pub use ringside_staleness::slo::Timescale;
 pub use ringside_staleness::{
@@ -110,7 +111,7 @@ impl Lab {
 
     /// Lists the points of the measured staleness curve that have reads, by time since the commit. The curve
     /// restarts whenever a setting changes on which predictions depend, and leaves out the reads during a partition
-    /// or while a node is down.
+    /// or while a node is down or slow.
     pub fn curve(&self) -> Vec<CurvePoint> {
         self.checker.metrics.monitor.curve()
     }

@@ -10,7 +10,7 @@ use ringside_staleness::slo::RequestEnd;
 use ringside_store::{Instant, NodeId};
 use serde::Serialize;
 
-use super::RepairCounts;
+use super::{Phase, RepairCounts};
 use crate::lab::Lab;
 use crate::observers::metrics::{NodeTotals, SECOND_US};
 use crate::views::hash_ring::lagging_copy_counts;
@@ -27,6 +27,9 @@ pub struct NodeFigures {
     pub requests: u64,
     /// The number of these that have failed.
     pub failed: u64,
+    /// The number of its requests in an average second.
+    #[serde(skip)]
+    pub requests_per_s: f64,
     /// The 99th percentile of the times that their clients waited, also for a failure.
     pub p99_ms: Option<f64>,
     /// The number of keys of which the node is a replica that lacks a successful write.
@@ -80,24 +83,16 @@ pub fn lagging_nodes(lab: &Lab) -> Vec<NodeFigures> {
     lagging
 }
 
-/// Counts the repairs on all nodes since the start of a second. Returns `None` unless that second is the first of
-/// the run or lies in the last minute.
-pub fn repairs_since(lab: &Lab, second: u64) -> Option<RepairCounts> {
-    let meter = &lab.checker.metrics.node_meter;
-    let before = match second {
-        0 => &[][..],
-        _ => &meter.past.iter().rfind(|past| past.number < second)?.totals,
-    };
-    let since = |of: fn(RepairCounts) -> u64| {
-        let sum = |totals: &[NodeTotals]| totals.iter().map(|node| of(node.repaired)).sum::<u64>();
-        sum(&meter.current.totals) - sum(before)
-    };
-    Some(RepairCounts {
-        hints: since(|counts| counts.hints),
-        reads: since(|counts| counts.reads),
-        anti_entropy: since(|counts| counts.anti_entropy),
-        streaming: since(|counts| counts.streaming),
-    })
+/// Counts the repairs on all nodes since a phase began.
+pub fn repairs_since(lab: &Lab, phase: &Phase) -> RepairCounts {
+    let now = RepairCounts::sum(&lab.checker.metrics.node_meter.current.totals);
+    let before = phase.repairs_before;
+    RepairCounts {
+        hints: now.hints - before.hints,
+        reads: now.reads - before.reads,
+        anti_entropy: now.anti_entropy - before.anti_entropy,
+        streaming: now.streaming - before.streaming,
+    }
 }
 
 /// Returns the figures of all nodes for some seconds of the last minute. The seconds are numbered from zero.
@@ -112,6 +107,7 @@ pub fn node_figures(lab: &Lab, seconds: Range<u64>) -> Vec<NodeFigures> {
     let totals = last.map_or(&meter.current.totals, |last| &last.totals);
     let backlog = last.map_or(metrics.monitor.oracle().backlog_by_node(), |last| &last.backlog);
     let gauges = lab.cluster().gauges_at(Instant::from_us(seconds.end * SECOND_US));
+    let length_s = (lab.now().as_ms() / 1e3).min(seconds.end as f64) - seconds.start as f64;
     let mut by_node = vec![Vec::new(); gauges.len()];
     for (coordinator, request) in requests_in(lab, seconds) {
         if let Some(own) = coordinator.and_then(|node| by_node.get_mut(node.index())) {
@@ -122,6 +118,7 @@ pub fn node_figures(lab: &Lab, seconds: Range<u64>) -> Vec<NodeFigures> {
         node,
         requests: requests.len() as u64,
         failed: requests.iter().filter(|request| request.has_failed).count() as u64,
+        requests_per_s: requests.len() as f64 / length_s.max(1.0),
         p99_ms: latency_ms(requests, 0.99),
         stale_copies: backlog
             .iter()
@@ -134,7 +131,7 @@ pub fn node_figures(lab: &Lab, seconds: Range<u64>) -> Vec<NodeFigures> {
 }
 
 /// Returns a quantile of the read latency in one second of the last minute. As in its SLO, timeouts count.
-pub fn read_latency_ms(lab: &Lab, second: u64, quantile: f64) -> Option<f64> {
+pub(super) fn read_latency_ms(lab: &Lab, second: u64, quantile: f64) -> Option<f64> {
     let requests = requests_in(lab, second..second + 1).map(|(_, request)| *request);
     latency_ms(requests.filter(|request| request.has_read_latency()).collect(), quantile)
 }

@@ -12,7 +12,7 @@ use ringside_staleness::Measured;
 use ringside_staleness::slo::RunbookEntry;
 use ringside_store::{Duration, NodeId};
 
-use super::{NodeFigures, RepairCounts, lagging_nodes, present_node_figures};
+use super::{NodeFigures, RepairCounts, Window, lagging_nodes, present_node_figures};
 use crate::format::{
     bytes, configured_duration, duration, fixed, list, measured_duration, percent, rounded,
 };
@@ -21,6 +21,9 @@ use crate::views::frame::{Focus, Frame, NodeFrame};
 
 /// The maximum number of nodes or links that an entry lists by name.
 const MAX_LISTED: usize = 4;
+
+/// The most seconds that a present rate covers.
+const RATE_SECONDS: usize = 10;
 
 /// What the runbook quotes of a run at one moment.
 #[derive(Clone, Debug)]
@@ -40,7 +43,18 @@ impl Runbook {
         let mut nodes = present_node_figures(lab);
         nodes.retain(|figures| members.contains(&figures.node));
         let lagging = lagging_nodes(lab);
-        Self { frame: lab.frame(&Focus::default()), measured: lab.measured(), nodes, lagging }
+        let mut measured = lab.measured();
+        // The average of the last minute would still show an outage that is over.
+        let seconds = lab.recent_seconds();
+        let change_ms = lab.phases().last().map_or(0.0, |phase| phase.from.as_ms());
+        let since_change = seconds.iter().filter(|second| second.from_ms >= change_ms).count();
+        let count = since_change.clamp(1, RATE_SECONDS);
+        let rate = |of: fn(&Window) -> u64| {
+            seconds.iter().rev().take(count).map(of).sum::<u64>() as f64 / count as f64
+        };
+        measured.debt.accrual_per_s = rate(|second| second.accrued);
+        measured.debt.payoff_per_s = rate(|second| second.paid);
+        Self { frame: lab.frame(&Focus::default()), measured, nodes, lagging }
     }
 
     /// Returns the live figures for a runbook entry as text, such as `C and D are down`.

@@ -4,27 +4,23 @@
 //! A *mark* is a label on the time axis for a change to the cluster.
 
 use ringside_lab::staleness::{
-    ClusterChange, FaultSpan, OperationKind, Subject, Window, changes, chart_windows,
-    downtimes_since, partitions_since, phase_latencies, resulting_state,
+    ClusterChange, FaultSpan, OperationKind, Subject, Window, changes, chart_windows, faults_since,
+    phase_latencies, resulting_state,
 };
 use ringside_lab::{Instant, Lab};
 use ringside_language::text;
 
-use crate::drawing::strips::{Mark, NamedPhase, SPAN, Strips, TimeSpan, time_axis};
+use crate::drawing::strips::{Mark, NamedPhase, SPAN, Strips, TimeSpan, short_name, time_axis};
 use crate::format;
 use crate::state::layout::ChartSpan;
 
-/// Returns a chart without strips, and the windows that it shows. Its phases have the latencies of one `kind` of request.
-pub(super) fn empty_chart(
-    lab: &Lab,
-    span: ChartSpan,
-    kind: OperationKind,
-) -> (Strips, Vec<Window>) {
+/// Returns a chart without strips, and the windows that it shows.
+pub(super) fn empty_chart(lab: &Lab, span: ChartSpan) -> (Strips, Vec<Window>) {
     let now_ms = lab.now().as_ms();
     let changes = changes(lab);
     let is_whole_run = span == ChartSpan::WholeRun;
     let mut windows = chart_windows(lab, is_whole_run);
-    let phases = named_phases(lab, &changes, &windows, kind);
+    let phases = named_phases(lab, &changes, &windows);
     let minute_ms = (now_ms - SPAN.as_ms()).max(0.0);
     let from_ms = match phases.iter().find(|phase| phase.span.to_ms >= minute_ms) {
         _ if is_whole_run => 0.0,
@@ -39,8 +35,7 @@ pub(super) fn empty_chart(
     };
     let chart = Strips {
         strips: Vec::new(),
-        partitions: partitions_since(lab, start).into_iter().map(span).collect(),
-        downtimes: downtimes_since(lab, start).into_iter().map(span).collect(),
+        faults: faults_since(lab, start).into_iter().map(span).collect(),
         marks: marks(&changes, start),
         fault: None,
         phases,
@@ -49,12 +44,7 @@ pub(super) fn empty_chart(
     (chart, windows)
 }
 
-fn named_phases(
-    lab: &Lab,
-    changes: &[ClusterChange],
-    windows: &[Window],
-    kind: OperationKind,
-) -> Vec<NamedPhase> {
+fn named_phases(lab: &Lab, changes: &[ClusterChange], windows: &[Window]) -> Vec<NamedPhase> {
     let phases = lab.phases();
     let mut named: Vec<NamedPhase> = Vec::new();
     for (index, (phase, latencies)) in phases.iter().zip(phase_latencies(lab)).enumerate() {
@@ -76,16 +66,18 @@ fn named_phases(
         } else {
             lasting_state(so_far)
         };
-        let labels: Vec<String> = cause.into_iter().map(|change| change.label).collect();
+        let waits = |kind| [0.5, 0.99].map(|quantile| latencies.quantile_ms(kind, quantile));
         named.push(NamedPhase {
-            name: match &labels[..] {
+            name: match cause[..] {
                 [] => text!("After the change").to_owned(),
-                _ => format::capitalised(&format::first_few(&labels, 2)),
+                _ => format::capitalised(&short_name(&cause)),
             },
             span,
             counts: *phase,
-            median_ms: latencies.quantile_ms(kind, 0.5),
-            p99_ms: latencies.quantile_ms(kind, 0.99),
+            changes: cause,
+            read_ms: waits(OperationKind::Read),
+            write_ms: waits(OperationKind::Write),
+            backlog: next.map_or(lab.backlog(), |next| next.backlog_before),
             convergence_ms: convergence_ms(lab, windows, span),
         });
     }

@@ -4,6 +4,7 @@
 //! *staleness curve* shows the chance of a stale read against the time since a write. The Compare view is a table with
 //! one row for each choice of N, R and W.
 
+mod experiment;
 mod live;
 mod node_caption;
 mod nodes;
@@ -11,6 +12,7 @@ mod on_call;
 mod over_time;
 mod phase_caption;
 mod predictions;
+mod quantity;
 mod slos;
 
 use std::convert::Infallible;
@@ -20,19 +22,21 @@ use ringside_lab::Lab;
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::guarantee_under;
 use ringside_lab::guarantees::{ReadGuarantee, Strength};
+use ringside_lab::pbs::Coordinator;
 use ringside_lab::ring::Caption;
 use ringside_lab::staleness;
 use ringside_lab::staleness::runbook::Runbook;
 use ringside_lab::staleness::{
-    CurvePoint, Measured, ModelError, ModelParameters, OperationKind, SECOND_US, Timescale,
+    CurvePoint, Measured, ModelError, ModelParameters, SECOND_US, Timescale,
 };
 use ringside_language::text;
-use ringside_teaching::lesson::Figure;
 
 pub use nodes::{NodeCell, NodeColumn, NodeRow, NodeTable, Zone};
 pub(crate) use on_call::{chart_on_call, harm_chart, page};
+use phase_caption::Trends;
 use predictions::WorkerRequests;
 pub use predictions::{ForecastResult, Predictions, SELECTABLE_TIMES_MS, curve_times_ms};
+pub(crate) use slos::explain_page;
 
 use crate::features::{Feature, Snapshot, ViewFrame};
 use crate::format;
@@ -131,6 +135,7 @@ pub struct Staleness {
     worker_requests: WorkerRequests,
     predictions: Rc<Predictions>,
     live_chart: Option<LiveChart>,
+    trends: Trends,
 }
 
 impl Staleness {
@@ -188,7 +193,7 @@ impl Staleness {
                 || (live_chart.position != position && is_due)
         });
         self.live_chart.get_or_insert_with(|| {
-            let (view_frame, finding) = build_chart(session, frame, chart_choice);
+            let (view_frame, finding) = build_chart(session, frame, chart_choice, &mut self.trends);
             LiveChart {
                 view_frame,
                 finding,
@@ -201,7 +206,12 @@ impl Staleness {
     }
 }
 
-fn build_chart(session: &Session, frame: &Frame, choice: ChartChoice) -> (ViewFrame, Finding) {
+fn build_chart(
+    session: &Session,
+    frame: &Frame,
+    choice: ChartChoice,
+    trends: &mut Trends,
+) -> (ViewFrame, Finding) {
     let lab = session.lab();
     match choice.chart {
         StalenessChart::Nodes => {
@@ -214,13 +224,9 @@ fn build_chart(session: &Session, frame: &Frame, choice: ChartChoice) -> (ViewFr
             (ViewFrame::Strips(Rc::new(strips)), finding)
         }
         StalenessChart::OverTime | StalenessChart::AfterWrite => {
-            let kind = match session.guide.challenge() {
-                Some(challenge) if challenge.limits(Figure::WriteP50Ms) => OperationKind::Write,
-                _ => over_time::latency_kind(lab),
-            };
-            let (strips, caption) =
-                over_time::chart(lab, kind, choice.span, session.playback.is_paused());
-            (ViewFrame::Strips(Rc::new(strips)), Finding { caption, offer: None })
+            let (strips, finding) =
+                over_time::chart(lab, frame, choice.span, session.playback.is_paused(), trends);
+            (ViewFrame::Strips(Rc::new(strips)), finding)
         }
     }
 }
@@ -266,7 +272,7 @@ impl Feature for Staleness {
         let mut remedy = None;
         match (session.layout.view, session.layout.staleness_chart) {
             (ViewKind::Compare, _) => {
-                snapshot.caption = compare_caption(&snapshot.frame);
+                snapshot.caption = compare_caption(session.lab(), &snapshot.frame, &self.readings);
             }
             (ViewKind::Staleness, StalenessChart::AfterWrite) => {
                 if let Some(caption) = curve_caption(&snapshot.frame, &self.predictions) {
@@ -285,8 +291,9 @@ impl Feature for Staleness {
             _ => {}
         }
         if session.layout.view == ViewKind::Staleness {
-            let heal = (!snapshot.frame.cuts.is_empty() && remedy != Some(Offer::Heal))
-                .then_some(Offer::Heal);
+            let heal = (!snapshot.frame.cuts.is_empty()
+                && !matches!(remedy, Some(Offer::Heal | Offer::PartitionAgain)))
+            .then_some(Offer::Heal);
             snapshot.add_offers(
                 session,
                 [remedy, heal, Some(Offer::Measure)].into_iter().flatten().collect(),
@@ -316,7 +323,26 @@ fn take_readings(lab: &Lab) -> ReadingDetails {
     }
 }
 
-fn compare_caption(frame: &Frame) -> Caption {
+fn compare_caption(lab: &Lab, frame: &Frame, readings: &StalenessReadings) -> Caption {
+    let model =
+        readings.details.as_ref().and_then(|details| details.model_parameters.as_ref().ok());
+    let assumption = match model.map(|model| model.wars.coordinator()) {
+        Some(Coordinator::Replica) => {
+            text!("Predicted for one write, with a replica as coordinator.")
+        }
+        Some(Coordinator::Any { .. }) => {
+            text!("Predicted for one write, with any node as coordinator.")
+        }
+        Some(Coordinator::Apart) => {
+            text!("Predicted for one write, with a coordinator that is no replica.")
+        }
+        None => text!("This run has no prediction."),
+    };
+    let remark = if lab.phases().last().is_some_and(|phase| phase.faults > 0) {
+        text!("The figures leave out the present fault.")
+    } else {
+        text!("Click a row to apply it.")
+    };
     Caption::new(
         format!(
             "R {}, W {}: {}",
@@ -324,9 +350,7 @@ fn compare_caption(frame: &Frame) -> Caption {
             frame.quorum.w(),
             frame.read_guarantee.describe_simply()
         ),
-        text!(
-            "Shares and times are predicted for one write, without faults. Click a row to apply it."
-        ),
+        format!("{assumption} {remark}"),
     )
 }
 

@@ -31,6 +31,8 @@ pub(super) const LONG_QUEUE: u32 = 10;
 /// A column of the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NodeColumn {
+    /// The requests that it coordinates in a second.
+    Load,
     /// The share of its requests that fail.
     Failed,
     /// The p99 of its answers.
@@ -66,7 +68,7 @@ pub struct NodeRow {
     /// Whether the row has one node, which is stopped.
     pub is_down: bool,
     /// One cell for each of [`NodeColumn::ALL`].
-    pub cells: [NodeCell; 5],
+    pub cells: [NodeCell; 6],
 }
 
 /// Nodes that fail together: a data centre, or a rack of the only data centre.
@@ -95,11 +97,13 @@ pub struct NodeCell {
 
 impl NodeColumn {
     /// The columns, from the left.
-    pub const ALL: [Self; 5] = [Self::Failed, Self::Latency, Self::Stale, Self::Hints, Self::Keys];
+    pub const ALL: [Self; 6] =
+        [Self::Load, Self::Failed, Self::Latency, Self::Stale, Self::Hints, Self::Keys];
 
     /// Returns the heading, and the words below it.
     pub fn heading(self) -> [&'static str; 2] {
         match self {
+            Self::Load => [text!("Load" in "column"), text!("requests/s")],
             Self::Failed => [text!("Failed requests" in "column"), text!("as coordinator")],
             Self::Latency => [text!("Answers within"), "p99"],
             Self::Stale => [text!("Stale copies"), text!("repair backlog")],
@@ -110,6 +114,7 @@ impl NodeColumn {
 
     pub(super) fn value(self, figures: &NodeFigures) -> Option<f64> {
         match self {
+            Self::Load => Some(figures.requests_per_s.round()),
             Self::Failed => share(figures.failed, figures.requests),
             Self::Latency => figures.p99_ms,
             Self::Stale => Some(figures.stale_copies as f64),
@@ -135,7 +140,7 @@ impl NodeColumn {
         match self {
             Self::Failed => 0.25,
             Self::Latency => 200.0,
-            Self::Stale | Self::Hints | Self::Keys => 50.0,
+            Self::Load | Self::Stale | Self::Hints | Self::Keys => 50.0,
         }
     }
 }
@@ -149,6 +154,7 @@ pub(super) fn table(lab: &Lab, frame: &Frame, is_incident: bool) -> (NodeTable, 
     for figures in members.iter_mut().filter(|figures| !frame.nodes[figures.node.index()].up) {
         figures.p99_ms = None;
         figures.requests = 0;
+        figures.requests_per_s = 0.0;
         figures.failed = 0;
     }
     let NodeFinding { finding, column, nodes: marked } = node_finding(lab, frame, &members);
@@ -271,6 +277,7 @@ fn status(lab: &Lab, frame: &Frame, figures: &NodeFigures, is_incident: bool) ->
             count!(figures.gauges.queue, "# message waiting", "# messages waiting")
         }
         _ if figures.gauges.keys_to_fetch > 0 => keys,
+        Some(slow) if !is_incident => slow.to_owned(),
         _ if !is_incident && let Some(suspicions) = describe_suspicions(frame, node) => suspicions,
         _ if let Some(restart) = restart => {
             text!("up for {seconds} s", seconds = lab.now().since(restart.at).as_us() / SECOND_US)

@@ -6,14 +6,15 @@ use ringside_lab::axis::Unit;
 use ringside_lab::frame::Frame;
 use ringside_lab::slo::Severity;
 use ringside_lab::sorted::sort_by_key;
-use ringside_lab::staleness::{ClusterChange, OperationKind, Subject, Timescale, changes};
+use ringside_lab::staleness::{ClusterChange, Subject, Timescale, changes};
 use ringside_lab::{Command, Instant, Lab};
 use ringside_language::text;
 use ringside_teaching::lesson::Harm;
 
-use super::live::marks;
+use super::live::{empty_chart, marks};
+use super::quantity::Quantity;
 use super::{NodeColumn, nodes, over_time, slos};
-use crate::drawing::strips::{Series, Strip, Strips, time_axis};
+use crate::drawing::strips::{Figure, Series, Strip, Strips, time_axis};
 use crate::features::ViewFrame;
 use crate::format::thousands;
 use crate::state::layout::{ChartSpan, StalenessChart};
@@ -25,7 +26,7 @@ pub(crate) fn page(lab: &Lab) -> String {
 
 /// Builds a chart with only the measurements, and markers for the student's own actions.
 pub(crate) fn chart_on_call(lab: &Lab, frame: &Frame, chart: StalenessChart) -> ViewFrame {
-    let Strips { time, mut strips, .. } = match chart {
+    let Strips { time, strips, .. } = match chart {
         StalenessChart::Nodes => {
             let (mut table, _) = nodes::table(lab, frame, true);
             let has_failures = lab.measured().quorums.failed_reads > 0;
@@ -38,9 +39,8 @@ pub(crate) fn chart_on_call(lab: &Lab, frame: &Frame, chart: StalenessChart) -> 
             return ViewFrame::Nodes(Rc::new(table));
         }
         StalenessChart::Slos => slos::chart(lab, &lab.slos(Timescale::Compressed), true).0,
-        _ => over_time::chart(lab, OperationKind::Read, ChartSpan::WholeRun, true).0,
+        _ => chart_without_phases(lab),
     };
-    strips.iter_mut().flat_map(|strip| &mut strip.lines).for_each(|line| line.labels.clear());
     let mut marks = marks(&own_changes(lab), Instant::ZERO);
     marks.retain(|mark| mark.at_ms >= time.from);
     ViewFrame::Strips(Rc::new(Strips {
@@ -48,10 +48,22 @@ pub(crate) fn chart_on_call(lab: &Lab, frame: &Frame, chart: StalenessChart) -> 
         strips,
         marks,
         fault: None,
-        partitions: Vec::new(),
-        downtimes: Vec::new(),
+        faults: Vec::new(),
         phases: Vec::new(),
     }))
+}
+
+/// Builds "Over time" with only the present figures, because the phases would tell when the fault began.
+fn chart_without_phases(lab: &Lab) -> Strips {
+    let (chart, seconds) = empty_chart(lab, ChartSpan::WholeRun);
+    let all = [Quantity::Stale, Quantity::Failed, Quantity::READ_P99, Quantity::Backlog];
+    let mut strips = over_time::strips(lab, &chart, &seconds, &all);
+    for line in strips.iter_mut().flat_map(|strip| &mut strip.lines) {
+        let present =
+            line.figures.pop().map(|last| Figure::at(lab.now().as_ms(), last.value, last.text));
+        line.figures = Vec::from_iter(present);
+    }
+    Strips { strips, ..chart }
 }
 
 /// Lists the student's changes, except at a moment at which the scenario acts too.
@@ -94,17 +106,20 @@ pub(crate) fn harm_chart(
                     )
                 })
                 .collect(),
-            figure: Some(thousands(total(run))),
+            figures: vec![Figure::at(0.0, total(run) as f64, thousands(total(run)))],
             name: name.to_owned(),
             ..Series::default()
         };
         let lines = vec![
-            Series { is_harm: true, is_alarming: true, ..line(&runs[0], text!("in your run")) },
+            Series { is_harm: true, ..line(&runs[0], text!("in your run")) },
             line(&runs[1], text!("had you done nothing")),
         ];
         (
             runs.iter().any(|run| total(run) > 0),
-            Strip { note: Some(text!("{name} per second")), ..Strip::new(Unit::Count, 5.0, lines) },
+            Strip {
+                note: Some(text!("in all, and each second").to_owned()),
+                ..Strip::new(name, Unit::Count, 5.0, lines)
+            },
         )
     };
     let mut strips = vec![
@@ -141,8 +156,7 @@ pub(crate) fn harm_chart(
         strips: strips.into_iter().map(|(_, strip)| strip).collect(),
         marks: marks(&changes, Instant::ZERO),
         fault: Some((fault_at.as_ms(), fault.to_owned())),
-        partitions: Vec::new(),
-        downtimes: Vec::new(),
+        faults: Vec::new(),
         phases: Vec::new(),
     }
 }

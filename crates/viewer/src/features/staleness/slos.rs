@@ -10,13 +10,13 @@ use ringside_lab::format::{
 use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
 use ringside_lab::slo::{Indicator, Severity, Sli, SloStatusOf, Standing, TargetStatusOf};
-use ringside_lab::staleness::{OperationKind, Window, lagging_nodes, read_latency_ms};
+use ringside_lab::staleness::{Window, calm_seconds, indicator_in, lagging_nodes};
 use ringside_lab::{Lab, Levels, NodeId};
 use ringside_language::{count, text};
 
 use super::Finding;
-use super::live::{empty_chart, points, share};
-use crate::drawing::strips::{Series, SloRow, Strip, Strips, TimeSpan};
+use super::live::{empty_chart, points};
+use crate::drawing::strips::{Figure, Series, SloRow, Strip, Strips, TimeSpan};
 use crate::format::{configured_duration_ms, percent};
 use crate::state::layout::ChartSpan;
 use crate::state::offer::Offer;
@@ -34,7 +34,7 @@ const TIME_LIMITS_MS: [f64; 12] =
 /// Builds one strip for each SLO. The line is measured second by second, and the figure over the SLO's whole window.
 /// A story or a lesson about staleness leaves out the strips for requests while these are fine.
 pub(super) fn chart(lab: &Lab, slos: &SloStatusOf<Sli>, shows_requests: bool) -> (Strips, Finding) {
-    let (chart, seconds) = empty_chart(lab, ChartSpan::LastMinute, OperationKind::Read);
+    let (chart, seconds) = empty_chart(lab, ChartSpan::LastMinute);
     let (of_staleness, of_requests): (Vec<usize>, Vec<usize>) = (0..slos.objectives.len())
         .partition(|index| {
             matches!(slos.objectives[*index].objective.indicator, Sli::Staleness(_))
@@ -68,29 +68,22 @@ fn strip(lab: &Lab, slos: &SloStatusOf<Sli>, index: usize, seconds: &[Window]) -
     {
         return None;
     }
-    let tick = |value: f64| Tick {
-        value,
-        text: match indicator {
-            Sli::FailedRequests => percent(1.0 - value),
-            _ => indicator_value(indicator, value),
-        },
-    };
+    let tick = |value: f64| Tick { value, text: indicator_value(indicator, value) };
     let (unit, limits) = if indicator.quantile().is_none() {
         (Unit::Share, &SHARE_LIMITS[..])
     } else {
         (Unit::Ms, &TIME_LIMITS_MS[..])
     };
     let line = Series {
-        values: points(seconds, &|second| line_value(lab, indicator, second)),
-        figure: status.value.map(|value| tick(value).text),
-        name: match indicator {
-            Sli::Staleness(Indicator::Convergence { .. }) => {
-                text!("oldest unconverged write").to_owned()
-            }
-            _ => indicator_name(indicator),
-        },
-        is_alarming: is_met(status) == Some(false),
+        values: points(seconds, &|second| indicator_in(lab, indicator, second)),
+        figures: Vec::from_iter(status.value.map(|value| Figure::at(0.0, value, tick(value).text))),
         ..Series::default()
+    };
+    let title = match indicator {
+        Sli::Staleness(Indicator::Convergence { .. }) => {
+            text!("oldest unconverged write").to_owned()
+        }
+        _ => indicator_name(indicator),
     };
     let alerts = slos.alerts.iter().filter(|alert| alert.objective == index).map(|alert| {
         (
@@ -105,7 +98,8 @@ fn strip(lab: &Lab, slos: &SloStatusOf<Sli>, index: usize, seconds: &[Window]) -
         index,
         words: words_around_limit(indicator),
         limit: tick(target),
-        falls: indicator == Sli::FailedRequests,
+        period: describe_period(slos),
+        is_missed: is_met(status) == Some(false),
         choices: limits.iter().copied().map(tick).collect(),
         verdict: match is_met(status) {
             _ if status.state != Severity::Fine => severity_name(status.state),
@@ -121,7 +115,20 @@ fn strip(lab: &Lab, slos: &SloStatusOf<Sli>, index: usize, seconds: &[Window]) -
             .filter(|_| !status.has_few_events())
             .map(|left| left.clamp(0.0, 1.0)),
     };
-    Some(Strip { slo: Some(slo), ..Strip::new(unit, 2.0 * target.max(1e-4), vec![line]) })
+    Some(Strip {
+        is_subject: slo.is_missed || slo.severity != Severity::Fine,
+        slo: Some(slo),
+        ..Strip::new(&title, unit, 2.0 * target.max(1e-4), vec![line])
+    })
+}
+
+fn describe_period(slos: &SloStatusOf<Sli>) -> String {
+    text!("last {window}", window = configured_duration_ms(slos.window_ms))
+}
+
+/// Explains the word "page".
+pub(crate) fn explain_page() -> &'static str {
+    text!("A page is an alert that wakes the engineer on call.")
 }
 
 /// Words an SLO, and leaves a gap for its limit, which is a button.
@@ -129,7 +136,7 @@ fn words_around_limit(indicator: Sli) -> [String; 2] {
     let limit = '\n';
     let share = percent(indicator.quantile().unwrap_or_default());
     let statement = match indicator {
-        Sli::FailedRequests => text!("{limit} of requests succeed"),
+        Sli::FailedRequests => text!("At most {limit} of requests fail"),
         Sli::ReadLatency { .. } => text!("{share} of reads take at most {limit}"),
         Sli::Staleness(Indicator::StaleReadRate) => text!("At most {limit} of reads are stale"),
         Sli::Staleness(Indicator::StalenessAge { .. }) => {
@@ -145,46 +152,25 @@ fn words_around_limit(indicator: Sli) -> [String; 2] {
     [before.to_owned(), after.to_owned()]
 }
 
-fn line_value(lab: &Lab, indicator: Sli, second: &Window) -> Option<f64> {
-    match indicator {
-        Sli::Staleness(Indicator::StaleReadRate) => share(second.stale, second.reads),
-        Sli::Staleness(Indicator::StalenessAge { quantile }) => staleness_age(second, quantile),
-        // A percentile of the writes that have converged would hide those that wait behind a partition.
-        Sli::Staleness(Indicator::Convergence { .. }) => {
-            Some(second.oldest_pending_ms.unwrap_or(0.0))
-        }
-        Sli::Staleness(Indicator::LostWrites) => None,
-        Sli::FailedRequests => share(second.failed, second.reads + second.writes + second.failed),
-        Sli::ReadLatency { quantile } => {
-            read_latency_ms(lab, (second.from_ms / 1e3) as u64, quantile)
-        }
-    }
-}
-
-/// Returns a quantile of how stale the reads of one second were, in milliseconds. Only some quantiles are recorded, so
-/// `quantile` is rounded up: 0.9 gives p95, for example.
-fn staleness_age(second: &Window, quantile: f64) -> Option<f64> {
-    match quantile {
-        ..=0.5 => second.age_ms.p50,
-        ..=0.95 => second.age_ms.p95,
-        ..=0.99 => second.age_ms.p99,
-        _ => second.age_ms.max,
-    }
-}
-
 fn finding(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips, seconds: &[Window]) -> Finding {
     let firing: Vec<&TargetStatusOf<Sli>> =
         slos.objectives.iter().filter(|status| status.state != Severity::Fine).collect();
     let missed =
         slos.objectives.iter().filter(|status| is_met(status) == Some(false)).count() as u64;
     let lagging: Vec<NodeId> = lagging_nodes(lab).iter().map(|figures| figures.node).collect();
-    let worst = firing
-        .iter()
-        .max_by_key(|status| (status.state, status.objective.indicator == Sli::FailedRequests));
+    let worst = firing.iter().map(|status| (status, calm_seconds(lab, status))).max_by_key(
+        |(status, calm)| {
+            (calm.is_none(), status.state, status.objective.indicator == Sli::FailedRequests)
+        },
+    );
     let headline = match worst {
-        Some(status) => {
-            format!("{}: {}.", capitalised(severity_name(status.state)), describe_symptom(status))
-        }
+        Some((status, Some(seconds))) => describe_calm(status.objective.indicator, seconds),
+        Some((status, None)) => format!(
+            "{}: {} ({}).",
+            capitalised(severity_name(status.state)),
+            describe_symptom(status),
+            describe_period(slos)
+        ),
         None if slos.objectives.iter().all(|status| is_met(status) == Some(true)) => {
             text!("All SLOs are met, and no alert is firing.").to_owned()
         }
@@ -211,13 +197,25 @@ fn finding(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips, seconds: &[Window
     } else {
         (describe_window(lab, slos, &firing, seconds), None)
     };
-    if firing.len() > 1 {
-        detail = format!(
-            "{} {detail}",
-            text!("Alerts are firing for {number} SLOs.", number = firing.len())
-        );
+    if firing.iter().any(|status| status.state == Severity::Page) {
+        detail = format!("{detail} {}", explain_page());
     }
     Finding { caption: Caption::new(headline, detail), offer }
+}
+
+/// Says for how long the harm behind an alert has been over.
+fn describe_calm(indicator: Sli, seconds: u64) -> String {
+    match indicator {
+        Sli::FailedRequests => text!("No request has failed for {seconds} s."),
+        Sli::ReadLatency { .. } => text!("Reads have been quick enough for {seconds} s."),
+        Sli::Staleness(Indicator::StaleReadRate) => {
+            text!("No read has been stale for {seconds} s.")
+        }
+        Sli::Staleness(Indicator::StalenessAge { .. }) => {
+            text!("Reads have been fresh enough for {seconds} s.")
+        }
+        Sli::Staleness(_) => text!("Writes have converged in time for {seconds} s."),
+    }
 }
 
 /// Says in a clause what an SLO with an alert has measured over its window.
@@ -270,7 +268,7 @@ fn describe_window(
     let window = configured_duration_ms(slos.window_ms);
     let is_bad = |second: &&Window| {
         firing.iter().any(|status| {
-            line_value(lab, status.objective.indicator, second)
+            indicator_in(lab, status.objective.indicator, second)
                 > Some(status.objective.warning.above)
         })
     };

@@ -136,7 +136,9 @@ impl Freshness<'_> {
         // select.
         let axis_end_ms = round_step(last_visible_ms.unwrap_or(FLAT_CURVE_MS).max(1.0))
             .min(SELECTABLE_TIMES_MS[SELECTABLE_TIMES_MS.len() - 1]);
-        let y_axis = Axis::shares(text!("Stale reads"), highest.max(0.01));
+        let mut y_axis = Axis::shares(text!("Stale reads"), highest.max(0.01));
+        // A curve at zero must not look like the edge of the plot.
+        y_axis.from = -0.06 * y_axis.to;
         let visible_points = |forecast: &Forecast| -> Vec<(f64, Share)> {
             // The tolerance of 0.1% prevents a rounding error from dropping a point that lies at the very end of the
             // axis.
@@ -147,19 +149,20 @@ impl Freshness<'_> {
                 .copied()
                 .collect()
         };
-        let stale_line = |name, stroke, fresh: &[(f64, Share)]| {
+        let stale_line = |name: &str, stroke, fresh: &[(f64, Share)]| {
             Line::new(name, stroke, fresh.iter().map(|(at, share)| (*at, Some(1.0 - share.value))))
         };
         let predicted = self.forecast.map(visible_points).unwrap_or_default();
-        let mut lines = vec![stale_line(name, Stroke::Solid, &predicted)];
-        lines.extend(
-            previous_forecast
-                .map(|(name, forecast)| stale_line(name, Stroke::Grey, &visible_points(forecast))),
-        );
+        let is_zero = predicted.iter().all(|(_, share)| share.value >= 1.0);
+        let name = if is_zero { text!("now: {name}, predicted 0%") } else { text!("now: {name}") };
+        let mut lines = vec![stale_line(&name, Stroke::Solid, &predicted)];
+        lines.extend(previous_forecast.map(|(name, forecast)| {
+            stale_line(&text!("before: {name}"), Stroke::Grey, &visible_points(forecast))
+        }));
         let points = self
             .pooled(axis_end_ms)
             .into_iter()
-            .map(|point| stale_point(&point))
+            .map(|point| stale_point(&point, y_axis.to))
             .filter(|point| point.value <= y_axis.to);
         let later = self
             .measured
@@ -170,7 +173,7 @@ impl Freshness<'_> {
         let points = points.chain(later.map(|later| Point {
             at: axis_end_ms,
             label: Some(text!("later: {share}", share = format_chance(1.0 - later.fresh.value))),
-            ..stale_point(&later)
+            ..stale_point(&later, y_axis.to)
         }));
         let x_axis =
             Axis::linear_then_log(text!("time since the write"), axis_end_ms / 10.0, axis_end_ms);
@@ -202,10 +205,14 @@ impl Freshness<'_> {
             }
             Coordinator::Apart => text!("coordinator: not a replica"),
         });
+        let mut points = plot.point_series.iter().flat_map(|series| &series.points);
         let lines = [
             Some(line),
             coordinator.map(str::to_owned),
             Some(count!(reads, "dots: # read outside faults", "dots: # reads outside faults")),
+            points
+                .any(|point| point.is_faint)
+                .then(|| text!("hollow: too few for an interval").to_owned()),
             (outside > 0).then(|| {
                 text!("{number} of them outside the plot", number = format::thousands(outside))
             }),
@@ -248,14 +255,16 @@ impl Freshness<'_> {
     }
 }
 
-fn stale_point(point: &CurvePoint) -> Point {
+/// Returns a point of a plot whose axis ends at `top`. It has too few reads if its interval would fill half of that plot.
+fn stale_point(point: &CurvePoint, top: f64) -> Point {
     Point {
         at: point.mean_ms,
         value: 1.0 - point.fresh.value,
         // `low` and `high` bound the confidence interval. They swap places, because stale is 1 minus fresh.
         low: 1.0 - point.fresh.high,
         high: 1.0 - point.fresh.low,
-        is_faint: point.reads < MIN_RELIABLE_READS,
+        is_faint: point.reads < MIN_RELIABLE_READS
+            || point.fresh.high - point.fresh.low > top / 2.0,
         label: None,
     }
 }
@@ -385,6 +394,10 @@ mod tests {
         let plot = curve.plot("", None);
         let [dot, later] = &plot.point_series[0].points[..] else { panic!("{plot:?}") };
         assert!((dot.at - 3.5).abs() < 1e-9 && (dot.value - 0.3).abs() < 1e-9);
+        assert!(
+            dot.is_faint && !later.is_faint,
+            "30 reads are too few for this axis, and 80 are not"
+        );
         assert_eq!(later.label.as_deref(), Some("later: 40%"));
         assert_eq!(plot.x_axis, Freshness { measured: &[], ..curve }.plot("", None).x_axis);
         assert_eq!(curve.reads_outside(&plot), 0);
@@ -403,7 +416,15 @@ mod tests {
         let after = Freshness { forecast: Some(&strict), measured: &[] }
             .plot("R 2", Some(("R 1", &forecast)));
         assert_eq!((&after.x_axis, &after.y_axis), (&before.x_axis, &before.y_axis));
-        assert_eq!(after.lines[1], Line { stroke: Stroke::Grey, ..before.lines[0].clone() });
+        assert_eq!(
+            after.lines[1],
+            Line {
+                name: "before: R 1".to_owned(),
+                stroke: Stroke::Grey,
+                ..before.lines[0].clone()
+            }
+        );
+        assert_eq!(after.lines[0].name, "now: R 2, predicted 0%");
         assert!(Freshness { forecast: None, measured: &[] }.plot("", None).is_empty());
     }
 }

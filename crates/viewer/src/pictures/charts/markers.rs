@@ -1,12 +1,10 @@
 //! The markers of a chart over time, and their labels.
 
-use std::cmp::Reverse;
-
-use ringside_lab::sorted::sort_by_key;
-use ringside_lab::staleness::resulting_state;
+use ringside_lab::staleness::{Subject, resulting_state};
+use ringside_language::text;
 
 use super::{Chart, Field, Form, GAP, Ink, LINE, Trace, abridge, fits, wrap};
-use crate::drawing::strips::Mark;
+use crate::drawing::strips::{Mark, short_name};
 use crate::pictures::Point;
 use crate::pictures::scene::{Align, Text, TextStyle};
 
@@ -14,7 +12,7 @@ use crate::pictures::scene::{Align, Text, TextStyle};
 const LEAST_ROOM: f64 = 40.0;
 
 /// A marker with this much room always gets its label, if necessary without its last words.
-const AMPLE_ROOM: f64 = 110.0;
+pub(super) const AMPLE_ROOM: f64 = 110.0;
 
 /// A label on the time axis.
 #[derive(Clone, Debug, PartialEq)]
@@ -41,8 +39,8 @@ impl Chart {
     }
 
     /// Adds a line for each mark. A label stands between its own line and the next, so it is true of the time below it.
-    pub(super) fn markers(&mut self, field: &Field<'_>, marks: &[Mark]) {
-        let foot = field.top - 2.0;
+    pub(super) fn markers(&mut self, field: &Field<'_>, marks: &[Mark], right: f64) {
+        let foot = field.top - 8.0;
         let mut unlabelled = Vec::new();
         for (index, mark) in marks.iter().enumerate() {
             let x = field.x(mark.at_ms);
@@ -51,28 +49,30 @@ impl Chart {
                     ink: Ink::Muted,
                     opacity: 0.6,
                     form: Form::Dashed(1.0),
-                    points: vec![Point::new(x, foot - LINE), Point::new(x, field.bottom)],
+                    points: vec![Point::new(x, field.top), Point::new(x, field.bottom)],
                 });
             }
-            let end =
-                marks.get(index + 1).map_or(self.scene.size.width, |next| field.x(next.at_ms));
+            let end = marks.get(index + 1).map_or(right, |next| field.x(next.at_ms));
             let room = end - x - GAP;
-            let mut mark = Mark {
+            let mark = Mark {
                 at_ms: mark.at_ms,
                 changes: resulting_state(unlabelled.iter().chain(&mark.changes)),
             };
-            let is_whole = fits(&wrap(&mark.label(), room), room, 2);
+            let has_healed = unlabelled
+                .iter()
+                .any(|change| change.subject == Subject::Partition && !change.is_fault);
+            let name = match &mark.changes[..] {
+                [only] if has_healed && only.is_fault => text!("healed, new partition").to_owned(),
+                changes => short_name(changes),
+            };
+            let is_whole = fits(&wrap(&name, room), room, 2);
             if room < LEAST_ROOM || (room < AMPLE_ROOM && !is_whole) {
                 unlabelled = mark.changes;
                 continue;
             }
             unlabelled.clear();
-            if !is_whole {
-                // The oldest changes are those to leave out.
-                sort_by_key(&mut mark.changes, |change| Reverse(change.at));
-            }
-            let lines = abridge(&mark.label(), room, 2);
-            let at = Point::new(x + GAP / 2.0, foot + LINE * (0.5 - lines.len() as f64));
+            let lines = abridge(&name, room, 2);
+            let at = Point::new(x + GAP - 1.0, foot + LINE * (0.5 - lines.len() as f64));
             self.try_lines(&Text::new(TextStyle::StrongNote, at, "").aligned(Align::Start), &lines);
             self.marks.push(PlacedMark { mark, lines });
         }

@@ -1,10 +1,11 @@
 //! The one model of a chart: traces and texts, laid out in scene units. `web` only paints it.
 
-mod figures;
 mod freshness;
 mod markers;
 mod phi;
 mod plot;
+mod rows;
+mod slo_rows;
 mod strips;
 
 use ringside_lab::axis::Axis;
@@ -21,6 +22,9 @@ const LINE: f64 = 18.0;
 
 /// The distance between a text and what it labels.
 const GAP: f64 = 6.0;
+
+/// The distance between the edge of a card and its contents.
+const PADDING: f64 = 10.0;
 
 /// A chart that is ready to be painted.
 #[derive(Clone, Debug, PartialEq)]
@@ -55,6 +59,8 @@ pub enum Ink {
     Data,
     /// For limits, markers and intervals.
     Muted,
+    /// For the background of a row.
+    Card,
     /// For the grid.
     Grid,
     /// Red.
@@ -142,21 +148,21 @@ impl Chart {
         radius: f64,
     ) {
         for piece in values.split(|(_, value)| value.is_none()).filter(|piece| !piece.is_empty()) {
-            let form = match stroke {
-                _ if piece.len() == 1 => Form::Dots(radius),
-                Stroke::Solid | Stroke::Grey => Form::Line(2.5),
-                Stroke::Thin => Form::Line(1.0),
-                Stroke::Dashed | Stroke::Dotted => Form::Dashed(2.0),
-            };
-            let points =
-                piece.iter().filter_map(|(at, value)| Some(field.point(*at, (*value)?))).collect();
-            self.traces.push(Trace {
-                ink,
-                opacity: if stroke == Stroke::Grey { 0.35 } else { 1.0 },
-                form,
-                points,
-            });
+            let points = piece.iter().filter_map(|(at, value)| Some(field.point(*at, (*value)?)));
+            self.stroke(ink, stroke, radius, points.collect());
         }
+    }
+
+    /// Adds a line through some points, or a dot of the given radius at a lone point.
+    fn stroke(&mut self, ink: Ink, stroke: Stroke, radius: f64, points: Vec<Point>) {
+        let form = match stroke {
+            _ if points.len() == 1 => Form::Dots(radius),
+            Stroke::Solid | Stroke::Grey => Form::Line(2.5),
+            Stroke::Thin => Form::Line(1.0),
+            Stroke::Dashed | Stroke::Dotted => Form::Dashed(2.0),
+        };
+        let opacity = if stroke == Stroke::Grey { 0.35 } else { 1.0 };
+        self.traces.push(Trace { ink, opacity, form, points });
     }
 
     /// Adds the ticks of the vertical axis, with their grid lines. Its top is labelled first, because that gives the scale.

@@ -1,10 +1,10 @@
 //! The layout of a single plot.
 
-use ringside_lab::plot::{self, Plot};
+use ringside_lab::plot::{self, Line, Plot, Stroke};
 
 use super::{Chart, Field, Form, GAP, Ink, LINE, Trace, margin_for, wrap};
 use crate::pictures::Point;
-use crate::pictures::scene::{Align, Size, Text};
+use crate::pictures::scene::{Align, Size, Text, TextStyle};
 
 impl Chart {
     /// Lays out a plot. The `legend` stands in its upper right corner.
@@ -12,16 +12,19 @@ impl Chart {
         let mut chart = Self::new(size);
         chart.scene.describe(description);
         let points = || plot.point_series.iter().flat_map(|series| &series.points);
+        // Forecasts meet at their ends, so their names stand where they begin.
+        let has_forecast = !plot.band.is_empty();
         let names = plot
             .lines
             .iter()
+            .filter(|_| !has_forecast)
             .map(|line| &line.name)
             .chain(points().filter_map(|point| point.label.as_ref()));
         let field = Field {
             across: &plot.x_axis,
             up: &plot.y_axis,
             left: margin_for(plot.y_axis.ticks.iter().map(|tick| &tick.text)),
-            right: size.width - margin_for(names),
+            right: size.width - margin_for(names).max(2.0 * LINE),
             top: 1.7 * LINE,
             bottom: size.height - 2.5 * LINE,
         };
@@ -36,10 +39,13 @@ impl Chart {
         chart.ticks_below(&field);
         let legend: Vec<String> =
             legend.iter().flat_map(|line| wrap(line, 0.75 * (field.right - field.left))).collect();
-        chart.try_lines(
-            &Text::note(Point::new(field.right - GAP, field.top + LINE), "").aligned(Align::End),
-            &legend,
-        );
+        for line in plot.lines.iter().filter(|_| has_forecast) {
+            chart.name_forecast(&field, line);
+        }
+        (1..6).any(|row| {
+            let corner = Point::new(field.right - GAP, field.top + f64::from(row) * LINE);
+            chart.try_lines(&Text::note(corner, "").aligned(Align::End), &legend)
+        });
         chart.confidence_band(&field, plot);
         for threshold in &plot.thresholds {
             chart.trace(Ink::Muted, Form::Dashed(1.0), field.level(threshold.value));
@@ -51,7 +57,7 @@ impl Chart {
         }
         for line in &plot.lines {
             chart.line(&field, &line.values, Ink::Data, line.stroke, 2.0);
-            if let Some((at, value)) = line.measured_points().next_back() {
+            if !has_forecast && let Some((at, value)) = line.measured_points().next_back() {
                 chart.label_beside(field.point(at, value), &line.name, 3);
             }
         }
@@ -59,6 +65,16 @@ impl Chart {
             chart.measured_point(&field, point);
         }
         chart
+    }
+
+    /// Writes the name of a line above its beginning, or else below it. The present forecast is bold.
+    fn name_forecast(&mut self, field: &Field<'_>, line: &Line) {
+        let Some((at, value)) = line.measured_points().next() else { return };
+        let style = if line.stroke == Stroke::Solid { TextStyle::Word } else { TextStyle::Note };
+        [-0.8, 0.8, -2.0, 2.0].into_iter().any(|rows| {
+            let place = field.point(at, value).moved(GAP, rows * LINE);
+            self.scene.try_text(Text::new(style, place, &line.name).aligned(Align::Start))
+        });
     }
 
     fn confidence_band(&mut self, field: &Field<'_>, plot: &Plot) {

@@ -1,182 +1,131 @@
-//! The layout of strips on one time axis.
+//! The layout of strips on one time axis. It reads as a table: a card for each quantity, and a column for each phase.
 
-use ringside_lab::axis::Unit;
-use ringside_lab::plot::Stroke;
-use ringside_lab::slo::Severity;
 use ringside_language::text;
 
-use super::figures::describe_budget;
-use super::{Chart, Field, Form, GAP, Ink, LINE, abridge, fits, margin_for, wrap};
-use crate::drawing::strips::{PhaseLabel, SloRow, Strip, Strips};
+use super::markers::AMPLE_ROOM;
+use super::rows::RowStyle;
+use super::slo_rows::{describe_budget, figures_left, statement_height};
+use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING};
+use crate::drawing::strips::{Strip, Strips};
 use crate::pictures::Point;
-use crate::pictures::scene::{Align, Rect, Size, Text};
+use crate::pictures::scene::{Align, Size, Text};
 
-/// The height that the plot of an SLO should have. Below it, the SLOs that are met give up theirs.
-const SLO_PLOT: f64 = 40.0;
+/// The height that a plot should have. Below it, only the strips that the caption is about keep their plots.
+const LEAST_PLOT: f64 = 36.0;
 
-/// The height of the first strip of "Over time", in heights of the others.
-const FIRST_WEIGHT: f64 = 1.8;
+/// The height of the plots that the caption is about, in heights of the others.
+const SUBJECT_WEIGHT: f64 = 2.0;
+
+/// The distance between two cards.
+const CARD_GAP: f64 = 4.0;
+const CORNER_RADIUS: f64 = 8.0;
 
 impl Chart {
     /// The smallest size in which strips can be read.
     pub const LEAST_FOR_STRIPS: Size = Size { width: 420.0, height: 290.0 };
 
-    /// Lays out strips, with their figures at the right.
+    /// Lays out strips.
     pub fn of_strips(data: &Strips, size: Size) -> Self {
         let mut chart = Self::new(size);
         chart.scene.describe(&describe(data));
-        let plain = data.strips.iter().filter(|strip| strip.slo.is_none());
+        let style = RowStyle::new(&data.strips, size);
+        let slo = data.strips.first().and_then(|strip| strip.slo.as_ref());
+        let [left, end] = if slo.is_some() {
+            [PADDING, figures_left(size.width)]
+        } else {
+            [style.left, size.width]
+        };
         let mut whole = Field {
             across: &data.time,
             up: &data.time,
-            left: margin_for(plain.flat_map(|strip| &strip.axis.ticks).map(|tick| &tick.text)),
-            right: size.width - if size.width < 560.0 { 150.0 } else { 195.0 },
-            top: 2.0 * LINE + 2.0,
+            left,
+            right: left + axis_length(data, end - left),
+            top: 2.0 * LINE + 8.0,
             bottom: size.height - LINE - 7.0,
         };
         if let Some((at_ms, name)) = &data.fault {
             whole.top += chart.fault(&whole, *at_ms, name);
         }
-        for (ink, spans) in [(Ink::Muted, &data.downtimes), (Ink::Bad, &data.partitions)] {
-            for span in spans {
-                chart.fill(
-                    ink,
-                    0.09,
-                    [whole.x(span.from_ms), whole.x(span.to_ms)],
-                    [whole.top, whole.bottom],
-                );
-            }
+        if let Some(slo) = slo {
+            let heading = Text::note(Point::new(end, whole.top - 17.0), &slo.period);
+            chart.scene.try_text(heading.aligned(Align::Start));
         }
-        chart.markers(&whole, &data.marks);
+        for span in &data.faults {
+            let bar = [whole.top - 7.0, whole.top - 3.0];
+            chart.fill(Ink::Bad, 1.0, [whole.x(span.from_ms), whole.x(span.to_ms)], bar);
+        }
+        chart.markers(&whole, &data.marks, end);
         chart.ticks_below(&whole);
+        let markers = std::mem::take(&mut chart.traces);
+        let head = |strip: &Strip| match &strip.slo {
+            Some(slo) => statement_height(slo, size.width) + 10.0,
+            None => style.head_height(strip),
+        };
+        let taken: f64 = data.strips.iter().map(|strip| head(strip) + CARD_GAP).sum();
+        let plots = plot_heights(&data.strips, whole.bottom - whole.top - taken + CARD_GAP);
         let mut top = whole.top;
-        for (strip, height) in data.strips.iter().zip(heights(&data.strips, &whole)) {
-            let row = Field { up: &strip.axis, top, bottom: top + height, ..whole };
+        for (strip, plot) in data.strips.iter().zip(plots) {
+            let row = Field { up: &strip.axis, top, bottom: top + head(strip) + plot, ..whole };
+            chart.card(&row);
             match &strip.slo {
-                Some(slo) => chart.slo_strip(&row, strip, slo),
-                None => chart.plain_strip(&row, strip),
+                Some(slo) => chart.slo_row(&row, strip, slo),
+                None => chart.row(&row, strip, style),
             }
-            top += height;
+            top = row.bottom + CARD_GAP;
         }
+        chart.traces.extend(markers);
         chart
     }
 
-    fn plain_strip(&mut self, row: &Field<'_>, strip: &Strip) {
-        let field = Field { top: row.top + LINE + 2.0, ..*row };
-        self.figures(row, &strip.lines);
-        self.grid(&field);
-        if let Some(note) = &strip.note {
-            let first =
-                Text::note(Point::new(row.left + GAP, row.top + 11.0), "").aligned(Align::Start);
-            self.try_lines(&first, &abridge(note, row.right - row.left - GAP, 1));
-        }
-        let radius = if row.across.unit == Unit::Count { 13.0 } else { 3.0 };
-        for (index, line) in strip.lines.iter().enumerate().rev() {
-            let ink = if line.is_harm { Ink::Bad } else { Ink::Data };
-            self.line(
-                &field,
-                &line.values,
-                ink,
-                if index == 0 { Stroke::Solid } else { Stroke::Dashed },
-                radius,
-            );
-        }
-        for line in &strip.lines {
-            for label in &line.labels {
-                self.phase_label(&field, label, line.is_harm);
-            }
-        }
-    }
-
-    /// Writes the figure of a phase near its line, unless the phase is too short for it.
-    fn phase_label(&mut self, field: &Field<'_>, label: &PhaseLabel, is_harm: bool) {
-        let [left, right] = [label.span.from_ms, label.span.to_ms].map(|at_ms| field.x(at_ms));
-        let lines = wrap(&label.text, right - left);
-        // A figure stays on one line with its unit.
-        let max_lines = if label.text.len() > 15 { 2 } else { 1 };
-        if !fits(&lines, right - left, max_lines) {
-            return;
-        }
-        let height = LINE * lines.len() as f64;
-        let tops = [0.0, -LINE, LINE, 2.0 * LINE]
-            .map(|offset| field.y(label.value) - height - 1.0 + offset);
-        tops.into_iter()
-            .filter(|top| *top >= field.top - LINE - 2.0 && top + height <= field.bottom)
-            .any(|top| {
-                self.try_lines(
-                    &Text::note(Point::new(left.midpoint(right), top + LINE / 2.0), "")
-                        .strong()
-                        .bad_if(is_harm),
-                    &lines,
-                )
-            });
-    }
-
-    fn slo_strip(&mut self, row: &Field<'_>, strip: &Strip, slo: &SloRow) {
-        let height = statement_height(slo, row);
-        let statement = Rect::from_left(
-            Point::new(row.left, row.top + height / 2.0),
-            row.right - row.left,
-            height,
-        );
-        self.scene.reserve(statement);
-        self.statements.push(statement);
-        self.slo_figure(row, &strip.lines[0], slo);
-        for (severity, ink, thickness) in
-            [(Severity::Warning, Ink::Warning, 3.0), (Severity::Page, Ink::Bad, 7.0)]
+    /// Adds the background of a row, with round corners.
+    fn card(&mut self, row: &Field<'_>) {
+        let [left, top] = [1.0, row.top].map(|edge| edge + CORNER_RADIUS);
+        let [right, bottom] =
+            [self.scene.size.width - 1.0, row.bottom].map(|edge| edge - CORNER_RADIUS);
+        let mut outline = Vec::new();
+        for (quarter, (x, y)) in
+            (0..).zip([(right, top), (right, bottom), (left, bottom), (left, top)])
         {
-            for (_, span) in slo
-                .alerts
-                .iter()
-                .filter(|(other, span)| *other == severity && span.to_ms > row.across.from)
-            {
-                let middle = row.bottom - 4.0;
-                self.fill(
-                    ink,
-                    1.0,
-                    [row.x(span.from_ms), row.x(span.to_ms)],
-                    [middle - thickness / 2.0, middle + thickness / 2.0],
-                );
-            }
+            let turns = (0..4).map(|step| f64::from(3 * quarter + step) / 12.0);
+            outline.extend(turns.map(|turn| Point::polar(turn, CORNER_RADIUS).moved(x, y)));
         }
-        let field = Field { top: row.top + height, bottom: row.bottom - 11.0, ..*row };
-        if field.bottom - field.top >= 8.0 {
-            let field = if slo.falls {
-                Field { top: field.bottom, bottom: field.top, ..field }
-            } else {
-                field
-            };
-            self.trace(Ink::Muted, Form::Dashed(1.0), field.level(slo.limit.value));
-            self.line(&field, &strip.lines[0].values, Ink::Data, Stroke::Solid, 3.0);
-        }
+        outline.push(outline[0]);
+        self.trace(Ink::Card, Form::Area, outline.clone());
+        self.trace(Ink::Grid, Form::Line(1.0), outline);
     }
 }
 
-fn statement_height(slo: &SloRow, field: &Field<'_>) -> f64 {
-    LINE * wrap(&slo.statement(), field.right - field.left).len() as f64 + 4.0
+/// Returns the length of the time axis within a width. It leaves room for the name and the figures of the present phase.
+fn axis_length(data: &Strips, width: f64) -> f64 {
+    let figures = data.strips.iter().filter_map(|strip| strip.lines[0].figures.last());
+    let starts =
+        figures.map(|figure| figure.span.from_ms).chain(data.marks.last().map(|mark| mark.at_ms));
+    let present = data.time.position(starts.fold(data.time.from, f64::max));
+    ((width - AMPLE_ROOM - GAP - 1.0).max(1.0) / present).min(width - PADDING)
 }
 
-/// Divides the height of the chart among its strips.
-fn heights(strips: &[Strip], whole: &Field<'_>) -> Vec<f64> {
-    let fixed =
-        |strip: &Strip| strip.slo.as_ref().map_or(0.0, |slo| statement_height(slo, whole) + 8.0);
-    let free = whole.bottom - whole.top - strips.iter().map(fixed).sum::<f64>();
-    let is_in_trouble = |strip: &Strip| {
-        strip
-            .slo
-            .as_ref()
-            .is_some_and(|slo| slo.severity != Severity::Fine || strip.lines[0].is_alarming)
+/// Divides the free height among the plots. A quantity that is zero throughout needs none.
+fn plot_heights(strips: &[Strip], free: f64) -> Vec<f64> {
+    let are_all_zero = strips.iter().all(Strip::is_zero);
+    let weight = |strip: &Strip| {
+        if free <= 0.0 || are_all_zero {
+            1.0
+        } else if strip.slo.is_none() && strip.is_zero() {
+            0.0
+        } else if strip.is_subject {
+            SUBJECT_WEIGHT
+        } else {
+            1.0
+        }
     };
-    let is_tight =
-        free > 0.0 && free < SLO_PLOT * strips.len() as f64 && strips.iter().any(is_in_trouble);
-    let weight = |(index, strip): (usize, &Strip)| match strip.slo {
-        None if index == 0 && strip.axis.unit == Unit::Share => FIRST_WEIGHT,
-        Some(_) if is_tight && !is_in_trouble(strip) => 0.0,
-        _ => 1.0,
-    };
-    let weights = strips.iter().enumerate().map(weight);
-    let total: f64 = weights.clone().sum();
-    strips.iter().zip(weights).map(|(strip, weight)| fixed(strip) + free * weight / total).collect()
+    let mut weights: Vec<f64> = strips.iter().map(weight).collect();
+    if free < LEAST_PLOT * weights.iter().sum::<f64>() && weights.contains(&SUBJECT_WEIGHT) {
+        for weight in weights.iter_mut().filter(|weight| **weight < SUBJECT_WEIGHT) {
+            *weight = 0.0;
+        }
+    }
+    let total: f64 = weights.iter().sum();
+    weights.into_iter().map(|weight| free * weight / total).collect()
 }
 
 /// Describes the chart for screen readers: its figures, those of the phases, and the changes.
@@ -185,15 +134,16 @@ fn describe(data: &Strips) -> String {
     let mut sentences = Vec::new();
     for strip in &data.strips {
         for line in &strip.lines {
-            let figure = line.figure.as_deref().unwrap_or("\u{2013}");
+            let figure = line.figure();
             sentences.push(match &strip.slo {
-                Some(slo) => format!("{}: {figure}, {}", slo.statement(), slo.verdict),
-                None => format!("{figure} {}", line.name),
+                Some(slo) => {
+                    format!("{}: {figure} ({}), {}", slo.statement(), slo.period, slo.verdict)
+                }
+                None => format!("{}: {figure}", strip.name_of(line)),
             });
+            let earlier = line.figures.iter().rev().skip(1);
             sentences.extend(
-                line.labels
-                    .iter()
-                    .map(|label| format!("{}: {}", time(label.span.from_ms), label.text)),
+                earlier.map(|figure| format!("{}: {}", time(figure.span.from_ms), figure.text)),
             );
         }
         sentences.extend(strip.slo.as_ref().and_then(|slo| slo.budget).map(describe_budget));

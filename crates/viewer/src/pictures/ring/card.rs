@@ -254,7 +254,12 @@ impl<'view> RingPicture<'view> {
         if state.wipe_count > 0 && state.key_count + state.tombstone_key_count == 0 {
             return Some(text!("wiped"));
         }
-        Some(match holder.divergence.filter(|_| !hidden.contains(&RingDetail::Flags))? {
+        let Some(divergence) = holder.divergence.filter(|_| !hidden.contains(&RingDetail::Flags))
+        else {
+            return state.is_slow().then_some(text!("slow"));
+        };
+        Some(match divergence {
+            Divergence::Stale if state.is_slow() => text!("slow, stale"),
             Divergence::Stale => text!("stale"),
             Divergence::LacksFailedWrite => text!("lacks a failed write"),
             Divergence::Concurrent => text!("concurrent"),

@@ -2,7 +2,7 @@
 
 use ringside_lab::NodeId;
 use ringside_lab::frame::NodeFrame;
-use ringside_lab::ring::{HolderFrame, Role};
+use ringside_lab::ring::{Divergence, HolderFrame, Role};
 use ringside_language::{count, text};
 
 use super::layout::HALO;
@@ -120,8 +120,12 @@ impl RingPicture<'_> {
         let holder = self.holders.iter().find(|holder| holder.node == node);
         let plain = |content: &str| Some(Text::note(Point::default(), content));
         let is_silent = !state.up || state.paused;
-        // A holder's card already says that it is down or joins.
-        let is_on_card = holder.is_some_and(|holder| is_silent || holder.role == Role::NextReplica);
+        // A holder's card already says that it is down, slow or joining.
+        let is_on_card = holder.is_some_and(|holder| {
+            let is_flagged_slow =
+                state.is_slow() && matches!(holder.divergence, None | Some(Divergence::Stale));
+            is_silent || is_flagged_slow || holder.role == Role::NextReplica
+        });
         let word = format::node_state(state).filter(|_| !is_on_card);
         let hints: u32 = state.hints.iter().map(|(_, count)| count).sum();
         let stale_copies = model.snapshot.lagging_copy_counts[node.index()];

@@ -44,6 +44,8 @@ pub enum TextColour {
     Plain,
     /// The colour of paper, for a text on ink.
     Inverse,
+    /// Grey.
+    Muted,
     /// Red.
     Bad,
     /// Amber.

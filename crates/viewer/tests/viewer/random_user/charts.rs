@@ -1,14 +1,14 @@
 //! The laws of the charts: their labels can be read and are true, and their captions agree with them.
 
 use ringside_lab::axis::Unit;
-use ringside_lab::format::{measured_duration_ms, rough_share_of};
+use ringside_lab::format::rough_share_of;
 use ringside_lab::slo::Severity;
 use ringside_lab::staleness::Phase;
 use ringside_lab::{EntryKind, Intervention, Lab};
 use ringside_viewer::features::staleness::{NodeColumn, NodeTable};
 use ringside_viewer::pictures::charts::Chart;
 use ringside_viewer::pictures::scene::Size;
-use ringside_viewer::pictures::strips::{Mark, NamedPhase, Strips};
+use ringside_viewer::pictures::strips::{Mark, Series, Strip, Strips};
 use ringside_viewer::{Snapshot, ViewFrame};
 
 use super::captions::parts;
@@ -42,8 +42,11 @@ pub(crate) fn check_chart(tab: &Tab) {
             .strips
             .iter()
             .flat_map(|strip| &strip.lines)
-            .filter_map(|line| line.figure.as_ref());
-        for text in figures.chain(chart.marks.iter().flat_map(|placed| &placed.lines)) {
+            .filter_map(|line| Some(&line.figures.last()?.text));
+        let titles =
+            data.strips.iter().filter(|strip| strip.slo.is_none()).map(|strip| &strip.title);
+        for text in figures.chain(titles).chain(chart.marks.iter().flat_map(|placed| &placed.lines))
+        {
             assert!(texts.contains(text), "{text:?} is not among {texts:?} in {size:?}");
         }
         // The next label covers the subject of each change.
@@ -130,62 +133,54 @@ fn label_is_true(lab: &Lab, mark: &Mark) {
     }
 }
 
-/// Whether a figure that a caption names had the text `old` in an earlier phase, and has `new` now. `has_risen` is the claimed direction.
-fn is_shift(chart: &Strips, [name, old, new]: [&str; 3], has_risen: Option<bool>) -> Option<bool> {
-    let share = |part, whole| Some((part as f64 / whole as f64, rough_share_of(part, whole)));
-    let time = |ms: Option<f64>| ms.map(|ms| (ms, measured_duration_ms(ms)));
-    let figure = |phase: &NamedPhase| match name {
-        "stale reads" => share(phase.counts.stale, phase.counts.reads),
-        "failed requests" => share(phase.counts.failed, phase.counts.requests),
-        "the p99 of reads" | "the p99 of writes" => time(phase.p99_ms),
-        "the median read" | "the median write" => time(phase.median_ms),
-        _ => None,
+/// Returns the line that a caption names, if it is in one of the tall rows.
+pub(crate) fn named_line<'chart>(chart: &'chart Strips, name: &str) -> Option<&'chart Series> {
+    let strip =
+        chart.strips.iter().filter(|strip| strip.is_subject).find(|strip| match &strip.note {
+            Some(percentile) if strip.title == "Waiting" => name.contains(percentile),
+            _ => strip.title.eq_ignore_ascii_case(name),
+        })?;
+    strip.lines.get(usize::from(name.contains("write")))
+}
+
+/// Checks a sentence, without its full stop, that compares the present figure of a line with an earlier one.
+fn of_shift(sentence: &str, chart: &Strips) -> Option<bool> {
+    let ([name, old, new], has_risen) = if let Some(shift) = parts(sentence, "* fell from * to *") {
+        (shift, Some(false))
+    } else if let Some(shift) = parts(sentence, "* rose from * to *") {
+        (shift, Some(true))
+    } else if let Some([name, new]) = parts(sentence, "* stayed at *") {
+        ([name, new, new], None)
+    } else {
+        (parts(sentence, "* changed little (*, now *)")?, None)
     };
-    let is_drawn = chart
-        .strips
-        .iter()
-        .flat_map(|strip| &strip.lines)
-        .any(|line| line.figure.as_deref() == Some(new));
-    if name == "stale copies" {
-        let old: f64 = old.parse().ok()?;
-        let was_drawn =
-            chart.strips[2].lines[0].values.iter().any(|(_, value)| *value == Some(old));
-        return Some(is_drawn && was_drawn && has_risen == Some(new.parse::<f64>().ok()? > old));
-    }
-    let (present, earlier) = chart.phases.split_last()?;
-    let (now, text) = figure(present)?;
-    Some(
-        is_drawn
-            && text == new
-            && earlier.iter().filter_map(figure).any(|(before, text)| {
-                text == old && has_risen.is_none_or(|has_risen| has_risen == (now > before))
-            }),
-    )
+    let figures = &named_line(chart, name).expect("the caption's line is drawn").figures;
+    let (present, earlier) = figures.split_last()?;
+    let was_drawn = earlier.iter().any(|before| {
+        (before.text == old || (old == new && before.value == 0.0))
+            && has_risen.is_none_or(|has_risen| has_risen == (present.value > before.value))
+    });
+    let has_scrolled = figures.len() < chart.phases.len();
+    Some(present.text == new && (was_drawn || has_scrolled))
 }
 
 pub(super) fn of_over_time(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option<bool> {
-    let stale_figure = chart.strips[0].lines[0].figure.as_deref();
+    let stale_figure = chart.strips[0].lines[0].figure();
     if text == "There is no traffic." {
         return Some(!snapshot.frame.workload.on);
     }
     if text.starts_with("Measuring") {
-        return Some(stale_figure.is_none_or(|figure| !figure.contains('%')));
+        return Some(!stale_figure.contains('%'));
     }
     let present = chart.phases.last()?;
     let Phase { stale, reads, failed, requests, .. } = present.counts;
     if let Some(claim) = text.strip_prefix(&format!("{}: ", present.name)) {
-        return if let Some(shift) = parts(claim, "* fell from * to *.") {
-            is_shift(chart, shift, Some(false))
-        } else if let Some(shift) = parts(claim, "* rose from * to *.") {
-            is_shift(chart, shift, Some(true))
-        } else if let Some([name, new, old]) = parts(claim, "* are at *, and were at *.") {
-            is_shift(chart, [name, old, new], None)
-        } else if let Some([name, new]) = parts(claim, "* stay at *.") {
-            is_shift(chart, [name, new, new], None)
-        } else if let Some([new]) = parts(claim, "* of the reads are stale.") {
-            Some(stale_figure == Some(new))
+        return if let Some([new]) = parts(claim, "* of the reads are stale.") {
+            Some(stale_figure == new)
+        } else if claim == "no read gets an answer." {
+            Some(reads == 0)
         } else {
-            Some(claim == "no read gets an answer." && reads == 0)
+            of_shift(claim.strip_suffix('.')?, chart)
         };
     }
     let claims = [
@@ -194,12 +189,21 @@ pub(super) fn of_over_time(text: &str, chart: &Strips, snapshot: &Snapshot) -> O
         ("gives up availability", stale == 0 && failed > 0),
         ("Every request reaches", failed == 0),
         ("No request fails", failed == 0),
+        ("make a quorum without", failed == 0),
+        ("have no other replica", snapshot.frame.quorum.n() == 1),
+        ("Without a fault", chart.faults.iter().all(|fault| fault.to_ms <= present.span.from_ms)),
         (
             " of requests fail",
             text.contains(&format!("{} of requests fail", rough_share_of(failed, requests))),
         ),
     ];
-    claims.into_iter().filter(|(words, _)| text.contains(words)).map(|(_, is_true)| is_true).min()
+    let price = of_shift(text.split(". ").next()?.trim_end_matches('.'), chart);
+    claims
+        .into_iter()
+        .filter(|(words, _)| text.contains(words))
+        .map(|(_, is_true)| is_true)
+        .chain(price)
+        .min()
 }
 
 pub(super) fn of_slos(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option<bool> {
@@ -207,7 +211,7 @@ pub(super) fn of_slos(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option
     for (strip, row) in
         chart.strips.iter().zip(rows()).filter(|(_, row)| row.severity == Severity::Fine)
     {
-        assert_eq!(strip.lines[0].is_alarming, row.verdict == "missed", "{strip:?}");
+        assert_eq!(row.is_missed, row.verdict == "missed", "{strip:?}");
     }
     let firing = rows().filter(|row| row.severity != Severity::Fine).count();
     assert_eq!(snapshot.alert, None, "the link to the SLOs stands beside them");
@@ -222,22 +226,35 @@ pub(super) fn of_slos(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option
             ("staleness age", "out of date"),
             ("were stale", "are stale"),
             ("all replicas", "all replicas"),
-            ("have failed", "succeed"),
+            ("have failed", "requests fail"),
             ("have taken", "reads take"),
             ("were lost", "are lost"),
             ("was lost", "are lost"),
         ];
         let (_, part) = words.into_iter().find(|(said, _)| symptom.contains(said))?;
         let named = rows().find(|row| row.statement().contains(part))?;
-        named.verdict == verdict.to_lowercase() && rows().all(|row| row.severity <= named.severity)
+        named.verdict == verdict.to_lowercase()
+            && chart
+                .strips
+                .iter()
+                .zip(rows())
+                .all(|(strip, row)| row.severity <= named.severity || is_calm(strip, 4))
     } else if text.contains("Nothing is broken") {
-        quorum.r() + quorum.w() <= quorum.n()
-            && chart.partitions.is_empty()
-            && chart.downtimes.is_empty()
+        quorum.r() + quorum.w() <= quorum.n() && chart.faults.is_empty()
     } else {
-        let (number, _) = text.strip_prefix("Alerts are firing for ")?.split_once(' ')?;
-        number.parse() == Ok(firing)
+        let [_, seconds] = parts(text, "* for * s.")?;
+        let seconds: usize = seconds.parse().ok()?;
+        let alerting =
+            || chart.strips.iter().zip(rows()).filter(|(_, row)| row.severity != Severity::Fine);
+        alerting().all(|(strip, _)| is_calm(strip, 4))
+            && alerting().any(|(strip, _)| is_calm(strip, seconds - 1))
     })
+}
+
+/// Whether the line of an SLO has kept within its limit in the last seconds.
+fn is_calm(strip: &Strip, seconds: usize) -> bool {
+    let limit = strip.slo.as_ref().map(|slo| slo.limit.value);
+    strip.lines[0].values.iter().rev().take(seconds).all(|(_, value)| *value <= limit)
 }
 
 pub(super) fn of_nodes(text: &str, table: &NodeTable, snapshot: &Snapshot) -> Option<bool> {

@@ -19,7 +19,7 @@ use ringside_viewer::{LayoutMessage, Message};
 
 use crate::harness::Browser;
 use actions::{Action, action};
-pub(crate) use charts::check_chart;
+pub(crate) use charts::{check_chart, named_line};
 use laws::Laws;
 pub(crate) use linked_views::check_linked_views;
 pub(crate) use view_captions::every_view_caption_agrees_with_its_picture;

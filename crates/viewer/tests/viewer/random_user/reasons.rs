@@ -72,6 +72,9 @@ impl Claims<'_> {
             let has_all = operation.counted_votes.len() == operation.replicas.len();
             assert!(
                 named == decider.to_string()
+                    || operation
+                        .coordinator
+                        .is_some_and(|node| named == format!("{node}, its slow coordinator"))
                     || (has_all && named == format!("{decider}, the slowest replica")),
                 "{text}"
             );
@@ -405,7 +408,7 @@ impl Claims<'_> {
             "Streaming is complete. All other keys stay where they were." => {
                 subject().status == Status::Normal
             }
-            "A quorum does not wait for a slow replica." => {
+            "A quorum does not wait for a slow replica, but the clients of that node do." => {
                 let replicas = frame
                     .key
                     .as_ref()?

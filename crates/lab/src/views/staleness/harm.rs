@@ -1,0 +1,57 @@
+//! Whether the harm behind an alert goes on. An alert looks back over a window, and so outlasts its cause.
+
+use ringside_staleness::slo::{Indicator, Sli, TargetStatusOf};
+use ringside_store::Instant;
+
+use super::nodes::read_latency_ms;
+use super::{SECOND_US, Window};
+use crate::lab::Lab;
+
+/// Harm counts as stopped after this many seconds without it.
+const LEAST_CALM_SECONDS: u64 = 5;
+
+/// Returns for how many seconds an SLO has seen no harm, or `None` while its harm goes on. A lost write stays lost.
+pub fn calm_seconds(lab: &Lab, slo: &TargetStatusOf<Sli>) -> Option<u64> {
+    let last_harm = match slo.objective.indicator {
+        Sli::FailedRequests => lab.observers.phases.last_failure,
+        Sli::Staleness(Indicator::StaleReadRate) => lab.observers.phases.last_stale_read,
+        Sli::Staleness(Indicator::LostWrites) => return None,
+        indicator => {
+            let seconds = lab.recent_seconds();
+            let limit = Some(slo.objective.warning.above);
+            let last_bad =
+                seconds.iter().rfind(|second| indicator_in(lab, indicator, second) > limit);
+            Instant::from_us((last_bad.or(seconds.first())?.to_ms * 1e3) as u64)
+        }
+    };
+    Some(lab.now().since(last_harm).as_us() / SECOND_US).filter(|calm| *calm >= LEAST_CALM_SECONDS)
+}
+
+/// Measures an indicator in one second of the last minute.
+pub fn indicator_in(lab: &Lab, indicator: Sli, second: &Window) -> Option<f64> {
+    let share = |part: u64, whole: u64| (whole > 0).then(|| part as f64 / whole as f64);
+    match indicator {
+        Sli::Staleness(Indicator::StaleReadRate) => share(second.stale, second.reads),
+        Sli::Staleness(Indicator::StalenessAge { quantile }) => staleness_age(second, quantile),
+        // A percentile of the writes that have converged would hide those that wait behind a partition.
+        Sli::Staleness(Indicator::Convergence { .. }) => {
+            Some(second.oldest_pending_ms.unwrap_or(0.0))
+        }
+        Sli::Staleness(Indicator::LostWrites) => None,
+        Sli::FailedRequests => share(second.failed, second.reads + second.writes + second.failed),
+        Sli::ReadLatency { quantile } => {
+            read_latency_ms(lab, (second.from_ms / 1e3) as u64, quantile)
+        }
+    }
+}
+
+/// Returns a quantile of how stale the reads of one second were, in milliseconds. Only some quantiles are recorded, so
+/// `quantile` is rounded up: 0.9 gives p95, for example.
+fn staleness_age(second: &Window, quantile: f64) -> Option<f64> {
+    match quantile {
+        ..=0.5 => second.age_ms.p50,
+        ..=0.95 => second.age_ms.p95,
+        ..=0.99 => second.age_ms.p99,
+        _ => second.age_ms.max,
+    }
+}
