@@ -4,6 +4,7 @@
 
 mod alerts;
 mod availability;
+mod claims;
 mod compatibility;
 mod course;
 mod dashboard;

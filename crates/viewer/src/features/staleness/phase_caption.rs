@@ -115,6 +115,9 @@ fn describe_shift(
         None if quantity == Quantity::Backlog && high - low < FEW_STALE_COPIES => false,
         None => high >= LEAST_FACTOR * low,
     };
+    // Failures come only after a timeout, so they seem to fall at the start of every phase.
+    let span = phases[1].span;
+    said.take_if(|_| quantity == Quantity::Failed && span.to_ms - span.from_ms < LEAST_PHASE_MS);
     let trend = Some(if new.value > old.value { Trend::Rose } else { Trend::Fell });
     *said = trend.filter(|_| old.text != new.text && (is_clear || *said == trend));
     let name = quantity.name();

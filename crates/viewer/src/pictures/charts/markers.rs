@@ -12,7 +12,7 @@ use crate::pictures::scene::{Align, Text, TextStyle};
 const LEAST_ROOM: f64 = 40.0;
 
 /// A marker with this much room always gets its label, if necessary without its last words.
-pub(super) const AMPLE_ROOM: f64 = 110.0;
+const AMPLE_ROOM: f64 = 64.0;
 
 /// A label on the time axis.
 #[derive(Clone, Debug, PartialEq)]
@@ -62,7 +62,11 @@ impl Chart {
                 .iter()
                 .any(|change| change.subject == Subject::Partition && !change.is_fault);
             let name = match &mark.changes[..] {
-                [only] if has_healed && only.is_fault => text!("healed, new partition").to_owned(),
+                [only] if has_healed && only.is_fault => {
+                    let whole = text!("healed, new partition");
+                    if fits(&wrap(whole, room), room, 2) { whole } else { text!("new partition") }
+                        .to_owned()
+                }
                 changes => short_name(changes),
             };
             let is_whole = fits(&wrap(&name, room), room, 2);

@@ -2,10 +2,9 @@
 
 use ringside_language::text;
 
-use super::markers::AMPLE_ROOM;
 use super::rows::RowStyle;
 use super::slo_rows::{describe_budget, figures_left, statement_height};
-use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING};
+use super::{Chart, Field, Form, Ink, LINE, PADDING};
 use crate::drawing::strips::{Strip, Strips};
 use crate::pictures::Point;
 use crate::pictures::scene::{Align, Size, Text};
@@ -15,6 +14,9 @@ const LEAST_PLOT: f64 = 36.0;
 
 /// The height of the plots that the caption is about, in heights of the others.
 const SUBJECT_WEIGHT: f64 = 2.0;
+
+/// The least width of the column of the present phase.
+const PRESENT_WIDTH: f64 = 118.0;
 
 /// The distance between two cards.
 const CARD_GAP: f64 = 4.0;
@@ -101,7 +103,7 @@ fn axis_length(data: &Strips, width: f64) -> f64 {
     let starts =
         figures.map(|figure| figure.span.from_ms).chain(data.marks.last().map(|mark| mark.at_ms));
     let present = data.time.position(starts.fold(data.time.from, f64::max));
-    ((width - AMPLE_ROOM - GAP - 1.0).max(1.0) / present).min(width - PADDING)
+    ((width - PRESENT_WIDTH).max(1.0) / present).min(width - PADDING)
 }
 
 /// Divides the free height among the plots. A quantity that is zero throughout needs none.
