@@ -239,7 +239,8 @@ impl Experiment<'_> {
         } else if let Some(ms) = self.present.convergence_ms {
             Some(describe_convergence(settings, repairs, ms))
         } else if settings.hints.on || settings.anti_entropy.on || repairs.streaming > 0 {
-            list_repairs(settings, repairs).map(|counts| text!("Repaired so far: {counts}."))
+            list_repairs(repairs, &|mechanism| mechanism.is_on(settings))
+                .map(|counts| text!("Repaired so far: {counts}."))
         } else if Mechanism::ReadRepair.is_on(settings) {
             Some(text!(
                 "Read repair fixes only the keys that are read: {number} so far.",
@@ -274,14 +275,17 @@ fn blame_earlier_writes(lab: &Lab, now: &Phase) -> Option<String> {
     })
 }
 
-/// Counts the repairs of each mechanism that is on, or has repaired something.
-pub(super) fn list_repairs(settings: &Settings, repairs: RepairCounts) -> Option<String> {
+/// Counts the repairs of each mechanism that has repaired something, or is expected to.
+pub(super) fn list_repairs(
+    repairs: RepairCounts,
+    is_expected: &dyn Fn(Mechanism) -> bool,
+) -> Option<String> {
     let RepairCounts { hints, reads, anti_entropy, streaming } = repairs;
     let parts = [
-        (anti_entropy > 0 || settings.anti_entropy.on)
+        (anti_entropy > 0 || is_expected(Mechanism::AntiEntropy))
             .then(|| text!("{anti_entropy} by anti-entropy")),
-        (hints > 0 || settings.hints.on).then(|| text!("{hints} by hints")),
-        (reads > 0 || Mechanism::ReadRepair.is_on(settings)).then(|| text!("{reads} by reads")),
+        (hints > 0 || is_expected(Mechanism::HintedHandoff)).then(|| text!("{hints} by hints")),
+        (reads > 0 || is_expected(Mechanism::ReadRepair)).then(|| text!("{reads} by reads")),
         (streaming > 0).then(|| text!("{streaming} by streaming")),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();

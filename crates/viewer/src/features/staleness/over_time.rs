@@ -4,8 +4,7 @@ use ringside_lab::axis::{Axis, Tick, Unit};
 use ringside_lab::frame::Frame;
 use ringside_lab::ring::Caption;
 use ringside_lab::staleness::{
-    FaultSpan, OperationKind, RepairCounts, Window, changes, faults_since, repairs_since,
-    user_reads,
+    FaultSpan, OperationKind, Window, changes, faults_since, repairs_since, user_reads,
 };
 use ringside_lab::{Instant, Lab};
 use ringside_language::{count, text};
@@ -99,9 +98,7 @@ pub(super) fn strips(
     let mut backlog = strip(text!("Stale copies"), Quantity::Backlog, Unit::Count, 20.0);
     backlog.note = phases()
         .next()
-        .map(|first| repairs_since(lab, &first.counts))
-        .filter(|repairs| *repairs != RepairCounts::default())
-        .and_then(|repairs| list_repairs(lab.cluster().settings(), repairs))
+        .and_then(|first| list_repairs(repairs_since(lab, &first.counts), &|_| false))
         .map(|counts| text!("repaired: {counts}"));
     if !lab.workload().on {
         let at_ms = chart.marks.last().map_or(chart.time.from, |mark| mark.at_ms);
@@ -117,7 +114,8 @@ pub(super) fn strips(
     let has_failed_writes =
         chart.phases.iter().any(|phase| phase.counts.failed > phase.counts.own_failed_reads);
     let are_own = has_failed_writes && !lab.workload().shared_keys && lab.workload().blind == 0.0;
-    let note = if are_own { text!("from failed writes") } else { text!("reads with siblings") };
+    let note =
+        if are_own { text!("in reads, from failed writes") } else { text!("reads with siblings") };
     conflicts.note = Some(note.to_owned());
     let mut strips = vec![stale, failed, waiting, backlog];
     strips.extend(Some(conflicts).filter(|strip| strip.is_subject || !strip.is_zero()));

@@ -44,7 +44,9 @@ impl Chart {
         let mut unlabelled = Vec::new();
         for (index, mark) in marks.iter().enumerate() {
             let x = field.x(mark.at_ms);
-            if x > field.left {
+            let end = marks.get(index + 1).map_or(right, |next| field.x(next.at_ms));
+            let room = end - x - GAP;
+            if x > field.left && room > 0.0 {
                 self.traces.push(Trace {
                     ink: Ink::Muted,
                     opacity: 0.6,
@@ -52,8 +54,6 @@ impl Chart {
                     points: vec![Point::new(x, field.top), Point::new(x, field.bottom)],
                 });
             }
-            let end = marks.get(index + 1).map_or(right, |next| field.x(next.at_ms));
-            let room = end - x - GAP;
             let mark = Mark {
                 at_ms: mark.at_ms,
                 changes: resulting_state(unlabelled.iter().chain(&mark.changes)),
