@@ -51,8 +51,8 @@ test('traffic starts at a click, and a partition shows in the live chart', async
   await expect(picture).toHaveText(/Stale reads.*Failed requests.*Waiting.*median.*Stale copies/);
   await ringside.setSpeed('3×');
   await runUntilText(ringside.sentence, 'gives up availability', { timeout: 20_000 });
-  await runUntilText(picture, /[1-9]\d% fail/);
-  await expect(picture).toHaveAccessibleName(/[1-9]\d% fail.*partition/);
+  await runUntilText(picture, /[1-9]\d%Failed requests/);
+  await expect(picture).toHaveAccessibleName(/Failed requests: [1-9]\d%.*partition/);
   await expectNoViolations(page);
 });
 

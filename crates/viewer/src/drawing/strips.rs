@@ -52,6 +52,13 @@ pub struct NamedPhase {
     pub convergence_ms: Option<f64>,
 }
 
+impl NamedPhase {
+    /// Whether it has only just begun, or was only a step on the way, as between a change of R and one of W.
+    pub(crate) fn is_brief(&self) -> bool {
+        self.span.to_ms - self.span.from_ms < 2_500.0
+    }
+}
+
 /// One row of the chart.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Strip {
@@ -171,7 +178,7 @@ impl Mark {
     }
 }
 
-/// Names one change, or several in at most three words, or else counts them.
+/// Names one change, or several in at most three words, or else counts them. A count never hides the last fault.
 pub(crate) fn short_name(changes: &[ClusterChange]) -> String {
     let has_path = |change: &ClusterChange, start: &str| matches!(&change.subject, Subject::Setting(path) if path.starts_with(start));
     // The switch of the sloppy quorum turns on what it needs.
@@ -187,10 +194,10 @@ pub(crate) fn short_name(changes: &[ClusterChange]) -> String {
         .collect();
     let name = labels.join("; ");
     let words = name.split(' ').filter(|word| word.contains(char::is_lowercase)).count();
-    if labels.len() > 1 && words > 3 {
-        count!(labels.len() as u64, "# change", "# changes")
-    } else {
-        name
+    match changes.iter().rfind(|change| change.is_fault) {
+        _ if labels.len() <= 1 || words <= 3 => name,
+        Some(fault) => format!("{} +{}", fault.label, labels.len() - 1),
+        None => count!(labels.len() as u64, "# change", "# changes"),
     }
 }
 

@@ -82,6 +82,7 @@ const CLAIMS: &[(&str, &[Step])] = &[
         Quorum(3, 1, 1), Watch(10), Partition, Watch(10), Rises(STALE), IsAtMost(FAILED, 0.12),
         Quorum(3, 2, 2), Watch(10), Rises(FAILED), Says("for which W = 1 was enough"),
         Take(Offer::PartitionAgain), Watch(10), Falls(STALE), IsAtMost(STALE, 0.02),
+        Says("Healed, new partition: "),
         Switch(SloppyQuorum, true), Watch(15), Falls(FAILED), Rises(STALE), Says("although R + W > N"),
     ]),
     ("read repair needs a fault", &[

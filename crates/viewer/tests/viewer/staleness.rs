@@ -251,7 +251,10 @@ fn stale_replicas_stay_after_a_partition_until_something_repairs_them() {
                 let at_heal = last(&tab, BEHIND);
                 tab.send(Command::Heal);
                 let [soon, later] = [8_000, 24_000].map(|virtual_ms| {
-                    tab.play_for_ms(virtual_ms);
+                    // At this speed, playing overshoots by seconds.
+                    let moment = tab.now() + Duration::from_ms(virtual_ms);
+                    tab.play_to(moment);
+                    tab.scrub_to(moment);
                     last(&tab, BEHIND)
                 });
                 [at_heal, soon, later]

@@ -61,8 +61,10 @@ impl Experiment<'_> {
             Intervention::Quorum(_) | Intervention::Levels { .. } => self.of_quorum(before),
             Intervention::Settings(_) => self.of_settings(),
             Intervention::Cut(_) if before.faults > 0 => {
-                let blame = blame_earlier_writes(self.lab, &self.present.counts);
-                Claim::new([Stale, Failed], blame.or_else(|| self.describe_outage()))
+                let trade = blame_earlier_writes(self.lab, &self.present.counts).map(|_| {
+                    text!("With R + W > N, only writes from before can still be missed.").to_owned()
+                });
+                Claim::new([Stale, Failed], trade.or_else(|| self.describe_outage()))
             }
             Intervention::Cut(_) if quorum.r().max(quorum.w()) > 1 => of_harm([Failed, Stale]),
             Intervention::Crash(_) | Intervention::Wipe(_) | Intervention::Pause(_) => {
@@ -242,10 +244,7 @@ impl Experiment<'_> {
             list_repairs(repairs, &|mechanism| mechanism.is_on(settings))
                 .map(|counts| text!("Repaired so far: {counts}."))
         } else if Mechanism::ReadRepair.is_on(settings) {
-            Some(text!(
-                "Read repair fixes only the keys that are read: {number} so far.",
-                number = repairs.reads
-            ))
+            Some(text!("Read repair fixes only the keys that are read.").to_owned())
         } else {
             Some(
                 text!("No repair is on, so a key stays stale until it is written again.")

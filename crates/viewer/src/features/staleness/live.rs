@@ -66,10 +66,17 @@ fn named_phases(lab: &Lab, changes: &[ClusterChange], windows: &[Window]) -> Vec
         } else {
             lasting_state(so_far)
         };
+        let is_of_partition = |changes: &[ClusterChange], is_fault| matches!(changes, [only] if only.subject == Subject::Partition && only.is_fault == is_fault);
+        let follows_brief_heal = named
+            .last()
+            .is_some_and(|last| last.is_brief() && is_of_partition(&last.changes, false));
         let waits = |kind| [0.5, 0.99].map(|quantile| latencies.quantile_ms(kind, quantile));
         named.push(NamedPhase {
             name: match cause[..] {
                 [] => text!("After the change").to_owned(),
+                _ if follows_brief_heal && is_of_partition(&cause, true) => {
+                    format::capitalised(text!("healed, new partition"))
+                }
                 _ => format::capitalised(&short_name(&cause)),
             },
             span,

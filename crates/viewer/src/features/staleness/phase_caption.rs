@@ -12,8 +12,6 @@ use super::experiment::{Claim, Experiment};
 use super::quantity::Quantity;
 use crate::drawing::strips::NamedPhase;
 
-/// A shorter phase than this, in milliseconds, was only a step on the way, as between a change of R and one of W.
-const LEAST_PHASE_MS: f64 = 2_500.0;
 /// Two shares count as different if they are this many standard errors apart.
 const SIGNIFICANT: f64 = 3.5;
 /// So do two shares that are this far apart, however few their requests are.
@@ -54,10 +52,9 @@ pub(super) fn phase_finding(
         let caption = Caption::new(text!("There is no traffic."), detail);
         return (Finding { caption, offer: None }, [Quantity::Stale, Quantity::Backlog]);
     };
-    let before = earlier.iter().rfind(|phase| {
-        phase.counts.requests >= READS_FOR_A_RATE
-            && phase.span.to_ms - phase.span.from_ms >= LEAST_PHASE_MS
-    });
+    let before = earlier
+        .iter()
+        .rfind(|phase| phase.counts.requests >= READS_FOR_A_RATE && !phase.is_brief());
     let Claim { quantities, reason, next_step } =
         Experiment { lab, frame, before, present }.claim();
     let now = &present.counts;
@@ -116,8 +113,7 @@ fn describe_shift(
         None => high >= LEAST_FACTOR * low,
     };
     // Failures come only after a timeout, so they seem to fall at the start of every phase.
-    let span = phases[1].span;
-    said.take_if(|_| quantity == Quantity::Failed && span.to_ms - span.from_ms < LEAST_PHASE_MS);
+    said.take_if(|_| quantity == Quantity::Failed && phases[1].is_brief());
     let trend = Some(if new.value > old.value { Trend::Rose } else { Trend::Fell });
     *said = trend.filter(|_| old.text != new.text && (is_clear || *said == trend));
     let name = quantity.name();
