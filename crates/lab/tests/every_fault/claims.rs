@@ -433,7 +433,7 @@ const FAULTS: &[Claim] = &[
     ("* takes 250 ms longer for each message", |facts, parts| {
         facts.node(node(parts[0])).slow_by > Duration::ZERO
     }),
-    ("A quorum does not wait for a slow replica", |facts, _| {
+    ("A quorum does not wait for a slow replica, but the clients of that node do", |facts, _| {
         let fast = facts
             .replicas()
             .into_iter()
