@@ -12,7 +12,7 @@ const VIEWS = {
   'Merkle trees': /\b[\da-f]{3,4}\b/,
   Gossip: /“[A-E] is up”/,
   Twins: /reads were stale/,
-  Staleness: /stale copies/,
+  Staleness: /Stale copies/,
   Compare: /Stale right after a write/,
   Ring: /green pear/,
 };

@@ -272,9 +272,12 @@ fn stale_replicas_stay_after_a_partition_until_something_repairs_them() {
     });
     // Without faults, only the replicas that a write has yet to reach are stale.
     let usual = 12.0;
-    for (seed, [at_heal, _, later]) in without.iter().enumerate() {
+    // New writes refresh some keys, most of all those to which the puts of busy keys move.
+    let total = |moment: usize| without.iter().map(|counts| counts[moment]).sum::<f64>();
+    assert!(total(2) >= total(0) / 2.0, "{without:?}");
+    for (seed, [_, _, later]) in without.iter().enumerate() {
         assert!(
-            *later >= at_heal / 2.0 && read_repair[seed][2] < 0.8 * later,
+            *later > 6.0 * usual && read_repair[seed][2] < 0.5 * later,
             "{without:?} {read_repair:?}"
         );
         assert!(hints[seed][2] < usual && slow[seed][2] < usual, "{hints:?} {slow:?}");
