@@ -193,9 +193,7 @@ fn share_caption(lab: &Lab) -> Option<Caption> {
     let chance = format::whole_percent(largest.with_one_token);
     let even = format::whole_percent(largest.if_even);
     let headline = match choice {
-        TokenChoice::Even => text!(
-            "Spaced by hand, the largest share is {share}; with one random token each, {chance}."
-        ),
+        TokenChoice::Even => text!("By hand, the largest share is {share}; at random, {chance}."),
         TokenChoice::Random(1) => {
             text!("With one random token each, the largest share is {share}.")
         }
@@ -204,8 +202,7 @@ fn share_caption(lab: &Lab) -> Option<Caption> {
         ),
     };
     let detail = if choice == TokenChoice::Even {
-        text!("A real store cannot stay evenly spaced: each join would move almost every token.")
-            .to_owned()
+        text!("Real rings cannot stay evenly spaced: a join would move most tokens.").to_owned()
     } else {
         text!("An even share is {even}. More tokens tend to come closer to it.")
     };
