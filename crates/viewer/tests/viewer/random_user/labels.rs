@@ -176,11 +176,17 @@ pub(super) fn staleness_line(line: &str, lab: &Lab) -> Option<bool> {
         let from = lab.traffic_phase()?.from;
         let [_, seconds] = parts(scope, "* since * s")?;
         assert!((seconds.parse::<f64>().ok()? * 1e3 - from.as_ms()).abs() <= 50.1, "{scope}");
-        lab.interventions()
-            .find(|entry| entry.at == from && from > Instant::ZERO)
-            .map_or(0, |entry| entry.number)
+        first_entry(lab, from)
     };
-    if lab.journal(0..u64::MAX).next().is_some_and(|first| first.number > start) {
+    // A request that fails in a phase of traffic may have begun before it.
+    let reach = lab.scenario().network.client_timeout;
+    let is_too_late = |first: &Entry| {
+        first.number > start
+            || (!is_own
+                && first.number > 0
+                && lab.traffic_phase().is_some_and(|phase| first.at + reach >= phase.from))
+    };
+    if lab.journal(0..u64::MAX).next().is_some_and(is_too_late) {
         // The journal has forgotten the beginning. Another test compares long phases with a whole journal.
         return Some(
             is_own
@@ -191,7 +197,7 @@ pub(super) fn staleness_line(line: &str, lab: &Lab) -> Option<bool> {
     }
     let mut begun = Vec::new();
     let mut stale_reads = [0, 0];
-    let mut failures = [0, 0];
+    let mut failures = [if is_own { 0 } else { failures_across_changes(lab, start) }; 2];
     for entry in lab.journal(start..u64::MAX) {
         match &entry.kind {
             // A figure of traffic covers the requests that ended before the traffic did.
@@ -220,6 +226,38 @@ pub(super) fn staleness_line(line: &str, lab: &Lab) -> Option<bool> {
         }
     }
     Some(is_figure(figure, stale_reads, failures))
+}
+
+/// Returns the number of the entry that began the phase at a time.
+fn first_entry(lab: &Lab, from: Instant) -> u64 {
+    lab.interventions()
+        .find(|entry| entry.at == from && from > Instant::ZERO)
+        .map_or(0, |entry| entry.number)
+}
+
+/// Counts the failures that straddle a change, and belong to the phase that began with the entry `start`.
+fn failures_across_changes(lab: &Lab, start: u64) -> u64 {
+    let phases = lab.phases();
+    let starts: Vec<u64> = phases.iter().map(|phase| first_entry(lab, phase.from)).collect();
+    let mut begun = Vec::new();
+    let mut count = 0;
+    for entry in lab.journal(0..u64::MAX) {
+        let present = starts.iter().rposition(|start| *start <= entry.number).unwrap_or(0);
+        match &entry.kind {
+            EntryKind::Invoked { request, .. } => begun.push((*request, present)),
+            EntryKind::Returned { request, outcome } if !outcome.is_ok() => {
+                let first = begun
+                    .iter()
+                    .rfind(|(other, _)| other == request)
+                    .map_or(present, |(_, first)| *first);
+                let owner = (first..=present).rev().max_by_key(|index| phases[*index].faults);
+                count +=
+                    u64::from(first < present && owner.is_some_and(|owner| starts[owner] == start));
+            }
+            _ => {}
+        }
+    }
+    count
 }
 
 fn is_figure(figure: &str, [stale, reads]: [u64; 2], [failed, requests]: [u64; 2]) -> bool {
