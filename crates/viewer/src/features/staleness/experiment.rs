@@ -1,6 +1,6 @@
 //! What a control is meant to show: the quantities that it trades, and the reason.
 //!
-//! The choice depends on the control and on the state in which it was used, but never on the measurements since.
+//! The control and the state in which it was used choose the quantities. The reason also follows the measurements since.
 
 use ringside_lab::format::{configured_duration, configured_duration_ms, first_few};
 use ringside_lab::frame::{Frame, NodeFrame};
