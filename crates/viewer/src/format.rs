@@ -6,8 +6,9 @@ use ringside_language::{number, text};
 
 pub use ringside_lab::format::{
     bytes, capitalised, client_name, client_text, configured_duration, configured_duration_ms,
-    endpoint_name, first_few, fixed, joined, kind_name, loss_reason, measured_duration,
-    measured_duration_ms, moment, moment_ms, percent, share_of, thousands, timestamp, wait,
+    describe_value, endpoint_name, first_few, fixed, joined, kind_name, loss_reason,
+    measured_duration, measured_duration_ms, moment, moment_ms, percent, share_of, short_value,
+    thousands, timestamp, wait,
 };
 
 /// Formats a key for a sentence, with 24 letters at most.

@@ -22,7 +22,7 @@ pub fn stamp(version: &Version, settings: &Settings, is_shown: &dyn Fn(Actor) ->
         Some(State::Set(set)) => format!("[{}]", entries(set.clock().iter(), is_shown)),
         None if settings.quorum.register => text!("rank {rank}", rank = version.rank),
         None if settings.order() == Order::LastWriteWins => timestamp(version.written),
-        None => vector_clock(version.dot, &version.past, is_shown),
+        None => vector_clock(version.dot, &version.past, settings.order(), is_shown),
     }
 }
 
@@ -43,12 +43,17 @@ pub fn timestamp(wall: Instant) -> String {
 /// Formats the clock of the write `dot`, whose writer had seen `past`: `[A:2, C:1]`.
 ///
 /// A vector cannot have a gap. If the write A3 has seen only A1, `[A:3]` would claim that it has seen A2 too, so this
-/// clock is written as `A:3, saw A:1`.
-fn vector_clock(dot: Dot, past: &Context, is_shown: &dyn Fn(Actor) -> bool) -> String {
+/// clock is written as `A:3, saw A:1`. Only a plain version vector makes that claim.
+pub(crate) fn vector_clock(
+    dot: Dot,
+    past: &Context,
+    order: Order,
+    is_shown: &dyn Fn(Actor) -> bool,
+) -> String {
     let mut clock = past.clone();
     clock.insert(dot);
-    if clock.beyond().is_empty() {
-        return format!("[{}]", entries(clock.vector().iter(), is_shown));
+    if clock.beyond().is_empty() || order == Order::Plain {
+        return format!("[{}]", entries(clock.to_vector().iter(), is_shown));
     }
     format!("{}:{}, {}", dot.actor, dot.counter, describe_context(past, is_shown))
 }
@@ -56,17 +61,14 @@ fn vector_clock(dot: Dot, past: &Context, is_shown: &dyn Fn(Actor) -> bool) -> S
 /// Says which writes a context has: `saw A:2, C:1`.
 pub(crate) fn describe_context(past: &Context, is_shown: &dyn Fn(Actor) -> bool) -> String {
     let single_writes = past.beyond().iter().map(|seen| (seen.actor, seen.counter));
-    saw(&entries(past.vector().iter().chain(single_writes), is_shown), !past.beyond().is_empty())
-}
-
-/// Says which writes a writer had seen. If these have a gap too, their numbers do not stand for all earlier writes.
-pub(crate) fn saw(seen: &str, has_gap: bool) -> String {
+    let seen = entries(past.vector().iter().chain(single_writes), is_shown);
     if seen.is_empty() {
         text!("saw none").to_owned()
-    } else if has_gap {
-        text!("saw only {seen}")
-    } else {
+    } else if past.beyond().is_empty() {
         text!("saw {seen}")
+    } else {
+        // The numbers do not stand for all earlier writes.
+        text!("saw only {seen}")
     }
 }
 
@@ -107,7 +109,8 @@ mod tests {
 
     #[test]
     fn a_clock_with_a_gap_says_what_its_writer_saw() {
-        let clock = |write, seen: &[Dot]| vector_clock(write, &context(seen), &|_| true);
+        let clock =
+            |write, seen: &[Dot]| vector_clock(write, &context(seen), Order::Dotted, &|_| true);
         assert_eq!(clock(dot(2, 1), &[dot(0, 1), dot(0, 2)]), "[A:2, C:1]");
         assert_eq!(clock(dot(0, 3), &[dot(0, 1)]), "A:3, saw A:1");
         assert_eq!(clock(dot(0, 2), &[]), "A:2, saw none");
@@ -117,7 +120,7 @@ mod tests {
     #[test]
     fn a_shortened_clock_shows_that_entries_are_missing() {
         let past = context(&[dot(0, 1), dot(1, 1)]);
-        let clock = vector_clock(dot(2, 1), &past, &|actor| actor.node == NodeId(2));
+        let clock = vector_clock(dot(2, 1), &past, Order::Dotted, &|actor| actor.node == NodeId(2));
         assert_eq!(clock, "[C:1, \u{2026}]");
     }
 }

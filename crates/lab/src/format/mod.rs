@@ -30,7 +30,7 @@ mod quantities;
 mod reasons;
 mod slo;
 
-pub(crate) use clocks::{describe_context, saw};
+pub(crate) use clocks::{describe_context, vector_clock};
 pub use clocks::{stamp, timestamp};
 pub use interventions::describe_intervention;
 pub(crate) use interventions::{
@@ -38,12 +38,12 @@ pub(crate) use interventions::{
 };
 pub use people::Person;
 pub use phrases::{
-    client_name, client_text, counter_totals, describe_levels, endpoint_name, kind_name,
-    loss_reason, operation_name, setting_changes,
+    client_name, client_text, counter_totals, describe_levels, describe_value, endpoint_name,
+    kind_name, loss_reason, operation_name, setting_changes, short_value,
 };
 pub(crate) use phrases::{
-    describe_update_command, describe_value, failed_write_rule, hint_refusal_reason, read_result,
-    update_clause,
+    describe_update_command, describe_value_within, failed_write_rule, hint_refusal_reason,
+    read_result, update_clause,
 };
 pub use quantities::{
     bytes, capitalised, configured_duration, configured_duration_ms, count, duration, first_few,

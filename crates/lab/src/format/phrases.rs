@@ -7,7 +7,7 @@ use ringside_store::version::Siblings;
 use ringside_store::{HintRefusal, Levels, Operation, Settings, Value};
 use serde_json::Value as Json;
 
-use super::Person;
+use super::{Person, shortened};
 
 /// Returns the name of a client within a sentence: `Ann`, `the client at A`, or `client 3` for a client of the
 /// workload.
@@ -104,9 +104,18 @@ pub fn client_text(text: &str) -> String {
 }
 
 /// Formats a value for a sentence. Adds quotes if the value could be mistaken for several values or for no value.
-pub(crate) fn describe_value(value: &str) -> String {
+pub fn describe_value(value: &str) -> String {
+    describe_value_within(value, usize::MAX)
+}
+
+/// Formats a value for a caption: as [`describe_value`] does, but with 24 characters at most.
+pub fn short_value(value: &str) -> String {
+    describe_value_within(value, 24)
+}
+
+pub(crate) fn describe_value_within(value: &str, max_chars: usize) -> String {
     // `client_text` makes any text safe to show in a sentence, even if it is empty or right-to-left.
-    let shown = client_text(value);
+    let shown = client_text(&shortened(value, max_chars));
     let is_list = value.starts_with(['[', '{', '(']) && value.ends_with([']', '}', ')']);
     let is_ambiguous = value.contains([' ', ',', ';']) || value == text!("nothing");
     if is_ambiguous && !is_list { text!("\u{201c}{shown}\u{201d}") } else { shown }

@@ -9,6 +9,7 @@ pub(crate) mod gossip;
 pub(crate) mod hazards;
 mod interest;
 mod interventions;
+mod latest_join;
 mod line;
 mod marks;
 mod mechanisms;
@@ -114,6 +115,7 @@ observers! {
     histories: Histories,
     interventions: Interventions,
     timeline_columns: TimelineColumns,
+    latest_join: Option<latest_join::LatestJoin>,
     lineages: VersionLogs,
     operation_log: OperationLog,
     own_reads: own_reads::OwnReads,

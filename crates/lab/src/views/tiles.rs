@@ -3,7 +3,7 @@
 //! The first screen has them, so they use only what a run records anyway, and none of the views' own code.
 
 use ringside_language::{count, number, text};
-use ringside_sim::EntryKind;
+use ringside_sim::{ClientId, EntryKind};
 use ringside_staleness::slo::READS_FOR_A_RATE;
 use ringside_store::merkle::Tree;
 use ringside_store::version::{Siblings, Version};
@@ -13,7 +13,7 @@ use super::frame::{Frame, Vote};
 use super::merkle::{keys_that_differ, replicas_that_differ};
 use super::ring::{RingFrame, list_nodes};
 use crate::analysis::entries_of;
-use crate::format::{client_text, rough_share_of, shortened, thousands};
+use crate::format::{describe_value_within, rough_share_of, thousands};
 use crate::lab::Lab;
 use crate::observers::Phase;
 use crate::views::merkle::SMALL_TREE_DEPTH;
@@ -144,7 +144,13 @@ pub fn messages(lab: &Lab, frame: &Frame) -> Tile {
     let count = |is_meant: fn(&EntryKind) -> bool| {
         entries.iter().filter(|entry| is_meant(&entry.kind)).count()
     };
-    let moving = lab.in_flight().filter(|flight| flight.request == operation.request).count();
+    // The ring also draws what the people's earlier requests for the key still have under way.
+    let key = lab.key(&operation.key);
+    let flights = lab.cluster().in_flight_with_contents(Some(&key)).filter(|(flight, _, about)| {
+        flight.request == operation.request
+            || (ClientId::of(flight.request).is_user() && *about == Some(&key))
+    });
+    let moving = flights.count();
     let line = match count(|kind| matches!(kind, EntryKind::Lost { .. })) {
         _ if moving > 0 => count!(moving as u64, "# on its way", "# on their way"),
         0 => text!(
@@ -184,7 +190,7 @@ pub fn versions(lab: &Lab, frame: &Frame) -> Tile {
     let text_of = |value: &Option<Value>| value.as_ref().map(|value| value.as_str().to_owned());
     let values: Vec<_> =
         newest.iter().take(MAX_VALUES).map(|version| text_of(&version.value)).collect();
-    let name = |value: &str| shortened(&client_text(value), MAX_VALUE_CHARACTERS);
+    let name = |value: &str| describe_value_within(value, MAX_VALUE_CHARACTERS);
     let line = match (&values[..], &parents[..]) {
         ([], _) => text!("no version").to_owned(),
         ([_], _) if has_failed => text!("a failed write stays").to_owned(),
@@ -241,14 +247,17 @@ pub fn merkle(lab: &Lab, frame: &Frame, pair: Option<[NodeId; 2]>) -> Tile {
 }
 
 /// Returns the tile of the Staleness view: the present phase of traffic, or else the user's reads since N, R or W changed.
-/// Its line is the only count of stale reads outside that view, and names its scope.
-pub fn staleness(lab: &Lab) -> Tile {
+/// Its line is the only count of stale reads outside that view, and names its scope. On Stage, it does so without the
+/// quorum.
+pub fn staleness(lab: &Lab, is_on_stage: bool) -> Tile {
     if let Some(tile) = traffic(lab) {
         return tile;
     }
     let own = &lab.observers.own_reads;
     let quorum = lab.cluster().quorum();
-    let scope = if own.follows_change {
+    let scope = if own.follows_change && is_on_stage {
+        text!("new reads").to_owned()
+    } else if own.follows_change {
         text!("your reads since N{n} R{r} W{w}", n = quorum.n(), r = quorum.r(), w = quorum.w())
     } else {
         text!("your reads").to_owned()

@@ -237,38 +237,6 @@ fn named_hue(word: &str) -> Option<Hue> {
     named.chain(SYNONYMS).find(|(name, _)| *name == word).map(|(_, hue)| hue)
 }
 
-/// What the shop of the lessons sells.
-const GOODS: [&str; 7] = ["book", "pen", "milk", "eggs", "tea", "bread", "jam"];
-
-/// Returns the value that the request form proposes after `value`: the next number, article of the shop, or colour.
-pub fn proposed_after(value: &str) -> String {
-    if let Ok(number) = value.parse::<u64>() {
-        return number.wrapping_add(1).to_string();
-    }
-    let values = if GOODS.contains(&value) { &GOODS } else { &PROPOSED_VALUES };
-    let next = values.iter().position(|other| *other == value).map_or(0, |index| index + 1);
-    values[next % values.len()].to_owned()
-}
-
-/// Returns `proposal`, or else the first value after it that is not used. If all colours are, it returns one with a number.
-pub(crate) fn unused_proposal(mut proposal: String, is_used: &dyn Fn(&str) -> bool) -> String {
-    let colours = PROPOSED_VALUES.len();
-    let mut tries = 0;
-    while is_used(&proposal) {
-        proposal = match tries / colours {
-            0 => proposed_after(&proposal),
-            round => format!("{} {}", PROPOSED_VALUES[tries % colours], round + 1),
-        };
-        tries += 1;
-    }
-    proposal
-}
-
-/// Returns the value that the request form proposes first.
-pub fn first_proposed() -> String {
-    PROPOSED_VALUES[0].to_owned()
-}
-
 /// Removes the trailing digits from a text.
 fn trim_trailing_digits(text: &str) -> &str {
     text.trim_end_matches(|character: char| character.is_ascii_digit()).trim_end()
@@ -287,20 +255,6 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-
-    #[test]
-    fn the_colours_are_proposed_in_turn_and_never_run_out() {
-        assert_eq!(
-            PROPOSED_VALUES.map(proposed_after),
-            ["yellow", "green", "violet", "orange", "pink", "teal", "blue"]
-        );
-        assert_eq!(unused_proposal("teal".to_owned(), &|value| value != "green"), "green");
-        assert_eq!(
-            unused_proposal(first_proposed(), &|value| PROPOSED_VALUES.contains(&value)),
-            "blue 2"
-        );
-        assert_eq!(["milk", "12", "Austen"].map(proposed_after), ["eggs", "13", "blue"]);
-    }
 
     #[test]
     fn proposed_values_differ_in_colour_in_outline_and_in_letter() {

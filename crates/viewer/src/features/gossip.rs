@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use ringside_lab::format::list;
 use ringside_lab::gossip;
-use ringside_lab::gossip::{PeerView, PeerViews, PhiTrace};
+use ringside_lab::gossip::{JoinNews, PeerView, PeerViews, PhiTrace};
 use ringside_lab::ring::Caption;
 use ringside_lab::{Duration, Endpoint, EntryKind, Lab, MessageKind, NodeId, Status};
 use ringside_language::{count, text};
@@ -159,7 +159,9 @@ impl Gossip {
         }
         // The sides of a network partition, largest first. The list is empty if there is no partition.
         let sides = session.lab().sides();
+        let new_node = gossip::join_news(session.lab()).map(|news| news.node);
         // Prefer, in this order:
+        // - a node that has just joined;
         // - a node that is crashed or paused;
         // - a node that is cut off by a partition or, without a partition, a node that some peer does not consider up;
         // - the previous subject;
@@ -175,6 +177,7 @@ impl Gossip {
                 is_cut_off || (sides.is_empty() && opinions.any(|opinion| opinion != Opinion::Up));
             let is_middle = *node == members[members.len() / 2];
             (
+                Some(*node) == new_node,
                 !peer_views.true_states[node.index()].is_responsive(),
                 seems_unreachable,
                 Some(*node) == self.shown_subject,
@@ -255,7 +258,12 @@ impl Feature for Gossip {
             recent_gossip: recent_gossip(lab),
             phi_trace: gossip::phi_trace(lab),
         };
-        snapshot.caption = caption(&frame);
+        let news = gossip::join_news(lab).filter(|news| {
+            news.node == subject
+                && !frame.opinions.is_empty()
+                && frame.nodes_with_opinion(Opinion::Down).is_empty()
+        });
+        snapshot.caption = news.map_or_else(|| caption(&frame), |news| join_caption(&news));
         snapshot.add_offers(session, Vec::from_iter(offer(&frame, session.lab())));
         snapshot.view_frame = ViewFrame::Gossip(Rc::new(frame));
     }
@@ -293,6 +301,27 @@ fn offer(frame: &GossipFrame, lab: &Lab) -> Option<Offer> {
     } else {
         is_unanimous(Opinion::Up).then_some(Offer::Crash(frame.subject))
     }
+}
+
+fn join_caption(news: &JoinNews) -> Caption {
+    let JoinNews { node, informed, uninformed, took, .. } = news;
+    let others = (informed.len() + uninformed.len()) as u64;
+    let headline = if uninformed.is_empty() {
+        count!(
+            others,
+            "The other running node knew of {node} after {time}.",
+            "All # other running nodes knew of {node} after {time}.",
+            time = format::wait(*took)
+        )
+    } else {
+        count!(
+            others,
+            "The news of {node} has reached {number} of # node.",
+            "The news of {node} has reached {number} of # nodes.",
+            number = informed.len()
+        )
+    };
+    Caption::new(headline, text!("Each node passes on what it has heard."))
 }
 
 fn caption(frame: &GossipFrame) -> Caption {

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
 use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::hash_ring::{KeyPoint, key_sample, lagging_copy_counts};
-use ringside_lab::ring::{Caption, RingFrame};
+use ringside_lab::ring::{AnswerFrame, Caption, RingFrame, Topic};
 use ringside_lab::slo::{Sli, SloStatusOf};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::tiles::Tile;
@@ -118,7 +118,7 @@ pub struct Snapshot {
     /// The time of the action whose outcome leads the caption. A view clears it if it has later news.
     pub(super) action_at: Option<Instant>,
     /// Whether that outcome is still news in the open view.
-    does_outcome_lead: bool,
+    is_outcome_news: bool,
     remark: Option<Remark>,
     first_view_offer: Option<Offer>,
     /// The editor in which the user types an example script, while it is open.
@@ -179,7 +179,7 @@ impl Snapshot {
     pub(crate) fn new(session: &mut Session) -> Self {
         let (frame, ring) = session.build_and_record_frames();
         let tiles = session.tiles(&frame, &ring);
-        let does_outcome_lead = session.does_outcome_lead(&ring);
+        let is_outcome_news = session.is_outcome_news(&ring);
         let lab = session.lab();
         let client_reads = match session.selection.shown_key() {
             Some(key) if session.layout.panel == Some(SidePanel::Request) => {
@@ -193,7 +193,7 @@ impl Snapshot {
             offers: session.offers(&frame, &ring),
             caption: ring.caption.clone(),
             line_caption: None,
-            does_outcome_lead,
+            is_outcome_news,
             action_at: ring.action_at.filter(|_| session.guide.example().is_none()),
             remark: session.remark().cloned(),
             first_view_offer: None,
@@ -267,22 +267,35 @@ impl Snapshot {
             .take_if(|menu| matches!(menu, MenuSubject::Arrow(_)) && self.message.is_none());
     }
 
-    /// Returns the caption: the open view's finding, below the outcome of the user's last action while that is news.
+    /// Whether the open view teaches an idea that outranks the outcome of an action. A failed request still leads, and so
+    /// does a repair that changes the Merkle trees.
+    fn does_finding_lead(&self) -> bool {
+        match self.view_frame {
+            _ if self.ring.answer.as_ref().is_some_and(AnswerFrame::has_failed) => false,
+            ViewFrame::Merkle(_) => !matches!(self.ring.topic, Topic::Repair(_)),
+            ViewFrame::Versions(_) | ViewFrame::States(_) | ViewFrame::Gossip(_) => true,
+            _ => false,
+        }
+    }
+
+    /// Returns the caption: the open view's finding, with the outcome of the user's last action while that is news.
     pub(crate) fn shown_caption(&self) -> Caption {
         if let Some(caption) = &self.line_caption {
             return caption.clone();
         }
         let mut caption = self.caption.clone();
         let is_of_ring = caption == self.ring.caption;
-        if self.does_outcome_lead && self.action_at.is_some() && !is_of_ring {
-            caption = Caption::new(
-                &self.ring.caption.headline,
-                format!("{} {}", caption.headline, caption.detail),
-            );
+        if self.is_outcome_news && self.action_at.is_some() && !is_of_ring {
+            let outcome = &self.ring.caption.headline;
+            caption = if self.does_finding_lead() {
+                Caption::new(caption.headline, format!("{} {outcome}", caption.detail).trim_start())
+            } else {
+                Caption::new(outcome, format!("{} {}", caption.headline, caption.detail))
+            };
         }
         match &self.remark {
             Some(Remark::Result(result)) => result.clone(),
-            Some(Remark::SideEffects(effects)) if self.does_outcome_lead || is_of_ring => {
+            Some(Remark::SideEffects(effects)) if self.is_outcome_news || is_of_ring => {
                 Caption { detail: format!("{} {effects}", caption.detail), ..caption }
             }
             _ => caption,

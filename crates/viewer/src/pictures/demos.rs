@@ -29,7 +29,7 @@ pub fn demo_miniatures(demo: Demo, lesson: &Lesson) -> Option<Vec<Scene>> {
         View::Diagram => Some(tiles::messages(&lab, &frame)),
         View::Versions => Some(tiles::versions(&lab, &frame)),
         View::Merkle => Some(tiles::merkle(&lab, &frame, None)),
-        View::OverTime => Some(tiles::staleness(&lab)),
+        View::OverTime => Some(tiles::staleness(&lab, false)),
         _ => None,
     };
     Some(

@@ -11,6 +11,7 @@
 use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::pace::{
     ExchangeWatcher, Follower, FollowerCue, Preview, SelectionMode, Stretch, Watcher,
+    join_news_stretch,
 };
 use ringside_lab::ring::repair_task;
 use ringside_lab::scenario::Workload;
@@ -144,6 +145,11 @@ impl Session {
             self.follow_latest(now_ms);
         } else if self.layout.view == ViewKind::Merkle {
             self.play_exchange_stretches(tempo_scaled_ms, deadline);
+        } else if self.gossip_stretch().is_some() {
+            let mut remaining_ms = tempo_scaled_ms;
+            while let Some(stretch) = self.gossip_stretch()
+                && self.run_stretch(stretch, &mut remaining_ms, deadline)
+            {}
         } else if self.has_real_time_pace() {
             let duration_to_play = Duration::from_us((tempo_scaled_ms * 1e3) as u64);
             self.run_until(self.run.timeline.now() + duration_to_play, deadline);
@@ -423,8 +429,14 @@ impl Session {
 
     /// Whether the automatic pace simply means real time in the open view. Charts, and the slowly growing suspicion in
     /// the Gossip view, are easiest to read at that speed.
-    const fn has_real_time_pace(&self) -> bool {
+    fn has_real_time_pace(&self) -> bool {
         matches!(self.layout.view, ViewKind::Staleness | ViewKind::Gossip)
+            && self.gossip_stretch().is_none()
+    }
+
+    /// Returns the slow motion of the Gossip view, while the news of a join spreads.
+    fn gossip_stretch(&self) -> Option<Stretch> {
+        if self.layout.view == ViewKind::Gossip { join_news_stretch(self.lab()) } else { None }
     }
 
     /// Updates `Pacing::is_too_fast`. Messages can be too fast only at a fixed speed or in real time, because the

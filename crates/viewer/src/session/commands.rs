@@ -14,11 +14,11 @@ use ringside_language::text;
 
 use super::remarks::hint_count;
 use super::{Cause, Change, Session};
-use crate::drawing::values::{first_proposed, unused_proposal};
 use crate::guide::{Event, Permission, is_takeover};
 use crate::message::FormMessage;
 use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
+use crate::state::proposals::unused_proposal;
 use crate::state::request_form::{RequestForm, ValueField, Verb};
 
 /// The fields of the request form. The key is not among them, because the form uses the selected key.
@@ -80,19 +80,39 @@ impl Session {
 
     /// Sends the request in the form as a person, through a node on her side of the partition.
     pub(super) fn send_request_as(&mut self, person: Person, verb: Verb) {
-        let mut form = RequestForm { person, through: None, ..self.request_form() };
         // A conflict between milk and milk would show nothing.
-        if form.data_type.is_none() && self.form.value.is_used() {
-            let replicas = self.selected_frame().key.into_iter().flat_map(|key| key.replicas);
-            let held: Vec<String> = replicas
-                .flat_map(|replica| replica.versions)
-                .filter_map(|version| version.value)
-                .collect();
-            let is_taken =
-                |value: &str| value == form.value || held.iter().any(|held| held == value);
-            form.value = unused_proposal(first_proposed(), &is_taken);
+        let form =
+            if self.form.value.is_used() { self.offered_form(None) } else { self.request_form() };
+        self.send_form(&RequestForm { person, through: None, ..form }, verb);
+    }
+
+    /// Sends a write that the app has offered.
+    pub(super) fn send_offered_write(&mut self, through: Option<NodeId>) {
+        self.process_due_events();
+        let form = self.offered_form(None);
+        self.send_form(&RequestForm { through: through.or(form.through), ..form }, Verb::Put);
+        self.form.chosen_coordinator.take_if(|_| self.form.is_coordinator_for_once);
+    }
+
+    /// Returns the form for a write that the app offers. Its value differs from `rival`, and from what any node holds.
+    pub(crate) fn offered_form(&self, rival: Option<&str>) -> RequestForm {
+        let form = self.request_form();
+        // Repeating an update of a counter or a set is useful.
+        if form.data_type.is_some() && rival.is_none() {
+            return form;
         }
-        self.send_form(&form, verb);
+        let key = self.lab().key(&form.key);
+        let mut taken = Vec::from_iter(rival);
+        taken.extend(self.form.value.is_used().then_some(self.form.value.text.as_str()));
+        for node in self.lab().cluster().nodes() {
+            let hinted = node.disk.hints().of_key(&key).map(|(_, versions, _)| versions);
+            for versions in hinted.chain(node.disk.get(&key)) {
+                taken.extend(
+                    versions.iter().filter_map(|version| Some(version.value.as_ref()?.as_str())),
+                );
+            }
+        }
+        RequestForm { value: unused_proposal(form.value, &|value| taken.contains(&value)), ..form }
     }
 
     /// Returns the value that the user has typed, unless she has already written it.
@@ -100,7 +120,7 @@ impl Session {
         self.form.value.is_fresh().then(|| self.form.value.text.clone())
     }
 
-    fn send_form(&mut self, form: &RequestForm, verb: Verb) {
+    pub(super) fn send_form(&mut self, form: &RequestForm, verb: Verb) {
         match form.command(verb) {
             Some(command) => _ = self.execute_user_command(command),
             None => self.notify_while(Notice::info(text!("Type a key first.")), Cause::NoKey),

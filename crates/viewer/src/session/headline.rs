@@ -1,4 +1,4 @@
-//! How long the outcome of an action leads the caption, before the open view's own finding does.
+//! How long the outcome of an action stays in the caption, beside the open view's own finding.
 
 use ringside_lab::ring::{Repair, RingFrame, Topic};
 use ringside_lab::{Instant, Lab};

@@ -38,7 +38,6 @@ use ringside_lab::timeline::Mark;
 use ringside_lab::{Duration, Lab};
 
 pub(crate) use notices::Cause;
-pub(crate) use offers::merge_values;
 pub(crate) use playback::{Playback, Replay};
 pub(crate) use remarks::Remark;
 pub use run::Change;

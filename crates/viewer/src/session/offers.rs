@@ -17,12 +17,10 @@ use crate::message::{LessonMessage, MerkleMessage, PuzzleMessage, RunMessage, Ve
 use crate::state::embedding::Embedding;
 use crate::state::layout::{SidePanel, StalenessChart};
 use crate::state::offer::Offer;
-use crate::state::request_form::Verb;
+use crate::state::proposals::merge_values;
+use crate::state::request_form::{RequestForm, Verb};
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
-
-/// The separator in a value that combines siblings: `blue` and `green` merge to `blue+green`.
-const MERGE_SEPARATOR: &str = "+";
 
 /// The time in which the app's traffic reads and writes each of its busy keys several times.
 const BRIEF_HEALING: Duration = Duration::from_secs(2);
@@ -176,9 +174,16 @@ impl Session {
                 _ = self.execute_user_command(Command::Quorum { n: quorum.n(), r: quorum.r(), w });
             }
             Offer::RewindWithW(w) => self.repeat_with_w(w),
-            Offer::Write => self.send_request(Verb::Put, None),
-            Offer::WriteAsBen => self.send_request_as(Person::SECOND, Verb::Put),
-            Offer::WriteThrough(node) => self.send_request(Verb::Put, Some(node)),
+            Offer::Write => self.send_offered_write(None),
+            Offer::WriteAsBen => {
+                let form = RequestForm {
+                    person: Person::SECOND,
+                    through: None,
+                    ..self.offered_form(None)
+                };
+                self.send_form(&form, Verb::Put);
+            }
+            Offer::WriteThrough(node) => self.send_offered_write(Some(node)),
             Offer::Read => self.send_request(Verb::Get, None),
             Offer::ReadFrom(node) => self.send_request(Verb::Get, Some(node)),
             Offer::Merge if self.layout.view == ViewKind::Versions => {
@@ -233,7 +238,7 @@ impl Session {
         let Some(read) = self.selected_operation() else { return };
         let (Some(person), Some(outcome)) = (Person::of(read.client), read.outcome) else { return };
         let values = outcome.versions.iter().filter_map(|version| version.value.as_deref());
-        let value = self.typed_value().or_else(|| Some(merge_values(values)));
+        let value = self.typed_value().or_else(|| Some(merge_values(&values.collect::<Vec<_>>())));
         let operation = Operation::Put;
         _ = self.execute_user_command(Command::Ask {
             person,
@@ -269,17 +274,6 @@ impl Session {
             self.run.timeline.advance_to(next_time);
         }
     }
-}
-
-/// Joins the values of siblings into one value, without repeating a component: `a+b` and `b+c` give `a+b+c`.
-pub(crate) fn merge_values<'value>(values: impl Iterator<Item = &'value str>) -> String {
-    let mut components: Vec<&str> = Vec::new();
-    for component in values.flat_map(|value| value.split(MERGE_SEPARATOR)) {
-        if !components.contains(&component) {
-            components.push(component);
-        }
-    }
-    components.join(MERGE_SEPARATOR)
 }
 
 fn has_siblings(read: &OperationFrame) -> bool {

@@ -21,7 +21,7 @@ use super::{Playback, Session};
 use crate::drawing::values::ValueMarks;
 use crate::effect::Timer;
 use crate::guide::Pacer;
-use crate::state::layout::SidePanel;
+use crate::state::layout::{DisplayMode, SidePanel};
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::storage::StorageKey;
 use crate::state::timeline_position::TimelinePosition;
@@ -95,7 +95,7 @@ impl Session {
     }
 
     /// Whether the outcome in the ring's caption still leads the caption of the open view.
-    pub(crate) fn does_outcome_lead(&mut self, ring: &RingFrame) -> bool {
+    pub(crate) fn is_outcome_news(&mut self, ring: &RingFrame) -> bool {
         let now_ms = self.now_ms();
         let lead = self.headline.update(self.run.timeline.lab(), ring, &self.layout, now_ms);
         if let Lead::ForMs(remaining_ms) = lead
@@ -106,10 +106,13 @@ impl Session {
         lead != Lead::Over
     }
 
-    /// Names the SLOs whose harm goes on, for a link to them. Without traffic, or beside a story, an alert would only distract.
+    /// Names the SLOs whose harm goes on, for a link to them. Without traffic, beside a story, or in the other views on
+    /// Stage, an alert would only distract.
     pub(crate) fn alert(&self) -> Option<String> {
         if !self.lab().workload().on
             || self.shows_alerts()
+            || (self.presentation() == DisplayMode::Stage
+                && self.layout.view != ViewKind::Staleness)
             || !self.may_offer()
             || self.guide.lesson().is_some()
         {

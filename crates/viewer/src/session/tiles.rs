@@ -8,6 +8,7 @@ use ringside_lab::ring::RingFrame;
 use ringside_lab::tiles::{self, Tile};
 
 use super::Session;
+use crate::state::layout::DisplayMode;
 
 /// The real time between two updates of the slow tiles while time runs, in milliseconds.
 const SLOW_TILE_INTERVAL_MS: f64 = 500.0;
@@ -18,6 +19,7 @@ pub(super) struct SlowTiles {
     key: String,
     pair: Option<[NodeId; 2]>,
     entry_count: u64,
+    is_on_stage: bool,
     built_at_ms: f64,
 }
 
@@ -30,18 +32,24 @@ impl Session {
         let lab = self.run.timeline.lab();
         let now_ms = self.now_ms();
         let is_playing = self.is_playing();
+        let is_on_stage = self.presentation() == DisplayMode::Stage;
         self.slow_tiles.take_if(|slow| {
             let is_due = !is_playing || now_ms - slow.built_at_ms >= SLOW_TILE_INTERVAL_MS;
             slow.key != self.selection.key
+                || slow.is_on_stage != is_on_stage
                 || slow.pair != self.selection.pair
                 || (is_due && slow.entry_count != lab.entries_written())
         });
         let slow = self.slow_tiles.get_or_insert_with(|| SlowTiles {
-            tiles: [tiles::merkle(lab, frame, self.selection.pair), tiles::staleness(lab)]
-                .map(Rc::new),
+            tiles: [
+                tiles::merkle(lab, frame, self.selection.pair),
+                tiles::staleness(lab, is_on_stage),
+            ]
+            .map(Rc::new),
             key: self.selection.key.clone(),
             pair: self.selection.pair,
             entry_count: lab.entries_written(),
+            is_on_stage,
             built_at_ms: now_ms,
         });
         let quick =

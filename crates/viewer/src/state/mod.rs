@@ -14,6 +14,7 @@ pub mod mechanism;
 pub mod notice;
 pub mod offer;
 pub mod pace;
+pub(crate) mod proposals;
 pub mod puzzle_address;
 pub mod request_form;
 pub mod selection;

@@ -4,7 +4,7 @@ use ringside_lab::crdt::DataType;
 use ringside_lab::{Command, Duration, NodeId, Operation, Person};
 use ringside_language::text;
 
-use crate::drawing::values::{first_proposed, proposed_after, unused_proposal};
+use super::proposals::{first_proposed, proposed_after, unused_proposal};
 
 /// The operation that the form asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -80,7 +80,7 @@ fn merge_and_repair(tab: &mut Tab) {
     assert_says(tab.scene().description, "read by Ann");
     tab.send(FormMessage::SetValue("brown".to_owned()));
     tab.take(Offer::Merge);
-    tab.play_until(|model| model.caption.to_string().contains(" ms. The write of brown replaces"));
+    tab.play_until(|model| model.caption.to_string().starts_with("The write of brown replaces"));
     settle(tab);
     click(tab, Command::Crash(C), "C is down");
     click(tab, Message::Request(Verb::Put), "write succeeds");

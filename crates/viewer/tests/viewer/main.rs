@@ -28,6 +28,7 @@ mod loading;
 mod mechanisms;
 mod merkle;
 mod messages;
+mod own_values;
 mod partitions;
 mod pictures;
 mod puzzles;

@@ -20,7 +20,8 @@ use crate::runtime::Runtime;
 pub(super) fn details(runtime: &Runtime, frame: &VersionsFrame) -> Html {
     let lineage = &frame.lineage;
     let headings = [text!("Version"), text!("Vector clock"), text!("Held by"), text!("Written")];
-    let rows = (0..lineage.versions.len()).rev().map(|index| version_row(lineage, index)).collect();
+    let rows =
+        lineage.newest_first().into_iter().map(|index| version_row(lineage, index)).collect();
     html! {
         <>
             if frame.can_merge {
@@ -60,12 +61,6 @@ pub(super) fn state_details(frame: &StatesFrame) -> Html {
 /// Returns the table row of a version: its value, its clock, the nodes that hold it, and how its write ended.
 fn version_row(lineage: &Lineage, index: usize) -> Vec<String> {
     let version = &lineage.versions[index];
-    // An actor is a node that has written the key. The clock has one entry for each actor in any of the key's clocks.
-    let entries = lineage
-        .actors
-        .iter()
-        .zip(&version.clock_entries)
-        .map(|(actor, entry)| format!("{actor}:{entry}"));
     let mut holder_names = Vec::new();
     for holder in &lineage.holders {
         // A holder is a node. Its `versions`, and those of its hints, are indices into `lineage.versions`.
@@ -88,8 +83,8 @@ fn version_row(lineage: &Lineage, index: usize) -> Vec<String> {
         WriteOutcome::Unknown => text!("not acknowledged yet"),
     };
     vec![
-        format!("{} ({})", value_name(lineage, index), version.dot),
-        entries.collect::<Vec<_>>().join(" "),
+        value_name(lineage, index),
+        version.clock.clone(),
         format::joined(&holder_names),
         writer_and_time.map_or_else(
             || outcome.to_owned(),
@@ -164,11 +159,13 @@ fn describe_recording_start(lineage: &Lineage) -> String {
 fn describe_lost_writes(lineage: &Lineage) -> String {
     let list_writes = |dropped: &[Dropped]| {
         let value_label = |value: &Option<String>| {
-            value.as_deref().map_or_else(|| text!("a delete").to_owned(), format::client_text)
+            value.as_deref().map_or_else(|| text!("a delete").to_owned(), format::describe_value)
         };
         let labels: Vec<String> = dropped
             .iter()
-            .map(|write| format!("{} ({})", value_label(&write.value), write.dot))
+            .map(|write| {
+                format!("{} ({}:{})", value_label(&write.value), write.dot.actor, write.dot.counter)
+            })
             .collect();
         format::first_few(&labels, 12)
     };

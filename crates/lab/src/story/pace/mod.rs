@@ -6,11 +6,13 @@
 
 mod exchanges;
 mod follower;
+mod gossip;
 mod preview;
 mod watcher;
 
 pub use exchanges::ExchangeWatcher;
 pub use follower::{Follower, FollowerCue, SelectionMode};
+pub use gossip::join_news_stretch;
 pub use preview::{Highlight, Preview};
 pub use watcher::Watcher;
 pub use watcher::next_change_before_rest;

@@ -5,14 +5,11 @@ use ringside_store::crdt::State;
 use ringside_store::version::{Siblings, Version};
 use ringside_store::{Key, Operation, Value};
 
-use crate::format::{Person, describe_value, shortened};
+use crate::format::{Person, short_value};
 use crate::observers::OperationRecord;
 
-/// The maximum number of characters of a value in a reason.
-const MAX_CHARACTERS: usize = 24;
-
 pub(super) fn value_name(value: &Value) -> String {
-    describe_value(&shortened(value.as_str(), MAX_CHARACTERS))
+    short_value(value.as_str())
 }
 
 /// Names an operation within a sentence: `Ann’s write`, or `the write` if no person made it.

@@ -1,8 +1,10 @@
 //! Data for the Gossip view: each node's view of the membership, and one node's suspicion of another over time.
 
+mod join_news;
 mod peer_views;
 mod phi_trace;
 
+pub use join_news::{JoinNews, join_news};
 pub use peer_views::peer_views;
 pub use peer_views::suspicion_level;
 pub use peer_views::{PeerView, PeerViewError, PeerViews, TrueNodeState};

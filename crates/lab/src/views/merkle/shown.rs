@@ -5,6 +5,7 @@ use ringside_store::{Key, NodeId, RequestId};
 
 use super::present::{held_at, node_view, trees_at};
 use super::{Difference, ExchangeFrame, SMALL_TREE_DEPTH};
+use crate::format::stamp;
 use crate::lab::Lab;
 use crate::views::frame::VersionFrame;
 
@@ -45,6 +46,8 @@ pub struct LeafKey {
     pub name: String,
     /// Its versions at the two nodes.
     pub versions: [Vec<VersionFrame>; 2],
+    /// The clocks or timestamps of these versions.
+    pub stamps: [String; 2],
 }
 
 impl ShownNode {
@@ -83,7 +86,13 @@ impl ShownTrees {
                 |key: &Key| frame.differing_keys.iter().all(|other| other.key != key.name());
             let keys = disks.iter().flat_map(|disk| disk.keys_in(bucket));
             let key = keys.min_by_key(|key| (key.name() != selected_key, is_equal(key)))?;
-            Some(LeafKey { name: key.name().to_owned(), versions: held_at(lab, ends, key) })
+            let stamps = disks.map(|disk| {
+                let versions = disk.get(key).into_iter().flat_map(|siblings| siblings.iter());
+                let stamps =
+                    versions.map(|version| stamp(version, lab.cluster().settings(), &|_| true));
+                stamps.collect::<Vec<_>>().join("; ")
+            });
+            Some(LeafKey { name: key.name().to_owned(), versions: held_at(lab, ends, key), stamps })
         };
         let node = |number: u32| ShownNode {
             number,

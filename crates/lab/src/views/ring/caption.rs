@@ -17,13 +17,13 @@ use super::join::join_progress;
 use super::repairs::Repair;
 use super::repairs::last_repair;
 use super::repairs::repairs_under_way;
-use crate::format::{client_text, first_few, list, shortened};
+use crate::format::{client_text, first_few, list, short_value, shortened};
 use crate::lab::Lab;
 use crate::views::frame::{Frame, OperationFrame};
 
 /// The maximum number of nodes or values that a caption lists by name.
 const MAX_LISTED: usize = 3;
-/// The maximum number of characters of a value or a key in a caption.
+/// The maximum number of characters of a key in a caption.
 const MAX_CHARACTERS: usize = 24;
 
 /// A caption of two lines.
@@ -214,7 +214,7 @@ pub(super) fn cluster_caption(
     subject: &CaptionSubject<'_>,
 ) -> Caption {
     let caption = match subject {
-        CaptionSubject::Repair(repair) => repair.caption(lab, &replica_versions.key),
+        CaptionSubject::Repair(repair) => repair.caption(lab, replica_versions),
         CaptionSubject::Join(join) => join.caption(frame),
         CaptionSubject::Change(entry, change) => {
             change_caption(lab, frame, replica_versions, entry, change)
@@ -232,9 +232,9 @@ pub(crate) fn list_nodes(nodes: &[NodeId]) -> String {
     if nodes.len() > MAX_LISTED { first_few(nodes, MAX_LISTED) } else { list(nodes) }
 }
 
-/// Lists values, or gives only their number if there are many.
-pub(super) fn list_values<'value>(values: impl Iterator<Item = &'value str>) -> String {
-    let values: Vec<String> = values.map(shorten).collect();
+/// Lists the names of values, or gives only their number if there are many.
+pub(super) fn list_values(names: impl Iterator<Item = String>) -> String {
+    let values: Vec<String> = names.collect();
     match values.len() {
         0 => text!("nothing").to_owned(),
         1..=MAX_LISTED => list(&values),
@@ -251,11 +251,12 @@ pub(super) fn list_sibling_values(siblings: &Siblings) -> String {
     }
 }
 
-pub(super) fn version_name(version: &Version) -> &str {
-    version.value.as_ref().map_or(text!("the delete"), ringside_store::Value::as_str)
+pub(super) fn version_name(version: &Version) -> String {
+    let value = version.value.as_ref();
+    value.map_or_else(|| text!("the delete").to_owned(), |value| short_value(value.as_str()))
 }
 
-/// Shortens a value or a key for a caption.
+/// Shortens a key for a caption.
 pub(super) fn shorten(text: &str) -> String {
     shortened(&client_text(text), MAX_CHARACTERS)
 }

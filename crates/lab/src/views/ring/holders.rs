@@ -199,14 +199,20 @@ fn describe_versions(lab: &Lab, holders: &mut [HolderFrame]) {
     }
 }
 
+/// Merges the versions of all holders.
+pub(super) fn newest_of(lab: &Lab, holders: &[HolderFrame]) -> Siblings {
+    let mut newest = Siblings::new();
+    for holder in holders {
+        newest.merge(&holder.siblings, lab.cluster().settings().order());
+    }
+    newest
+}
+
 /// Marks the holders that lack a version. A write that is still running marks no node, because nobody has been told yet
 /// that it succeeded.
 pub(super) fn mark_divergence(lab: &Lab, key: &Key, holders: &mut [HolderFrame]) {
     let order = lab.cluster().settings().order();
-    let mut newest = Siblings::new();
-    for holder in &*holders {
-        newest.merge(&holder.siblings, order);
-    }
+    let newest = newest_of(lab, holders);
     for index in 0..holders.len() {
         let own = &holders[index];
         let is_concurrent = |other: &HolderFrame| {

@@ -5,7 +5,7 @@ use ringside_store::settings::Order;
 use ringside_store::version::Siblings;
 use ringside_store::{Key, NodeId};
 
-use super::caption::{list_nodes, list_sibling_values, shorten};
+use super::caption::{list_nodes, list_sibling_values, list_values, shorten, version_name};
 use super::holders::{Divergence, divergence_of};
 use crate::lab::Lab;
 
@@ -61,6 +61,9 @@ impl ReplicaVersions {
 
     /// Describes whether the replicas agree, in a sentence.
     pub(super) fn describe_agreement(&self, lab: &Lab) -> String {
+        if let Some(sentence) = self.describe_fallbacks(lab) {
+            return sentence;
+        }
         let lagging = self.lagging();
         let value = list_sibling_values(&self.newest);
         if lagging.is_empty() && self.newest.is_live() {
@@ -77,6 +80,38 @@ impl ReplicaVersions {
         } else {
             self.repair_obstacle(lab).unwrap_or_else(|| self.describe_lag(lab, &lagging))
         }
+    }
+
+    /// Names the writes that no replica has, and the nodes that keep them as hints.
+    fn describe_fallbacks(&self, lab: &Lab) -> Option<String> {
+        let mut all = self.newest.clone();
+        let mut nodes = Vec::new();
+        let hints = || {
+            let members = lab.cluster().nodes().filter(|view| !lab.cluster().is_gone(view.id));
+            members.flat_map(|view| {
+                view.disk.hints().of_key(&self.key).map(move |(_, hinted, _)| (view.id, hinted))
+            })
+        };
+        hints().for_each(|(_, hinted)| _ = all.merge(hinted, self.order));
+        let missing =
+            || all.iter().filter(|version| !self.newest.iter().any(|held| held == *version));
+        for (node, hinted) in hints().filter(|(_, hinted)| !self.newest.covers(hinted, self.order))
+        {
+            if !nodes.contains(&node)
+                && missing().any(|version| version.state.is_some() || hinted.contains(version.dot))
+            {
+                nodes.push(node);
+            }
+        }
+        let value = list_values(missing().map(|version| version_name(version)));
+        (!nodes.is_empty()).then(|| {
+            count!(
+                nodes.len() as u64,
+                "Only {nodes} has {value}, as a hint.",
+                "Only {nodes} have {value}, as hints.",
+                nodes = list_nodes(&nodes)
+            )
+        })
     }
 
     fn describe_lag(&self, lab: &Lab, lagging: &[NodeId]) -> String {

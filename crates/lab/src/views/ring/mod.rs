@@ -116,7 +116,7 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
         let news = news_during(lab, frame, &replica_versions, operation);
         (Some(context.answer(lab)), context.caption(lab, subject.caused_repair().as_ref(), news))
     } else {
-        mark_worst_case(frame, &replica_versions, &mut holders);
+        mark_worst_case(lab, frame, &replica_versions, &mut holders);
         (None, cluster_caption(lab, frame, &replica_versions, &subject))
     };
     holders::mark_divergence(lab, &replica_versions.key, &mut holders);
@@ -138,8 +138,14 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
 }
 
 /// Marks the worst case among the running replicas: W replicas have the write, R replicas answer the read, and the
-/// two groups overlap as little as possible.
-fn mark_worst_case(frame: &Frame, replica_versions: &ReplicaVersions, holders: &mut [HolderFrame]) {
+/// two groups overlap as little as possible. A replica that lacks a successful write is never among the W, and a
+/// fallback that has the write takes its place.
+fn mark_worst_case(
+    lab: &Lab,
+    frame: &Frame,
+    replica_versions: &ReplicaVersions,
+    holders: &mut [HolderFrame],
+) {
     // Consistency levels count answers per data centre, which R and W alone cannot express. So mark nothing.
     if frame.read_guarantee.has_levels && frame.placement.is_some() {
         return;
@@ -159,9 +165,27 @@ fn mark_worst_case(frame: &Frame, replica_versions: &ReplicaVersions, holders: &
         written_count = written_count.min(ranked_indices.len());
     }
     ranked_indices.extend(stale_indices.into_iter().filter(is_up));
+    let key = &replica_versions.key;
+    let newest = holders::newest_of(lab, holders);
+    let fallback_indices = (0..holders.len())
+        .filter(|index| holders[*index].role == Role::Fallback && frame.read_guarantee.is_sloppy)
+        .filter(is_up);
+    let mut written: Vec<usize> =
+        ranked_indices.iter().copied().take(written_count).chain(fallback_indices).collect();
+    written.retain(|index| match &holders[*index] {
+        holder if holder.role == Role::Fallback => {
+            holder.siblings().covers(&newest, frame.settings.order())
+        }
+        holder => {
+            holders::divergence_of(lab, key, holder.node, holder.siblings(), &newest)
+                != Some(Divergence::Stale)
+        }
+    });
+    for index in written.into_iter().take(frame.quorum.w().into()) {
+        holders[index].has_write = true;
+    }
     let running_count = ranked_indices.len();
     for (rank, index) in ranked_indices.into_iter().enumerate() {
-        holders[index].has_write = rank < written_count;
         holders[index].counted_for_read = rank + usize::from(frame.quorum.r()) >= running_count;
     }
 }

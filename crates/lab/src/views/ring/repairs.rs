@@ -320,7 +320,7 @@ impl Repair {
     }
 
     /// Returns the caption for the step: what happens, and why.
-    pub(super) fn caption(self, lab: &Lab, key: &Key) -> Caption {
+    pub(super) fn caption(self, lab: &Lab, replica_versions: &ReplicaVersions) -> Caption {
         let Self { from, to, .. } = self;
         let detail = match self.kind {
             RepairKind::ReadRepairSent | RepairKind::ReadRepaired => {
@@ -332,7 +332,10 @@ impl Repair {
             RepairKind::HintSent | RepairKind::HintKept => {
                 text!("The hint is delivered once its replica can be reached.").to_owned()
             }
-            RepairKind::HandoffSent | RepairKind::HandedOff | RepairKind::NeedlessHandoff => {
+            RepairKind::HandedOff | RepairKind::NeedlessHandoff => {
+                replica_versions.describe_agreement(lab)
+            }
+            RepairKind::HandoffSent => {
                 text!("{from} has kept a write that {to} had not confirmed.")
             }
             RepairKind::TreesCompared => {
@@ -342,6 +345,6 @@ impl Repair {
                 text!("The trees of {from} and {to} showed that this key differed.")
             }
         };
-        Caption::new(self.describe(lab, key), detail)
+        Caption::new(self.describe(lab, &replica_versions.key), detail)
     }
 }

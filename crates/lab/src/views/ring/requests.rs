@@ -18,7 +18,9 @@ use super::changes::clock_caption;
 use super::repairs::{Repair, can_arrive};
 use super::{HolderFrame, sloppy_obstacle};
 use crate::analysis::{AcknowledgedWrite, OperationAnalysis, Unconfirmed};
-use crate::format::{Person, capitalised, failed_write_rule, timestamp, update_clause, wait};
+use crate::format::{
+    Person, capitalised, failed_write_rule, short_value, timestamp, update_clause, wait,
+};
 use crate::lab::Lab;
 use crate::observers::{Anomaly, describe_anomalies};
 use crate::views::explain::sentences::{coordinator_fault, raised_quorum, sloppy_quorum};
@@ -96,7 +98,7 @@ impl OperationContext<'_> {
         let who = self.client_name();
         let quorum = lab.cluster().quorum();
         let (headline, quorum_size) =
-            match (operation.operation, operation.value.as_deref().map(shorten)) {
+            match (operation.operation, operation.value.as_deref().map(short_value)) {
                 (Operation::Get, _) => (text!("{who} reads."), quorum.r()),
                 // An update is an operation that changes a counter or a set.
                 (update, Some(value)) if update.is_update() => (
@@ -194,7 +196,7 @@ impl OperationContext<'_> {
                 text!(
                     "{node} has applied the update, and its new state is {value}.",
                     node = dot.actor.node,
-                    value = shorten(value.as_str())
+                    value = short_value(value.as_str())
                 )
             }
             Some(who) if operation.operation == Operation::Delete => {
@@ -265,7 +267,7 @@ impl OperationContext<'_> {
         }
         let [later, earlier] = [winner, loser].map(|version| timestamp(version.written));
         let is_tie = winner.written == loser.written;
-        let [winner, loser] = [winner, loser].map(|version| shorten(version_name(version)));
+        let [winner, loser] = [winner, loser].map(|version| version_name(version));
         Some(if is_tie {
             text!("Last write wins: {winner} and {loser} have the same timestamp.")
         } else {
@@ -274,7 +276,7 @@ impl OperationContext<'_> {
     }
 
     /// Lists the values that are siblings of the written version, at the first node that has such siblings.
-    fn siblings_of_write(&self) -> Vec<&str> {
+    fn siblings_of_write(&self) -> Vec<String> {
         let Some(written) = self.analysis.operation.acknowledged_version() else {
             return Vec::new();
         };
@@ -347,7 +349,7 @@ impl OperationContext<'_> {
         if value_count > 1 {
             // The parent is the latest acknowledged version that all the siblings replace.
             let parent = self.analysis.parent_value();
-            let detail = match parent.map(|parent| shorten(parent.as_str())) {
+            let detail = match parent.map(|parent| short_value(parent.as_str())) {
                 Some(parent) => {
                     text!("Each writer replaced {parent} without seeing the other write.")
                 }
@@ -447,7 +449,7 @@ impl OperationContext<'_> {
             && let Some(value) = &write.version.value
             && is_on_its_way(write.record.request)
         {
-            let value = shorten(value.as_str());
+            let value = short_value(value.as_str());
             text!("Nothing is lost: {value} is still on its way to {nodes}.")
         } else {
             text!("The last write was not on {nodes} when the read arrived.")

@@ -19,6 +19,7 @@ use super::last_write_wins::LastWriteWinsReport;
 use super::{
     HintHeld, Holder, Lineage, LineageVersion, VersionWriter, WriteOutcome, clock_entries, graph,
 };
+use crate::format::vector_clock;
 use crate::lab::Lab;
 use crate::observers::versions::{TimedEvent, VersionEvent};
 use ringside_sorted::sort_by_key;
@@ -273,6 +274,7 @@ fn describe_version(
 ) -> LineageVersion {
     let version = facts.version.as_ref();
     let mut clock = version.map(|version| version.past.clone()).unwrap_or_default();
+    let clock_text = vector_clock(dot, &clock, order, &|_| true);
     clock.insert(dot);
     if order == Order::Plain {
         // Unlike a dotted version vector, a plain version vector cannot have gaps: it covers all writes up to its
@@ -286,6 +288,7 @@ fn describe_version(
         expired: facts.is_tombstone && facts.value.is_some(),
         context: version.map(|version| version.past.to_string()),
         clock_entries: clock_entries(&clock, actors),
+        clock: clock_text,
         generation,
         writer: facts.writer,
         wall_time: version.map(|version| version.written),

@@ -73,6 +73,8 @@ pub struct LineageVersion {
     pub context: Option<String>,
     /// The version's clock, including its own write, as one entry for each of [`Lineage::actors`].
     pub clock_entries: Vec<ClockEntry>,
+    /// The same clock as text: `[A:2, C:1]`, or `A:3, saw A:1` if it has a gap.
+    pub clock: String,
     /// The length of the version's longest chain of ancestors.
     pub generation: u16,
     /// The writer and the time of the write, or `None` if they are not known.
@@ -154,6 +156,26 @@ impl Lineage {
         self.graph.descends(newer, older)
     }
 
+    /// Lists the indices of the versions by the time of their writes. Versions from before the record come last.
+    pub fn newest_first(&self) -> Vec<usize> {
+        let mut indices: Vec<usize> = (0..self.versions.len()).collect();
+        ringside_sorted::sort_few_by_key(&mut indices, |index| {
+            self.versions[*index].writer.map(|writer| writer.at)
+        });
+        indices.reverse();
+        indices
+    }
+
+    /// Whether the clocks count writes that are no longer on record.
+    pub fn has_forgotten_writes(&self) -> bool {
+        let latest = |entry: usize| {
+            self.versions.iter().map(|version| version.clock_entries[entry].latest()).max()
+        };
+        let counted: u64 = (0..self.actors.len()).filter_map(latest).sum();
+        let known = self.versions.iter().filter(|version| version.context.is_some()).count();
+        self.complete_since.is_some() && counted > (known + self.omitted_count) as u64
+    }
+
     /// Returns the index of a version, or `None` if it is not listed.
     pub fn find(&self, dot: Dot) -> Option<usize> {
         self.versions.iter().position(|version| version.dot == dot)
@@ -161,6 +183,17 @@ impl Lineage {
 }
 
 impl LineageVersion {
+    /// Whether the clock includes a write of a node, but not all earlier writes of that node.
+    pub fn has_gap(&self) -> bool {
+        self.clock_entries.iter().any(|entry| !entry.beyond.is_empty())
+    }
+
+    /// Whether this version would replace another, if both clocks were plain version vectors.
+    pub fn covers_as_plain_vector(&self, other: &Self) -> bool {
+        let mut pairs = self.clock_entries.iter().zip(&other.clock_entries);
+        pairs.all(|(own, other)| own.latest() >= other.latest())
+    }
+
     /// Names the version by its value and its dot, such as `blue (A2)`.
     pub fn name(&self) -> String {
         match &self.value {
@@ -170,32 +203,10 @@ impl LineageVersion {
     }
 }
 
-impl std::fmt::Display for ClockEntry {
-    /// Writes `2` for the first two writes, or `5, saw 2` for the first two writes and the fifth.
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self.describe_gap("") {
-            Some([latest, seen]) => write!(f, "{latest} {seen}"),
-            None => write!(f, "{}", self.upto),
-        }
-    }
-}
-
 impl ClockEntry {
-    /// Describes an entry with a gap in two parts, such as `A:3,` and `saw A:1`. `prefix` stands before each counter. Returns
-    /// `None` if the entry has no gap.
-    pub fn describe_gap(&self, prefix: &str) -> Option<[String; 2]> {
-        let (latest, earlier) = self.beyond.split_last()?;
-        let counters = Some(&self.upto).filter(|upto| **upto > 0).into_iter().chain(earlier);
-        let seen: Vec<String> = counters.map(|counter| format!("{prefix}{counter}")).collect();
-        Some([
-            format!("{prefix}{latest},"),
-            // The entry knows only one node, and the writer may have seen the writes of others.
-            if seen.is_empty() && !prefix.is_empty() {
-                text!("not {prefix}1")
-            } else {
-                crate::format::saw(&seen.join(", "), !earlier.is_empty())
-            },
-        ])
+    /// Returns the highest counter, which is all that a plain version vector would keep.
+    pub fn latest(&self) -> u64 {
+        self.beyond.last().copied().unwrap_or(self.upto)
     }
 }
 

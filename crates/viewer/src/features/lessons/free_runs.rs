@@ -7,7 +7,6 @@ use ringside_teaching::lesson::Lesson;
 use super::Lessons;
 use super::quiz::Quiz;
 use super::runs::{action_key, tell_story_from};
-use crate::drawing::values::{first_proposed, proposed_after};
 use crate::features::navigation::stories::cancel_planned_events;
 use crate::features::navigation::{open_scenario, open_with_undo};
 use crate::guide::StoryState;
@@ -15,6 +14,7 @@ use crate::message::ExampleMessage;
 use crate::session::{Playback, Session};
 use crate::state::history::Origin;
 use crate::state::lesson::{LessonPosition, Section};
+use crate::state::proposals::{first_proposed, proposed_after};
 use crate::state::view::ViewKind;
 
 pub(super) fn practice_scenario(lesson: &Lesson) -> Result<Scenario, ScenarioError> {

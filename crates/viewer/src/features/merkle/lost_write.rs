@@ -47,7 +47,7 @@ pub(super) fn lose_write(session: &mut Session, pair: [NodeId; 2], adds_keys: bo
         person: Person::FIRST,
         through: Some(pair[0]),
         ttl: None,
-        ..session.request_form()
+        ..session.offered_form(None)
     };
     match form.command(Verb::Put).map(|write| session.execute(write)) {
         Some(Ok(Some(write))) => drop_on_way(session, write, pair[1]),

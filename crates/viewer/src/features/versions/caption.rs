@@ -36,7 +36,13 @@ pub(super) fn of_versions(frame: &VersionsFrame) -> Caption {
         ([one, other], _) => two_siblings(lineage, *one, *other),
         (siblings, _) => Caption::new(
             text!("\u{201c}{key}\u{201d} has {number} siblings.", number = siblings.len()),
-            text!("The store keeps them side by side until a write replaces them."),
+            match deciding_gap(lineage).map(|pair| pair.map(|version| name(lineage, version))) {
+                Some([value, unseen]) => text!(
+                    "The writer of {value} had not seen {unseen}, which a plain version vector would have lost here."
+                ),
+                None => text!("The store keeps them side by side until a write replaces them.")
+                    .to_owned(),
+            },
         ),
     }
 }
@@ -48,7 +54,7 @@ fn rank_rule() -> &'static str {
 /// Names a version within a sentence.
 fn name(lineage: &Lineage, version: usize) -> String {
     let value = lineage.versions[version].value.as_deref();
-    value.map_or_else(|| text!("the delete").to_owned(), format::short_key)
+    value.map_or_else(|| text!("the delete").to_owned(), format::short_value)
 }
 
 fn one_version(lineage: &Lineage, version: usize) -> Caption {
@@ -88,30 +94,41 @@ fn two_siblings(lineage: &Lineage, one: usize, other: usize) -> Caption {
             ),
         );
     }
-    let has_gap = |version: &usize| {
-        lineage.versions[*version].clock_entries.iter().any(|cell| !cell.beyond.is_empty())
-    };
-    let detail = text!("The store keeps both as siblings.");
-    match [one, other].into_iter().find(has_gap) {
-        Some(blind) => {
-            let (value, unseen) = if blind == one { (first, second) } else { (second, first) };
-            let unseen_version = &lineage.versions[if blind == one { other } else { one }];
-            // Even its own writer does not learn the clock of a write that failed.
-            let detail = if unseen_version.outcome == WriteOutcome::Failed {
-                text!("The write of {unseen} failed, so no reply told its writer of that version.")
-            } else {
-                detail.to_owned()
-            };
-            Caption::new(
-                text!("The writer of {value} had not seen {unseen}: the writes are concurrent."),
-                detail,
-            )
-        }
-        None => Caption::new(
+    let deciding = deciding_gap(lineage);
+    let with_gap = [[one, other], [other, one]]
+        .into_iter()
+        .find(|[version, _]| lineage.versions[*version].has_gap());
+    let Some(pair) = deciding.or(with_gap) else {
+        return Caption::new(
             text!("Each vector clock is ahead somewhere: the writes are concurrent."),
-            detail,
-        ),
-    }
+            text!("The store keeps both as siblings."),
+        );
+    };
+    let [value, unseen] = pair.map(|version| name(lineage, version));
+    // Even its own writer does not learn the clock of a write that failed.
+    let detail = if lineage.versions[pair[1]].outcome == WriteOutcome::Failed {
+        text!("The write of {unseen} failed, so no reply told its writer of that version.")
+    } else if deciding.is_some() {
+        text!("A plain version vector cannot record that gap, and would have lost {unseen} here.")
+    } else {
+        text!("A clock with a gap names its write, and then what the writer saw.").to_owned()
+    };
+    Caption::new(
+        text!("The writer of {value} had not seen {unseen}: the writes are concurrent."),
+        detail,
+    )
+}
+
+/// Returns a sibling and another sibling that only the gap in its clock keeps it from replacing.
+fn deciding_gap(lineage: &Lineage) -> Option<[usize; 2]> {
+    let Lineage { versions, current, .. } = lineage;
+    let with_gap = current.iter().rev().filter(|version| versions[**version].has_gap());
+    let mut pairs = with_gap.flat_map(|one| current.iter().map(|other| [*one, *other]));
+    pairs.find(|&[one, other]| {
+        one != other
+            && !lineage.descends(one, other)
+            && versions[one].covers_as_plain_vector(&versions[other])
+    })
 }
 
 fn lost_write(lineage: &Lineage, winner: usize, loser: usize) -> Caption {

@@ -1,4 +1,4 @@
-//! The versions that the picture shows: the current versions, their parents, and the parents' common ancestor.
+//! The versions that the picture shows: the current versions, and as many of their ancestors as fit.
 
 use ringside_lab::Person;
 use ringside_lab::frame::OperationFrame;
@@ -7,15 +7,19 @@ use ringside_language::text;
 
 /// The maximum number of versions of one generation that are drawn.
 const MAX_SIDE_BY_SIDE: usize = 3;
+/// The maximum number of versions in the history. There are as many shapes for their values.
+const MAX_HISTORY: usize = 8;
 
 /// The data that the Versions view draws. Indices refer to the versions of the lineage.
 #[derive(Clone, Debug, PartialEq)]
 pub struct VersionsFrame {
     /// All known versions of the key.
     pub lineage: Lineage,
-    /// The versions to draw, in up to three generations. The last generation has the newest versions: the current
-    /// versions and the lost versions.
+    /// The versions that matter most, in up to three generations: a common ancestor, the parents, and the newest
+    /// versions, which are the current versions and the lost versions.
     pub generations: Vec<Vec<usize>>,
+    /// The latest generations without omissions, oldest first. Each version comes before all that replace it.
+    pub history: Vec<Vec<usize>>,
     /// The number of newest versions that are not drawn.
     pub hidden_newest_count: usize,
     /// The versions that the store drops or has dropped, although no later writer has seen them. They are drawn among
@@ -58,11 +62,13 @@ impl VersionsFrame {
         let ancestor = if parents.is_empty() { None } else { all().rfind(is_common) };
 
         let hidden_newest = front.len() - newest.len();
+        let history = history(&lineage, &newest);
         let mut generations = vec![Vec::from_iter(ancestor), parents, newest];
         generations.retain(|generation| !generation.is_empty());
         Self {
             lineage,
             generations,
+            history,
             hidden_newest_count: hidden_newest,
             lost,
             can_merge: false,
@@ -88,6 +94,28 @@ impl VersionsFrame {
     /// Returns the newest versions that are drawn.
     pub fn newest(&self) -> &[usize] {
         self.generations.last().map_or(&[], Vec::as_slice)
+    }
+}
+
+fn history(lineage: &Lineage, newest: &[usize]) -> Vec<Vec<usize>> {
+    let is_ancestor = |index: &usize| {
+        !newest.contains(index)
+            && !lineage.current.contains(index)
+            && newest.iter().any(|child| lineage.descends(*child, *index))
+    };
+    let mut ancestors: Vec<usize> = (0..lineage.versions.len()).filter(is_ancestor).collect();
+    let mut history = vec![newest.to_vec()];
+    let mut count = newest.len();
+    loop {
+        let (older, generation): (Vec<usize>, Vec<usize>) = ancestors.iter().partition(|index| {
+            ancestors.iter().any(|other| other != *index && lineage.descends(*other, **index))
+        });
+        count += generation.len();
+        if !(1..=MAX_SIDE_BY_SIDE).contains(&generation.len()) || count > MAX_HISTORY {
+            return history;
+        }
+        history.insert(0, generation);
+        ancestors = older;
     }
 }
 

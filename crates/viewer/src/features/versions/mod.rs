@@ -24,11 +24,10 @@ use ringside_lab::{ClientId, Command, Dot, Duration, NodeId, Operation, Person, 
 pub use frame::{VersionsFrame, value_name};
 pub use states::{Cell, StatesFrame, StatesRow};
 
-use crate::drawing::values::{proposed_after, unused_proposal};
 use crate::features::{Feature, Snapshot, ViewFrame};
-use crate::session::merge_values;
 use crate::session::{Change, Session};
 use crate::state::offer::Offer;
+use crate::state::proposals::merge_values;
 use crate::state::request_form::{RequestForm, Verb};
 use crate::state::view::ViewKind;
 
@@ -178,7 +177,7 @@ impl Feature for Versions {
                     let siblings = lineage.current.iter().map(|index| &lineage.versions[*index]);
                     let values: Vec<&str> =
                         siblings.filter_map(|sibling| sibling.value.as_deref()).collect();
-                    typed.or_else(|| (!values.is_empty()).then(|| merge_values(values.into_iter())))
+                    typed.or_else(|| (!values.is_empty()).then(|| merge_values(&values)))
                 });
             }
             VersionsMessage::Replace(value) => {
@@ -215,8 +214,12 @@ impl Feature for Versions {
         // Comparing the clocks could give away the answer to a question.
         frame.compares_clocks = !session.guide.hides_answers();
         frame.read = snapshot.frame.operation.clone().filter(|_| snapshot.ring.answer.is_some());
-        let drawn_versions =
-            frame.generations.iter().flatten().map(|index| &frame.lineage.versions[*index]);
+        let drawn_versions = frame
+            .history
+            .iter()
+            .chain(&frame.generations)
+            .flatten()
+            .map(|index| &frame.lineage.versions[*index]);
         let values: Vec<&str> =
             drawn_versions.filter_map(|version| version.value.as_deref()).collect();
         // Give each value in the picture its own colour and shape.
@@ -252,14 +255,8 @@ fn make_conflict(session: &mut Session) {
     session.selection.stop_following();
     let lineage = selected_lineage(session);
     let key = &lineage.key;
-    let is_current_value = |value: &str| {
-        lineage.current.iter().any(|index| lineage.versions[*index].value.as_deref() == Some(value))
-    };
-    let next_proposal = |value: &str| unused_proposal(proposed_after(value), &is_current_value);
-    let form_value = session.request_form().value;
-    let ann_value =
-        if is_current_value(&form_value) { next_proposal(&form_value) } else { form_value };
-    let ben_value = next_proposal(&ann_value);
+    let ann_value = session.offered_form(None).value;
+    let ben_value = session.offered_form(Some(&ann_value)).value;
     // A node has a `rank` if it is on the key's preference list.
     let replicas = lineage.holders.iter().filter(|holder| holder.rank.is_some() && holder.up);
     let replicas: Vec<NodeId> = replicas.map(|holder| holder.node).collect();

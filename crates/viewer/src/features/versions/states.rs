@@ -216,7 +216,7 @@ fn caption(merge: &Merge, table: &StatesFrame) -> Caption {
         table.inputs.iter().any(|row| matches!(row.cells[column], Cell::Removed(_)))
     };
     let member_detail = result_cells.enumerate().find_map(|(column, cell)| {
-        let member = format::short_key(&table.columns[column]);
+        let member = format::short_value(&table.columns[column]);
         match cell {
             Cell::Removed(dot) => Some(text!(
                 "The clock has {dot} but the set does not, so {member} was removed and does not \

@@ -87,6 +87,7 @@ pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
         picture.draw_message(&mut scene, flight.map(|flight| flight.progress(lab.now())));
         scene.is_animated = lab.is_under_way(summary.id);
     }
+    picture.draw_clocks(&mut scene);
     scene
 }
 
@@ -251,6 +252,35 @@ impl Picture<'_> {
                 self.value_position(side, leaf),
                 24.0,
             );
+        }
+    }
+
+    /// Draws the two clocks of one key: a key that differs, or else the key just written. Equal values have different
+    /// hashes if their clocks differ.
+    fn draw_clocks(&self, scene: &mut Scene) {
+        let written = self.nodes.iter().filter(|leaf| {
+            Some(leaf.node.number) == self.trees.selected_leaf
+                && (self.frame.write.is_some() || leaf.node.differs())
+        });
+        let leaves = written.chain(self.differing_leaves().map(|(leaf, _)| leaf));
+        let keys = leaves.filter_map(|leaf| Some((leaf, leaf.node.key.as_ref()?)));
+        let first = keys.min_by_key(|(_, key)| {
+            (key.stamps[0] == key.stamps[1], key.name != self.frame.selected_key)
+        });
+        let Some((leaf, key)) = first else { return };
+        let room = scene.size.width / 2.0 - 12.0;
+        for (side, stamp) in key.stamps.iter().enumerate().filter(|(_, stamp)| !stamp.is_empty()) {
+            let label = TextStyle::Note.fit(stamp, room);
+            let leeway = (room - TextStyle::Note.width(&label)).max(0.0) / 2.0;
+            let middle = self.roots[side].x;
+            let mut at = self.value_position(side, leaf).moved(0.0, 26.0);
+            at.x = at.x.clamp(middle - leeway, middle + leeway);
+            scene.try_text_over_lines(Text::note(at, label));
+            scene.describe(&format!(
+                "{}: {} {stamp}.",
+                self.trees.ends[side],
+                format::short_key(&key.name)
+            ));
         }
     }
 

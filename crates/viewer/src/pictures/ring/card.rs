@@ -19,13 +19,25 @@ const SPACING: f64 = 6.0;
 /// The width to which a value may shrink beside its stamp.
 const MIN_VALUE_WIDTH: f64 = 36.0;
 const MARK_SIZE: f64 = 16.0;
+/// The share of a wide card that its name and its role take.
+const WIDE_HEADING_SHARE: f64 = 0.45;
+
+/// How tightly the cards are set.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Density {
+    /// A card's name has a row of its own, and a value wraps if it does not fit.
+    Roomy,
+    /// The name and the first value share a row where that is possible. Only values of several words wrap.
+    Compact,
+    /// The same, but no value wraps.
+    Cut,
+}
 
 /// The form that all cards of a picture have.
 #[derive(Clone, Copy)]
 pub(super) struct CardStyle {
     pub(super) width: f64,
-    /// Whether a card has its name and its first value in one row where that is possible.
-    pub(super) is_compact: bool,
+    pub(super) density: Density,
     /// The number of siblings that get a row. With 1, all siblings share a row.
     pub(super) max_versions: usize,
     pub(super) shows_stamps: bool,
@@ -33,6 +45,10 @@ pub(super) struct CardStyle {
 }
 
 impl CardStyle {
+    pub(super) const fn is_compact(self) -> bool {
+        !matches!(self.density, Density::Roomy)
+    }
+
     /// Whether one row has room for a role, a value and a clock.
     pub(super) fn is_wide(self) -> bool {
         self.width > 400.0
@@ -50,20 +66,27 @@ impl CardStyle {
 
     /// Whether the times of votes stand below their slots, and not beside them.
     pub(super) fn has_row_of_times(self) -> bool {
-        self.shows_times && !self.is_compact && !self.is_wide()
+        self.shows_times && !self.is_compact() && !self.is_wide()
     }
 
     /// Whether a version takes two rows, because its value does not fit beside its stamp.
     fn wraps(self, version: &HeldVersion) -> bool {
         let stamp_width =
             if self.shows_stamps { TextStyle::Note.width(&version.stamp) + SPACING } else { 0.0 };
-        let name_width = TextStyle::StrongNote.width(&value_name(version.value.as_deref()));
-        !self.is_compact && name_width + stamp_width > self.width - 2.0 * PADDING - MARK_SIZE - 4.0
+        let name = value_name(version.value.as_deref());
+        let heading_width = match self.is_compact() {
+            _ if self.is_wide() => WIDE_HEADING_SHARE * self.width,
+            true => TextStyle::Word.width("W") + SPACING,
+            false => 0.0,
+        };
+        let room = self.width - heading_width - 2.0 * PADDING - MARK_SIZE - 4.0;
+        (!self.is_compact() || (self.density == Density::Compact && name.contains([' ', ','])))
+            && TextStyle::StrongNote.width(&name) + stamp_width > room
     }
 
     /// Returns the space above the first row and below the last row.
     const fn margin(self) -> f64 {
-        if self.is_compact { 2.0 } else { 5.0 }
+        if self.is_compact() { 2.0 } else { 5.0 }
     }
 }
 
@@ -145,7 +168,7 @@ impl Card<'_> {
             && self
                 .holder
                 .is_some_and(|holder| holder.role == Role::Replica && holder.hints_for.is_empty());
-        !(style.is_wide() || (style.is_compact && is_plain))
+        !(style.is_wide() || (style.is_compact() && is_plain))
     }
 
     /// Returns the height without the votes.
@@ -188,11 +211,13 @@ pub(super) fn describe_values(values: &[Option<&str>]) -> String {
     if values.is_empty() {
         return text!("nothing").to_owned();
     }
-    format::first_few(&values.iter().map(|value| value_name(*value)).collect::<Vec<_>>(), 5)
+    let name =
+        |value: &Option<&str>| value.map_or_else(|| value_name(None), format::describe_value);
+    format::first_few(&values.iter().map(name).collect::<Vec<_>>(), 5)
 }
 
 impl<'view> RingPicture<'view> {
-    /// Returns a card for each holder, and one for a coordinator that is no holder.
+    /// Returns a card for each holder in the order of the preference list, and one for a coordinator that is no holder.
     pub(super) fn cards(&self, hidden: &[RingDetail]) -> Vec<Card<'view>> {
         let answer = self.ring.answer.as_ref().filter(|_| !hidden.contains(&RingDetail::Votes));
         let mut votes = answer.and_then(|answer| {
@@ -210,6 +235,12 @@ impl<'view> RingPicture<'view> {
                 votes: votes.take_if(|(coordinator, _)| *coordinator == holder.node),
             });
         }
+        let replicas =
+            self.frame.key.iter().flat_map(|key| &key.replicas).map(|replica| replica.node);
+        let preferred = replicas.chain(self.ring.walk.iter().map(|step| step.token.node));
+        ringside_sorted::sort_few_by_key(&mut cards, |card| {
+            preferred.clone().take_while(|node| *node != card.nodes[0]).count()
+        });
         if let Some((coordinator, _)) = votes {
             cards.push(Card {
                 nodes: vec![coordinator],
@@ -270,10 +301,11 @@ impl<'view> RingPicture<'view> {
     pub(super) fn describe_holders(&mut self, hidden: &[RingDetail]) {
         let shows_stamps = !hidden.contains(&RingDetail::Clocks);
         for card in Card::shared(self.cards(hidden)) {
-            let describe = |version: &HeldVersion| match value_name(version.value.as_deref()) {
-                name if shows_stamps => format!("{name} {}", version.stamp),
-                name => name,
-            };
+            let describe =
+                |version: &HeldVersion| match describe_values(&[version.value.as_deref()]) {
+                    name if shows_stamps => format!("{name} {}", version.stamp),
+                    name => name,
+                };
             let versions: Vec<String> = card.versions().iter().map(describe).collect();
             let held = if versions.is_empty() {
                 describe_values(&[])
@@ -326,7 +358,7 @@ impl<'view> RingPicture<'view> {
         let mut heading = Row { left: PADDING, right, y: style.margin() + ROW_HEIGHT / 2.0 };
         let mut values = Row { y: heading.y + ROW_HEIGHT, ..heading };
         if !card.has_heading_row(style) {
-            heading.right = style.width * if style.is_wide() { 0.45 } else { 0.33 };
+            heading.right = style.width * if style.is_wide() { WIDE_HEADING_SHARE } else { 0.33 };
             values = Row { left: heading.right + SPACING, right, y: heading.y };
         }
         if let Some(flag) = card.flag {
@@ -372,7 +404,7 @@ impl<'view> RingPicture<'view> {
         self.put_mark(&mut row, version);
         let mut name = version.value.as_deref().unwrap_or(text!("deleted"));
         if style.wraps(version) {
-            let (start, rest) = split_to_fit(name, row.width());
+            let (start, rest) = TextStyle::StrongNote.split_to_fit(name, row.width());
             let start = TextStyle::StrongNote.fit(start, row.width());
             self.scene.text(Row { ..row }.put(Align::Start, TextStyle::StrongNote, &start));
             name = rest;
@@ -391,15 +423,6 @@ impl<'view> RingPicture<'view> {
         }
         row.y
     }
-}
-
-/// Splits a value after the last word that fits into a width. If none fits, the first part is the whole value.
-fn split_to_fit(value: &str, width: f64) -> (&str, &str) {
-    let ends = value.rmatch_indices([' ', '+']).map(|(index, _)| index + 1);
-    let end = std::iter::once(value.len())
-        .chain(ends)
-        .find(|end| TextStyle::StrongNote.width(&value[..*end]) <= width);
-    value.split_at(end.unwrap_or(value.len()))
 }
 
 /// Shortens a stamp to a width, by whole entries if possible: `[A:12, …]`.

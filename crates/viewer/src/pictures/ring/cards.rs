@@ -1,14 +1,14 @@
 //! The places of the cards: in columns beside the ring, or below it.
 //!
-//! If the cards do not fit, they first shrink to one row. Then equal holders share a card, and at last a count stands for
-//! the rest.
+//! If the cards do not fit, they first shrink to one row. Then equal holders share a card, long values are cut, and at last
+//! a count stands for the rest.
 
 use ringside_lab::sorted::sort_by_key;
 use ringside_lab::story::RingDetail;
 use ringside_language::text;
 
 use super::RingPicture;
-use super::card::{Card, CardStyle, ROW_HEIGHT};
+use super::card::{Card, CardStyle, Density, ROW_HEIGHT};
 use super::geometry::{Span, spread};
 use crate::pictures::Point;
 use crate::pictures::scene::{Paint, Rect, Size, Text};
@@ -88,7 +88,7 @@ impl<'view> RingPicture<'view> {
         let room = rooms.cards[0];
         let mut style = CardStyle {
             width: room.width,
-            is_compact: rooms.is_stacked,
+            density: if rooms.is_stacked { Density::Compact } else { Density::Roomy },
             max_versions: 3,
             shows_stamps,
             shows_times: model.guide.shows_times(),
@@ -109,11 +109,13 @@ impl<'view> RingPicture<'view> {
             {
                 break columns;
             }
-            if !style.is_compact {
-                style.is_compact = true;
+            if !style.is_compact() {
+                style.density = Density::Compact;
             } else if !is_shared {
                 cards = Card::shared(cards);
                 is_shared = true;
+            } else if style.density != Density::Cut {
+                style.density = Density::Cut;
             } else if style.max_versions > 1 {
                 style.max_versions = 1;
             } else {
@@ -182,18 +184,18 @@ impl<'view> RingPicture<'view> {
             let index = (nearest + usize::from(is_full)) % columns.len();
             columns[index].push(card.clone());
         }
+        // Two columns follow the preference list around the ring, and a single column follows it from the top.
+        let rank = |card: &Card<'_>| match rooms.cards.len() {
+            1 => cards.iter().take_while(|other| other.nodes != card.nodes).count(),
+            _ => self.anchor(card).y as usize,
+        };
         for column in columns.iter_mut().filter(|_| !rooms.is_stacked) {
             // A single column keeps the cards of each data centre together, and any column those of each side.
             sort_by_key(column, |card| {
                 let centre = self.layout.node(card.nodes[0]).and_then(|node| node.centre);
                 let same_side = cards.iter().filter(|other| other.side == card.side);
                 let side_top = same_side.map(|other| self.anchor(other).y as u32).min();
-                (
-                    centre.filter(|_| rooms.cards.len() == 1),
-                    side_top,
-                    card.side,
-                    self.anchor(card).y as u32,
-                )
+                (centre.filter(|_| rooms.cards.len() == 1), side_top, card.side, rank(card))
             });
         }
         columns

@@ -8,7 +8,7 @@ use ringside_lab::{Contents, Endpoint, InFlight, MessageKind, Person};
 use ringside_language::{count, text};
 
 use super::space::areas_around;
-use super::{PlacedPerson, RingLayout};
+use super::{PlacedNode, PlacedPerson, RingLayout};
 use crate::format;
 use crate::pictures::scene::{MovingLayer, Paint, Rect, Scene, Shape, TextStyle, arrow_head};
 use crate::pictures::{Curve, Point, svg_point};
@@ -189,10 +189,47 @@ impl RingLayout {
             .iter()
             .filter(|placed| placed.side == node.side)
             .min_by_key(|placed| placed.person != own)?;
-        let at_person = person.edge_towards(node.disc.centre);
-        let at_node = node.disc.centre.stepped(person.figure().centre, node.outline().radius);
-        let [start, end] = if other == from { [at_person, at_node] } else { [at_node, at_person] };
-        Some(Curve([start, start.towards(end, 0.5), end]))
+        let mut route = self.route_from_person(person, node);
+        if other == to {
+            route.0.reverse();
+        }
+        Some(route)
+    }
+
+    /// Returns the way from a person to a node. It bends around other people, who would otherwise seem to relay her request.
+    pub(super) fn route_from_person(&self, person: &PlacedPerson, node: &PlacedNode) -> Curve {
+        let [from, to] = [person.figure().centre, node.disc.centre];
+        let [start, end] = [person.edge_towards(to), to.stepped(from, node.outline().radius)];
+        let straight = Curve([start, start.towards(end, 0.5), end]);
+        let count_spots = |curve: &Curve, is_bad: &dyn Fn(Rect) -> bool| {
+            (0..20)
+                .filter(|step| is_bad(Rect::square(curve.at(f64::from(*step) / 20.0), 10.0)))
+                .count()
+        };
+        let others = self.people.iter().filter(|other| other.area != person.area);
+        let meets_person = |spot| others.clone().any(|other| other.outline.overlaps(spot));
+        if count_spots(&straight, &meets_person) == 0 {
+            return straight;
+        }
+        let is_astray = |spot: Rect| {
+            !self.space.room().contains(spot)
+                || self
+                    .nodes
+                    .iter()
+                    .any(|other| other.node != node.node && other.disc.overlaps(spot))
+                || self
+                    .boundary()
+                    .is_some_and(|line| line.depth(spot.centre) * line.depth(from) < 0.0)
+        };
+        let along = from.direction_to(to);
+        let distances = (2..=9).flat_map(|step| [30 * step, -30 * step]).map(f64::from);
+        let curves = distances.map(|distance| {
+            let bend = from.towards(to, 0.6).moved(-along.y * distance, along.x * distance);
+            Curve([person.edge_towards(bend), bend, to.stepped(bend, node.outline().radius)])
+        });
+        curves
+            .min_by_key(|curve| (count_spots(curve, &meets_person), count_spots(curve, &is_astray)))
+            .unwrap_or(straight)
     }
 
     /// Bends a curve around the people and the other nodes, as far as that is possible on its own side of a partition.

@@ -275,8 +275,8 @@ impl RingPicture<'_> {
                 None => self.draw_last_use(person, &others),
             }
         }
-        self.draw_line_to_coordinator(&people);
         self.layout.people = people;
+        self.draw_line_to_coordinator();
     }
 
     /// Draws what a person has last asked, or what she knows. In little room, her name and the marks of the values stay.
@@ -404,25 +404,15 @@ impl RingPicture<'_> {
         }
     }
 
-    /// Draws the line from the person who asks to her coordinator. It passes behind the other people.
-    fn draw_line_to_coordinator(&mut self, people: &[PlacedPerson]) {
+    /// Draws the line from the person who asks to her coordinator.
+    fn draw_line_to_coordinator(&mut self) {
         let coordinator =
             self.ring.answer.as_ref().and_then(|answer| self.layout.node(answer.coordinator?));
-        let asking = people.iter().find(|person| person.request.is_some());
-        let Some((node, person)) = coordinator.zip(asking) else { return };
-        let start = person.edge_towards(node.disc.centre);
-        let length = start.distance(node.disc.centre) - node.outline().radius;
-        let points: Vec<Point> = (0..=20)
-            .map(|step| start.stepped(node.disc.centre, length * f64::from(step) / 20.0))
-            .collect();
-        let is_hidden = |point: &Point| {
-            people.iter().any(|other| {
-                other.request.is_none() && other.outline.overlaps(Rect::square(*point, 6.0))
-            })
-        };
-        for stretch in points.split(is_hidden).filter(|_| length > 0.0) {
-            if let [from, .., to] = stretch {
-                self.scene.line(Paint::Line, *from, *to);
+        let asking = self.layout.people.iter().find(|person| person.request.is_some());
+        if let Some((node, person)) = coordinator.zip(asking) {
+            let route = self.layout.route_from_person(person, node);
+            if !node.outline().overlaps(Rect::square(route.0[0], 0.0)) {
+                self.scene.path(Paint::Line, route.path());
             }
         }
     }

@@ -253,7 +253,7 @@ impl Tab {
 
     /// Returns the line of the Staleness tile.
     pub(crate) fn stale_count(&self) -> String {
-        ringside_lab::tiles::staleness(self.viewer.lab()).line
+        ringside_lab::tiles::staleness(self.viewer.lab(), false).line
     }
 
     /// Returns the caption as the app shows it.

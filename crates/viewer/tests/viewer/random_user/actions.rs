@@ -32,6 +32,20 @@ use crate::harness::Tab;
 pub(super) const SCENARIOS: [&str; 5] =
     ["healthy", "partition", "lecture-cart", "sloppy-quorum", "failed-write"];
 
+/// Values that a teacher types: short ones that she repeats, lists, long ones, numbers, and other scripts.
+const VALUES: [&str; 10] = [
+    "milk",
+    "blue",
+    "milk, eggs",
+    "eggs, tea, jam",
+    "a note that is much too long for any card or sentence",
+    "Donaudampfschifffahrtsgesellschaft",
+    "1,000",
+    "42",
+    "牛奶, 鸡蛋",
+    "שלום עולם",
+];
+
 /// A step of a visit. What depends on the view is chosen when the step is performed.
 #[derive(Clone, Debug)]
 pub(super) enum Action {
@@ -152,6 +166,7 @@ fn requests() -> BoxedStrategy<Action> {
     prop_oneof![
         3 => one_of([Verb::Put, Verb::Put, Verb::Get, Verb::Get, Verb::Delete].map(Message::Request)),
         1 => one_of(through),
+        3 => one_of(VALUES.map(|value| FormMessage::SetValue(value.to_owned()))),
         2 => one_of([Verb::Put, Verb::Put, Verb::Get].map(|verb| Message::RequestAs(Person::SECOND, verb))),
         2 => any::<Index>().prop_map(Action::TakeOffer),
         1 => one_of([
@@ -276,7 +291,7 @@ fn late_effects() -> BoxedStrategy<Action> {
 pub(super) fn action() -> impl Strategy<Value = Action> {
     let waits = select(vec![50, 200, 800, 2_000]).prop_map(Action::Wait).boxed();
     Union::new_weighted(vec![
-        (5, requests()),
+        (7, requests()),
         (4, changes()),
         (4, time()),
         (3, guides()),

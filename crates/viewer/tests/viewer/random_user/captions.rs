@@ -1,6 +1,8 @@
 //! The law about captions: it reads the words as a student would, and looks each claim up in the cluster.
 
+use ringside_lab::format::short_value;
 use ringside_lab::frame::{Frame, KeyFrame, OperationFrame, VersionFrame};
+use ringside_lab::versions::lineage;
 use ringside_lab::{Anomaly, Lab, NodeId, Operation, Person, Status};
 use ringside_viewer::Mechanism;
 
@@ -56,14 +58,13 @@ pub(super) fn items(list: &str) -> Vec<String> {
 /// Whether a caption names exactly the values of these versions.
 pub(super) fn names_values(named: &str, versions: &[VersionFrame]) -> bool {
     let mut values: Vec<String> =
-        versions.iter().filter_map(|version| version.value.clone()).collect();
+        versions.iter().filter_map(|version| version.value.as_deref().map(short_value)).collect();
     if !values.is_empty() {
         values.resize(versions.len(), "the delete".to_owned());
     }
     values.sort();
     match values.len() {
         0 => matches!(named, "nothing" | "the delete"),
-        1..=3 if named.contains('\u{2026}') => values.iter().any(|value| value.len() > 20),
         1..=3 => items(named) == items(&values.join(", ")),
         many => named == format!("{many} values"),
     }
@@ -92,13 +93,28 @@ impl Claims<'_> {
         Some(&replicas.iter().find(|replica| replica.node.to_string() == name)?.versions)
     }
 
+    /// Lists the nodes whose hints have a current version that no replica has.
+    fn fallbacks_ahead(&self) -> Option<Vec<NodeId>> {
+        let lineage = lineage(self.lab?, &self.frame.key.as_ref()?.key);
+        let replicas = lineage.holders.iter().filter(|holder| holder.rank.is_some());
+        let is_missing = |version: &usize| {
+            lineage.current.contains(version)
+                && replicas.clone().all(|replica| !replica.versions.contains(version))
+        };
+        let ahead = lineage
+            .holders
+            .iter()
+            .filter(|holder| holder.hints.iter().flat_map(|hint| &hint.versions).any(is_missing));
+        Some(ahead.map(|holder| holder.node).collect())
+    }
+
     /// Checks a sentence about the selected operation. Returns `None` for any other sentence.
     fn of_request(&self, text: &str) -> Option<bool> {
         let operation = self.frame.operation.as_ref()?;
         let who = Person::of(operation.client).map(Person::name);
         let is_read = operation.operation == Operation::Get;
         let Some(outcome) = &operation.outcome else {
-            let does = match &operation.value {
+            let does = match operation.value.as_deref().map(short_value) {
                 _ if is_read => "reads".to_owned(),
                 Some(value) if operation.operation == Operation::Add => {
                     format!("adds {value} to {}", operation.key)
@@ -209,6 +225,9 @@ impl Claims<'_> {
             is_true
         } else if let Some([value]) = parts(text, "Every replica has *.") {
             key.replicas.iter().all(|replica| names_values(value, &replica.versions))
+                && self.fallbacks_ahead().is_none_or(|nodes| nodes.is_empty())
+        } else if let Some([nodes, _, _]) = parts(text, "Only * ha*, as *") {
+            self.fallbacks_ahead().is_none_or(|ahead| names_nodes(nodes, ahead.into_iter()))
         } else if text.starts_with("No replica has a value for") {
             text.contains(&key.key)
                 && key.replicas.iter().all(|replica| names_values("nothing", &replica.versions))

@@ -54,7 +54,7 @@ impl Laws {
         a_paused_viewer_asks_for_no_frame(before, action, tab);
         a_request_starts_on_the_side_of_its_person(before, action, tab);
         the_answer_shown_is_the_one_in_the_run(tab);
-        a_new_request_leads_the_caption(before, action, tab);
+        a_new_request_is_in_the_caption(before, action, tab);
         super::captions::every_caption_agrees_with_the_run(tab);
         super::every_view_caption_agrees_with_its_picture(&tab.model());
         super::check_linked_views(tab);
@@ -247,7 +247,7 @@ fn the_answer_shown_is_the_one_in_the_run(tab: &Tab) {
     }
 }
 
-fn a_new_request_leads_the_caption(before: &Before, action: &Action, tab: &Tab) {
+fn a_new_request_is_in_the_caption(before: &Before, action: &Action, tab: &Tab) {
     let model = tab.model();
     let snapshot = &model.snapshot;
     if matches!(action, Action::Send(Message::Request(_)))
@@ -255,7 +255,22 @@ fn a_new_request_leads_the_caption(before: &Before, action: &Action, tab: &Tab) 
         && !matches!(&snapshot.view_frame, ViewFrame::Merkle(shown) if shown.exchange().is_some())
         && let ShownCaption::Picture(caption) = &model.caption
     {
-        assert_eq!(caption.headline, snapshot.ring.caption.headline);
+        let request = &snapshot.ring.caption.headline;
+        let has_failed =
+            snapshot.ring.answer.as_ref().is_some_and(ringside_lab::ring::AnswerFrame::has_failed);
+        let has_idea = matches!(
+            snapshot.view_frame,
+            ViewFrame::Versions(_)
+                | ViewFrame::States(_)
+                | ViewFrame::Merkle(_)
+                | ViewFrame::Gossip(_)
+        );
+        if has_idea && !has_failed {
+            assert_eq!(caption.headline, snapshot.caption.headline);
+            assert!(caption.detail.contains(request), "{caption:?}");
+        } else {
+            assert_eq!(&caption.headline, request);
+        }
     }
 }
 

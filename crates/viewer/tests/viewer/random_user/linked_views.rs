@@ -144,11 +144,17 @@ fn messages_line(line: &str, lab: &Lab, frame: &Frame) -> Option<bool> {
     let sent = entries.iter().filter(|entry| matches!(entry.kind, EntryKind::Sent { .. })).count();
     let arrived =
         entries.iter().filter(|entry| matches!(entry.kind, EntryKind::Delivered { .. })).count();
+    let key = lab.key(&operation.key);
+    let earlier = lab.cluster().in_flight_with_contents(Some(&key)).filter(|(flight, _, about)| {
+        flight.request != operation.request
+            && ringside_lab::ClientId::of(flight.request).is_user()
+            && *about == Some(&key)
+    });
     let (number, state) = line.split_once(' ')?;
     let expected = match state {
         "lost" => lost,
         "delivered" if lost == 0 => arrived,
-        "on its way" | "on their way" => sent - arrived - lost,
+        "on its way" | "on their way" => sent - arrived - lost + earlier.count(),
         _ => return None,
     };
     Some(number.parse() == Ok(expected))
@@ -157,6 +163,7 @@ fn messages_line(line: &str, lab: &Lab, frame: &Frame) -> Option<bool> {
 fn versions_line(line: &str, lab: &Lab, frame: &Frame) -> Option<bool> {
     let lineage = lineage(lab, frame.key.as_ref().map_or("", |key| &key.key));
     let is_named = |name: &str, index: usize| {
+        let name = name.trim_matches(['\u{201c}', '\u{201d}', '\u{2068}', '\u{2069}']);
         lineage.versions[index].value.as_ref().is_some_and(|value| {
             name.split_once('\u{2026}').map_or(value == name, |(start, end)| {
                 value.starts_with(start) && value.ends_with(end)

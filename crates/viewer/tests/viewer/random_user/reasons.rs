@@ -1,5 +1,6 @@
 //! The claims in the second line of a caption, which gives the reason.
 
+use ringside_lab::format::short_value;
 use ringside_lab::frame::{OperationFrame, ReplicaRequest, VersionFrame, Vote};
 use ringside_lab::{Anomaly, Command, Endpoint, Lab, NodeId, Operation, Person, Status};
 
@@ -166,15 +167,17 @@ impl Claims<'_> {
                 let hinted = node.disk.hints().of_key(&key).map(|(_, versions, _)| versions);
                 for versions in hinted.chain(node.disk.get(&key)) {
                     values.extend(versions.iter().flat_map(|version| {
-                        items(version.value.as_ref().map_or("the delete", |value| value.as_str()))
+                        items(
+                            &version.value.as_ref().map_or("the delete".to_owned(), |value| {
+                                short_value(value.as_str())
+                            }),
+                        )
                     }));
                 }
             }
             match parts(named, "* values") {
                 Some([count]) => count.parse().is_ok_and(|count: usize| count <= values.len()),
-                None => items(named)
-                    .iter()
-                    .all(|name| name.contains('\u{2026}') || values.contains(name)),
+                None => items(named).iter().all(|name| values.contains(name)),
             }
         })
     }
@@ -365,7 +368,7 @@ impl Claims<'_> {
             named_nodes(nodes).all(|node| lacks_a_version(&node))
         } else if let Some(nodes) = parts::<2>(text, "* has kept a write that * had not confirmed.")
         {
-            self.headline.starts_with("Hinted handoff") && is_in_headline(nodes[1])
+            self.headline.contains("delivers its hint") && is_in_headline(nodes[1])
         } else {
             let [_, node] = parts(text, "The trees of * and * showed that this key differed.")?;
             self.headline.starts_with("Anti-entropy") && is_in_headline(node)

@@ -12,6 +12,7 @@ use ringside_viewer::features::messages::MessagesFrame;
 use ringside_viewer::features::ranges::RangesFrame;
 use ringside_viewer::features::twins::TwinsFrame;
 use ringside_viewer::features::versions::{StatesFrame, VersionsFrame};
+use ringside_viewer::format::short_value;
 use ringside_viewer::state::compare::QuorumChoice;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
@@ -86,7 +87,7 @@ fn of_predictions(text: &str, model: &ViewModel) -> Option<bool> {
 }
 
 fn is_version(named: &str, version: &LineageVersion) -> bool {
-    is_named(named, version.value.as_deref().unwrap_or("the delete"))
+    named == version.value.as_deref().map_or("the delete".to_owned(), short_value)
 }
 
 /// Whether `one` includes a write that `other` does not include.
@@ -171,9 +172,19 @@ fn of_gossip(text: &str, frame: &GossipFrame) -> Option<bool> {
     let suspecting = frame.opinions.iter().filter(|(_, opinion)| *opinion == Opinion::Down);
     let suspecting: Vec<_> = suspecting.map(|(node, _)| *node).collect();
     let is_responsive = frame.peer_views.true_states[frame.subject.index()].is_responsive();
+    let informed =
+        frame.opinions.iter().filter(|(_, opinion)| *opinion != Opinion::Unknown).count();
     let is_subject = |name: &str| name == frame.subject.to_string();
     Some(if text.starts_with("Gossip is off") {
         !frame.peer_views.is_gossip_on
+    } else if let Some([subject, number, all]) =
+        parts(text.trim_end_matches(['s', '.']), "The news of * has reached * of * node")
+    {
+        is_subject(subject)
+            && number.parse() == Ok(informed)
+            && all.parse() == Ok(frame.opinions.len())
+    } else if let Some([_, subject, _]) = parts(text, "* knew of * after *.") {
+        is_subject(subject) && informed == frame.opinions.len()
     } else if text == "No node suspects any other node." {
         suspecting.is_empty()
     } else if let Some([subject]) = parts(text, "No node suspects *.") {
