@@ -2,8 +2,8 @@
 //
 //   node bench/bench.mjs --ringside PATH [--minutes 60] [--beside SITE] [--only first|frames|views|puzzles|ten|memory]
 //
-// prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the frames are
-// also measured in the site of that folder, in turns.
+// prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the frames and
+// the seeks are also measured in the site of that folder, in turns.
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -357,7 +357,10 @@ const MEASURES = {
   },
   views,
   puzzles,
-  ten: tenMinutes,
+  async ten(browser, base) {
+    const other = await serveOtherSite();
+    return { ...(await tenMinutes(browser, base)), beside: other && (await tenMinutes(browser, other)) };
+  },
   memory: (browser, base) => memory(browser, base, Number(options.minutes)),
 };
 

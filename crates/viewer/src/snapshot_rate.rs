@@ -6,8 +6,8 @@ const MIN_INTERVAL_MS: f64 = 100.0;
 /// The time between two snapshots of a busy run, in milliseconds. It leaves the user time to read a number.
 const BUSY_INTERVAL_MS: f64 = 500.0;
 
-/// On a slow machine, a run with many moving messages also waits for this many frames, up to twice the busy interval.
-const FRAMES_PER_BUSY_SNAPSHOT: f64 = 30.0;
+/// The time between two snapshots of a run with many moving messages on a slow machine, where each costs several frames.
+const STRAINED_INTERVAL_MS: f64 = 1_000.0;
 
 /// A run is busy if its messages are too fast to follow, or if it has more new journal entries than this.
 const MANY_ENTRIES: u64 = 300;
@@ -28,17 +28,23 @@ pub(crate) struct SnapshotRate {
 }
 
 impl SnapshotRate {
-    /// Whether the frame at `now_ms` should build a snapshot, given the number of journal entries so far.
-    pub(crate) fn is_due(&mut self, now_ms: f64, entry_count: u64, is_too_fast: bool) -> bool {
+    /// Whether the frame at `now_ms` should build a snapshot, given the number of journal entries so far. `is_slow` says
+    /// that advancing and painting the run is much work for this machine.
+    pub(crate) fn is_due(
+        &mut self,
+        now_ms: f64,
+        entry_count: u64,
+        is_too_fast: bool,
+        is_slow: bool,
+    ) -> bool {
         let frame_ms = (now_ms - self.last_frame_at_ms).clamp(0.0, BUSY_INTERVAL_MS);
         self.last_frame_at_ms = now_ms;
         self.average_frame_ms += (frame_ms - self.average_frame_ms) * 0.1;
         let is_crowded = entry_count.abs_diff(self.last_entry_count) > MANY_ENTRIES;
-        let interval_ms = if is_too_fast {
+        let interval_ms = if is_crowded && is_slow && !is_too_fast {
+            STRAINED_INTERVAL_MS
+        } else if is_crowded || is_too_fast {
             BUSY_INTERVAL_MS
-        } else if is_crowded {
-            (self.average_frame_ms * FRAMES_PER_BUSY_SNAPSHOT)
-                .clamp(BUSY_INTERVAL_MS, 2.0 * BUSY_INTERVAL_MS)
         } else {
             (self.average_frame_ms * FRAMES_PER_SNAPSHOT).clamp(MIN_INTERVAL_MS, BUSY_INTERVAL_MS)
         };
@@ -60,7 +66,12 @@ mod tests {
         let mut rate = SnapshotRate::default();
         let frames = (10_000.0 / frame_ms) as u32;
         let is_due = |frame: &u32| {
-            rate.is_due(f64::from(*frame) * frame_ms, u64::from(*frame) * entries, false)
+            rate.is_due(
+                f64::from(*frame) * frame_ms,
+                u64::from(*frame) * entries,
+                false,
+                frame_ms > 50.0,
+            )
         };
         (1..=frames).filter(is_due).count()
     }

@@ -103,13 +103,14 @@ impl Viewer {
             return;
         }
         let entry_count = self.session.lab().entries_written();
+        let snapshot_needs_own_frame =
+            self.session.is_playing() && self.animation.average_work_ms > MAX_WORK_WITH_SNAPSHOT_MS;
         let is_snapshot_due = self.animation.snapshot_rate.is_due(
             now_ms,
             entry_count,
             self.session.is_too_fast_to_watch(),
+            snapshot_needs_own_frame,
         );
-        let snapshot_needs_own_frame =
-            self.session.is_playing() && self.animation.average_work_ms > MAX_WORK_WITH_SNAPSHOT_MS;
         // Skip advancing if the snapshot needs this frame to itself. The run catches up in the next frame.
         let should_advance = !(is_snapshot_due && snapshot_needs_own_frame);
         if should_advance {
@@ -290,7 +291,7 @@ impl Viewer {
         let now_ms = self.session.now_ms();
         let entry_count = self.session.lab().entries_written();
         if !self.is_any_feature_busy()
-            || self.animation.snapshot_rate.is_due(now_ms, entry_count, false)
+            || self.animation.snapshot_rate.is_due(now_ms, entry_count, false, false)
         {
             self.rebuild_model();
             self.paint();

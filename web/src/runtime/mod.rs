@@ -12,6 +12,7 @@ use gloo::timers::callback::Timeout;
 use ringside_viewer::workers::WorkerKind;
 use ringside_viewer::{LoadedFeature, Message, Part, Timer, ViewModel, Viewer};
 use wasm_bindgen::closure::Closure;
+use web_sys::Performance;
 use yew::{Callback, Html, hook, use_context};
 
 use crate::browser::workers::Bridge;
@@ -187,5 +188,9 @@ impl Runtime {
 
 /// Reads the browser's clock, in milliseconds.
 fn clock_ms() -> f64 {
-    gloo::utils::window().performance().map_or(0.0, |performance| performance.now())
+    thread_local! {
+        // Looking the clock up costs more than reading it.
+        static CLOCK: Option<Performance> = gloo::utils::window().performance();
+    }
+    CLOCK.with(|clock| clock.as_ref().map_or(0.0, Performance::now))
 }

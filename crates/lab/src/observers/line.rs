@@ -15,6 +15,8 @@ const MAX_COLUMNS: usize = 72;
 const UNMERGED_COLUMNS: usize = 8;
 /// The maximum number of columns in a band of traffic.
 const BAND_COLUMNS: usize = 3;
+/// The weight of a step of the user, which is more than any number of events.
+const STEP_WEIGHT: u64 = u64::MAX / 2;
 
 /// One operation or change of the cluster, or several in a row.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -110,12 +112,19 @@ pub(crate) struct TimelineColumns {
 impl TimelineColumns {
     /// Merges the lightest column in a range with the column before it. Bands shrink before any step of the user is lost.
     fn merge_lightest(&mut self, range: Range<usize>) {
-        let weight = |index: &usize| {
-            let pair = &self.columns[index - 1..=*index];
-            let has_step = !pair.iter().all(|column| column.is_traffic);
-            (has_step, pair[0].events + pair[1].events)
-        };
-        let lightest = range.min_by_key(weight).expect("the range is not empty");
+        // This runs for every request of a replay, so each column is read only once.
+        let mut earlier = &self.columns[range.start - 1];
+        let mut lightest = range.start;
+        let mut least_weight = u64::MAX;
+        for (index, column) in (range.start..).zip(&self.columns[range]) {
+            let step_weight = if earlier.is_traffic && column.is_traffic { 0 } else { STEP_WEIGHT };
+            let weight = step_weight + earlier.events + column.events;
+            if weight < least_weight {
+                least_weight = weight;
+                lightest = index;
+            }
+            earlier = column;
+        }
         let later = self.columns.remove(lightest);
         self.columns[lightest - 1].append(later);
     }

@@ -6,12 +6,12 @@ use crate::lab::Lab;
 
 /// The maximum number of checkpoints. It is odd, so that the last checkpoint is never one of the halfway checkpoints
 /// that get dropped. Checkpoints take most of a long run's memory, but with fewer of them a seek takes longer.
-const MAX_CHECKPOINTS: usize = 15;
+const MAX_CHECKPOINTS: usize = 25;
 /// The first distance between two checkpoints, in journal entries. It doubles each time that there would be too
 /// many checkpoints.
 const FIRST_DISTANCE: u64 = 16_000;
 /// The number of nodes for which that distance is meant. A larger cluster takes longer to copy, so its distance grows with it.
-const NODES_PER_DISTANCE: u64 = 16;
+const NODES_PER_DISTANCE: u64 = 8;
 
 /// Snapshots of a lab at several times, oldest first. A fork of the run shares them.
 #[derive(Clone, Debug)]

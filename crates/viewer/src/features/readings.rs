@@ -29,6 +29,12 @@ const CHECK_INTERVAL_MS_PER_OPERATION: f64 = 0.1;
 /// The upper limit for the real time between two checks of a key that has changed, in milliseconds.
 const MAX_CHECK_INTERVAL_MS: f64 = 1_000.0;
 
+/// After a seek, a key with more records than this is checked only once the new moment has been drawn.
+const LONG_HISTORY: u64 = 1_000;
+
+/// The real time for which that check waits, in milliseconds. A user who drags along the timeline needs only the last.
+const CHECK_DELAY_MS: f64 = 200.0;
+
 /// The checkers' verdict on the selected key, with the key and the moment that it is for.
 #[derive(Clone, Debug, PartialEq)]
 pub enum KeyVerdict {
@@ -65,6 +71,8 @@ impl KeyVerdict {
 pub struct Readings {
     slo_status: Rc<SloStatusOf<Sli>>,
     last_check: Option<VerdictCheck>,
+    /// The real time at which the last seek ended, in milliseconds.
+    seek_ended_ms: Option<f64>,
 }
 
 /// The latest verdict, with the part of the run that it covers.
@@ -102,6 +110,11 @@ impl Readings {
     /// Returns the milliseconds until the key's next check, or `None` if the latest verdict is still up to date. A
     /// result of zero or less means that the check is due.
     fn ms_until_check(&self, lab: &Lab, key: &str, now_ms: f64) -> Option<f64> {
+        let delay_ms =
+            self.seek_ended_ms.map_or(0.0, |ended_ms| ended_ms + CHECK_DELAY_MS - now_ms);
+        if delay_ms > 0.0 && lab.history_revision(key) > LONG_HISTORY {
+            return Some(delay_ms);
+        }
         let Some(check) = self.last_check.as_ref().filter(|check| check.key == key) else {
             return Some(0.0);
         };
@@ -135,7 +148,8 @@ impl Readings {
 impl Feature for Readings {
     type Message = Infallible;
 
-    fn on_change(&mut self, _session: &mut Session, change: Change) {
+    fn on_change(&mut self, session: &mut Session, change: Change) {
+        self.seek_ended_ms = (change == Change::Seek).then(|| session.now_ms());
         if change != Change::Seek {
             self.last_check = None;
         }

@@ -4,9 +4,9 @@ use ringside_lab::gossip::suspicion_level;
 use ringside_lab::{Lab, MessageKind, NodeId};
 use ringside_language::text;
 
-use super::Point;
 use super::ring::{LayoutInput, PlacedNode, RingLayout, RingPicture};
-use super::scene::{MovingLayer, Paint, Rect, Scene, Shape, Size, Text};
+use super::scene::{Dots, MovingLayer, Paint, Rect, Scene, Size, Text};
+use super::{Point, svg_point};
 use crate::features::Snapshot;
 use crate::features::gossip::{GossipFrame, Opinion};
 
@@ -75,19 +75,24 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
 
 /// Returns the gossip messages, and the filled parts of the bars, at the present moment.
 pub(super) fn moving_layer(frame: &GossipFrame, lab: &Lab, scene: &Scene) -> MovingLayer {
+    let Some(ring) = &scene.ring else { return MovingLayer::default() };
     let gossip = lab
         .in_flight()
         .filter(|flight| matches!(flight.kind, MessageKind::Gossip | MessageKind::GossipAnswer));
-    let dots = gossip.take(MAX_MESSAGES).filter_map(|flight| {
-        scene.ring.as_ref()?.dot(flight.from, flight.to, flight.progress(lab.now()))
-    });
-    let mut shapes = vec![Shape::Path(Paint::InkDots, dots.collect())];
+    let dots = gossip
+        .take(MAX_MESSAGES)
+        .filter_map(|flight| ring.dot(flight.from, flight.to, flight.progress(lab.now())));
+    let mut dots = Dots { paint: Paint::InkDots, path: dots.collect(), area: ring.area_of_dots() };
     for &(node, left) in &scene.suspicion_bars {
+        dots.area = dots.area.union(Rect::from_left(left, BAR_WIDTH, BAR_HEIGHT));
         let share = suspicion_level(lab, node, frame.subject).unwrap_or_default();
-        let filled = Rect::from_left(left, (BAR_WIDTH * share).round(), BAR_HEIGHT);
-        shapes.push(Shape::Box(Paint::Ink, filled, BAR_HEIGHT / 2.0));
+        let start = left.moved(BAR_HEIGHT / 2.0, 0.0);
+        let end = start.moved(((BAR_WIDTH - BAR_HEIGHT) * share).round(), 0.0);
+        if end.x > start.x {
+            dots.path.extend(["M", &svg_point(start), "L", &svg_point(end)]);
+        }
     }
-    MovingLayer { shapes, messages: Vec::new() }
+    MovingLayer { dots: Some(dots), ..MovingLayer::default() }
 }
 
 /// Returns the paint of a node: ink if it suspects the subject, and dashed if it does not answer.

@@ -20,6 +20,7 @@ use ringside_lab::{Command, Duration, Instant, RequestId};
 use super::automatic_pace::AutomaticPace;
 use super::fixed_speed::FixedSpeed;
 use super::playback::Measurement;
+use super::seek::SEEK_BUDGET_MS;
 use super::{Playback, Session};
 use crate::environment::Deadline;
 use crate::guide::{Event, Pacer};
@@ -27,7 +28,7 @@ use crate::state::speed::Speed;
 use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
 
-/// The factor by which a frame's budget of real time grows in a seek, a replay or a measurement, which animate nothing.
+/// The factor by which a frame's budget of real time grows in a replay or a measurement, which animate nothing.
 const UNANIMATED_BUDGET_FACTOR: f64 = 3.0;
 
 /// The number of journal entries in a slice: the work between two deadline checks.
@@ -107,7 +108,7 @@ impl Session {
             self.deadline(budget_ms * if is_animated { 1.0 } else { UNANIMATED_BUDGET_FACTOR });
         match self.playback {
             Playback::Paused | Playback::PreparingStory(..) => {}
-            Playback::Seeking(_) => self.continue_seek(&deadline),
+            Playback::Seeking(_) => self.continue_seek(&self.deadline(SEEK_BUDGET_MS)),
             Playback::Replaying(_) => self.continue_replay(&deadline),
             Playback::Measuring(_) => self.continue_measuring(&deadline),
             Playback::Playing => self.play(now_ms, is_feature_busy, &deadline),

@@ -12,9 +12,9 @@ use crate::environment::Deadline;
 use crate::guide::Event;
 use crate::message::Message;
 
-/// The real time for which a new seek may work before it waits for the next animation frame, in milliseconds. Most
+/// The real time for which a seek may work before it waits for the next animation frame, in milliseconds. Most
 /// seeks finish within this time.
-const FIRST_BUDGET_MS: f64 = 24.0;
+pub(super) const SEEK_BUDGET_MS: f64 = 40.0;
 
 /// The number of events that a forward search processes between two deadline checks.
 const SLICE_EVENTS: u32 = 200;
@@ -123,7 +123,7 @@ impl Session {
                 .then(|| self.run.timeline.clone()),
             has_failed: false,
         })));
-        self.continue_seek(&self.deadline(FIRST_BUDGET_MS));
+        self.continue_seek(&self.deadline(SEEK_BUDGET_MS));
     }
 
     /// Completes the seek immediately, if there is one. Call this before reading or changing the run.

@@ -168,7 +168,7 @@ fn every_view_says_that_a_write_has_failed() {
 
 #[test]
 fn ben_writes_another_value_and_his_failed_attempts_leave_no_sibling() {
-    for (verb, conflict) in [(Verb::Put, "milk and blue"), (Verb::Delete, "the delete and milk")] {
+    for (verb, conflict) in [(Verb::Put, "milk and eggs"), (Verb::Delete, "the delete and milk")] {
         let mut tab = after_one_write();
         tab.send(FormMessage::SetValue("milk".to_owned()));
         tab.click_partition();

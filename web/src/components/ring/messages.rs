@@ -5,12 +5,13 @@ use std::rc::Rc;
 
 use ringside_language::text;
 use ringside_viewer::pictures::ring::PlacedMessage;
-use ringside_viewer::pictures::scene::{MovingLayer, Scene};
+use ringside_viewer::pictures::scene::{MovingLayer, Shape};
 use ringside_viewer::state::selection::MenuSubject;
 use ringside_viewer::{SelectionMessage, Snapshot, Viewer, format};
-use web_sys::Element;
+use web_sys::{Element, HtmlCanvasElement};
 use yew::prelude::*;
 
+use super::dots::DotCanvas;
 use crate::components::picture::{DrawnScene, SceneSource, shapes};
 use crate::components::widgets::value_mark;
 use crate::runtime::{Painter, Runtime, use_runtime};
@@ -41,13 +42,21 @@ pub(crate) fn FlyingMessages(props: &FlyingMessagesProps) -> Html {
     let FlyingMessagesProps { source, drawn, .. } = props;
     let runtime = use_runtime();
     let frame = use_state(Rc::<MovingFrame>::default);
-    use_effect_with((*source, drawn.clone()), {
+    // A still picture stays sharp in print as SVG, and the second window would have to copy every pixel of a canvas.
+    let has_canvas = props.playing && !runtime.model().snapshot.has_second_window;
+    let element = use_node_ref();
+    let canvas = use_mut_ref(|| None);
+    use_effect_with((*source, drawn.clone(), has_canvas), {
+        let element = element.clone();
         let runtime = runtime.clone();
         let frame = frame.clone();
-        move |(source, drawn)| {
+        move |(source, drawn, has_canvas)| {
+            canvas.borrow_mut().take_if(|_| !has_canvas);
             let painter: Rc<dyn Painter> = Rc::new(Mover {
                 source: *source,
-                scene: drawn.scene.clone(),
+                drawn: drawn.clone(),
+                element: element.cast().filter(|_| *has_canvas),
+                canvas,
                 shown: RefCell::new((*frame).clone()),
                 setter: frame.setter(),
             });
@@ -60,6 +69,9 @@ pub(crate) fn FlyingMessages(props: &FlyingMessagesProps) -> Html {
     html! {
         <>
             <svg class="moving" viewBox={drawn.view_box()} aria-hidden="true">{ shapes(&frame.layer.shapes) }</svg>
+            if has_canvas {
+                <canvas ref={element} class="over" width="0" height="0" aria-hidden="true" />
+            }
             <div style={drawn.font_style()}>
                 { for messages.iter().map(|placed| message(&runtime, placed, props, has_menu(placed))) }
             </div>
@@ -73,19 +85,40 @@ pub(crate) fn FlyingMessages(props: &FlyingMessagesProps) -> Html {
 /// Renders the moving layer again in each frame in which it has changed.
 struct Mover {
     source: SceneSource,
-    scene: Rc<Scene>,
+    drawn: DrawnScene,
+    /// The element for the dots, or `None` if they are a part of the SVG.
+    element: Option<HtmlCanvasElement>,
+    /// That element, once it is set up. It outlasts the scene.
+    canvas: Rc<RefCell<Option<DotCanvas>>>,
     shown: RefCell<Rc<MovingFrame>>,
     setter: UseStateSetter<Rc<MovingFrame>>,
 }
 
 impl Painter for Mover {
     fn paint(&self, viewer: &Viewer) {
-        let layer = (self.source.moving_layer)(viewer, &self.scene);
+        let mut layer = (self.source.moving_layer)(viewer, &self.drawn.scene);
+        let dots = layer.dots.take();
+        let mut canvas = self.canvas.borrow_mut();
+        if let (Some(element), Some(dots)) = (&self.element, &dots)
+            && !canvas.as_ref().is_some_and(|canvas| canvas.covers(&self.drawn, dots))
+        {
+            *canvas = DotCanvas::new(element, &self.drawn, dots);
+        }
+        match &mut *canvas {
+            Some(canvas) => canvas.show(dots.map(|dots| dots.path).unwrap_or_default()),
+            None => layer.shapes.extend(dots.map(|dots| Shape::Path(dots.paint, dots.path))),
+        }
         let model = viewer.model();
         let menu = model.selection.menu.map(|subject| (subject, model.snapshot.clone()));
         let frame = Rc::new(MovingFrame { layer, menu });
         if self.shown.replace(frame.clone()) != frame {
             self.setter.set(frame);
+        }
+    }
+
+    fn read_colours(&self) {
+        if let Some(mut canvas) = self.canvas.take() {
+            canvas.show(String::new());
         }
     }
 }

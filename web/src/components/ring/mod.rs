@@ -1,5 +1,6 @@
 //! The Ring view: its scene, and the buttons and messages on top of it.
 
+mod dots;
 mod ground;
 mod messages;
 mod node_name;

@@ -1,7 +1,6 @@
 //! The messages between the nodes, with what they carry.
 
 use ringside_sim::{ClientId, Contents, InFlight};
-use ringside_sorted::sort_by;
 use ringside_store::RequestId;
 
 use super::repairs::repair_task;
@@ -38,14 +37,17 @@ pub fn shown_messages(
             || matches!(contents, Contents::Keys(_))
             || (about.is_some() && about == key.as_ref());
         if is_near || !ClientId::of(flight.request).is_user() {
-            let part = flight.progress(lab.now());
-            let list = if is_near { &mut near } else { &mut far };
-            list.push(ShownMessage { flight, contents: is_near.then_some(contents), part });
+            let list: &mut Vec<ShownMessage> = if is_near { &mut near } else { &mut far };
+            if list.get(SHOWN_MAX - 1).is_none_or(|last| flight.id < last.flight.id) {
+                let index = list.partition_point(|other| other.flight.id <= flight.id);
+                let part = flight.progress(lab.now());
+                list.insert(
+                    index,
+                    ShownMessage { flight, contents: is_near.then_some(contents), part },
+                );
+                list.truncate(SHOWN_MAX);
+            }
         }
-    }
-    for list in [&mut near, &mut far] {
-        sort_by(list, |one, other| one.flight.id.cmp(&other.flight.id));
-        list.truncate(SHOWN_MAX);
     }
     near.append(&mut far);
     near

@@ -10,7 +10,7 @@ use ringside_language::{count, text};
 use super::space::areas_around;
 use super::{PlacedNode, PlacedPerson, RingLayout};
 use crate::format;
-use crate::pictures::scene::{MovingLayer, Paint, Rect, Scene, Shape, TextStyle, arrow_head};
+use crate::pictures::scene::{Dots, MovingLayer, Paint, Rect, Scene, Shape, TextStyle, arrow_head};
 use crate::pictures::{Curve, Point, svg_point};
 use crate::viewer::Viewer;
 
@@ -66,11 +66,21 @@ impl RingLayout {
             heads += &arrow_head(route.at(0.9), route.at(1.0));
             placed.push(self.place_message(message, contents, route, &placed));
         }
-        let paths = [(Paint::Dotted, routes), (Paint::Line, heads), (Paint::Dots, dots)];
+        let paths = [(Paint::Dotted, routes), (Paint::Line, heads)];
         MovingLayer {
             shapes: paths.map(|(paint, path)| Shape::Path(paint, path)).into(),
             messages: placed,
+            dots: (!dots.is_empty()).then(|| Dots {
+                paint: Paint::Dots,
+                path: dots,
+                area: self.area_of_dots(),
+            }),
         }
+    }
+
+    /// Returns the area that holds the ways between all nodes.
+    pub(in crate::pictures) fn area_of_dots(&self) -> Rect {
+        self.node_circle.bounds().grown(6.0)
     }
 
     /// Returns the SVG path of a dot after a part of the straight way between two nodes.

@@ -62,6 +62,19 @@ pub struct MovingLayer {
     pub shapes: Vec<Shape>,
     /// The messages that can be clicked.
     pub messages: Vec<PlacedMessage>,
+    /// The background traffic, if there is any.
+    pub dots: Option<Dots>,
+}
+
+/// Dots and bars with round ends, which move in nearly every frame.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Dots {
+    /// Their colour and thickness.
+    pub paint: Paint,
+    /// Their SVG path.
+    pub path: String,
+    /// The area in which they move.
+    pub area: Rect,
 }
 
 /// An invisible button over an event of a diagram, which selects the event.
