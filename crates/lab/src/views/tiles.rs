@@ -13,7 +13,7 @@ use super::frame::{Frame, Vote};
 use super::merkle::{keys_that_differ, replicas_that_differ};
 use super::ring::{RingFrame, list_nodes};
 use crate::analysis::entries_of;
-use crate::format::{describe_value_within, rough_share_of, thousands};
+use crate::format::{describe_value_within, rough_share_of, short_value, thousands};
 use crate::lab::Lab;
 use crate::observers::Phase;
 use crate::views::merkle::SMALL_TREE_DEPTH;
@@ -195,6 +195,10 @@ pub fn versions(lab: &Lab, frame: &Frame) -> Tile {
         ([], _) => text!("no version").to_owned(),
         ([_], _) if has_failed => text!("a failed write stays").to_owned(),
         _ if !newest.is_live() => text!("deleted").to_owned(),
+        // A long value needs the whole line.
+        ([Some(value)], _) if value.chars().count() > MAX_VALUE_CHARACTERS => {
+            text!("newest: {value}", value = short_value(value))
+        }
         ([Some(new)], [parent]) if let Some(old) = &parent.value => {
             text!("{new} replaces {old}", new = name(new), old = name(old.as_str()))
         }

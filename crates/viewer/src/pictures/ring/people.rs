@@ -488,18 +488,17 @@ fn phrases<'view>(words: &str, values: &'view [Option<&'view str>]) -> Vec<Phras
     } else {
         String::new()
     };
-    let name = match values {
-        [value] => TextStyle::Word.fit(&value_name(*value), 130.0),
+    let name = |width: f64| match values {
+        [value] => TextStyle::Word.fit(&value_name(*value), width),
         _ => count.clone(),
     };
-    let forms =
-        [(TextStyle::Word, &name), (TextStyle::StrongNote, &name), (TextStyle::StrongNote, &count)];
+    let forms = [
+        (TextStyle::Word, name(200.0)),
+        (TextStyle::StrongNote, name(200.0)),
+        (TextStyle::StrongNote, name(130.0)),
+        (TextStyle::StrongNote, count.clone()),
+    ];
     forms
-        .map(|(style, ending)| Phrase {
-            words: words.to_owned(),
-            values: shown,
-            ending: ending.clone(),
-            style,
-        })
+        .map(|(style, ending)| Phrase { words: words.to_owned(), values: shown, ending, style })
         .into()
 }
