@@ -99,11 +99,8 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         assert_eq!(generations, [0, 1, 1]);
         assert!(are_concurrent(&lineage, left, right) && lineage.descends(left, old));
         let clock = |version: usize| -> Vec<String> {
-            lineage.versions[version]
-                .clock_entries
-                .iter()
-                .map(|entry| entry.upto.to_string())
-                .collect()
+            let entries = &lineage.versions[version].clock_entries;
+            entries.iter().map(|entry| entry.upto.to_string()).collect()
         };
         assert_eq!(lineage.actors, ["A", "C"]);
         assert_eq!([clock(left), clock(right)], [["2", "0"], ["1", "1"]], "{order:?}");

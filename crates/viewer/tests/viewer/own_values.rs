@@ -110,10 +110,10 @@ fn the_five_versions_of_the_dynamo_paper_are_one_picture() {
     }
     by_hand.read_at(A);
     by_hand.write_at(A, "D5");
-    for mut tab in [played, by_hand] {
+    for tab in [&mut played, &mut by_hand] {
         tab.look(ViewKind::Versions);
         for size in [LAPTOP, STAGE] {
-            assert_draws(&tab, size, &["D1", "D2", "D3", "D4", "D5", "via A", "via B", "via C"]);
+            assert_draws(tab, size, &["D1", "D2", "D3", "D4", "D5", "via A", "via B", "via C"]);
         }
     }
 }

@@ -1,6 +1,7 @@
 //! The parts of two trees that a picture shows. Every hash and key is that of the present, also during an exchange.
 
 use ringside_sim::{Endpoint, MessageKind};
+use ringside_store::version::Siblings;
 use ringside_store::{Key, NodeId, RequestId};
 
 use super::present::{held_at, node_view, trees_at};
@@ -87,7 +88,7 @@ impl ShownTrees {
             let keys = disks.iter().flat_map(|disk| disk.keys_in(bucket));
             let key = keys.min_by_key(|key| (key.name() != selected_key, is_equal(key)))?;
             let stamps = disks.map(|disk| {
-                let versions = disk.get(key).into_iter().flat_map(|siblings| siblings.iter());
+                let versions = disk.get(key).into_iter().flat_map(Siblings::iter);
                 let stamps =
                     versions.map(|version| stamp(version, lab.cluster().settings(), &|_| true));
                 stamps.collect::<Vec<_>>().join("; ")

@@ -211,9 +211,8 @@ pub(super) fn describe_values(values: &[Option<&str>]) -> String {
     if values.is_empty() {
         return text!("nothing").to_owned();
     }
-    let name =
-        |value: &Option<&str>| value.map_or_else(|| value_name(None), format::describe_value);
-    format::first_few(&values.iter().map(name).collect::<Vec<_>>(), 5)
+    let name = |value: Option<&str>| value.map_or_else(|| value_name(None), format::describe_value);
+    format::first_few(&values.iter().copied().map(name).collect::<Vec<_>>(), 5)
 }
 
 impl<'view> RingPicture<'view> {

@@ -78,6 +78,14 @@ fn side_borders(cards: &[Card<'_>], tops: &[f64], style: CardStyle) -> impl Iter
         .map(move |(pair, tops)| f64::midpoint(tops[0] + pair[0].height(style), tops[1]))
 }
 
+/// Counts the versions on some cards, of which a wrapped one counts for more.
+fn weight_of(cards: &[Card<'_>], style: CardStyle) -> usize {
+    cards
+        .iter()
+        .map(|card| card.version_count(style) + WRAP_WEIGHT * card.wrapped_count(style))
+        .sum()
+}
+
 impl<'view> RingPicture<'view> {
     pub(super) fn draw_cards(&mut self, rooms: &Rooms, model: &ViewModel) {
         if self.holders.is_empty() {
@@ -99,12 +107,8 @@ impl<'view> RingPicture<'view> {
         let columns = loop {
             let height = room.height - if hidden_count > 0 { ROW_HEIGHT } else { 0.0 };
             let columns = self.in_columns(&cards, rooms, style);
-            let version_count: usize = cards
-                .iter()
-                .map(|card| card.version_count(style) + WRAP_WEIGHT * card.wrapped_count(style))
-                .sum();
             if cards.len() <= MAX_CARDS
-                && version_count <= MAX_VERSIONS
+                && weight_of(&cards, style) <= MAX_VERSIONS
                 && columns.iter().all(|column| height_of(column, style) <= height)
             {
                 break columns;
