@@ -23,7 +23,7 @@ use ringside_sorted::SortedMap;
 use std::collections::VecDeque;
 
 use crate::event::HashPair;
-use crate::merkle::Tree;
+use crate::merkle::{NextStep, Tree};
 use crate::merkle_forest::{self, MerkleForest};
 use crate::node::Node;
 use crate::settings::Settings;
@@ -342,21 +342,14 @@ impl Node {
             for &(tree_node, theirs) in tree_nodes {
                 let mine = tree.hash(tree_node);
                 compared.push(HashPair { range: *range, node: tree_node, mine, theirs });
-                // `leaf` is `None` for an inner tree node, and equals `tree_node` for a leaf. If the peer's trees are
-                // deeper than ours, `tree_node` may lie below one of our leaves, and `leaf` is then that leaf. We have
-                // no hash for such a tree node, so we treat it as differing.
-                let leaf = tree.leaf_above(tree_node);
-                match leaf.and_then(|leaf| tree.leaf_range(leaf)) {
-                    // The hashes are comparable and equal, so nothing below this tree node differs.
-                    _ if mine == theirs && leaf.is_none_or(|leaf| leaf == tree_node) => {}
-                    // An inner tree node differs, so descend to its children.
-                    None if leaf.is_none() => children_to_compare.extend(tree.children(tree_node)),
-                    // A leaf differs, so list the keys of its bucket, once.
-                    Some(bucket) if !buckets.iter().any(|(listed, _)| *listed == bucket) => {
+                match tree.compare(tree_node, theirs) {
+                    NextStep::Descend => children_to_compare.extend(tree.children(tree_node)),
+                    NextStep::ListKeys(bucket)
+                        if !buckets.iter().any(|(listed, _)| *listed == bucket) =>
+                    {
                         buckets.push((bucket, self.keys_in(bucket)));
                     }
-                    // The bucket is already listed, or covers no positions of the ring.
-                    _ => {}
+                    NextStep::ListKeys(_) | NextStep::Skip => {}
                 }
             }
             if !children_to_compare.is_empty() {

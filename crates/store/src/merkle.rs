@@ -20,6 +20,13 @@ pub struct Tree {
     hashes: Vec<u64>,
 }
 
+/// What follows from comparing one hash of two trees.
+pub(crate) enum NextStep {
+    Skip,
+    Descend,
+    ListKeys(Range),
+}
+
 impl Tree {
     /// Creates the tree of an empty range, with 2^`depth` buckets.
     ///
@@ -117,6 +124,19 @@ impl Tree {
     /// Panics if the position lies outside of the range.
     pub const fn leaf_at(&self, position: Position) -> u32 {
         (1 << self.depth) + self.range.slice_of(position, self.depth)
+    }
+
+    /// Compares one node of this tree with the other replica's hash for it.
+    pub(crate) fn compare(&self, node: u32, theirs: u64) -> NextStep {
+        let is_equal = self.hash(node) == theirs;
+        match self.leaf_above(node) {
+            // The node has children.
+            None if is_equal => NextStep::Skip,
+            None => NextStep::Descend,
+            // The node is a leaf, or lies below a leaf if their tree is deeper.
+            Some(leaf) if is_equal && leaf == node => NextStep::Skip,
+            Some(leaf) => self.leaf_range(leaf).map_or(NextStep::Skip, NextStep::ListKeys),
+        }
     }
 
     const fn leaf_index(&self, position: Position) -> usize {

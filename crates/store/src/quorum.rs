@@ -278,10 +278,12 @@ impl Tally {
 
     /// Returns whether the quorum is met, pending or unreachable.
     pub fn state(&self) -> QuorumState {
-        let needed_count = self.needed();
-        if self.needed.count_useful_answers([&self.answered, &[]]) == needed_count {
+        let needed = self.needed();
+        let count = |nodes| self.needed.count_useful_answers(nodes);
+        if count([&self.answered, &[]]) == needed {
             QuorumState::Met
-        } else if self.needed.count_useful_answers([&self.answered, &self.waiting]) < needed_count {
+        } else if count([&self.answered, &self.waiting]) < needed {
+            // Even if all others answer, there will be too few answers.
             QuorumState::Unreachable
         } else {
             QuorumState::Pending

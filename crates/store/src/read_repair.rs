@@ -9,17 +9,14 @@ use crate::version::Siblings;
 /// Replicas with the versions that each of them lacks.
 pub(crate) type Repairs = SmallVec<[(NodeId, Siblings); 2]>;
 
-/// Compares the versions of replicas with all that were found, and returns the versions that each
-/// replica lacks.
-///
-/// `known` is updated to the versions that the replicas hold once they are repaired, so that a call
-/// after a late answer returns only what that answer added (Dynamo, section 5: repair happens after
-/// the reply, from late answers).
+/// Returns the versions that each replica lacks. `found` has the newest versions
+/// among all answers, and `known` has what each replica answered.
 pub(crate) fn take(found: &Siblings, known: &mut [(NodeId, Siblings)], order: Order) -> Repairs {
     let mut repairs = Repairs::new();
     for (node, held) in known {
         let lacking = found.lacking(held, order);
         if !lacking.is_empty() {
+            // A late answer must not repeat this repair (Dynamo, section 5).
             held.merge(&lacking, order);
             repairs.push((*node, lacking));
         }

@@ -227,6 +227,12 @@ impl Ring {
             let vacancies = vacancies.clone();
             return self.place_replicas(start, placement, nodes, vacancies, usize::from(n));
         }
+        self.next_distinct_nodes(start, n)
+    }
+
+    /// Walks clockwise from the token at index `start`,
+    /// and returns the first `n` different nodes.
+    fn next_distinct_nodes(&self, start: usize, n: u16) -> PreferenceList {
         let count = self.nodes.len().min(usize::from(n));
         let mut list = PreferenceList::new();
         for token in self.tokens_from(start) {

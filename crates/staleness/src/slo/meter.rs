@@ -209,17 +209,18 @@ impl<'a> SpanMeasurements<'a> {
         self.exceeds(1 + rule_index)
     }
 
+    /// Whether the measured events, such as reads, exceed one limit of an SLO.
     fn exceeds(&self, limit_index: usize) -> bool {
         let TargetCounts { events, over_limit } = self.counts;
         if events == 0 {
             return false;
         }
+        let bad = over_limit[limit_index];
         match self.meter.indicator.quantile() {
-            Some(quantile) => {
-                // The quantile exceeds the limit if the events within the limit do not reach the quantile's rank.
-                events - over_limit[limit_index] < rank(quantile, events)
-            }
-            None => over_limit[limit_index] as f64 / events as f64 > self.meter.limits[limit_index],
+            // "95% are within 500 ms" is missed if too few events are good.
+            Some(quantile) => events - bad < rank(quantile, events),
+            // "At most 0.1% are stale" is missed if too many events are bad.
+            None => bad as f64 / events as f64 > self.meter.limits[limit_index],
         }
     }
 

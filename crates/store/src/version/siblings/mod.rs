@@ -363,6 +363,18 @@ impl Siblings {
         changed
     }
 
+    /// Adds a version that is new to this set, and returns whether it was kept.
+    /// A version supersedes another if its writer had seen the other.
+    fn add_unless_superseded(&mut self, version: &Arc<Version>) -> bool {
+        if self.versions.iter().any(|held| held.supersedes(version)) {
+            return false;
+        }
+        // The versions that the writer had not seen stay, as siblings.
+        self.versions.retain(|held| !version.supersedes(held));
+        self.insert_sorted(version);
+        true
+    }
+
     /// Merges one version under dotted version vectors. Returns whether anything changed.
     fn insert_dotted(&mut self, version: &Arc<Version>) -> bool {
         // Nearly all writes replace the one version that is held.
@@ -383,11 +395,9 @@ impl Siblings {
             }
             return has_expired;
         }
-        if self.versions.iter().any(|held| held.supersedes(version)) {
+        if !self.add_unless_superseded(version) {
             return false;
         }
-        self.versions.retain(|held| !version.supersedes(held));
-        self.insert_sorted(version);
         debug_assert_eq!(
             self.find_ordered_with(version),
             None,
