@@ -84,7 +84,7 @@ const isPage = (url) => url.replace(/[?#].*$/, '').replace(/index\.html$/, '') =
 
 /** Asks the network first, so that a new build is found, and returns the kept file after an error or a stall. */
 async function newest(request) {
-  const old = await kept(isPage(request.url) ? './' : request);
+  const old = await kept(isPage(request.url) ? './' : request.url.replace(/[?#].*$/, '').replace(/\/$/, '/index.html'));
   if (!old) return fetch(request, { cache: 'no-cache' });
   if (isPage(request.url)) usesSavedCopy = false;
   if (usesSavedCopy) return old;

@@ -9,6 +9,8 @@ on:
 env:
   # The smoke test may install a missing browser.
   RINGSIDE_SUDO: 1
+  # The manual links to the source and to its issues.
+  RINGSIDE_SOURCE: ${{ github.server_url }}/${{ github.repository }}
 
 jobs:
   site:

@@ -92,6 +92,15 @@ test('the second visit works without a network, with all parts of the app', asyn
   await expect(page.getByRole('region', { name: 'Messages' })).toBeVisible();
 });
 
+test('the saved copy has the text, the search and the drawings of the manual, but no screenshots', async ({ page, site }) => {
+  await visit(page, site);
+  site.isDown = true;
+  await page.goto(`${site.address}manual/#?search=quorums`);
+  await page.getByRole('main').getByRole('link', { name: 'Quorums', exact: true }).click();
+  await expect(page.getByRole('img')).not.toHaveJSProperty('naturalWidth', 0);
+  expect(await page.evaluate(async () => Boolean(await caches.match('../pictures/ring.png')))).toBe(false);
+});
+
 test.describe('in real time', () => {
   // The smoke test is written for any engine, so it cannot run the clock.
   test.use({ hasRealClock: true });

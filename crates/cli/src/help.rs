@@ -161,8 +161,8 @@ const GROUPS: [(&str, &[Topic]); 5] = [
             topic(
                 "grade",
                 [
-                    "ringside grade stale class.csv",
-                    "ringside grade stale class.csv --csv > grades.csv",
+                    "ringside grade quorums class.csv",
+                    "ringside grade quorums class.csv --csv > grades.csv",
                 ],
                 "1 unless all links pass",
             ),

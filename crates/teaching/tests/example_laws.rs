@@ -65,7 +65,7 @@ fn word() -> impl Strategy<Value = &'static str> {
 
 /// An example of the manual in which a few words are replaced.
 fn mistyped() -> impl Strategy<Value = String> {
-    (select(blocks("text")), prop::collection::vec((any::<Index>(), word()), 1..3)).prop_map(
+    (select(blocks("ringside")), prop::collection::vec((any::<Index>(), word()), 1..3)).prop_map(
         |(text, changes)| {
             let statements: Vec<String> = text.lines().map(statement_of).collect();
             let text = statements.join(" \n ");

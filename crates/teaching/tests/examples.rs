@@ -31,7 +31,7 @@ fn answers(text: &str) -> Vec<Answer> {
     answers_in(compile(text).unwrap_or_else(|error| panic!("{error}\n{text}")))
 }
 
-fn answer_texts(text: &str) -> Vec<String> {
+pub(crate) fn answer_texts(text: &str) -> Vec<String> {
     answers(text).into_iter().map(|answer| answer.summary).collect()
 }
 
@@ -76,18 +76,7 @@ fn digest(scenario: Scenario) -> impl PartialEq + std::fmt::Debug {
 }
 
 #[test]
-fn the_examples_of_the_manual_give_the_answers_that_it_prints() {
-    assert!(blocks("text").len() > 5);
-    for text in blocks("text") {
-        let printed: Vec<&str> =
-            text.lines().filter_map(|line| Some(line.split_once("# -> ")?.1)).collect();
-        let found = match TextKind::of(text) {
-            TextKind::History => vec![verdicts(text)],
-            TextKind::Diagram => diagram_answers(text),
-            _ => answer_texts(text),
-        };
-        assert_eq!(found, printed, "{text}");
-    }
+fn the_scenario_in_the_manual_gives_the_answers_of_its_example() {
     let scenario = Scenario::parse(blocks("json")[0]).expect("a scenario");
     let found: Vec<String> =
         answers_in(scenario).into_iter().map(|answer| answer.summary).collect();
@@ -97,7 +86,8 @@ fn the_examples_of_the_manual_give_the_answers_that_it_prints() {
 #[test]
 fn an_example_is_the_same_run_as_a_file_and_as_a_link() {
     let starters = STARTERS.iter().map(|starter| starter.text);
-    for text in starters.chain(blocks("text")).filter(|text| TextKind::of(text) == TextKind::Script)
+    for text in
+        starters.chain(blocks("ringside")).filter(|text| TextKind::of(text) == TextKind::Script)
     {
         let scenario = compile(text).expect("it is valid");
         assert_eq!(Scenario::parse(&scenario.to_json()).as_ref(), Ok(&scenario), "{text}");

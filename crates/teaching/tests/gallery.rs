@@ -4,11 +4,12 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
-use std::path::Path;
-use std::{env, fs};
+use std::fs;
 
 use ringside_lab::story::Trigger;
 use ringside_teaching::gallery::{Card, themes};
+
+use crate::manual::{APP, assert_current, root};
 
 fn cards() -> Vec<Card> {
     themes().unwrap().into_iter().flat_map(|theme| theme.cards).collect()
@@ -45,7 +46,7 @@ const HEAD: &str = "\
 
 These are the most instructive scenarios, by theme. Each picture is exported from the app, at the point that its sentence describes.
 
-In the app, open **Runs** and click a card to play its story. `ringside tell NAME` prints the story.
+Click a title to play its story. `ringside tell NAME` prints the story.
 ";
 
 #[test]
@@ -60,17 +61,13 @@ fn the_manual_lists_each_card_with_its_picture() {
             writeln!(
                 text,
                 "| <img src=\"gallery/{name}.svg\" alt=\"\" width=\"320\"> \
-                 | **{title}**<br>{shows}<br>`ringside tell {name}` |"
+                 | **[{title}]({APP}#?scenario={name})**<br>{shows}<br>`ringside tell {name}` |"
             )
             .unwrap();
         }
     }
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let manual = root.join("docs/gallery.md");
-    if env::var_os("RINGSIDE_BLESS").is_some() {
-        fs::write(&manual, &text).unwrap();
-    }
-    assert_eq!(fs::read_to_string(manual).unwrap(), text, "RINGSIDE_BLESS=1 writes it");
+    let root = root();
+    assert_current(&root.join("docs/gallery.md"), &text);
 
     let files = fs::read_dir(root.join("docs/gallery")).unwrap();
     let files: BTreeSet<_> =

@@ -13,6 +13,7 @@ mod find;
 mod gallery;
 mod incidents;
 mod lessons;
+mod manual;
 #[cfg(not(target_arch = "wasm32"))]
 mod misreads;
 #[cfg(not(target_arch = "wasm32"))]

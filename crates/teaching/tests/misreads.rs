@@ -84,7 +84,8 @@ fn clear_texts_get_no_warning() {
         "nodes 1 2 3",
         "P1: W(x)0 R(y)0",
     ];
-    for text in STARTERS.iter().map(|starter| starter.text).chain(blocks("text")).chain(others) {
+    for text in STARTERS.iter().map(|starter| starter.text).chain(blocks("ringside")).chain(others)
+    {
         assert_eq!(warnings(text), Vec::<String>::new(), "{text}");
     }
 }
@@ -282,7 +283,7 @@ fn silent_answer(text: &str) -> Option<String> {
 
 #[test]
 fn a_remark_a_quote_a_label_or_a_range_never_changes_an_answer_silently() {
-    let samples = STARTERS.iter().map(|starter| starter.text).chain(blocks("text"));
+    let samples = STARTERS.iter().map(|starter| starter.text).chain(blocks("ringside"));
     let mut misread = Vec::new();
     for sample in samples.step_by(ringside_test_size::large_size(12, 3, 1)) {
         let answer = silent_answer(sample).expect(sample);

@@ -151,6 +151,7 @@ impl Changes {
             starts_with_any(file, &BUILD_TOOLS) || starts_with_any(file, &["crates/cli/"])
         };
         self.affects_app()
+            || self.touches_any(&["docs/"])
             || self.any_file_matches(|file| file.starts_with("crates/") && !is_outside_site(file))
     }
 
@@ -214,10 +215,10 @@ mod tests {
     }
 
     #[test]
-    fn a_document_is_read_by_tests_and_compiled_into_nothing() {
-        let document = changes("docs/concepts.md");
+    fn a_document_is_read_by_tests_and_is_a_part_of_the_site() {
+        let document = changes("docs/about.md");
         assert!(document.affects_native_tests() && document.affects_tests_outside_web());
-        assert!(!document.affects_any_package() && !document.affects_site());
+        assert!(!document.affects_any_package() && document.affects_site());
     }
 
     #[test]

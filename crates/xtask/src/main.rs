@@ -14,6 +14,7 @@ mod context;
 mod debian;
 mod invocation;
 mod licences;
+mod markdown;
 mod node;
 mod packages;
 mod picture;

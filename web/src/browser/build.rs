@@ -1,10 +1,20 @@
-//! The version of the app.
+//! What the build has written into the document.
 
 /// Returns the version, with the commit if `cargo xtask build` has written it into the document.
 ///
 /// It is not a part of the program, because browsers would then load the program again after each commit.
 pub(crate) fn version() -> String {
-    let element = gloo::utils::document().query_selector("meta[name=version]").ok().flatten();
-    let content = element.and_then(|element| element.get_attribute("content"));
-    content.unwrap_or_else(|| env!("CARGO_PKG_VERSION").to_owned())
+    meta("version").unwrap_or_else(|| env!("CARGO_PKG_VERSION").to_owned())
+}
+
+/// Returns the address of a page of the manual, or `None` if this build has no manual.
+pub(crate) fn manual_address(page: &str) -> Option<String> {
+    Some(format!("{}/{page}", meta("manual")?))
+}
+
+fn meta(name: &str) -> Option<String> {
+    gloo::utils::document()
+        .query_selector(&format!("meta[name={name}]"))
+        .ok()??
+        .get_attribute("content")
 }

@@ -1,5 +1,6 @@
 //! Access to the browser.
 
+pub(crate) mod build;
 pub(crate) mod files;
 pub(crate) mod history;
 pub(crate) mod offline;
@@ -8,6 +9,5 @@ pub(crate) mod storage;
 pub(crate) mod styles;
 pub(crate) mod tip;
 pub(crate) mod url;
-pub(crate) mod version;
 pub(crate) mod windows;
 pub(crate) mod workers;

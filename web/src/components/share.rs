@@ -13,6 +13,7 @@ use yew::prelude::*;
 use super::export::{has_picture, save_view_as_png};
 use super::widgets::use_modal;
 use crate::browser::styles;
+use crate::components::widgets::read_more;
 use crate::runtime::Runtime;
 
 const STYLES: &str = include_str!("../../../static/styles/share.css");
@@ -31,6 +32,7 @@ pub(crate) fn share_menu(runtime: &Runtime, model: &ViewModel) -> Html {
             if frame.is_local {
                 <p class="share-warning">
                     { text!("This address works only on this computer. For other people, publish the app and share from there.") }
+                    { " " }{ read_more("hosting.html#publish-the-app") }
                 </p>
             }
             <QrButton frame={frame.clone()} />

@@ -14,6 +14,9 @@ use ringside_teaching::lesson::{Lesson, LessonRun, Question};
 
 use super::open_lesson;
 
+/// The address of the app of `cargo xtask serve`. In the manual of a site, such links lead to that site.
+const APP: &str = "http://127.0.0.1:8080/";
+
 /// A question with the index of its correct choice.
 pub(super) struct AnsweredQuestion<'a> {
     pub(super) question: &'a Question,
@@ -66,15 +69,18 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
     push_section(
         &mut lines,
         "Notes",
-        text.list("note").map(|note| format!("- {}", escape_markdown(note))),
+        text.list("note").map(|note| format!("- {}", link_manual(&escape_markdown(note)))),
     );
     let mut question_section = Vec::new();
     for run in &lesson.runs {
         if !run.example.is_empty() && !run.questions.is_empty() {
             question_section.extend(["The typed example:".to_owned(), String::new()]);
             let example_lines = run.example.iter().flat_map(|entry| entry.lines());
-            question_section.extend(example_lines.map(|line| format!("    {line}")));
-            question_section.push(String::new());
+            // The fence must be longer than any row of backticks in the example.
+            let fence = "`".repeat(3 + run.example.concat().matches('`').count());
+            question_section.push(format!("{fence}ringside"));
+            question_section.extend(example_lines.map(str::to_owned));
+            question_section.extend([fence, String::new()]);
         }
         for answered in find_correct_answers(lesson, run)? {
             question_section.extend(question_lines(lesson, &answered));
@@ -103,10 +109,18 @@ fn escape_markdown(text: &str) -> String {
     report::markdown_text(text).replace(r" \> ", " > ")
 }
 
+/// Turns the names of the manual's files into links from `docs/teaching`.
+fn link_manual(text: &str) -> String {
+    let link = |word: &str| {
+        word.strip_prefix("docs/").map_or(word.to_owned(), |name| format!("[{word}](../{name})"))
+    };
+    text.split(' ').map(link).collect::<Vec<_>>().join(" ")
+}
+
 /// Explains how to open a lesson. The app can open built-in lessons by name, and other lessons from a file.
 fn how_to_open(name: &str) -> String {
     if lesson::LESSONS.contains(&name) {
-        format!("Open it from Learn, or at `#?lesson={name}`.")
+        format!("[Open the lesson]({APP}#?lesson={name}).")
     } else {
         "To open it, drag its file onto the app.".to_owned()
     }
@@ -147,10 +161,9 @@ fn question_lines(lesson: &Lesson, answered: &AnsweredQuestion) -> Vec<String> {
         let explanation = escape_markdown(text.get(&format!("{}.why", choice.id)));
         let choice_text = escape_markdown(text.get(&choice.id));
         // A wrong choice may name a built-in scenario that disproves it.
-        let refuting_title = choice.refuted_by.as_deref().and_then(built_in_title);
-        let refutation = refuting_title
-            .map(|title| format!(" Compare with the run \u{201c}{title}\u{201d}."))
-            .unwrap_or_default();
+        let refuting_run = choice.refuted_by.as_deref().and_then(built_in_link);
+        let refutation =
+            refuting_run.map(|link| format!(" Compare with the run {link}.")).unwrap_or_default();
         lines.push(if index == answered.correct_index {
             format!("- \u{201c}{choice_text}\u{201d} is correct. {explanation}")
         } else {
@@ -161,8 +174,9 @@ fn question_lines(lesson: &Lesson, answered: &AnsweredQuestion) -> Vec<String> {
     lines
 }
 
-fn built_in_title(name: &str) -> Option<String> {
-    Some(BuiltIn::find(name)?.scenario().ok()?.title)
+fn built_in_link(name: &str) -> Option<String> {
+    let title = BuiltIn::find(name)?.scenario().ok()?.title;
+    Some(format!("[{title}]({APP}#?scenario={name})"))
 }
 
 fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
@@ -184,6 +198,7 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
     );
     lines.extend([
         String::new(),
+        "<details><summary>Solution</summary>\n".to_owned(),
         format!("Run: {}. One solution:", describe_scenario(&scenario)),
         String::new(),
     ]);
@@ -199,7 +214,7 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
         lines.extend([
             String::new(),
             format!(
-                "It takes quick clicks, so the course offers the puzzle `{puzzle}` instead. The address `#?lesson={}` opens the challenge.",
+                "It takes quick clicks, so the course offers [a puzzle]({APP}#?puzzle={puzzle}) instead of [this challenge]({APP}#?lesson={}).",
                 lesson::challenge_parameter_value(&lesson.name)
             ),
         ]);
@@ -208,6 +223,7 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
     if !hints.is_empty() {
         lines.extend([String::new(), format!("Hints: {}", hints.join(" "))]);
     }
+    lines.push("\n</details>".to_owned());
     if let (Some(figure), Some(_)) = (challenge.score, challenge.best) {
         let score =
             format!("Score: {}. Best known: {}.", figure.describe(), figure.format(challenge.best));

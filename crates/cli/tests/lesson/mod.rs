@@ -24,7 +24,9 @@ fn the_guides_are_those_of_the_lessons() {
     let (before, rest) = list.split_once("|---|---|\n").expect("a table");
     let (_, after) = rest.split_once("\n\n").expect("its end");
     check("README", format!("{before}|---|---|\n{}\n{after}", rows.concat()));
-    check("simplified", text(&["lesson", "simplified"]));
+    let simplified = std::fs::read_to_string(folder.join("simplified.md")).expect("a page");
+    let written = &simplified[simplified.find("\n## ").expect("a section after the table")..];
+    check("simplified", text(&["lesson", "simplified"]) + written);
 }
 
 #[test]

@@ -22,7 +22,8 @@ impl Folder {
         fs::copy(latencies, path.join("proxy.txt")).expect("a latency file");
         let homework = fs::read_to_string(in_repository("tests/compatibility/homework.txt"));
         let homework = homework.expect("a solution for each lesson");
-        let link = homework.lines().find_map(|line| line.strip_prefix("stale\t")).expect("a link");
+        let link =
+            homework.lines().find_map(|line| line.strip_prefix("quorums\t")).expect("a link");
         fs::write(path.join("class.csv"), format!("Ann,{link}\n")).expect("a class list");
         Self(path)
     }

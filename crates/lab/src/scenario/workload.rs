@@ -18,8 +18,8 @@ pub const MAX_RATE: f64 = 100_000.0;
 /// The maximum number of clients of a workload.
 pub const MAX_CLIENTS: u16 = 1_000;
 
-/// An open-loop workload: operations arrive at a given rate, whether or not earlier operations have ended.
-/// If a client is still writing a key, its next write of that key moves to another key or is skipped.
+/// An open-loop workload: operations arrive at a given rate, and do not wait for earlier operations.
+/// But if a client is still writing a key, its next write of that key moves to another key or is skipped.
 // `remote = "Self"` turns the derived serde code into inherent functions. The trait implementations below call them for
 // JSON files, and use a binary form for links.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

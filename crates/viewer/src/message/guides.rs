@@ -30,6 +30,8 @@ pub enum LessonMessage {
     Resume(String),
     /// Opens the challenge of the lesson of this name.
     OpenChallenge(String),
+    /// Opens what the lesson of this name asks the student to remember.
+    OpenSummary(String),
     /// Replaces the run with the run of the open lesson, after an address that names only a lesson.
     ShowOwnRun,
     /// Opens the lesson in a file, given the file's name and its text.
@@ -89,6 +91,8 @@ pub enum ExampleMessage {
     /// example. The value is the number of the line to go to. It is `u32::MAX` if the run's link names no line, and the
     /// editor then opens at the end of the text.
     OpenOnCurrentRun(u32),
+    /// Opens the text of an address, in the view that the address names.
+    OpenLinkedText(String, Option<crate::state::view::ViewKind>),
     /// Opens the text of a file, given the file's name and its text.
     OpenFile(String, String),
     /// Replaces the text with the starter at this index, or with the draft for `None`. A starter does not overwrite the

@@ -95,6 +95,7 @@ impl Session {
         ViewParams {
             scenario: None,
             tour_part: None,
+            text: None,
             view: Some(self.layout.view),
             shows_ranges: self.layout.shows_ranges(),
             chart: (self.layout.view == ViewKind::Staleness).then_some(self.layout.staleness_chart),
@@ -140,6 +141,8 @@ impl Session {
         }
         if params.puzzle.is_some() {
             self.guide.begin_puzzle(params.puzzle);
+        } else if let Some(text) = params.text {
+            self.post(ExampleMessage::OpenLinkedText(text, params.view));
         } else if let Some(line) = params.example_line
             && self.embedding() != Some(Embedding::SecondWindow)
         {

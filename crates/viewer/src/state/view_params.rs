@@ -6,6 +6,7 @@
 //!   #?lesson=hints
 //!   #?tour=1
 //!   #?example=0
+//!   #?text=Ann%20reads%20x
 //!   #?puzzle=old-news
 //! ```
 //!
@@ -32,6 +33,8 @@ pub struct ViewParams {
     pub scenario: Option<String>,
     /// The part of the guided tour to open, counting from 1, in a URL that has no run.
     pub tour_part: Option<usize>,
+    /// The text of a typed example, in a URL that has no run.
+    pub text: Option<String>,
     /// The open view.
     pub view: Option<ViewKind>,
     /// Whether the view is the ring with its ranges.
@@ -78,8 +81,8 @@ impl ViewParams {
         let Some((packed_run, query)) = fragment.split_once('?') else { return params };
         for (name, value) in query.split('&').filter_map(|parameter| parameter.split_once('=')) {
             let Some(mut value) = percent_decode(value) else { continue };
-            if !matches!(name, "key" | "twin") {
-                // Only the values of `key` and `twin` can contain spaces. In any other value, a space comes from a mail
+            if !matches!(name, "key" | "twin" | "text") {
+                // Only these values can contain spaces. In any other value, a space comes from a mail
                 // program that wrapped the link, so remove it.
                 value.retain(|character| !character.is_whitespace());
             }
@@ -101,6 +104,7 @@ impl ViewParams {
                 }
                 "scenario" if packed_run.is_empty() => params.scenario = Some(value),
                 "tour" if packed_run.is_empty() => params.tour_part = value.parse().ok(),
+                "text" if packed_run.is_empty() => params.text = Some(value),
                 "example" => params.example_line = value.parse().ok(),
                 "puzzle" => params.puzzle = Some(value),
                 "speed" => params.speed = SpeedChoice::parse(&value),
@@ -115,7 +119,8 @@ impl ViewParams {
 
     /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
-        const KNOWN_NAMES: [&str; 12] = [
+        const KNOWN_NAMES: [&str; 13] = [
+            "text",
             "puzzle",
             "example",
             "tour",
@@ -160,8 +165,19 @@ impl ViewParams {
         let example = self.example_line.map(|line| ("example", line.to_string()));
         let puzzle = self.puzzle.clone().map(|address| ("puzzle", address));
         let parameters = [
-            scenario, tour, view, key, operation, twin, speed, at, lesson, example, puzzle,
+            scenario,
+            tour,
+            view,
+            key,
+            operation,
+            twin,
+            speed,
+            at,
+            lesson,
+            example,
+            puzzle,
             language,
+            self.text.clone().map(|text| ("text", text)),
         ];
         let parameters = parameters.into_iter().flatten();
         let parameters: Vec<String> =
@@ -240,6 +256,7 @@ mod tests {
                     chart: (view == Some(ViewKind::Staleness)).then_some(StalenessChart::Nodes),
                     scenario: None,
                     tour_part: None,
+                    text: None,
                     view,
                     key,
                     operation,

@@ -323,3 +323,22 @@ fn a_register_shows_ranks_and_no_conflict() {
     let texts = scene_texts(&tab.scene()).join(" ");
     assert!(texts.contains("rank") && !texts.contains("concurrent"), "{texts}");
 }
+
+#[test]
+fn a_text_in_the_address_runs_and_never_replaces_the_draft() {
+    let mut tab = typed(TEXT);
+    tab.enter("?text=x%20%3D%20%C3%A4%0AAnn%20reads%20x&lens=versions");
+    assert_eq!(&*editor(&tab).text, "x = \u{e4}\nAnn reads x");
+    assert_eq!(editor(&tab).answers[0].text, "\u{e4}");
+    assert_eq!(tab.model().layout.view, ViewKind::Versions);
+    for changed in ["Ben reads y", "Cy reads z"] {
+        type_in(&mut tab, changed);
+        tab.wait_ms(2_000);
+        tab.reload();
+        assert_eq!(&*editor(&tab).text, changed);
+    }
+    tab.send(ExampleMessage::Open);
+    assert_eq!(&*editor(&tab).text, TEXT);
+    tab.enter("?text=x%20%3D%201%0AAnn%20dances");
+    assert_eq!(editor(&tab).error.as_ref().map(|error| error.line), Some(2));
+}

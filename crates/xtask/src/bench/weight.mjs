@@ -1,4 +1,4 @@
-// The size of every file below a folder: raw, gzip and brotli, at their best compression. Node has both
+// The size of every file of the app: raw, gzip and brotli, at their best compression. Node has both
 // compressors, so that xtask need not compile one. Prints one JSON object, path to three sizes.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,6 +12,7 @@ for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true }
   const path = join(entry.parentPath ?? entry.path, entry.name);
   const bytes = readFileSync(path);
   const name = path.slice(folder.length + 1).replaceAll('\\', '/');
+  if (name.startsWith('manual/')) continue;
   sizes[name] = [
     bytes.length,
     gzipSync(bytes, { level: 9 }).length,

@@ -26,9 +26,9 @@ const FIRST: [&str; 7] = [
     "program/main_bg.wasm",
 ];
 
-/// The most that the first screen and the whole site may weigh, in bytes of brotli. The whole site is what an offline copy
-/// downloads. Languages do not count: each is loaded by those who read it.
-const BUDGET: [u64; 2] = [590_000, 2_040_000];
+/// The most that the first screen and the whole site may weigh, in bytes of brotli. The manual does not count,
+/// and neither do the languages: each is loaded by those who read it.
+const BUDGET: [u64; 2] = [600_000, 2_250_000];
 
 /// The folder of the languages.
 const LANGUAGES: &str = "languages/";

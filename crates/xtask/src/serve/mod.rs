@@ -25,9 +25,12 @@ use status::{Answer, BuildStatus};
 const INDEX: &str = "index.html";
 
 /// The types of the site's files, by extension. Browsers compile a program while it arrives only if its type is right.
-const KINDS: [(&str, &str); 5] = [
+const KINDS: [(&str, &str); 8] = [
+    ("css", "text/css"),
     ("html", "text/html; charset=utf-8"),
     ("js", "text/javascript"),
+    ("json", "application/json"),
+    ("png", "image/png"),
     ("svg", "image/svg+xml"),
     ("txt", "text/plain; charset=utf-8"),
     ("wasm", "application/wasm"),
@@ -93,16 +96,22 @@ pub(crate) fn serve(context: &Context, options: &ServeOptions) -> Result<()> {
 }
 
 /// Returns the name of the file that an address asks for.
-fn file_name(url: &str) -> &str {
+fn file_name(url: &str) -> String {
     let path = url.split(['?', '#']).next().unwrap_or_default().trim_start_matches('/');
-    if path.is_empty() { INDEX } else { path }
+    if path.is_empty() || path.ends_with('/') { format!("{path}{INDEX}") } else { path.to_owned() }
 }
 
 /// Answers a request with a file of the site.
 fn answer(folder: &Path, request: Request) -> io::Result<()> {
-    let name = &file_name(request.url()).to_owned();
+    let name = &file_name(request.url());
     // No file of the site has a name that needs encoding, or is above its folder.
     let is_inside = Path::new(name).components().all(|part| matches!(part, Component::Normal(_)));
+    if is_inside
+        && folder.join(name).is_dir()
+        && let Ok(location) = Header::from_bytes("Location", format!("/{name}/"))
+    {
+        return request.respond(Response::empty(302).with_header(location));
+    }
     let file = is_inside.then(|| File::open(folder.join(name))).and_then(Result::ok);
     let Some(file) = file.filter(|file| file.metadata().is_ok_and(|metadata| metadata.is_file()))
     else {

@@ -88,9 +88,9 @@ impl Document {
         self.text = self.text.replacen(CHARSET, &element, 1);
     }
 
-    /// Adds the version, which the app shows.
-    pub(super) fn add_version(&mut self, version: &str) {
-        let element = format!("{CHARSET}\n<meta name=\"version\" content=\"{version}\">");
+    /// Tells the app a fact about its build, such as its version.
+    pub(super) fn add_meta(&mut self, name: &str, content: &str) {
+        let element = format!("{CHARSET}\n<meta name=\"{name}\" content=\"{content}\">");
         self.text = self.text.replacen(CHARSET, &element, 1);
     }
 }

@@ -4,6 +4,7 @@
 
 mod ahead;
 mod document;
+mod manual;
 mod offline;
 mod policy;
 mod single;
@@ -137,7 +138,7 @@ fn compile(context: &Context, profile: Profile) -> Result<()> {
     })
 }
 
-/// Writes the site to `site_folder`: index.html, the files that index.html refers to, the service worker, and the
+/// Writes the site to `site_folder`: index.html, the files that index.html refers to, the manual, the service worker, and the
 /// program. The name of the program's folder contains a hash of the program, so browsers can cache that folder forever.
 fn write_site(context: &Context, program_folder: &Path, site_folder: &Path) -> Result<()> {
     recreate_folder(site_folder)?;
@@ -153,6 +154,8 @@ fn write_site(context: &Context, program_folder: &Path, site_folder: &Path) -> R
     for (from, name) in &document.files_to_copy {
         copy(&context.project.path(from), &site_folder.join(name))?;
     }
+    manual::write(&context.project, site_folder)?;
+    document.add_meta("manual", manual::FOLDER);
     document.add_security_policy(policy::of_site);
     let index_path = site_folder.join("index.html");
     write_file(&index_path, &document.text)?;
@@ -164,7 +167,9 @@ fn write_site(context: &Context, program_folder: &Path, site_folder: &Path) -> R
     )?;
     // Add the version only now, after `offline::worker` has put a hash of the site into the service worker. Otherwise
     // every commit would change that hash, and browsers would download an unchanged site again.
-    document.add_version(&version(context.project.root()));
+    let version = version(context.project.root());
+    manual::add_version(site_folder, &version)?;
+    document.add_meta("version", &version);
     write_file(&index_path, &document.text)
 }
 

@@ -35,10 +35,16 @@ fn list(
         let name = format!("{before}{}", file.file_name().unwrap_or_default().to_string_lossy());
         if file.is_dir() {
             list(&file, &format!("{name}/"), names, hasher)?;
-        } else {
+        } else if is_kept(&name) {
             read(&file)?.hash(hasher);
             names.push(name);
         }
     }
     Ok(())
+}
+
+/// Whether the offline copy has a file. The manual's screenshots would double its size.
+fn is_kept(name: &str) -> bool {
+    let is_text = matches!(name.rsplit('.').next(), Some("html" | "css" | "js" | "svg"));
+    !name.starts_with("./manual/") || is_text || name == "./manual/search.json"
 }

@@ -7,6 +7,10 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use sha2::{Digest, Sha256};
 
+/// The policy of the manual, which shows the app in frames.
+pub(super) const OF_MANUAL: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; \
+    connect-src 'self'; frame-src 'self'; base-uri 'none'; form-action 'none'";
+
 /// Returns the policy of the site. `styles` is the content of the document's style element.
 pub(super) fn of_site(styles: &str) -> String {
     policy("'self' 'wasm-unsafe-eval'", styles, "'self'")
@@ -46,7 +50,7 @@ mod tests {
 
     #[test]
     fn no_other_host_and_no_text_may_run() {
-        for policy in [of_site("a{}"), of_single("a{}", &["b"])] {
+        for policy in [of_site("a{}"), of_single("a{}", &["b"]), OF_MANUAL.to_owned()] {
             let scripts =
                 policy.split("; ").find(|directive| directive.starts_with("script-src")).unwrap();
             assert!(!scripts.contains("unsafe-inline") && !scripts.contains("'unsafe-eval'"));

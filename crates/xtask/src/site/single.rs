@@ -54,6 +54,6 @@ pub(super) fn build_html(context: &Context, program: &Path) -> Result<String> {
     );
     document.text = document.text.replacen("</body>", &parts, 1);
     document.add_security_policy(|styles| policy::of_single(styles, &[&failure, &start]));
-    document.add_version(&version(context.project.root()));
+    document.add_meta("version", &version(context.project.root()));
     Ok(document.text)
 }

@@ -1,6 +1,7 @@
 //! Broken links in Markdown files: a missing file, or a missing heading.
 
 use super::Finding;
+use crate::markdown::{anchor_of, resolve};
 use crate::project::TextFile;
 
 /// Finds the broken relative links. `exists` says whether the project has a file or folder.
@@ -49,30 +50,10 @@ fn targets(line: &str) -> impl Iterator<Item = &str> {
     links.chain(images).map(|(target, _)| target).filter(|target| !target.contains("://"))
 }
 
-/// Returns the path in the project of a link's target. An empty target is the file itself.
-fn resolve(file: &str, target: &str) -> String {
-    if target.is_empty() {
-        return file.to_owned();
-    }
-    let mut parts: Vec<&str> = file.split('/').collect();
-    parts.pop();
-    for part in target.split('/') {
-        if part == ".." {
-            parts.pop();
-        } else {
-            parts.push(part);
-        }
-    }
-    parts.join("/")
-}
-
 /// Whether a page has a heading to which GitHub gives this anchor.
 fn has_heading(page: &TextFile, anchor: &str) -> bool {
-    prose(&page.text).filter(|(_, line)| line.starts_with('#')).any(|(_, heading)| {
-        let mut name = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
-        name.retain(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_'));
-        name == anchor
-    })
+    let mut headings = prose(&page.text).filter(|(_, line)| line.starts_with('#'));
+    headings.any(|(_, heading)| anchor_of(heading.trim_start_matches('#')) == anchor)
 }
 
 #[cfg(test)]

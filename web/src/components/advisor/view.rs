@@ -19,6 +19,7 @@ use super::latencies::LatencySelector;
 use super::table::choices;
 use crate::browser::{files, styles};
 use crate::components::export::notify_of_download;
+use crate::components::widgets::read_more;
 use crate::runtime::{Runtime, use_runtime};
 
 const STYLES: &str = include_str!("../../../../static/styles/advisor.css");
@@ -60,6 +61,7 @@ pub(crate) fn AdvisorView(props: &AdvisorViewProps) -> Html {
             <details class="advisor-cluster">
                 <summary>{ text!("My cluster and SLO: {objective}", objective = state.text(Field::Slo)) }</summary>
                 <Form state={SharedAdvisorState(state.clone())} />
+                { read_more("choosing-quorums.html") }
             </details>
             { advice }
         </div>

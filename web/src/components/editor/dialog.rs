@@ -11,7 +11,7 @@ use yew::prelude::*;
 use super::form::ShortForm;
 use super::located_error::LocatedError;
 use super::text::ScenarioText;
-use crate::components::widgets::{Picture, icon};
+use crate::components::widgets::{Picture, icon, read_more};
 use crate::runtime::use_runtime;
 
 /// The props of `ScenarioEditor`.
@@ -97,6 +97,7 @@ fn head(close: &Callback<()>) -> Html {
     html! {
         <div class="dialog-header">
             <h2 id="editor-heading" tabindex="-1" autofocus=true>{ text!("Edit scenario") }</h2>
+            { read_more("scenario-format.html") }
             <button type="button" class="icon-button" aria-label={text!("Close the editor")}
                 onclick={close.reform(|_| ())}>
                 { icon(Picture::Close) }

@@ -14,7 +14,7 @@ use super::save_picture::SavePicture;
 use super::text::ExampleText;
 use crate::browser::styles;
 use crate::components::model_checking::scope_details;
-use crate::components::widgets::{Choice, Picture, Select, icon};
+use crate::components::widgets::{Choice, Picture, Select, icon, read_more};
 use crate::runtime::Runtime;
 
 const STYLES: &str = include_str!("../../../../static/styles/example.css");
@@ -75,6 +75,7 @@ pub(crate) fn example_panel(runtime: &Runtime, model: &ViewModel) -> Html {
                     <details>
                         <summary>{ text!("What can I type?") }</summary>
                         <pre>{ SAMPLES.join("\n") }</pre>
+                        { read_more(if frame.puzzle.is_some() { "puzzles.html#writing-a-puzzle" } else { "examples.html" }) }
                     </details>
                 }
             </section>

@@ -14,7 +14,7 @@ use super::notify_of_download;
 use super::pictures::PictureExport;
 use super::record::HistoryExport;
 use crate::browser::files;
-use crate::components::widgets::{Picture, icon, use_modal};
+use crate::components::widgets::{Picture, icon, read_more, use_modal};
 use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `ExportDialog`.
@@ -72,28 +72,28 @@ fn body(runtime: &Runtime, props: &ExportDialogProps) -> Html {
     let ExportDialogProps { scenario, view } = props;
     html! {
         <div class="export-parts">
-            { section(label!("Picture"), text!("The current view, or one of its charts."),
+            { section(label!("Picture"), "hosting.html#share-and-embed", text!("The current view, or one of its charts."),
                 html! { <PictureExport scenario={scenario.clone()} view={*view} /> }) }
-            { section(label!("Report"), text!("Settings, predictions, measurements, charts and verdicts in one document, in \
+            { section(label!("Report"), "output.html#reports", text!("Settings, predictions, measurements, charts and verdicts in one document, in \
              English. If the Twins view is open, the report compares both runs."), report_buttons(runtime, scenario)) }
-            { section(label!("Series"), text!("The measurements over virtual time, one line per window."),
+            { section(label!("Series"), "output.html#columns-of-a-time-series", text!("The measurements over virtual time, one line per window."),
                 series_button(runtime, scenario)) }
-            { section(label!("History"), text!("The clients’ operations for “ringside check”, or each host’s events for ShiViz. \
+            { section(label!("History"), "histories.html", text!("The clients’ operations for “ringside check”, or each host’s events for ShiViz. \
                  The run is replayed from its start to write the file."),
                 html! { <HistoryExport scenario={scenario.clone()} /> }) }
-            { section(label!("Alert rules"), text!("This scenario\u{2019}s SLOs, for monitoring your own store."), html! { <AlertRules scenario={scenario.clone()} /> }) }
+            { section(label!("Alert rules"), "monitoring.html#exporting-alert-rules", text!("This scenario\u{2019}s SLOs, for monitoring your own store."), html! { <AlertRules scenario={scenario.clone()} /> }) }
         </div>
     }
 }
 
 /// Renders one section of the dialog. Its element ID comes from the English name, so the ID is the same in all
 /// languages.
-fn section(name: Label, description: &'static str, body: Html) -> Html {
+fn section(name: Label, page: &str, description: &'static str, body: Html) -> Html {
     let id = format!("export-{}", name.english().to_lowercase().replace(' ', "-"));
     html! {
         <section class="export-part" aria-labelledby={id.clone()}>
             <h3 {id}>{ name.text() }</h3>
-            <p>{ description }</p>
+            <p>{ description }{ " " }{ read_more(page) }</p>
             { body }
         </section>
     }

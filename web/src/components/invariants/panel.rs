@@ -14,7 +14,7 @@ use ringside_viewer::{LayoutMessage, SelectionMessage, TimeMessage, format};
 use yew::prelude::*;
 
 use crate::components::model_checking::Proof;
-use crate::components::widgets::{Panel, Picture, client_text, icon};
+use crate::components::widgets::{Panel, Picture, client_text, icon, manual_link};
 use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `InvariantsPanel`.
@@ -109,6 +109,7 @@ fn row(runtime: &Runtime, status: &InvariantStatus, props: &InvariantsPanelProps
                 <p>{ finding(runtime, status) }</p>
                 if status.outcome() != Outcome::Kept {
                     <p class="invariant-reason">{ status.describe_guarantee() }</p>
+                    if status.is_bug() { { manual_link("about.html#source-and-bug-reports", text!("How to report a bug")) } }
                 }
                 if let Some(question) = Question::of_invariant(invariant) {
                     <div class="invariant-reason">

@@ -16,7 +16,7 @@ use super::goal::goal;
 use super::outcome::outcome;
 use super::question::{earlier_captions, question};
 use super::rules::rules;
-use crate::components::widgets::{Picture, icon};
+use crate::components::widgets::{Picture, icon, manual_link};
 use crate::runtime::Runtime;
 
 /// The element id of the button that leads on in a lesson.
@@ -59,7 +59,7 @@ pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonF
             if model.snapshot.has_second_window {
                 <details class="lesson-notes" open=true>
                     <summary>{ text!("Notes") }</summary>
-                    <ul>{ for lesson.text.list("note").map(|note| html! { <li>{ translated(note) }</li> }) }</ul>
+                    <ul>{ for lesson.text.list("note").map(|note| html! { <li>{ for translated(note).split_inclusive(' ').map(word_of_note) }</li> }) }</ul>
                 </details>
             }
             { content }
@@ -180,4 +180,11 @@ pub(super) fn way_on(runtime: &Runtime, frame: &LessonFrame) -> Html {
             <button type="button" class="primary lesson-way-on" onclick={runtime.send_callback(message.clone())}>{ label }</button>
         }
     }
+}
+
+/// Renders a word, as a link if it names a file of the manual.
+fn word_of_note(word: &str) -> Html {
+    let name = word.strip_prefix("docs/").and_then(|rest| rest.split_once(".md"));
+    name.and_then(|(name, _)| manual_link(&format!("{name}.html"), word))
+        .unwrap_or_else(|| word.into())
 }

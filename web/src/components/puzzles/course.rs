@@ -8,6 +8,7 @@ use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 
 use super::chapter_picture::chapter_picture;
+use crate::components::widgets::manual_link;
 use crate::runtime::Runtime;
 
 fn card(runtime: &Runtime, card: &UnitCard) -> Html {
@@ -16,7 +17,7 @@ fn card(runtime: &Runtime, card: &UnitCard) -> Html {
             <button type="button" onclick={runtime.send_callback(card.message.clone())}>
                 <small>{ &card.kind }</small>{ " " }<b>{ &card.title }</b>{ " " }<span>{ card.result.clone() }</span>
             </button>
-            if let Some(action) = &card.challenge {
+            for action in card.challenge.iter().chain(&card.summary) {
                 <button type="button" class="link" aria-label={format!("{}: {}", action.label, card.title)}
                     onclick={action.message.clone().map(|message| runtime.send_callback(message))}>{ &action.label }</button>
             }
@@ -73,6 +74,7 @@ fn footer(runtime: &Runtime, frame: &CourseFrame) -> Html {
     html! {
         <div class="course-more">
             <p>{ text!("A star marks a shortest solution without hints.") }{ " " }{ text!("Your progress stays in this browser.") }</p>
+            { manual_link("revision.html", text!("Everything to remember")) }
             <button type="button" onclick={on_try}>{ SidePanel::Checklist.title() }</button>
             if frame.has_begun {
                 <button type="button" onclick={runtime.send_callback(PuzzleMessage::CopySolutions)}>{ text!("Copy a link with my progress") }</button>

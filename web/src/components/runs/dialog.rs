@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::card::{Card, sections};
 use crate::components::lessons::{ClockCalculator, add_styles};
-use crate::components::widgets::{Picture, icon};
+use crate::components::widgets::{Picture, icon, manual_link, read_more};
 use crate::runtime::use_runtime;
 
 /// The Runs dialog. It is in the document only while it is open.
@@ -58,6 +58,9 @@ pub(crate) fn RunsDialog() -> Html {
             </div>
             <p class="gallery-about">
                 <span role="status">if is_empty { { text!("No run matches these words. The lessons are under \u{201c}Learn\u{201d}.") }{ " " } }</span>
+                if is_empty {
+                    { manual_link(&format!("index.html#?search={}", js_sys::encode_uri_component(&search)), text!("Search the manual")) }{ " " }
+                }
                 <button type="button" class="link" onclick={on_find}>{ text!("Find a run in which \u{2026}") }</button>
             </p>
             { for sections.iter().map(section) }
@@ -84,6 +87,7 @@ fn Appendix() -> Html {
                     </thead>
                     <tbody>{ for rows.iter().map(difference) }</tbody>
                 </table>
+                { read_more("teaching/simplified.html") }
             </details>
         </>
     }

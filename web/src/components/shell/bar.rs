@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use super::menus::{MAIN_MENU, main_menu, share_button};
 use super::notices;
-use crate::components::widgets::{Picture, focus, icon};
+use crate::components::widgets::{Picture, focus, icon, manual_link};
 use crate::runtime::Runtime;
 
 /// The element id of the title.
@@ -48,6 +48,7 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
             <button type="button" class="bar-learn" onclick={runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()))}>
                 { text!("Learn") }
             </button>
+            { manual_link("index.html", text!("Manual" in "book")) }
             { share_button(runtime, model) }
             <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={model.layout.is_stage_on.to_string()}
                 onclick={runtime.send_callback(LayoutMessage::ToggleStage)}>{ text!("Stage") }</button>

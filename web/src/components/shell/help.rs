@@ -9,7 +9,7 @@ use ringside_viewer::state::key_settings::KeySettings;
 use ringside_viewer::state::view::ViewKind;
 use yew::prelude::*;
 
-use crate::browser::version::version;
+use crate::browser::build::version;
 use crate::components::widgets::{Picture, icon, use_modal};
 use crate::keys::{Group, Row, rows};
 use crate::lazy::file_url;

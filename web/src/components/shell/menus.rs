@@ -14,6 +14,7 @@ use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::browser::offline;
+use crate::components::widgets::manual_link;
 use crate::runtime::Runtime;
 
 /// The element ids of the menus.
@@ -108,6 +109,8 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
                 </button>
             }) }
             { entry(text!("Shortcuts" in "keyboard"), LayoutMessage::ShowDialog(Some(Dialog::Help)).into()) }
+            { manual_link("index.html", text!("Manual" in "with its language")) }
+            { manual_link("about.html", text!("About Ringside")) }
         </div>
     };
     menu(MAIN_MENU, text!("Menu"), entries)

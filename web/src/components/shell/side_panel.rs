@@ -2,10 +2,11 @@
 
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
-use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::layout::{Layout, SidePanel, StalenessChart};
+use ringside_viewer::state::view::ViewKind;
 use yew::prelude::*;
 
-use crate::components::widgets::{Picture, icon, use_focus_inside};
+use crate::components::widgets::{Picture, icon, read_more, use_focus_inside};
 use crate::runtime::use_runtime;
 
 /// The panel that is open, and its contents.
@@ -28,6 +29,27 @@ pub(crate) fn PanelFrame(PanelFrameProps { panel, children }: &PanelFrameProps) 
             <button type="button" class="icon-button panel-close" aria-label={text!("Close the panel")}
                 title={text!("Close")} onclick={close.reform(|_| ())}>{ icon(Picture::Close) }</button>
             { children.clone() }
+            { manual_page(*panel, &runtime.model().layout).and_then(read_more) }
         </div>
     }
+}
+
+fn manual_page(panel: SidePanel, layout: &Layout) -> Option<&'static str> {
+    Some(match panel {
+        SidePanel::Guarantees => "guarantees.html",
+        SidePanel::Details | SidePanel::Measurements => match layout.view {
+            ViewKind::Ring => "store/ring.html",
+            ViewKind::Messages => "store/quorums.html",
+            ViewKind::Versions => "store/vector-clocks.html",
+            ViewKind::Merkle => "store/merkle-trees.html",
+            ViewKind::Gossip => "store/gossip.html",
+            ViewKind::Staleness if layout.staleness_chart == StalenessChart::Slos => {
+                "monitoring.html"
+            }
+            ViewKind::Staleness => "store/staleness.html",
+            ViewKind::Compare => "choosing-quorums.html",
+            ViewKind::Twins => "web-app.html#views",
+        },
+        _ => return None,
+    })
 }

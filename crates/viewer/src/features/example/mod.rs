@@ -136,6 +136,8 @@ pub struct Editor {
     last_valid_text: Option<ParsedText>,
     /// The draft, if it has changed since the app was loaded. Otherwise the draft is read from the browser's storage.
     draft: Option<Draft>,
+    /// Whether the text came from `#?text=`. Changes to such a text stay in the address, and never replace the draft.
+    is_linked: bool,
 }
 
 /// The text that the user typed last, and the last version of that text that was valid.
@@ -168,6 +170,7 @@ impl Editor {
     /// Prepares the app for the editor. If the editor was closed, this opens an empty, paused run as a new entry in the
     /// browser's history. The caller then sets the text.
     fn prepare_session(&mut self, session: &mut Session, title: &str) {
+        self.is_linked = false;
         title.clone_into(&mut self.default_title);
         session.layout.dialog = None;
         if session.guide.example().is_none() {
@@ -180,6 +183,9 @@ impl Editor {
 
     /// Shows the starter example at an index. For `None`, shows the draft, or else the first starter.
     fn load_starter_or_draft(&mut self, session: &mut Session, starter_index: Option<usize>) {
+        if std::mem::take(&mut self.is_linked) {
+            text!("My example").clone_into(&mut self.default_title);
+        }
         let draft = self.draft(session).filter(|_| starter_index.is_none());
         let starter_text = STARTERS[starter_index.unwrap_or_default().min(STARTERS.len() - 1)].text;
         // Load the draft's last valid text first, so that there is a run to show even if the draft has an error.
@@ -258,6 +264,8 @@ impl Editor {
             return;
         }
         self.default_title.clone_from(&scenario.title);
+        self.is_linked =
+            scenario.title == linked_title() || (self.is_linked && self.text == parsed.text);
         self.text = parsed.text.clone();
         self.revision += 1;
         self.error = None;
@@ -282,6 +290,19 @@ impl Editor {
         }
         self.move_to(session, line);
         if line == 0 && session.embedding().is_some() {
+            self.set_presenting(session, true);
+        }
+    }
+
+    fn open_linked_text(&mut self, session: &mut Session, text: &str, view: Option<ViewKind>) {
+        linked_title().clone_into(&mut self.default_title);
+        self.is_linked = true;
+        self.last_valid_text = None;
+        self.load_text(session, text);
+        if let (Some(view), Some(Content::Example(_))) = (view, self.content()) {
+            session.set_view(view);
+        }
+        if session.embedding().is_some() {
             self.set_presenting(session, true);
         }
     }
@@ -329,7 +350,9 @@ impl Editor {
             }
             self.move_to(session, line);
         }
-        self.store_draft(session);
+        if !self.is_linked {
+            self.store_draft(session);
+        }
     }
 
     fn set_presenting(&mut self, session: &mut Session, is_presenting: bool) {
@@ -355,6 +378,11 @@ impl Editor {
             content.step(session, is_forward);
         }
     }
+}
+
+/// Returns the title of a text from `#?text=`, by which a reload recognises it.
+fn linked_title() -> &'static str {
+    text!("Example from a link")
 }
 
 /// Whether a stored run has a write whose key and value are swapped. A link from an earlier version can have such a run
@@ -401,6 +429,9 @@ impl Feature for Editor {
                 self.load_text(session, &text);
             }
             ExampleMessage::OpenOnCurrentRun(line) => self.open_on_current_run(session, line),
+            ExampleMessage::OpenLinkedText(text, view) => {
+                self.open_linked_text(session, &text, view);
+            }
             // The remaining messages are ignored while the editor is closed.
             _ if session.guide.example().is_none() => {}
             ExampleMessage::LoadStarter(starter_index) => {

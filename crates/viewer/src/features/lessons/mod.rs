@@ -359,6 +359,10 @@ impl Feature for Lessons {
                     self.open_challenge(session, &lesson);
                 }
             }
+            LessonMessage::OpenSummary(name) => {
+                self.open(session, &name);
+                self.go_to(session, Some(LessonPosition::goal(&name).at(Section::Rules)));
+            }
             LessonMessage::ShowOwnRun => self.show_own_run(session),
             LessonMessage::Skip => self.skip(session),
             LessonMessage::RetryMissed => {

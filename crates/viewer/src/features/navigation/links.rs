@@ -52,7 +52,7 @@ impl Link {
             let lab = Lab::open(super::puzzles_scenario())?;
             return Ok(Self { lab, origin: Origin::Own, moment: None, view });
         }
-        if view.tour_part.is_some() || view.example_line.is_some() {
+        if view.tour_part.is_some() || view.example_line.is_some() || view.text.is_some() {
             let lab = Lab::open(opening::scenario())?;
             return Ok(Self { lab, origin: Origin::Own, moment: None, view });
         }
@@ -99,7 +99,7 @@ pub(super) fn start(session: &mut Session, fragment: &str) {
 /// Shows the view of a link whose run was just opened. A run stands at its moment, and a scenario begins.
 fn show_linked_view(session: &mut Session, view: ViewParams, replay: Option<Replay>) {
     let tour = view.tour_part;
-    let stands_still = view.example_line.is_some() || view.puzzle.is_some();
+    let stands_still = view.example_line.is_some() || view.text.is_some() || view.puzzle.is_some();
     let has_only_lesson = view.lesson.is_some() && view.scenario.is_none() && replay.is_none();
     session.apply_view_params(view);
     if let Some(number) = tour {

@@ -51,6 +51,8 @@ pub struct UnitCard {
     pub is_puzzle: bool,
     /// The way to a lesson's challenge.
     pub challenge: Option<Action>,
+    /// The way to the summary of a finished lesson.
+    pub summary: Option<Action>,
 }
 
 /// Returns the units of each chapter.
@@ -145,6 +147,12 @@ fn card(unit: &Unit, progress: &CourseProgress, solutions: &Progress) -> UnitCar
         is_done: progress.is_done(unit.name, solutions),
         message: open_unit(unit),
         is_puzzle: unit.level.is_some(),
+        summary: (record.is_finished && !unit.is_incident()).then(|| {
+            Action::new(
+                text!("Summary" in "of a lesson"),
+                LessonMessage::OpenSummary(unit.name.to_owned()),
+            )
+        }),
         challenge: challenge
             .map(|label| Action::new(label, LessonMessage::OpenChallenge(unit.name.to_owned()))),
     }

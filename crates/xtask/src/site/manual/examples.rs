@@ -1,0 +1,46 @@
+//! The typed examples in the manual, each with a link that runs it.
+
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+
+use super::escaped;
+use super::links::Links;
+
+/// What stands between a line and the answer that Ringside gives.
+const ANSWER_MARK: &str = "# -> ";
+
+/// Renders a block of code. It is an example if its language is `ringside`, which the name of a view may follow, or if it
+/// passes a text to `ringside run`.
+pub(super) fn block(info: &str, code: &str, links: &Links<'_>) -> String {
+    let mut words = info.split(' ');
+    let piped =
+        code.strip_prefix("ringside run - <<'END'\n").and_then(|rest| rest.strip_suffix("END\n"));
+    let Some(text) = piped.or((words.next() == Some("ringside")).then_some(code)) else {
+        return format!("<pre tabindex=\"0\"><code>{}</code></pre>\n", escaped(code));
+    };
+    let line = |line: &str| match line.split_once(ANSWER_MARK) {
+        Some((typed, answer)) => format!("{}<b>\u{2192} {}</b>\n", escaped(typed), escaped(answer)),
+        None => escaped(line) + "\n",
+    };
+    let body: String = code.lines().map(line).collect();
+    let button = run_link(text, words.next(), links);
+    format!("<div class=\"example\">{button}<pre tabindex=\"0\"><code>{body}</code></pre></div>\n")
+}
+
+/// Renders an example in a table, whose lines are separated by slashes. Returns `None` for any other code.
+pub(super) fn inline(code: &str, links: &Links<'_>) -> Option<String> {
+    (code.matches(" / ").count() > 2).then(|| {
+        format!(
+            "<code>{}</code> {}",
+            escaped(code),
+            run_link(&code.replace(" / ", "\n"), None, links)
+        )
+    })
+}
+
+fn run_link(text: &str, view: Option<&str>, links: &Links<'_>) -> String {
+    let typed = text.lines().map(|line| line.split(ANSWER_MARK).next().unwrap_or(line).trim_end());
+    let typed = typed.collect::<Vec<_>>().join("\n");
+    let encoded = utf8_percent_encode(typed.trim_start_matches('\n'), NON_ALPHANUMERIC);
+    let view = view.map(|name| format!("&amp;lens={name}")).unwrap_or_default();
+    format!("<a class=\"run\" href=\"{}#?text={encoded}{view}\">Run it</a>", links.app())
+}

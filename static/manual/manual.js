@@ -1,0 +1,107 @@
+// The manual's colours, its search, and its examples. The text can be read without this script.
+'use strict';
+
+const MANUAL = new URL('.', document.currentScript.src);
+const MAX_RESULTS = 30;
+/** The width that the app needs in a frame, in pixels. */
+const FRAME_WIDTH = 640;
+
+const create = (tag, properties) => Object.assign(document.createElement(tag), properties);
+
+/** Takes the colours that the reader has chosen in the app, or else those of her system. */
+function chooseTheme() {
+  let theme = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
+  try {
+    theme = localStorage.getItem('ringside.theme') ?? theme;
+  } catch {
+    // The browser may refuse access to its storage.
+  }
+  document.documentElement.dataset.theme = theme;
+}
+
+/** Returns how well a section fits the words of a search, or 0 if it lacks one of them. */
+function score(section, words) {
+  const [title, heading, text] = [section.title, section.heading, section.text].map((part) => part.toLowerCase());
+  if (!words.every((word) => `${title} ${heading} ${text}`.includes(word))) return 0;
+  const phrase = words.join(' ');
+  const inHeading = words.filter((word) => heading.includes(word)).length / words.length;
+  const inText = Math.min(3, text.split(phrase).length - 1);
+  return 1 + 6 * inHeading + 3 * heading.startsWith(phrase) + title.includes(phrase) + 2 * Math.sqrt(inText);
+}
+
+function resultOf({ title, heading, address, text }, words) {
+  const found = [words.join(' '), ...words].map((word) => text.toLowerCase().indexOf(word)).find((index) => index >= 0);
+  const start = found > 60 ? text.lastIndexOf(' ', found - 60) + 1 : 0;
+  const excerpt = `${start > 0 ? '… ' : ''}${text.slice(start, start + 200)}${text.length > start + 200 ? ' …' : ''}`;
+  const item = create('li');
+  item.append(
+    create('a', { href: new URL(address, MANUAL), textContent: title === heading ? title : `${title}: ${heading}` }),
+    create('p', { textContent: excerpt }),
+  );
+  return item;
+}
+
+function startSearch() {
+  const field = document.querySelector('[type=search]');
+  const results = document.getElementById('search-results');
+  const status = document.getElementById('search-status');
+  let index;
+  async function search() {
+    const query = field.value;
+    // A plural also finds its singular.
+    const words = query.toLowerCase().replace(/(\w{3})s\s*$/, '$1').split(/[\s"?]+/).filter(Boolean);
+    results.hidden = words.length === 0;
+    document.querySelector('article').hidden = !results.hidden;
+    status.textContent = '';
+    if (results.hidden) return;
+    index ??= fetch(new URL('search.json', MANUAL)).then((answer) => answer.json());
+    const sections = await index.catch(() => (index = undefined));
+    if (query !== field.value) return;
+    const found = (sections ?? []).map((section) => ({ section, score: score(section, words) })).filter(({ score }) => score > 0);
+    const best = found.sort((one, other) => other.score - one.score).slice(0, MAX_RESULTS);
+    results.lastElementChild.replaceChildren(...best.map(({ section }) => resultOf(section, words)));
+    if (!sections) status.textContent = 'The search could not be loaded. Check your connection, and type again.';
+    else if (found.length === 0) status.textContent = 'No section has all these words. Try fewer words.';
+    else status.textContent = `Sections shown: ${best.length} of ${found.length}.`;
+  }
+  // The words stand after the #, so that no server sees them.
+  function followAddress() {
+    field.value = new URLSearchParams(location.hash.slice(1)).get('search') ?? '';
+    search();
+    document.querySelector(':target')?.scrollIntoView();
+  }
+  field.addEventListener('input', () => {
+    search();
+    history.replaceState(null, '', field.value ? `#?search=${encodeURIComponent(field.value)}` : location.pathname);
+  });
+  addEventListener('hashchange', followAddress);
+  if (location.hash.startsWith('#?')) followAddress();
+}
+
+/** Puts the app in place of an example, if there is room. Otherwise the link opens the full app. */
+function runExample(event) {
+  const link = event.currentTarget;
+  const example = link.parentElement;
+  const isPuzzle = link.hash.startsWith('#?text=puzzle');
+  if (example.clientWidth < FRAME_WIDTH || isPuzzle || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  event.preventDefault();
+  const frame = create('iframe', { src: link.href.replace('#', '?embed=1#'), title: 'The example in Ringside' });
+  const back = create('button', { type: 'button', textContent: 'Show the text' });
+  const running = create('div', { className: 'running' });
+  running.append(frame, create('a', { href: link.href, target: '_blank', textContent: 'Edit it in the full app' }), back);
+  back.addEventListener('click', () => {
+    running.remove();
+    link.focus();
+  });
+  example.after(running);
+  running.scrollIntoView({ block: 'nearest' });
+  frame.focus();
+}
+
+chooseTheme();
+addEventListener('beforeprint', () => (document.documentElement.dataset.theme = 'light'));
+addEventListener('afterprint', chooseTheme);
+addEventListener('DOMContentLoaded', () => {
+  startSearch();
+  for (const link of document.querySelectorAll('.example .run')) link.addEventListener('click', runExample);
+});
