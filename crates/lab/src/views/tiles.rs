@@ -196,7 +196,7 @@ pub fn versions(lab: &Lab, frame: &Frame) -> Tile {
         ([_], _) if has_failed => text!("a failed write stays").to_owned(),
         _ if !newest.is_live() => text!("deleted").to_owned(),
         // A long value needs the whole line.
-        ([Some(value)], _) if value.chars().count() > MAX_VALUE_CHARACTERS => {
+        ([Some(value)], [] | [_]) if value.chars().count() > MAX_VALUE_CHARACTERS => {
             text!("newest: {value}", value = short_value(value))
         }
         ([Some(new)], [parent]) if let Some(old) = &parent.value => {

@@ -87,7 +87,8 @@ fn merge_and_repair(tab: &mut Tab) {
     click(tab, Command::Restart(C), "C is back");
     tab.look(ViewKind::Merkle);
     compare_trees(tab);
-    click(tab, Offer::AddKeysAndLoseWrite, "C missed the write. The trees now have 32 leaves:");
+    click(tab, Offer::AddKeysAndLoseWrite, "each hash above it. C missed the write.");
+    assert_says(tab.caption(), "The trees now have 32 leaves:");
     compare_trees(tab);
 }
 
