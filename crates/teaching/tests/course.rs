@@ -30,9 +30,9 @@ fn the_course_has_each_unit_once_and_the_lessons_in_their_order() {
 
 #[test]
 fn no_lesson_uses_a_term_before_the_lesson_that_introduces_it() {
-    let entries = GLOSSARY.lines().skip_while(|line| !line.starts_with("|-")).skip(1);
-    let never_introduced: Vec<&str> = entries
-        .filter_map(|line| line.split('|').nth(1).map(str::trim))
+    let never_introduced: Vec<&str> = GLOSSARY
+        .lines()
+        .filter_map(|line| line.strip_prefix("## "))
         .filter(|name| split_at_terms(name).len() == 1 && *name != "N, R, W")
         .collect();
     assert!(never_introduced.contains(&"PBS"));
