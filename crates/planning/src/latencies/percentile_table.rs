@@ -24,15 +24,21 @@ use super::{Format, Latencies, LatencyFileError, Options, Unit, columns};
 const PERCENTILE_HEADERS: [&str; 6] =
     ["percentile", "percentiles", "quantile", "quantiles", "percent", "pct"];
 /// Words in the name of a column or row that does not contain latency percentiles.
-const NON_LATENCY_WORDS: [&str; 14] = [
+const NON_LATENCY_WORDS: [&str; 20] = [
     "bytes",
     "throughput",
     "count",
     "totalcount",
     "samples",
-    "mean",
-    "avg",
-    "average",
+    "std",
+    "sd",
+    "dev",
+    "deviation",
+    "var",
+    "variance",
+    "stderr",
+    "sem",
+    "sigma",
     "stddev",
     "stdev",
     "sum",
@@ -40,6 +46,8 @@ const NON_LATENCY_WORDS: [&str; 14] = [
     "size",
     "sstables",
 ];
+/// A mean is no percentile, but `p99_mean` is the p99 of repeated runs.
+const MEAN_WORDS: [&str; 3] = ["mean", "avg", "average"];
 
 /// The unit of the parsed times, which are already in milliseconds.
 const UNIT_MS: f64 = 1.0;
@@ -158,6 +166,7 @@ pub(super) fn read(
         Some(percentile_column) => long_cells(&headers, &rows, percentile_column)?,
         None => wide_cells(&headers, &rows),
     };
+    drop_spare_means(&mut cells);
     let numeric_columns =
         SortedSet::from_unsorted(cells.iter().map(|cell| cell.column).chain(percentile_column));
     if let Some(column_option) = &options.column {
@@ -340,9 +349,11 @@ fn long_cells<'a>(
         percentiles::number(row.cell(percentile_column)).is_some_and(|number| number > 1.0)
     });
     let mut cells = Vec::new();
-    for row in rows.iter().filter(|row| !has_word(row.cell(percentile_column), &NON_LATENCY_WORDS))
-    {
+    for row in rows {
         let label = row.cell(percentile_column);
+        if has_word(label, &NON_LATENCY_WORDS) || has_word(label, &MEAN_WORDS) {
+            continue;
+        }
         let bare_number = || {
             percentiles::number(label)
                 .map(|number| if are_percentages { number / 100.0 } else { number })
@@ -391,6 +402,14 @@ fn wide_cells<'a>(headers: &[String], rows: &'a [SheetRow]) -> Vec<LatencyCell<'
             row.non_empty_cells().filter_map(move |(column, _)| latency_cell(row, column))
         })
         .collect()
+}
+
+/// Keeps the columns of means only if there are no others.
+fn drop_spare_means(cells: &mut Vec<LatencyCell<'_>>) {
+    let is_mean = |cell: &LatencyCell<'_>| has_word(&cell.name_part, &MEAN_WORDS);
+    if !cells.iter().all(is_mean) {
+        cells.retain(|cell| !is_mean(cell));
+    }
 }
 
 fn is_latency_name(name: &str) -> bool {

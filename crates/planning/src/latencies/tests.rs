@@ -218,6 +218,8 @@ fn a_sentence_below_a_table_changes_no_time_and_is_named() {
         assert!(!plain.summary.contains("the text in line"), "{text}");
         for sentence in [
             "Measured on three nodes.",
+            "5000 requests in 30 s",
+            "5,000 samples",
             "Reads were measured on 3 nodes, at QUORUM, in March.",
             "The p99 is high; we do not know why",
             "(All times are in ms.)",
@@ -228,6 +230,18 @@ fn a_sentence_below_a_table_changes_no_time_and_is_named() {
             assert_eq!(latencies.content, plain.content, "{text}");
             assert!(latencies.summary.contains("the text in line 6"), "{}", latencies.summary);
         }
+    }
+}
+
+#[test]
+fn a_deviation_is_never_a_latency() {
+    let expected = quantiles("op,p50_ms,p99_ms\nread,2,8", 0.99);
+    for word in ["std", "sd", "stddev", "std_dev", "deviation", "variance", "stderr"] {
+        let wide =
+            format!("op,p50_mean_ms,p50_{word}_ms,p99_mean_ms,p99_{word}_ms\nread,2,0.1,8,0.9");
+        let long = format!("percentile,read_mean_ms,read_{word}_ms\n50,2,0.1\n99,8,0.9");
+        assert_eq!(quantiles(&wide, 0.99), expected, "{wide}");
+        assert_eq!(quantiles(&long, 0.99), expected, "{long}");
     }
 }
 

@@ -19,6 +19,9 @@ pub(super) fn table_length(lines: &[&str], separator: Option<u8>) -> usize {
 
 /// Whether a line is a sentence, and does not look like another row below `previous_line`.
 fn is_remark(line: &str, previous_line: &str, separator: u8) -> bool {
+    if is_count_of_things(line) {
+        return true;
+    }
     let starts_with_letter =
         line.trim_start_matches(['"', '(', '*', '_', ' ']).starts_with(char::is_alphabetic);
     let has_full_stop = line.ends_with('.');
@@ -41,6 +44,26 @@ fn is_remark(line: &str, previous_line: &str, separator: u8) -> bool {
         has_values || !cells[0].contains(' ')
     };
     !is_row
+}
+
+/// Whether a line begins like `5000 requests in 30 s`.
+fn is_count_of_things(line: &str) -> bool {
+    const THINGS: [&str; 9] = [
+        "requests",
+        "operations",
+        "ops",
+        "reads",
+        "writes",
+        "queries",
+        "samples",
+        "runs",
+        "measurements",
+    ];
+    let words: Vec<&str> = line.trim_start_matches(['"', '(']).split(' ').take(3).collect();
+    let is_thing = |word: &str| THINGS.contains(&word.trim_end_matches([',', '.', ')', '"']));
+    let is_word = |word: &&str| word.starts_with(char::is_alphabetic);
+    matches!(&words[..], [number, thing, next @ ..]
+        if number.starts_with(char::is_numeric) && is_thing(thing) && next.iter().all(is_word))
 }
 
 fn split(line: &str, separator: u8) -> Vec<String> {
