@@ -60,6 +60,12 @@ fn a_line_that_probably_means_something_else_gets_a_warning() {
         ("enable read repair", "line 1, at “enable”: This word is read as the name of a person"),
         ("nodes A and C are down", "line 1, at “are”: This word is read as the name of a node"),
         ("cart = {milk, eggs}", "line 1, at “{milk, eggs}”: This is read as one ordinary value"),
+        (
+            "clock Ben -1min / Ben writes x = 1 via B",
+            "line 1, at “Ben”: This clock stamps no write",
+        ),
+        ("clock B -1min / Ben writes x = 1", "line 1, at “B”: This clock stamps no write"),
+        ("Ben writes x = 1 / clock Ben -1min", "line 2, at “Ben”: This clock stamps no write"),
         ("RF = 3", "line 1, at “RF”: This word is read as a key"),
         ("show B", "line 1, at “B”: This word is read as a key"),
         ("Ben reads x->1", "line 1, at “x->1”: An arrow needs a space"),
@@ -74,6 +80,38 @@ fn a_line_that_probably_means_something_else_gets_a_warning() {
 }
 
 #[test]
+fn the_advice_for_an_operators_cure_works() {
+    let error = |text: &str| compile(text).expect_err(text).to_string();
+    for line in ["nodetool repair", "repair C"] {
+        assert!(error(line).contains("sync A C"), "{line}");
+    }
+    assert!(error("nodes 4\ncrash C\nleave C").contains("restart C"));
+    for cure in ["restart C", "wipe C"] {
+        assert_eq!(
+            last(&format!("nodes 4 / x = 1 / crash C / {cure} / leave C / Ann reads x")),
+            "1 | "
+        );
+    }
+}
+
+#[test]
+fn an_answer_says_where_cassandra_differs() {
+    let hints = "with hints at the coordinator, last write wins, tombstones kept for 1min / x = old / crash C / Ann writes x = new via A";
+    let read = "restart C / deliver hints / Ben reads x only from C, R=1";
+    let deleted =
+        "restart C / Ann deletes x via B, W=3 / wait 5min / deliver hints / Ben reads x, R=3";
+    let tie = "with last write wins / Ann writes x = pear via A / meanwhile Ben writes x = apple via B / Cy reads x";
+    for (lines, expected) in [
+        (format!("{hints} / wait 4h / {read}"), "The hint for C had expired"),
+        (format!("{hints} / {deleted}"), "A hint has brought the value back"),
+        (tie.to_owned(), "Cassandra would keep the larger value"),
+    ] {
+        assert!(last(&lines).contains(expected), "{}", last(&lines));
+    }
+    assert_eq!(last(&format!("{hints} / wait 10min / {read}")), "new | ");
+}
+
+#[test]
 fn clear_texts_get_no_warning() {
     let others = [
         "Alice writes 5 to x",
@@ -82,6 +120,7 @@ fn clear_texts_get_no_warning() {
         "Ann writes lang = \"C#\"# a comment",
         "Ann reads x",
         "nodes 1 2 3",
+        "Ben writes x = 1, reply lost / clock Ben -1min / Ben retries",
         "P1: W(x)0 R(y)0",
     ];
     for text in STARTERS.iter().map(|starter| starter.text).chain(blocks("ringside")).chain(others)
@@ -255,7 +294,11 @@ fn the_notations_of_lecture_notes_mean_the_same_as_the_manual() {
 fn a_tie_break_names_the_value_that_it_drops() {
     let answer =
         last("with lww / Ann writes x = b via A / meanwhile Ben writes x = a via B / Cy reads x");
-    assert!(answer.starts_with("a | ") && answer.ends_with("write of b is lost."), "{answer}");
+    assert!(
+        answer.starts_with("a | ")
+            && answer.ends_with("write of b is lost. Cassandra would keep the larger value."),
+        "{answer}"
+    );
 }
 
 /// Returns how a text was read and answered, or `None` after a warning or a refusal.

@@ -15,6 +15,7 @@
 //! ```
 
 mod erasures;
+mod hint_fates;
 mod holdings;
 mod read_reasons;
 mod reasons;

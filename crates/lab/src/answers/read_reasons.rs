@@ -10,10 +10,11 @@ use ringside_store::version::Siblings;
 use ringside_store::{Event, NodeId};
 
 use super::erasures::Erasure;
+use super::hint_fates::Fate;
 use super::recorder::Recorder;
 use super::update_reasons::explain_surprising_update;
 use super::{describe_values, values_of};
-use crate::analysis::OperationAnalysis;
+use crate::analysis::{OperationAnalysis, Tiebreak};
 use crate::format::{capitalised, client_name, client_text, describe_value, first_few, list};
 use crate::observers::{Anomaly, OperationRecord, describe_anomalies};
 use crate::views::explain::names::payload_name;
@@ -47,6 +48,7 @@ impl ReadExplainer<'_> {
             self.explain_siblings(),
             unconfirmed.map(|(write, why)| sentences::unconfirmed_write(&describe(write), why)),
             analysis.dropped_write().map(|dropped| sentences::dropped_write(&dropped, &describe)),
+            self.compare_tie_with_cassandra(),
         ];
         let mut reasons: Vec<String> = reasons.into_iter().flatten().collect();
         if reasons.is_empty() {
@@ -122,7 +124,50 @@ impl ReadExplainer<'_> {
             ));
         }
         reasons.extend(self.explain_erasures(&write.record));
+        reasons.extend(self.explain_hints(&write.record));
         Some(reasons.join(" "))
+    }
+
+    /// Says that the hint with a missed write has expired, or that an older hint has outlived a missed delete.
+    fn explain_hints(&self, missed: &OperationRecord) -> Option<String> {
+        if self.recorder.has_workload() {
+            return None;
+        }
+        let Recorder { hint_fates, erasures, .. } = self.recorder;
+        let read_start = self.analysis.operation.invoked.number;
+        let mut unserved = self.analysis.voters.clone();
+        unserved.retain(|node| matches!(hint_fates.of(missed.request, *node), Some(Fate::Expired(at)) if at < read_start));
+        if !unserved.is_empty() {
+            return Some(text!(
+                "The hint for {nodes} had expired at the end of the hint window. Cassandra would keep it for the grace period of tombstones.",
+                nodes = list_nodes(&unserved)
+            ));
+        }
+        let has_revived = |write: &OperationRecord| {
+            self.analysis.voters.iter().any(|node| match hint_fates.of(write.request, *node) {
+                Some(Fate::Delivered(at)) => {
+                    at < read_start
+                        && erasures.of(missed, *node, at) == Some(Erasure::DroppedTombstone)
+                }
+                _ => false,
+            })
+        };
+        self.analysis.returned_writes().any(has_revived).then(|| {
+            text!("A hint has brought the value back. In Cassandra, it would have expired before the tombstone.").to_owned()
+        })
+    }
+
+    fn compare_tie_with_cassandra(&self) -> Option<String> {
+        let tie = self
+            .analysis
+            .dropped_write()
+            .filter(|dropped| matches!(dropped.tiebreak, Tiebreak::SameTimestamp))?;
+        let rule = if tie.loser.value.is_some() && tie.winner.value.is_some() {
+            text!("Cassandra would keep the larger value.")
+        } else {
+            text!("In Cassandra, the delete would win.")
+        };
+        Some(rule.to_owned())
     }
 
     /// Names an earlier read that returned a newer version than this read.

@@ -12,6 +12,7 @@ use ringside_sorted::sort_by_key;
 use ringside_store::{Instant, Operation, RequestId};
 
 use super::erasures::Erasures;
+use super::hint_fates::HintFates;
 use super::holdings::{describe_clocks, describe_states};
 use super::read_reasons::ReadExplainer;
 use super::record::RecordedRequest;
@@ -41,6 +42,7 @@ pub struct Recorder {
     version_rule: VersionRule,
     has_workload: bool,
     pub(super) erasures: Erasures,
+    pub(super) hint_fates: HintFates,
     syncs: Syncs,
 }
 
@@ -64,6 +66,7 @@ impl Recorder {
             version_rule: VersionRule::of(&lab.scenario().store),
             has_workload: false,
             erasures: Erasures::default(),
+            hint_fates: HintFates::default(),
             syncs: Syncs::new(lab.scenario()),
         }
     }
@@ -130,6 +133,7 @@ impl Recorder {
 
     fn observe(&mut self, entry: &Entry) {
         self.erasures.observe(entry);
+        self.hint_fates.observe(entry);
         self.syncs.observe(entry);
         match &entry.kind {
             EntryKind::Intervention(Intervention::Settings(settings)) => {

@@ -39,6 +39,13 @@ impl Lab {
         members.map(|view| view.id).collect()
     }
 
+    /// Lists the members that are down.
+    pub fn members_down(&self) -> Vec<NodeId> {
+        let mut members = self.members();
+        members.retain(|node| self.cluster().node(*node).is_some_and(|view| !view.up));
+        members
+    }
+
     /// Returns the sides of a clean partition, or an empty list if there is none.
     ///
     /// Ann is on the first side, which is the largest, and Ben on the second. Of two sides of one size, the side with

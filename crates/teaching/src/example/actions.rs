@@ -135,6 +135,7 @@ impl<'script> ActionRunner<'script> {
             }
             Statement::Leave(name) => {
                 let node = resolve_node(name)?;
+                check_can_leave(&scheduler.lab, line, name, node)?;
                 (
                     Command::Leave(node),
                     text!("{node} leaves, after the others have fetched its keys."),
@@ -511,4 +512,14 @@ fn has_no_misplaced_keys(lab: &Lab) -> bool {
     members.all(|view| {
         view.disk.iter().all(|(key, _)| cluster.preference_list(key).contains(&view.id))
     })
+}
+
+fn check_can_leave(lab: &Lab, line: &Line, name: &Token, node: NodeId) -> Result<(), ExampleError> {
+    if !lab.members_down().contains(&node) {
+        return Ok(());
+    }
+    let reason = text!(
+        "Only a running node can leave. Restart it in a line above this one, or wipe it there if its disk is lost."
+    );
+    Err(line.error(name, reason, format!("restart {}", name.text)))
 }

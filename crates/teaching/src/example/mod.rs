@@ -109,7 +109,10 @@ impl Script {
     /// Lists the first few lines that are accepted, but probably mean something else.
     pub fn warnings(&self) -> Vec<Warning> {
         Cast::from_lines(&self.lines)
-            .map(|cast| warnings::find(&self.lines, &cast))
+            .map(|cast| {
+                [warnings::find(&self.lines, &cast), warnings::about_idle_clocks(&self.lines)]
+                    .concat()
+            })
             .unwrap_or_default()
     }
 

@@ -18,6 +18,13 @@ const fn topic(words: &'static str, advice: Label, sample: &'static str) -> Topi
     Topic { words, advice, sample }
 }
 
+/// The topic of a line that has both words of "read repair".
+const READ_REPAIR: Topic = topic(
+    "repair repairs",
+    label!("Read repair is off, unless the setup says \u{201c}with read repair\u{201d}."),
+    "with read repair",
+);
+
 /// The topics, from the most specific words to the most general.
 const TOPICS: &[Topic] = &[
     topic(
@@ -113,8 +120,8 @@ const TOPICS: &[Topic] = &[
     ),
     topic(
         "repair repairs",
-        label!("Read repair is off, unless the setup says \u{201c}with read repair\u{201d}."),
-        "with read repair",
+        label!("To repair a node, let it exchange its keys with another replica."),
+        "sync A C",
     ),
     topic(
         "back recover recovers revive restarts",
@@ -169,7 +176,10 @@ const TOPICS: &[Topic] = &[
 /// Returns the first topic that one of the tokens suggests, with that token.
 pub(super) fn topic_of(tokens: &[Token]) -> Option<(&'static Topic, &Token)> {
     let by_word = TOPICS.iter().find_map(|topic| {
-        tokens.iter().find(|token| token.is_any_keyword(topic.words)).map(|token| (topic, token))
+        let word = tokens.iter().find(|token| token.is_any_keyword(topic.words))?;
+        let is_read_repair = topic.words == READ_REPAIR.words
+            && tokens.iter().any(|token| token.is_any_keyword("read reads"));
+        Some((if is_read_repair { &READ_REPAIR } else { topic }, word))
     });
     // A line such as `P1: a b` is a process of a diagram, which is the last topic.
     by_word.or_else(|| TOPICS.last().zip(tokens.first().filter(|first| first.text.ends_with(':'))))

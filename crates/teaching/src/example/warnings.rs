@@ -98,6 +98,39 @@ fn about_replaced_sizes(lines: &[ParsedLine]) -> Vec<Warning> {
     warnings
 }
 
+/// Warns about each wrong clock that stamps no later write. This is not for a puzzle, whose player chooses the coordinators.
+pub(super) fn about_idle_clocks(lines: &[ParsedLine]) -> Vec<Warning> {
+    let reason = text!(
+        "This clock stamps no write. A write gets its timestamp from the node after \u{201c}via\u{201d}, or else from its person. In Cassandra, the client usually stamps it."
+    );
+    let mut last_stamps = BTreeMap::new();
+    let mut stampers_of_people = BTreeMap::new();
+    for ParsedLine { line, statement, .. } in lines {
+        let person = match statement {
+            Statement::Request(request) if request.operation != Operation::Get => {
+                stampers_of_people.insert(
+                    request.person.lowercase(),
+                    request.via.as_ref().unwrap_or(&request.person),
+                );
+                &request.person
+            }
+            Statement::Retry(person) => person,
+            _ => continue,
+        };
+        last_stamps.extend(
+            stampers_of_people
+                .get(&person.lowercase())
+                .map(|stamper| (stamper.lowercase(), line.number)),
+        );
+    }
+    let warning = |ParsedLine { line, statement, .. }: &ParsedLine| {
+        let Statement::Clock(name, skew) = statement else { return None };
+        (skew.0 != 0 && last_stamps.get(&name.lowercase()) < Some(&line.number))
+            .then(|| line.warning(name, reason))
+    };
+    lines.iter().filter_map(warning).take(MAX_WARNINGS).collect()
+}
+
 /// Warns about nodes and keys whose names are numbers, which an exercise means as their positions on the ring.
 fn about_numbers_as_names(lines: &[ParsedLine], cast: &Cast, uses: &KeyUses<'_>) -> Vec<Warning> {
     let reason = |line: &str| {

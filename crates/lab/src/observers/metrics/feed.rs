@@ -36,7 +36,11 @@ impl MetricsObserver {
                 self.true_values.attempt(request, key, update);
             }
             ObservationKind::Wiped(node) => {
+                let lost =
+                    |metrics: &Self| metrics.monitor.measured(at.as_us()).convergence_ms.lost;
+                let lost_before = lost(self);
                 self.feed_oracle(at, |oracle, at| oracle.wiped(at, node));
+                self.wiped_writes += lost(self) - lost_before;
             }
             ObservationKind::Hints { node, held, bytes, oldest, .. } => {
                 let oldest = oldest.map(Instant::as_us);

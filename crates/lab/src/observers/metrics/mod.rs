@@ -62,6 +62,8 @@ pub(crate) struct MetricsObserver {
     read_time_us: u64,
     /// The number of reads that were answered, but took longer.
     pub(crate) slow_reads: u64,
+    /// The acknowledged writes that were lost at the moment of a wipe.
+    pub(crate) wiped_writes: u64,
     pub(crate) node_meter: nodes::NodeMeter,
     /// Counts read-modify-writes, and detects lost updates.
     pub(crate) update_meter: UpdateMeter,
@@ -119,6 +121,7 @@ impl MetricsObserver {
             request_watch: RequestWatch::new(targets, &scenario.slo, COMPRESSION),
             read_time_us: (targets.read_time_ms * 1e3) as u64,
             slow_reads: 0,
+            wiped_writes: 0,
             node_meter: nodes::NodeMeter::default(),
             quorum_meter: QuorumMeter::new(quorum),
             update_meter: UpdateMeter::default(),

@@ -104,6 +104,11 @@ impl Lab {
         self.checker.metrics.slow_reads
     }
 
+    /// Counts the acknowledged writes that were lost because their last disk was wiped.
+    pub const fn wiped_writes(&self) -> u64 {
+        self.checker.metrics.wiped_writes
+    }
+
     /// Returns the status of the SLOs for staleness.
     pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
         self.checker.metrics.monitor.slo_status(timescale)
