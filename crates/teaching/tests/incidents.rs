@@ -4,13 +4,15 @@ use std::sync::Arc;
 
 use ringside_lab::settings::ReadRepair;
 use ringside_lab::{Command, Duration, Instant, Interest, Lab, NodeId, Settings};
-use ringside_teaching::lesson::{Challenge, INCIDENTS, Lesson, Trial, built_in, grade, node_tools};
-use ringside_test_size::one_in;
+use ringside_teaching::lesson::{
+    Challenge, Harm, INCIDENTS, Lesson, Trial, built_in, grade, node_tools,
+};
+use ringside_test_size::{large_size, one_in};
 
 /// For each incident, the single actions that end it.
 const WINNERS: [&[&str]; 7] = [
     &["switch anti-entropy"],
-    &["switch anti-entropy"],
+    &["switch anti-entropy", "switch streaming"],
     &["Stop C"],
     &[],
     &["Set clock E"],
@@ -34,7 +36,7 @@ fn wins(challenge: &Challenge, at_page: &Lab, commands: Vec<Command>) -> bool {
     for command in commands {
         lab.command(command).expect("the tool works");
     }
-    // Only the last ten seconds count, and the trial is slower than the bare run.
+    // The goals need samples of only the last ten seconds, and the trial is slower than the bare run.
     lab.advance_to(Instant::from_us(challenge.ends_at.as_us() - 10_000_000));
     let trial: Trial = challenge.trial(lab, Instant::ZERO + challenge.ends_at);
     trial.answer().findings.iter().all(|finding| finding.holds)
@@ -63,6 +65,7 @@ fn single_actions(lab: &Lab) -> Vec<(String, Vec<Command>)> {
     });
     set("switch hints", |store| store.hints.on = !store.hints.on);
     set("switch anti-entropy", |store| store.anti_entropy.on = !store.anti_entropy.on);
+    set("switch streaming", |store| store.streaming.on = !store.streaming.on);
     if given.hints.on {
         set("long hint window", |store| store.hints.window = Duration::from_secs(86_400));
         set("rare hints", |store| store.hints.period = Duration::from_secs(30));
@@ -92,6 +95,11 @@ fn the_right_fix_passes_and_waiting_the_tempting_fix_and_stopping_everything_fai
         assert!(report.flaws.is_empty() && report.warnings.is_empty(), "{name}: {report:?}");
         let (challenge, _) = lesson.incident().expect("an incident");
         let lab = at_page(challenge);
+        assert_eq!(
+            Harm::of(&lab).lost > 0,
+            *name == "vanishing-edits",
+            "elsewhere, every loss is the student's"
+        );
         let stops =
             lab.cluster().nodes().filter(|node| node.up).map(|node| Command::Crash(node.id));
         assert!(!wins(challenge, &lab, stops.collect()), "{name}");
@@ -116,6 +124,97 @@ fn only_the_listed_single_actions_win() {
             "{action}"
         );
     }
+}
+
+fn solution(challenge: &Challenge) -> Vec<Command> {
+    challenge.solution.iter().map(|event| event.command.clone()).collect()
+}
+
+#[test]
+fn a_late_solution_passes_but_not_after_wipes_that_destroy_data() {
+    for name in one_in(4, INCIDENTS) {
+        let challenge = incident(name).challenge.expect("a challenge");
+        let mut lab = at_page(&challenge);
+        let wipes =
+            (1..5).map(NodeId).flat_map(|node| [Command::Wipe(node), Command::Restart(node)]);
+        let mut reckless = lab.clone();
+        for command in solution(&challenge).into_iter().chain(wipes) {
+            reckless.command(command).expect("the tool works");
+        }
+        let mut trial = challenge.trial(reckless, Instant::ZERO + challenge.ends_at);
+        while !trial.advance(u64::MAX) {}
+        let reason = trial.shortfall(1).expect("other harm is done");
+        assert!(
+            reason.contains("were lost") || reason.contains("has destroyed"),
+            "{name}: {reason}"
+        );
+
+        lab.advance_to(lab.now() + Duration::from_secs(20));
+        assert!(wins(&challenge, &lab, solution(&challenge)), "{name}");
+    }
+}
+
+#[test]
+fn a_wiped_node_needs_a_repair_that_refills_it() {
+    let challenge = incident("server-is-back").challenge.expect("a challenge");
+    let mut lab = at_page(&challenge);
+    let mut settings = lab.cluster().settings().clone();
+    settings.anti_entropy.on = false;
+    settings.read_repair = ReadRepair::Off;
+    lab.command(Command::Settings(Box::new(settings))).expect("the tool works");
+    assert!(!wins(&challenge, &lab, solution(&challenge)));
+}
+
+/// Returns the harm at the end of a run, unless it reaches `limit`.
+fn harm_below(mut lab: Lab, challenge: &Challenge, limit: u64) -> Option<u64> {
+    while Harm::of(&lab).total() < limit {
+        if lab.now().since_start() >= challenge.ends_at {
+            return Some(Harm::of(&lab).total());
+        }
+        lab.advance_to(lab.now() + Duration::from_ms(250));
+    }
+    None
+}
+
+#[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
+fn no_pair_of_actions_beats_the_best_known_score() {
+    let after_each_action = |lab: &Lab| -> Vec<(String, Lab)> {
+        let act = |(action, commands): (String, Vec<Command>)| {
+            let mut lab = lab.clone();
+            for command in commands {
+                lab.command(command).expect("the tool works");
+            }
+            (action, lab)
+        };
+        single_actions(lab).into_iter().map(act).collect()
+    };
+    let mut better = Vec::new();
+    for name in &INCIDENTS[..large_size(1, 1, INCIDENTS.len())] {
+        let challenge = incident(name).challenge.expect("a challenge");
+        let best = challenge.best.expect("a best score") as u64;
+        for (first, lab) in after_each_action(&at_page(&challenge)) {
+            for (second, lab) in after_each_action(&lab) {
+                let harm = harm_below(lab.clone(), &challenge, best)
+                    .filter(|_| wins(&challenge, &lab, Vec::new()));
+                better.extend(harm.map(|harm| format!("{name}: {first}, {second}: {harm}")));
+            }
+        }
+    }
+    assert!(better.is_empty(), "{better:#?}");
+}
+
+#[test]
+fn a_node_that_joined_empty_has_also_missed_writes() {
+    let lesson = Arc::new(incident("missing-accounts"));
+    let repair =
+        lesson.challenge.as_ref().and_then(|challenge| challenge.solution.last()).expect("a fix");
+    let link = lesson
+        .attempt_link(&[(Instant::ZERO + repair.at, repair.command.clone())])
+        .expect("a link");
+    assert!(
+        grade(&lesson, &link.replace("joined_empty", "missed_writes")).expect("a grade").passed()
+    );
 }
 
 #[test]

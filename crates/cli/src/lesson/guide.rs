@@ -7,11 +7,12 @@
 
 use anyhow::{Context as _, Result};
 use ringside_lab::format::{count, setting_changes};
-use ringside_lab::{BuiltIn, Command, Scenario};
+use ringside_lab::{BuiltIn, Command, Scenario, Settings};
 use ringside_planning::report;
 use ringside_teaching::lesson;
 use ringside_teaching::lesson::{Lesson, LessonRun, Question};
 
+use super::answer_sheet::answer_sheet;
 use super::open_lesson;
 
 /// The address of the app of `cargo xtask serve`. In the manual of a site, such links lead to that site.
@@ -44,6 +45,9 @@ pub(super) fn simplifications_page() -> Result<String> {
 
 /// Returns the teacher's guide to a lesson, as Markdown.
 pub(super) fn guide(lesson: &Lesson) -> Result<String> {
+    if let Some((challenge, diagnosis)) = lesson.incident() {
+        return answer_sheet(lesson, challenge, diagnosis);
+    }
     let text = &lesson.text;
     let mut lines = vec![
         format!("# {}", escape_markdown(text.get("title"))),
@@ -105,7 +109,7 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
 
 /// Escapes a lesson's text for Markdown. `report::markdown_text` also escapes a `>` between spaces, as in `R + W > N`.
 /// That escape is unnecessary, so this function removes it to keep the Markdown readable.
-fn escape_markdown(text: &str) -> String {
+pub(super) fn escape_markdown(text: &str) -> String {
     report::markdown_text(text).replace(r" \> ", " > ")
 }
 
@@ -118,9 +122,11 @@ fn link_manual(text: &str) -> String {
 }
 
 /// Explains how to open a lesson. The app can open built-in lessons by name, and other lessons from a file.
-fn how_to_open(name: &str) -> String {
+pub(super) fn how_to_open(name: &str) -> String {
     if lesson::LESSONS.contains(&name) {
         format!("[Open the lesson]({APP}#?lesson={name}).")
+    } else if lesson::INCIDENTS.contains(&name) {
+        format!("[Open the incident]({APP}#?lesson={name}).")
     } else {
         "To open it, drag its file onto the app.".to_owned()
     }
@@ -207,7 +213,7 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
         format!(
             "- at {}: {}",
             scheduled.at,
-            escape_markdown(&describe_command(&scheduled.command, &scenario))
+            escape_markdown(&describe_command(&scheduled.command, &scenario.store, "Mechanisms"))
         )
     }));
     if let Some(puzzle) = challenge.replacing_puzzle() {
@@ -237,8 +243,8 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
 }
 
 /// Describes a command of the challenge's solution. A `Command::Settings` holds all of the store's settings, so its
-/// description names only the settings that differ from those of `scenario`.
-fn describe_command(command: &Command, scenario: &Scenario) -> String {
+/// description names only the settings that differ from those `before` it, and the `panel` that has them.
+pub(super) fn describe_command(command: &Command, before: &Settings, panel: &str) -> String {
     let settings = match command {
         Command::Settings(settings) => settings,
         Command::Clock(clock) if clock.skew.0 == 0 && clock.drift_ppm == 0 => {
@@ -259,8 +265,8 @@ fn describe_command(command: &Command, scenario: &Scenario) -> String {
             _ => format!("{}: {value}", path.replace('.', ", ")),
         }
     };
-    let changes = setting_changes(&scenario.store, settings).into_iter().map(describe_change);
-    format!("under \u{201c}Mechanisms\u{201d}, set {}", changes.collect::<Vec<_>>().join("; "))
+    let changes = setting_changes(before, settings).into_iter().map(describe_change);
+    format!("under \u{201c}{panel}\u{201d}, set {}", changes.collect::<Vec<_>>().join("; "))
 }
 
 fn describe_scenario(scenario: &Scenario) -> String {

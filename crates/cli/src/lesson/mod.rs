@@ -2,6 +2,7 @@
 //!
 //! A lesson plays stories, which are runs narrated step by step, and asks multiple-choice questions about them.
 
+mod answer_sheet;
 mod guide;
 mod handout;
 
@@ -13,7 +14,7 @@ use clap::{Args, Subcommand};
 use ringside_lab::Duration;
 use ringside_lab::format::{count, measured_duration};
 use ringside_lab::scenario::duplicate_field_warnings;
-use ringside_teaching::lesson::{LESSONS, Lesson, built_in};
+use ringside_teaching::lesson::{INCIDENTS, LESSONS, Lesson, built_in};
 use serde::Serialize;
 
 use crate::input;
@@ -25,6 +26,10 @@ const EXIT_FLAWED: u8 = 1;
 
 #[derive(Args, Debug)]
 pub(crate) struct ListArguments {
+    /// List the incidents instead
+    #[arg(long)]
+    incidents: bool,
+
     /// Print a JSON array instead of a table
     #[arg(long)]
     json: bool,
@@ -42,7 +47,7 @@ enum LessonCommand {
     List(ListArguments),
     /// Run a lesson, and list where its texts and its runs disagree
     Check(LessonCheck),
-    /// Print the teacher's guide as Markdown
+    /// Print the teacher's guide, or an incident's answer sheet, as Markdown
     Guide(LessonName),
     /// Print how this store differs from a production store, as Markdown
     Simplified,
@@ -124,11 +129,15 @@ pub(crate) fn list(arguments: &ListArguments) -> Result<()> {
             prerequisites: lesson.prerequisites,
         })
     };
-    let rows: Vec<LessonRow> = LESSONS.iter().map(row_for).collect::<Result<_>>()?;
+    let names: &[&str] = if arguments.incidents { INCIDENTS } else { LESSONS };
+    let rows: Vec<LessonRow> = names.iter().map(row_for).collect::<Result<_>>()?;
     if arguments.json {
         return print_json(&rows);
     }
     let format_row = |row: &LessonRow| {
+        if arguments.incidents {
+            return format!("  {:<17}{:>3} min  {}", row.name, row.minutes, row.title);
+        }
         format!(
             "  {:<14}{:>3} min  {:<13}{}",
             row.name,
@@ -145,7 +154,7 @@ pub(crate) fn run_lesson_command(arguments: &LessonArguments) -> Result<ExitCode
     match &arguments.command {
         LessonCommand::Check(arguments) => return check(&arguments.name.lesson, arguments.json),
         LessonCommand::Guide(name) => {
-            print(guide::guide(&open_taught_lesson(&name.lesson)?)?.trim_end())?;
+            print(guide::guide(&open_lesson(&name.lesson)?)?.trim_end())?;
         }
         LessonCommand::List(arguments) => list(arguments)?,
         LessonCommand::Simplified => print(guide::simplifications_page()?.trim_end())?,
@@ -242,7 +251,7 @@ fn open_taught_lesson(name: &str) -> Result<Lesson> {
     let lesson = open_lesson(name)?;
     if lesson.incident().is_some() {
         bail!(
-            "{name} is an incident, which has no guide or handout; see docs/teaching/workshop.md"
+            "{name} is an incident, which has no handout; `ringside lesson guide {name}` prints its answer sheet"
         );
     }
     Ok(lesson)

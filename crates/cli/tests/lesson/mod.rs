@@ -30,6 +30,20 @@ fn the_guides_are_those_of_the_lessons() {
 }
 
 #[test]
+fn the_answer_sheets_are_those_of_the_incidents() {
+    let incidents = json(&["lesson", "list", "--incidents", "--json"]);
+    let incidents = incidents.as_array().expect("an array");
+    assert_eq!(incidents.len(), 7);
+    for incident in incidents {
+        let name = incident["name"].as_str().expect("a name");
+        assert_current(
+            &in_repository(&format!("docs/teaching/{name}.md")),
+            &text(&["lesson", "guide", name]),
+        );
+    }
+}
+
+#[test]
 fn lessons_are_listed_with_their_length() {
     let lessons = json(&["lessons", "--json"]);
     let lessons = lessons.as_array().expect("an array");

@@ -280,8 +280,11 @@ impl Lesson {
                 .any(|prefix| key.starts_with(prefix));
             let owner =
                 [".setup", ".shown", ".advice"].iter().find_map(|suffix| key.strip_suffix(suffix));
+            let is_optional = key == "reading"
+                || (self.incident().is_some()
+                    && ["evidence", "decoy", "rollback", "prevention", "cassandra"].contains(&key));
             if !is_numbered
-                && key != "reading"
+                && !is_optional
                 && !required_keys.contains(key)
                 && !owner.is_some_and(|owner| required_keys.contains(owner))
             {

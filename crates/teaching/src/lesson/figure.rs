@@ -11,6 +11,7 @@ use ringside_lab::format::rounded;
 use ringside_lab::{Lab, Quorum, merkle};
 
 use super::Harm;
+use super::shortfall::unfilled_nodes;
 
 /// A number that is measured on a run. Counts and percentiles cover the whole run so far.
 ///
@@ -93,6 +94,10 @@ pub enum Figure {
     NodesDown,
     /// R + W - N, as they are now.
     Overlap,
+    /// The number of acknowledged writes that were lost because their last disk was wiped.
+    WipedWrites,
+    /// The number of wiped nodes that lack data, and that nothing will refill.
+    UnfilledNodes,
 }
 
 impl Figure {
@@ -118,13 +123,9 @@ impl Figure {
             Self::Failed => count(Harm::of(lab).failed),
             Self::SlowReads => count(lab.slow_reads()),
             Self::Harm => count(Harm::of(lab).total()),
-            Self::NodesDown => count(
-                lab.members()
-                    .into_iter()
-                    .filter_map(|node| lab.cluster().node(node))
-                    .filter(|view| !view.up)
-                    .count() as u64,
-            ),
+            Self::NodesDown => count(lab.members_down().len() as u64),
+            Self::WipedWrites => count(lab.wiped_writes()),
+            Self::UnfilledNodes => count(unfilled_nodes(lab).len() as u64),
             Self::Overlap => {
                 let quorum = lab.cluster().quorum();
                 Some(f64::from(quorum.r() + quorum.w()) - f64::from(quorum.n()))
@@ -172,6 +173,7 @@ impl Figure {
                 | Self::FailedWrites
                 | Self::Failed
                 | Self::LostWrites
+                | Self::WipedWrites
                 | Self::SlowReads
                 | Self::Harm
                 | Self::Conflicts
@@ -243,6 +245,8 @@ impl Figure {
             Self::SlowReads => text!("the number of slow reads"),
             Self::Harm => text!("the number of failed, stale, lost or slow requests"),
             Self::NodesDown => text!("the number of nodes that are down"),
+            Self::WipedWrites => text!("the number of writes that a wipe has destroyed"),
+            Self::UnfilledNodes => text!("the number of wiped nodes that nothing will refill"),
             Self::Overlap => "R + W \u{2212} N",
             Self::SmallestN => text!("the smallest N"),
             Self::SmallestW => text!("the smallest W"),

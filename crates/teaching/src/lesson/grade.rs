@@ -203,7 +203,11 @@ impl Grader {
             unreachable!("`Grader::new` rejects a lesson without a challenge")
         };
         let mut verdicts = self.verdicts_on_rules(challenge);
-        let goals = challenge.goals.iter().zip(trial.findings()).zip(trial.reached());
+        let reached = match challenge.diagnosis {
+            Some(_) => (0..challenge.goals.len()).map(|index| trial.shortfall(index)).collect(),
+            None => trial.reached(),
+        };
+        let goals = challenge.goals.iter().zip(trial.findings()).zip(reached);
         verdicts.extend(goals.map(|((goal, finding), reached)| CriterionVerdict {
             description: match lesson.text.find(&goal.description_key) {
                 Some(description) => translated(description).to_owned(),

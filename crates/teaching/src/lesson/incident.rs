@@ -2,7 +2,7 @@
 
 use ringside_lab::format::setting_changes;
 use ringside_lab::scenario::{Clock, Event, Skew};
-use ringside_lab::{Command, Duration, Lab, NodeId, Scenario, ScenarioError};
+use ringside_lab::{Command, Duration, NodeId, Scenario, ScenarioError};
 use ringside_language::text;
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
@@ -11,6 +11,9 @@ use super::{Challenge, Figure, Lesson};
 
 /// What follows the lesson's name in a link to an incident. The student's guess comes after it.
 pub const INCIDENT_SUFFIX: &str = "~incident";
+
+/// What follows the guess in a link to an incident whose review is open.
+pub const REVIEW_SUFFIX: &str = "-review";
 
 /// The commands and the settings that an incident allows, unless it lists its own.
 const TOOLS: [&str; 8] = ["quorum", "settings", "crash", "restart", "wipe", "clock", "get", "put"];
@@ -47,6 +50,8 @@ pub enum Cause {
     Clock,
     /// A node has missed writes.
     MissedWrites,
+    /// A node has joined without its data.
+    JoinedEmpty,
     /// A node holds deleted data.
     DeletedData,
     /// Repair overloads the cluster. This cause has no node.
@@ -62,26 +67,14 @@ pub struct Guess {
     pub node: NodeId,
 }
 
-/// What the clients of a run have suffered.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Harm {
-    /// The requests that have failed.
-    pub failed: u64,
-    /// The reads that were stale.
-    pub stale: u64,
-    /// The acknowledged writes that are lost.
-    pub lost: u64,
-    /// The reads that were answered too late for their SLO.
-    pub slow: u64,
-}
-
 impl Cause {
     /// All causes, in the order in which they are offered.
-    pub const ALL: [Self; 6] = [
+    pub const ALL: [Self; 7] = [
         Self::Overload,
         Self::Network,
         Self::Clock,
         Self::MissedWrites,
+        Self::JoinedEmpty,
         Self::DeletedData,
         Self::Repair,
     ];
@@ -96,6 +89,7 @@ impl Guess {
             Cause::Network => text!("{node} has a faulty network"),
             Cause::Clock => text!("{node} has a wrong clock"),
             Cause::MissedWrites => text!("{node} has missed writes"),
+            Cause::JoinedEmpty => text!("{node} joined empty"),
             Cause::DeletedData => text!("{node} holds deleted data"),
             Cause::Repair => text!("Repair overloads the cluster").to_owned(),
         }
@@ -108,7 +102,8 @@ impl Guess {
 
     /// Reads the result of [`Self::encode`].
     pub fn decode(text: &str) -> Option<Self> {
-        let (name, node) = text.strip_prefix('-')?.split_once('-')?;
+        let (name, node) =
+            text.trim_end_matches(REVIEW_SUFFIX).strip_prefix('-')?.split_once('-')?;
         Some(Self {
             cause: Cause::ALL.into_iter().find(|cause| <&str>::from(cause) == name)?,
             node: NodeId(node.parse().ok()?),
@@ -117,9 +112,10 @@ impl Guess {
 }
 
 impl Diagnosis {
-    /// Whether a guess is right.
+    /// Whether a guess is right. A node that has joined empty has also missed writes.
     pub fn confirms(&self, guess: Guess) -> bool {
-        guess.cause == self.cause
+        (guess.cause == self.cause
+            || (guess.cause, self.cause) == (Cause::MissedWrites, Cause::JoinedEmpty))
             && (self.cause == Cause::Repair || self.nodes.contains(&guess.node))
     }
 
@@ -141,24 +137,6 @@ impl Diagnosis {
             return Err(ScenarioError::new("report", text!("must be an https address")));
         }
         Ok(())
-    }
-}
-
-impl Harm {
-    /// Counts the harm of a run so far.
-    pub fn of(lab: &Lab) -> Self {
-        let measured = lab.measured();
-        Self {
-            failed: measured.quorums.failed_reads + measured.quorums.failed_writes,
-            stale: measured.staleness.stale,
-            lost: measured.convergence_ms.lost,
-            slow: lab.slow_reads(),
-        }
-    }
-
-    /// Returns the sum of all kinds.
-    pub const fn total(self) -> u64 {
-        self.failed + self.stale + self.lost + self.slow
     }
 }
 

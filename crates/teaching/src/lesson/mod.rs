@@ -21,11 +21,13 @@ mod demo;
 mod evidence;
 mod figure;
 mod grade;
+mod harm;
 mod illustration;
 mod incident;
 mod question;
 mod refutation;
 mod run;
+mod shortfall;
 mod simplified;
 mod source;
 mod text;
@@ -42,8 +44,9 @@ pub use grade::{
     CriterionVerdict, GradeError, Grader, Grading, challenge_lesson_name,
     challenge_parameter_value, grade,
 };
+pub use harm::{Harm, HarmReplay};
 pub use illustration::Illustration;
-pub use incident::{Cause, Diagnosis, Guess, Harm, INCIDENT_SUFFIX, node_tools};
+pub use incident::{Cause, Diagnosis, Guess, INCIDENT_SUFFIX, REVIEW_SUFFIX, node_tools};
 pub use question::{Answer, Choice, Question};
 pub use run::{LessonRun, LessonStep};
 pub use simplified::{Simplified, simplified};

@@ -42,6 +42,9 @@ impl Guess {
                 text!("Messages did reach {node}, and waited there.")
             }
             Cause::Clock if state.skew_us == 0 => text!("The clock of {node} was right."),
+            Cause::JoinedEmpty if node.0 < lab.scenario().cluster.nodes => {
+                text!("{node} had been a member from the start.")
+            }
             Cause::MissedWrites if !is_behind => text!("{node} was not behind."),
             Cause::MissedWrites => count!(
                 stale_copies,

@@ -212,6 +212,22 @@ impl Trial {
         )?)))
     }
 
+    /// Says why the first figure that is out of bounds in the condition with this index is so.
+    pub fn shortfall(&self, index: usize) -> Option<String> {
+        let (leaf, bounds) = self.leaves_of(index).find_map(|leaf| match &leaf.condition {
+            Condition::Figure(bounds) if leaf.evidence_at.is_some() => Some((leaf, bounds)),
+            _ => None,
+        })?;
+        let figure = bounds.figure;
+        let total = self.value_of(figure)?;
+        let calm = bounds.last.filter(|_| bounds.max == Some(0.0)).and_then(|wanted| {
+            let (since, _) = leaf.samples.iter().find(|(_, earlier)| *earlier >= total)?;
+            figure.describe_calm(self.until.since(*since).as_us() / 1_000_000, wanted)
+        });
+        let value = leaf.within_window(bounds, self.until, Some(total))?;
+        Some(calm.unwrap_or_else(|| figure.describe_value(value, &self.lab)))
+    }
+
     /// Says for each condition what the run has reached. A condition with several parts is described by the first part
     /// that has the same outcome as the whole.
     pub(super) fn reached(&self) -> Vec<Option<String>> {

@@ -68,7 +68,7 @@ pub struct Strip {
     pub is_subject: bool,
     /// The vertical axis, which is linear.
     pub axis: Axis,
-    /// The lines. The first is solid, and a second is dashed.
+    /// The lines. The first is solid, a second is dashed, and a third is grey.
     pub lines: Vec<Series>,
     /// The SLO that the strip is about.
     pub slo: Option<SloRow>,

@@ -1,20 +1,19 @@
 //! Everything that the screen of an incident shows of the run. Before the review, that is what an operator would see.
 
-use std::rc::Rc;
-
-use ringside_lab::frame::Frame;
+use ringside_lab::format::rough_share_of;
+use ringside_lab::frame::{Frame, NodeFrame};
 use ringside_lab::inspect::{KeyContents, node_contents};
 use ringside_lab::ring::Caption;
+use ringside_lab::staleness::present_node_figures;
 
-use ringside_lab::{Command, Focus, Instant, Lab, NodeId, Operation};
-use ringside_language::{count, text, translated};
-use ringside_teaching::lesson::{Challenge, Grading, Lesson, node_tools};
+use ringside_lab::{Command, Focus, Lab, NodeId, Operation};
+use ringside_language::{count, text};
+use ringside_teaching::lesson::{Challenge, node_tools};
 
+use super::postmortem::Postmortem;
 use crate::features::ViewFrame;
-use crate::features::lessons::LessonFrame;
-use crate::features::staleness::{chart_on_call, explain_page, harm_chart, page};
+use crate::features::staleness::{chart_on_call, explain_page, page};
 use crate::format;
-use crate::state::layout::StalenessChart;
 use crate::viewer::Viewer;
 
 /// The number of keys that a node's panel lists.
@@ -37,8 +36,8 @@ pub struct IncidentScreen {
     pub diagnosis: Option<(bool, String)>,
     /// Whether she has named the cause, and all goals are met now.
     pub is_under_control: bool,
-    /// The grade, once she has asked for the review.
-    pub grading: Option<Grading>,
+    /// The review, once she has asked for it.
+    pub review: Option<Postmortem>,
 }
 
 /// What logging in to a node shows.
@@ -85,12 +84,13 @@ impl IncidentScreen {
             (false, _) => text!("Name the cause, and then open the review."),
         };
         let headline = if are_goals_met {
-            text!("The goals are met. Alerts can take a minute to clear.").to_owned()
+            text!("The goals are met. An alert can outlast the fix.").to_owned()
         } else {
             page(lab)
         };
         let is_new = lab.now().since_start() == challenge.begins_at;
-        let detail = if is_new { format!("{} {task}", explain_page()) } else { task.to_owned() };
+        let detail =
+            if is_new { format!("{} {task}", introduce_page(lab)) } else { task.to_owned() };
         let key = &model.selection.key;
         let mut screen = Self {
             caption: Caption::new(headline, detail),
@@ -101,55 +101,52 @@ impl IncidentScreen {
                 .selection
                 .inspected
                 .and_then(|node| login(lab, &snapshot.frame, challenge, node, key)),
-            diagnosis: shown.position.guess().map(|guess| match &shown.replays.refutation {
-                Some((_, evidence)) => {
-                    (false, format!("\u{2717} {}? {evidence}", guess.describe()))
+            diagnosis: shown.position.guess().and_then(|guess| {
+                if is_named {
+                    return Some((true, format!("\u{2713} {}.", guess.describe())));
                 }
-                None => (true, format!("\u{2713} {}.", guess.describe())),
+                let evidence = guess.refute(shown.incident.at_takeover.as_ref()?);
+                Some((false, format!("\u{2717} {}? {evidence}", guess.describe())))
             }),
             is_under_control: is_named && are_goals_met,
-            grading: None,
+            review: None,
         };
-        screen.reveal(lab, lesson, shown, model.layout.staleness_chart);
+        match shown.grade.as_deref() {
+            Some(Ok(grading)) => {
+                screen.reveal(lab, shown, grading, model.layout.staleness_chart)?;
+            }
+            Some(Err(error)) => screen.caption.detail = format::capitalised(&error.to_string()),
+            None => {}
+        }
         Some(screen)
     }
+}
 
-    /// Turns the screen into the review, if the run has been graded.
-    fn reveal(&mut self, lab: &Lab, lesson: &Lesson, shown: &LessonFrame, chart: StalenessChart) {
-        let (Some(grade), Some(harm), Some((_, diagnosis))) =
-            (shown.grade.as_deref(), &shown.replays.harm, lesson.incident())
-        else {
-            return;
-        };
-        let grading = match grade {
-            Ok(grading) => grading,
-            Err(error) => return self.caption.detail = format::capitalised(&error.to_string()),
-        };
-        let cause = translated(lesson.text.get("cause"));
-        let [own, idle] =
-            harm.each_ref().map(|run| format::thousands(run.last().map_or(0, |harm| harm.total())));
-        self.caption = Caption::new(
-            if grading.passed() {
-                text!("Solved. {cause}.")
-            } else {
-                text!("Not solved. {cause}.")
-            },
-            if harm.iter().flatten().all(|harm| harm.total() == 0) {
-                text!("No request was harmed.").to_owned()
-            } else {
-                text!("Requests harmed: {own}. Had you done nothing: {idle}.")
-            },
-        );
-        if chart == StalenessChart::OverTime {
-            self.chart = ViewFrame::Strips(Rc::new(harm_chart(
-                lab,
-                harm,
-                Instant::ZERO + diagnosis.at,
-                cause,
-            )));
+/// Explains the alert. Its figure covers a whole minute, so the present share of failures stands beside it.
+fn introduce_page(lab: &Lab) -> String {
+    let nodes = present_node_figures(lab);
+    let requests = nodes.iter().map(|figures| figures.requests).sum();
+    match nodes.iter().map(|figures| figures.failed).sum() {
+        0 => explain_page().to_owned(),
+        failed => {
+            text!("Right now, {share} fail.", share = rough_share_of(failed, requests))
+                + " "
+                + explain_page()
         }
-        self.grading = Some(grading.clone());
     }
+}
+
+/// Words a node's suspicions, its clock and its queue, which only a login shows.
+pub(super) fn vital_signs(lab: &Lab, state: &NodeFrame) -> [String; 3] {
+    [
+        match state.suspects[..] {
+            _ if !state.up => text!("down" in "on the ring").to_owned(),
+            [] => text!("suspects nobody").to_owned(),
+            _ => text!("suspects {nodes}", nodes = format::first_few(&state.suspects, 8)),
+        },
+        text!("clock {time}", time = wall_clock(lab, state.skew_us)),
+        count!(state.queued_messages, "# message waiting", "# messages waiting"),
+    ]
 }
 
 /// Formats the time on a clock that is wrong by `skew_us`.
@@ -168,18 +165,12 @@ fn login(
 ) -> Option<Login> {
     let state = frame.nodes.get(node.index())?;
     let hints: u32 = state.hints.iter().map(|(_, count)| count).sum();
-    let facts = vec![
-        match state.suspects[..] {
-            _ if !state.up => text!("down" in "on the ring").to_owned(),
-            [] => text!("suspects nobody").to_owned(),
-            _ => text!("suspects {nodes}", nodes = format::first_few(&state.suspects, 8)),
-        },
-        text!("clock {time}", time = wall_clock(lab, state.skew_us)),
-        count!(state.queued_messages, "# message waiting", "# messages waiting"),
+    let disk = [
         count!(state.key_count, "# key", "# keys"),
         count!(state.tombstone_key_count, "# tombstone", "# tombstones"),
         count!(hints, "keeps # hint", "keeps # hints"),
     ];
+    let facts = [vital_signs(lab, state), disk].concat();
     let mut keys = node_contents(lab, node, key)?.keys;
     keys.truncate(LISTED_KEYS);
     let mut tools = node_tools(node, state.up);

@@ -12,6 +12,7 @@ pub mod incident;
 mod lanes;
 mod merkle;
 pub mod messages;
+pub mod postmortem;
 pub mod ring;
 pub mod scene;
 mod states;

@@ -3,7 +3,8 @@
 use std::rc::Rc;
 
 use ringside_teaching::lesson::{
-    Guess, INCIDENT_SUFFIX, challenge_lesson_name, challenge_parameter_value,
+    Challenge, Guess, INCIDENT_SUFFIX, REVIEW_SUFFIX, challenge_lesson_name,
+    challenge_parameter_value,
 };
 
 /// A lesson, and the section of it that is shown.
@@ -60,6 +61,16 @@ impl LessonPosition {
     /// Returns the cause that the student has named in an incident.
     pub fn guess(&self) -> Option<Guess> {
         if let Section::Incident(guess) = &self.section { Guess::decode(guess) } else { None }
+    }
+
+    /// Whether the student has neither named the cause of an incident nor opened its review.
+    pub(crate) fn hides_cause(&self, challenge: &Challenge) -> bool {
+        let (Section::Incident(place), Some(diagnosis)) = (&self.section, &challenge.diagnosis)
+        else {
+            return false;
+        };
+        !place.ends_with(REVIEW_SUFFIX)
+            && !self.guess().is_some_and(|guess| diagnosis.confirms(guess))
     }
 
     /// Reads the value of a URL's parameter.

@@ -17,12 +17,18 @@ pub enum Mechanism {
     SloppyQuorum,
     /// Gossip and failure detection.
     Gossip,
+    /// The streaming of ranges at joins and leaves.
+    Streaming,
 }
 
 impl Mechanism {
     /// The mechanisms whose switches are on the main screen.
     pub const MAIN: [Self; 4] =
         [Self::ReadRepair, Self::HintedHandoff, Self::AntiEntropy, Self::SloppyQuorum];
+
+    /// The mechanisms that an operator can switch in an incident.
+    pub const REPAIRS: [Self; 4] =
+        [Self::ReadRepair, Self::HintedHandoff, Self::AntiEntropy, Self::Streaming];
 
     /// The name of the switch.
     pub fn title(self) -> &'static str {
@@ -32,6 +38,7 @@ impl Mechanism {
             Self::AntiEntropy => text!("Anti-entropy"),
             Self::SloppyQuorum => text!("Sloppy quorum"),
             Self::Gossip => text!("Gossip"),
+            Self::Streaming => text!("Streaming"),
         }
     }
 
@@ -43,6 +50,7 @@ impl Mechanism {
             Self::AntiEntropy => settings.anti_entropy.on,
             Self::SloppyQuorum => settings.quorum.sloppy,
             Self::Gossip => settings.gossip.on,
+            Self::Streaming => settings.streaming.on,
         }
     }
 
@@ -63,6 +71,7 @@ impl Mechanism {
             }
             Self::SloppyQuorum => settings.quorum.sloppy = false,
             Self::Gossip => settings.gossip.on = on,
+            Self::Streaming => settings.streaming.on = on,
         }
     }
 }

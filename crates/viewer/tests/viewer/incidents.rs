@@ -65,14 +65,14 @@ fn each_incident_pages_and_can_be_solved_from_its_address() {
         let review = screen(&mut tab);
         assert_eq!(review.caption.headline, format!("Solved. {}.", lesson.text.get("cause")));
         assert_eq!(
-            review.grading.and_then(|grading| grading.score_value),
+            review.review.and_then(|review| review.grading.score_value),
             challenge.best,
             "{name}"
         );
         tab.send(LessonMessage::Incident(IncidentMessage::ReplayOnRing));
         tab.wait_ms(500);
         assert!(!tab.model().guide.is_in_incident() && tab.model().layout.view == ViewKind::Ring);
-        assert_eq!(tab.now().since_start(), challenge.begins_at);
+        assert!(tab.now().since_start() < diagnosis.at);
         tab.back();
         assert!(screen(&mut tab).is_under_control, "{name}");
     }
@@ -105,6 +105,50 @@ fn a_wrong_diagnosis_gets_evidence_and_a_wrong_action_runs() {
     assert_eq!(chart.fault, Some((15_000.0, "C could send, but not receive".to_owned())));
     let stale = &chart.strips[1].lines;
     assert!(stale[0].figure() != stale[1].figure() && stale[1].figure() == "0", "{stale:?}");
+    assert_eq!(stale[2].name, "tempting fix");
+}
+
+#[test]
+fn the_review_is_a_postmortem_and_survives_a_reload() {
+    let mut tab = Browser::default().open("?lesson=checkout-errors");
+    diagnose(&mut tab, Cause::Clock, A);
+    diagnose(&mut tab, Cause::Overload, C);
+    for command in [Command::Wipe(C), Command::Restart(C), Command::Crash(C)] {
+        tab.send(command);
+    }
+    tab.send(LessonMessage::Next);
+    tab.wait_ms(1_000);
+    let goals = tab.model().snapshot.lesson.as_ref().expect("an incident").goals.clone();
+    assert_eq!(goals[0].shortfall.as_deref(), Some("No failure for 9 of 10 s"));
+    assert_eq!(goals[1].shortfall.as_deref(), Some("Nothing will refill C"));
+    tab.send(LessonMessage::Incident(IncidentMessage::Review));
+    let review = screen(&mut tab).review.expect("a review");
+    assert_eq!(review.steps.len(), 5, "{:?}", review.steps);
+    assert_says(&review.steps[0], "Wrong diagnosis: A has a wrong clock");
+    assert_says(&review.remarks[0], "no need to wipe C");
+    assert_eq!(review.evidence[2], ("C: suspects A, B, D, E".to_owned(), true));
+    for open in ["C is down", "stale copies are left", "off: Anti-entropy", "An alert still fires"]
+    {
+        assert_says(review.still_open.join("\n"), open);
+    }
+
+    tab.reload();
+    assert_eq!(screen(&mut tab).review.expect("a review").still_open, review.still_open);
+    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    assert!(matches!(screen(&mut tab).chart, ViewFrame::Strips(chart) if chart.time.from == 0.0));
+    tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
+    let ViewFrame::Nodes(table) = screen(&mut tab).chart else { panic!("no table") };
+    let marked = table.rows.iter().flat_map(|row| &row.cells).filter(|cell| cell.is_marked);
+    assert_eq!(marked.map(|cell| &cell.figure).collect::<Vec<_>>(), ["100%"]);
+}
+
+#[test]
+fn accounts_that_return_are_called_undone_deletes() {
+    let mut tab = Browser::default().open("?lesson=server-is-back");
+    tab.wait_ms(1_000);
+    tab.send(Command::Restart(A));
+    tab.send(LessonMessage::Next);
+    assert_says(screen(&mut tab).caption.headline, "deletes were undone");
 }
 
 #[test]

@@ -51,3 +51,4 @@ mod views;
 mod waiting;
 mod why;
 mod workers;
+mod workshop;

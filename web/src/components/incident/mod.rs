@@ -51,13 +51,13 @@ fn body(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
     let screen = runtime.read(IncidentScreen::of)?;
     let frame = model.snapshot.lesson.as_ref()?;
     let lesson = frame.lesson.as_ref()?;
-    let card = match &screen.grading {
-        Some(grading) => review::review(runtime, lesson, frame, grading)?,
+    let card = match &screen.review {
+        Some(postmortem) => review::review(runtime, lesson, frame, postmortem)?,
         None => task::task(runtime, model, lesson, &screen)?,
     };
     Some(html! {
         <>
-            <StartAtTop place={(lesson.name.clone(), screen.grading.is_some())} />
+            <StartAtTop place={(lesson.name.clone(), screen.review.is_some())} />
             <p class="incident-caption" role="status" aria-label={text!("What happens")}>
                 <b>{ &screen.caption.headline }</b>{ " " }{ &screen.caption.detail }
             </p>
@@ -74,11 +74,12 @@ fn body(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
     })
 }
 
-/// Renders a goal with its tick or cross.
-fn goal(description: &str, is_met: bool) -> Html {
+/// Renders a goal with its tick, or with the reason why it is not met.
+fn goal(description: &str, is_met: bool, shortfall: Option<&str>) -> Html {
     html! {
         <li class={is_met.then_some("is-met")}>
             <span class="visually-hidden">{ if is_met { text!("met: ") } else { text!("not met: ") } }</span>{ description }
+            if let Some(shortfall) = shortfall.filter(|_| !is_met) { <small>{ shortfall }</small> }
         </li>
     }
 }

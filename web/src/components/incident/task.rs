@@ -1,7 +1,7 @@
 //! The task of an incident: the complaint, the diagnosis and the goals.
 
 use ringside_language::{text, translated};
-use ringside_teaching::lesson::{Cause, Condition, Guess, Lesson};
+use ringside_teaching::lesson::{Cause, Guess, Lesson};
 use ringside_viewer::features::lessons::{IncidentMessage, LessonMessage};
 use ringside_viewer::pictures::incident::IncidentScreen;
 use ringside_viewer::{SelectionMessage, ViewModel};
@@ -33,14 +33,7 @@ pub(super) fn task(
     let goals = lesson.challenge.as_ref()?.goals.iter().enumerate().map(|(index, own)| {
         let standing = standings.get(index).cloned().unwrap_or_default();
         let description = translated(lesson.text.get(&own.description_key));
-        let has_maximum =
-            matches!(&own.condition, Condition::Figure(bounds) if bounds.max.is_some());
-        match standing.measurement {
-            Some(figure) if !standing.is_met && has_maximum => {
-                goal(&text!("{description} (now: {figure})"), false)
-            }
-            _ => goal(description, standing.is_met),
-        }
+        goal(description, standing.is_met, standing.shortfall.as_deref())
     });
     let nodes = model.snapshot.members.iter().map(|&node| {
         Tool::choice(
@@ -62,6 +55,7 @@ pub(super) fn task(
                 if !is_named { { causes(runtime, model) } }
                 <p class="incident-verdict" role="status">{ screen.diagnosis.as_ref().map(|(_, answer)| answer.clone()) }</p>
                 <h3>{ text!("2. End the incident") }</h3>
+                if let Some(reason) = lesson.text.find("rollback").filter(|_| is_named) { <p>{ translated(reason) }</p> }
                 <ul class="incident-goals" aria-label={text!("The goals so far")}>{ for goals }</ul>
                 <fieldset disabled={screen.is_time_up} aria-label={text!("Tools")}>{ tools::tools(runtime, &model.snapshot.frame, screen.node.as_ref()) }</fieldset>
                 { for lesson.text.list("hint").zip(1_u32..).map(|(hint, number)| html! {

@@ -67,7 +67,7 @@ pub(super) fn tools(runtime: &Runtime, frame: &Frame, login: Option<&Login>) -> 
             </details>
             <details name="tool">
                 <summary>{ text!("Repairs") }</summary>
-                <div class="switches">{ for [Mechanism::ReadRepair, Mechanism::HintedHandoff, Mechanism::AntiEntropy].map(switch) }</div>
+                <div class="switches">{ for Mechanism::REPAIRS.map(switch) }</div>
                 { repair_rates(runtime, frame) }
             </details>
             <details name="tool">

@@ -8,11 +8,12 @@ use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Challenge, Grader, Lesson};
 
 use super::goals::LiveGoals;
-use super::{AfterGrading, ChallengeError, Lessons};
+use super::{AfterGrading, ChallengeError, ENTRIES_PER_DEADLINE_CHECK, Lessons};
 use crate::drawing::values::ValueMarks;
 use crate::environment::Deadline;
+use crate::features::course::change_course_progress;
 use crate::guide::Guide;
-use crate::message::FormMessage;
+use crate::message::{FormMessage, RunMessage};
 use crate::session::{Playback, Session};
 use crate::state::lesson::{LessonPosition, Section};
 use crate::state::view::ViewKind;
@@ -106,6 +107,12 @@ impl Lessons {
         }
         if !session.is_seeking() {
             self.goals.follow(challenge, session.lab());
+            let is_secret =
+                session.guide.lesson().is_some_and(|position| position.hides_cause(challenge));
+            if !self.has_arrived && session.is_time_up() && !is_secret && self.grader.is_none() {
+                self.begin_grading(session, AfterGrading::Watch);
+            }
+            self.has_arrived = true;
         }
         let has_moved = session.run.timeline.now().since_start() > challenge.begins_at;
         // Versions shows what the replicas hold, which the student may take for the answer to her read.
@@ -137,6 +144,29 @@ impl Lessons {
             // grading.
             session.start_measurement();
             self.pending_grading = Some(after_grading);
+        }
+    }
+
+    pub(super) fn continue_grading(&mut self, session: &mut Session, deadline: &Deadline) {
+        let finished_grader = self.grader.take_if(|(grader, _)| {
+            deadline.repeat_until(&mut || grader.advance(ENTRIES_PER_DEADLINE_CHECK))
+        });
+        if let Some((grader, after_grading)) = finished_grader {
+            let grading = grader.grading();
+            let is_progress = grading.passed() && after_grading != AfterGrading::Watch;
+            if let Some(position) = session.guide.lesson().cloned().filter(|_| is_progress) {
+                change_course_progress(session, |progress| {
+                    let record = progress.work_on(&position.name);
+                    match position.section {
+                        Section::Incident(_) => record.is_finished = true,
+                        _ => record.is_challenge_solved = true,
+                    }
+                });
+            }
+            self.grade = Some(Rc::new(Ok(grading)));
+            if after_grading == AfterGrading::ShowGradeAndCopyLink {
+                session.post(RunMessage::CopyLink);
+            }
         }
     }
 

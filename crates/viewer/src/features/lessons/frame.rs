@@ -8,7 +8,7 @@ use ringside_teaching::lesson::{GradeError, Grading, Illustration, Lesson, Quest
 use thiserror::Error;
 
 use super::QuestionStage;
-use super::incident::IncidentReplays;
+use super::incident::IncidentRecord;
 use super::{GoalStanding, Progress, Solution};
 use crate::message::Message;
 use crate::state::lesson::{LessonPosition, Section};
@@ -50,7 +50,7 @@ pub struct LessonFrame {
     pub grade: Option<Rc<Result<Grading, ChallengeError>>>,
     /// Whether the challenge is being run to its end or is being graded.
     pub is_grading: bool,
-    pub(crate) replays: IncidentReplays,
+    pub(crate) incident: IncidentRecord,
 }
 
 /// The reason why the run of a challenge cannot be graded.

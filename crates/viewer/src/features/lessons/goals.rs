@@ -13,6 +13,8 @@ pub struct GoalStanding {
     pub is_met: bool,
     /// The present value of the figure that the goal limits, if it limits one.
     pub measurement: Option<String>,
+    /// Why a figure of the goal is out of its bounds, in plain words.
+    pub shortfall: Option<String>,
 }
 
 /// A replay that keeps up with the student's run.
@@ -58,8 +60,11 @@ impl LiveGoals {
             has_happened |= finding.holds
                 && !standing.is_met
                 && matches!(goal.condition, Condition::Happens(_));
-            *standing =
-                GoalStanding { is_met: finding.holds, measurement: trial.measurement(index) };
+            *standing = GoalStanding {
+                is_met: finding.holds,
+                measurement: trial.measurement(index),
+                shortfall: trial.shortfall(index),
+            };
         }
         has_happened
     }

@@ -2,69 +2,87 @@
 
 use std::rc::Rc;
 
-use ringside_lab::{Command, Duration, Instant, Interest, Lab};
+use ringside_lab::scenario::Event;
+use ringside_lab::{Command, Duration, Instant, Lab};
 use ringside_language::text;
-use ringside_teaching::lesson::{Challenge, Guess, Harm};
+use ringside_teaching::lesson::{Challenge, Guess, Harm, HarmReplay, REVIEW_SUFFIX};
 
-use super::{AfterGrading, Lessons};
+use super::{AfterGrading, ENTRIES_PER_DEADLINE_CHECK, Lessons};
+use crate::environment::Deadline;
 use crate::features::navigation::open_lab;
 use crate::message::{IncidentMessage, TimeMessage};
 use crate::session::{Playback, Session};
 use crate::state::history::Origin;
 use crate::state::layout::StalenessChart;
-use crate::state::lesson::{LessonPosition, Section};
+use crate::state::lesson::Section;
 use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
 
 /// The time that passes at one click.
 const STRETCH: Duration = Duration::from_secs(10);
 
-/// What replays of an incident have found.
+/// How long before the fault the replay on the ring begins.
+const LEAD_IN: Duration = Duration::from_secs(1);
+
+/// What is known of an incident beside its run.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct IncidentReplays {
-    /// The student's guess, with the evidence against it.
-    pub(crate) refutation: Option<(Guess, String)>,
-    /// For the review, the harm so far at each second: in her run, and had she done nothing.
-    pub(crate) harm: Option<Rc<[Vec<Harm>; 2]>>,
+pub(crate) struct IncidentRecord {
+    /// The diagnoses that the student has made in this tab.
+    pub(crate) guesses: Vec<(Instant, Guess)>,
+    /// The run at the moment at which she took over.
+    pub(crate) at_takeover: Option<Rc<Lab>>,
+    /// For the review, the harm so far at each second: in her run, had she done nothing, and with the tempting fix.
+    pub(crate) harm: Option<Rc<[Vec<Harm>]>>,
+}
+
+/// The replays that fill in an [`IncidentRecord`], a slice at a time.
+#[derive(Default)]
+pub(super) struct IncidentReplays {
+    pub(super) record: IncidentRecord,
+    to_takeover: Option<(Lab, Instant)>,
+    harm: Vec<HarmReplay>,
 }
 
 impl IncidentReplays {
-    /// Makes the replays that are missing.
-    pub(super) fn update(
-        &mut self,
-        lab: &Lab,
-        challenge: &Challenge,
-        position: &LessonPosition,
-        is_graded: bool,
-    ) {
+    /// Starts the replays that are missing.
+    pub(super) fn update(&mut self, lab: &Lab, challenge: &Challenge, is_graded: bool) {
         let Some(diagnosis) = &challenge.diagnosis else { return };
-        let untouched =
-            || Lab::open(lab.scenario().clone()).expect("the scenario has been opened before");
-        let wrong_guess = position.guess().filter(|guess| !diagnosis.confirms(*guess));
-        if wrong_guess != self.refutation.as_ref().map(|(guess, _)| *guess) {
-            self.refutation = wrong_guess.map(|guess| {
-                let mut at_start = untouched();
-                at_start.advance_to(Instant::ZERO + challenge.begins_at);
-                (guess, guess.refute(&at_start))
-            });
+        if self.record.at_takeover.is_none() && self.to_takeover.is_none() {
+            let untouched =
+                Lab::open(lab.scenario().clone()).expect("the scenario has been opened before");
+            self.to_takeover = Some((untouched, Instant::ZERO + challenge.begins_at));
         }
-        if is_graded != self.harm.is_some() {
-            self.harm = is_graded.then(|| {
-                Rc::new(
-                    [lab.at_start(), untouched()].map(|run| harm_by_second(run, challenge.ends_at)),
-                )
-            });
+        if !is_graded {
+            self.record.harm = None;
+            self.harm.clear();
+        } else if self.record.harm.is_none() && self.harm.is_empty() {
+            self.harm.push(HarmReplay::new(lab.at_start(), challenge));
+            // An invalid fix gets no line. `lesson check` tells its author.
+            let fixes: [&[Event]; 2] = [&[], &diagnosis.tempting];
+            self.harm.extend(fixes.iter().flat_map(|fix| HarmReplay::of_fix(challenge, fix)));
         }
     }
-}
 
-fn harm_by_second(lab: Lab, length: Duration) -> Vec<Harm> {
-    let mut lab = lab.for_interest(Interest::Operations);
-    let harm = |second| {
-        lab.advance_to(Instant::ZERO + Duration::from_secs(second).min(length));
-        Harm::of(&lab)
-    };
-    (0..=length.as_us().div_ceil(1_000_000)).map(harm).collect()
+    pub(super) const fn is_busy(&self) -> bool {
+        self.to_takeover.is_some() || !self.harm.is_empty()
+    }
+
+    pub(super) fn work(&mut self, deadline: &Deadline) {
+        let arrived = self.to_takeover.take_if(|(lab, until)| {
+            deadline.repeat_until(&mut || lab.advance(*until, ENTRIES_PER_DEADLINE_CHECK))
+        });
+        if let Some((lab, _)) = arrived {
+            self.record.at_takeover = Some(Rc::new(lab));
+        }
+        let replays = &mut self.harm;
+        if !replays.is_empty()
+            && deadline.repeat_until(&mut || {
+                replays.iter_mut().all(|replay| replay.advance(ENTRIES_PER_DEADLINE_CHECK))
+            })
+        {
+            self.record.harm = Some(replays.drain(..).map(|replay| replay.seconds).collect());
+        }
+    }
 }
 
 /// Executes a command, or lets a stretch of time pass for `None`. A request gets just the time for its answer.
@@ -94,16 +112,23 @@ pub(super) fn take_turn(session: &mut Session, command: Option<Command>) {
 impl Lessons {
     pub(super) fn handle_incident(&mut self, session: &mut Session, message: IncidentMessage) {
         let Some((lesson, position)) = self.current_lesson(session) else { return };
-        let Some((challenge, _)) = lesson.incident() else { return };
+        let Some((_, diagnosis)) = lesson.incident() else { return };
         let is_over =
             self.grade.is_some() || self.grader.is_some() || self.pending_grading.is_some();
         match message {
-            IncidentMessage::Diagnose(guess) if !is_over => session
-                .guide
-                .set_lesson(Some(position.at(Section::Incident(guess.encode().into())))),
+            IncidentMessage::Diagnose(guess) if !is_over => {
+                if position.guess() != Some(guess) {
+                    self.replays.record.guesses.push((session.lab().now(), guess));
+                }
+                session
+                    .guide
+                    .set_lesson(Some(position.at(Section::Incident(guess.encode().into()))));
+            }
             IncidentMessage::Review if !is_over => {
-                session.layout.staleness_chart = StalenessChart::OverTime;
                 self.grade_challenge(session, AfterGrading::ShowGrade);
+                let place = position.guess().map(Guess::encode).unwrap_or_default() + REVIEW_SUFFIX;
+                session.guide.set_lesson(Some(position.at(Section::Incident(place.into()))));
+                session.layout.staleness_chart = StalenessChart::OverTime;
             }
             IncidentMessage::ReplayOnRing if self.grade.is_some() => {
                 let lab = session.lab().clone();
@@ -111,7 +136,8 @@ impl Lessons {
                 self.go_to(session, None);
                 session.notify(Notice::undoable(text!("You left the incident.")));
                 session.show_view(ViewKind::Ring);
-                session.post(TimeMessage::ToMoment(Instant::ZERO + challenge.begins_at));
+                let before_fault = diagnosis.at.as_us().saturating_sub(LEAD_IN.as_us());
+                session.post(TimeMessage::ToMoment(Instant::from_us(before_fault)));
             }
             _ => {}
         }

@@ -28,6 +28,7 @@ use ringside_teaching::lesson::{Challenge, Grader, Grading, LESSONS, Lesson, bui
 pub use frame::{ChallengeError, LessonFrame};
 pub use goals::GoalStanding;
 use goals::LiveGoals;
+pub(crate) use incident::IncidentRecord;
 use progress::Event;
 pub use progress::{Progress, QuestionStage};
 use quiz::Quiz;
@@ -62,6 +63,8 @@ const TILE_LESSONS: [&str; 5] = ["stale", "stale", "siblings", "merkle", "slo"];
 enum AfterGrading {
     ShowGrade,
     ShowGradeAndCopyLink,
+    /// The run came from a link, so the grade is not the user's own progress.
+    Watch,
 }
 
 /// The feature that guides the user through lessons, and grades their challenges.
@@ -79,6 +82,8 @@ pub struct Lessons {
     way_on: Option<(Rc<str>, (String, Message))>,
     goals: LiveGoals,
     replays: incident::IncidentReplays,
+    /// Whether the run of a challenge has been shown at the moment at which it was opened.
+    has_arrived: bool,
     /// The grader that is still running.
     grader: Option<(Grader, AfterGrading)>,
     /// `Some` while the challenge runs to its end in order to be graded.
@@ -226,7 +231,6 @@ impl Lessons {
         self.grader = None;
         self.pending_grading = None;
         self.grade = None;
-        self.replays = incident::IncidentReplays::default();
     }
 
     /// Opens a scenario and goes to a position in the lesson. Returns whether the scenario could be opened.
@@ -416,6 +420,8 @@ impl Feature for Lessons {
             return;
         }
         self.challenged = None;
+        self.replays = incident::IncidentReplays::default();
+        self.has_arrived = false;
         if session.guide.story().is_none() {
             self.quiz = None;
         }
@@ -433,29 +439,13 @@ impl Feature for Lessons {
             quiz.continue_solving(deadline);
         }
         self.update_goals(session, deadline);
-        let finished_grader = self.grader.take_if(|(grader, _)| {
-            deadline.repeat_until(&mut || grader.advance(ENTRIES_PER_DEADLINE_CHECK))
-        });
-        if let Some((grader, after_grading)) = finished_grader {
-            let grading = grader.grading();
-            if let Some(position) = session.guide.lesson().cloned().filter(|_| grading.passed()) {
-                change_course_progress(session, |progress| {
-                    let record = progress.work_on(&position.name);
-                    match position.section {
-                        Section::Incident(_) => record.is_finished = true,
-                        _ => record.is_challenge_solved = true,
-                    }
-                });
-            }
-            self.grade = Some(Rc::new(Ok(grading)));
-            if after_grading == AfterGrading::ShowGradeAndCopyLink {
-                session.post(RunMessage::CopyLink);
-            }
-        }
+        self.replays.work(deadline);
+        self.continue_grading(session, deadline);
     }
 
     fn is_busy(&self, _session: &Session) -> bool {
         self.goals.is_behind
+            || self.replays.is_busy()
             || self.grader.is_some()
             || self.quiz.as_ref().is_some_and(Quiz::is_solving)
     }
@@ -472,7 +462,7 @@ impl Feature for Lessons {
                     session.guide.set_lesson(Some(position.clone()));
                 }
                 self.follow_challenge(session, &lesson, challenge);
-                self.replays.update(session.lab(), challenge, &position, self.grade.is_some());
+                self.replays.update(session.lab(), challenge, self.grade.is_some());
             }
             // For anybody but the student who is taking the lesson, a link's run stays at its moment, behind the goal.
             (Section::Run(index), _)
@@ -526,7 +516,7 @@ impl Feature for Lessons {
             missed_count: 0,
             way_on: None,
             grade: self.grade.clone(),
-            replays: self.replays.clone(),
+            incident: self.replays.record.clone(),
             is_grading: self.pending_grading.is_some() || self.grader.is_some(),
         };
         match (&lesson, position.section) {

@@ -84,9 +84,15 @@ impl CourseFrame {
         };
         let has_begun = *solutions != Progress::default() || *progress != CourseProgress::default();
         let puzzles = text!("Puzzles: {score}.", score = solutions.describe(&LEVELS.each_ref()));
-        let lessons =
-            || chapters.iter().flatten().filter(|unit| unit.level.is_none() && !unit.is_incident());
-        let done = lessons().filter(|unit| progress.is_done(unit.name, solutions)).count();
+        let tally = |is_incident: bool| {
+            let units = chapters.iter().flatten();
+            let units =
+                units.filter(|unit| unit.level.is_none() && unit.is_incident() == is_incident);
+            (
+                units.clone().filter(|unit| progress.is_done(unit.name, solutions)).count(),
+                units.count(),
+            )
+        };
         let next = progress
             .unit_to_continue(solutions)
             .and_then(|name| chapters.iter().flatten().find(|unit| unit.name == name));
@@ -101,11 +107,14 @@ impl CourseFrame {
                 )
             })
         };
-        let lessons = text!("Lessons: {done} of {all} done.", all = lessons().count());
+        let (done, all) = tally(false);
+        let lessons = text!("Lessons: {done} of {all} done.");
+        let (done, all) = tally(true);
+        let incidents = text!("Incidents: {done} of {all} solved.");
         Self {
             chapters: CHAPTERS.iter().zip(chapters).map(chapter).collect(),
             main_action: main_action.map(Action::primary),
-            summary: format!("{lessons} {puzzles}"),
+            summary: format!("{lessons} {puzzles} {incidents}"),
             has_begun,
             is_from_link,
         }

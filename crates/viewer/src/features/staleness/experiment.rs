@@ -99,7 +99,13 @@ impl Experiment<'_> {
         let kind = if old.r() == new.r() { OperationKind::Write } else { OperationKind::Read };
         let outage = self.describe_outage();
         let slowness = self.describe_slowness(kind);
-        let cost = if outage.is_some() { Failed } else { median(kind) };
+        let waits_in_tail = self.frame.settings.quorum.ask != Ask::All
+            && !self.members(NodeFrame::is_slow).is_empty();
+        let cost = match kind {
+            _ if outage.is_some() => Failed,
+            OperationKind::Read if waits_in_tail => Quantity::READ_P99,
+            _ => median(kind),
+        };
         let is_weaker = new.r() + new.w() < old.r() + old.w();
         let quantities =
             if is_weaker || slowness.is_some() { [cost, Stale] } else { [Stale, cost] };

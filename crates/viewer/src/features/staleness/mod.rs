@@ -32,7 +32,7 @@ use ringside_lab::staleness::{
 use ringside_language::text;
 
 pub use nodes::{NodeCell, NodeColumn, NodeRow, NodeTable, Zone};
-pub(crate) use on_call::{chart_on_call, harm_chart, page};
+pub(crate) use on_call::{chart_on_call, harm_chart, own_changes, page, table_on_call};
 use phase_caption::Trends;
 use predictions::WorkerRequests;
 pub use predictions::{ForecastResult, Predictions, SELECTABLE_TIMES_MS, curve_times_ms};
@@ -219,8 +219,12 @@ fn build_chart(
             (ViewFrame::Nodes(Rc::new(table)), finding)
         }
         StalenessChart::Slos => {
-            let (strips, finding) =
-                slos::chart(lab, &lab.slos(choice.timescale), !session.guide.is_narrating());
+            let (strips, finding) = slos::chart(
+                lab,
+                &lab.slos(choice.timescale),
+                !session.guide.is_narrating(),
+                ChartSpan::LastMinute,
+            );
             (ViewFrame::Strips(Rc::new(strips)), finding)
         }
         StalenessChart::OverTime | StalenessChart::AfterWrite => {

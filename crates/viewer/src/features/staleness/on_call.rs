@@ -7,50 +7,52 @@ use ringside_lab::frame::Frame;
 use ringside_lab::slo::Severity;
 use ringside_lab::sorted::sort_by_key;
 use ringside_lab::staleness::{ClusterChange, Subject, Timescale, changes};
-use ringside_lab::{Command, Instant, Lab};
+use ringside_lab::{Instant, Lab};
 use ringside_language::text;
 use ringside_teaching::lesson::Harm;
 
 use super::live::{empty_chart, marks};
 use super::quantity::Quantity;
-use super::{NodeColumn, nodes, over_time, slos};
-use crate::drawing::strips::{Figure, Series, Strip, Strips, time_axis};
+use super::{NodeColumn, NodeTable, nodes, over_time, slos};
+use crate::drawing::strips::{Figure, Mark, Series, Strip, Strips, time_axis};
 use crate::features::ViewFrame;
 use crate::format::thousands;
 use crate::state::layout::{ChartSpan, StalenessChart};
 
 /// Returns the words of the worst alert, which name a symptom and never a node.
 pub(crate) fn page(lab: &Lab) -> String {
-    slos::chart(lab, &lab.slos(Timescale::Compressed), true).1.caption.headline
+    slos::chart(lab, &lab.slos(Timescale::Compressed), true, ChartSpan::LastMinute)
+        .1
+        .caption
+        .headline
 }
 
 /// Builds a chart with only the measurements, and markers for the student's own actions.
 pub(crate) fn chart_on_call(lab: &Lab, frame: &Frame, chart: StalenessChart) -> ViewFrame {
     let Strips { time, strips, .. } = match chart {
-        StalenessChart::Nodes => {
-            let (mut table, _) = nodes::table(lab, frame, true);
-            let has_failures = lab.measured().quorums.failed_reads > 0;
-            table.column = if has_failures { NodeColumn::Failed } else { NodeColumn::Stale };
-            table
-                .rows
-                .iter_mut()
-                .flat_map(|row| &mut row.cells)
-                .for_each(|cell| cell.is_marked = false);
-            return ViewFrame::Nodes(Rc::new(table));
+        StalenessChart::Nodes => return ViewFrame::Nodes(Rc::new(table_on_call(lab, frame))),
+        StalenessChart::Slos => {
+            slos::chart(lab, &lab.slos(Timescale::Compressed), true, ChartSpan::WholeRun).0
         }
-        StalenessChart::Slos => slos::chart(lab, &lab.slos(Timescale::Compressed), true).0,
         _ => chart_without_phases(lab),
     };
-    let mut marks = marks(&own_changes(lab), Instant::ZERO);
-    marks.retain(|mark| mark.at_ms >= time.from);
     ViewFrame::Strips(Rc::new(Strips {
         time,
         strips,
-        marks,
+        marks: own_marks(lab),
         fault: None,
         faults: Vec::new(),
         phases: Vec::new(),
     }))
+}
+
+/// Builds the table "Nodes" without any mark.
+pub(crate) fn table_on_call(lab: &Lab, frame: &Frame) -> NodeTable {
+    let (mut table, _) = nodes::table(lab, frame, true);
+    let has_failures = lab.measured().quorums.failed_reads > 0;
+    table.column = if has_failures { NodeColumn::Failed } else { NodeColumn::Stale };
+    table.rows.iter_mut().flat_map(|row| &mut row.cells).for_each(|cell| cell.is_marked = false);
+    table
 }
 
 /// Builds "Over time" with only the present figures, because the phases would tell when the fault began.
@@ -67,7 +69,7 @@ fn chart_without_phases(lab: &Lab) -> Strips {
 }
 
 /// Lists the student's changes, except at a moment at which the scenario acts too.
-fn own_changes(lab: &Lab) -> Vec<ClusterChange> {
+pub(crate) fn own_changes(lab: &Lab) -> Vec<ClusterChange> {
     let is_own = |change: &ClusterChange| {
         lab.commands().iter().any(|(at, _)| *at == change.at)
             && !matches!(change.subject, Subject::Hints(_))
@@ -75,64 +77,64 @@ fn own_changes(lab: &Lab) -> Vec<ClusterChange> {
     };
     let mut own = changes(lab);
     own.retain(is_own);
-    for change in &mut own {
-        // The restart after a wipe must not replace its marker.
-        if let Subject::Node(node) = change.subject
-            && lab.commands().contains(&(change.at, Command::Wipe(node)))
-        {
-            change.label = text!("{node} wiped");
-        }
-        change.label = text!("you: {action}", action = change.label);
-    }
     own
 }
 
-/// Sets each kind of harm in a run beside that of doing nothing, under the fault, the alert and the student's actions.
+/// Marks each moment at which the student has acted. A later action there does not replace an earlier one, such as a wipe.
+fn own_marks(lab: &Lab) -> Vec<Mark> {
+    let mark = |moment: &[ClusterChange]| {
+        let mut changes = moment.to_vec();
+        changes[0].label = text!("you: {action}", action = changes[0].label);
+        Mark { at_ms: moment[0].at.as_ms(), changes }
+    };
+    own_changes(lab).chunk_by(|one, other| one.at == other.at).map(mark).collect()
+}
+
+/// Sets each kind of harm in a run beside that of doing nothing and of the tempting fix, under the fault, the alert and
+/// the student's actions. The figures count from her takeover.
 pub(crate) fn harm_chart(
     lab: &Lab,
-    runs: &[Vec<Harm>; 2],
+    at_takeover: &Lab,
+    runs: &[Vec<Harm>],
     fault_at: Instant,
     fault: &str,
 ) -> Strips {
-    let strip = |name: &str, count: fn(&Harm) -> u64| {
-        let total = |run: &[Harm]| run.last().map_or(0, count);
-        let line = |run: &[Harm], name: &str| Series {
-            values: (0..)
-                .zip(run.windows(2))
-                .map(|(second, ends)| {
-                    (
-                        (f64::from(second) + 0.5) * 1e3,
-                        Some(count(&ends[1]).saturating_sub(count(&ends[0])) as f64),
-                    )
-                })
-                .collect(),
-            figures: vec![Figure::at(0.0, total(run) as f64, thousands(total(run)))],
-            name: name.to_owned(),
-            ..Series::default()
-        };
-        let lines = vec![
-            Series { is_harm: true, ..line(&runs[0], text!("in your run")) },
-            line(&runs[1], text!("had you done nothing")),
-        ];
-        (
-            runs.iter().any(|run| total(run) > 0),
-            Strip {
-                note: Some(text!("in all, and each second").to_owned()),
-                ..Strip::new(name, Unit::Count, 5.0, lines)
-            },
-        )
-    };
-    let mut strips = vec![
-        strip(text!("Failed requests"), |harm| harm.failed),
-        strip(text!("Stale reads"), |harm| harm.stale),
-        strip(text!("Lost writes"), |harm| harm.lost),
-        strip(text!("Slow reads"), |harm| harm.slow),
-    ];
-    if strips.iter().any(|(has_harm, _)| *has_harm) {
-        strips.retain(|(has_harm, _)| *has_harm);
+    let before = Harm::of(at_takeover);
+    let lost = if slos::can_lose_only_deletes(lab) {
+        text!("Undone deletes")
     } else {
-        strips = vec![strip(text!("Harm"), |harm| harm.total())];
+        text!("Lost writes")
+    };
+    let mut kinds: Vec<(&str, HarmKind)> = vec![
+        (text!("Failed requests"), |harm| harm.failed),
+        (text!("Stale reads"), |harm| harm.stale),
+        (lost, |harm| harm.lost),
+        (text!("Slow reads"), |harm| harm.slow),
+    ];
+    kinds.retain(|(_, count)| runs.iter().flatten().any(|harm| count(*harm) > 0));
+    if kinds.is_empty() {
+        kinds.push((text!("Harm"), Harm::total));
     }
+    let strip = |(title, count): (&str, HarmKind)| {
+        let names = [text!("your run"), text!("doing nothing"), text!("tempting fix")];
+        let line = |(index, run): (usize, &Vec<Harm>)| {
+            let after = run.last().map_or(0, |last| count(*last).saturating_sub(count(before)));
+            Series {
+                values: per_second(run, count),
+                figures: vec![Figure::at(
+                    at_takeover.now().as_ms(),
+                    after as f64,
+                    thousands(after),
+                )],
+                name: names[index].to_owned(),
+                is_harm: index == 0,
+            }
+        };
+        Strip {
+            note: Some(text!("since you took over").to_owned()),
+            ..Strip::new(title, Unit::Count, 5.0, runs.iter().enumerate().map(line).collect())
+        }
+    };
 
     let pages = lab
         .slos(Timescale::Compressed)
@@ -143,20 +145,33 @@ pub(crate) fn harm_chart(
         .map(|alert| Instant::from_us((alert.since_ms * 1e3) as u64))
         .filter(|at| *at >= fault_at)
         .min();
-    let mut changes = own_changes(lab);
-    changes.extend(paged_at.map(|at| ClusterChange {
+    let page = paged_at.map(|at| ClusterChange {
         at,
         subject: Subject::Setting("page".to_owned()),
         label: text!("paged").to_owned(),
         is_fault: true,
-    }));
-    sort_by_key(&mut changes, |change| change.at);
+    });
+    let mut marks = [marks(page.as_slice(), Instant::ZERO), own_marks(lab)].concat();
+    sort_by_key(&mut marks, |mark| mark.changes[0].at);
     Strips {
         time: time_axis(0.0, lab.now().as_ms()),
-        strips: strips.into_iter().map(|(_, strip)| strip).collect(),
-        marks: marks(&changes, Instant::ZERO),
+        strips: kinds.into_iter().map(strip).collect(),
+        marks,
         fault: Some((fault_at.as_ms(), fault.to_owned())),
         faults: Vec::new(),
         phases: Vec::new(),
     }
+}
+
+/// Picks one kind of harm.
+type HarmKind = fn(Harm) -> u64;
+
+fn per_second(run: &[Harm], count: HarmKind) -> Vec<(f64, Option<f64>)> {
+    let point = |(second, ends): (u32, &[Harm])| {
+        (
+            (f64::from(second) + 0.5) * 1e3,
+            Some(count(ends[1]).saturating_sub(count(ends[0])) as f64),
+        )
+    };
+    (0..).zip(run.windows(2)).map(point).collect()
 }

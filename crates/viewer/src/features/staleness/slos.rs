@@ -11,7 +11,7 @@ use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
 use ringside_lab::slo::{Indicator, Severity, Sli, SloStatusOf, Standing, TargetStatusOf};
 use ringside_lab::staleness::{Window, calm_seconds, indicator_in, lagging_nodes};
-use ringside_lab::{Lab, Levels, NodeId};
+use ringside_lab::{EntryKind, Intervention, Lab, Levels, NodeId};
 use ringside_language::{count, text};
 
 use super::Finding;
@@ -33,8 +33,13 @@ const TIME_LIMITS_MS: [f64; 12] =
 
 /// Builds one strip for each SLO. The line is measured second by second, and the figure over the SLO's whole window.
 /// A story or a lesson about staleness leaves out the strips for requests while these are fine.
-pub(super) fn chart(lab: &Lab, slos: &SloStatusOf<Sli>, shows_requests: bool) -> (Strips, Finding) {
-    let (chart, seconds) = empty_chart(lab, ChartSpan::LastMinute);
+pub(super) fn chart(
+    lab: &Lab,
+    slos: &SloStatusOf<Sli>,
+    shows_requests: bool,
+    span: ChartSpan,
+) -> (Strips, Finding) {
+    let (chart, seconds) = empty_chart(lab, span);
     let (of_staleness, of_requests): (Vec<usize>, Vec<usize>) = (0..slos.objectives.len())
         .partition(|index| {
             matches!(slos.objectives[*index].objective.indicator, Sli::Staleness(_))
@@ -168,7 +173,7 @@ fn finding(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips, seconds: &[Window
         Some((status, None)) => format!(
             "{}: {} ({}).",
             capitalised(severity_name(status.state)),
-            describe_symptom(status),
+            describe_symptom(lab, status),
             describe_period(slos)
         ),
         None if slos.objectives.iter().all(|status| is_met(status) == Some(true)) => {
@@ -219,7 +224,7 @@ fn describe_calm(indicator: Sli, seconds: u64) -> String {
 }
 
 /// Says in a clause what an SLO with an alert has measured over its window.
-fn describe_symptom(status: &TargetStatusOf<Sli>) -> String {
+fn describe_symptom(lab: &Lab, status: &TargetStatusOf<Sli>) -> String {
     let indicator = status.objective.indicator;
     // A rule about bad stretches can fire while the figure of the whole window is fine.
     let Some(value) = status.value.filter(|value| *value > status.objective.warning.above) else {
@@ -236,10 +241,25 @@ fn describe_symptom(status: &TargetStatusOf<Sli>) -> String {
         Sli::Staleness(Indicator::Convergence { .. }) => {
             text!("some writes have not reached all replicas for {value}")
         }
+        Sli::Staleness(Indicator::LostWrites) if can_lose_only_deletes(lab) => {
+            count!(status.bad, "# delete was undone", "# deletes were undone")
+        }
         Sli::Staleness(Indicator::LostWrites) => {
             count!(status.bad, "# write was lost", "# writes were lost")
         }
     }
+}
+
+/// Whether the only way in which the run can have lost a write is that a tombstone was dropped too early.
+pub(super) fn can_lose_only_deletes(lab: &Lab) -> bool {
+    let settings = lab.cluster().settings();
+    let has_removal = lab
+        .interventions()
+        .any(|entry| matches!(entry.kind, EntryKind::Intervention(Intervention::Remove { .. })));
+    settings.deletes.grace.is_some()
+        && [settings.order(), lab.scenario().store.order()] == [Order::Dotted; 2]
+        && lab.wiped_writes() == 0
+        && !has_removal
 }
 
 /// Whether reads are too stale although the chart has no fault, because their quorum need not overlap that of a write.

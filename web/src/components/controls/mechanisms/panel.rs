@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_language::text;
 use ringside_viewer::Snapshot;
 use ringside_viewer::state::disclosures::{Disclosure, Disclosures, MechanismGroup};
 use ringside_viewer::state::layout::SidePanel;
@@ -47,17 +46,16 @@ pub(crate) fn MechanismsPanel(props: &MechanismsPanelProps) -> Html {
     }
 }
 
-/// Renders only the period and the rate of each background repair, and the hint window.
+/// Renders only the period and the rate of each background repair that is on, and the hint window.
 pub(crate) fn repair_rates(runtime: &Runtime, frame: &Frame) -> Html {
     let handle = SettingsHandle { runtime: runtime.clone(), in_force: Rc::new(InForce::of(frame)) };
     let section = |spec: &Spec, sliders: Html| {
         let name = spec.title.text();
         let is_on = spec.switch.is_some_and(|switch| *switch(&mut frame.settings.clone()));
         html! {
-                <section class="repair-rates" aria-label={name}>
-                    <h3>{ if is_on { text!("{name} on") } else { text!("{name} off") } }</h3>
-                    if is_on { { sliders } }
-                </section>
+            if is_on {
+                <section class="repair-rates" aria-label={name}><h3>{ name }</h3>{ sliders }</section>
+            }
         }
     };
     html! {
