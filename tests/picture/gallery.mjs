@@ -1,9 +1,9 @@
-// The pictures of the gallery and the preview of links: `cargo xtask picture` runs this with the repository's root.
+// The pictures of the gallery and of "How the store works", and the preview of links: `cargo xtask picture` runs this with the repository's root.
 //
 //   node picture/gallery.mjs FOLDER
 //
 // Each card's story is turned to its step, and the app exports what it shows.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from '@playwright/test';
@@ -45,14 +45,29 @@ async function exportCard(page, card) {
     await expect(page.getByText('line: predicted')).toBeVisible({ timeout: 60_000 });
     await page.waitForTimeout(500);
   }
+  await savePicture(page, subject, `docs/gallery/${card.scenario}.svg`);
+}
+
+/** For each page of "How the store works", the number of its example's lines after which the picture is taken. */
+const EXAMPLES = { ring: 5, quorums: 6, 'vector-clocks': 3, repair: 6, 'merkle-trees': 5, gossip: 5, staleness: 5 };
+
+async function exportExample(page, name, lineCount) {
+  const [, view, text] = readFileSync(join(folder, `docs/store/${name}.md`), 'utf8').match(/```ringside (\w+)\n([^`]*)/);
+  await page.goto(`./#?lens=${view}&text=${encodeURIComponent(text.split('\n').slice(0, lineCount).join('\n'))}`);
+  await expect(page.getByRole('button', { name: 'Save picture' })).toBeVisible({ timeout: 30_000 });
+  await page.waitForTimeout(2_000);
+  await savePicture(page, view === 'ring' ? 'Ring' : 'The picture alone', `docs/store/${name}.svg`);
+}
+
+async function savePicture(page, subject, path) {
+  const ringside = new Ringside(page);
   await show(page, 'This run');
   await ringside.click('Export');
   await page.getByRole('combobox', { name: 'Picture of' }).selectOption({ label: subject });
   const download = page.waitForEvent('download');
   await ringside.click('Save as SVG');
   const picture = readFileSync(await (await download).path(), 'utf8');
-  mkdirSync(join(folder, 'docs/gallery'), { recursive: true });
-  writeFileSync(join(folder, 'docs/gallery', `${card.scenario}.svg`), await withSmallChart(page, withoutTexts(picture)));
+  writeFileSync(join(folder, path), await withSmallChart(page, withoutTexts(picture)));
 }
 
 /** Returns a saved picture without its caption and its settings, because a card has a text of its own. */
@@ -83,6 +98,11 @@ async function withSmallChart(page, picture) {
 await headless(async (browser, baseURL) => {
   const open = (width, height, deviceScaleFactor = 1) =>
     browser.newPage({ viewport: { width, height }, deviceScaleFactor, colorScheme: 'light', reducedMotion: 'reduce', baseURL });
+  for (const [name, lineCount] of Object.entries(EXAMPLES)) {
+    const page = await open(1090, 680);
+    await exportExample(page, name, lineCount);
+    await page.close();
+  }
   for (const card of read('teaching/gallery.json').flatMap((theme) => theme.cards)) {
     // A phone has the letters that a card needs.
     const page = await open(420, 800);
