@@ -16,6 +16,15 @@ pub struct WatchedOperation {
 }
 
 impl WatchedOperation {
+    /// Returns the operation that begins with an entry, if one does.
+    pub fn begun_by(entry: &Entry) -> Option<(RequestId, Self)> {
+        let EntryKind::Invoked { request, operation, key, value, .. } = &entry.kind else {
+            return None;
+        };
+        let value = value.as_ref().map(|value| value.as_str().to_owned());
+        Some((*request, Self { operation: *operation, key: key.name().to_owned(), value }))
+    }
+
     /// Whether it is a get of a key through a node, each if given.
     pub fn is_get_of(
         &self,
@@ -51,11 +60,8 @@ impl WatchedOperations {
 
     /// Notes the beginning of an operation, and returns the operation or background task of an entry.
     pub fn observe(&mut self, entry: &Entry) -> Option<RequestId> {
-        if let EntryKind::Invoked { request, operation, key, value, .. } = &entry.kind {
-            let value = value.as_ref().map(|value| value.as_str().to_owned());
-            let seen =
-                WatchedOperation { operation: *operation, key: key.name().to_owned(), value };
-            self.seen.insert(*request, seen);
+        if let Some((request, operation)) = WatchedOperation::begun_by(entry) {
+            self.seen.insert(request, operation);
         }
         let request = entry.kind.task();
         self.begun.entry(request?).or_insert(entry.at);

@@ -7,6 +7,8 @@
 //! A *figure* is a quantity that is measured on the run, such as the share of stale reads. `Condition::Figure` requires
 //! a figure to be within bounds.
 
+use std::collections::BTreeMap;
+
 use ringside_lab::format::{list, moment};
 use ringside_lab::guarantees::{first_request_without, invariants};
 use ringside_language::text;
@@ -26,7 +28,7 @@ use ringside_lab::frame::KeyFrame;
 use ringside_lab::guarantees;
 use ringside_lab::guarantees::Invariant;
 use ringside_lab::staleness::partitions_since;
-use ringside_lab::story::{Trigger, WatchedOperation, WatchedOperations};
+use ringside_lab::story::{Trigger, WatchedOperation};
 
 /// The approximate number of journal entries that are collected before they are examined.
 const ENTRIES_PER_SLICE: u64 = 2_000;
@@ -42,7 +44,7 @@ pub struct Trial {
     /// The leaves of all condition trees, in order.
     leaves: Vec<Leaf>,
     /// The key, value and kind of each operation that has begun. Conditions use this data to filter events.
-    watched_operations: WatchedOperations,
+    watched_operations: BTreeMap<RequestId, WatchedOperation>,
     from: Instant,
     until: Instant,
     /// The next time at which to sample the figures, or `None` if no condition uses a figure.
@@ -107,7 +109,7 @@ impl Trial {
         };
         let leaves = leaf_conditions.iter().map(new_leaf).collect();
         let next_sample_at = uses_figures.then_some(from + SAMPLE_INTERVAL);
-        let watched_operations = WatchedOperations::default();
+        let watched_operations = BTreeMap::new();
         Self {
             lab,
             conditions,
@@ -212,12 +214,16 @@ impl Trial {
         )?)))
     }
 
-    /// Says why the first figure that is out of bounds in the condition with this index is so.
+    /// Says how each figure is out of bounds in the condition with this index, if any is.
     pub fn shortfall(&self, index: usize) -> Option<String> {
-        let (leaf, bounds) = self.leaves_of(index).find_map(|leaf| match &leaf.condition {
-            Condition::Figure(bounds) if leaf.evidence_at.is_some() => Some((leaf, bounds)),
-            _ => None,
-        })?;
+        let missed = self.leaves_of(index).filter(|leaf| leaf.evidence_at.is_some());
+        missed
+            .filter_map(|leaf| self.describe_miss(leaf))
+            .reduce(|all, next| format!("{all}. {next}"))
+    }
+
+    fn describe_miss(&self, leaf: &Leaf) -> Option<String> {
+        let Condition::Figure(bounds) = &leaf.condition else { return None };
         let figure = bounds.figure;
         let total = self.value_of(figure)?;
         let calm = bounds.last.filter(|_| bounds.max == Some(0.0)).and_then(|wanted| {
@@ -300,12 +306,13 @@ impl Trial {
         let marks = self.lab.take_marks();
         for entry in entries {
             // Note the start of each operation even before `from`, because the operation may end within the interval.
-            let request = self.watched_operations.observe(entry);
+            self.watched_operations.extend(WatchedOperation::begun_by(entry));
+            let request = entry.kind.task();
             // The interval excludes `from` itself, unless the interval starts at time zero.
             if entry.at <= self.from && self.from > Instant::ZERO {
                 continue;
             }
-            let operation = self.watched_operations.get(request);
+            let operation = request.and_then(|id| self.watched_operations.get(&id));
             for leaf in &mut self.leaves {
                 if !matches!(leaf.condition, Condition::InPartition(_))
                     || was_partitioned(&self.lab, entry.at)
@@ -315,7 +322,7 @@ impl Trial {
             }
         }
         for mark in marks.iter().filter(|mark| mark.at > self.from) {
-            let operation = self.watched_operations.get(mark.request);
+            let operation = mark.request.and_then(|id| self.watched_operations.get(&id));
             for leaf in self.leaves.iter_mut().filter(|leaf| leaf.evidence_at.is_none()) {
                 if leaf.trigger().is_some_and(|trigger| trigger.matches_mark(mark, operation)) {
                     leaf.evidence_at = Some(mark.at);
