@@ -3,7 +3,7 @@
 use anyhow::Result;
 use ringside_lab::format::{count, thousands};
 use ringside_lab::scenario::Event;
-use ringside_lab::{Instant, Lab};
+use ringside_lab::{Command, Instant, Lab};
 use ringside_teaching::lesson::{Challenge, Diagnosis, Harm, HarmReplay, Lesson};
 
 use super::guide::{describe_command, escape_markdown, how_to_open};
@@ -24,9 +24,7 @@ pub(super) fn answer_sheet(
         let mut replay = HarmReplay::of_fix(challenge, fix)?;
         while !replay.advance(u64::MAX) {}
         let total = replay.seconds.last().map_or(0, |harm| harm.total());
-        let actions = fix
-            .iter()
-            .map(|event| describe_command(&event.command, lab.cluster().settings(), "Repairs"));
+        let actions = fix.iter().map(|event| describe_tool(&event.command, &lab));
         Ok(format!(
             "\n| {name} | {} | {} | {} |",
             escape_markdown(&actions.collect::<Vec<_>>().join(", then ")),
@@ -46,7 +44,7 @@ pub(super) fn answer_sheet(
         bullets("Goals", challenge.goals.iter().map(|goal| lesson.text.get(&goal.description_key))),
         "<details><summary>Answers</summary>".to_owned(),
         format!(
-            "**Cause.** {}. The button to choose is \u{201c}{}\u{201d}.",
+            "**Cause.** {}. A right diagnosis is \u{201c}{}\u{201d}.",
             text("cause"),
             diagnosis.right_guess().describe()
         ),
@@ -69,7 +67,7 @@ pub(super) fn answer_sheet(
     ));
     blocks.push(
         "| Run | Actions | Further harm | In all |\n|---|---|---|---|".to_owned()
-            + &row("The fix", &challenge.solution)?
+            + &row("A sound fix", &challenge.solution)?
             + &row("The tempting fix", &diagnosis.tempting)?
             + &row("Doing nothing", &[])?,
     );
@@ -78,6 +76,17 @@ pub(super) fn answer_sheet(
     }));
     blocks.push("</details>\n".to_owned());
     Ok(blocks.join("\n\n"))
+}
+
+/// Describes a command by the tool of the incident's screen that gives it.
+fn describe_tool(command: &Command, lab: &Lab) -> String {
+    match command {
+        Command::Crash(node) => format!("stop {node}"),
+        Command::Quorum { n, r, w } if *n == lab.cluster().quorum().n() => {
+            format!("set R = {r} and W = {w}")
+        }
+        _ => describe_command(command, lab.cluster().settings(), "Repairs"),
+    }
 }
 
 fn bullets<'a>(heading: &str, items: impl Iterator<Item = &'a str>) -> String {

@@ -2,22 +2,22 @@
 
 use std::rc::Rc;
 
-use ringside_lab::format::{capitalised, indicator_name, list, moment, thousands};
+use ringside_lab::format::{capitalised, indicator_name, list, thousands};
 use ringside_lab::frame::Frame;
 use ringside_lab::ring::Caption;
 use ringside_lab::slo::Severity;
 use ringside_lab::sorted::sort_by_key;
-use ringside_lab::staleness::{Timescale, lagging_nodes};
+use ringside_lab::staleness::{Timescale, calm_seconds, lagging_nodes};
 use ringside_lab::{Command, Focus, Instant, Lab};
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Cause, Challenge, Diagnosis, Figure, Grading, Guess, Harm};
 
 use super::incident::{IncidentScreen, vital_signs};
-use crate::Mechanism;
 use crate::features::ViewFrame;
 use crate::features::lessons::{IncidentRecord, LessonFrame};
 use crate::features::staleness::{NodeColumn, NodeTable, harm_chart, own_changes, table_on_call};
 use crate::state::layout::StalenessChart;
+use crate::state::mechanism::Mechanism;
 
 /// The parts of the review that are computed from the run.
 #[derive(Debug)]
@@ -147,7 +147,8 @@ fn steps(
         own_changes(lab).into_iter().map(|change| (change.at, capitalised(&change.label)));
     let mut steps: Vec<(Instant, String)> = guesses.chain(actions).collect();
     sort_by_key(&mut steps, |(at, _)| *at);
-    let timed = steps.iter().map(|(at, step)| format!("{} \u{b7} {step}", moment(*at)));
+    let timed =
+        steps.iter().map(|(at, step)| format!("{} s \u{b7} {step}", at.as_us() / 1_000_000));
     last_guess
         .filter(|_| record.guesses.is_empty())
         .map(describe)
@@ -221,7 +222,13 @@ fn still_open(lab: &Lab, at_takeover: &Lab) -> Vec<String> {
     let slos = lab.slos(Timescale::Compressed).objectives;
     let firing = slos.iter().filter(|status| status.state != Severity::Fine);
     open.extend(firing.map(|status| {
-        text!("An alert still fires: {name}", name = indicator_name(status.objective.indicator))
+        let name = indicator_name(status.objective.indicator);
+        match calm_seconds(lab, status) {
+            Some(seconds) => {
+                text!("An alert has yet to clear, after {seconds} good seconds: {name}")
+            }
+            None => text!("An alert still fires: {name}"),
+        }
     }));
     open
 }

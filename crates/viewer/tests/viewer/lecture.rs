@@ -110,12 +110,12 @@ fn go_on_under_traffic(tab: &mut Tab) {
     tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
     assert_says(tab.caption(), "No read has been stale for 6 s. An alert looks back");
     tab.look(ViewKind::Ring);
-    click(tab, Message::Request(Verb::Get), "The read gets brown.");
+    click(tab, Message::Request(Verb::Get), "The read gets blue.");
     let before = tab.now();
     tab.play();
     tab.wait_ms(20_000);
     assert!(tab.now().since(before).as_ms() > 19_000.0, "traffic does not slow time down");
-    assert_says(tab.caption(), "The read gets brown.");
+    assert_says(tab.caption(), "The read gets blue.");
     click(tab, Message::AddNode, "Gossip is now on.");
     tab.look(ViewKind::Versions);
     click(tab, Offer::MakeConflict, "the writes are concurrent");

@@ -74,8 +74,9 @@ fn hints_repair_half_of_an_outage_of_two_windows() {
         tab.wait_ms(2_000);
     }
     expect(&mut tab, 1, "Stale copies", [420, 540]);
+    assert_says(tab.caption(), "Stale copies rose from 0 to");
     tab.send(Command::Restart(C));
-    expect(&mut tab, 30, "Stale copies", [200, 300]);
+    expect(&mut tab, 60, "Stale copies", [200, 300]);
 }
 
 #[test]

@@ -53,10 +53,8 @@ pub(super) fn review(
                 if let Some(difference) = paragraph("cassandra") {
                     <h3>{ text!("In a real store") }</h3>{ difference }
                 }
-                if is_solved {
-                    <h3>{ text!("Score of the whole run") }</h3>
-                    <p>{ grading.score.clone() }{ ". " }{ best }</p>
-                }
+                <h3>{ text!("Score of the whole run") }</h3>
+                <p>{ grading.score.clone() }{ ". " }{ best }</p>
                 if let Some(address) = &diagnosis.report {
                     <h3>{ text!("It has happened") }</h3>
                     <a href={address.clone()} target="_blank" rel="noopener noreferrer">

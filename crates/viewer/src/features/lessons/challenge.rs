@@ -105,7 +105,7 @@ impl Lessons {
             enforce_challenge(&mut session.guide, &session.run.scenario, challenge);
             restore_challenge_look(session, challenge);
         }
-        if !session.is_seeking() {
+        if !session.is_seeking() && !session.is_replaying() {
             self.goals.follow(challenge, session.lab());
             let is_secret =
                 session.guide.lesson().is_some_and(|position| position.hides_cause(challenge));

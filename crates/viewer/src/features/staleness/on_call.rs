@@ -80,10 +80,16 @@ pub(crate) fn own_changes(lab: &Lab) -> Vec<ClusterChange> {
     own
 }
 
-/// Marks each moment at which the student has acted. A later action there does not replace an earlier one, such as a wipe.
+/// Marks each moment at which the student has acted. A wipe gets a subject of its own, so that its restart does not hide it.
 fn own_marks(lab: &Lab) -> Vec<Mark> {
     let mark = |moment: &[ClusterChange]| {
         let mut changes = moment.to_vec();
+        for change in &mut changes {
+            if matches!(change.subject, Subject::Node(node) if change.label == text!("{node} wiped"))
+            {
+                change.subject = Subject::Setting(change.label.clone());
+            }
+        }
         changes[0].label = text!("you: {action}", action = changes[0].label);
         Mark { at_ms: moment[0].at.as_ms(), changes }
     };

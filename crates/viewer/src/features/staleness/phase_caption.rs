@@ -68,6 +68,9 @@ pub(super) fn phase_finding(
         Caption::new(text!("Measuring \u{2026}"), detail)
     } else {
         let mut shifts = quantities.iter().zip(&mut trends.said).filter_map(|(quantity, said)| {
+            // Stale copies are counted exactly, however few requests a phase has had.
+            let last = earlier.iter().rfind(|phase| !phase.is_brief());
+            let before = if *quantity == Quantity::Backlog { before.and(last) } else { before };
             describe_shift(*quantity, [before?, present], next_step.is_none(), said)
         });
         let change = &present.name;
