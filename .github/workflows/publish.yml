@@ -33,6 +33,8 @@ jobs:
       - run: rustup toolchain install
       # This builds dist/, and opens it in a browser.
       - run: cargo xtask test --only smoke --missing fail
+      # This adds ringside.html, for "Download the app".
+      - run: cargo xtask build --with-download
       # Most chats fetch a preview only by its full URL.
       - run: sed -i "s|content=\"preview.png\"|content=\"$SITE/preview.png\"|" dist/index.html
         env:

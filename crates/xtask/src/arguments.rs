@@ -36,6 +36,9 @@ pub(crate) struct BuildOptions {
     /// Build one HTML file instead, which opens by a double click, without a server.
     #[arg(long)]
     pub(crate) single_file: bool,
+    /// Add that file to the site, for "Download the app". This compiles the app a second time.
+    #[arg(long, conflicts_with = "single_file")]
+    pub(crate) with_download: bool,
 }
 
 #[derive(Args, Debug)]

@@ -57,6 +57,7 @@ fn run(arguments: &Arguments) -> Result<bool> {
     match &arguments.task {
         Task::Serve(options) => serve::serve(&context, options)?,
         Task::Build(options) if options.single_file => site::build_single(&context)?,
+        Task::Build(options) if options.with_download => site::build_with_download(&context)?,
         Task::Build(_) => site::build(&context)?,
         Task::Test(options) => return checks::test(&context, options),
         Task::Swarm(options) => swarm::swarm(&context, options)?,

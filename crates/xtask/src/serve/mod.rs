@@ -19,7 +19,8 @@ use tiny_http::{Header, Request, Response, Server};
 use crate::arguments::ServeOptions;
 use crate::context::Context;
 use crate::program;
-use crate::site::{self, Profile};
+use crate::project::Project;
+use crate::site::{self, Profile, SINGLE_FILE_NAME};
 use status::{Answer, BuildStatus};
 
 const INDEX: &str = "index.html";
@@ -57,12 +58,16 @@ pub(crate) fn serve(context: &Context, options: &ServeOptions) -> Result<()> {
     #[expect(clippy::disallowed_methods, reason = "the build tool takes no part in a run")]
     thread::spawn({
         let folder = folder.clone();
+        let project = context.project.clone();
         let status = status.clone();
         let progress = context.progress.clone();
         move || {
             for request in server.incoming_requests() {
                 // A browser that has gone away needs no answer, and the main thread ends only with the process.
                 _ = match status.answer(file_name(request.url()) == INDEX, &progress) {
+                    Answer::File if file_name(request.url()) == SINGLE_FILE_NAME => {
+                        answer_download(&project, &folder, request)
+                    }
                     Answer::File => answer(&folder, request),
                     Answer::Page { html, starts_build } => {
                         _ = starts_build.then(|| request_build.send(()));
@@ -80,7 +85,8 @@ pub(crate) fn serve(context: &Context, options: &ServeOptions) -> Result<()> {
         let _ = open::that_detached(&url);
     }
     loop {
-        let built = site::build_in(context, profile, &folder);
+        let built =
+            site::build_in(context, profile, &folder).and_then(|()| site::offer_download(&folder));
         match &built {
             Ok(()) if options.dev => println!(
                 "Ringside is served on {url}. A reload compiles it again, and Ctrl-C stops it."
@@ -119,6 +125,13 @@ fn answer(folder: &Path, request: Request) -> io::Result<()> {
             .respond(Response::from_string("There is no such file.\n").with_status_code(404));
     };
     request.respond(with_headers(Response::from_file(file), name))
+}
+
+fn answer_download(project: &Project, folder: &Path, request: Request) -> io::Result<()> {
+    request.respond(match site::pack(project, folder) {
+        Ok(html) => with_headers(Response::from_string(html), SINGLE_FILE_NAME),
+        Err(error) => Response::from_string(error.to_string()).with_status_code(500),
+    })
 }
 
 /// Adds the headers for a file with this name.

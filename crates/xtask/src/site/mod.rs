@@ -21,7 +21,7 @@ use ringside_version::version;
 use crate::context::Context;
 use crate::invocation::Invocation;
 use crate::packages::WASM_TARGET;
-use crate::project;
+use crate::project::{self, Project};
 use crate::tools;
 pub(crate) use ahead::BackgroundBuild;
 use document::{Document, START_SCRIPT};
@@ -70,6 +70,30 @@ pub(crate) fn build(context: &Context) -> Result<()> {
     Ok(())
 }
 
+/// Builds the site into dist/, and then adds the single file, which is therefore no part of the offline copy.
+pub(crate) fn build_with_download(context: &Context) -> Result<()> {
+    build(context)?;
+    let html =
+        single::build_html(&context.project, &compile_and_bundle(context, Profile::UNSPLIT)?)?;
+    write_file(&dist(context).join(SINGLE_FILE_NAME), &html)?;
+    offer_download(&dist(context))
+}
+
+/// Tells the app of a built site that it can link to the single file.
+pub(crate) fn offer_download(site_folder: &Path) -> Result<()> {
+    let path = site_folder.join("index.html");
+    let mut document = Document { text: project::read(&path)?, files_to_copy: Vec::new() };
+    document.add_meta("download", SINGLE_FILE_NAME);
+    write_file(&path, &document.text)
+}
+
+/// Makes the single file from a built site whose program is in one piece.
+pub(crate) fn pack(project: &Project, site_folder: &Path) -> Result<String> {
+    let program =
+        list_folder(site_folder)?.into_iter().find(|folder| folder.join(START_SCRIPT).is_file());
+    single::build_html(project, &program.ok_or_else(|| anyhow!("The site has no program."))?)
+}
+
 /// Builds the site as one HTML file in dist/.
 pub(crate) fn build_single(context: &Context) -> Result<()> {
     let folder = dist(context);
@@ -85,7 +109,10 @@ pub(crate) fn build_single(context: &Context) -> Result<()> {
 pub(crate) fn build_single_in(context: &Context, profile: Profile, folder: &Path) -> Result<()> {
     let program_folder = compile_and_bundle(context, profile)?;
     recreate_folder(folder)?;
-    write_file(&folder.join(SINGLE_FILE_NAME), &single::build_html(context, &program_folder)?)
+    write_file(
+        &folder.join(SINGLE_FILE_NAME),
+        &single::build_html(&context.project, &program_folder)?,
+    )
 }
 
 /// Builds the site with the settings of `profile`, and writes it to `folder`.

@@ -10,20 +10,19 @@ use ringside_version::version;
 
 use super::document::{Document, between};
 use super::{list_folder, policy, read};
-use crate::context::Context;
-use crate::project;
+use crate::project::{self, Project};
 
 /// The folder that the document's program is loaded from on a server.
 const FOLDER: &str = "program";
 
 /// Makes the document from the compiled program, which is in one piece.
-pub(super) fn build_html(context: &Context, program: &Path) -> Result<String> {
-    let text = |path: &str| project::read(&context.project.path(path));
-    let mut document = Document::read(&context.project, FOLDER)?;
+pub(super) fn build_html(project: &Project, program: &Path) -> Result<String> {
+    let text = |path: &str| project::read(&project.path(path));
+    let mut document = Document::read(project, FOLDER)?;
     let mut contents = BTreeMap::new();
     // A file has no link to preview.
     for (from, name) in document.files_to_copy.iter().filter(|(_, name)| name != "preview.png") {
-        let from = context.project.path(from);
+        let from = project.path(from);
         let found = if from.is_dir() { list_folder(&from)? } else { vec![from.clone()] };
         for file in found {
             let own = file.file_name().unwrap_or_default().to_string_lossy();
@@ -54,6 +53,6 @@ pub(super) fn build_html(context: &Context, program: &Path) -> Result<String> {
     );
     document.text = document.text.replacen("</body>", &parts, 1);
     document.add_security_policy(|styles| policy::of_single(styles, &[&failure, &start]));
-    document.add_meta("version", &version(context.project.root()));
+    document.add_meta("version", &version(project.root()));
     Ok(document.text)
 }
