@@ -31,7 +31,7 @@ test('the gallery opens by keyboard, and a card tells the story of its run', { t
   await expect(button).toBeFocused();
   await button.press('Enter');
   await gallery.getByRole('searchbox').fill('xylophone');
-  await expect(gallery.getByRole('link')).toHaveCount(0);
+  await expect(gallery.getByRole('link')).toHaveText(['Search the manual']);
   await gallery.getByRole('searchbox').fill('Partition');
   await gallery.getByRole('link', { name: 'A partition', exact: true }).press('Enter');
   await expect(gallery).toBeHidden();

@@ -6,7 +6,7 @@ import { expect, runFor, runUntil, runUntilText, settle, test } from '../browser
 import { DIST, answerFrom, fileFor } from '../browser/server.mjs';
 
 /** The limits, in KiB of brotli. */
-const UNTOUCHED = 576;
+const UNTOUCHED = 585;
 const AFTER_FIRST_STEPS = 750;
 
 test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1366, height: 768 } });

@@ -92,6 +92,7 @@ const PICTURES = {
     await runFor(page, 1_000);
   }],
   course: ['?puzzle=all', ({ page }) => expect(page.locator('.course li').first()).toBeVisible()],
+  teach: ['?teach=all', ({ page }) => expect(page.getByRole('table')).toBeVisible(WAIT)],
   lesson: ['?lesson=stale', toQuestion],
   stage: ['?lesson=partition', async (ringside) => {
     await toQuestion(ringside);

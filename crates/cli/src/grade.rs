@@ -1,25 +1,26 @@
 //! `ringside grade`: grades the links that students hand in for a lesson's challenge, or for the puzzles. A challenge is
 //! an exercise in which a student must produce a run that meets a list of criteria. The student's link records that run.
 
-mod class_list;
-mod files;
-mod grading;
-mod html;
-mod links;
-mod names;
-mod platforms;
-mod submissions;
-
+use std::fs;
+use std::path::Path;
 use std::process::ExitCode;
+use std::sync::Arc;
 
 use anyhow::{Result, anyhow, bail};
 use clap::Args;
+use clap::builder::{PossibleValuesParser, TypedValueParser as _};
+use ringside_teaching::homework::{
+    self, Archive, Assignment, Class, Criterion, Gradebook, Grading, Item, Layout, PUZZLES,
+    Submission, chosen_levels, csv_table, is_archive, is_ignored, looks_like_link,
+};
+use ringside_teaching::lesson::GradeError;
 use serde_json::json;
+use walkdir::WalkDir;
 
-use crate::output::{print_json, spreadsheet_text};
+use crate::input;
+use crate::lesson::open_lesson;
+use crate::output::print_json;
 use crate::terminal::{coloured, note, print, print_wrapped};
-use grading::{Assignment, Criterion, Grading};
-use submissions::Submission;
 
 /// The exit status if a link does not meet all criteria.
 const EXIT_FAILED: u8 = 1;
@@ -29,13 +30,18 @@ pub(crate) struct Grade {
     /// The name of a built-in lesson, a lesson file, or "puzzles"
     lesson: String,
 
-    /// Links in quotes, class lists, or the files or folders that students handed in; - for stdin
+    /// Links in quotes, class lists, ZIP files, or the files or folders of students; - for stdin
     #[arg(required = true, num_args = 1.., value_name = "LINK")]
     links: Vec<String>,
 
     /// The puzzles that must be solved, such as 1-9,amnesia [default: all]
     #[arg(long, value_delimiter = ',')]
     levels: Vec<String>,
+
+    /// What one student is; auto guesses it, and marks the rows that are in doubt
+    #[arg(long, value_name = "LAYOUT", default_value = "auto", conflicts_with = "gradescope",
+        value_parser = PossibleValuesParser::new(Layout::ALL.map(<&str>::from)).try_map(|name| name.parse::<Layout>().map_err(|_| name)))]
+    student_per: Layout,
 
     /// Print a table for a spreadsheet
     #[arg(long)]
@@ -50,34 +56,103 @@ pub(crate) struct Grade {
     json: bool,
 }
 
-/// The grading of a link, or the reason why the link could not be graded.
-type GradeResult = Result<Grading>;
-
 /// Replays each link, and grades it.
 pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
     if arguments.gradescope {
         return grade_for_gradescope(arguments);
     }
-    let assignment = Assignment::open(&arguments.lesson, &arguments.levels)?;
-    let submissions = submissions::of_class(&arguments.links)?;
-    if submissions.is_empty() {
+    let mut gradebook = Gradebook::new(open_assignment(arguments)?);
+    let class = Class::read(&read_arguments(arguments)?, arguments.student_per)
+        .map_err(|error| anyhow!(error))?;
+    for text in &class.notes {
+        note(text);
+    }
+    if class.submissions.iter().any(|submission| submission.doubt.is_some()) {
+        note(
+            "some rows are in doubt; say what one student is with --student-per file, folder or row",
+        );
+    }
+    if class.submissions.is_empty() {
         bail!("there are no links to grade: give them as arguments or in a file");
     }
-    let results: Vec<(Submission, GradeResult)> = submissions
-        .into_iter()
-        .map(|submission| {
-            let result = best_result(&assignment, &submission);
-            (submission, result)
-        })
+    let grades: Vec<_> = class
+        .submissions
+        .iter()
+        .map(|submission| grade_student(&mut gradebook, submission))
         .collect();
     if arguments.csv {
-        print(csv_table(&results)?.trim_end())?;
+        print(csv_table(&grades).trim_end())?;
     } else if arguments.json {
-        print_json(&results.iter().map(json_row).collect::<Vec<_>>())?;
+        print_json(&grades.iter().map(json_row).collect::<Vec<_>>())?;
     } else {
-        print_wrapped(&results.iter().map(format_result).collect::<Vec<_>>().join("\n"))?;
+        print_wrapped(&grades.iter().map(format_result).collect::<Vec<_>>().join("\n"))?;
     }
-    Ok(exit_code(results.iter().all(|(_, result)| failure_reason(result).is_none())))
+    Ok(exit_code(grades.iter().all(|grade| grade.failure().is_none())))
+}
+
+fn open_assignment(Grade { lesson: name, levels, .. }: &Grade) -> Result<Assignment> {
+    if name == PUZZLES && !Path::new(name).is_file() {
+        return chosen_levels(levels)
+            .map(Assignment::Puzzles)
+            .map_err(|error| anyhow!("--levels: {error}"));
+    }
+    if !levels.is_empty() {
+        bail!("--levels applies only to `ringside grade puzzles`");
+    }
+    let lesson = open_lesson(name)?;
+    if lesson.challenge.is_none() {
+        bail!("{name}: {}", GradeError::NoChallenge);
+    }
+    Ok(Assignment::Challenge(Arc::new(lesson)))
+}
+
+fn read_arguments(arguments: &Grade) -> Result<Vec<Item>> {
+    // Among other files, an archive is one student's attachment.
+    let unpacks =
+        !arguments.gradescope && arguments.links.iter().all(|name| is_archive(Path::new(name)));
+    let read = |argument: &String| {
+        let path = Path::new(argument);
+        if input::is_standard_stream(path) {
+            Ok(Item::pasted(&input::name(path), &input::read_bytes(path)?))
+        } else if unpacks && path.is_file() {
+            Ok(read_archive(path).unwrap_or_else(|reason| Item::unreadable(path, &reason)))
+        } else if path.exists() {
+            read_path(path, 0)
+        } else if looks_like_link(argument) || path.extension().is_none() {
+            Ok(Item::link(argument))
+        } else if arguments.gradescope {
+            read_path(path, 0)
+        } else {
+            Ok(Item::file(path, &input::read_bytes(path)?))
+        }
+    };
+    arguments.links.iter().map(read).collect()
+}
+
+fn read_archive(path: &Path) -> Result<Item, String> {
+    let bytes = fs::read(path).map_err(|error| input::reason(&error))?;
+    let files = Archive::open(&path.file_name().unwrap_or_default().to_string_lossy(), bytes)?;
+    Ok(Item::tree(files.collect::<Result<_, _>>()?).remove(0))
+}
+
+/// Reads a file, or a folder with everything below it.
+fn read_path(path: &Path, depth: usize) -> Result<Item> {
+    if !path.is_dir() {
+        return Ok(match fs::read(path) {
+            Ok(bytes) => Item::file(path, &bytes),
+            Err(error) => Item::unreadable(path, &input::reason(&error)),
+        });
+    }
+    let mut items = Vec::new();
+    let walk = WalkDir::new(path).min_depth(1).max_depth(1).sort_by_file_name();
+    for entry in walk.into_iter().filter_entry(|entry| !is_ignored(Path::new(entry.file_name()))) {
+        let path = entry?.into_path();
+        // A student's symbolic link could lead back to the folder of the class.
+        if depth == 0 || !(path.is_symlink() && path.is_dir()) {
+            items.push(read_path(&path, depth + 1)?);
+        }
+    }
+    Ok(Item::folder(path, items))
 }
 
 fn exit_code(has_passed: bool) -> ExitCode {
@@ -86,64 +161,43 @@ fn exit_code(has_passed: bool) -> ExitCode {
 
 /// Grades one student. Gradescope shows her only the results, so they are written after an error too.
 fn grade_for_gradescope(arguments: &Grade) -> Result<ExitCode> {
-    let graded = Assignment::open(&arguments.lesson, &arguments.levels).and_then(|assignment| {
-        let result = best_result(&assignment, &submissions::of_one_student(&arguments.links)?);
-        Ok((assignment, result))
+    let graded = open_assignment(arguments).and_then(|assignment| {
+        let title = assignment.title().to_owned();
+        let submission = Submission::of_items(&read_arguments(arguments)?);
+        Ok((title, grade_student(&mut Gradebook::new(assignment), &submission)))
     });
     match graded {
-        Ok((assignment, result)) => {
-            print(&gradescope_json(assignment.title(), &result)?)?;
-            Ok(exit_code(failure_reason(&result).is_none()))
+        Ok((title, grade)) => {
+            print(&gradescope_json(&title, &grade.result)?)?;
+            Ok(exit_code(grade.failure().is_none()))
         }
         Err(error) => {
             let title = "The autograder could not run. Tell your teacher.";
-            print(&gradescope_json(title, &Err(anyhow!("{error:#}")))?)?;
+            print(&gradescope_json(title, &Err(format!("{error:#}")))?)?;
             Err(error)
         }
     }
 }
 
-/// Grades a student's links, and returns the best result. Of equal results, the last counts.
-fn best_result(assignment: &Assignment, submission: &Submission) -> GradeResult {
-    let results: Vec<GradeResult> =
-        submission.links.iter().map(|link| assignment.grade(link)).collect();
-    let graded_count = results.iter().flatten().count();
-    if graded_count > 1 {
+fn grade_student(gradebook: &mut Gradebook, submission: &Submission) -> homework::Grade {
+    let grade = gradebook.grade(submission);
+    if grade.graded_count > 1 {
         let name = if submission.name.is_empty() { "the submission" } else { &submission.name };
-        note(&format!("{name} has {graded_count} different links, and the best one counts"));
+        note(&format!(
+            "{name} has {} different links, and the best one counts",
+            grade.graded_count
+        ));
     }
-    let best = results.into_iter().max_by(|one, other| match (one, other) {
-        (Ok(one), Ok(other)) => one.compare(other),
-        _ => one.is_ok().cmp(&other.is_ok()),
-    });
-    best.unwrap_or_else(|| {
-        bail!("{}", submission.file_error.as_deref().unwrap_or("there is no link"))
-    })
+    grade
 }
 
-/// Returns the reason why a link does not pass, or `None` if the link passes.
-fn failure_reason(result: &GradeResult) -> Option<String> {
-    match result {
-        Ok(grading) => grading.failure.clone(),
-        Err(reason) => Some(reason.to_string()),
-    }
-}
-
-fn result_word(result: &GradeResult) -> &'static str {
-    match result {
-        Ok(grading) if grading.failure.is_none() => "pass",
-        Ok(_) => "fail",
-        Err(_) => "refused",
-    }
-}
-
-fn format_result((submission, result): &(Submission, GradeResult)) -> String {
+fn format_result(grade: &homework::Grade) -> String {
     let mut lines = vec![format!(
         "{}: {}",
-        submission.name,
-        coloured(result_word(result), failure_reason(result).is_none())
+        grade.submission.name,
+        coloured(grade.word(), grade.failure().is_none())
     )];
-    match result {
+    match &grade.result {
         Ok(grading) => {
             lines.extend(grading.criteria.iter().map(|criterion| {
                 let status = if criterion.is_met { "met    " } else { "NOT MET" };
@@ -154,36 +208,18 @@ fn format_result((submission, result): &(Submission, GradeResult)) -> String {
         }
         Err(reason) => lines.push(format!("  {reason}")),
     }
+    lines.extend(grade.submission.doubt.iter().map(|doubt| format!("  doubt: {doubt}")));
     lines.join("\n")
 }
 
-fn json_row((submission, result): &(Submission, GradeResult)) -> serde_json::Value {
-    let score = result.as_ref().ok().and_then(|grading| grading.score.as_ref());
-    json!({ "name": submission.name, "result": result_word(result), "reason": failure_reason(result), "score": score })
-}
-
-fn csv_table(results: &[(Submission, GradeResult)]) -> Result<String> {
-    let mut writer = csv::Writer::from_writer(Vec::new());
-    // `spreadsheet_text` escapes text that a spreadsheet would evaluate as a formula.
-    let mut write = |row: [&str; 4]| writer.write_record(row.map(spreadsheet_text));
-    write(["name", "result", "reason", "score"])?;
-    for (submission, result) in results {
-        let score =
-            result.as_ref().ok().and_then(|grading| grading.score.clone()).unwrap_or_default();
-        write([
-            &submission.name,
-            result_word(result),
-            &failure_reason(result).unwrap_or_default(),
-            &score,
-        ])?;
-    }
-    let bytes = writer.into_inner()?;
-    Ok(String::from_utf8(bytes)?)
+fn json_row(grade: &homework::Grade) -> serde_json::Value {
+    let Submission { name, doubt, .. } = &grade.submission;
+    json!({ "name": name, "result": grade.word(), "reason": grade.failure(), "score": grade.score(), "doubt": doubt })
 }
 
 /// Returns the `results.json` that Gradescope, a grading service, expects from an autograder. It has one test for each
 /// criterion.
-fn gradescope_json(title: &str, result: &GradeResult) -> Result<String> {
+fn gradescope_json(title: &str, result: &Result<Grading, String>) -> Result<String> {
     let tests = match result {
         Ok(grading) => {
             let test_json = |criterion: &Criterion| {
@@ -198,7 +234,7 @@ fn gradescope_json(title: &str, result: &GradeResult) -> Result<String> {
             grading.criteria.iter().map(test_json).collect()
         }
         Err(reason) => vec![json!({
-            "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": reason.to_string(),
+            "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": reason,
         })],
     };
     let score = result.as_ref().ok().and_then(|grading| grading.score.as_deref());

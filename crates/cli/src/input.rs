@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use anyhow::{Context as _, Result, anyhow, bail};
-use ringside_planning::file::{decode, decode_whole};
+use ringside_planning::file::decode;
 
 /// Returns the name of an input for messages.
 pub(crate) fn name(path: &Path) -> String {
@@ -20,15 +20,6 @@ pub(crate) fn name(path: &Path) -> String {
 /// Names the input that cannot be read, is a folder, or is no text, with the reason.
 pub(crate) fn read(path: &Path) -> Result<String> {
     decode(&read_bytes(path)?).with_context(|| name(path))
-}
-
-/// Reads a text in UTF-8 or UTF-16 with all of its lines.
-///
-/// # Errors
-///
-/// The errors of [`read`].
-pub(crate) fn read_whole(path: &Path) -> Result<String> {
-    decode_whole(&read_bytes(path)?).with_context(|| name(path))
 }
 
 /// Reads a file or the standard input.

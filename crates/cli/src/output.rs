@@ -427,13 +427,3 @@ fn operations_line(name: &str, report: &OperationReport) -> String {
 pub(crate) fn print_json(value: &impl Serialize) -> Result<()> {
     print(&serde_json::to_string_pretty(value)?)
 }
-
-/// Escapes text for a CSV cell. Text that begins like a formula gets a leading apostrophe, because a spreadsheet would
-/// otherwise evaluate it. A signed number, with or without a unit, stays unchanged.
-pub(crate) fn spreadsheet_text(text: &str) -> String {
-    // Strip a unit, so that `-5ms` is recognised as the number -5.
-    let number = text.trim_end_matches(char::is_alphabetic);
-    let is_formula =
-        text.trim_start().starts_with(['=', '+', '-', '@']) || text.starts_with(['\t', '\r']);
-    if is_formula && number.parse::<f64>().is_err() { format!("'{text}") } else { text.to_owned() }
-}

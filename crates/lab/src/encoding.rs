@@ -45,7 +45,11 @@ const CONTAINS_NUL: NotText = NotText::Binary(label!("it contains NUL bytes"));
 ///
 /// UTF-16 is recognised by its byte order mark, or else by its first character, which is ASCII in every file that
 /// Ringside reads.
-pub(super) fn text_of(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
+///
+/// # Errors
+///
+/// Fails for a binary file, or for text in another encoding.
+pub fn text_of(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
     if let Some((_, reason)) =
         BINARY_SIGNATURES.iter().find(|(signature, _)| bytes.starts_with(signature))
     {
@@ -62,6 +66,15 @@ pub(super) fn text_of(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
         return Err(CONTAINS_NUL);
     }
     Ok(text)
+}
+
+/// Decodes a text without stripping anything, for files such as a class's emails. Only the line endings change.
+///
+/// # Errors
+///
+/// The errors of [`text_of`].
+pub fn decode_whole(bytes: &[u8]) -> Result<String, NotText> {
+    Ok(text_of(bytes)?.replace("\r\n", "\n").replace('\r', "\n"))
 }
 
 fn utf_8(bytes: &[u8]) -> Result<&str, NotText> {

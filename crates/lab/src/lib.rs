@@ -33,6 +33,8 @@
 mod analysis;
 pub mod answers;
 pub mod axis;
+pub mod encoding;
+pub mod escape;
 pub mod export;
 pub mod format;
 mod lab;

@@ -6,6 +6,7 @@ pub mod course;
 pub mod example;
 pub mod find;
 pub mod gallery;
+pub mod homework;
 pub mod keywords;
 pub mod lesson;
 pub mod ordering;

@@ -11,6 +11,8 @@ mod example_laws;
 mod examples;
 mod find;
 mod gallery;
+#[cfg(not(target_arch = "wasm32"))]
+mod homework;
 mod incidents;
 mod lessons;
 mod manual;

@@ -31,6 +31,8 @@ pub enum Part {
     Example,
     /// The puzzles, with their board.
     Puzzles,
+    /// Assignments, worksheets, and the grading of a class.
+    Teach,
     /// The choice of N, R and W for measured latencies.
     Advisor,
     /// Opening files.

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use ringside_lab::story::opening::is_opening_scenario;
 use ringside_lab::timeline::Mark;
 use ringside_lab::{Instant, Scenario};
-use ringside_language::translated;
+use ringside_language::{text, translated};
 
 use crate::features::Snapshot;
 use crate::guide::{Guide, Mode, ShownCaption};
@@ -100,6 +100,7 @@ impl ViewModel {
     pub(crate) fn new(session: &Session, snapshot: Rc<Snapshot>) -> Self {
         let title = match &snapshot.lesson {
             Some(frame) => &frame.title,
+            None if session.guide.teach_page().is_some() => text!("Teach"),
             None => translated(&session.run.scenario.title),
         };
         Self {

@@ -18,6 +18,7 @@ use ringside_viewer::features::ranges::Ranges;
 use ringside_viewer::features::readings::Readings;
 use ringside_viewer::features::share::Share;
 use ringside_viewer::features::staleness::Staleness;
+use ringside_viewer::features::teach::Teach;
 use ringside_viewer::features::twins::Twins;
 use ringside_viewer::features::url::UrlWriter;
 use ringside_viewer::features::versions::Versions;
@@ -38,6 +39,7 @@ use crate::components::ring::ring_with_ranges;
 use crate::components::second_window::second_window;
 use crate::components::share::share_menu;
 use crate::components::staleness::{measurements_panel, staleness_view};
+use crate::components::teach::teach_screen;
 use crate::lazy::{Loading, lazy};
 use crate::runtime::{PartCode, Render};
 
@@ -62,6 +64,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Advisor => lazy!(staleness: PartCode = both::<Advisor>(compare::advisor)),
         Part::Example => lazy!(example: PartCode = both::<Editor>(example_panel)),
         Part::Puzzles => lazy!(lessons: PartCode = both::<Puzzles>(puzzles_screen)),
+        Part::Teach => lazy!(teach: PartCode = both::<Teach>(teach_screen)),
         Part::Files => lazy!(example: PartCode = feature::<Files>()),
         Part::Dialog(Dialog::Runs) => lazy!(lessons: PartCode = components(dialogs::runs)),
         Part::Dialog(Dialog::Find) => lazy!(panels: PartCode = both::<Find>(dialogs::find)),

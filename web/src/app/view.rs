@@ -30,6 +30,9 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     if model.guide.is_in_incident() {
         return part(runtime, model, Part::Incident);
     }
+    if model.guide.teach_page().is_some() {
+        return part(runtime, model, Part::Teach);
+    }
     if model.guide.is_in_puzzle() {
         return part(runtime, model, Part::Puzzles);
     }

@@ -12,6 +12,11 @@ pub(crate) fn manual_address(page: &str) -> Option<String> {
     Some(format!("{}/{page}", meta("manual")?))
 }
 
+/// Returns the address of the app as a single file, or `None` if this site has none.
+pub(crate) fn download_address() -> Option<String> {
+    meta("download")
+}
+
 fn meta(name: &str) -> Option<String> {
     gloo::utils::document()
         .query_selector(&format!("meta[name={name}]"))

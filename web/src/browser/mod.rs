@@ -2,6 +2,7 @@
 
 pub(crate) mod build;
 pub(crate) mod files;
+pub(crate) mod folders;
 pub(crate) mod history;
 pub(crate) mod offline;
 pub(crate) mod resize_observer;

@@ -24,6 +24,7 @@ pub(crate) mod share;
 pub(crate) mod shell;
 pub(crate) mod staleness;
 pub(crate) mod story;
+pub(crate) mod teach;
 pub(crate) mod time;
 pub(crate) mod why;
 pub(crate) mod widgets;

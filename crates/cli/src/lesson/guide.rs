@@ -144,16 +144,8 @@ pub(super) fn find_correct_answers<'a>(
 ) -> Result<Vec<AnsweredQuestion<'a>>> {
     let error_context = || lesson.name.clone();
     let answer_question = |question: &'a Question| {
-        // Each choice has a condition on the run, and is correct if that condition holds. `evaluation.findings` says
-        // for each choice whether its condition holds.
-        let evaluation = run.answer(question, &lesson.text).with_context(error_context)?;
-        let no_single_answer = || {
-            format!(
-                "{}: the run does not make exactly one choice of {} correct",
-                lesson.name, question.id
-            )
-        };
-        let correct_index = evaluation.correct_index().with_context(no_single_answer)?;
+        let correct_index =
+            run.correct_index(question, &lesson.text).with_context(error_context)?;
         Ok(AnsweredQuestion { question, correct_index })
     };
     run.questions.iter().map(answer_question).collect()
@@ -237,7 +229,7 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
     }
     lines.extend([
         String::new(),
-        format!("`ringside grade {} LINK...` grades students' links.", lesson.name),
+        format!("[Grade the students' links]({APP}#?teach=grade) in the app, or with `ringside grade {} LINK...`.", lesson.name),
     ]);
     Ok(lines)
 }

@@ -4,7 +4,6 @@
 
 mod answer_sheet;
 mod guide;
-mod handout;
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -14,7 +13,7 @@ use clap::{Args, Subcommand};
 use ringside_lab::Duration;
 use ringside_lab::format::{count, measured_duration};
 use ringside_lab::scenario::duplicate_field_warnings;
-use ringside_teaching::lesson::{INCIDENTS, LESSONS, Lesson, built_in};
+use ringside_teaching::lesson::{INCIDENTS, LESSONS, Lesson, built_in, handout};
 use serde::Serialize;
 
 use crate::input;
@@ -160,7 +159,7 @@ pub(crate) fn run_lesson_command(arguments: &LessonArguments) -> Result<ExitCode
         LessonCommand::Simplified => print(guide::simplifications_page()?.trim_end())?,
         LessonCommand::Handout(arguments) => {
             let lesson = open_taught_lesson(&arguments.name.lesson)?;
-            print(handout::handout(&lesson, !arguments.no_key)?.trim_end())?;
+            print(handout(&lesson, !arguments.no_key).context(lesson.name)?.trim_end())?;
         }
     }
     Ok(ExitCode::SUCCESS)

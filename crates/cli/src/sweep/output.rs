@@ -5,10 +5,10 @@
 use std::collections::BTreeSet;
 
 use anyhow::Result;
+use ringside_lab::escape::spreadsheet_text;
 use ringside_planning::sweep::{Field, FinishedRuns, ImpossibleCombination, Sweep, SweepTable};
 use serde::Serialize;
 
-use crate::output::spreadsheet_text;
 use crate::terminal::{print, print_wrapped, warn};
 
 /// The JSON object of a sweep. Some fields are serialised under other names, to keep the JSON format stable.

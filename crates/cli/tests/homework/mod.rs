@@ -253,6 +253,17 @@ fn a_table_stays_one_students_with_her_own_header_or_from_a_platform() {
 }
 
 #[test]
+fn a_doubt_names_the_option_that_settles_it() {
+    let files = [("monday.txt", "Mia: LINK\nTom: LINK")];
+    for output in grade(&files, &[".", "--json"]) {
+        assert!(String::from_utf8_lossy(&output.stderr).contains("--student-per"), "{output:?}");
+        let rows: Value = serde_json::from_slice(&output.stdout).expect("JSON");
+        assert!(rows[0]["doubt"].is_string(), "{rows}");
+    }
+    assert_rows(&files, &[".", "--student-per", "row"], &["Mia: pass", "Tom: pass"]);
+}
+
+#[test]
 fn labels_are_not_students() {
     assert_download(&[("mia.txt", "First try: OTHER\nFinal answer: LINK")], &["mia: pass"]);
     let unknown = "Alpha: LINK\nBeta: OTHER";

@@ -9,13 +9,13 @@
 //! ```
 
 mod content;
-mod encoding;
 mod surroundings;
 
 use std::borrow::Cow;
 
 pub use content::FileKind;
-pub use encoding::NotText;
+use ringside_lab::encoding;
+pub use ringside_lab::encoding::NotText;
 
 /// Decodes UTF-8 or UTF-16, and strips everything around the content: a byte order mark, terminal colours and prompts,
 /// email quote marks, and a code fence. Each line keeps its number, and no line ends with a carriage return.
@@ -26,15 +26,6 @@ pub use encoding::NotText;
 pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     let text = text_of(bytes)?;
     Ok(if text.contains('\r') { text.replace("\r\n", "\n") } else { text.into_owned() })
-}
-
-/// Decodes a text without stripping anything, for files such as a class's emails. Only the line endings change.
-///
-/// # Errors
-///
-/// The errors of [`decode`].
-pub fn decode_whole(bytes: &[u8]) -> Result<String, NotText> {
-    Ok(encoding::text_of(bytes)?.replace("\r\n", "\n").replace('\r', "\n"))
 }
 
 /// Decodes a text like [`decode`], but allocates only if there is something to strip. So the result may still have

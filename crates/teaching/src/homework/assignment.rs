@@ -1,38 +1,73 @@
-//! What `ringside grade` checks: a lesson's challenge, or levels of the puzzles.
+//! What a class has to solve: a lesson's challenge, or levels of the puzzles.
 
 use std::cmp::Ordering;
-use std::path::Path;
 use std::sync::Arc;
 
-use anyhow::{Context as _, Result, bail};
 use ringside_lab::Instant;
 use ringside_lab::format::{list, moment};
-use ringside_teaching::lesson::{self, Lesson};
-use ringside_teaching::puzzle::{LEVELS, Level, Progress};
+use ringside_language::{text, translated};
 
-use crate::lesson::open_lesson;
+use crate::lesson::{self, Lesson, challenge_parameter_value};
+use crate::puzzle::{LEVELS, Level, Progress};
 
 /// The word that stands for the puzzles in place of a lesson's name.
-const PUZZLES: &str = "puzzles";
+pub const PUZZLES: &str = "puzzles";
 
 /// The task that the students were given.
-pub(super) enum Assignment {
+#[derive(Clone, Debug)]
+pub enum Assignment {
+    /// The challenge of a lesson, or an incident.
     Challenge(Arc<Lesson>),
+    /// Some levels.
     Puzzles(Vec<&'static Level>),
 }
 
 /// The result for one link.
-pub(super) struct Grading {
-    pub(super) criteria: Vec<Criterion>,
+#[derive(Clone, Debug)]
+pub struct Grading {
+    /// The verdict on each criterion.
+    pub criteria: Vec<Criterion>,
     /// The reason why the link does not pass, or `None` if it passes.
-    pub(super) failure: Option<String>,
+    pub failure: Option<String>,
     /// A rating that is independent of whether the link passes.
-    pub(super) score: Option<String>,
+    pub score: Option<String>,
     /// The score as a number, of which less is better.
     cost: f64,
 }
 
 impl Grading {
+    pub(super) fn of_challenge(grading: lesson::Grading) -> Self {
+        let failure = grading.first_failure().map(|verdict| {
+            text!(
+                "{goal}: not met at {time}",
+                goal = verdict.description,
+                time = moment(verdict.at)
+            )
+        });
+        let verdicts = grading.verdicts.into_iter();
+        let criteria = verdicts
+            .map(|verdict| Criterion::of_challenge(verdict.description, verdict.met, verdict.at));
+        Self {
+            criteria: criteria.collect(),
+            failure,
+            score: grading.score,
+            cost: grading.score_value.unwrap_or(f64::INFINITY),
+        }
+    }
+
+    pub(super) fn of_puzzles(levels: &[&'static Level], progress: &Progress) -> Self {
+        let unsolved = levels.iter().filter(|level| progress.score(level).is_none());
+        let numbers: Vec<usize> = unsolved.map(|level| level.number()).collect();
+        let has_star = |level: &Level| progress.score(level).is_some_and(|score| score.has_star);
+        Self {
+            criteria: levels.iter().map(|level| Criterion::of_level(level, progress)).collect(),
+            failure: (!numbers.is_empty())
+                .then(|| text!("not solved: {levels}", levels = list(&numbers))),
+            score: Some(progress.describe(levels)),
+            cost: levels.iter().filter(|level| !has_star(level)).count() as f64,
+        }
+    }
+
     /// Orders two gradings by the criteria that they meet, and then by their scores. The better one is greater.
     pub(super) fn compare(&self, other: &Self) -> Ordering {
         let met =
@@ -42,13 +77,16 @@ impl Grading {
 }
 
 /// A criterion of a challenge, or a level.
-pub(super) struct Criterion {
-    pub(super) description: String,
-    pub(super) is_met: bool,
+#[derive(Clone, Debug)]
+pub struct Criterion {
+    /// What it asks for.
+    pub description: String,
+    /// Whether the link meets it.
+    pub is_met: bool,
     /// The verdict, such as `not met at 2 s`.
-    pub(super) verdict: String,
+    pub verdict: String,
     /// What stands in brackets after the description.
-    pub(super) detail: String,
+    pub detail: String,
 }
 
 impl Criterion {
@@ -75,69 +113,80 @@ impl Criterion {
 }
 
 impl Assignment {
-    /// Opens the lesson `name`, or the puzzles. `levels` is the value of `--levels`.
-    pub(super) fn open(name: &str, levels: &[String]) -> Result<Self> {
-        if name == PUZZLES && !Path::new(name).is_file() {
-            return Ok(Self::Puzzles(chosen_levels(levels)?));
-        }
-        if !levels.is_empty() {
-            bail!("--levels applies only to `ringside grade puzzles`");
-        }
-        let lesson = open_lesson(name)?;
-        if lesson.challenge.is_none() {
-            bail!("{name}: {}", lesson::GradeError::NoChallenge);
-        }
-        Ok(Self::Challenge(Arc::new(lesson)))
+    /// Returns the task that the course offers after a lesson: its challenge, or the puzzle that replaces it.
+    pub fn after(lesson: Arc<Lesson>) -> Option<Self> {
+        Some(match lesson.challenge.as_ref()?.replacing_puzzle().and_then(Level::find) {
+            Some(level) => Self::Puzzles(vec![level]),
+            None => Self::Challenge(lesson),
+        })
     }
 
-    pub(super) fn title(&self) -> &str {
+    /// Returns its title.
+    pub fn title(&self) -> &str {
         match self {
-            Self::Challenge(lesson) => lesson.text.get("title"),
-            Self::Puzzles(_) => "Puzzles",
+            Self::Challenge(lesson) => translated(lesson.text.get("title")),
+            Self::Puzzles(_) => text!("Puzzles"),
         }
     }
 
-    /// Replays a link, and grades it.
-    pub(super) fn grade(&self, link: &str) -> Result<Grading> {
-        Ok(match self {
+    /// Words the task for the students, with its links and how to hand it in.
+    pub fn instructions(&self, app_url: &str) -> String {
+        let mut lines = vec![text!("Homework: {title}", title = self.title()), String::new()];
+        let hand_in = match self {
             Self::Challenge(lesson) => {
-                let grading = lesson::grade(lesson, link)?;
-                let failure = grading.first_failure().map(|verdict| {
-                    format!("{}: not met at {}", verdict.description, moment(verdict.at))
-                });
-                let verdicts = grading.verdicts.into_iter();
-                let criteria = verdicts.map(|verdict| {
-                    Criterion::of_challenge(verdict.description, verdict.met, verdict.at)
-                });
-                Grading {
-                    criteria: criteria.collect(),
-                    failure,
-                    score: grading.score,
-                    cost: grading.score_value.unwrap_or(f64::INFINITY),
+                let goals = lesson.challenge.iter().flat_map(|challenge| &challenge.goals);
+                lines.push(translated(lesson.text.get("challenge")).to_owned());
+                lines.extend(goals.map(|goal| {
+                    format!("- {}", translated(lesson.text.get(&goal.description_key)))
+                }));
+                let (place, hand_in) = match lesson.incident() {
+                    Some(_) => (
+                        lesson.name.clone(),
+                        text!(
+                            "Name the cause, and end the incident. In the review, click \u{201c}Copy link\u{201d}."
+                        ),
+                    ),
+                    None => (
+                        challenge_parameter_value(&lesson.name),
+                        text!("When you are done, click \u{201c}Check and copy the link\u{201d}."),
+                    ),
+                };
+                lines.extend([String::new(), format!("{app_url}#?lesson={place}")]);
+                if lesson::built_in(&lesson.name).is_none() {
+                    lines.push(
+                        text!("Open this address, and drop the file of the lesson on it.")
+                            .to_owned(),
+                    );
                 }
+                hand_in
             }
             Self::Puzzles(levels) => {
-                let progress = Progress::from_link(link)?;
-                let criteria = levels.iter().map(|level| Criterion::of_level(level, &progress));
-                let unsolved = levels.iter().filter(|level| progress.score(level).is_none());
-                let numbers: Vec<usize> = unsolved.map(|level| level.number()).collect();
-                let failure =
-                    (!numbers.is_empty()).then(|| format!("not solved: {}", list(&numbers)));
-                let has_star =
-                    |level: &Level| progress.score(level).is_some_and(|score| score.has_star);
-                Grading {
-                    criteria: criteria.collect(),
-                    failure,
-                    score: Some(progress.describe(levels)),
-                    cost: levels.iter().filter(|level| !has_star(level)).count() as f64,
-                }
+                lines.push(
+                    text!("Solve each puzzle in this list. It states its goal when you open it.")
+                        .to_owned(),
+                );
+                lines.extend(levels.iter().map(|level| {
+                    format!("- {} {app_url}#?puzzle={}", level.heading(), level.name)
+                }));
+                text!(
+                    "Use one browser for all puzzles. When you are done, click \u{201c}Learn\u{201d}, and then \u{201c}Copy a link with my progress\u{201d}."
+                )
             }
-        })
+        };
+        format!(
+            "{}\n\n{hand_in} {}\n",
+            lines.join("\n"),
+            text!("Hand in that link as text, not as a picture or a PDF file.")
+        )
     }
 }
 
 /// Returns the levels that words such as `3`, `1-9` or `old-news` name, or all levels if there are no words.
-fn chosen_levels(words: &[String]) -> Result<Vec<&'static Level>> {
+///
+/// # Errors
+///
+/// Names the first word that is none of these.
+pub fn chosen_levels(words: &[String]) -> Result<Vec<&'static Level>, String> {
     let number_of = |word: &str| {
         let number = Level::find(word).map(Level::number).or_else(|| word.trim().parse().ok());
         number.filter(|number| (1..=LEVELS.len()).contains(number))
@@ -149,8 +198,11 @@ fn chosen_levels(words: &[String]) -> Result<Vec<&'static Level>> {
     };
     let mut ranges = Vec::new();
     for word in words {
-        ranges.push(range_of(word.trim()).with_context(|| {
-            format!("--levels: `{word}` is not a level's name, a number from 1 to {}, or a range such as 1-9", LEVELS.len())
+        ranges.push(range_of(word.trim()).ok_or_else(|| {
+            text!(
+                "`{word}` is not a level's name, a number from 1 to {last}, or a range such as 1-9",
+                last = LEVELS.len()
+            )
         })?);
     }
     let is_chosen = |level: &&Level| {

@@ -48,6 +48,7 @@ pub(super) struct StudentEntry {
 }
 
 /// The students of a class list, and what else the list contains.
+#[derive(Debug)]
 pub(super) struct ClassList {
     pub(super) entries: Vec<StudentEntry>,
     /// The text of each title and remark. The caller shows them, because one could be a student without a link.
@@ -56,7 +57,7 @@ pub(super) struct ClassList {
 }
 
 /// What the shape of a text shows about its rows.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Shape {
     /// A header names the columns of a table of students, which a student's own text would not do.
     StudentColumns,
@@ -72,6 +73,10 @@ impl ClassList {
         let has_link =
             |entry: &&StudentEntry| entry.links.iter().any(|link| is_homework_link(link));
         self.entries.iter().filter(has_link).map(|entry| entry.name.as_str())
+    }
+
+    pub(super) fn homework_links(&self) -> impl Iterator<Item = &String> {
+        self.entries.iter().flat_map(|entry| &entry.links).filter(|link| is_homework_link(link))
     }
 
     /// Lists the people whom the rows could name beside their links.

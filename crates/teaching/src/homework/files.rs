@@ -3,12 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use anyhow::{Result, bail};
-use walkdir::WalkDir;
+use ringside_lab::encoding::decode_whole;
+use ringside_language::text;
 
 use super::class_list::{self, ClassList, Shape, has_word};
-use super::{html, links, names};
-use crate::input;
+use super::{html, is_archive, links, names};
+
+/// The size of the largest file that is searched for links.
+pub const MAX_FILE_BYTES: usize = 20_000_000;
 
 /// What operating systems leave in folders, besides names that begin with a dot.
 const SYSTEM_FILES: [&str; 3] = ["__MACOSX", "Thumbs.db", "desktop.ini"];
@@ -21,18 +23,24 @@ const LIST_WORDS: [&str; 9] =
 const MIN_CLASS_SIZE: usize = 10;
 
 /// A file or a folder, with what it contains.
-pub(super) struct Item {
+#[derive(Debug)]
+pub struct Item {
     pub(super) path: PathBuf,
     pub(super) content: Content,
+    /// Whether it is pasted text, which has no name that could be a student's.
+    pub(super) is_pasted: bool,
 }
 
+#[derive(Debug)]
 pub(super) enum Content {
     /// A text, read both as one student's links and as a class list.
     Text {
         links: Vec<String>,
         list: ClassList,
     },
-    Unreadable(anyhow::Error),
+    /// A link that was given without a file.
+    Link(String),
+    Unreadable(String),
     Folder(Vec<Item>),
 }
 
@@ -46,29 +54,102 @@ pub(super) enum Owner {
 }
 
 impl Item {
-    /// Reads a file, or a folder with everything below it.
-    pub(super) fn read(path: &Path) -> Result<Self> {
-        Self::read_at(path, 0)
+    fn new(path: &Path, content: Content) -> Self {
+        Self { path: path.to_owned(), content, is_pasted: false }
     }
 
-    fn read_at(path: &Path, depth: usize) -> Result<Self> {
-        let content = if path.is_dir() {
-            let mut paths = entries_in(path)?;
-            // A student's symbolic link could lead back to the folder of the class.
-            paths.retain(|path| depth == 0 || !(path.is_symlink() && path.is_dir()));
-            let items = paths.iter().map(|path| Self::read_at(path, depth + 1));
-            Content::Folder(items.collect::<Result<_>>()?)
-        } else {
-            read_text(path).map_or_else(Content::Unreadable, |text| Content::Text {
-                links: links::find_all(&text),
-                list: class_list::read(&text),
-            })
+    /// Reads a file.
+    pub fn file(path: &Path, bytes: &[u8]) -> Self {
+        if is_archive(path) {
+            return Self::unreadable(path, text!("unpack this archive, and grade its folder"));
+        }
+        if bytes.len() > MAX_FILE_BYTES {
+            return Self::too_large(path);
+        }
+        let text = match decode_whole(bytes) {
+            Ok(text) if is_page(path) => html::to_text(&text),
+            Ok(text) => text,
+            Err(error) => return Self::unreadable(path, &error.to_string()),
         };
-        Ok(Self { path: path.to_owned(), content })
+        let list = class_list::read(&text);
+        let in_words = links::find_all(&text);
+        // In a table, no space stands between a link and the next cell.
+        let in_cells = links::distinct(list.homework_links().cloned());
+        let links = if in_cells.len() >= in_words.len() { in_cells } else { in_words };
+        Self::new(path, Content::Text { links, list })
+    }
+
+    /// Reads pasted text, which is a class list in every layout. Messages call it `name`.
+    pub fn pasted(name: &str, bytes: &[u8]) -> Self {
+        Self { is_pasted: true, ..Self::file(Path::new(name), bytes) }
+    }
+
+    /// Takes a link as the work of a student without a name.
+    pub fn link(link: &str) -> Self {
+        Self::new(Path::new(""), Content::Link(link.to_owned()))
+    }
+
+    /// Stands for a file that cannot be read.
+    pub fn unreadable(path: &Path, reason: &str) -> Self {
+        Self::new(path, Content::Unreadable(format!("{}: {reason}", path.display())))
+    }
+
+    /// Stands for a file of more than [`MAX_FILE_BYTES`].
+    pub fn too_large(path: &Path) -> Self {
+        Self::unreadable(
+            path,
+            &text!("it is larger than {limit} MB", limit = MAX_FILE_BYTES / 1_000_000),
+        )
+    }
+
+    /// Makes a folder of its entries.
+    pub fn folder(path: &Path, entries: Vec<Self>) -> Self {
+        Self::new(path, Content::Folder(entries))
+    }
+
+    /// Sorts files into the folders that their relative paths name, in the order of their names.
+    pub fn tree(files: Vec<Self>) -> Vec<Self> {
+        Self::tree_at(files, 1)
+    }
+
+    fn tree_at(files: Vec<Self>, depth: usize) -> Vec<Self> {
+        /// Deeper folders are flattened, so that no path can exhaust the stack.
+        const MAX_DEPTH: usize = 32;
+        let mut groups: BTreeMap<String, Vec<Self>> = BTreeMap::new();
+        for file in files {
+            let parts: Vec<_> =
+                file.path.iter().take(depth).map(|part| part.to_string_lossy()).collect();
+            groups.entry(parts.join("/")).or_default().push(file);
+        }
+        let mut items = Vec::new();
+        for (path, mut below) in groups {
+            items.extend(below.extract_if(.., |file| {
+                depth == MAX_DEPTH || file.path.iter().nth(depth).is_none()
+            }));
+            if !below.is_empty() {
+                items.push(Self::folder(Path::new(&path), Self::tree_at(below, depth + 1)));
+            }
+        }
+        items
+    }
+
+    /// Returns its path, for messages.
+    pub fn label(&self) -> String {
+        self.path.display().to_string()
+    }
+
+    /// Counts its links, including equal ones in different rows or files.
+    pub fn link_count(&self) -> usize {
+        match &self.content {
+            Content::Text { links, list } => links.len().max(list.homework_links().count()),
+            Content::Link(_) => 1,
+            Content::Unreadable(_) => 0,
+            Content::Folder(items) => items.iter().map(Self::link_count).sum(),
+        }
     }
 
     /// Lists the files below a folder. A file lists itself.
-    pub(super) fn files(&self) -> Vec<&Self> {
+    pub fn files(&self) -> Vec<&Self> {
         match &self.content {
             Content::Folder(items) => items.iter().flat_map(Self::files).collect(),
             _ => vec![self],
@@ -85,19 +166,23 @@ impl Item {
 
     /// Returns the name without the folders above it, and without a file's extension.
     pub(super) fn name(&self) -> String {
-        let name = if self.is_folder() { self.path.file_name() } else { self.path.file_stem() };
+        let name = if self.is_folder() && !is_archive(&self.path) {
+            self.path.file_name()
+        } else {
+            self.path.file_stem()
+        };
         name.unwrap_or_default().to_string_lossy().into_owned()
     }
 
     fn has_link(&self) -> bool {
         match &self.content {
             Content::Text { links, .. } => !links.is_empty(),
-            Content::Unreadable(_) => false,
+            Content::Link(_) | Content::Unreadable(_) => false,
             Content::Folder(items) => items.iter().any(Self::has_link),
         }
     }
 
-    fn entries(&self) -> &[Self] {
+    pub(super) fn entries(&self) -> &[Self] {
         if let Content::Folder(items) = &self.content { items } else { &[] }
     }
 
@@ -157,6 +242,8 @@ impl Item {
 
 /// What the items in one place show about an item among them whose owner is unclear.
 pub(super) struct Neighbours {
+    /// Whether the item has no neighbour.
+    pub(super) is_alone: bool,
     has_student_file: bool,
     student_folder_count: usize,
     /// The number of items in which each name occurs.
@@ -172,6 +259,7 @@ impl Neighbours {
         let folders = items.iter().filter(|item| item.is_folder() && item.has_link());
         let mut files = items.iter().filter(|item| !item.is_folder() && item.has_link());
         Self {
+            is_alone: items.len() == 1,
             has_student_file: files.any(|file| file.owner() == Owner::Student),
             student_folder_count: folders.filter(|folder| folder.owner() == Owner::Student).count(),
             name_counts,
@@ -188,6 +276,13 @@ impl Neighbours {
         self.has_student_file || (shared > 1 && shared * 2 > people.len())
     }
 
+    /// Whether a table with a column of names could also be one student's list of her attempts.
+    pub(super) fn question_table(&self, list: &ClassList) -> bool {
+        let is_among_students = self.has_student_file || self.student_folder_count > 0;
+        list.entries.len() < MIN_CLASS_SIZE
+            && (is_among_students || list.link_labels().any(names::is_own_label))
+    }
+
     fn make_folder_personal(&self, folder: &Item) -> bool {
         let with_link = || folder.entries().iter().filter(|item| item.has_link());
         let shared = with_link()
@@ -199,7 +294,7 @@ impl Neighbours {
     }
 }
 
-fn has_extension(path: &Path, extensions: &[&str]) -> bool {
+pub(super) fn has_extension(path: &Path, extensions: &[&str]) -> bool {
     path.extension()
         .is_some_and(|own| extensions.iter().any(|other| own.eq_ignore_ascii_case(other)))
 }
@@ -208,20 +303,8 @@ fn is_page(path: &Path) -> bool {
     has_extension(path, &["html", "htm"])
 }
 
-fn read_text(path: &Path) -> Result<String> {
-    if has_extension(path, &["zip"]) {
-        bail!("{}: unpack this archive, and grade its folder", input::name(path));
-    }
-    let text = input::read_whole(path)?;
-    Ok(if is_page(path) { html::to_text(&text) } else { text })
-}
-
-/// Lists the files and folders in a folder by name.
-fn entries_in(folder: &Path) -> Result<Vec<PathBuf>> {
-    let walk = WalkDir::new(folder).min_depth(1).max_depth(1).sort_by_file_name();
-    let entries = walk.into_iter().filter_entry(|entry| {
-        let name = entry.file_name().to_string_lossy();
-        !name.starts_with('.') && !SYSTEM_FILES.contains(&&*name)
-    });
-    entries.map(|entry| Ok(entry?.into_path())).collect()
+/// Whether a relative path is, or lies in, something that an operating system has left behind.
+pub fn is_ignored(path: &Path) -> bool {
+    let mut names = path.iter().map(|name| name.to_string_lossy());
+    names.any(|name| name.starts_with('.') || SYSTEM_FILES.contains(&&*name))
 }

@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 
 use ringside_lab::{Lab, clean_link, has_link};
-use ringside_teaching::puzzle::Progress;
+
+use super::PUZZLES;
+use crate::lesson::{challenge_lesson_name, lesson_parameter};
+use crate::puzzle::Progress;
 
 /// The minimum length of a bare link, which is an encoded run without a URL in front.
 const MIN_BARE_LINK_LENGTH: usize = 40;
@@ -28,6 +31,22 @@ pub(super) fn link_score(word: &str) -> u8 {
 /// Whether a word has an encoded run or solutions of puzzles, which may be damaged.
 pub(super) fn is_homework_link(word: &str) -> bool {
     link_score(word) == 2
+}
+
+/// Whether a word looks more like a link than like the name of a file.
+pub fn looks_like_link(word: &str) -> bool {
+    word.contains('#') || link_score(word) != 0
+}
+
+/// Returns the name of the lesson that a link was made for, or [`PUZZLES`].
+pub fn assignment_name(link: &str) -> Option<String> {
+    if !link.contains("lesson") && !link.contains("puzzle") {
+        return None;
+    }
+    match Progress::find_in_link(link) {
+        Some(_) => Some(PUZZLES.to_owned()),
+        None => challenge_lesson_name(lesson_parameter(&clean_link(link))?).map(str::to_owned),
+    }
 }
 
 /// Lists the words of a text that look most like links.

@@ -1,6 +1,6 @@
 //! Tells the name of a person from a student's own label, such as "First try", in a file without a header.
 
-use ringside_teaching::lesson::LESSONS;
+use crate::lesson::LESSONS;
 
 /// Lower-case words that can follow a first name.
 const NAME_PARTICLES: &str = "al bin da de del della der di dos du el la le van von";

@@ -4,25 +4,49 @@ use std::collections::BTreeMap;
 use std::mem;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Result, bail};
 use ringside_lab::format::shortened;
+use ringside_language::text;
+use strum::{EnumString, IntoStaticStr};
 
 use super::class_list::{ClassList, Shape};
 use super::files::{Content, Item, Neighbours, Owner};
-use super::links;
 use super::platforms::{canvas_student, have_own_attachments, is_canvas_download, moodle_student};
-use crate::input;
-use crate::terminal::note;
+use super::{is_archive, links};
 
 /// The number of characters that a note quotes from a line of a class list.
 const MAX_REMARK_CHARACTERS: usize = 60;
 
+/// What one student is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
+pub enum Layout {
+    /// It is guessed from the names and the contents.
+    #[default]
+    Auto,
+    /// Each file, however deep it lies.
+    File,
+    /// Each folder in the folder of the class, with everything below it.
+    Folder,
+    /// Each row of each file.
+    Row,
+}
+
+impl Layout {
+    /// All layouts.
+    pub const ALL: [Self; 4] = [Self::Auto, Self::File, Self::Folder, Self::Row];
+}
+
 /// What one student has handed in.
-#[derive(Default)]
-pub(super) struct Submission {
+#[derive(Clone, Debug, Default)]
+pub struct Submission {
     /// The student's name, the name of her file or folder, or else the submission's number, counted from 1.
-    pub(super) name: String,
-    pub(super) links: Vec<String>,
+    pub name: String,
+    /// Her different links.
+    pub links: Vec<String>,
+    /// The paths of the files that they come from.
+    pub files: Vec<String>,
+    /// How her file or folder was read, if it can also be read in another way.
+    pub doubt: Option<String>,
     /// The reason why one of her files could not be read.
     pub(super) file_error: Option<String>,
     /// The name to use if another submission has the same `name`.
@@ -30,42 +54,39 @@ pub(super) struct Submission {
 }
 
 impl Submission {
-    fn of_link(link: &str) -> Self {
-        Self { links: vec![link.to_owned()], ..Self::default() }
+    /// Reads everything as the work of one student.
+    pub fn of_items(items: &[Item]) -> Self {
+        let mut submission = Self::default();
+        for file in items.iter().flat_map(Item::files) {
+            match &file.content {
+                Content::Text { links, .. } => submission.links.extend_from_slice(links),
+                Content::Link(link) => submission.links.push(link.clone()),
+                Content::Unreadable(error) => {
+                    _ = submission.file_error.get_or_insert_with(|| error.clone());
+                }
+                Content::Folder(_) => {}
+            }
+            submission.files.push(file.label());
+        }
+        Self { links: links::distinct(submission.links), ..submission }
     }
 
     fn of_item(item: &Item) -> Self {
-        let mut submission = Self::default();
-        match &item.content {
-            Content::Text { links, .. } => submission.links.clone_from(links),
-            Content::Unreadable(error) => submission.file_error = Some(format!("{error:#}")),
-            Content::Folder(items) => {
-                items.iter().for_each(|item| submission.merge(Self::of_item(item)));
-            }
-        }
-        submission
+        Self::of_items(std::slice::from_ref(item))
+    }
+
+    /// Adds the links of a pasted text.
+    pub fn add_pasted(&mut self, name: &str, text: &str) {
+        self.merge(Self::of_item(&Item::pasted(name, text.as_bytes())));
     }
 
     fn merge(&mut self, other: Self) {
         self.links = links::distinct(mem::take(&mut self.links).into_iter().chain(other.links));
         self.file_error = self.file_error.take().or(other.file_error);
+        self.doubt = self.doubt.take().or(other.doubt);
+        self.files.extend(other.files);
+        self.files.dedup();
     }
-}
-
-/// Reads the arguments of `ringside grade` as the work of a class.
-pub(super) fn of_class(arguments: &[String]) -> Result<Vec<Submission>> {
-    let paths = arguments.iter().filter(|argument| !is_link(argument));
-    let items = paths.map(|path| Item::read(Path::new(path))).collect::<Result<Vec<_>>>()?;
-    let mut class = Class { is_from_canvas: is_from_canvas(&items), ..Class::default() };
-    let neighbours = Neighbours::of(&items);
-    let mut items = items.iter().peekable();
-    for argument in arguments {
-        match items.next_if(|item| item.path.as_os_str() == argument.as_str()) {
-            Some(item) => class.add_argument(item, &neighbours, arguments.len() == 1)?,
-            None => class.add(None, Submission::of_link(argument)),
-        }
-    }
-    Ok(class.with_distinct_names())
 }
 
 /// Whether the files come from Canvas. The names of class lists can have Canvas's form by chance, so they count only
@@ -80,29 +101,7 @@ fn is_from_canvas(items: &[Item]) -> bool {
         || (is_canvas_download(&without_header) && have_own_attachments(&without_header))
 }
 
-/// Reads the arguments of `ringside grade` as the work of one student.
-pub(super) fn of_one_student(arguments: &[String]) -> Result<Submission> {
-    let mut submission = Submission::default();
-    for argument in arguments {
-        submission.merge(if is_link(argument) {
-            Submission::of_link(argument)
-        } else {
-            Submission::of_item(&Item::read(Path::new(argument))?)
-        });
-    }
-    Ok(submission)
-}
-
-/// Whether an argument is meant as a link. `class.csv` is a file even if it is missing, so that the error says so.
-fn is_link(argument: &str) -> bool {
-    let path = Path::new(argument);
-    let looks_like_link = argument.contains('#') || links::link_score(argument) != 0;
-    !input::is_standard_stream(path)
-        && !path.exists()
-        && (looks_like_link || path.extension().is_none())
-}
-
-/// Whether a file on the command line is a class list, although it has no header with a column of students.
+/// Whether a file that was given by itself is a class list, although it has no header with a column of students.
 fn is_list_without_header(file: &Item, list: &ClassList, is_alone: bool) -> bool {
     let with_link: Vec<_> = list.entries.iter().filter(|entry| !entry.links.is_empty()).collect();
     if !is_alone {
@@ -118,31 +117,101 @@ fn is_list_without_header(file: &Item, list: &ClassList, is_alone: bool) -> bool
 }
 
 /// Says that an item is read as the work of a class, unless a header or a folder's size makes that plain.
-fn note_if_guessed(item: &Item) {
-    let name = input::name(&item.path);
-    if item.list(Shape::BareRows).is_some() {
-        note(&format!("{name} has no header, and is read as a class list"));
-    } else if item.owner() == Owner::Unclear {
-        note(&format!("{name} is read as the work of several students"));
-    }
+fn doubt_about_class(item: &Item, neighbours: &Neighbours) -> Option<String> {
+    let name = item.label();
+    let is_doubtful = match item.list(Shape::StudentColumns) {
+        Some(table) => neighbours.question_table(table),
+        None if item.list(Shape::BareRows).is_some() => {
+            return Some(text!("{name} has no header, and is read as a class list"));
+        }
+        None => item.owner() == Owner::Unclear && !neighbours.is_alone,
+    };
+    is_doubtful.then(|| text!("{name} is read as the work of several students"))
 }
 
-/// The submissions that have been read so far.
-#[derive(Default)]
-struct Class {
-    submissions: Vec<Submission>,
+/// The submissions of a class.
+#[derive(Clone, Debug, Default)]
+pub struct Class {
+    /// One submission for each student, in the order of the files.
+    pub submissions: Vec<Submission>,
+    /// What was skipped, merged or guessed.
+    pub notes: Vec<String>,
     /// The index of the submission of each student whom a platform or an account identifies.
     indices: BTreeMap<String, usize>,
     is_from_canvas: bool,
+    /// The doubt about the file or folder that is being read.
+    doubt: Option<String>,
 }
 
 impl Class {
+    /// Assigns links, files and folders to students.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the only item is a file that cannot be read, and may be the list of the whole class.
+    pub fn read(items: &[Item], layout: Layout) -> Result<Self, String> {
+        let mut class = Self { is_from_canvas: is_from_canvas(items), ..Self::default() };
+        let neighbours = Neighbours::of(items);
+        let has_one_folder = items.iter().filter(|item| item.is_folder()).count() == 1;
+        for item in items {
+            match (&item.content, layout) {
+                (Content::Link(_), _) => class.add(None, Submission::of_item(item)),
+                (Content::Text { list, .. }, _) if item.is_pasted => class.add_list(item, list),
+                (Content::Unreadable(error), _)
+                    if item.is_pasted || (neighbours.is_alone && !class.is_from_platform(item)) =>
+                {
+                    return Err(error.clone());
+                }
+                (_, Layout::Auto) => class.add_argument(item, &neighbours),
+                (_, Layout::Folder) => {
+                    class.add_folders(item, has_one_folder || is_archive(&item.path));
+                }
+                (_, Layout::File | Layout::Row) => class.add_files(item, layout),
+            }
+        }
+        class.make_names_distinct();
+        Ok(class)
+    }
+
+    fn add_files(&mut self, item: &Item, layout: Layout) {
+        for file in item.files() {
+            match &file.content {
+                Content::Text { list, .. } if layout == Layout::Row && !list.entries.is_empty() => {
+                    self.add_list(file, list);
+                }
+                _ => self.add(None, self.named_submission(file)),
+            }
+        }
+    }
+
+    /// Adds a student's folder, or the entries of a folder that `may_be_class` and has further folders.
+    fn add_folders(&mut self, item: &Item, may_be_class: bool) {
+        let entries = item.entries();
+        if may_be_class && entries.iter().any(Item::is_folder) {
+            for entry in entries {
+                self.add_folders(entry, entries.len() == 1);
+            }
+        } else {
+            self.add(self.platform_student(&item.path), self.named_submission(item));
+        }
+    }
+
+    fn named_submission(&self, item: &Item) -> Submission {
+        let name = self.platform_student(&item.path).unwrap_or_else(|| item.name());
+        Submission { name, longer_name: Some(item.label()), ..Submission::of_item(item) }
+    }
+
+    fn is_from_platform(&self, item: &Item) -> bool {
+        item.files().iter().any(|file| self.platform_student(&file.path).is_some())
+    }
+
     fn platform_student(&self, path: &Path) -> Option<String> {
         moodle_student(path).or_else(|| canvas_student(path).filter(|_| self.is_from_canvas))
     }
 
     /// Adds a submission, or merges it into an earlier one with the same `identity`.
     fn add(&mut self, identity: Option<String>, mut submission: Submission) {
+        submission.doubt = submission.doubt.or_else(|| self.doubt.clone());
         let next = self.submissions.len();
         let index = identity.map_or(next, |identity| *self.indices.entry(identity).or_insert(next));
         if index < next {
@@ -156,97 +225,93 @@ impl Class {
 
     /// Adds the work in one student's file or folder, whose path names her.
     fn add_student(&mut self, item: &Item) {
-        let path = &item.path;
-        let student = self.platform_student(path);
-        // Other names can have the form of Canvas's by chance, and a student must not vanish without a word.
-        if let Some(student) = &student
-            && self.indices.contains_key(student)
-            && moodle_student(path).is_none()
-        {
-            note(&format!(
-                "{} is read as another Canvas file of {student}; rename it if it is somebody else's",
-                input::name(path)
-            ));
-        }
+        let name = item.label();
+        let student = self.platform_student(&item.path);
         let has_several_parts = match &item.content {
             Content::Text { list, .. } => list.entries.len() > 1,
             _ => item.files().len() > 1,
         };
-        if has_several_parts && student.is_none() {
-            let advice = if item.is_folder() {
-                "grade a group's folder alone"
-            } else {
-                "a class list needs a header such as Name,Link"
-            };
-            note(&format!("{} is read as the work of one student; {advice}", input::name(path)));
-        }
-        let name = student.clone().unwrap_or_else(|| item.name());
-        let longer_name = Some(input::name(path));
-        self.add(student, Submission { name, longer_name, ..Submission::of_item(item) });
+        let note = match &student {
+            // Other names can have the form of Canvas's by chance, and a student must not vanish without a word.
+            Some(student)
+                if self.indices.contains_key(student) && moodle_student(&item.path).is_none() =>
+            {
+                Some(text!(
+                    "{name} is read as another Canvas file of {student}; rename it if it is somebody else's"
+                ))
+            }
+            None if has_several_parts && item.is_folder() => {
+                Some(text!("{name} is read as the work of one student"))
+            }
+            None if has_several_parts => Some(text!(
+                "{name} is read as the work of one student; a class list needs a header such as Name,Link"
+            )),
+            _ => None,
+        };
+        // It takes a second link to hide a student who has done the homework.
+        let doubt = note.clone().filter(|_| item.link_count() > usize::from(student.is_none()));
+        self.notes.extend(note);
+        self.add(student, Submission { doubt, ..self.named_submission(item) });
     }
 
-    /// Adds a file or a folder from the command line.
-    fn add_argument(&mut self, item: &Item, neighbours: &Neighbours, is_alone: bool) -> Result<()> {
-        let is_from_platform = self.platform_student(&item.path).is_some();
-        match &item.content {
-            Content::Unreadable(error)
-                if !item.path.is_file() || (is_alone && !is_from_platform) =>
-            {
-                bail!("{error:#}")
+    /// Adds a file or a folder that was given by itself.
+    fn add_argument(&mut self, item: &Item, neighbours: &Neighbours) {
+        let is_alone = neighbours.is_alone;
+        let has_several_students = match &item.content {
+            Content::Text { list, .. } => {
+                !self.is_from_platform(item) && is_list_without_header(item, list, is_alone)
             }
             // A shell turns `class/*` into the folders of the students.
-            Content::Folder(items) if is_alone || !neighbours.make_personal(item) => {
-                self.add_all(items);
-            }
-            Content::Text { list, .. }
-                if input::is_standard_stream(&item.path)
-                    || (!is_from_platform && is_list_without_header(item, list, is_alone)) =>
-            {
-                if !is_alone {
-                    note_if_guessed(item);
-                }
-                self.add_list(&item.path, list);
-            }
-            _ => self.add_item(item, neighbours),
-        }
-        Ok(())
-    }
-
-    fn add_all(&mut self, items: &[Item]) {
-        let neighbours = Neighbours::of(items);
-        for item in items {
-            self.add_item(item, &neighbours);
-        }
-    }
-
-    /// Adds the work of one student or of several, with a note wherever it could be the other.
-    fn add_item(&mut self, item: &Item, neighbours: &Neighbours) {
-        let is_from_platform = |file: &&Item| self.platform_student(&file.path).is_some();
-        let has_several_students = match item.owner() {
-            _ if item.files().iter().any(is_from_platform) => item.is_folder(),
-            Owner::Class => {
-                note_if_guessed(item);
-                true
-            }
-            Owner::Unclear if !neighbours.make_personal(item) => {
-                note_if_guessed(item);
-                true
-            }
-            Owner::Unclear | Owner::Student => false,
+            _ => item.is_folder() && (is_alone || !neighbours.make_personal(item)),
         };
-        match &item.content {
-            Content::Folder(items) if has_several_students => self.add_all(items),
-            Content::Text { list, .. } if has_several_students => self.add_list(&item.path, list),
-            _ => self.add_student(item),
+        match item.list(Shape::BareRows) {
+            _ if !has_several_students => self.add_item(item, neighbours),
+            Some(list) if is_alone => self.add_list(item, list),
+            _ => self.add_several(item, neighbours),
         }
     }
 
-    fn add_list(&mut self, path: &Path, list: &ClassList) {
+    /// Adds the work of one student or of several.
+    fn add_item(&mut self, item: &Item, neighbours: &Neighbours) {
+        let has_several_students = match item.owner() {
+            _ if self.is_from_platform(item) => item.is_folder(),
+            Owner::Class => true,
+            Owner::Unclear => !neighbours.make_personal(item),
+            Owner::Student => false,
+        };
+        if has_several_students {
+            self.add_several(item, neighbours);
+        } else {
+            self.add_student(item);
+        }
+    }
+
+    /// Adds the rows of a file or the entries of a folder, with a doubt if they could all be one student's.
+    fn add_several(&mut self, item: &Item, neighbours: &Neighbours) {
+        let outer_doubt = self.doubt.clone();
+        if let Some(doubt) =
+            doubt_about_class(item, neighbours).filter(|_| !self.is_from_platform(item))
+        {
+            self.notes.push(doubt.clone());
+            self.doubt = Some(doubt);
+        }
+        if let Content::Text { list, .. } = &item.content {
+            self.add_list(item, list);
+        }
+        let neighbours = Neighbours::of(item.entries());
+        for entry in item.entries() {
+            self.add_item(entry, &neighbours);
+        }
+        self.doubt = outer_doubt;
+    }
+
+    fn add_list(&mut self, file: &Item, list: &ClassList) {
         for remark in &list.remarks {
             let remark = shortened(remark, MAX_REMARK_CHARACTERS);
-            note(&format!("{}: `{remark}` is not read as a student", input::name(path)));
+            self.notes
+                .push(text!("{name}: `{remark}` is not read as a student", name = file.label()));
         }
-        let file_name = (list.entries.len() == 1).then(|| input::name(path));
+        let file_name = (list.entries.len() == 1).then(|| file.label());
         for entry in &list.entries {
             let name = entry.name.clone();
             let detail = entry.account.as_ref().or(file_name.as_ref());
@@ -256,16 +321,25 @@ impl Class {
                 && let earlier = &self.submissions[*index].name
                 && !earlier.eq_ignore_ascii_case(&name)
             {
-                note(&format!(
+                self.notes.push(text!(
                     "{name} has the account of {earlier}, so both rows are read as one student"
                 ));
             }
             let links = entry.links.clone();
-            self.add(identity, Submission { name, links, file_error: None, longer_name });
+            self.add(
+                identity,
+                Submission {
+                    name,
+                    links,
+                    files: vec![file.label()],
+                    longer_name,
+                    ..Submission::default()
+                },
+            );
         }
     }
 
-    fn with_distinct_names(mut self) -> Vec<Submission> {
+    fn make_names_distinct(&mut self) {
         let mut counts: BTreeMap<String, usize> = BTreeMap::new();
         for submission in &self.submissions {
             *counts.entry(submission.name.clone()).or_default() += 1;
@@ -277,6 +351,5 @@ impl Class {
                 submission.name = longer_name;
             }
         }
-        self.submissions
     }
 }

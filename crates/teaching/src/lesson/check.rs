@@ -278,8 +278,9 @@ impl Lesson {
             let is_numbered = ["rule.", "note.", "wrong.", "hint.", "role.", "change.", "former."]
                 .iter()
                 .any(|prefix| key.starts_with(prefix));
-            let owner =
-                [".setup", ".shown", ".advice"].iter().find_map(|suffix| key.strip_suffix(suffix));
+            let owner = [".setup", ".shown", ".advice", ".facts"]
+                .iter()
+                .find_map(|suffix| key.strip_suffix(suffix));
             let is_optional = key == "reading"
                 || (self.incident().is_some()
                     && ["evidence", "decoy", "rollback", "prevention", "cassandra"].contains(&key));

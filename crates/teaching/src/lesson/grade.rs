@@ -112,7 +112,7 @@ pub enum GradeError {
 }
 
 /// Returns the value of a link's `lesson` parameter.
-fn lesson_parameter(link: &str) -> Option<&str> {
+pub(crate) fn lesson_parameter(link: &str) -> Option<&str> {
     let query = link.split_once('?')?.1;
     let mut parameters = query.split('&').filter_map(|parameter| parameter.split_once('='));
     Some(parameters.find(|(name, _)| *name == LESSON_PARAMETER)?.1)

@@ -1,76 +1,134 @@
-//! A handout for the class, with the questions, and the answer key on a separate page.
+//! A worksheet for the class, with the questions, and the answer key on a separate page.
 
-use std::fmt::Write as _;
+use ringside_lab::ScenarioError;
+use ringside_lab::escape::escaped;
+use ringside_language::{text, translated};
 
-use anyhow::Result;
-use ringside_teaching::lesson::{Lesson, challenge_parameter_value};
+use super::{Lesson, LessonRun, Question, Text, challenge_parameter_value};
 
-use super::guide::find_correct_answers;
+/// The styles of an element with the class `worksheet`: plain, with room to write.
+pub const HANDOUT_STYLES: &str = ".worksheet{font:12pt/1.45 Georgia,serif;max-width:42em;margin:2em auto;padding:0 1em;overflow-wrap:anywhere}\
+.worksheet h1{font-size:1.5em}.worksheet h2{font-size:1.1em}.worksheet :is(h2,p,li){margin:.4em 0}\
+.worksheet :is(ul,ol){padding-left:1.6em;list-style:revert}.worksheet .choices{list-style:'\\2610  '}\
+.worksheet .room{height:3.5em;border-bottom:1px solid}.worksheet section{break-inside:avoid;margin-top:1.6em}.worksheet .key{break-before:page}";
 
-/// The styles of the handout: plain, black on white, with room to write.
-const STYLES: &str = "body{font:12pt/1.45 Georgia,serif;max-width:42em;margin:2em auto;padding:0 1em;color:#000;background:#fff}\
-h1{font-size:1.5em}li{margin:.3em 0}.choices{list-style:'\\2610  '}.room{height:3.5em;border-bottom:1px solid #888}\
-section{break-inside:avoid;margin-top:1.6em}.key{break-before:page}";
-
-/// Returns the handout as a web page in one file. The key includes the rules to remember, which give answers away.
-pub(super) fn handout(lesson: &Lesson, has_key: bool) -> Result<String> {
-    let text = |key: &str| escaped(lesson.text.get(key));
-    let mut questions = String::new();
-    let mut key = String::new();
-    let mut number = 0;
-    for run in &lesson.runs {
-        for answered in find_correct_answers(lesson, run)? {
-            number += 1;
-            let question = answered.question;
-            let choices =
-                question.choices.iter().map(|choice| format!("<li>{}</li>", text(&choice.id)));
-            // Writing into a string can't fail.
-            let _ = writeln!(
-                questions,
-                "<section><h2>{number}. {}</h2><p>First think, and write down what you expect.</p><div class=\"room\"></div>\
-                 <ul class=\"choices\">{}</ul></section>",
-                text(&question.id),
-                choices.collect::<String>()
-            );
-            let right = &question.choices[answered.correct_index].id;
-            let _ = writeln!(
-                key,
-                "<li><strong>{}</strong> {}</li>",
-                text(right),
-                text(&format!("{right}.why")),
-            );
-        }
-    }
-    let rules = lesson.text.list("rule").map(|rule| format!("<li>{}</li>", escaped(rule)));
-    let challenge = lesson.challenge.as_ref().map_or_else(String::new, |challenge| {
-        let goals = challenge
-            .goals
-            .iter()
-            .map(|goal| ["<li>", &text(&goal.description_key), "</li>"].concat());
-        format!(
-            "<section><h2>Challenge</h2><p>{}</p><ul>{}</ul>\
-             <p>To open it, append <code>#?lesson={}</code> to the address of Ringside.</p></section>", text("challenge"), goals.collect::<String>(), challenge_parameter_value(&lesson.name)
-        )
-    });
-    let title = text("title");
-    let key_page = if has_key {
-        format!(
-            "<section class=\"key\"><h1>{title}: the key</h1><ol>{key}</ol><h2>To remember</h2><ul>{}</ul></section>\n",
-            rules.collect::<String>()
-        )
-    } else {
-        String::new()
-    };
+/// Returns the worksheet as a web page in one file.
+///
+/// # Errors
+///
+/// The errors of [`handout_body`].
+pub fn handout(lesson: &Lesson, has_key: bool) -> Result<String, ScenarioError> {
     Ok(format!(
-        "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>{title}</title><style>{STYLES}</style></head>\n\
-         <body><h1>{title}</h1><p>{}</p>\n{questions}\
-         {challenge}\n\
-         {key_page}</body></html>\n",
-        text("goal"),
+        "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">{}<style>{HANDOUT_STYLES}</style></head>\n\
+         <body class=\"worksheet\">{}</body></html>\n",
+        element("title", lesson.text.get("title")),
+        handout_body(lesson, has_key, None)?
     ))
 }
 
-/// Returns a text in which no character has a meaning in HTML.
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+/// Returns the HTML of the worksheet, in which every text is escaped. `app_url` is the address of the app, if it is known.
+///
+/// # Errors
+///
+/// Fails if the key is wanted, and the run of a question does not give it exactly one answer.
+pub fn handout_body(
+    lesson: &Lesson,
+    has_key: bool,
+    app_url: Option<&str>,
+) -> Result<String, ScenarioError> {
+    let text = &lesson.text;
+    let mut parts = vec![
+        element("p", text!("Name:")),
+        element("h1", text.get("title")),
+        element("p", text.get("goal")),
+    ];
+    for ((run, question), number) in questions(lesson).zip(1_u32..) {
+        let choices: String =
+            question.choices.iter().map(|choice| element("li", text.get(&choice.id))).collect();
+        parts.push(format!(
+            "<section>{}{}<p>{}</p><ul class=\"choices\">{choices}</ul><p class=\"room\">{}</p></section>\n",
+            element("h2", &text!("Question {number}")),
+            element("p", &facts(run, question, text)?),
+            element("b", text.get(&question.id)),
+            text!("Why?")
+        ));
+    }
+    if let Some(challenge) = &lesson.challenge {
+        let goals: String = challenge
+            .goals
+            .iter()
+            .map(|goal| element("li", text.get(&goal.description_key)))
+            .collect();
+        let fragment = format!("#?lesson={}", challenge_parameter_value(&lesson.name));
+        let way = match app_url {
+            Some(url) => format!("{url}{fragment}"),
+            None => format!("To open it, append {fragment} to the address of Ringside."),
+        };
+        parts.push(format!(
+            "<section>{}{}<ul>{goals}</ul>{}</section>\n",
+            element("h2", text!("Challenge")),
+            element("p", text.get("challenge")),
+            element("p", &way)
+        ));
+    }
+    if has_key {
+        parts.push(key_page(lesson)?);
+    }
+    Ok(parts.concat())
+}
+
+fn questions(lesson: &Lesson) -> impl Iterator<Item = (&LessonRun, &Question)> {
+    lesson.runs.iter().flat_map(|run| run.questions.iter().map(move |question| (run, question)))
+}
+
+/// Returns what a reader needs in place of the picture: the author's facts, or else the captions since the last question.
+fn facts(run: &LessonRun, question: &Question, text: &Text) -> Result<String, ScenarioError> {
+    if let Some(facts) = text.find(&format!("{}.facts", question.id)) {
+        return Ok(facts.to_owned());
+    }
+    let scenario = run.scenario(text)?;
+    let last = question.asked_after_step;
+    let told = run
+        .questions
+        .iter()
+        .map(|other| other.asked_after_step)
+        .filter(|step| *step < last)
+        .max()
+        .unwrap_or(0);
+    let steps =
+        scenario.story.iter().flat_map(|story| &story.steps).take(last.into()).skip(told.into());
+    let captions: Vec<&str> = steps
+        .map(|step| step.caption.as_str())
+        .chain(text.setup(question))
+        .map(translated)
+        .collect();
+    let cluster = &scenario.cluster;
+    let sizes = text!(
+        "At first, N = {n}, R = {r} and W = {w}.",
+        n = cluster.n,
+        r = cluster.r,
+        w = cluster.w
+    );
+    Ok(format!("{sizes} {}", captions.join(" ")))
+}
+
+/// Returns the key. It includes the rules to remember, which give answers away.
+fn key_page(lesson: &Lesson) -> Result<String, ScenarioError> {
+    let text = &lesson.text;
+    let answer = |(run, question): (&LessonRun, &Question)| {
+        let right = &question.choices[run.correct_index(question, text)?].id;
+        let reason = escaped(translated(text.get(&format!("{right}.why"))));
+        Ok(format!("<li>{} {reason}</li>\n", element("strong", text.get(right))))
+    };
+    Ok(format!(
+        "<section class=\"key\">{}<ol>{}</ol>{}<ul>{}</ul></section>\n",
+        element("h1", &text!("{title}: the key", title = translated(text.get("title")))),
+        questions(lesson).map(answer).collect::<Result<String, ScenarioError>>()?,
+        element("h2", text!("To remember")),
+        text.list("rule").map(|rule| element("li", rule)).collect::<String>()
+    ))
+}
+
+fn element(tag: &str, text: &str) -> String {
+    format!("<{tag}>{}</{tag}>", escaped(translated(text)))
 }

@@ -21,6 +21,7 @@ mod demo;
 mod evidence;
 mod figure;
 mod grade;
+mod handout;
 mod harm;
 mod illustration;
 mod incident;
@@ -40,10 +41,12 @@ pub use condition::Condition;
 pub use demo::{DEMOS, Demo};
 pub use evidence::Finding;
 pub use figure::Figure;
+pub(crate) use grade::lesson_parameter;
 pub use grade::{
     CriterionVerdict, GradeError, Grader, Grading, challenge_lesson_name,
     challenge_parameter_value, grade,
 };
+pub use handout::{HANDOUT_STYLES, handout, handout_body};
 pub use harm::{Harm, HarmReplay};
 pub use illustration::Illustration;
 pub use incident::{Cause, Diagnosis, Guess, INCIDENT_SUFFIX, REVIEW_SUFFIX, node_tools};
@@ -178,6 +181,31 @@ impl Lesson {
             text: self.text.former(),
             ..self.clone()
         })
+    }
+
+    /// Returns the name and the text of a file that a teacher can edit. The lesson in it has a new name, so that the links
+    /// of her class are not graded by the original.
+    pub fn editable_file(&self) -> (String, String) {
+        let is_goal_of = |challenge: Option<&Challenge>, key: &str| {
+            let mut goals = challenge.into_iter().flat_map(|challenge| &challenge.goals);
+            goals.any(|goal| goal.description_key == key.trim_end_matches(".advice"))
+        };
+        let is_used = |key: &str| {
+            !key.starts_with("former.")
+                && (is_goal_of(self.challenge.as_ref(), key)
+                    || !is_goal_of(self.former_challenge.as_ref(), key))
+        };
+        let own = Self {
+            name: format!("my-{}", self.name),
+            former_challenge: None,
+            text: self.text.translated(&is_used),
+            ..self.clone()
+        };
+        // All keys of a lesson are texts, so this cannot fail.
+        (
+            format!("{}.json", own.name),
+            serde_json::to_string_pretty(&own).unwrap_or_default() + "\n",
+        )
     }
 
     /// Returns the lesson with the challenge that a run of this scenario was made for.

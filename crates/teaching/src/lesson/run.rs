@@ -143,6 +143,20 @@ impl LessonRun {
         Ok(Answer { findings: findings.collect::<Result<_, ScenarioError>>()? })
     }
 
+    /// Returns the index of the choice that the run makes correct.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a field is invalid, or if there is not exactly one such choice.
+    pub fn correct_index(&self, question: &Question, text: &Text) -> Result<usize, ScenarioError> {
+        self.answer(question, text)?.correct_index().ok_or_else(|| {
+            ScenarioError::new(
+                "",
+                format!("the run does not make exactly one choice of {} correct", question.id),
+            )
+        })
+    }
+
     /// Lists the lines of the example that get another answer than they expect.
     pub(super) fn unexpected_answers(
         &self,

@@ -1,5 +1,6 @@
 //! Texts of a lesson, by key.
 
+use ringside_language::translated;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
@@ -55,6 +56,12 @@ impl Text {
             }
         }
         Self(texts)
+    }
+
+    /// Returns the texts whose keys are wanted, in the reader's language.
+    pub(super) fn translated(&self, is_wanted: &dyn Fn(&str) -> bool) -> Self {
+        let keys = self.keys().filter(|key| is_wanted(key));
+        Self(keys.map(|key| (key.to_owned(), translated(self.get(key)).into())).collect())
     }
 
     /// Lists the keys, in alphabetical order.

@@ -4,7 +4,6 @@ mod curve;
 mod point;
 pub mod strips;
 pub mod values;
-pub mod xml;
 
 pub use curve::Curve;
 pub use point::{Point, svg_number, svg_point};

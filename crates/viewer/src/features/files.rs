@@ -1,7 +1,8 @@
-//! Opening a file: a scenario, a typed example, a lesson, a workload or latencies.
+//! Opening a file: a scenario, a typed example, a lesson, a workload, latencies or homework.
 
 pub use crate::message::{FileMessage, ReadFileError};
 
+use std::path::Path;
 use std::rc::Rc;
 
 use ringside_lab::scenario::duplicate_field_warnings;
@@ -10,12 +11,14 @@ use ringside_language::text;
 use ringside_planning::file::{FileKind, decode};
 use ringside_planning::workload;
 use ringside_teaching::example::looks_like_example;
+use ringside_teaching::homework::{assignment_name, is_archive};
 
 use super::Feature;
 use super::advisor::AdvisorMessage;
 use super::example::ExampleMessage;
 use super::lessons::LessonMessage;
 use super::navigation::open_lab;
+use crate::message::TeachMessage;
 use crate::session::Session;
 use crate::state::history::Origin;
 use crate::state::notice::Notice;
@@ -46,6 +49,10 @@ pub(crate) fn refuse_file(session: &mut Session, name: &str, reason: &str) {
 }
 
 fn open(session: &mut Session, name: String, bytes: Rc<Vec<u8>>) {
+    let grade = |name| TeachMessage::AddFiles(vec![(name, Ok(bytes.as_slice().into()))]);
+    if is_archive(Path::new(&name)) {
+        return session.post(grade(name));
+    }
     if bytes.len() > LARGEST_SCENARIO {
         return session.post(AdvisorMessage::ReadFile(name, bytes));
     }
@@ -55,6 +62,7 @@ fn open(session: &mut Session, name: String, bytes: Rc<Vec<u8>>) {
     };
     match FileKind::detect(&text) {
         FileKind::Scenario => open_scenario(session, &name, &text),
+        FileKind::Latencies if has_homework(&text) => session.post(grade(name)),
         FileKind::Workload | FileKind::Latencies if looks_like_example(&text) => {
             session.post(ExampleMessage::OpenFile(name, text));
         }
@@ -62,6 +70,13 @@ fn open(session: &mut Session, name: String, bytes: Rc<Vec<u8>>) {
         FileKind::Workload => open_workload(session, &name, &text),
         FileKind::Latencies => session.post(AdvisorMessage::ReadFile(name, bytes)),
     }
+}
+
+/// Whether a text has a student's link outside its comments.
+fn has_homework(text: &str) -> bool {
+    let mut words =
+        text.lines().flat_map(|line| line.split_whitespace().take_while(|word| *word != "#"));
+    words.any(|word| assignment_name(word).is_some())
 }
 
 fn open_scenario(session: &mut Session, name: &str, text: &str) {

@@ -22,6 +22,7 @@ pub mod readings;
 pub mod share;
 mod snapshot;
 pub mod staleness;
+pub mod teach;
 pub mod twins;
 pub mod url;
 pub mod versions;

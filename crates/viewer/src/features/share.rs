@@ -6,10 +6,10 @@ use std::fmt::Write as _;
 use std::rc::Rc;
 
 use qrcodegen::{QrCode, QrCodeEcc};
+use ringside_lab::escape::escaped;
 use ringside_language::{text, translated};
 
 use super::{Feature, Snapshot};
-use crate::drawing::xml::escaped;
 use crate::effect::Effect;
 use crate::features::navigation::sharing::{copy_fragment, shared_fragment};
 use crate::session::Session;
@@ -117,7 +117,7 @@ fn for_presenting(fragment: &str) -> String {
 }
 
 /// Whether an address is a file, or names this computer.
-fn is_local(url: &str) -> bool {
+pub(super) fn is_local(url: &str) -> bool {
     let Some(("http" | "https", rest)) = url.split_once("://") else { return true };
     let authority = rest.split('/').next().unwrap_or_default();
     let host = authority.split(':').next().unwrap_or_default();

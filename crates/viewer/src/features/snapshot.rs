@@ -28,6 +28,7 @@ use super::ranges::RangesFrame;
 use super::readings::KeyVerdict;
 use super::share::ShareFrame;
 use super::staleness::{NodeTable, Predictions, StalenessReadings};
+use super::teach::TeachFrame;
 use super::twins::TwinsFrame;
 use super::versions::{StatesFrame, VersionsFrame};
 use crate::drawing::Point;
@@ -127,6 +128,8 @@ pub struct Snapshot {
     pub lesson: Option<Rc<LessonFrame>>,
     /// The open puzzle, or the list of levels.
     pub puzzle: Option<Rc<PuzzleFrame>>,
+    /// The open page of Teach.
+    pub teach: Option<Rc<TeachFrame>>,
     /// The state of the Find dialog, which searches for a run, while it is open.
     pub find_dialog: Option<FindState>,
     /// The state of the advisor, while it is open.
@@ -235,6 +238,7 @@ impl Snapshot {
             example: None,
             lesson: None,
             puzzle: None,
+            teach: None,
             find_dialog: None,
             advisor: None,
             share: None,

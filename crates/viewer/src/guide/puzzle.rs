@@ -1,6 +1,7 @@
 //! The puzzles, while they cover the run.
 
 use super::{Guide, State};
+use crate::state::puzzle_address::{GRADE, TEACH_PREFIX};
 
 #[derive(Clone, Debug)]
 pub(super) struct OpenPuzzle {
@@ -11,7 +12,7 @@ pub(super) struct OpenPuzzle {
 }
 
 impl Guide {
-    /// Whether the puzzles fill the screen.
+    /// Whether the puzzles, the course or Teach fill the screen.
     pub const fn is_in_puzzle(&self) -> bool {
         matches!(self.state, State::Puzzle(_))
     }
@@ -19,6 +20,16 @@ impl Guide {
     /// Returns the address of the open puzzle, if it has one.
     pub(crate) fn puzzle_address(&self) -> Option<&str> {
         if let State::Puzzle(puzzle) = &self.state { puzzle.address.as_deref() } else { None }
+    }
+
+    /// Returns the open page of Teach, if there is one.
+    pub fn teach_page(&self) -> Option<&str> {
+        self.puzzle_address()?.strip_prefix(TEACH_PREFIX)
+    }
+
+    /// Whether the grading of a class is open.
+    pub fn is_grading_class(&self) -> bool {
+        self.puzzle_address() == Some(GRADE)
     }
 
     /// Covers the run, which must be paused.

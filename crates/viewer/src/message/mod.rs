@@ -11,6 +11,7 @@ mod advisor;
 mod guides;
 mod puzzles;
 mod runs;
+mod teach;
 mod views;
 
 pub use advisor::{AdvisorMessage, Field, LatencySource};
@@ -20,6 +21,7 @@ pub use runs::{
     FileMessage, FindMessage, HostMessage, ReadFileError, RunMessage, ShareMessage, UrlMessage,
     WindowMessage,
 };
+pub use teach::{ChosenFile, TeachMessage};
 pub use views::{
     AllMessagesMessage, CompareWith, GossipViewMessage, MerkleMessage, RangesMessage, TwinsMessage,
     VersionsMessage,
@@ -109,6 +111,8 @@ pub enum Message {
     Lesson(LessonMessage),
     /// Edits or presents a typed example, which is a script with lines such as `Ann reads x`.
     Example(ExampleMessage),
+    /// Sets or grades homework.
+    Teach(TeachMessage),
     /// Plays a puzzle.
     Puzzle(PuzzleMessage),
     /// Opens a file.
@@ -166,6 +170,7 @@ impl_from_for_message!(
     Lesson(LessonMessage),
     Example(ExampleMessage),
     Puzzle(PuzzleMessage),
+    Teach(TeachMessage),
     File(FileMessage),
     Find(FindMessage),
     Advisor(AdvisorMessage),
@@ -212,6 +217,7 @@ impl_feature_message!(
     Lesson(LessonMessage),
     Example(ExampleMessage),
     Puzzle(PuzzleMessage),
+    Teach(TeachMessage),
     File(FileMessage),
     Find(FindMessage),
     Advisor(AdvisorMessage),

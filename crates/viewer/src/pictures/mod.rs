@@ -20,7 +20,7 @@ pub mod tiles;
 mod twins;
 mod versions;
 
-pub use crate::drawing::{Curve, Point, strips, svg_number, svg_point, values, xml};
+pub use crate::drawing::{Curve, Point, strips, svg_number, svg_point, values};
 
 use crate::features::ViewFrame;
 use crate::state::view::ViewKind;

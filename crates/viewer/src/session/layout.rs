@@ -161,7 +161,8 @@ impl Session {
             return vec![Part::Incident, Part::Url, Part::Overlays];
         }
         let layout = &self.layout;
-        let mut parts = Vec::from_iter(self.guide.is_in_puzzle().then_some(Part::Puzzles));
+        let cover = if self.guide.teach_page().is_some() { Part::Teach } else { Part::Puzzles };
+        let mut parts = Vec::from_iter(self.guide.is_in_puzzle().then_some(cover));
         if layout.view != ViewKind::Ring {
             parts.push(Part::View(layout.view));
         }

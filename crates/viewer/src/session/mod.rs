@@ -231,6 +231,7 @@ impl Session {
             Message::Run(_) | Message::Story(_) => return Some((Part::Navigation, message)),
             Message::Lesson(_) => return Some((Part::Lessons, message)),
             Message::Example(_) => return Some((Part::Example, message)),
+            Message::Teach(_) => return Some((Part::Teach, message)),
             Message::Puzzle(_) => return Some((Part::Puzzles, message)),
             Message::File(_) => return Some((Part::Files, message)),
             Message::Find(_) | Message::WorkerAnswer(WorkerKind::Finder, _) => {

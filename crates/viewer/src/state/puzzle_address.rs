@@ -4,3 +4,10 @@
 pub const ALL: &str = "all";
 /// The puzzle whose text the URL's run carries.
 pub const OWN: &str = "own";
+/// What the addresses of Teach begin with. Teach covers the run as the course does, but a URL says `teach=PAGE`. Besides
+/// the two below, a page can be the name of a lesson, for its worksheet.
+pub const TEACH_PREFIX: &str = "teach~";
+/// The first screen of Teach.
+pub const TEACH: &str = "teach~all";
+/// The grading of a class.
+pub const GRADE: &str = "teach~grade";

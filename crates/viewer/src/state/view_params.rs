@@ -21,6 +21,7 @@ use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Instant, RequestId};
 
 use super::layout::StalenessChart;
+use super::puzzle_address::TEACH_PREFIX;
 use crate::state::language::Language;
 use crate::state::lesson::LessonPosition;
 use crate::state::speed::SpeedChoice;
@@ -107,6 +108,7 @@ impl ViewParams {
                 "text" if packed_run.is_empty() => params.text = Some(value),
                 "example" => params.example_line = value.parse().ok(),
                 "puzzle" => params.puzzle = Some(value),
+                "teach" => params.puzzle = Some(format!("{TEACH_PREFIX}{value}")),
                 "speed" => params.speed = SpeedChoice::parse(&value),
                 "lesson" => params.lesson = Some(LessonPosition::parse(&value)),
                 Language::PARAMETER => params.language = Language::find(&value),
@@ -119,7 +121,8 @@ impl ViewParams {
 
     /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
-        const KNOWN_NAMES: [&str; 13] = [
+        const KNOWN_NAMES: [&str; 14] = [
+            "teach",
             "text",
             "puzzle",
             "example",
@@ -163,7 +166,10 @@ impl ViewParams {
             self.language.map(|language| (Language::PARAMETER, language.tag().to_owned()));
         let tour = self.tour_part.map(|part| ("tour", part.to_string()));
         let example = self.example_line.map(|line| ("example", line.to_string()));
-        let puzzle = self.puzzle.clone().map(|address| ("puzzle", address));
+        let puzzle = self.puzzle.clone().map(|address| match address.strip_prefix(TEACH_PREFIX) {
+            Some(page) => ("teach", page.to_owned()),
+            None => ("puzzle", address),
+        });
         let parameters = [
             scenario,
             tour,

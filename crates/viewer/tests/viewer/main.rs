@@ -41,6 +41,7 @@ mod second_window;
 mod shortcuts;
 mod staleness;
 mod stories;
+mod teach;
 mod time;
 mod tour;
 mod traffic;

@@ -65,7 +65,7 @@ const LAB: LayeredCrate = LayeredCrate {
     folder: "crates/lab/src/",
     root: "lib",
     rows: &[
-        &["format"],
+        &["encoding", "escape", "format"],
         &["axis", "scenario"],
         &["plot"],
         &["run"],

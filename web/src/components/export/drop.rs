@@ -30,7 +30,7 @@ pub(crate) fn DropTarget() -> Html {
     html! {
         <div {class} role="status">
             if *dragging {
-                <p>{ text!("Drop a scenario, lesson or latency file to open it") }</p>
+                <p>{ text!("Drop a scenario, lesson, class list or latency file to open it") }</p>
             }
         </div>
     }
@@ -68,6 +68,10 @@ fn listeners(runtime: &Runtime, dragging: &UseStateSetter<bool>) -> [EventListen
         Box::new(move |event: &DragEvent| {
             event.prevent_default();
             dragging.set(false);
+            // The grading of a class takes its own files, and folders too.
+            if runtime.model().guide.is_grading_class() {
+                return;
+            }
             let files = event.data_transfer().and_then(|transfer| transfer.files());
             if let Some(file) = files.and_then(|files| files.get(0)) {
                 open(runtime.clone(), file);

@@ -61,7 +61,7 @@ pub(crate) fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>) -> Ht
         <>
             <button type="button" onclick={on_save}>{ text!("Save scenario") }</button>
             <button type="button" onclick={on_open_file_chooser}>{ text!("Open a scenario file") }</button>
-            <input type="file" hidden={true} accept=".json,.txt,application/json,text/plain" aria-label={text!("Scenario file")}
+            <input type="file" hidden={true} accept=".json,.txt,.csv,.zip,application/json,text/plain" aria-label={text!("Scenario file")}
                 onchange={on_file_chosen} />
         </>
     }

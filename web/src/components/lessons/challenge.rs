@@ -103,7 +103,11 @@ fn puzzle_offer(runtime: &Runtime, lesson: &Lesson) -> Html {
 }
 
 fn best_known(figure: Figure, best: f64) -> String {
-    text!("The best known is {best}.", best = figure.format(Some(best)))
+    let best = text!("The best known is {best}.", best = figure.format(Some(best)));
+    if figure != Figure::Messages {
+        return best;
+    }
+    best + " " + text!("Every message counts, also those with which nodes move or repair data.")
 }
 
 /// Renders the ways to the allowed commands that the main view lacks.

@@ -30,7 +30,7 @@ pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonF
         return html! {
             <section class="lesson" aria-label={text!("Lesson")}>
                 { heading(text!("Lesson"), "", on_close) }
-                <p>{ text!("There is no lesson \u{201c}{name}\u{201d}.", name = frame.position.name) }</p>
+                <p>{ text!("The lesson \u{201c}{name}\u{201d} is not built in. If you have its file, drop it here.", name = frame.position.name) }</p>
             </section>
         };
     };

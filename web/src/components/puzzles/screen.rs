@@ -15,8 +15,8 @@ use super::course::course;
 use super::side::side;
 use crate::browser::styles;
 use crate::components::picture::ScenePicture;
-use crate::components::shell::{MAIN_MENU, main_menu, notices, share_button};
-use crate::components::widgets::{Picture, focus, icon, manual_link, set_marks};
+use crate::components::shell::{MAIN_MENU, main_menu, notices, share_button, teach_and_manual};
+use crate::components::widgets::{Picture, focus, icon, set_marks};
 use crate::runtime::{Runtime, use_runtime};
 
 const STYLES: &str = concat!(
@@ -68,7 +68,7 @@ fn bar(runtime: &Runtime, model: &ViewModel, table: Option<&Table>) -> Html {
             } else {
                 { button(text!("Runs"), runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)))) }
             }
-            { manual_link("index.html", text!("Manual" in "book")) }
+            { teach_and_manual(runtime) }
             <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Picture::More) }</button>
             { main_menu(runtime, model) }
         </header>

@@ -48,13 +48,25 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
             <button type="button" class="bar-learn" onclick={runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()))}>
                 { text!("Learn") }
             </button>
-            { manual_link("index.html", text!("Manual" in "book")) }
+            { teach_and_manual(runtime) }
             { share_button(runtime, model) }
             <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={model.layout.is_stage_on.to_string()}
                 onclick={runtime.send_callback(LayoutMessage::ToggleStage)}>{ text!("Stage") }</button>
             <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Picture::More) }</button>
             { main_menu(runtime, model) }
         </header>
+    }
+}
+
+/// Renders the two entries that a narrow bar leaves to its menu.
+pub(crate) fn teach_and_manual(runtime: &Runtime) -> Html {
+    html! {
+        <>
+            <button type="button" class="bar-teach" onclick={runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::TEACH.to_owned()))}>
+                { text!("Teach") }
+            </button>
+            { manual_link("index.html", text!("Manual" in "book")) }
+        </>
     }
 }
 

@@ -7,6 +7,7 @@ use ringside_viewer::features::url::UrlMessage;
 use ringside_viewer::state::language::Language;
 use ringside_viewer::state::layout::{Dialog, SidePanel, TabStyle};
 use ringside_viewer::state::notice::Notice;
+use ringside_viewer::state::puzzle_address;
 use ringside_viewer::state::theme::Theme;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Message, Part, ViewModel, WindowMessage};
@@ -109,6 +110,7 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
                 </button>
             }) }
             { entry(text!("Shortcuts" in "keyboard"), LayoutMessage::ShowDialog(Some(Dialog::Help)).into()) }
+            { entry(text!("Teach"), RunMessage::OpenPuzzle(puzzle_address::TEACH.to_owned()).into()) }
             { manual_link("index.html", text!("Manual" in "with its language")) }
             { manual_link("about.html", text!("About Ringside")) }
         </div>
@@ -117,7 +119,7 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
 }
 
 /// Has the browser keep the whole site, and tells the user whether it has.
-fn keep_offline(runtime: &Runtime) {
+pub(crate) fn keep_offline(runtime: &Runtime) {
     let runtime = runtime.clone();
     spawn_local(async move {
         runtime.send(if offline::keep().await {

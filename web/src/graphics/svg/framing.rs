@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use ringside_viewer::pictures::xml::escaped;
+use ringside_lab::escape::escaped;
 
 use super::wrap_lines;
 

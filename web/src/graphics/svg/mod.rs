@@ -12,7 +12,7 @@ pub(crate) use framing::PictureTexts;
 use std::fmt::Write as _;
 
 use js_sys::{Function, Promise};
-use ringside_viewer::pictures::xml::escaped;
+use ringside_lab::escape::escaped;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{

@@ -128,15 +128,23 @@ impl Lessons {
         match Lesson::parse(text) {
             Ok(lesson) => {
                 let name = lesson.name.clone();
-                let is_awaited = session.guide.is_in_incident()
-                    && self.current_lesson(session).is_none()
-                    && session.run.has_begun()
-                    && session.guide.lesson().is_some_and(|position| *position.name == name);
+                let is_its_challenge = |position: &LessonPosition| {
+                    *position.name == name
+                        && matches!(position.section, Section::Challenge | Section::Incident(_))
+                };
+                let is_awaited = session.guide.lesson().is_some_and(is_its_challenge)
+                    && self.current_lesson(session).is_none();
+                let challenges = lesson.challenge.iter().chain(&lesson.former_challenge);
+                let is_its_run = challenges
+                    .flat_map(Challenge::scenario)
+                    .any(|own| own.has_same_run(&session.run.scenario));
                 self.loaded.retain(|other| other.name != lesson.name);
                 self.loaded.push(Arc::new(lesson));
-                // A link or a reload has brought the run of this incident, which has only waited for its file.
+                // A link or a reload may have led to this challenge, which has only waited for its file.
                 if !is_awaited {
                     self.open(session, &name);
+                } else if !is_its_run {
+                    self.show_own_run(session);
                 }
                 let warnings = duplicate_field_warnings(text).join("; ");
                 if !warnings.is_empty() {

@@ -150,7 +150,11 @@ impl Puzzles {
 
     /// Opens or closes the screen, so that it agrees with the guide.
     fn follow_guide(&mut self, session: &mut Session) {
-        let address = session.guide.puzzle_address().map(str::to_owned);
+        let address = session
+            .guide
+            .puzzle_address()
+            .filter(|_| session.guide.teach_page().is_none())
+            .map(str::to_owned);
         if !session.guide.is_in_puzzle() && !matches!(self.screen, Screen::Closed) {
             self.close(session);
         } else if address != self.address {

@@ -10,7 +10,7 @@ use ringside_viewer::features::navigation::{Navigation, RunMessage};
 use ringside_viewer::features::url::{UrlMessage, UrlWriter};
 use ringside_viewer::features::{
     advisor, example, explanations, files, find, gossip, host, inspector, lessons, merkle,
-    messages, proofs, puzzles, ranges, readings, share, staleness, twins, versions,
+    messages, proofs, puzzles, ranges, readings, share, staleness, teach, twins, versions,
 };
 use ringside_viewer::state::history::HistoryEntry;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
@@ -326,6 +326,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::Lessons => LoadedFeature::new::<lessons::Lessons>(),
         Part::Advisor => LoadedFeature::new::<advisor::Advisor>(),
         Part::Example => LoadedFeature::new::<example::Editor>(),
+        Part::Teach => LoadedFeature::new::<teach::Teach>(),
         Part::Puzzles => LoadedFeature::new::<puzzles::Puzzles>(),
         Part::Share => LoadedFeature::new::<share::Share>(),
         Part::Host => LoadedFeature::new::<host::Host>(),

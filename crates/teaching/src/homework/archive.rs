@@ -1,0 +1,135 @@
+//! Unpacks the ZIP file of a learning platform in memory, one file at a time.
+
+use std::path::{Path, PathBuf};
+
+use miniz_oxide::inflate::decompress_to_vec_with_limit;
+use rawzip::{CompressionMethod, ZipArchive, ZipArchiveEntryWayfinder, ZipSliceArchive};
+use ringside_lab::format::thousands;
+use ringside_language::text;
+
+use super::files::has_extension;
+use super::{Item, MAX_FILE_BYTES, is_ignored};
+
+/// The most files in an archive.
+pub const MAX_FILES: usize = 5_000;
+/// The most bytes that are unpacked from an archive.
+pub const MAX_UNPACKED_BYTES: usize = 200_000_000;
+
+/// Whether a file has the name of a ZIP file.
+pub fn is_archive(path: &Path) -> bool {
+    has_extension(path, &["zip"])
+}
+
+/// The files of an archive. Their paths begin with its name, and an error is the reason to refuse all of them.
+#[derive(Debug)]
+pub struct Archive<Bytes> {
+    zip: ZipSliceArchive<Bytes>,
+    entries: std::vec::IntoIter<Entry>,
+}
+
+#[derive(Debug)]
+struct Entry {
+    path: PathBuf,
+    place: ZipArchiveEntryWayfinder,
+    is_deflated: bool,
+    /// The stated size, beyond which nothing is unpacked, or `None` if the file is too large to be read.
+    size: Option<usize>,
+    checksum: u32,
+}
+
+fn damaged() -> String {
+    text!("this archive is damaged or incomplete: download it again").to_owned()
+}
+
+impl<Bytes: AsRef<[u8]>> Archive<Bytes> {
+    /// Reads the archive's table of contents.
+    ///
+    /// # Errors
+    ///
+    /// Says in a clause that the archive is damaged, encrypted, empty, compressed in another way, or past a limit.
+    pub fn open(name: &str, bytes: Bytes) -> Result<Self, String> {
+        let mut unclaimed_bytes = bytes.as_ref().len() as u64;
+        let zip = ZipArchive::from_slice(bytes).map_err(|_| damaged())?;
+        let mut entries = Vec::new();
+        let mut total_size = 0;
+        let mut record_count = 0;
+        for record in zip.entries() {
+            let record = record.map_err(|_| damaged())?;
+            record_count += 1;
+            // Entries that share their bytes could cause any amount of work.
+            unclaimed_bytes =
+                unclaimed_bytes.checked_sub(record.compressed_size_hint()).ok_or_else(damaged)?;
+            let stored_path =
+                String::from_utf8_lossy(record.file_path().as_bytes()).replace('\\', "/");
+            let parts: Vec<&str> =
+                stored_path.split('/').filter(|part| !["", ".", ".."].contains(part)).collect();
+            let path = parts.join("/");
+            if stored_path.ends_with('/') || path.is_empty() || is_ignored(Path::new(&path)) {
+                continue;
+            }
+            let method = record.compression_method();
+            if record.flags().is_encrypted() {
+                return Err(
+                    text!("this archive is encrypted: unpack it, and grade its folder").to_owned()
+                );
+            }
+            if ![CompressionMethod::STORE, CompressionMethod::DEFLATE].contains(&method) {
+                return Err(text!(
+                    "this archive is not compressed with deflate: unpack it, and grade its folder"
+                )
+                .to_owned());
+            }
+            let size = usize::try_from(record.uncompressed_size_hint())
+                .ok()
+                .filter(|size| *size <= MAX_FILE_BYTES);
+            total_size += size.unwrap_or(0);
+            if entries.len() == MAX_FILES || total_size > MAX_UNPACKED_BYTES {
+                return Err(too_much());
+            }
+            entries.push(Entry {
+                path: format!("{name}/{path}").into(),
+                place: record.wayfinder(),
+                is_deflated: method == CompressionMethod::DEFLATE,
+                size,
+                checksum: record.crc32(),
+            });
+        }
+        if record_count < zip.entries_hint() {
+            return Err(damaged());
+        }
+        if entries.is_empty() {
+            return Err(text!("this archive has no files").to_owned());
+        }
+        Ok(Self { zip, entries: entries.into_iter() })
+    }
+
+    fn unpack(&self, entry: &Entry) -> Option<Item> {
+        let Some(size) = entry.size else { return Some(Item::too_large(&entry.path)) };
+        let packed = self.zip.get_entry(entry.place).ok()?.data();
+        let bytes = if entry.is_deflated {
+            decompress_to_vec_with_limit(packed, size + 1).ok()?
+        } else {
+            packed.to_vec()
+        };
+        (bytes.len() == size && rawzip::crc32(&bytes) == entry.checksum)
+            .then(|| Item::file(&entry.path, &bytes))
+    }
+}
+
+/// Says in a clause that an archive or a folder is past the limits.
+pub fn too_much() -> String {
+    text!(
+        "it has more than {files} files or {size} MB: grade it in parts",
+        files = thousands(MAX_FILES as u64),
+        size = MAX_UNPACKED_BYTES / 1_000_000
+    )
+}
+
+impl<Bytes: AsRef<[u8]>> Iterator for Archive<Bytes> {
+    type Item = Result<Item, String>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        let entry = self.entries.next()?;
+        Some(self.unpack(&entry).ok_or_else(damaged))
+    }
+}

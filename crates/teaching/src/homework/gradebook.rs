@@ -1,0 +1,158 @@
+//! Grades the submissions of a class, and sums them up.
+
+use std::collections::BTreeMap;
+
+use ringside_lab::escape::spreadsheet_text;
+use ringside_language::text;
+
+use super::{Assignment, Grading, Submission};
+use crate::lesson::Grader;
+use crate::puzzle::Progress;
+
+/// The journal entries that are replayed in one slice.
+const ENTRIES_PER_SLICE: u64 = 4_000;
+/// The slices after which a link is refused, so that one student's run cannot hold up the class.
+const MAX_SLICES: u32 = 2_500;
+
+/// A student's best result.
+#[derive(Clone, Debug)]
+pub struct Grade {
+    /// What she has handed in.
+    pub submission: Submission,
+    /// The grading of her best link, or the reason why none could be graded.
+    pub result: Result<Grading, String>,
+    /// That link.
+    pub link: Option<String>,
+    /// The number of her links that could be graded.
+    pub graded_count: usize,
+}
+
+impl Grade {
+    /// Returns the reason why she does not pass, or `None` if she passes.
+    pub fn failure(&self) -> Option<&str> {
+        match &self.result {
+            Ok(grading) => grading.failure.as_deref(),
+            Err(reason) => Some(reason),
+        }
+    }
+
+    /// Returns the result as the tables spell it in every language.
+    pub const fn word(&self) -> &'static str {
+        match &self.result {
+            Ok(Grading { failure: None, .. }) => "pass",
+            Ok(_) => "fail",
+            Err(_) => "refused",
+        }
+    }
+
+    /// Returns her score, if the assignment has one.
+    pub fn score(&self) -> Option<&str> {
+        self.result.as_ref().ok()?.score.as_deref()
+    }
+}
+
+/// Replays links in slices, and each link only once.
+#[derive(Debug)]
+pub struct Gradebook {
+    assignment: Assignment,
+    results: BTreeMap<String, Result<Grading, String>>,
+    replay: Option<Replay>,
+}
+
+#[derive(Debug)]
+struct Replay {
+    link: String,
+    grader: Grader,
+    slices: u32,
+}
+
+impl Gradebook {
+    /// Begins to grade an assignment.
+    pub const fn new(assignment: Assignment) -> Self {
+        Self { assignment, results: BTreeMap::new(), replay: None }
+    }
+
+    /// Grades a student at once.
+    pub fn grade(&mut self, submission: &Submission) -> Grade {
+        loop {
+            if let Some(grade) = self.advance(submission) {
+                return grade;
+            }
+        }
+    }
+
+    /// Does a slice of the work for a student, and returns her grade once it is known. Of equal links, the last counts.
+    pub fn advance(&mut self, submission: &Submission) -> Option<Grade> {
+        if let Some(link) = submission.links.iter().find(|link| !self.results.contains_key(*link)) {
+            let result = self.continue_link(link).transpose()?;
+            self.results.insert(link.clone(), result);
+            return None;
+        }
+        let results = submission.links.iter().map(|link| (link, &self.results[link]));
+        let best = results.clone().max_by(|(_, one), (_, other)| match (one, other) {
+            (Ok(one), Ok(other)) => one.compare(other),
+            _ => one.is_ok().cmp(&other.is_ok()),
+        });
+        let no_link = || {
+            Err(submission.file_error.as_deref().unwrap_or(text!("there is no link")).to_owned())
+        };
+        Some(Grade {
+            submission: submission.clone(),
+            result: best.map_or_else(no_link, |(_, result)| result.clone()),
+            link: best.map(|(link, _)| link.clone()),
+            graded_count: results.filter(|(_, result)| result.is_ok()).count(),
+        })
+    }
+
+    fn continue_link(&mut self, link: &str) -> Result<Option<Grading>, String> {
+        let mut replay = match (&self.assignment, self.replay.take()) {
+            (_, Some(replay)) if replay.link == link => replay,
+            (Assignment::Challenge(lesson), _) => {
+                let grader = Grader::new(lesson, link).map_err(|error| error.to_string())?;
+                Replay { link: link.to_owned(), grader, slices: 0 }
+            }
+            (Assignment::Puzzles(levels), _) => {
+                let progress = Progress::from_link(link).map_err(|error| error.to_string())?;
+                return Ok(Some(Grading::of_puzzles(levels, &progress)));
+            }
+        };
+        if replay.grader.advance(ENTRIES_PER_SLICE) {
+            return Ok(Some(Grading::of_challenge(replay.grader.grading())));
+        }
+        replay.slices += 1;
+        if replay.slices == MAX_SLICES {
+            return Err(text!(
+                "this run has more than ten million events, which is too long to grade"
+            )
+            .to_owned());
+        }
+        self.replay = Some(replay);
+        Ok(None)
+    }
+}
+
+/// Returns the table for a spreadsheet.
+pub fn csv_table(grades: &[Grade]) -> String {
+    let rows = grades.iter().map(|grade| {
+        let Submission { name, doubt, .. } = &grade.submission;
+        [Some(name.as_str()), Some(grade.word()), grade.failure(), grade.score(), doubt.as_deref()]
+            .map(Option::unwrap_or_default)
+    });
+    let mut writer = csv::Writer::from_writer(Vec::new());
+    for row in [["name", "result", "reason", "score", "doubt"]].into_iter().chain(rows) {
+        // Writing rows of one length into memory cannot fail.
+        _ = writer.write_record(row.map(spreadsheet_text));
+    }
+    String::from_utf8_lossy(&writer.into_inner().unwrap_or_default()).into_owned()
+}
+
+/// Returns the criterion that most students have missed, with their number.
+pub fn most_missed(grades: &[Grade]) -> Option<(String, usize)> {
+    let criteria =
+        grades.iter().flat_map(|grade| &grade.result).flat_map(|grading| &grading.criteria);
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    for missed in criteria.filter(|criterion| !criterion.is_met) {
+        *counts.entry(missed.description.clone()).or_default() += 1;
+    }
+    counts.into_iter().rev().max_by_key(|(_, count)| *count)
+}

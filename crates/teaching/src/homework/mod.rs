@@ -1,0 +1,21 @@
+//! Homework: whose links are in the files that a class has handed in, and whether they pass.
+//!
+//! Names and bytes become [`Item`]s, a [`Class`] assigns them to students, and a [`Gradebook`] replays their links.
+
+mod archive;
+mod assignment;
+mod class_list;
+mod files;
+mod gradebook;
+mod html;
+mod links;
+mod names;
+mod platforms;
+mod submissions;
+
+pub use archive::{Archive, MAX_FILES, MAX_UNPACKED_BYTES, is_archive, too_much};
+pub use assignment::{Assignment, Criterion, Grading, PUZZLES, chosen_levels};
+pub use files::{Item, MAX_FILE_BYTES, is_ignored};
+pub use gradebook::{Grade, Gradebook, csv_table, most_missed};
+pub use links::{assignment_name, looks_like_link};
+pub use submissions::{Class, Layout, Submission};

@@ -1,0 +1,189 @@
+//! Homework from names and bytes: layouts, archives, worksheets and saved lessons.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use proptest::prelude::*;
+use proptest::sample::select;
+use ringside_lab::{Instant, clean_link};
+use ringside_teaching::homework::{
+    Archive, Assignment, Class, Gradebook, Item, Layout, Submission,
+};
+use ringside_teaching::lesson::{INCIDENTS, LESSONS, Lesson, built_in, handout};
+use ringside_test_size::one_in;
+
+const FOLDERS: &[&str] = &["", "red/", "blue/", "red/mia/", "Mia Stone_11_assignsubmission_file/"];
+const NAMES: &[&str] = &[
+    "mia.txt",
+    "alex.txt",
+    "class.csv",
+    "text.html",
+    "mia_11_507_a.txt",
+    "mia_11_508_b.txt",
+    "tom_12_link.html",
+];
+const TEXTS: &[&str] = &[
+    "",
+    "%PDF-",
+    "LINK",
+    "LINK\nLINK",
+    "Hello,\nhere is my link: LINK\nThanks",
+    "First try: LINK\nSecond try: LINK",
+    "Mia Stone,LINK\nTom Reed,LINK,LINK\nEva Lind,",
+    "Name,Link\nMia,LINK\nTom,LINK",
+    "Run;Link;Note\nQuick;LINK;late",
+    "Email,Link\nmia@example.org,LINK\nmia@example.org,LINK",
+];
+
+/// Reads files as the folder of a class, with another link for each `LINK`. Also returns those links.
+fn read(files: &[(String, &str)], is_in_folder: bool) -> (Vec<Item>, Vec<String>) {
+    let mut links = Vec::new();
+    let mut items = Vec::new();
+    for (path, text) in files {
+        let mut text = (*text).to_owned();
+        while text.contains("LINK") {
+            let link = format!("A{:030}?lesson=quorums~challenge", links.len());
+            text = text.replacen("LINK", &format!("https://ringside.example/#{link}"), 1);
+            links.push(link);
+        }
+        let path = if is_in_folder { format!("all/{path}") } else { path.clone() };
+        items.push(Item::file(Path::new(&path), text.as_bytes()));
+    }
+    (Item::tree(items), links)
+}
+
+proptest! {
+    #[test]
+    fn in_every_layout_each_link_and_each_unreadable_file_has_exactly_one_row(
+        files in prop::collection::btree_map((select(FOLDERS), select(NAMES)), select(TEXTS), 2..14),
+        is_in_folder: bool,
+    ) {
+        let files: Vec<_> = files.into_iter().map(|((folder, name), text)| (format!("{folder}{name}"), text)).collect();
+        let (items, links) = read(&files, is_in_folder);
+        for layout in Layout::ALL {
+            let rows = Class::read(&items, layout).expect("a class").submissions;
+            let mut found: Vec<_> = rows.iter().flat_map(|row| &row.links).map(|link| clean_link(link)).collect();
+            found.sort();
+            prop_assert_eq!(&found, &links, "{:?}", layout);
+            for (path, _) in files.iter().filter(|(_, text)| *text == "%PDF-") {
+                let owners = rows.iter().flat_map(|row| &row.files).filter(|file| file.trim_start_matches("all/") == path);
+                prop_assert_eq!(owners.count(), 1, "{} in {:?}", path, layout);
+            }
+            prop_assert!(layout == Layout::Auto || rows.iter().all(|row| row.doubt.is_none()));
+        }
+    }
+}
+
+/// Lists the students, with a question mark for each doubt.
+fn students(files: &[(&str, &str)], layout: Layout) -> String {
+    let files: Vec<_> = files.iter().map(|(path, text)| ((*path).to_owned(), *text)).collect();
+    let rows = Class::read(&read(&files, true).0, layout).expect("a class").submissions;
+    let names = rows.into_iter().map(|row| row.name + row.doubt.map_or("", |_| "?"));
+    names.collect::<Vec<_>>().join(", ")
+}
+
+#[test]
+fn what_can_be_read_in_two_ways_is_marked_and_a_layout_settles_it() {
+    let late =
+        ["all/eva.txt", "all/max.txt", "mia/mia.txt", "tom/tom.txt"].map(|path| (path, "LINK"));
+    assert_eq!(students(&late, Layout::Auto), "all?, mia, tom");
+    assert_eq!(students(&late, Layout::Folder), "all, mia, tom");
+    assert_eq!(students(&late, Layout::File), "eva, max, mia, tom");
+    let table = [("mia.csv", "Name,Link\nFirst try,LINK\nSecond try,LINK"), ("tom.txt", "LINK")];
+    assert_eq!(students(&table, Layout::Auto), "First try?, Second try?, tom");
+    assert_eq!(students(&table, Layout::File), "mia, tom");
+    let list = [("monday.txt", "Mia: LINK\nTom: LINK")];
+    assert_eq!(students(&list, Layout::Auto), "monday?");
+    assert_eq!(students(&list, Layout::Row), "Mia, Tom");
+    assert_eq!(students(&[("a.csv", "Name,Link\nMia,LINK\nTom,")], Layout::Auto), "Mia, Tom");
+}
+
+const ZIP: &[u8] = include_bytes!("../../../tests/browser/submissions.zip");
+
+fn unpack(bytes: &[u8]) -> Result<Vec<Item>, String> {
+    Archive::open("a.zip", bytes)?.collect()
+}
+
+/// Returns the archive with `count` times its first entry, in which a field of the table of contents is overwritten.
+fn with_first_entry(count: u16, offset: usize, field: &[u8]) -> Vec<u8> {
+    let starts: Vec<usize> =
+        (0..ZIP.len()).filter(|at| ZIP[*at..].starts_with(b"PK\x01\x02")).collect();
+    let mut entry = ZIP[starts[0]..starts[1]].to_vec();
+    entry[offset..offset + field.len()].copy_from_slice(field);
+    let table = entry.repeat(count.into());
+    let mut end = ZIP[ZIP.len() - 22..].to_vec();
+    end[8..12].copy_from_slice(&count.to_le_bytes().repeat(2));
+    end[12..16].copy_from_slice(&(table.len() as u32).to_le_bytes());
+    [&ZIP[..starts[0]], &table, &end].concat()
+}
+
+#[test]
+fn a_bad_archive_is_refused_with_its_reason() {
+    let [flags, method, checksum, size] = [8, 10, 16, 24];
+    assert_eq!(unpack(ZIP).expect("files").len(), 4);
+    assert_eq!(unpack(&with_first_entry(5_000, 0, &[])).expect("files").len(), 5_000);
+    for (bytes, reason) in [
+        (with_first_entry(1, flags, &[1]), "encrypted"),
+        (with_first_entry(1, method, &[12]), "deflate"),
+        (with_first_entry(1, checksum, &[0; 4]), "damaged"),
+        (with_first_entry(1, size, &[2]), "damaged"),
+        (with_first_entry(5_001, 0, &[]), "grade it in parts"),
+        (with_first_entry(11, size, &19_000_000_u32.to_le_bytes()), "grade it in parts"),
+    ] {
+        assert!(unpack(&bytes).expect_err(reason).contains(reason), "{reason}");
+    }
+    assert!((0..ZIP.len()).all(|length| unpack(&ZIP[..length]).is_err()));
+    let film =
+        unpack(&with_first_entry(1, size, &900_000_000_u32.to_le_bytes())).expect("only her row");
+    let grade = Gradebook::new(Assignment::Puzzles(Vec::new())).grade(&Submission::of_items(&film));
+    assert!(grade.failure().is_some_and(|reason| reason.ends_with("larger than 20 MB")));
+}
+
+fn lesson(name: &str) -> Lesson {
+    built_in(name).expect("built in").expect("valid")
+}
+
+#[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
+fn an_endless_run_costs_only_its_row() {
+    let lesson = Arc::new(lesson("checkout-errors"));
+    let flood =
+        serde_json::from_str(r#"{"load": {"rate": 20000, "read_share": 1}}"#).expect("a command");
+    let mut gradebook = Gradebook::new(Assignment::Challenge(lesson.clone()));
+    let words = [vec![(Instant::ZERO, flood)], Vec::new()].map(|commands| {
+        let link = lesson.attempt_link(&commands).expect("a link");
+        gradebook.grade(&Submission::of_items(&[Item::link(&link)])).word()
+    });
+    assert_eq!(words, ["refused", "fail"]);
+}
+
+#[test]
+fn a_saved_lesson_opens_under_its_new_name_without_a_flaw() {
+    for name in one_in(6, LESSONS.iter().chain(INCIDENTS)) {
+        let original = lesson(name);
+        let saved = Lesson::parse(&original.editable_file().1).expect(name);
+        assert_eq!(saved.name, format!("my-{name}"));
+        assert_eq!((&saved.runs, &saved.challenge), (&original.runs, &original.challenge));
+        assert_eq!(saved.examine().expect(name).flaws, [], "{name}");
+    }
+}
+
+#[test]
+fn each_question_of_a_worksheet_has_its_facts_or_else_its_captions() {
+    for name in LESSONS {
+        let lesson = lesson(name);
+        let sheet = handout(&lesson, false).expect(name);
+        for question in lesson.runs.iter().flat_map(|run| &run.questions) {
+            assert!(sheet.contains(lesson.text.get(&format!("{}.facts", question.id))), "{name}");
+        }
+    }
+    let own = lesson("quorums")
+        .editable_file()
+        .1
+        .replace(".facts", ".unused")
+        .replace("A majority", "<b>");
+    let sheet = handout(&Lesson::parse(&own).expect("valid"), false).expect("a sheet");
+    assert!(
+        sheet.contains("N = 3, R = 1 and W = 2.") && sheet.contains("&lt;b&gt; has the new price")
+    );
+}

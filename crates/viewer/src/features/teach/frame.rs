@@ -1,0 +1,188 @@
+//! What Teach shows, as plain data.
+
+use std::rc::Rc;
+
+use ringside_lab::clean_link;
+use ringside_lab::format::first_few;
+use ringside_lab::ring::Caption;
+use ringside_lab::sorted::sort_by_key;
+use ringside_language::{count, text};
+use ringside_teaching::homework::{Grade, Layout, PUZZLES, assignment_name, most_missed};
+
+use super::{Catalogue, sentence};
+
+/// The most links of one student that can be watched.
+const MAX_WATCHED: usize = 10;
+
+/// The open page, with what all pages share.
+#[derive(Debug)]
+pub struct TeachFrame {
+    /// The lessons and the levels.
+    pub catalogue: Catalogue,
+    /// What is open.
+    pub page: TeachPage,
+}
+
+/// A page of Teach.
+#[derive(Debug)]
+pub enum TeachPage {
+    /// The ways to teach, and a row for each lesson.
+    Overview {
+        /// The name and the text of the assignment that was copied last.
+        copied: Option<(String, String)>,
+    },
+    /// The worksheet of a lesson.
+    Worksheet {
+        /// Its HTML, in which every text is escaped.
+        html: Rc<str>,
+        /// Whether it ends with the answers.
+        has_key: bool,
+    },
+    /// The grading of a class.
+    Class(Box<ClassFrame>),
+}
+
+/// The grading of a class.
+#[derive(Clone, Debug)]
+pub struct ClassFrame {
+    /// The name of the homework, which is empty while it is unknown.
+    pub homework: String,
+    /// What was added, once there is anything.
+    pub contents: Option<String>,
+    /// What one student is.
+    pub layout: Layout,
+    /// The label of each of [`Layout::ALL`], with its number of students.
+    pub layouts: [String; 4],
+    /// Why the latest files were refused.
+    pub refusal: Option<String>,
+    /// The result, and the goal that was missed most often.
+    pub caption: Caption,
+    /// While work remains: the number of graded students, and of all.
+    pub progress: Option<[usize; 2]>,
+    /// Whether the teacher has stopped that work.
+    pub is_stopped: bool,
+    /// The students who are graded so far. Those who need a look come first.
+    pub rows: Vec<GradeRow>,
+    /// What was skipped, merged or guessed.
+    pub notes: Vec<String>,
+    /// The table of `ringside grade --csv`, once it is complete.
+    pub csv: Option<String>,
+}
+
+/// One student.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct GradeRow {
+    /// Her place in the order of the files.
+    pub index: usize,
+    /// Her name.
+    pub name: String,
+    /// Whether she passes, or `None` if no link could be graded.
+    pub passes: Option<bool>,
+    /// The result in a word or two.
+    pub result: &'static str,
+    /// The reason for a failure, or else her score.
+    pub reason: String,
+    /// How her file was read, if it can be read in another way.
+    pub doubt: Option<String>,
+    /// Her files.
+    pub files: String,
+    /// The fragments of her links, the best first. They open in this app, whatever host the links name.
+    pub fragments: Vec<String>,
+}
+
+const fn needs_look(grade: &Grade) -> bool {
+    grade.result.is_err() || grade.submission.doubt.is_some()
+}
+
+pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> Vec<GradeRow> {
+    let row = |(index, grade): (usize, &Grade)| {
+        let student = &grade.submission;
+        let passes = grade.result.is_ok().then(|| grade.failure().is_none());
+        let others = student.links.iter().filter(|link| Some(*link) != grade.link.as_ref());
+        let other_homework =
+            grade.link.as_deref().and_then(assignment_name).filter(|name| name != homework);
+        let reason = match other_homework.as_ref().and_then(|name| catalogue.assignment(name).ok())
+        {
+            Some(other) => {
+                text!("This link is for \u{201c}{title}\u{201d}.", title = other.title())
+            }
+            None if homework != PUZZLES
+                && grade.link.as_deref().is_some_and(|link| clean_link(link).starts_with('?')) =>
+            {
+                text!("This is only an address in the app, and holds no run.").to_owned()
+            }
+            None => reason(grade),
+        };
+        GradeRow {
+            index,
+            name: student.name.clone(),
+            passes,
+            result: match (passes, &grade.link) {
+                (Some(true), _) => text!("pass" in "homework"),
+                (Some(false), _) => text!("fail" in "homework"),
+                (None, None) => text!("no link"),
+                (None, Some(_)) if other_homework.is_some() => text!("other homework"),
+                (None, Some(_)) => text!("unusable link"),
+            },
+            reason,
+            doubt: student.doubt.clone(),
+            files: first_few(&student.files, 10),
+            fragments: grade
+                .link
+                .iter()
+                .chain(others)
+                .take(MAX_WATCHED)
+                .map(|link| clean_link(link))
+                .collect(),
+        }
+    };
+    let mut rows: Vec<GradeRow> = grades.iter().enumerate().map(row).collect();
+    sort_by_key(&mut rows, |row| (!needs_look(&grades[row.index]), row.passes, row.index));
+    rows
+}
+
+/// Words the failure or the score, without the path that stands beside it.
+fn reason(grade: &Grade) -> String {
+    let clause = grade.failure().or(grade.score()).map(|whole| match &grade.submission.files[..] {
+        [only] => whole.strip_prefix(&format!("{only}: ")).unwrap_or(whole),
+        _ => whole,
+    });
+    let reason = clause.map(sentence).unwrap_or_default();
+    match grade.graded_count {
+        0 | 1 => reason,
+        number => text!("The best of {number} links. {reason}"),
+    }
+}
+
+pub(super) fn summary(grades: &[Grade]) -> Caption {
+    if grades.is_empty() {
+        return Caption::new("", "");
+    }
+    let doubtful = grades.iter().filter(|grade| needs_look(grade)).count();
+    let passing =
+        grades.iter().filter(|grade| !needs_look(grade) && grade.failure().is_none()).count();
+    let headline = text!(
+        "Of {students}, {pass}, {fail}, and {look}.",
+        students = count!(grades.len() as u64, "# student", "# students"),
+        pass = count!(passing as u64, "# passes", "# pass"),
+        fail = count!((grades.len() - doubtful - passing) as u64, "# fails", "# fail"),
+        look = count!(doubtful as u64, "# needs your look", "# need your look")
+    );
+    let missed = most_missed(grades).map(|(goal, number)| {
+        text!(
+            "Most often missed: \u{201c}{goal}\u{201d} ({students}).",
+            students = count!(number as u64, "# student", "# students")
+        )
+    });
+    Caption::new(headline, missed.unwrap_or_default())
+}
+
+pub(super) fn describe_layout(layout: Layout, students: usize) -> String {
+    let name = match layout {
+        Layout::Auto => text!("guessed from the files"),
+        Layout::File => text!("a file"),
+        Layout::Folder => text!("a folder"),
+        Layout::Row => text!("a row of a list"),
+    };
+    format!("{name} ({})", count!(students as u64, "# student", "# students"))
+}

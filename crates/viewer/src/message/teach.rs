@@ -1,0 +1,33 @@
+//! The messages of Teach.
+
+use std::rc::Rc;
+
+use ringside_teaching::homework::Layout;
+
+use super::ReadFileError;
+
+/// The relative path of a file, with its bytes.
+pub type ChosenFile = (String, Result<Rc<[u8]>, ReadFileError>);
+
+/// An action of the teacher.
+#[derive(Clone, Debug)]
+pub enum TeachMessage {
+    /// Puts the task of a lesson, or of the puzzles, on the clipboard.
+    CopyAssignment(String),
+    /// Chooses the levels of the puzzles, as in `1-6, 9`.
+    SetLevels(String),
+    /// Shows or hides the key of the worksheet.
+    ShowKey(bool),
+    /// Adds files to the class, and opens its grading.
+    AddFiles(Vec<ChosenFile>),
+    /// Adds pasted links to the student with this index, or else as a class list.
+    Paste(Option<usize>, String),
+    /// Chooses the homework by the name of its lesson.
+    SetHomework(String),
+    /// Says what one student is.
+    SetLayout(Layout),
+    /// Stops the grading, or continues it.
+    SetStopped(bool),
+    /// Forgets the class.
+    Clear,
+}

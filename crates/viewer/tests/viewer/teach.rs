@@ -1,0 +1,127 @@
+//! Teach: assignments, the grading of a class, and watching a student's run.
+
+use ringside_lab::Instant;
+use ringside_teaching::homework::Layout;
+use ringside_teaching::lesson::{Lesson, built_in};
+use ringside_viewer::features::lessons::LessonMessage;
+use ringside_viewer::features::teach::{ClassFrame, TeachMessage, TeachPage};
+
+use crate::harness::{Browser, PAGE, Tab, assert_says};
+
+fn lesson(name: &str) -> Lesson {
+    built_in(name).expect("built in").expect("valid")
+}
+
+/// Returns a link that passes, and one that fails.
+fn links(lesson: &Lesson) -> [String; 2] {
+    let solution = lesson.challenge.iter().flat_map(|challenge| &challenge.solution);
+    let solution = solution.map(|event| (Instant::ZERO + event.at, event.command.clone()));
+    [solution.collect(), Vec::new()]
+        .map(|commands| format!("{PAGE}#{}", lesson.attempt_link(&commands).expect("a link")))
+}
+
+fn class(tab: &mut Tab) -> ClassFrame {
+    tab.wait_ms(500);
+    let frame = tab.model().snapshot.teach.clone().expect("Teach is open");
+    let TeachPage::Class(class) = &frame.page else { panic!("{frame:?}") };
+    (**class).clone()
+}
+
+fn results(tab: &mut Tab) -> Vec<String> {
+    class(tab).rows.iter().map(|row| format!("{}: {}", row.name, row.result)).collect()
+}
+
+fn add(tab: &mut Tab, name: &str, text: &str) {
+    tab.send(TeachMessage::AddFiles(vec![(name.to_owned(), Ok(text.as_bytes().into()))]));
+}
+
+#[test]
+fn an_assignment_is_the_task_that_learn_offers() {
+    let mut tab = Browser::default().open("?teach=all");
+    tab.send(TeachMessage::SetLevels("1, 3-4".into()));
+    for (name, address, count) in [
+        ("quorums", "lesson=quorums~challenge", 1),
+        ("old-prices", "lesson=old-prices", 1),
+        ("stale", "puzzle=", 1),
+        ("puzzles", "puzzle=", 3),
+    ] {
+        tab.send(TeachMessage::CopyAssignment(name.into()));
+        assert_eq!(
+            tab.clipboard().expect(name).matches(&format!("{PAGE}#?{address}")).count(),
+            count
+        );
+    }
+    tab.send(TeachMessage::SetLevels("99".into()));
+    tab.send(TeachMessage::CopyAssignment("puzzles".into()));
+    assert_says(tab.notice(), "`99` is not a level");
+}
+
+#[test]
+fn a_class_list_that_is_opened_anywhere_is_graded() {
+    let [right, wrong] = links(&lesson("replicas"));
+    let mut tab = Tab::first_visit();
+    tab.drop_file("class.csv", &format!("Name,Link\nMia,{right}\nTom,{wrong}\nEva,"));
+    assert_eq!(results(&mut tab), ["Eva: no link", "Tom: fail", "Mia: pass"]);
+    assert_eq!(tab.fragment(), "?teach=grade");
+    let shown = class(&mut tab);
+    assert_says(shown.caption.detail, "(1 student)");
+    assert_says(shown.csv.expect("a table"), "doubt\nMia,pass");
+
+    tab.send(TeachMessage::SetStopped(true));
+    tab.send(TeachMessage::Paste(Some(2), right));
+    assert_eq!(class(&mut tab).csv, None);
+    add(&mut tab, "late.zip", "PK");
+    assert_says(class(&mut tab).refusal.expect("a reason"), "late.zip: this archive is damaged");
+    assert_eq!(results(&mut tab), ["Tom: fail", "Mia: pass", "Eva: pass"]);
+    tab.send(TeachMessage::SetLayout(Layout::File));
+    assert_eq!(results(&mut tab), ["class: pass"]);
+}
+
+#[test]
+fn links_to_her_own_lesson_wait_for_its_file() {
+    let (name, file) = lesson("replicas").editable_file();
+    let [right, _] = links(&Lesson::parse(&file).expect("valid"));
+    let mut tab = Browser::default().open("?teach=grade");
+    tab.send(TeachMessage::Paste(None, format!("Mia {right}")));
+    assert_says(class(&mut tab).caption.headline, "add its file");
+    add(&mut tab, &name, &file);
+    assert_eq!(results(&mut tab), ["Mia: pass"]);
+
+    let mut watched = Browser::default().open(&class(&mut tab).rows[0].fragments[0]);
+    watched.wait_ms(1_000);
+    watched.drop_file(&name, &file);
+    assert!(has_passed(&mut watched));
+
+    let mut student = Browser::default().open("?lesson=my-replicas~challenge");
+    student.wait_ms(5_000);
+    student.drop_file(&name, &file);
+    assert!(student.model().scenario.has_same_run(&watched.model().scenario));
+}
+
+fn has_passed(tab: &mut Tab) -> bool {
+    tab.wait_ms(1_000);
+    let frame = tab.model().snapshot.lesson.clone().expect("a lesson");
+    matches!(frame.grade.as_deref(), Some(Ok(grading)) if grading.passed())
+}
+
+#[test]
+fn a_finished_link_shows_its_verdict_and_only_a_check_is_progress() {
+    for name in ["replicas", "checkout-errors"] {
+        let [right, _] = links(&lesson(name));
+        let browser = Browser::default();
+        // The replay of the link takes many frames.
+        browser.work_ms.set(5.0);
+        let mut tab = browser.open(right.split_once('#').expect("a fragment").1);
+        tab.wait_until(|model| {
+            model.snapshot.lesson.as_ref().is_some_and(|frame| frame.grade.is_some())
+        });
+        tab.browser.work_ms.set(0.0);
+        assert!(has_passed(&mut tab), "{name}");
+        assert!(!tab.browser.storage.contains_key("ringside.course"), "{name}");
+        if name == "replicas" {
+            tab.send(LessonMessage::GradeAndShare);
+            assert!(has_passed(&mut tab));
+            assert_says(&tab.browser.storage["ringside.course"], name);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+// Teach: an assignment, a worksheet, a lesson file, and the grades of a class. submissions.zip is made up, in Moodle's layout.
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { expectNoViolations } from './axe.mjs';
+import { expect, runUntilText, test } from './clock.mjs';
+
+const ZIP = fileURLToPath(new URL('submissions.zip', import.meta.url));
+const button = (scope, name) => scope.getByRole('button', { name, exact: true });
+
+async function saved(page, control) {
+  const [download] = await Promise.all([page.waitForEvent('download'), control.click()]);
+  return readFileSync(await download.path());
+}
+
+test('a ZIP file gets the table of the command, byte for byte', async ({ page }) => {
+  await page.goto('./');
+  await button(page, 'Teach').click();
+  await button(page, 'Grade a class').click();
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button(page, 'Add files').click()]);
+  await chooser.setFiles(ZIP);
+  await runUntilText(page.getByRole('main'), 'Of 4 students, 2 pass, 0 fail, and 2 need your look.');
+  await expect(page.getByRole('rowheader')).toHaveText(['Student 3 (13)', 'Student 4 (14)', '=<b>Zoë, 2 (12)', 'Student 1 (11)']);
+  await expectNoViolations(page);
+  const printed = spawnSync(process.env.RINGSIDE_COMMAND, ['grade', 'quorums', ZIP, '--csv']).stdout;
+  expect(await saved(page, button(page, 'Save as CSV'))).toEqual(printed);
+
+  const [run] = await Promise.all([page.context().waitForEvent('page'), page.getByRole('link', { name: 'Watch' }).last().click()]);
+  await expect(run.getByRole('main')).toBeVisible();
+  await runUntilText(run.getByRole('main'), 'Solved!');
+  expect(await run.evaluate(() => JSON.stringify(localStorage))).not.toMatch(/quorums|Student/);
+  await run.close();
+});
+
+test('a lesson has its assignment, its file, and a worksheet that prints alone', async ({ page }) => {
+  await page.goto('./#?teach=all');
+  const row = page.getByRole('row', { name: /^Two sets that must meet/ });
+  await button(row, 'Copy the assignment').click();
+  await expect(page.getByRole('main')).toContainText('#?lesson=quorums~challenge');
+  await expect(page.getByText('Download the app')).toHaveCount(0);
+  await expectNoViolations(page);
+  expect(JSON.parse(await saved(page, button(row, 'Save this lesson'))).name).toBe('my-quorums');
+
+  await button(row, 'Worksheet').click();
+  await expect(page.getByRole('article')).toContainText('A, B and C are the replicas.');
+  await expect(page.getByRole('article')).not.toContainText('To remember');
+  await page.getByText('With the answer key').click();
+  await expect(page.getByRole('article')).toContainText('To remember');
+  await expectNoViolations(page);
+  await page.emulateMedia({ media: 'print' });
+  await expect(page.getByRole('button')).toHaveCount(0);
+});
