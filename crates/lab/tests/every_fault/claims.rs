@@ -387,6 +387,11 @@ const REPAIRS: &[Claim] = &[
     ("* has kept a write that * had not confirmed", |facts, parts| {
         !facts.write().voters.contains(&node(parts[1]))
     }),
+    ("Only * has yellow, as a hint|Only * have yellow, as hints", |facts, parts| {
+        let mut keepers = facts.lab.members();
+        keepers.retain(|node| facts.keeps_yellow(*node));
+        are(parts[0], &keepers) && keepers.iter().all(|node| facts.value_at(*node) != "yellow")
+    }),
     ("Every replica has *", |facts, parts| {
         facts.replicas().into_iter().all(|node| facts.value_at(node) == parts[0])
     }),

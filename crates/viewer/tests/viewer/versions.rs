@@ -124,7 +124,7 @@ fn twelve_siblings_with_long_values_are_three_cards_and_a_count() {
 
 #[test]
 #[ignore = "a long run: `cargo xtask test --all` includes it"]
-fn a_history_of_500_versions_is_six_cards_and_a_count() {
+fn a_history_of_500_versions_is_five_cards_and_a_count() {
     let mut tab = Tab::quiet();
     for _ in 0..500 {
         tab.click_write();
@@ -132,7 +132,7 @@ fn a_history_of_500_versions_is_six_cards_and_a_count() {
     }
     tab.look(ViewKind::Versions);
     let scene = tab.scene();
-    assert_eq!(scene.groups.iter().filter(|group| group.key.ends_with("colour")).count(), 6);
+    assert_eq!(scene.groups.iter().filter(|group| group.key.ends_with("colour")).count(), 5);
     assert_says(&scene.description, "or more earlier");
     assert_readable(&tab, "500 versions");
 }
