@@ -68,7 +68,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Files => lazy!(example: PartCode = feature::<Files>()),
         Part::Dialog(Dialog::Runs) => lazy!(lessons: PartCode = components(dialogs::runs)),
         Part::Dialog(Dialog::Find) => lazy!(panels: PartCode = both::<Find>(dialogs::find)),
-        Part::Dialog(Dialog::Help) => lazy!(input: PartCode = components(dialogs::help)),
+        Part::Dialog(Dialog::Help) => lazy!(panels: PartCode = components(dialogs::help)),
         Part::Panel(panel) => load_panel(panel),
         Part::View(view) => load_view(view),
     }
