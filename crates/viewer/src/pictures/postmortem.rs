@@ -92,10 +92,11 @@ fn marked_table(lab: &Lab, frame: &Frame, diagnosis: &Diagnosis) -> NodeTable {
     let mut table = table_on_call(lab, frame);
     table.column = match diagnosis.cause {
         Cause::Network => NodeColumn::Failed,
-        Cause::Overload | Cause::Repair => NodeColumn::Latency,
+        Cause::Repair => NodeColumn::Latency,
         Cause::MissedWrites => NodeColumn::Stale,
         Cause::JoinedEmpty | Cause::DeletedData => NodeColumn::Keys,
-        Cause::Clock => return table,
+        // Only a login shows these.
+        Cause::Clock | Cause::Overload => return table,
     };
     for row in &mut table.rows {
         row.cells[table.column as usize].is_marked =

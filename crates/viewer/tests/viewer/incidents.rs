@@ -165,3 +165,16 @@ fn the_link_to_a_leaders_incident_waits_for_its_file() {
     other.drop_file("mine.json", &file);
     assert_eq!(screen(&mut other).time, "09:00:45, 50 s left");
 }
+
+#[test]
+fn the_review_names_the_node_at_which_the_errors_show() {
+    let mut tab = Browser::default().open("?lesson=error-pages");
+    tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
+    let ViewFrame::Nodes(table) = screen(&mut tab).chart else { panic!("no table") };
+    let row = table.rows.iter().find(|row| row.cells[table.column as usize].figure.ends_with('%'));
+    let lesson = built_in("error-pages").expect("an incident").expect("it is valid");
+    assert_says(
+        lesson.text.get("decoy"),
+        &format!("show at {},", row.expect("a coordinator").name),
+    );
+}
