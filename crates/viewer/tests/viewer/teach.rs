@@ -125,3 +125,15 @@ fn a_finished_link_shows_its_verdict_and_only_a_check_is_progress() {
         }
     }
 }
+
+#[test]
+fn a_worksheet_follows_the_latest_file_of_her_lesson() {
+    let (name, file) = lesson("replicas").editable_file();
+    let mut tab = Browser::default().open("?teach=grade");
+    for title in ["First title", "Second title"] {
+        add(&mut tab, &name, &file.replace("Why replicate?", title));
+        tab.enter("?teach=my-replicas");
+        let frame = tab.model().snapshot.teach.clone().expect("Teach is open");
+        assert!(matches!(&frame.page, TeachPage::Worksheet { html, .. } if html.contains(title)));
+    }
+}

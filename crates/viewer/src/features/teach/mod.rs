@@ -130,6 +130,8 @@ impl Feature for Teach {
                 self.worksheet = None;
             }
             TeachMessage::AddFiles(files) => {
+                // One of them may be a new version of her lesson.
+                self.worksheet = None;
                 self.class.add_files(files, &mut self.catalogue);
                 if !session.guide.is_grading_class() {
                     session.post(RunMessage::OpenPuzzle(puzzle_address::GRADE.to_owned()));
