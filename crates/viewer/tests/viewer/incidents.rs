@@ -72,7 +72,7 @@ fn each_incident_pages_and_can_be_solved_from_its_address() {
         tab.send(LessonMessage::Incident(IncidentMessage::ReplayOnRing));
         tab.wait_ms(500);
         assert!(!tab.model().guide.is_in_incident() && tab.model().layout.view == ViewKind::Ring);
-        assert!(tab.now().since_start() < diagnosis.at);
+        assert_eq!(tab.now().as_us() + 1_000_000, diagnosis.at.as_us());
         tab.back();
         assert!(screen(&mut tab).is_under_control, "{name}");
     }
