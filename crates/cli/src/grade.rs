@@ -115,7 +115,8 @@ fn read_arguments(arguments: &Grade) -> Result<Vec<Item>> {
         if input::is_standard_stream(path) {
             Ok(Item::pasted(&input::name(path), &input::read_bytes(path)?))
         } else if unpacks && path.is_file() {
-            Ok(read_archive(path).unwrap_or_else(|reason| Item::unreadable(path, &reason)))
+            Ok(read_archive(path)
+                .unwrap_or_else(|reason| Item::unreadable(path, &reason.to_string())))
         } else if path.exists() {
             read_path(path, 0)
         } else if looks_like_link(argument) || path.extension().is_none() {
@@ -129,8 +130,8 @@ fn read_arguments(arguments: &Grade) -> Result<Vec<Item>> {
     arguments.links.iter().map(read).collect()
 }
 
-fn read_archive(path: &Path) -> Result<Item, String> {
-    let bytes = fs::read(path).map_err(|error| input::reason(&error))?;
+fn read_archive(path: &Path) -> Result<Item> {
+    let bytes = fs::read(path).map_err(|error| anyhow!(input::reason(&error)))?;
     let files = Archive::open(&path.file_name().unwrap_or_default().to_string_lossy(), bytes)?;
     Ok(Item::tree(files.collect::<Result<_, _>>()?).remove(0))
 }

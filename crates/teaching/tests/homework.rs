@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use ringside_lab::{Instant, clean_link};
 use ringside_teaching::homework::{
-    Archive, Assignment, Class, Gradebook, Item, Layout, Submission,
+    Archive, ArchiveError, Assignment, Class, Gradebook, Item, Layout, Submission,
 };
 use ringside_teaching::lesson::{INCIDENTS, LESSONS, Lesson, built_in, handout};
 use ringside_test_size::one_in;
@@ -100,7 +100,7 @@ fn what_can_be_read_in_two_ways_is_marked_and_a_layout_settles_it() {
 
 const ZIP: &[u8] = include_bytes!("../../../tests/browser/submissions.zip");
 
-fn unpack(bytes: &[u8]) -> Result<Vec<Item>, String> {
+fn unpack(bytes: &[u8]) -> Result<Vec<Item>, ArchiveError> {
     Archive::open("a.zip", bytes)?.collect()
 }
 
@@ -130,7 +130,7 @@ fn a_bad_archive_is_refused_with_its_reason() {
         (with_first_entry(5_001, 0, &[]), "grade it in parts"),
         (with_first_entry(11, size, &19_000_000_u32.to_le_bytes()), "grade it in parts"),
     ] {
-        assert!(unpack(&bytes).expect_err(reason).contains(reason), "{reason}");
+        assert!(unpack(&bytes).expect_err(reason).to_string().contains(reason), "{reason}");
     }
     assert!((0..ZIP.len()).all(|length| unpack(&ZIP[..length]).is_err()));
     let film =

@@ -6,6 +6,7 @@ use miniz_oxide::inflate::decompress_to_vec_with_limit;
 use rawzip::{CompressionMethod, ZipArchive, ZipArchiveEntryWayfinder, ZipSliceArchive};
 use ringside_lab::format::thousands;
 use ringside_language::text;
+use thiserror::Error;
 
 use super::files::has_extension;
 use super::{Item, MAX_FILE_BYTES, is_ignored};
@@ -37,8 +38,28 @@ struct Entry {
     checksum: u32,
 }
 
-fn damaged() -> String {
-    text!("this archive is damaged or incomplete: download it again").to_owned()
+/// The reason why an archive is refused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
+pub enum ArchiveError {
+    /// Its structure or a checksum is wrong.
+    #[error("{}", text!("this archive is damaged or incomplete: download it again"))]
+    Damaged,
+    /// It needs a password.
+    #[error("{}", text!("this archive is encrypted: unpack it, and grade its folder"))]
+    Encrypted,
+    /// It uses another compression than deflate.
+    #[error("{}", text!("this archive is not compressed with deflate: unpack it, and grade its folder"))]
+    OtherCompression,
+    /// It has no files.
+    #[error("{}", text!("this archive has no files"))]
+    Empty,
+    /// It is past the limits, which also hold for a folder in the app.
+    #[error("{}", text!(
+        "it has more than {files} files or {size} MB: grade it in parts",
+        files = thousands(MAX_FILES as u64),
+        size = MAX_UNPACKED_BYTES / 1_000_000
+    ))]
+    TooLarge,
 }
 
 impl<Bytes: AsRef<[u8]>> Archive<Bytes> {
@@ -46,19 +67,20 @@ impl<Bytes: AsRef<[u8]>> Archive<Bytes> {
     ///
     /// # Errors
     ///
-    /// Says in a clause that the archive is damaged, encrypted, empty, compressed in another way, or past a limit.
-    pub fn open(name: &str, bytes: Bytes) -> Result<Self, String> {
+    /// Fails if the archive is damaged, encrypted, empty, compressed in another way, or past a limit.
+    pub fn open(name: &str, bytes: Bytes) -> Result<Self, ArchiveError> {
         let mut unclaimed_bytes = bytes.as_ref().len() as u64;
-        let zip = ZipArchive::from_slice(bytes).map_err(|_| damaged())?;
+        let zip = ZipArchive::from_slice(bytes).map_err(|_| ArchiveError::Damaged)?;
         let mut entries = Vec::new();
         let mut total_size = 0;
         let mut record_count = 0;
         for record in zip.entries() {
-            let record = record.map_err(|_| damaged())?;
+            let record = record.map_err(|_| ArchiveError::Damaged)?;
             record_count += 1;
             // Entries that share their bytes could cause any amount of work.
-            unclaimed_bytes =
-                unclaimed_bytes.checked_sub(record.compressed_size_hint()).ok_or_else(damaged)?;
+            unclaimed_bytes = unclaimed_bytes
+                .checked_sub(record.compressed_size_hint())
+                .ok_or(ArchiveError::Damaged)?;
             let stored_path =
                 String::from_utf8_lossy(record.file_path().as_bytes()).replace('\\', "/");
             let parts: Vec<&str> =
@@ -69,22 +91,17 @@ impl<Bytes: AsRef<[u8]>> Archive<Bytes> {
             }
             let method = record.compression_method();
             if record.flags().is_encrypted() {
-                return Err(
-                    text!("this archive is encrypted: unpack it, and grade its folder").to_owned()
-                );
+                return Err(ArchiveError::Encrypted);
             }
             if ![CompressionMethod::STORE, CompressionMethod::DEFLATE].contains(&method) {
-                return Err(text!(
-                    "this archive is not compressed with deflate: unpack it, and grade its folder"
-                )
-                .to_owned());
+                return Err(ArchiveError::OtherCompression);
             }
             let size = usize::try_from(record.uncompressed_size_hint())
                 .ok()
                 .filter(|size| *size <= MAX_FILE_BYTES);
             total_size += size.unwrap_or(0);
             if entries.len() == MAX_FILES || total_size > MAX_UNPACKED_BYTES {
-                return Err(too_much());
+                return Err(ArchiveError::TooLarge);
             }
             entries.push(Entry {
                 path: format!("{name}/{path}").into(),
@@ -95,10 +112,10 @@ impl<Bytes: AsRef<[u8]>> Archive<Bytes> {
             });
         }
         if record_count < zip.entries_hint() {
-            return Err(damaged());
+            return Err(ArchiveError::Damaged);
         }
         if entries.is_empty() {
-            return Err(text!("this archive has no files").to_owned());
+            return Err(ArchiveError::Empty);
         }
         Ok(Self { zip, entries: entries.into_iter() })
     }
@@ -116,20 +133,11 @@ impl<Bytes: AsRef<[u8]>> Archive<Bytes> {
     }
 }
 
-/// Says in a clause that an archive or a folder is past the limits.
-pub fn too_much() -> String {
-    text!(
-        "it has more than {files} files or {size} MB: grade it in parts",
-        files = thousands(MAX_FILES as u64),
-        size = MAX_UNPACKED_BYTES / 1_000_000
-    )
-}
-
 impl<Bytes: AsRef<[u8]>> Iterator for Archive<Bytes> {
-    type Item = Result<Item, String>;
+    type Item = Result<Item, ArchiveError>;
 
     fn next(&mut self) -> Option<Self::Item> {
         let entry = self.entries.next()?;
-        Some(self.unpack(&entry).ok_or_else(damaged))
+        Some(self.unpack(&entry).ok_or(ArchiveError::Damaged))
     }
 }

@@ -13,7 +13,7 @@ mod names;
 mod platforms;
 mod submissions;
 
-pub use archive::{Archive, MAX_FILES, MAX_UNPACKED_BYTES, is_archive, too_much};
+pub use archive::{Archive, ArchiveError, MAX_FILES, MAX_UNPACKED_BYTES, is_archive};
 pub use assignment::{Assignment, Criterion, Grading, PUZZLES, chosen_levels};
 pub use files::{Item, MAX_FILE_BYTES, is_ignored};
 pub use gradebook::{Grade, Gradebook, csv_table, most_missed};

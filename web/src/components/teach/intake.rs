@@ -5,7 +5,7 @@ use std::path::Path;
 use gloo::events::EventListener;
 use ringside_language::text;
 use ringside_teaching::homework::{
-    MAX_FILE_BYTES, MAX_FILES, MAX_UNPACKED_BYTES, is_archive, is_ignored, too_much,
+    ArchiveError, MAX_FILE_BYTES, MAX_FILES, MAX_UNPACKED_BYTES, is_archive, is_ignored,
 };
 use ringside_viewer::features::files::ReadFileError;
 use ringside_viewer::features::teach::TeachMessage;
@@ -76,7 +76,7 @@ async fn add(runtime: Runtime, mut chosen: Vec<(String, File)>) {
     let bytes: f64 =
         chosen.iter().filter(|(path, file)| is_read(path, file)).map(|(_, file)| file.size()).sum();
     if chosen.len() > MAX_FILES || bytes > MAX_UNPACKED_BYTES as f64 {
-        return refuse(&runtime, &too_much());
+        return refuse(&runtime, &ArchiveError::TooLarge.to_string());
     }
     chosen.retain(|(path, _)| !is_ignored(Path::new(path)));
     let mut read = Vec::new();

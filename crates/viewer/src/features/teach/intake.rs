@@ -38,9 +38,9 @@ impl Intake {
         let path = Path::new(&name);
         match bytes {
             _ if self.unpacks => {
-                let archive = bytes
-                    .map_err(|error| error.to_string())
-                    .and_then(|bytes| Archive::open(&name, bytes));
+                let archive = bytes.map_err(|error| error.to_string()).and_then(|bytes| {
+                    Archive::open(&name, bytes).map_err(|error| error.to_string())
+                });
                 let archive = archive.map_err(|reason| format!("{name}: {reason}"))?;
                 self.archive = Some((name, archive));
             }
