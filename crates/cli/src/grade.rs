@@ -1,6 +1,7 @@
 //! `ringside grade`: grades the links that students hand in for a lesson's challenge, or for the puzzles. A challenge is
 //! an exercise in which a student must produce a run that meets a list of criteria. The student's link records that run.
 
+use std::fmt::Display;
 use std::fs;
 use std::path::Path;
 use std::process::ExitCode;
@@ -11,7 +12,7 @@ use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use ringside_teaching::homework::{
     self, Archive, Assignment, Class, Criterion, Gradebook, Grading, Item, Layout, PUZZLES,
-    Submission, chosen_levels, csv_table, is_archive, is_ignored, looks_like_link,
+    Submission, are_class_archives, chosen_levels, csv_table, is_ignored, looks_like_link,
 };
 use ringside_teaching::lesson::GradeError;
 use serde_json::json;
@@ -62,8 +63,7 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
         return grade_for_gradescope(arguments);
     }
     let mut gradebook = Gradebook::new(open_assignment(arguments)?);
-    let class = Class::read(&read_arguments(arguments)?, arguments.student_per)
-        .map_err(|error| anyhow!(error))?;
+    let class = Class::read(&read_arguments(arguments)?, arguments.student_per)?;
     for text in &class.notes {
         note(text);
     }
@@ -107,9 +107,7 @@ fn open_assignment(Grade { lesson: name, levels, .. }: &Grade) -> Result<Assignm
 }
 
 fn read_arguments(arguments: &Grade) -> Result<Vec<Item>> {
-    // Among other files, an archive is one student's attachment.
-    let unpacks =
-        !arguments.gradescope && arguments.links.iter().all(|name| is_archive(Path::new(name)));
+    let unpacks = !arguments.gradescope && are_class_archives(arguments.links.iter());
     let read = |argument: &String| {
         let path = Path::new(argument);
         if input::is_standard_stream(path) {
@@ -169,12 +167,12 @@ fn grade_for_gradescope(arguments: &Grade) -> Result<ExitCode> {
     });
     match graded {
         Ok((title, grade)) => {
-            print(&gradescope_json(&title, &grade.result)?)?;
+            print(&gradescope_json(&title, grade.result.as_ref())?)?;
             Ok(exit_code(grade.failure().is_none()))
         }
         Err(error) => {
             let title = "The autograder could not run. Tell your teacher.";
-            print(&gradescope_json(title, &Err(format!("{error:#}")))?)?;
+            print(&gradescope_json(title, Err(&error))?)?;
             Err(error)
         }
     }
@@ -220,8 +218,8 @@ fn json_row(grade: &homework::Grade) -> serde_json::Value {
 
 /// Returns the `results.json` that Gradescope, a grading service, expects from an autograder. It has one test for each
 /// criterion.
-fn gradescope_json(title: &str, result: &Result<Grading, String>) -> Result<String> {
-    let tests = match result {
+fn gradescope_json(title: &str, result: Result<&Grading, impl Display>) -> Result<String> {
+    let tests = match &result {
         Ok(grading) => {
             let test_json = |criterion: &Criterion| {
                 json!({
@@ -235,10 +233,10 @@ fn gradescope_json(title: &str, result: &Result<Grading, String>) -> Result<Stri
             grading.criteria.iter().map(test_json).collect()
         }
         Err(reason) => vec![json!({
-            "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": reason,
+            "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": format!("{reason:#}"),
         })],
     };
-    let score = result.as_ref().ok().and_then(|grading| grading.score.as_deref());
+    let score = result.ok().and_then(|grading| grading.score.as_deref());
     let output = [Some(title), score].into_iter().flatten().collect::<Vec<_>>().join("\n");
     let results = json!({ "output": output, "tests": tests });
     Ok(serde_json::to_string_pretty(&results)?)

@@ -21,6 +21,11 @@ pub fn is_archive(path: &Path) -> bool {
     has_extension(path, &["zip"])
 }
 
+/// Whether files that were chosen together are to be unpacked. Among other files, an archive is one student's attachment.
+pub fn are_class_archives<'name>(mut names: impl Iterator<Item = &'name String>) -> bool {
+    names.all(|name| is_archive(Path::new(name)))
+}
+
 /// The files of an archive. Their paths begin with its name, and an error is the reason to refuse all of them.
 #[derive(Debug)]
 pub struct Archive<Bytes> {

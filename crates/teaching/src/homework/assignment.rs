@@ -6,6 +6,7 @@ use std::sync::Arc;
 use ringside_lab::Instant;
 use ringside_lab::format::{list, moment};
 use ringside_language::{text, translated};
+use thiserror::Error;
 
 use crate::lesson::{self, Lesson, challenge_parameter_value};
 use crate::puzzle::{LEVELS, Level, Progress};
@@ -181,12 +182,23 @@ impl Assignment {
     }
 }
 
+/// A word that names no level.
+#[derive(Clone, Debug, Error)]
+#[error("{}", text!(
+    "`{word}` is not a level's name, a number from 1 to {last}, or a range such as 1-9",
+    word = self.word,
+    last = LEVELS.len()
+))]
+pub struct UnknownLevel {
+    word: String,
+}
+
 /// Returns the levels that words such as `3`, `1-9` or `old-news` name, or all levels if there are no words.
 ///
 /// # Errors
 ///
 /// Names the first word that is none of these.
-pub fn chosen_levels(words: &[String]) -> Result<Vec<&'static Level>, String> {
+pub fn chosen_levels(words: &[String]) -> Result<Vec<&'static Level>, UnknownLevel> {
     let number_of = |word: &str| {
         let number = Level::find(word).map(Level::number).or_else(|| word.trim().parse().ok());
         number.filter(|number| (1..=LEVELS.len()).contains(number))
@@ -198,12 +210,7 @@ pub fn chosen_levels(words: &[String]) -> Result<Vec<&'static Level>, String> {
     };
     let mut ranges = Vec::new();
     for word in words {
-        ranges.push(range_of(word.trim()).ok_or_else(|| {
-            text!(
-                "`{word}` is not a level's name, a number from 1 to {last}, or a range such as 1-9",
-                last = LEVELS.len()
-            )
-        })?);
+        ranges.push(range_of(word.trim()).ok_or_else(|| UnknownLevel { word: word.clone() })?);
     }
     let is_chosen = |level: &&Level| {
         words.is_empty() || ranges.iter().any(|range| range.contains(&level.number()))

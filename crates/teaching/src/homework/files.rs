@@ -1,10 +1,12 @@
 //! Reads the files and folders that were handed in, and decides which of them hold the work of several students.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
 use ringside_lab::encoding::decode_whole;
 use ringside_language::text;
+use thiserror::Error;
 
 use super::class_list::{self, ClassList, Shape, has_word};
 use super::{html, is_archive, links, names};
@@ -40,8 +42,25 @@ pub(super) enum Content {
     },
     /// A link that was given without a file.
     Link(String),
-    Unreadable(String),
+    Unreadable(UnreadableFile),
     Folder(Vec<Item>),
+}
+
+/// A file that cannot be read.
+#[derive(Clone, Debug, Error)]
+#[error("{name}: {reason}")]
+pub struct UnreadableFile {
+    /// Its name or path.
+    pub name: String,
+    /// What the system, the browser or the reader of its format has reported.
+    pub reason: String,
+}
+
+impl UnreadableFile {
+    /// Gives an error the name of its file.
+    pub fn new(name: &dyn Display, reason: &dyn Display) -> Self {
+        Self { name: name.to_string(), reason: reason.to_string() }
+    }
 }
 
 /// Whose work a file or a folder holds, as far as its own content shows.
@@ -91,7 +110,7 @@ impl Item {
 
     /// Stands for a file that cannot be read.
     pub fn unreadable(path: &Path, reason: &str) -> Self {
-        Self::new(path, Content::Unreadable(format!("{}: {reason}", path.display())))
+        Self::new(path, Content::Unreadable(UnreadableFile::new(&path.display(), &reason)))
     }
 
     /// Stands for a file of more than [`MAX_FILE_BYTES`].

@@ -4,15 +4,36 @@ use std::collections::BTreeMap;
 
 use ringside_lab::escape::spreadsheet_text;
 use ringside_language::text;
+use thiserror::Error;
 
-use super::{Assignment, Grading, Submission};
-use crate::lesson::Grader;
-use crate::puzzle::Progress;
+use super::{Assignment, Grading, Submission, UnreadableFile};
+use crate::lesson::{GradeError, Grader};
+use crate::puzzle::{Progress, ProgressError};
 
 /// The journal entries that are replayed in one slice.
 const ENTRIES_PER_SLICE: u64 = 4_000;
 /// The slices after which a link is refused, so that one student's run cannot hold up the class.
 const MAX_SLICES: u32 = 2_500;
+
+/// The reason why a student's work cannot be graded.
+#[derive(Clone, Debug, Error)]
+pub enum SubmissionError {
+    /// Her files hold no link.
+    #[error("{}", text!("there is no link"))]
+    NoLink,
+    /// She has no link, and one of her files cannot be read.
+    #[error(transparent)]
+    File(UnreadableFile),
+    /// Her link holds no run of the challenge.
+    #[error(transparent)]
+    Challenge(#[from] GradeError),
+    /// Her link holds no solutions of puzzles.
+    #[error(transparent)]
+    Puzzles(#[from] ProgressError),
+    /// Her run would hold up the class.
+    #[error("{}", text!("this run has more than ten million events, which is too long to grade"))]
+    TooLong,
+}
 
 /// A student's best result.
 #[derive(Clone, Debug)]
@@ -20,7 +41,7 @@ pub struct Grade {
     /// What she has handed in.
     pub submission: Submission,
     /// The grading of her best link, or the reason why none could be graded.
-    pub result: Result<Grading, String>,
+    pub result: Result<Grading, SubmissionError>,
     /// That link.
     pub link: Option<String>,
     /// The number of her links that could be graded.
@@ -29,10 +50,10 @@ pub struct Grade {
 
 impl Grade {
     /// Returns the reason why she does not pass, or `None` if she passes.
-    pub fn failure(&self) -> Option<&str> {
+    pub fn failure(&self) -> Option<String> {
         match &self.result {
-            Ok(grading) => grading.failure.as_deref(),
-            Err(reason) => Some(reason),
+            Ok(grading) => grading.failure.clone(),
+            Err(error) => Some(error.to_string()),
         }
     }
 
@@ -55,7 +76,7 @@ impl Grade {
 #[derive(Debug)]
 pub struct Gradebook {
     assignment: Assignment,
-    results: BTreeMap<String, Result<Grading, String>>,
+    results: BTreeMap<String, Result<Grading, SubmissionError>>,
     replay: Option<Replay>,
 }
 
@@ -94,7 +115,10 @@ impl Gradebook {
             _ => one.is_ok().cmp(&other.is_ok()),
         });
         let no_link = || {
-            Err(submission.file_error.as_deref().unwrap_or(text!("there is no link")).to_owned())
+            Err(submission
+                .file_error
+                .clone()
+                .map_or(SubmissionError::NoLink, SubmissionError::File))
         };
         Some(Grade {
             submission: submission.clone(),
@@ -104,15 +128,15 @@ impl Gradebook {
         })
     }
 
-    fn continue_link(&mut self, link: &str) -> Result<Option<Grading>, String> {
+    fn continue_link(&mut self, link: &str) -> Result<Option<Grading>, SubmissionError> {
         let mut replay = match (&self.assignment, self.replay.take()) {
             (_, Some(replay)) if replay.link == link => replay,
             (Assignment::Challenge(lesson), _) => {
-                let grader = Grader::new(lesson, link).map_err(|error| error.to_string())?;
+                let grader = Grader::new(lesson, link)?;
                 Replay { link: link.to_owned(), grader, slices: 0 }
             }
             (Assignment::Puzzles(levels), _) => {
-                let progress = Progress::from_link(link).map_err(|error| error.to_string())?;
+                let progress = Progress::from_link(link)?;
                 return Ok(Some(Grading::of_puzzles(levels, &progress)));
             }
         };
@@ -121,10 +145,7 @@ impl Gradebook {
         }
         replay.slices += 1;
         if replay.slices == MAX_SLICES {
-            return Err(text!(
-                "this run has more than ten million events, which is too long to grade"
-            )
-            .to_owned());
+            return Err(SubmissionError::TooLong);
         }
         self.replay = Some(replay);
         Ok(None)
@@ -135,13 +156,21 @@ impl Gradebook {
 pub fn csv_table(grades: &[Grade]) -> String {
     let rows = grades.iter().map(|grade| {
         let Submission { name, doubt, .. } = &grade.submission;
-        [Some(name.as_str()), Some(grade.word()), grade.failure(), grade.score(), doubt.as_deref()]
-            .map(Option::unwrap_or_default)
+        [
+            Some(name.as_str()),
+            Some(grade.word()),
+            grade.failure().as_deref(),
+            grade.score(),
+            doubt.as_deref(),
+        ]
+        .map(|cell| spreadsheet_text(cell.unwrap_or_default()))
     });
     let mut writer = csv::Writer::from_writer(Vec::new());
-    for row in [["name", "result", "reason", "score", "doubt"]].into_iter().chain(rows) {
+    for row in
+        [["name", "result", "reason", "score", "doubt"].map(str::to_owned)].into_iter().chain(rows)
+    {
         // Writing rows of one length into memory cannot fail.
-        _ = writer.write_record(row.map(spreadsheet_text));
+        _ = writer.write_record(row);
     }
     String::from_utf8_lossy(&writer.into_inner().unwrap_or_default()).into_owned()
 }

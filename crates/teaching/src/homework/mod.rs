@@ -13,9 +13,11 @@ mod names;
 mod platforms;
 mod submissions;
 
-pub use archive::{Archive, ArchiveError, MAX_FILES, MAX_UNPACKED_BYTES, is_archive};
-pub use assignment::{Assignment, Criterion, Grading, PUZZLES, chosen_levels};
-pub use files::{Item, MAX_FILE_BYTES, is_ignored};
-pub use gradebook::{Grade, Gradebook, csv_table, most_missed};
+pub use archive::{
+    Archive, ArchiveError, MAX_FILES, MAX_UNPACKED_BYTES, are_class_archives, is_archive,
+};
+pub use assignment::{Assignment, Criterion, Grading, PUZZLES, UnknownLevel, chosen_levels};
+pub use files::{Item, MAX_FILE_BYTES, UnreadableFile, is_ignored};
+pub use gradebook::{Grade, Gradebook, SubmissionError, csv_table, most_missed};
 pub use links::{assignment_name, looks_like_link};
 pub use submissions::{Class, Layout, Submission};

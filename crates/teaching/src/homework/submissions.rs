@@ -9,7 +9,7 @@ use ringside_language::text;
 use strum::{EnumString, IntoStaticStr};
 
 use super::class_list::{ClassList, Shape};
-use super::files::{Content, Item, Neighbours, Owner};
+use super::files::{Content, Item, Neighbours, Owner, UnreadableFile};
 use super::platforms::{canvas_student, have_own_attachments, is_canvas_download, moodle_student};
 use super::{is_archive, links};
 
@@ -48,7 +48,7 @@ pub struct Submission {
     /// How her file or folder was read, if it can also be read in another way.
     pub doubt: Option<String>,
     /// The reason why one of her files could not be read.
-    pub(super) file_error: Option<String>,
+    pub(super) file_error: Option<UnreadableFile>,
     /// The name to use if another submission has the same `name`.
     longer_name: Option<String>,
 }
@@ -149,7 +149,7 @@ impl Class {
     /// # Errors
     ///
     /// Fails if the only item is a file that cannot be read, and may be the list of the whole class.
-    pub fn read(items: &[Item], layout: Layout) -> Result<Self, String> {
+    pub fn read(items: &[Item], layout: Layout) -> Result<Self, UnreadableFile> {
         let mut class = Self { is_from_canvas: is_from_canvas(items), ..Self::default() };
         let neighbours = Neighbours::of(items);
         let has_one_folder = items.iter().filter(|item| item.is_folder()).count() == 1;

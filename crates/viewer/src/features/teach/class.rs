@@ -7,13 +7,13 @@ use ringside_lab::format::first_few;
 use ringside_language::{count, text};
 use ringside_planning::file::{FileKind, decode};
 use ringside_teaching::homework::{
-    Class, Grade, Gradebook, Item, Layout, assignment_name, csv_table,
+    Class, Grade, Gradebook, Item, Layout, UnreadableFile, assignment_name, csv_table,
 };
 use ringside_teaching::lesson::Lesson;
 
 use super::frame::{ClassFrame, describe_layout, rows, summary};
 use super::intake::Intake;
-use super::{Catalogue, ChosenFile, sentence};
+use super::{Catalogue, ChosenFile, HomeworkError, sentence};
 
 #[derive(Debug, Default)]
 pub(super) struct ClassGrading {
@@ -30,20 +30,20 @@ pub(super) struct ClassGrading {
     homework: String,
     is_homework_chosen: bool,
     /// The results so far, or why the homework cannot be graded.
-    gradebook: Option<Result<Gradebook, String>>,
+    gradebook: Option<Result<Gradebook, HomeworkError>>,
     grades: Vec<Grade>,
     /// Why the latest files were refused.
-    refusal: Option<String>,
+    refusal: Option<UnreadableFile>,
     pub(super) is_stopped: bool,
 }
 
 /// Reads a lesson that the teacher has chosen by itself. A file among the students' work never sets the rules.
-fn own_lesson(files: &[ChosenFile]) -> Option<Result<Lesson, String>> {
+fn own_lesson(files: &[ChosenFile]) -> Option<Result<Lesson, UnreadableFile>> {
     let [(name, Ok(bytes))] = files else { return None };
     let text = decode(bytes).ok()?;
     // A lesson with a typing error looks like any other JSON.
     matches!(FileKind::detect(&text), FileKind::Lesson | FileKind::Scenario if !text.trim().is_empty())
-        .then(|| Lesson::parse(&text).map_err(|error| format!("{name}: {}", error.with_line(&text))))
+        .then(|| Lesson::parse(&text).map_err(|error| UnreadableFile::new(name, &error.with_line(&text))))
 }
 
 impl ClassGrading {
@@ -171,7 +171,7 @@ impl ClassGrading {
             _ if !self.intakes.is_empty() => {
                 text!("Reading the files \u{2026}").clone_into(&mut caption.headline);
             }
-            Some(Err(reason)) => caption.headline = sentence(reason),
+            Some(Err(error)) => caption.headline = sentence(&error.to_string()),
             _ if done < all => caption.headline = text!("Graded so far: {done} of {all}."),
             _ => {}
         }
@@ -182,7 +182,7 @@ impl ClassGrading {
             layouts: Layout::ALL.map(|layout| {
                 describe_layout(layout, self.classes[layout as usize].submissions.len())
             }),
-            refusal: self.refusal.clone(),
+            refusal: self.refusal.as_ref().map(UnreadableFile::to_string),
             caption,
             progress: self.has_work().then_some([done, all]),
             is_stopped: self.is_stopped,

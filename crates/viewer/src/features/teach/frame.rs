@@ -7,7 +7,9 @@ use ringside_lab::format::first_few;
 use ringside_lab::ring::Caption;
 use ringside_lab::sorted::sort_by_key;
 use ringside_language::{count, text};
-use ringside_teaching::homework::{Grade, Layout, PUZZLES, assignment_name, most_missed};
+use ringside_teaching::homework::{
+    Grade, Layout, PUZZLES, SubmissionError, assignment_name, most_missed,
+};
 
 use super::{Catalogue, sentence};
 
@@ -143,11 +145,11 @@ pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> V
 
 /// Words the failure or the score, without the path that stands beside it.
 fn reason(grade: &Grade) -> String {
-    let clause = grade.failure().or(grade.score()).map(|whole| match &grade.submission.files[..] {
-        [only] => whole.strip_prefix(&format!("{only}: ")).unwrap_or(whole),
-        _ => whole,
-    });
-    let reason = clause.map(sentence).unwrap_or_default();
+    let clause = match (&grade.result, &grade.submission.files[..]) {
+        (Err(SubmissionError::File(file)), [_]) => Some(file.reason.clone()),
+        _ => grade.failure(),
+    };
+    let reason = clause.as_deref().or(grade.score()).map(sentence).unwrap_or_default();
     match grade.graded_count {
         0 | 1 => reason,
         number => text!("The best of {number} links. {reason}"),

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::rc::Rc;
 
-use ringside_teaching::homework::{Archive, Item, is_archive};
+use ringside_teaching::homework::{Archive, Item, UnreadableFile, are_class_archives};
 
 use crate::message::{ChosenFile, ReadFileError};
 
@@ -11,7 +11,7 @@ use crate::message::{ChosenFile, ReadFileError};
 #[derive(Debug)]
 pub(super) struct Intake {
     waiting: std::vec::IntoIter<ChosenFile>,
-    /// Whether all of them are archives. Among other files, an archive is one student's attachment.
+    /// Whether they are archives of a class, and not the contents of a folder.
     unpacks: bool,
     archive: Option<(String, Archive<Rc<[u8]>>)>,
     files: Vec<Item>,
@@ -19,17 +19,17 @@ pub(super) struct Intake {
 
 impl Intake {
     pub(super) fn new(files: Vec<ChosenFile>) -> Self {
-        let unpacks =
-            files.iter().all(|(name, _)| !name.contains('/') && is_archive(Path::new(name)));
+        let names = || files.iter().map(|(name, _)| name);
+        let unpacks = are_class_archives(names()) && !names().any(|name| name.contains('/'));
         Self { waiting: files.into_iter(), unpacks, archive: None, files: Vec::new() }
     }
 
     /// Reads the next file. After the last one, returns them all in their folders, or else why an archive is refused.
-    pub(super) fn advance(&mut self) -> Result<Option<Vec<Item>>, String> {
+    pub(super) fn advance(&mut self) -> Result<Option<Vec<Item>>, UnreadableFile> {
         if let Some((name, archive)) = &mut self.archive
             && let Some(file) = archive.next()
         {
-            self.files.push(file.map_err(|reason| format!("{name}: {reason}"))?);
+            self.files.push(file.map_err(|error| UnreadableFile::new(name, &error))?);
             return Ok(None);
         }
         let Some((name, bytes)) = self.waiting.next() else {
@@ -38,10 +38,9 @@ impl Intake {
         let path = Path::new(&name);
         match bytes {
             _ if self.unpacks => {
-                let archive = bytes.map_err(|error| error.to_string()).and_then(|bytes| {
-                    Archive::open(&name, bytes).map_err(|error| error.to_string())
-                });
-                let archive = archive.map_err(|reason| format!("{name}: {reason}"))?;
+                let bytes = bytes.map_err(|error| UnreadableFile::new(&name, &error))?;
+                let archive = Archive::open(&name, bytes)
+                    .map_err(|error| UnreadableFile::new(&name, &error))?;
                 self.archive = Some((name, archive));
             }
             Ok(bytes) => self.files.push(Item::file(path, &bytes)),

@@ -13,8 +13,9 @@ use std::sync::Arc;
 use ringside_lab::escape::escaped;
 use ringside_lab::format::capitalised;
 use ringside_language::text;
-use ringside_teaching::homework::{Assignment, PUZZLES, chosen_levels};
+use ringside_teaching::homework::{Assignment, PUZZLES, UnknownLevel, chosen_levels};
 use ringside_teaching::lesson::{INCIDENTS, LESSONS, Lesson, built_in, handout_body};
+use thiserror::Error;
 
 use super::share::is_local;
 use super::{Feature, Snapshot};
@@ -49,6 +50,17 @@ pub struct Catalogue {
     pub levels: String,
 }
 
+/// The reason why a name does not lead to an assignment.
+#[derive(Debug, Error)]
+enum HomeworkError {
+    #[error("{}", text!("no link names its homework: choose it above"))]
+    Unnamed,
+    #[error("{}", text!("the links are for the lesson \u{201c}{name}\u{201d}, which is not built in: add its file"))]
+    NotBuiltIn { name: String },
+    #[error(transparent)]
+    Levels(#[from] UnknownLevel),
+}
+
 impl Default for Catalogue {
     fn default() -> Self {
         let lessons = LESSONS.iter().chain(INCIDENTS).filter_map(|name| built_in(name)?.ok());
@@ -61,24 +73,20 @@ impl Catalogue {
         self.own.iter().chain(&self.built_in).find(|lesson| lesson.name == name).cloned()
     }
 
-    fn assignment(&self, name: &str) -> Result<Assignment, String> {
+    fn assignment(&self, name: &str) -> Result<Assignment, HomeworkError> {
         match self.lesson(name) {
             Some(lesson) => Ok(Assignment::Challenge(lesson)),
             None if name == PUZZLES => {
                 let words = self.levels.split(',').filter(|word| !word.trim().is_empty());
                 let words: Vec<String> = words.map(|word| word.replace('\u{2013}', "-")).collect();
-                chosen_levels(&words).map(Assignment::Puzzles)
+                Ok(Assignment::Puzzles(chosen_levels(&words)?))
             }
-            None if name.is_empty() => {
-                Err(text!("no link names its homework: choose it above").to_owned())
-            }
-            None => Err(text!(
-                "the links are for the lesson \u{201c}{name}\u{201d}, which is not built in: add its file"
-            )),
+            None if name.is_empty() => Err(HomeworkError::Unnamed),
+            None => Err(HomeworkError::NotBuiltIn { name: name.to_owned() }),
         }
     }
 
-    fn instructions(&self, name: &str, app_url: &str) -> Result<String, String> {
+    fn instructions(&self, name: &str, app_url: &str) -> Result<String, HomeworkError> {
         let assignment = self
             .lesson(name)
             .and_then(Assignment::after)
@@ -118,7 +126,7 @@ impl Feature for Teach {
                         session.emit(copy_effect(text.clone(), &session.environment.app_url));
                         self.copied = Some((name, text));
                     }
-                    Err(reason) => session.refuse(sentence(&reason)),
+                    Err(error) => session.refuse(sentence(&error.to_string())),
                 }
             }
             TeachMessage::SetLevels(levels) => {
