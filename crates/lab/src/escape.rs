@@ -10,7 +10,7 @@ pub fn spreadsheet_text(text: &str) -> String {
     if is_formula && number.parse::<f64>().is_err() { format!("'{text}") } else { text.to_owned() }
 }
 
-/// Escapes a text for XML or HTML, and replaces control characters by spaces: XML can't represent most of them.
+/// Returns a text in which no character has a meaning in HTML, XML or SVG, for elements and for quoted attributes.
 pub fn escaped(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for letter in text.chars() {
@@ -19,19 +19,40 @@ pub fn escaped(text: &str) -> String {
             '<' => escaped.push_str("&lt;"),
             '>' => escaped.push_str("&gt;"),
             '"' => escaped.push_str("&quot;"),
-            letter if letter.is_control() => escaped.push(' '),
-            letter => escaped.push(letter),
+            '\'' => escaped.push_str("&#39;"),
+            _ => escaped.push(printable(letter)),
         }
     }
     escaped
 }
 
+/// Replaces a line break or a tab with a space, and a character that XML forbids with the replacement character.
+pub const fn printable(letter: char) -> char {
+    match letter {
+        '\t' | '\n' | '\r' => ' ',
+        '\0'..='\u{1f}' | '\u{7f}'..='\u{9f}' | '\u{fffe}' | '\u{ffff}' => '\u{fffd}',
+        _ => letter,
+    }
+}
+
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
+
     use super::*;
 
     #[test]
     fn text_is_escaped_for_xml() {
-        assert_eq!(escaped("a<b & \"c\"\u{7}>"), "a&lt;b &amp; &quot;c&quot; &gt;");
+        assert_eq!(escaped("a<b & \"c\"\u{7}>"), "a&lt;b &amp; &quot;c&quot;\u{fffd}&gt;");
+    }
+
+    proptest! {
+        #[test]
+        fn markup_is_read_back_as_the_same_text(text in "[ -~äß\u{202e}<>&'\"]*") {
+            let escaped = escaped(&text);
+            prop_assert!(!escaped.contains(['<', '>', '"', '\'']));
+            let read = escaped.replace("&lt;", "<").replace("&gt;", ">").replace("&quot;", "\"");
+            prop_assert_eq!(read.replace("&#39;", "'").replace("&amp;", "&"), text);
+        }
     }
 }

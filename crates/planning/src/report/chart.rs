@@ -5,9 +5,8 @@
 
 use std::fmt::Write as _;
 
+use ringside_lab::escape::escaped;
 use ringside_lab::plot::{Line, Plot, PointSeries, Stroke};
-
-use super::escape::escape_markup;
 
 /// The line styles of a report's first and second run. A series' stroke thus tells which run it belongs to, and so
 /// also decides its colour and its marker.
@@ -94,8 +93,8 @@ fn draw(chart: &Chart, id: usize, attributes: &str, style: &str) -> String {
          font-family=\"system-ui, sans-serif\" font-size=\"12\">\
          <title id=\"chart-{id}\">{}</title><desc id=\"about-{id}\">{}</desc>{style}\
          <rect width=\"{width}\" height=\"{height}\" {}/>",
-        escape_markup(&chart.title),
-        escape_markup(&chart.description),
+        escaped(&chart.title),
+        escaped(&chart.description),
         BACKGROUND.fill_attributes()
     );
     let plot = &chart.plot;
@@ -116,7 +115,7 @@ fn to_svg_coordinates(plot: &Plot, x_value: f64, y_value: f64) -> (f64, f64) {
 
 fn draw_text(svg: &mut String, x: f64, y: f64, anchor: &str, text: &str) {
     let fill = TEXT.fill_attributes();
-    let text = escape_markup(text);
+    let text = escaped(text);
     _ = write!(
         svg,
         "<text x=\"{x:.1}\" y=\"{y:.1}\" text-anchor=\"{anchor}\" {fill}>{text}</text>"

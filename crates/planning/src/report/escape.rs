@@ -1,20 +1,6 @@
-//! Escapes users' text in documents, so that a key, a value or a title is never interpreted as markup.
+//! Escapes users' text in Markdown, so that a key, a value or a title is never interpreted as markup.
 
-/// Returns a text in which no character has a meaning in HTML, XML or SVG, for elements and for quoted attributes.
-pub(super) fn escape_markup(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for letter in text.chars() {
-        match letter {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            '"' => escaped.push_str("&quot;"),
-            '\'' => escaped.push_str("&#39;"),
-            _ => escaped.push(printable(letter)),
-        }
-    }
-    escaped
-}
+use ringside_lab::escape::printable;
 
 /// Escapes a text for Markdown, as one line that is safe in a paragraph and in a table cell. URLs do not become links,
 /// and `@` mentions notify nobody.
@@ -43,15 +29,6 @@ pub fn markdown(text: &str) -> String {
         }
     }
     escaped
-}
-
-/// Replaces a line break or a tab with a space, and a character that XML forbids with the replacement character.
-const fn printable(letter: char) -> char {
-    match letter {
-        '\t' | '\n' | '\r' => ' ',
-        '\0'..='\u{1f}' | '\u{7f}'..='\u{9f}' | '\u{fffe}' | '\u{ffff}' => '\u{fffd}',
-        _ => letter,
-    }
 }
 
 #[cfg(test)]
@@ -86,14 +63,6 @@ mod tests {
     }
 
     proptest! {
-        #[test]
-        fn markup_is_read_back_as_the_same_text(text in "[ -~äß\u{202e}<>&'\"]*") {
-            let escaped = escape_markup(&text);
-            prop_assert!(!escaped.contains(['<', '>', '"', '\'']));
-            let read = escaped.replace("&lt;", "<").replace("&gt;", ">").replace("&quot;", "\"");
-            prop_assert_eq!(read.replace("&#39;", "'").replace("&amp;", "&"), text);
-        }
-
         #[test]
         fn each_character_with_a_meaning_has_a_backslash(text: String) {
             let escaped = markdown(&text).replace("<!-- -->", "");

@@ -4,9 +4,10 @@
 
 use std::fmt::Write as _;
 
+use ringside_lab::escape::escaped;
+
 use super::chart::{Chart, dark_styles, inline_svg};
 use super::document::{Block, Document, ReportTable};
-use super::escape::escape_markup;
 
 /// Stops the report from loading any resource, whatever it contains.
 const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'";
@@ -25,13 +26,13 @@ pre{white-space:pre-wrap;overflow-wrap:anywhere;font-size:.85rem}a{color:#1f5fc4
 
 /// Writes a document.
 pub(super) fn write(document: &Document) -> String {
-    let title = escape_markup(&document.title);
+    let title = escaped(&document.title);
     let mut html = format!(
         "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n\
          <meta http-equiv=\"Content-Security-Policy\" content=\"{}\"/>\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\n\
          <title>{title}</title>\n<style>{STYLES}{}</style>\n</head>\n<body>\n<main>\n<h1>{title}</h1>\n",
-        escape_markup(CONTENT_SECURITY_POLICY),
+        escaped(CONTENT_SECURITY_POLICY),
         dark_styles()
     );
     let mut section = "";
@@ -49,23 +50,23 @@ pub(super) fn write(document: &Document) -> String {
 fn write_block(html: &mut String, section: &str, number: usize, block: &Block) {
     // Writing to a string can't fail.
     _ = match block {
-        Block::Heading(text) => write!(html, "<h2>{}</h2>", escape_markup(text)),
-        Block::Text(text) => write!(html, "<p>{}</p>", escape_markup(text)),
+        Block::Heading(text) => write!(html, "<h2>{}</h2>", escaped(text)),
+        Block::Text(text) => write!(html, "<p>{}</p>", escaped(text)),
         Block::List(items) => {
-            let items = items.iter().map(|item| format!("<li>{}</li>", escape_markup(item)));
+            let items = items.iter().map(|item| format!("<li>{}</li>", escaped(item)));
             write!(html, "<ul>{}</ul>", items.collect::<String>())
         }
         Block::Table(table) => write!(html, "{}", table_of(section, table)),
         Block::Chart(chart) => write!(html, "{}", figure(chart, number)),
         Block::Link { text, url } => {
-            write!(html, "<p><a href=\"{}\">{}</a></p>", escape_markup(url), escape_markup(text))
+            write!(html, "<p><a href=\"{}\">{}</a></p>", escaped(url), escaped(text))
         }
-        Block::Code(text) => write!(html, "<pre><code>{}</code></pre>", escape_markup(text)),
+        Block::Code(text) => write!(html, "<pre><code>{}</code></pre>", escaped(text)),
     };
 }
 
 fn figure(chart: &Chart, number: usize) -> String {
-    let title = escape_markup(&chart.title);
+    let title = escaped(&chart.title);
     let svg = inline_svg(chart, number);
     format!("<figure><figcaption>{title}</figcaption>{svg}</figure>")
 }
@@ -73,12 +74,12 @@ fn figure(chart: &Chart, number: usize) -> String {
 fn table_of(section: &str, table: &ReportTable) -> String {
     let headers = table.headers.iter().map(|header| match header.as_str() {
         "" => "<td></td>".to_owned(),
-        header => format!("<th scope=\"col\">{}</th>", escape_markup(header)),
+        header => format!("<th scope=\"col\">{}</th>", escaped(header)),
     });
     let row = |row: &Vec<String>| {
         let cells = row.iter().enumerate().map(|(column, cell)| match column {
-            0 => format!("<th scope=\"row\">{}</th>", escape_markup(cell)),
-            _ => format!("<td>{}</td>", escape_markup(cell)),
+            0 => format!("<th scope=\"row\">{}</th>", escaped(cell)),
+            _ => format!("<td>{}</td>", escaped(cell)),
         });
         format!("<tr>{}</tr>\n", cells.collect::<String>())
     };
@@ -86,7 +87,7 @@ fn table_of(section: &str, table: &ReportTable) -> String {
     format!(
         "<div class=\"wide\" role=\"group\" aria-label=\"{}, as a table\" tabindex=\"0\"><table>\n\
          <thead><tr>{}</tr></thead>\n<tbody>\n{}</tbody></table></div>",
-        escape_markup(section),
+        escaped(section),
         headers.collect::<String>(),
         table.rows.iter().map(row).collect::<String>()
     )

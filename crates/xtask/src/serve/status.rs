@@ -3,6 +3,7 @@
 use std::sync::{Mutex, PoisonError};
 
 use crate::progress::Progress;
+use crate::site::escaped;
 
 /// The state of the build, which the server's thread reads.
 #[derive(Debug)]
@@ -91,10 +92,6 @@ fn page(title: &str, body: &str) -> String {
          <style>body{{max-width:50rem;margin:15vh auto;padding:1rem;font:1.1rem/1.5 system-ui}}\
          progress{{width:100%}}pre{{font-size:.9rem;white-space:pre-wrap}}</style><h1>{title}</h1>{body}"
     )
-}
-
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;")
 }
 
 #[cfg(test)]

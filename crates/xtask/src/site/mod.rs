@@ -246,3 +246,8 @@ fn copy(from: &Path, to: &Path) -> Result<()> {
 pub(crate) fn dist(context: &Context) -> PathBuf {
     context.project.path("dist")
 }
+
+/// Escapes a text for an element or a quoted attribute of HTML.
+pub(crate) fn escaped(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;")
+}

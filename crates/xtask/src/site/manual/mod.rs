@@ -11,7 +11,7 @@ use std::{env, fs};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
 
-use super::{copy, list_folder, policy, write_file};
+use super::{copy, escaped, list_folder, policy, write_file};
 use crate::project::{self, Project};
 use links::Links;
 use page::Page;
@@ -85,8 +85,4 @@ fn files_below(project: &Project, folder: &str) -> Result<Vec<String>> {
         paths.extend(if file.is_dir() { files_below(project, &path)? } else { vec![path] });
     }
     Ok(paths)
-}
-
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;")
 }
