@@ -14,6 +14,7 @@ use yew::prelude::*;
 
 use super::shell::notices;
 use super::staleness::{self, chart_choice, live_chart};
+use super::widgets::StartAtTop;
 use crate::browser::styles;
 use crate::runtime::Runtime;
 
@@ -57,7 +58,7 @@ fn body(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
     };
     Some(html! {
         <>
-            <StartAtTop place={(lesson.name.clone(), screen.review.is_some())} />
+            <StartAtTop place={format!("{}, reviewed: {}", lesson.name, screen.review.is_some())} />
             <p class="incident-caption" role="status" aria-label={text!("What happens")}>
                 <b>{ &screen.caption.headline }</b>{ " " }{ &screen.caption.detail }
             </p>
@@ -82,17 +83,4 @@ fn goal(description: &str, is_met: bool, shortfall: Option<&str>) -> Html {
             if let Some(shortfall) = shortfall.filter(|_| !is_met) { <small>{ shortfall }</small> }
         </li>
     }
-}
-
-#[derive(PartialEq, Properties)]
-struct StartAtTopProps {
-    /// The incident's name, and whether its review is open.
-    place: (String, bool),
-}
-
-/// Scrolls a phone to the caption at each new place.
-#[component]
-fn StartAtTop(StartAtTopProps { place }: &StartAtTopProps) -> Html {
-    use_effect_with(place.clone(), |_| gloo::utils::document_element().set_scroll_top(0));
-    Html::default()
 }

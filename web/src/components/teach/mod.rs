@@ -17,7 +17,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::shell::{MAIN_MENU, main_menu, notices, teach_and_manual};
-use super::widgets::{Picture, focus, icon, named_switch};
+use super::widgets::{Picture, StartAtTop, icon, named_switch};
 use crate::browser::styles;
 use crate::runtime::Runtime;
 
@@ -45,7 +45,7 @@ pub(crate) fn teach_screen(runtime: &Runtime, model: &ViewModel) -> Html {
                 { main_menu(runtime, model) }
             </header>
             <main tabindex="-1">{ page }</main>
-            <StartAtTop page={model.guide.teach_page().unwrap_or_default().to_owned()} />
+            <StartAtTop place={model.guide.teach_page().unwrap_or_default().to_owned()} />
         </div>
     }
 }
@@ -93,19 +93,4 @@ fn levels_field(runtime: &Runtime, levels: &str) -> Html {
             { text!("Levels" in "of the puzzles") }<input type="text" value={levels.to_owned()} placeholder={text!("all, or such as 1-6, 9")} {oninput} />
         </label>
     }
-}
-
-#[derive(PartialEq, Properties)]
-struct StartAtTopProps {
-    page: String,
-}
-
-/// Moves the focus and the scroll position to the top of each new page.
-#[component]
-fn StartAtTop(StartAtTopProps { page }: &StartAtTopProps) -> Html {
-    use_effect_with(page.clone(), |_| {
-        focus(gloo::utils::document().query_selector(".teach main").ok().flatten());
-        gloo::utils::document_element().set_scroll_top(0);
-    });
-    Html::default()
 }

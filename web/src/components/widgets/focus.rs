@@ -1,4 +1,4 @@
-//! The focus of a panel or a menu that comes and goes.
+//! The focus of a panel, a menu or a screen that comes and goes.
 
 use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsCast;
@@ -59,4 +59,20 @@ pub(crate) fn focus(element: Option<Element>) {
         // This fails only for an element that is no longer in the document.
         let _ = element.focus();
     }
+}
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct StartAtTopProps {
+    /// Names what the screen shows.
+    pub(crate) place: String,
+}
+
+/// Scrolls to the top at each new place, and moves the focus to `main` if that can take it.
+#[component]
+pub(crate) fn StartAtTop(StartAtTopProps { place }: &StartAtTopProps) -> Html {
+    use_effect_with(place.clone(), |_| {
+        focus(gloo::utils::document().query_selector("main[tabindex]").ok().flatten());
+        gloo::utils::document_element().set_scroll_top(0);
+    });
+    Html::default()
 }

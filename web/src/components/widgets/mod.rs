@@ -24,7 +24,7 @@ pub(crate) use choice::Choice;
 pub(crate) use client_text::client_text;
 pub(crate) use detent_slider::DetentSlider;
 pub(crate) use explainer::Explainer;
-pub(crate) use focus::{focus, use_focus_inside};
+pub(crate) use focus::{StartAtTop, focus, use_focus_inside};
 pub(crate) use icon::{Picture, icon};
 pub(crate) use manual_link::{manual_link, read_more};
 pub(crate) use modal::use_modal;
