@@ -1,5 +1,6 @@
 //! Homework from names and bytes: layouts, archives, worksheets and saved lessons.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -137,6 +138,17 @@ fn a_bad_archive_is_refused_with_its_reason() {
         unpack(&with_first_entry(1, size, &900_000_000_u32.to_le_bytes())).expect("only her row");
     let grade = Gradebook::new(Assignment::Puzzles(Vec::new())).grade(&Submission::of_items(&film));
     assert!(grade.failure().is_some_and(|reason| reason.ends_with("larger than 20 MB")));
+}
+
+#[test]
+fn names_in_an_archive_from_windows_keep_their_letters() {
+    let name_offset = 46;
+    let label =
+        |name: &[u8]| unpack(&with_first_entry(1, name_offset, name)).expect("a file")[0].label();
+    assert!(label(b"M\x81ller").contains("Müller"));
+    assert!(label("Möller".as_bytes()).contains("Möller"));
+    let labels: BTreeSet<String> = (128..=255).map(|byte| label(&[byte])).collect();
+    assert_eq!(labels.len(), 128);
 }
 
 fn lesson(name: &str) -> Lesson {

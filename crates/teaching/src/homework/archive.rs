@@ -16,6 +16,10 @@ pub const MAX_FILES: usize = 5_000;
 /// The most bytes that are unpacked from an archive.
 pub const MAX_UNPACKED_BYTES: usize = 200_000_000;
 
+/// The bytes from 128 on in code page 437, the original encoding of names in a ZIP file. Windows still writes it.
+const CODE_PAGE_437: &str = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐\
+    └┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u{a0}";
+
 /// Whether a file has the name of a ZIP file.
 pub fn is_archive(path: &Path) -> bool {
     has_extension(path, &["zip"])
@@ -24,6 +28,14 @@ pub fn is_archive(path: &Path) -> bool {
 /// Whether files that were chosen together are to be unpacked. Among other files, an archive is one student's attachment.
 pub fn are_class_archives<'name>(mut names: impl Iterator<Item = &'name String>) -> bool {
     names.all(|name| is_archive(Path::new(name)))
+}
+
+/// Decodes a name without losing a letter, which could merge the folders of two students.
+fn decode_name(bytes: &[u8]) -> String {
+    String::from_utf8(bytes.to_vec()).unwrap_or_else(|_| {
+        let letters: Vec<char> = ('\0'..='\x7f').chain(CODE_PAGE_437.chars()).collect();
+        bytes.iter().map(|byte| letters[usize::from(*byte)]).collect()
+    })
 }
 
 /// The files of an archive. Their paths begin with its name, and an error is the reason to refuse all of them.
@@ -86,8 +98,7 @@ impl<Bytes: AsRef<[u8]>> Archive<Bytes> {
             unclaimed_bytes = unclaimed_bytes
                 .checked_sub(record.compressed_size_hint())
                 .ok_or(ArchiveError::Damaged)?;
-            let stored_path =
-                String::from_utf8_lossy(record.file_path().as_bytes()).replace('\\', "/");
+            let stored_path = decode_name(record.file_path().as_bytes()).replace('\\', "/");
             let parts: Vec<&str> =
                 stored_path.split('/').filter(|part| !["", ".", ".."].contains(part)).collect();
             let path = parts.join("/");
