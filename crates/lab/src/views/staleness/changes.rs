@@ -22,6 +22,8 @@ pub struct ClusterChange {
     pub label: String,
     /// Whether that state is a fault.
     pub is_fault: bool,
+    /// Whether a node loses its data, which its restart does not undo.
+    pub is_wipe: bool,
 }
 
 /// A part of the cluster's state.
@@ -54,8 +56,13 @@ pub struct FaultSpan {
 pub fn changes(lab: &Lab) -> Vec<ClusterChange> {
     let usual_n = lab.run.first_quorum.n();
     let label = quorum_label(usual_n, lab.run.first_quorum, lab.scenario().cluster.levels());
-    let mut changes =
-        vec![ClusterChange { at: Instant::ZERO, subject: Subject::Quorum, label, is_fault: false }];
+    let mut changes = vec![ClusterChange {
+        at: Instant::ZERO,
+        subject: Subject::Quorum,
+        label,
+        is_fault: false,
+        is_wipe: false,
+    }];
     let mut settings = &lab.scenario().store;
     let mut outages = Outages::default();
     for (at, intervention) in
@@ -63,8 +70,10 @@ pub fn changes(lab: &Lab) -> Vec<ClusterChange> {
     {
         changes.extend(passed_hint_windows(&changes, settings, at));
         outages.apply(intervention);
-        let mut add =
-            |subject, label, is_fault| changes.push(ClusterChange { at, subject, label, is_fault });
+        let is_wipe = matches!(intervention, Intervention::Wipe(_));
+        let mut add = |subject, label, is_fault| {
+            changes.push(ClusterChange { at, subject, label, is_fault, is_wipe });
+        };
         match intervention {
             Intervention::Quorum(quorum) => {
                 add(Subject::Quorum, quorum_label(usual_n, *quorum, Levels::default()), false);
@@ -114,6 +123,7 @@ fn passed_hint_windows(
             subject: Subject::Hints(node),
             label: text!("hint window for {node} over"),
             is_fault: false,
+            is_wipe: false,
         })
     };
     (first..end).filter_map(passed).collect()

@@ -84,11 +84,8 @@ pub(crate) fn own_changes(lab: &Lab) -> Vec<ClusterChange> {
 fn own_marks(lab: &Lab) -> Vec<Mark> {
     let mark = |moment: &[ClusterChange]| {
         let mut changes = moment.to_vec();
-        for change in &mut changes {
-            if matches!(change.subject, Subject::Node(node) if change.label == text!("{node} wiped"))
-            {
-                change.subject = Subject::Setting(change.label.clone());
-            }
+        for wipe in changes.iter_mut().filter(|change| change.is_wipe) {
+            wipe.subject = Subject::Setting(wipe.label.clone());
         }
         changes[0].label = text!("you: {action}", action = changes[0].label);
         Mark { at_ms: moment[0].at.as_ms(), changes }
@@ -156,6 +153,7 @@ pub(crate) fn harm_chart(
         subject: Subject::Setting("page".to_owned()),
         label: text!("paged").to_owned(),
         is_fault: true,
+        is_wipe: false,
     });
     let mut marks = [marks(page.as_slice(), Instant::ZERO), own_marks(lab)].concat();
     sort_by_key(&mut marks, |mark| mark.changes[0].at);
