@@ -5,6 +5,9 @@ use crate::markdown::resolve;
 /// The address by which the Markdown links to the app.
 const LOCAL_APP: &str = "http://127.0.0.1:8080/";
 
+/// The files outside `docs/` that the manual includes.
+pub(super) const LICENCES: [&str; 2] = ["LICENSE-MIT", "LICENSE-APACHE"];
+
 /// The place from which links start.
 pub(super) struct Links<'build> {
     /// The path of the Markdown file in the project.
@@ -48,6 +51,9 @@ impl Links<'_> {
 
 /// Returns the name of a file of the project in the manual's folder, or `None` if it is no part of the manual.
 pub(super) fn name_in_manual(path: &str) -> Option<String> {
+    if LICENCES.contains(&path) {
+        return Some(format!("{path}.txt"));
+    }
     Some(path.strip_prefix("docs/")?.replace("README.md", "index.md").replace(".md", ".html"))
 }
 
@@ -64,6 +70,7 @@ mod tests {
         );
         assert_eq!(links.address_of("http://127.0.0.1:8080/#?tour=1").unwrap(), "../../#?tour=1");
         assert_eq!(links.address_of("../../SECURITY.md"), None);
+        assert_eq!(links.address_of("../../LICENSE-MIT").unwrap(), "../LICENSE-MIT.txt");
         links.source = Some("https://example.org/ringside");
         assert_eq!(
             links.address_of("../../SECURITY.md").unwrap(),

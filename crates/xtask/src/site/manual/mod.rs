@@ -39,7 +39,8 @@ pub(super) fn write(project: &Project, site: &Path) -> Result<()> {
     let template = read("static/manual/page.html")?.replace("{{policy}}", policy::OF_MANUAL);
     let sidebar = Sidebar::parse(&read(CONTENTS)?);
     let mut index = Vec::new();
-    for path in files_below(project, "docs")? {
+    for path in files_below(project, "docs")?.into_iter().chain(links::LICENCES.map(str::to_owned))
+    {
         let name =
             links::name_in_manual(&path).context("A file of the manual is outside docs/.")?;
         let file = folder.join(&name);
