@@ -156,6 +156,18 @@ fn lesson(name: &str) -> Lesson {
 }
 
 #[test]
+fn a_refusal_says_what_was_handed_in() {
+    let mut gradebook = Gradebook::new(Assignment::Challenge(Arc::new(lesson("replicas"))));
+    for (item, reason) in [
+        (Item::link("https://example.org/#?lesson=replicas~challenge"), "only an address"),
+        (Item::file(Path::new("homework.docx"), ZIP), "open the document"),
+    ] {
+        let failure = gradebook.grade(&Submission::of_items(&[item])).failure().expect(reason);
+        assert!(failure.contains(reason), "{failure}");
+    }
+}
+
+#[test]
 #[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn an_endless_run_costs_only_its_row() {
     let lesson = Arc::new(lesson("checkout-errors"));

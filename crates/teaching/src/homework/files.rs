@@ -88,6 +88,12 @@ impl Item {
         let text = match decode_whole(bytes) {
             Ok(text) if is_page(path) => html::to_text(&text),
             Ok(text) => text,
+            Err(_) if has_extension(path, &["doc", "docx", "odt", "pages"]) => {
+                return Self::unreadable(
+                    path,
+                    text!("this is not a text file: open the document, and copy the link from it"),
+                );
+            }
             Err(error) => return Self::unreadable(path, &error.to_string()),
         };
         let list = class_list::read(&text);

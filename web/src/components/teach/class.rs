@@ -60,7 +60,7 @@ pub(super) fn class(runtime: &Runtime, catalogue: &Catalogue, class: &ClassFrame
                 <ul>{ for class.notes.iter().map(|note| html! { <li>{ note }</li> }) }</ul>
             }
             <p class="teach-small">
-                { text!("Nothing is uploaded or stored. Closing this tab forgets the class. A link does not prove who has solved the task.") }
+                { text!("Nothing is uploaded or stored. Closing or reloading this tab forgets the class. A link does not prove who has solved the task.") }
                 { " " }{ manual_link("teaching/index.html#homework", text!("How homework works")) }
             </p>
         </>

@@ -7,9 +7,7 @@ use ringside_lab::format::first_few;
 use ringside_lab::ring::Caption;
 use ringside_lab::sorted::sort_by_key;
 use ringside_language::{count, text};
-use ringside_teaching::homework::{
-    Grade, Layout, PUZZLES, SubmissionError, assignment_name, most_missed,
-};
+use ringside_teaching::homework::{Grade, Layout, SubmissionError, assignment_name, most_missed};
 
 use super::{Catalogue, sentence};
 
@@ -107,11 +105,6 @@ pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> V
         {
             Some(other) => {
                 text!("This link is for \u{201c}{title}\u{201d}.", title = other.title())
-            }
-            None if homework != PUZZLES
-                && grade.link.as_deref().is_some_and(|link| clean_link(link).starts_with('?')) =>
-            {
-                text!("This is only an address in the app, and holds no run.").to_owned()
             }
             None => reason(grade),
         };
