@@ -50,3 +50,14 @@ test('a lesson has its assignment, its file, and a worksheet that prints alone',
   await page.emulateMedia({ media: 'print' });
   await expect(page.getByRole('button')).toHaveCount(0);
 });
+
+test('the address of an own lesson asks for its file, and Teach then lists it', async ({ page }) => {
+  await page.goto('./#?teach=all');
+  const buffer = await saved(page, button(page, 'Save this lesson').first());
+  await page.goto('./#?lesson=my-replicas~challenge');
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button(page, 'Choose its file').click()]);
+  await chooser.setFiles({ name: 'my-replicas.json', mimeType: 'application/json', buffer });
+  await expect(button(page, 'Check and copy the link')).toBeVisible();
+  await page.goto('./#?teach=all');
+  await expect(page.getByRole('row', { name: /Your lesson my-replicas/ })).toContainText('Why replicate?');
+});

@@ -154,10 +154,7 @@ impl Assignment {
                 };
                 lines.extend([String::new(), format!("{app_url}#?lesson={place}")]);
                 if lesson::built_in(&lesson.name).is_none() {
-                    lines.push(
-                        text!("Open this address, and drop the file of the lesson on it.")
-                            .to_owned(),
-                    );
+                    lines.push(text!("The app then asks for the file of this lesson.").to_owned());
                 }
                 hand_in
             }

@@ -33,9 +33,11 @@ mod url;
 
 use std::collections::VecDeque;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use ringside_lab::timeline::Mark;
 use ringside_lab::{Duration, Lab};
+use ringside_teaching::lesson::Lesson;
 
 pub(crate) use notices::Cause;
 pub(crate) use playback::{Playback, Replay};
@@ -97,6 +99,8 @@ pub struct Session {
     pub(crate) compare_with: Option<CompareWith>,
     /// The mode that leads the user, such as a story or a lesson.
     pub(crate) guide: Guide,
+    /// The lessons that were opened from files, until Teach lists them. Its code may not be loaded yet.
+    pub(crate) unlisted_lessons: Vec<Arc<Lesson>>,
     /// The list of things to try, with those that the user has done.
     pub(crate) checklist: Checklist,
     /// The notice that is shown to the user, with its cause. The notice is removed once that cause no longer applies.
@@ -142,6 +146,7 @@ impl Session {
             layout: Layout::new(storage, environment.prefers_dark),
             compare_with: None,
             guide: Guide::default(),
+            unlisted_lessons: Vec::new(),
             checklist: storage.get(StorageKey::Checklist).map(Checklist::read).unwrap_or_default(),
             notice: None,
             url_state: UrlState::new(&environment, Origin::Own),

@@ -98,6 +98,16 @@ fn links_to_her_own_lesson_wait_for_its_file() {
     assert!(student.model().scenario.has_same_run(&watched.model().scenario));
 }
 
+#[test]
+fn a_lesson_that_she_has_played_is_graded_without_adding_it_again() {
+    let (name, file) = lesson("replicas").editable_file();
+    let [right, _] = links(&Lesson::parse(&file).expect("valid"));
+    let mut tab = Tab::first_visit();
+    tab.drop_file(&name, &file);
+    tab.drop_file("class.csv", &format!("Name,Link\nMia,{right}"));
+    assert_eq!(results(&mut tab), ["Mia: pass"]);
+}
+
 fn has_passed(tab: &mut Tab) -> bool {
     tab.wait_ms(1_000);
     let frame = tab.model().snapshot.lesson.clone().expect("a lesson");

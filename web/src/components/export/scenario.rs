@@ -37,6 +37,16 @@ pub(crate) fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>) -> Ht
             }
         })
     };
+    html! {
+        <>
+            <button type="button" onclick={on_save}>{ text!("Save scenario") }</button>
+            { open_file_button(runtime, text!("Open a scenario file")) }
+        </>
+    }
+}
+
+/// Renders a button that opens any file that can be dropped on the app.
+pub(crate) fn open_file_button(runtime: &Runtime, label: &str) -> Html {
     let on_open_file_chooser = Callback::from(|event: MouseEvent| {
         // A file input looks different in each browser, so it is hidden and this button clicks it.
         let input = event.target_unchecked_into::<Element>().next_element_sibling();
@@ -59,8 +69,7 @@ pub(crate) fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>) -> Ht
     };
     html! {
         <>
-            <button type="button" onclick={on_save}>{ text!("Save scenario") }</button>
-            <button type="button" onclick={on_open_file_chooser}>{ text!("Open a scenario file") }</button>
+            <button type="button" onclick={on_open_file_chooser}>{ label }</button>
             <input type="file" hidden={true} accept=".json,.txt,.csv,.zip,application/json,text/plain" aria-label={text!("Scenario file")}
                 onchange={on_file_chosen} />
         </>

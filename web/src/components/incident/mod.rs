@@ -12,6 +12,7 @@ use ringside_viewer::state::puzzle_address;
 use ringside_viewer::{LayoutMessage, ViewModel, WindowMessage};
 use yew::prelude::*;
 
+use super::export::open_file_button;
 use super::shell::notices;
 use super::staleness::{self, chart_choice, live_chart};
 use super::widgets::StartAtTop;
@@ -29,7 +30,8 @@ pub(crate) fn incident_screen(runtime: &Runtime, model: &ViewModel) -> Html {
         } else {
             text!("Loading\u{2026}")
         };
-        html! { <p class="awaited" role="status">{ reason }</p> }
+        let button = is_unknown.then(|| open_file_button(runtime, text!("Choose its file")));
+        html! { <p class="awaited" role="status">{ reason }{ button }</p> }
     };
     html! {
         <div class="screen has-view incident">

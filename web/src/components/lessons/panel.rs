@@ -16,6 +16,7 @@ use super::goal::goal;
 use super::outcome::outcome;
 use super::question::{earlier_captions, question};
 use super::rules::rules;
+use crate::components::export::open_file_button;
 use crate::components::widgets::{Picture, icon, manual_link};
 use crate::runtime::Runtime;
 
@@ -31,6 +32,7 @@ pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonF
             <section class="lesson" aria-label={text!("Lesson")}>
                 { heading(text!("Lesson"), "", on_close) }
                 <p>{ text!("The lesson \u{201c}{name}\u{201d} is not built in. If you have its file, drop it here.", name = frame.position.name) }</p>
+                <p>{ open_file_button(runtime, text!("Choose its file")) }</p>
             </section>
         };
     };

@@ -51,8 +51,13 @@ pub(super) fn overview(
         row(&lesson.name, translated(lesson.text.get("title")), lesson_cells(runtime, lesson))
     });
     let own = catalogue.own.iter().map(|lesson| {
-        let cells = html! { <><td /><td /><td>if lesson.incident().is_none() { { worksheet_button(runtime, lesson) } }</td></> };
-        row(&lesson.name, &text!("Your lesson {name}", name = lesson.name), cells)
+        let cells = html! {
+            <>
+                <td colspan="2" class="teach-small">{ text!("Your lesson {name}", name = lesson.name) }</td>
+                <td>if lesson.incident().is_none() { { worksheet_button(runtime, lesson) } }</td>
+            </>
+        };
+        row(&lesson.name, lesson.text.get("title"), cells)
     });
     let rows = own
         .chain(lessons)

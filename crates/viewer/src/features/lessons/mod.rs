@@ -125,7 +125,7 @@ impl Lessons {
     }
 
     fn open_file(&mut self, session: &mut Session, file_name: &str, text: &str) {
-        match Lesson::parse(text) {
+        match Lesson::parse(text).map(Arc::new) {
             Ok(lesson) => {
                 let name = lesson.name.clone();
                 let is_its_challenge = |position: &LessonPosition| {
@@ -139,7 +139,8 @@ impl Lessons {
                     .flat_map(Challenge::scenario)
                     .any(|own| own.has_same_run(&session.run.scenario));
                 self.loaded.retain(|other| other.name != lesson.name);
-                self.loaded.push(Arc::new(lesson));
+                self.loaded.push(lesson.clone());
+                session.unlisted_lessons.push(lesson);
                 // A link or a reload may have led to this challenge, which has only waited for its file.
                 if !is_awaited {
                     self.open(session, &name);

@@ -57,8 +57,7 @@ impl ClassGrading {
         match own_lesson(&files) {
             Some(Ok(lesson)) => {
                 self.set_homework(lesson.name.clone());
-                catalogue.own.retain(|other| other.name != lesson.name);
-                catalogue.own.insert(0, Arc::new(lesson));
+                catalogue.add_own(Arc::new(lesson));
             }
             Some(Err(reason)) => self.refusal = Some(reason),
             None => self.intakes.push_back(Intake::new(files)),

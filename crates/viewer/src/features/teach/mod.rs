@@ -69,6 +69,11 @@ impl Default for Catalogue {
 }
 
 impl Catalogue {
+    fn add_own(&mut self, lesson: Arc<Lesson>) {
+        self.own.retain(|other| other.name != lesson.name);
+        self.own.insert(0, lesson);
+    }
+
     fn lesson(&self, name: &str) -> Option<Arc<Lesson>> {
         self.own.iter().chain(&self.built_in).find(|lesson| lesson.name == name).cloned()
     }
@@ -164,6 +169,14 @@ impl Feature for Teach {
 
     fn is_busy(&self, session: &Session) -> bool {
         session.guide.is_grading_class() && !self.class.is_stopped && self.class.has_work()
+    }
+
+    fn update(&mut self, session: &mut Session) {
+        for lesson in session.unlisted_lessons.drain(..) {
+            self.catalogue.add_own(lesson);
+            self.class.forget_results();
+            self.worksheet = None;
+        }
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
