@@ -211,3 +211,11 @@ fn each_question_of_a_worksheet_has_its_facts_or_else_its_captions() {
         sheet.contains("N = 3, R = 1 and W = 2.") && sheet.contains("&lt;b&gt; has the new price")
     );
 }
+
+#[test]
+fn only_the_key_solves_the_challenge() {
+    for has_key in [false, true] {
+        let sheet = handout(&lesson("quorums"), has_key).expect("a sheet");
+        assert_eq!(sheet.contains("Raise N to 4 and R to 3"), has_key);
+    }
+}

@@ -4,7 +4,7 @@ use ringside_lab::ScenarioError;
 use ringside_lab::escape::escaped;
 use ringside_language::{text, translated};
 
-use super::{Lesson, LessonRun, Question, Text, challenge_parameter_value};
+use super::{Lesson, LessonRun, Question, Text, built_in, challenge_parameter_value};
 
 /// The styles of an element with the class `worksheet`: plain, with room to write.
 pub const HANDOUT_STYLES: &str = ".worksheet{font:12pt/1.45 Georgia,serif;max-width:42em;margin:2em auto;padding:0 1em;overflow-wrap:anywhere}\
@@ -62,10 +62,14 @@ pub fn handout_body(
         let fragment = format!("#?lesson={}", challenge_parameter_value(&lesson.name));
         let way = match app_url {
             Some(url) => format!("{url}{fragment}"),
-            None => format!("To open it, append {fragment} to the address of Ringside."),
+            None => text!("To open it, append {fragment} to the address of Ringside."),
+        };
+        let file_note = match built_in(&lesson.name) {
+            Some(_) => String::new(),
+            None => element("p", text!("The app then asks for the file of this lesson.")),
         };
         parts.push(format!(
-            "<section>{}{}<ul>{goals}</ul>{}</section>\n",
+            "<section>{}{}<ul>{goals}</ul>{}{file_note}</section>\n",
             element("h2", text!("Challenge")),
             element("p", text.get("challenge")),
             element("p", &way)
@@ -112,7 +116,7 @@ fn facts(run: &LessonRun, question: &Question, text: &Text) -> Result<String, Sc
     Ok(format!("{sizes} {}", captions.join(" ")))
 }
 
-/// Returns the key. It includes the rules to remember, which give answers away.
+/// Returns the key. It includes the hints and the rules to remember, which give answers away.
 fn key_page(lesson: &Lesson) -> Result<String, ScenarioError> {
     let text = &lesson.text;
     let answer = |(run, question): (&LessonRun, &Question)| {
@@ -120,8 +124,12 @@ fn key_page(lesson: &Lesson) -> Result<String, ScenarioError> {
         let reason = escaped(translated(text.get(&format!("{right}.why"))));
         Ok(format!("<li>{} {reason}</li>\n", element("strong", text.get(right))))
     };
+    let mut hints: String = text.list("hint").map(|hint| element("p", hint)).collect();
+    if !hints.is_empty() {
+        hints.insert_str(0, &element("h2", text!("Hints for the challenge")));
+    }
     Ok(format!(
-        "<section class=\"key\">{}<ol>{}</ol>{}<ul>{}</ul></section>\n",
+        "<section class=\"key\">{}<ol>{}</ol>{hints}{}<ul>{}</ul></section>\n",
         element("h1", &text!("{title}: the key", title = translated(text.get("title")))),
         questions(lesson).map(answer).collect::<Result<String, ScenarioError>>()?,
         element("h2", text!("To remember")),

@@ -188,8 +188,9 @@ impl Feature for Teach {
             Some(lesson) => {
                 self.worksheet.take_if(|(made_for, _)| made_for != name);
                 let (_, html) = self.worksheet.get_or_insert_with(|| {
-                    let html =
-                        handout_body(&lesson, self.shows_key, Some(&session.environment.app_url));
+                    let public_url =
+                        Some(&*session.environment.app_url).filter(|url| !is_local(url));
+                    let html = handout_body(&lesson, self.shows_key, public_url);
                     (
                         name.to_owned(),
                         html.unwrap_or_else(|error| escaped(&error.to_string())).into(),
