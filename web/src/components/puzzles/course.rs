@@ -53,7 +53,10 @@ pub(super) fn course(runtime: &Runtime, frame: &CourseFrame) -> Html {
         <main class="course">
             <header>
                 <h2 tabindex="-1">{ heading }</h2>
-                <p>{ about }{ " " }<b>{ &frame.summary }</b></p>
+                <p>
+                    { about }{ " " }<b>{ &frame.summary }</b>{ " " }
+                    { manual_link("revision.html", text!("Everything to remember")) }
+                </p>
                 if let Some(action) = &frame.main_action {
                     <button type="button" class="primary" onclick={action.message.clone().map(|message| runtime.send_callback(message))}>{ &action.label }</button>
                 }
@@ -74,7 +77,6 @@ fn footer(runtime: &Runtime, frame: &CourseFrame) -> Html {
     html! {
         <div class="course-more">
             <p>{ text!("A star marks a shortest solution without hints.") }{ " " }{ text!("Your progress stays in this browser.") }</p>
-            { manual_link("revision.html", text!("Everything to remember")) }
             <button type="button" onclick={on_try}>{ SidePanel::Checklist.title() }</button>
             if frame.has_begun {
                 <button type="button" onclick={runtime.send_callback(PuzzleMessage::CopySolutions)}>{ text!("Copy a link with my progress") }</button>
