@@ -10,7 +10,8 @@ use super::{Lesson, LessonRun, Question, Text, built_in, challenge_parameter_val
 pub const HANDOUT_STYLES: &str = ".worksheet{font:12pt/1.45 Georgia,serif;max-width:42em;margin:2em auto;padding:0 1em;overflow-wrap:anywhere}\
 .worksheet h1{font-size:1.5em}.worksheet h2{font-size:1.1em}.worksheet :is(h2,p,li){margin:.4em 0}\
 .worksheet :is(ul,ol){padding-left:1.6em;list-style:revert}.worksheet .choices{list-style:'\\2610  '}\
-.worksheet .room{height:3.5em;border-bottom:1px solid}.worksheet section{break-inside:avoid;margin-top:1.6em}.worksheet .key{break-before:page}";
+.worksheet .room{height:3.5em;border-bottom:1px solid}.worksheet section{break-inside:avoid;margin-top:1.6em}.worksheet .key{break-before:page}\
+.worksheet .key strong{display:block}";
 
 /// Returns the worksheet as a web page in one file.
 ///
