@@ -54,7 +54,9 @@ test('a lesson has its assignment, its file, and a worksheet that prints alone',
 test('the address of an own lesson asks for its file, and Teach then lists it', async ({ page }) => {
   await page.goto('./#?teach=all');
   const buffer = await saved(page, button(page, 'Save this lesson').first());
+  await page.setViewportSize({ width: 390, height: 760 });
   await page.goto('./#?lesson=my-replicas~challenge');
+  await expect(button(page, 'Choose its file')).toBeInViewport();
   const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button(page, 'Choose its file').click()]);
   await chooser.setFiles({ name: 'my-replicas.json', mimeType: 'application/json', buffer });
   await expect(button(page, 'Check and copy the link')).toBeVisible();

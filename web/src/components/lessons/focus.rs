@@ -22,8 +22,12 @@ pub(super) fn FocusFollower(
         let may_move = document
             .active_element()
             .is_none_or(|focused| focused.matches("body, .lesson *") == Ok(true));
-        let targets =
-            [".lesson-buttons .primary:enabled", "#lesson-next:enabled", "#lesson-question"];
+        let targets = [
+            ".lesson-buttons .primary:enabled",
+            "#lesson-next:enabled",
+            "#lesson-question",
+            "#lesson-file button",
+        ];
         let target = targets.into_iter().find_map(|target| document.query_selector(target).ok()?);
         focus(target.filter(|_| may_move));
         if may_move && *begins_at_top {
