@@ -160,6 +160,7 @@ fn a_refusal_says_what_was_handed_in() {
     let mut gradebook = Gradebook::new(Assignment::Challenge(Arc::new(lesson("replicas"))));
     for (item, reason) in [
         (Item::link("https://example.org/#?lesson=replicas~challenge"), "only an address"),
+        (Item::link("https://example.org/#?lesson=quorums~challenge"), "made for the lesson"),
         (Item::file(Path::new("homework.docx"), ZIP), "open the document"),
     ] {
         let failure = gradebook.grade(&Submission::of_items(&[item])).failure().expect(reason);

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use ringside_lab::clean_link;
 use ringside_lab::escape::spreadsheet_text;
 use ringside_language::text;
 use thiserror::Error;
@@ -25,9 +24,6 @@ pub enum SubmissionError {
     /// She has no link, and one of her files cannot be read.
     #[error(transparent)]
     File(UnreadableFile),
-    /// She has handed in a place in the app, such as the address of the task.
-    #[error("{}", text!("this is only an address in the app, and holds no run"))]
-    OnlyAddress,
     /// Her link holds no run of the challenge.
     #[error(transparent)]
     Challenge(#[from] GradeError),
@@ -135,9 +131,6 @@ impl Gradebook {
     fn continue_link(&mut self, link: &str) -> Result<Option<Grading>, SubmissionError> {
         let mut replay = match (&self.assignment, self.replay.take()) {
             (_, Some(replay)) if replay.link == link => replay,
-            (Assignment::Challenge(_), _) if clean_link(link).starts_with('?') => {
-                return Err(SubmissionError::OnlyAddress);
-            }
             (Assignment::Challenge(lesson), _) => {
                 let grader = Grader::new(lesson, link)?;
                 Replay { link: link.to_owned(), grader, slices: 0 }

@@ -70,6 +70,9 @@ pub enum GradeError {
     /// The link cannot be opened.
     #[error("{0}")]
     Link(#[from] LinkError),
+    /// The link leads to a place in the app, such as the task itself.
+    #[error("{}", text!("this is only an address in the app, and holds no run"))]
+    OnlyAddress,
     /// The link was made for another lesson.
     #[error("{}", text!(
         "this link was made for the lesson \u{201c}{found}\u{201d}, not for \
@@ -165,6 +168,9 @@ impl Grader {
             let found = found.to_owned();
             let wanted = lesson.name.clone();
             return Err(GradeError::OtherLesson { found, wanted });
+        }
+        if link.starts_with('?') {
+            return Err(GradeError::OnlyAddress);
         }
         let (lab, link_time) = Lab::open_link(&link)?;
         let lesson = lesson.for_scenario(lab.scenario());
