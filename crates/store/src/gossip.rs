@@ -246,6 +246,18 @@ impl Node {
         }
     }
 
+    /// Like [`Node::join`], for a node that may not know that it was removed. `latest` is the newest entry about this
+    /// node that the administrator has found at any node.
+    pub fn join_after(&mut self, now: Instant, latest: Member) {
+        let own = self.replica.disk.member(self.replica.id);
+        let is_informed = own.is_some_and(|own| own.status.is_gone() && own.epoch >= latest.epoch);
+        if latest.status.is_gone() && !is_informed {
+            // The node gives up its ranges first, so that it fetches the writes that it has missed.
+            self.merge_members(now, &[latest]);
+        }
+        self.join(now);
+    }
+
     /// Begins to leave the cluster, on an administrator's command. The leave is complete once other nodes have fetched
     /// this node's keys. The last node cannot leave. A node that is still joining leaves at once, because it has no
     /// keys to hand over.

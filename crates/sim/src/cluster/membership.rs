@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ringside_store::{Disk, Key, Node, NodeId, PreferenceList, Ring, Status};
+use ringside_store::{Disk, Key, Member, Node, NodeId, PreferenceList, Ring, Status};
 
 use super::{ClockSkew, Cluster, Host};
 use crate::ClusterError;
@@ -11,7 +11,8 @@ use crate::journal::Intervention;
 
 impl Cluster {
     /// Lets a node join: a new one, which takes the next free number, or one that has left or was
-    /// removed, which returns with the disk that it has. A stopped node is started first.
+    /// removed, which returns with the disk that it has. A stopped node is started first, and a removed
+    /// node is told of its removal.
     ///
     /// # Errors
     ///
@@ -39,7 +40,11 @@ impl Cluster {
             return Err(ClusterError::IsPaused(id));
         }
         self.record_intervention(Intervention::Join(id));
-        self.call_node(id, Node::join);
+        let latest = newest_entry(self.hosts.members.iter().map(Host::disk), id);
+        self.call_node(id, |node, now| match latest {
+            Some(latest) => node.join_after(now, latest),
+            None => node.join(now),
+        });
         Ok(())
     }
 
@@ -112,6 +117,12 @@ impl Cluster {
         self.reference_node(None).and_then(|node| status(node, id)).is_some_and(Status::is_gone)
     }
 
+    /// Returns a node's status in the same view as [`Cluster::ring`], or in its own view if that is newer.
+    pub fn status(&self, id: NodeId) -> Status {
+        let disks = [self.reference_node(None).map(Node::disk), self.hosts.get(id).map(Host::disk)];
+        newest_entry(disks.into_iter().flatten(), id).map_or(Status::Left, |entry| entry.status)
+    }
+
     /// Returns an empty disk for a node, with the members in the same view as [`Cluster::ring`].
     pub(super) fn empty_disk(&self, id: NodeId, generation: u16) -> Disk {
         match self.reference_node(None) {
@@ -161,6 +172,14 @@ impl Cluster {
 /// Returns the status of a member in a node's view.
 fn status(by: &Node, of: NodeId) -> Option<Status> {
     by.members().find(|member| member.node == of).map(|member| member.status)
+}
+
+/// Returns the entry about a node that would win if these disks' views were merged.
+fn newest_entry<'disk>(disks: impl Iterator<Item = &'disk Disk>, of: NodeId) -> Option<Member> {
+    disks
+        .filter_map(|disk| disk.member(of))
+        .max_by_key(|entry| (entry.epoch, entry.status))
+        .copied()
 }
 
 const fn is_in(status: Status) -> bool {
