@@ -48,6 +48,25 @@ fn runs_that_differ_in_one_setting_share_their_draws() {
     assert_eq!(weak, strong);
 }
 
+/// With five nodes, a write that moves to another key has other replicas, but it keeps its time and its client.
+#[test]
+fn runs_that_differ_in_one_setting_share_the_times_and_clients_of_their_requests() {
+    let requests = |w| {
+        let quorum = Quorum::new(3, 2, w).expect("possible");
+        let mut cluster =
+            start(Config { nodes: 5, quorum, load: Some(workload(50.0)), ..config() });
+        run_for(&mut cluster, 1_000);
+        let invoked = cluster.journal().since(0).filter_map(|entry| match entry.kind {
+            // The ID of a request names its client.
+            EntryKind::Invoked { request, operation, .. } => Some((entry.at, request, operation)),
+            _ => None,
+        });
+        invoked.collect::<Vec<_>>()
+    };
+    assert!(requests(1).len() > 30);
+    assert_eq!(requests(1), requests(3));
+}
+
 /// An intervention or operation at a random time.
 #[derive(Clone, Debug)]
 pub(crate) enum Step {
