@@ -169,7 +169,6 @@ impl Source<'_> {
         for warning in warnings::about_ineffective_settings(&scenario, &self.overrides) {
             warn(&warning);
         }
-        // `display` prints nothing. It installs the names that are used whenever a node is formatted.
         scenario.names.use_in_texts();
         Ok(scenario)
     }

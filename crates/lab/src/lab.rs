@@ -2,10 +2,11 @@
 
 use std::ops::Range;
 
-use ringside_sim::{Cluster, Digest, Entry, EntryKind, InFlight, Observation};
+use ringside_sim::{Cluster, Digest, Entry, EntryKind, InFlight, Observation, ObservationKind};
 use ringside_sorted::SortedSet;
 use ringside_store::{Instant, Key, RequestId, Token};
 
+use crate::faults::ActiveFaults;
 use crate::observers::checklist::Task;
 use crate::observers::hazards::Hazards;
 use crate::observers::metrics::{KEPT_SECONDS, Summary};
@@ -178,6 +179,11 @@ impl Lab {
     /// Returns the cluster.
     pub const fn cluster(&self) -> &Cluster {
         &self.run.cluster
+    }
+
+    /// Returns the faults that hold now.
+    pub fn faults(&self) -> &ActiveFaults {
+        &self.checker.metrics.faults
     }
 
     /// Returns the key of this name, with its position on this run's ring.
@@ -426,7 +432,7 @@ impl Lab {
             if has_details {
                 self.observers.observe(entry, &self.checker.anomalies);
                 if let EntryKind::Intervention(_) = entry.kind {
-                    self.observers.phases.note_state(entry, &self.checker.metrics);
+                    self.observers.phases.on_intervention(entry, &self.checker.metrics);
                 }
                 self.hazards.on_entry(entry, &self.run.cluster);
             }
@@ -449,6 +455,10 @@ impl Lab {
             self.observers.record(&observation);
             self.hazards.on_observation(&observation.kind, &self.checker.metrics);
         }
+        let is_new_ring = matches!(observation.kind, ObservationKind::Ring { .. });
         self.checker.on_observation(observation);
+        if is_new_ring {
+            self.observers.phases.count_faults(&self.checker.metrics.faults);
+        }
     }
 }

@@ -36,6 +36,7 @@ pub mod axis;
 pub mod encoding;
 pub mod escape;
 pub mod export;
+pub mod faults;
 pub mod format;
 mod lab;
 pub mod model_checking;
@@ -48,6 +49,7 @@ pub mod timeline;
 pub mod twins;
 mod views;
 
+pub use analysis::fault_history;
 pub use format::Person;
 pub use lab::Lab;
 pub use observers::{Anomaly, Interest};

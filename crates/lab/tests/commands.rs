@@ -139,7 +139,7 @@ fn the_log_describes_interventions() {
         "C is paused",
         "C resumed",
         "C takes 20ms longer for each message",
-        "C is back at full speed",
+        "C is no longer overloaded",
         "the network was cut: A to B blocked",
         "D to A and A to D healed",
         "the link from A to B is clogged",

@@ -31,6 +31,7 @@ mod model_parameters;
 mod naive_sessions;
 mod needs;
 mod node_figures;
+mod node_sequences;
 mod pace;
 mod peer_views;
 mod repair_cost;

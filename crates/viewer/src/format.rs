@@ -52,14 +52,15 @@ pub fn quorum_label(usual: Quorum, quorum: Quorum) -> String {
     if usual.n() == quorum.n() { label } else { format!("N {}, {label}", quorum.n()) }
 }
 
-/// Returns the one word for a node that is not well, or `None` if it is.
+/// Returns the one word for a node that is not well, or `None` if it is well or gone.
 pub fn node_state(node: &NodeFrame) -> Option<&'static str> {
     match node.status {
+        Status::Left | Status::Removed => None,
         _ if !node.up => Some(text!("down" in "on the ring")),
         _ if node.paused => Some(text!("paused")),
         Status::Joining => Some(text!("joining")),
         Status::Leaving => Some(text!("leaving")),
-        _ => node.is_slow().then_some(text!("slow")),
+        Status::Normal => node.is_slow().then_some(text!("slow")),
     }
 }
 

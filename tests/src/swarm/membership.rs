@@ -36,6 +36,7 @@ pub fn check(seed: u64) -> Result<InForceCounts> {
         }
         // The cluster may refuse the command in its current state.
         let _ = lab.command(command);
+        super::faults::check(&lab)?;
         probe_reads(&lab).context("with reads through the nodes that have another ring")?;
         if counts.is_none() && has_fault(&lab) && read_guarantee(&lab).are_ranges_moving {
             counts = Some(InForceCounts::of(&lab));

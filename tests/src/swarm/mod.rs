@@ -4,7 +4,7 @@
 //! Like the model checker Stateright, the swarm checks three kinds of property:
 //!
 //! - *Always*: no journal entry may break a rule in [`rules`], and the checks in [`accounts`] (an audit of the
-//!   metrics), [`checkers`], [`membership`], [`toggles`], [`tiny`], [`proofs`] (the tests of the model checker) and
+//!   metrics), [`checkers`], [`faults`], [`membership`], [`toggles`], [`tiny`], [`proofs`] (the tests of the model checker) and
 //!   [`data_types`] must pass.
 //! - *Eventually*: after the faults, the cluster must reach [`quiescence`], which means that all replicas agree and no
 //!   repair is pending. Each hint must have come to one of the ends that [`hints`] allows. After a [`split`], that
@@ -17,6 +17,7 @@ pub mod checkers;
 mod commands;
 mod data_type_reads;
 pub mod data_types;
+pub mod faults;
 pub mod hints;
 pub mod in_force;
 pub mod membership;
@@ -225,6 +226,7 @@ impl SwarmRun<'_> {
     fn execute(&mut self, command: Command) -> Result<()> {
         let first_entry = self.lab.entries_written();
         let _ = self.lab.command(command);
+        faults::check(&self.lab)?;
         let entries: Vec<Entry> =
             self.lab.journal(first_entry..self.lab.entries_written()).cloned().collect();
         entries.iter().try_for_each(|entry| self.observe(entry))

@@ -45,6 +45,7 @@ pub fn check(seed: u64) -> Result<InForceCounts> {
             _ => one_of(draws, &kinds),
         };
         act(&mut lab, draws, kind);
+        super::faults::check(&lab)?;
         if draws.happens(0.2) {
             check_reads(&mut lab.clone())?;
         }

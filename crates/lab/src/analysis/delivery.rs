@@ -7,6 +7,7 @@ use ringside_sim::{Endpoint, Entry, EntryKind, Envelope, Intervention, Loss, Mes
 use ringside_store::{Event, Instant, NodeId};
 
 use super::{OperationAnalysis, entries_of};
+use crate::faults::{Fault, Transition};
 use crate::lab::Lab;
 use crate::observers::OperationRecord;
 
@@ -36,12 +37,12 @@ pub(crate) enum DeliveryState {
         others: u32,
     },
     Delivered,
-    Lost(Loss, Option<Fault>),
+    Lost(Loss, Option<LossCause>),
 }
 
 /// The fault that caused the loss of a message: a cut link, a stopped node or a lossy link.
 #[derive(Clone, Copy)]
-pub(crate) struct Fault {
+pub(crate) struct LossCause {
     pub(crate) since: Instant,
     /// The share of messages that a lossy link loses, from 0 to 1.
     pub(crate) loss_share: Option<f64>,
@@ -139,11 +140,7 @@ fn arrival_if_stored(
     let stored = write.stored.iter().rfind(|stored| {
         stored.node == node && !stored.is_hint && stored.time.number < before_entry
     })?;
-    let wipe = last_intervention(
-        lab,
-        before_entry,
-        &|intervention| matches!(intervention, Intervention::Wipe(wiped) if *wiped == node),
-    );
+    let wipe = last_intervention(lab, before_entry, &|change| change == Transition::Wipe(node));
     Some(match wipe {
         Some(wipe) if wipe.number > stored.time.number => {
             Arrival::Wiped { stored: stored.time.at, wiped: wipe.at }
@@ -210,35 +207,35 @@ fn fault_behind(
     message: &Envelope,
     loss: Loss,
     loss_entry_number: u64,
-) -> Option<Fault> {
+) -> Option<LossCause> {
     let is_link =
         |from, to| message.from == Endpoint::Node(from) && message.to == Endpoint::Node(to);
-    let entry =
-        last_intervention(lab, loss_entry_number, &|intervention| match (loss, intervention) {
-            (Loss::Cut, Intervention::Cut(links)) => {
-                links.iter().any(|&(from, to)| is_link(from, to))
-            }
-            (Loss::Down, Intervention::Crash(node) | Intervention::Wipe(node)) => {
-                message.to == Endpoint::Node(*node)
-            }
-            (Loss::Chance, Intervention::LossyLink { from, to, .. }) => is_link(*from, *to),
-            _ => false,
-        })?;
+    let entry = last_intervention(lab, loss_entry_number, &|change| match (loss, change) {
+        (Loss::Cut, Transition::Cut(links)) => links.iter().any(|&(from, to)| is_link(from, to)),
+        (Loss::Down, _) if let Some(Fault::Down(node)) = change.begun_fault() => {
+            message.to == Endpoint::Node(node)
+        }
+        (Loss::Chance, _) if let Some(Fault::LossyLink(from, to)) = change.fault() => {
+            is_link(from, to)
+        }
+        _ => false,
+    })?;
     let loss_share = match entry.kind {
         // A `share` of `None` restored the link's usual loss rate, so no fault caused this loss.
         EntryKind::Intervention(Intervention::LossyLink { share, .. }) => Some(share?),
         _ => None,
     };
-    Some(Fault { since: entry.at, loss_share })
+    Some(LossCause { since: entry.at, loss_share })
 }
 
 /// Returns the entry of the last intervention that `is_wanted` accepts, among the entries before `before_entry`.
 pub(super) fn last_intervention<'lab>(
     lab: &'lab Lab,
     before_entry: u64,
-    is_wanted: &dyn Fn(&Intervention) -> bool,
+    is_wanted: &dyn Fn(Transition<'_>) -> bool,
 ) -> Option<&'lab Entry> {
-    lab.interventions().rev().skip_while(|entry| entry.number >= before_entry).find(|entry| {
-        matches!(&entry.kind, EntryKind::Intervention(intervention) if is_wanted(intervention))
-    })
+    lab.interventions()
+        .rev()
+        .skip_while(|entry| entry.number >= before_entry)
+        .find(|entry| Transition::of(entry).is_some_and(is_wanted))
 }

@@ -8,6 +8,7 @@
 //! the key's latest operations. [`delivery`] follows single messages through the journal, for "Why?".
 
 pub(crate) mod delivery;
+pub mod fault_history;
 mod surprises;
 pub(crate) mod votes;
 

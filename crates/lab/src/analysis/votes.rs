@@ -1,10 +1,12 @@
 //! Why the votes of an operation are missing: what became of each request and reply, and of the coordinator.
 
-use ringside_sim::{Endpoint, Entry, EntryKind, Intervention, Loss};
+use ringside_sim::{Endpoint, Entry, EntryKind, Loss};
 use ringside_store::{Event, HintCause, NodeId};
 
 use super::delivery::{REQUESTS, VOTES, last_intervention};
+use super::fault_history::faults_before;
 use super::{OperationAnalysis, entries_of};
+use crate::faults::{Aspect, Fault, Transition};
 use crate::lab::Lab;
 use crate::observers::OperationRecord;
 
@@ -133,30 +135,21 @@ impl OperationAnalysis<'_> {
             .get(undecided.len())
             .is_some_and(|entry| matches!(entry.kind, EntryKind::Node { .. }));
         let (coordinator, accepted) = acceptance(undecided).filter(|_| !has_decided)?;
-        let last = |is_wanted: &dyn Fn(&Intervention) -> bool| {
-            let entry = last_intervention(lab, self.operation.end_entry_number(), is_wanted);
-            entry.map(|entry| entry.number).filter(|number| *number > accepted)
-        };
-        let crash = last(
-            &|fault| matches!(fault, Intervention::Crash(node) | Intervention::Wipe(node) if *node == coordinator),
-        );
-        let pause =
-            last(&|fault| matches!(fault, Intervention::Pause(node) if *node == coordinator));
-        let resumption =
-            last(&|fault| matches!(fault, Intervention::Resume(node) if *node == coordinator));
-        match crash {
-            Some(_) => Some(CoordinatorFault::Crashed(coordinator)),
-            None => (pause > resumption).then_some(CoordinatorFault::Paused(coordinator)),
+        let end = self.operation.end_entry_number();
+        let crash = last_intervention(lab, end, &|change| {
+            change.begun_fault() == Some(Fault::Down(coordinator))
+        });
+        if crash.is_some_and(|entry| entry.number > accepted) {
+            return Some(CoordinatorFault::Crashed(coordinator));
         }
+        faults_before(lab, end).stop_of(coordinator).map(|_| CoordinatorFault::Paused(coordinator))
     }
 
     /// Lists the replicas that have stored the write, and have not lost their disks since.
     pub(crate) fn surviving_holders(&self, lab: &Lab) -> Vec<NodeId> {
         let mut nodes = self.operation.replicas_stored_before(u64::MAX);
         nodes.retain(|node| {
-            let is_wipe =
-                |fault: &Intervention| matches!(fault, Intervention::Wipe(wiped) if wiped == node);
-            last_intervention(lab, u64::MAX, &is_wipe)
+            last_intervention(lab, u64::MAX, &|change| change == Transition::Wipe(*node))
                 .is_none_or(|wipe| !self.operation.had_reached(*node, wipe.number))
         });
         nodes
@@ -174,14 +167,11 @@ fn acceptance(entries: &[&Entry]) -> Option<(NodeId, u64)> {
 /// Whether a write `needed` more than W votes because it also went to nodes that are about to become replicas. This is
 /// not known, and so `false`, if W has changed since, or in a typed example, whose requests can have their own W.
 pub(crate) fn has_pending_replicas(lab: &Lab, write: &OperationRecord, needed: u16) -> bool {
-    let is_new_quorum = |change: &Intervention| {
-        matches!(change, Intervention::Quorum(_) | Intervention::Levels { .. })
+    let is_new_quorum = |change: Transition<'_>| {
+        matches!(change, Transition::Change(Aspect::Quorum | Aspect::Levels))
     };
-    let moves_keys = |change: &Intervention| {
-        matches!(
-            change,
-            Intervention::Join(_) | Intervention::Leave(_) | Intervention::Remove { .. }
-        )
+    let moves_keys = |change: Transition<'_>| {
+        matches!(change, Transition::Join(_) | Transition::Leave(_) | Transition::Remove(_))
     };
     write.is_write()
         && needed > lab.cluster().quorum().w()

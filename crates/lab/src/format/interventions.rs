@@ -30,7 +30,7 @@ pub(crate) fn summarise_intervention(intervention: &Intervention) -> String {
         }
         Intervention::Resume(node) => text!("{node} resumed"),
         Intervention::Slow { node, by: Duration::ZERO } => {
-            text!("{node} is back at full speed")
+            text!("{node} is no longer overloaded")
         }
         Intervention::Slow { node, by } => text!("{node} takes {by} longer for each message"),
         Intervention::Clock { node, skew } if *skew == ClockSkew::default() => {

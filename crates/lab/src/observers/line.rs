@@ -7,7 +7,8 @@ use std::ops::Range;
 use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Intervention, Outcome};
 use ringside_store::{Instant, Quorum, RequestId, Response, Value};
 
-use super::{Anomalies, Anomaly, MarkKind, Observer, marks};
+use super::{Anomalies, Anomaly, Observer, marks};
+use crate::faults::{Fault, Impact, Transition};
 
 /// The maximum number of columns.
 const MAX_COLUMNS: usize = 72;
@@ -65,20 +66,15 @@ pub enum ChangeKind {
 }
 
 impl ChangeKind {
-    const fn of(change: &Intervention) -> Self {
-        match change {
-            Intervention::Cut(_) | Intervention::Clog { .. } => Self::Cut,
-            Intervention::Crash(_) | Intervention::Wipe(_) | Intervention::Pause(_) => {
-                Self::NodeDown
-            }
-            Intervention::Heal
-            | Intervention::Mend(_)
-            | Intervention::Unclog { .. }
-            | Intervention::Restart(_)
-            | Intervention::Resume(_) => Self::Recovery,
-            Intervention::Join(_) => Self::Join,
-            Intervention::Leave(_) | Intervention::Remove { .. } => Self::Leave,
-            _ => Self::Other,
+    pub(crate) fn of(transition: Transition<'_>) -> Self {
+        let begins = transition.begun_fault().is_some();
+        match (transition, transition.fault().map(Fault::impact)) {
+            (Transition::Join(_), _) => Self::Join,
+            (Transition::Leave(_) | Transition::Remove(_), _) => Self::Leave,
+            (_, Some(Impact::Blocks)) if begins => Self::Cut,
+            (_, Some(Impact::Stops(_))) if begins => Self::NodeDown,
+            (_, Some(Impact::Blocks | Impact::Stops(_))) => Self::Recovery,
+            (_, Some(Impact::Slows(_) | Impact::Impairs | Impact::Misdates) | None) => Self::Other,
         }
     }
 }
@@ -174,11 +170,8 @@ impl Observer for TimelineColumns {
                 column.quorum = Some(*quorum);
                 column.change = Some(ChangeKind::Other);
             }
-            EntryKind::Intervention(change)
-                if marks::mark_for_entry(entry)
-                    .is_some_and(|mark| mark.kind == MarkKind::Fault) =>
-            {
-                column.change = Some(ChangeKind::of(change));
+            EntryKind::Intervention(_) if marks::mark_for_entry(entry).is_some() => {
+                column.change = Transition::of(entry).map(ChangeKind::of);
             }
             _ => return,
         }

@@ -1,12 +1,13 @@
 //! Marks: notable events in a run, which the timeline shows.
 
 use ringside_language::text;
-use ringside_sim::{Entry, EntryKind, Intervention};
+use ringside_sim::{Entry, EntryKind};
 use ringside_store::{Instant, RequestId};
 use serde::Serialize;
 
 use super::Anomalies;
 use super::metrics::{FoundAnomaly, MetricsObserver};
+use crate::faults::{Aspect, Transition};
 
 /// The number of recent marks that [`MarkLog`] always keeps. When the log grows beyond twice this number, it drops the
 /// older marks.
@@ -158,20 +159,11 @@ impl MarkLog {
 /// Returns the mark for a fault or a failed operation, or `None` for any other entry.
 pub(super) fn mark_for_entry(entry: &Entry) -> Option<Mark> {
     let (kind, request) = match &entry.kind {
-        // These outside changes do not count as faults. They only steer messages, set the workload, or edit the
-        // schedule.
-        EntryKind::Intervention(
-            Intervention::Hold(_)
-            | Intervention::Release(..)
-            | Intervention::Duplicate { .. }
-            | Intervention::Delay { .. }
-            | Intervention::Load(_)
-            | Intervention::HoldHints
-            | Intervention::Planned { .. }
-            | Intervention::Cancelled(_)
-            | Intervention::Refused(_),
-        ) => return None,
-        EntryKind::Intervention(_) => (MarkKind::Fault, None),
+        EntryKind::Intervention(_)
+            if Transition::of(entry)? != Transition::Change(Aspect::Workload) =>
+        {
+            (MarkKind::Fault, None)
+        }
         EntryKind::Returned { request, outcome } if !outcome.is_ok() => {
             (MarkKind::FailedOperation, Some(*request))
         }

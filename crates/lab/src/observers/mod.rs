@@ -17,7 +17,6 @@ pub(crate) mod merkle;
 pub(crate) mod metrics;
 mod operation_log;
 mod operations;
-mod outages;
 mod own_reads;
 mod phases;
 pub(crate) mod ring;
@@ -28,6 +27,7 @@ pub(crate) mod versions;
 pub use anomalies::Anomaly;
 pub(crate) use anomalies::{Anomalies, FirstAnomaly, describe_anomalies};
 pub use interest::Interest;
+pub(crate) use interventions::FaultStep;
 pub use line::{ChangeKind, Column};
 pub use marks::{Mark, MarkKind};
 pub use mechanisms::{
@@ -35,10 +35,8 @@ pub use mechanisms::{
     ReadStrategyCounters, RepairCounters, SiblingCounters, StreamCounters, TombstoneCounters,
 };
 pub(crate) use operation_log::{OperationRecord, VersionRule};
-pub(crate) use outages::Outages;
-pub use phases::Phase;
 use phases::Phases;
-pub(crate) use phases::begins_phase;
+pub use phases::{LastCase, Phase};
 pub(crate) use run_checker::RunChecker;
 
 use ringside_sim::{Cluster, Entry, Observation};

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Intervention, Outcome};
+use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Outcome};
 use ringside_staleness::{Latencies, LatencySeries};
 use ringside_store::{Duration, HashTable, Instant, Operation, RequestId, Response};
 
-use super::marks::mark_for_entry;
 use super::metrics::{MetricsObserver, RepairCounts, request_end};
 use super::{Anomalies, Anomaly, Observer};
+use crate::faults::{ActiveFaults, Transition};
 
 /// The number of the latest phases that are kept. Chaos at its highest rate begins 120 in a minute.
 const MAX_PHASES: usize = 200;
@@ -37,6 +37,12 @@ pub struct Phase {
     pub stale_since: Instant,
     /// The number of reads that returned siblings.
     pub conflicts: u64,
+    /// The last failed request.
+    pub last_failed: LastCase,
+    /// The last stale read.
+    pub last_stale: LastCase,
+    /// The last read that returned siblings.
+    pub last_conflict: LastCase,
     /// The number of faults that last throughout the phase.
     pub faults: usize,
     /// The stale copies at the end of the last second before the phase.
@@ -47,6 +53,15 @@ pub struct Phase {
     pub repairs_before: RepairCounts,
     /// The number of the journal entry that began the phase.
     first_entry: u64,
+}
+
+/// The last request of a phase that counts towards a share.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct LastCase {
+    /// The time at which it ended.
+    pub at: Instant,
+    /// The number of the phase's requests or reads by then.
+    pub whole: u64,
 }
 
 /// The latest phases, oldest first. There is always at least one.
@@ -70,25 +85,39 @@ struct OpenRequest {
     operation: Operation,
 }
 
-/// Whether an entry changes the cluster or the workload.
-pub(crate) fn begins_phase(entry: &Entry) -> bool {
-    let EntryKind::Intervention(change) = &entry.kind else { return false };
-    matches!(change, Intervention::Load(_)) || mark_for_entry(entry).is_some()
-}
-
 impl Phases {
-    /// Notes the state of the cluster after an intervention, which the metrics and the phases have both read.
-    pub(crate) fn note_state(&mut self, entry: &Entry, metrics: &MetricsObserver) {
-        let Some(phase) = self.list.last_mut() else { unreachable!("a run begins with a phase") };
-        phase.faults = metrics.outages.fault_count();
-        if phase.first_entry == entry.number {
+    /// Begins a phase if an intervention, which the metrics have read, changes the members or the workload.
+    pub(crate) fn on_intervention(&mut self, entry: &Entry, metrics: &MetricsObserver) {
+        let is_change =
+            Transition::of(entry).is_some_and(|change| metrics.faults.concerns_members(change));
+        if is_change && self.list.last().is_some_and(|phase| entry.at > phase.from) {
+            if self.list.len() == MAX_PHASES {
+                self.list.remove(0);
+                self.past_latencies.remove(0);
+            }
             let meter = &metrics.node_meter;
             let backlog = meter.past.back().map_or(&[][..], |second| &second.backlog);
-            phase.backlog_before = backlog.iter().map(|(_, count)| count).sum();
-            phase.oldest_pending_before =
-                metrics.monitor.gauges().oldest_pending.map(Instant::from_us);
-            phase.repairs_before = RepairCounts::sum(&meter.current.totals);
+            self.list.push(Phase {
+                from: entry.at,
+                first_entry: entry.number,
+                backlog_before: backlog.iter().map(|(_, count)| count).sum(),
+                oldest_pending_before: metrics
+                    .monitor
+                    .gauges()
+                    .oldest_pending
+                    .map(Instant::from_us),
+                repairs_before: RepairCounts::sum(&meter.current.totals),
+                ..Phase::default()
+            });
+            self.past_latencies.push(Arc::new(std::mem::take(&mut self.latencies)));
         }
+        self.count_faults(&metrics.faults);
+    }
+
+    /// Notes the faults of the present phase. They also change when a node drops out of the ring.
+    pub(crate) fn count_faults(&mut self, faults: &ActiveFaults) {
+        let Some(phase) = self.list.last_mut() else { unreachable!("a run begins with a phase") };
+        phase.faults = faults.list().len();
     }
 
     /// Counts a request that has ended. A stale read has an age.
@@ -116,11 +145,17 @@ impl Phases {
         self.past_latencies.get_mut(index).map_or(&mut self.latencies, Arc::make_mut).record(end);
         let phase = &mut self.list[index];
         phase.requests += 1;
-        phase.failed += u64::from(end.has_failed);
+        if end.has_failed {
+            phase.failed += 1;
+            phase.last_failed = LastCase { at, whole: phase.requests };
+        }
         match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
                 phase.reads += 1;
-                phase.conflicts += u64::from(siblings.len() > 1);
+                if siblings.len() > 1 {
+                    phase.conflicts += 1;
+                    phase.last_conflict = LastCase { at, whole: phase.reads };
+                }
             }
             _ if straddles || !end.has_failed => {}
             _ if request.operation == Operation::Get => phase.own_failed_reads += 1,
@@ -129,6 +164,7 @@ impl Phases {
         if let Some(age) = age {
             let missed_at = Instant::from_us(request.began.as_us().saturating_sub(age.as_us()));
             phase.stale += 1;
+            phase.last_stale = LastCase { at, whole: phase.reads };
             phase.stale_since = phase.stale_since.max(missed_at);
         }
     }
@@ -162,18 +198,6 @@ impl Observer for Phases {
                         _ => None,
                     });
                 self.count(entry.at, open, outcome, age);
-            }
-            _ if entry.at > phase.from && begins_phase(entry) => {
-                if self.list.len() == MAX_PHASES {
-                    self.list.remove(0);
-                    self.past_latencies.remove(0);
-                }
-                self.list.push(Phase {
-                    from: entry.at,
-                    first_entry: entry.number,
-                    ..Phase::default()
-                });
-                self.past_latencies.push(Arc::new(std::mem::take(&mut self.latencies)));
             }
             _ => {}
         }

@@ -8,6 +8,7 @@ use ringside_store::Instant;
 use super::marks::MarkLog;
 use super::metrics::{MetricsObserver, OracleRules, Replicas, Summary};
 use super::{Anomalies, Mark};
+use crate::faults::ActiveFaults;
 use crate::scenario::Scenario;
 
 /// The measurements of a run, with the anomalies and the marks that follow from them.
@@ -28,9 +29,12 @@ impl RunChecker {
         let replicas = Replicas { ring, n: quorum.n() };
         let workload = cluster.workload().cloned();
         let rules = OracleRules::new(cluster.settings(), cluster.time_of_day());
+        let faults = ActiveFaults::of_cluster(cluster);
         Self {
             summary: Summary::default(),
-            metrics: Box::new(MetricsObserver::new(scenario, replicas, quorum, workload, rules)),
+            metrics: Box::new(MetricsObserver::new(
+                scenario, replicas, quorum, workload, rules, faults,
+            )),
             anomalies: Anomalies::default(),
             marks: MarkLog::default(),
         }

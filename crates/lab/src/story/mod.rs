@@ -68,6 +68,9 @@ pub struct Look {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[serde(rename = "lens")]
     pub view: Option<View>,
+    /// The percentile that "Over time" shows for Waiting. It stays after the story.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub percentile: Option<Percentile>,
     /// The selected key, or `None` for that of the step's operation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
@@ -77,6 +80,26 @@ pub struct Look {
     /// What the ring leaves out in this step, because it is not taught yet or would answer a question.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub hide: Vec<RingDetail>,
+}
+
+/// A percentile of the latency. Its number is its index in a pair of latencies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Percentile {
+    /// Half of the requests are quicker.
+    Median = 0,
+    /// Of a hundred requests, 99 are quicker.
+    P99 = 1,
+}
+
+impl Percentile {
+    /// The name in files and addresses.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Median => "median",
+            Self::P99 => "p99",
+        }
+    }
 }
 
 /// A part of the ring that a step can hide.

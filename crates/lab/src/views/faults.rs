@@ -3,11 +3,14 @@
 use std::cell::LazyCell;
 use std::cmp::Reverse;
 
-use ringside_language::count;
+use ringside_language::{count, text};
 use ringside_sorted::sort_by_key;
-use ringside_store::{Node, NodeId};
+use ringside_store::{Node, NodeId, Status};
 
+use super::hash_ring::last_member_change;
 use super::ring::list_nodes;
+use crate::analysis::fault_history::former_quorums;
+use crate::faults::{Fault, clean_sides};
 use crate::lab::Lab;
 
 /// The number of waiting messages from which a running node counts as overloaded.
@@ -18,7 +21,8 @@ impl Lab {
     pub fn describe_overload(&self) -> Option<String> {
         let overloaded =
             self.cluster().nodes().filter(|view| !view.paused && view.waiting >= OVERLOAD_MESSAGES);
-        let nodes: Vec<NodeId> = overloaded.map(|view| view.id).collect();
+        let nodes: Vec<NodeId> =
+            overloaded.map(|view| view.id).filter(|node| !self.faults().is_gone(*node)).collect();
         (!nodes.is_empty()).then(|| {
             count!(
                 nodes.len() as u64,
@@ -29,12 +33,38 @@ impl Lab {
         })
     }
 
+    /// Names the removed node whose ranges the members are still fetching, unless other ranges may be moving too.
+    pub fn describe_removal(&self) -> Option<String> {
+        let cluster = self.cluster();
+        let change = last_member_change(self)?;
+        let has_other_n = former_quorums(self)
+            .iter()
+            .any(|(at, old)| *at >= change.at && old.n() != cluster.quorum().n());
+        // A member that has not heard of the removal may have yet to begin.
+        let mut members = cluster
+            .nodes()
+            .filter_map(|view| view.node)
+            .filter(|node| !self.faults().is_gone(node.id()));
+        let is_fetching =
+            members.any(|node| node.fetching() > 0 || node.ring().nodes().contains(&change.node));
+        let is_streaming = cluster.status(change.node) == Status::Removed
+            && cluster.settings().streaming.on
+            && is_fetching
+            && !has_other_n
+            && cluster.nodes().all(|view| !cluster.status(view.id).is_moving());
+        is_streaming.then(|| {
+            text!(
+                "The others are still taking over the ranges of the removed {node}.",
+                node = change.node
+            )
+        })
+    }
+
     /// Returns the nodes on the ring, by number. A node that joins is among them before it owns any token.
     pub fn members(&self) -> Vec<NodeId> {
         let cluster = self.cluster();
         let members = cluster.nodes().filter(|view| {
-            let has_left = view.disk.status().is_gone() || cluster.is_gone(view.id);
-            !has_left || cluster.ring().nodes().contains(&view.id)
+            cluster.ring().nodes().contains(&view.id) || !cluster.status(view.id).is_gone()
         });
         members.map(|view| view.id).collect()
     }
@@ -42,7 +72,7 @@ impl Lab {
     /// Lists the members that are down.
     pub fn members_down(&self) -> Vec<NodeId> {
         let mut members = self.members();
-        members.retain(|node| self.cluster().node(*node).is_some_and(|view| !view.up));
+        members.retain(|node| self.faults().holds(Fault::Down(*node)));
         members
     }
 
@@ -79,8 +109,7 @@ impl Lab {
     /// Whether gossip is on, and a running node does not yet suspect a member that is down or cut off from it.
     pub fn is_fault_unnoticed(&self) -> bool {
         let cluster = self.cluster();
-        let has_fault = !cluster.cuts().is_empty() || cluster.nodes().any(|view| !view.up);
-        if !has_fault || !cluster.settings().gossip.on {
+        if self.faults().is_empty() || !cluster.settings().gossip.on {
             return false;
         }
         let running = cluster.nodes().filter(|view| !view.paused && !view.disk.status().is_gone());
@@ -115,32 +144,4 @@ impl Lab {
         }
         heard
     }
-}
-
-/// Finds the sides of a clean partition, in which every link between sides is cut in both directions and none
-/// within a side. Returns an empty list if there is no such partition. `blocked` takes indices into `members`.
-pub fn clean_sides(members: &[NodeId], blocked: impl Fn(usize, usize) -> bool) -> Vec<Vec<NodeId>> {
-    let count = members.len();
-    let mut side_of = vec![usize::MAX; count];
-    let mut found = Vec::new();
-    for first in 0..count {
-        if side_of[first] != usize::MAX {
-            continue;
-        }
-        // In a clean partition, a node's side is the set of nodes that the node reaches.
-        let side: Vec<usize> =
-            (first..count).filter(|&node| node == first || !blocked(first, node)).collect();
-        for &node in &side {
-            side_of[node] = found.len();
-        }
-        found.push(side);
-    }
-    let clean = (0..count).all(|from| {
-        (0..count).all(|to| from == to || blocked(from, to) == (side_of[from] != side_of[to]))
-    });
-    if !clean || found.len() < 2 {
-        return Vec::new();
-    }
-    let named = |side: Vec<usize>| side.into_iter().map(|index| members[index]).collect();
-    found.into_iter().map(named).collect()
 }

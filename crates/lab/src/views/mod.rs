@@ -2,7 +2,7 @@
 
 pub mod checklist;
 pub mod explain;
-pub mod faults;
+mod faults;
 pub mod frame;
 pub mod gossip;
 pub mod guarantees;

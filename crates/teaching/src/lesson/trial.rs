@@ -24,10 +24,10 @@ use ringside_lab::Focus;
 use ringside_lab::Lab;
 use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
+use ringside_lab::fault_history::partitions_since;
 use ringside_lab::frame::KeyFrame;
 use ringside_lab::guarantees;
 use ringside_lab::guarantees::Invariant;
-use ringside_lab::staleness::partitions_since;
 use ringside_lab::story::{Trigger, WatchedOperation};
 
 /// The approximate number of journal entries that are collected before they are examined.

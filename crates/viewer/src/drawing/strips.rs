@@ -2,14 +2,19 @@
 
 use ringside_lab::Duration;
 use ringside_lab::axis::{Axis, Scale, Tick, Unit, format_value, round_step};
+use ringside_lab::faults::Fault;
 use ringside_lab::format::configured_duration_ms;
 use ringside_lab::plot::Table;
-use ringside_lab::slo::Severity;
+use ringside_lab::slo::{READS_FOR_A_RATE, Severity};
 use ringside_lab::staleness::{ClusterChange, Phase, Subject};
-use ringside_language::{count, text};
+use ringside_lab::story::Percentile;
+use ringside_language::text;
 
 /// The longest span of virtual time that a scrolling chart shows.
 pub const SPAN: Duration = Duration::from_secs(60);
+
+/// The most changes that a label or a caption names.
+pub(crate) const MAX_NAMED_CHANGES: usize = 3;
 
 /// The step by which the time axis grows, in milliseconds.
 const GROWTH_MS: f64 = 20_000.0;
@@ -31,16 +36,16 @@ pub struct Strips {
     pub phases: Vec<NamedPhase>,
 }
 
-/// A phase with the name of the change that began it.
+/// A phase with the changes that name it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NamedPhase {
-    /// The change, such as `Partition` or `R 2, W 2`.
-    pub name: String,
+    /// Whether it is the present phase, or the one with which the caption compares it.
+    pub is_compared: bool,
     /// Its beginning and its end.
     pub span: TimeSpan,
     /// Its requests.
     pub counts: Phase,
-    /// The changes that began it.
+    /// The changes since the last phase that can be compared, or the state in which the traffic began.
     pub changes: Vec<ClusterChange>,
     /// The median and the p99 of its reads.
     pub read_ms: [Option<f64>; 2],
@@ -56,6 +61,23 @@ impl NamedPhase {
     /// Whether it has only just begun, or was only a step on the way, as between a change of R and one of W.
     pub(crate) fn is_brief(&self) -> bool {
         self.span.to_ms - self.span.from_ms < 2_500.0
+    }
+
+    /// Whether it has enough requests for a share, or has waited long enough for them.
+    pub(crate) fn is_measured(&self) -> bool {
+        let is_long = self.span.to_ms - self.span.from_ms >= 10_000.0;
+        self.counts.reads.max(self.counts.failed) >= READS_FOR_A_RATE
+            || (is_long && self.counts.requests > 0)
+    }
+
+    /// Whether a later phase can be compared with it.
+    pub(crate) fn is_comparable(&self) -> bool {
+        !self.is_brief() && (self.is_measured() || self.counts.requests >= READS_FOR_A_RATE)
+    }
+
+    /// Names its changes, such as `partition` or `healed; R 2, W 2`.
+    pub fn name(&self) -> String {
+        short_name(&self.changes, MAX_NAMED_CHANGES)
     }
 }
 
@@ -74,6 +96,8 @@ pub struct Strip {
     pub slo: Option<SloRow>,
     /// A remark beside the title.
     pub note: Option<String>,
+    /// The percentile that it shows, if the user can choose that.
+    pub percentile: Option<Percentile>,
 }
 
 /// One quantity over time.
@@ -104,7 +128,7 @@ const NO_FIGURE: &str = "\u{2013}";
 pub struct Figure {
     /// The phase's beginning and end.
     pub span: TimeSpan,
-    /// The value, or zero if nothing was measured.
+    /// The value, or zero if nothing was measured or a share has since fallen to zero.
     pub value: f64,
     /// The value as it is drawn.
     pub text: String,
@@ -178,30 +202,40 @@ impl Mark {
     }
 }
 
-/// Names one change, or several in at most three words, or else counts them. A count never hides the last fault.
-pub(crate) fn short_name(changes: &[ClusterChange]) -> String {
-    let has_path = |change: &ClusterChange, start: &str| matches!(&change.subject, Subject::Setting(path) if path.starts_with(start));
-    // The switch of the sloppy quorum turns on what it needs.
-    let sloppy_at =
-        changes.iter().find(|change| has_path(change, "quorum.sloppy")).map(|change| change.at);
-    let is_side_effect = |change: &ClusterChange| {
-        Some(change.at) == sloppy_at && (has_path(change, "hints.") || has_path(change, "gossip."))
-    };
-    let labels: Vec<&str> = changes
-        .iter()
-        .filter(|change| !is_side_effect(change))
-        .map(|change| change.label.as_str())
-        .collect();
-    let name = labels.join("; ");
-    let words = name.split(' ').filter(|word| word.contains(char::is_lowercase)).count();
-    match changes.iter().rfind(|change| change.is_fault) {
-        _ if labels.len() <= 1 || words <= 3 => name,
-        Some(fault) => format!("{} +{}", fault.label, labels.len() - 1),
-        None => count!(labels.len() as u64, "# change", "# changes"),
+/// Lists the changes that count, which leaves out side effects. Healing and partitioning again count as one.
+pub(crate) fn main_changes(changes: &[ClusterChange]) -> Vec<ClusterChange> {
+    let mut main: Vec<ClusterChange> = Vec::new();
+    for mut change in changes.iter().filter(|change| !change.is_side_effect).cloned() {
+        let is_partition = change.label == text!("partition");
+        let is_heal = |last: &ClusterChange| {
+            last.subject == Subject::Fault(Fault::Cuts) && last.fault.is_none()
+        };
+        if main.pop_if(|last| is_partition && is_heal(last)).is_some() {
+            text!("healed, new partition").clone_into(&mut change.label);
+        }
+        main.push(change);
     }
+    main
+}
+
+/// Names the last changes, up to a number. An ellipsis stands for any others.
+pub(crate) fn short_name(changes: &[ClusterChange], max_count: usize) -> String {
+    let main = main_changes(changes);
+    if main.is_empty() {
+        return text!("as before").to_owned();
+    }
+    let (omitted, named) = main.split_at(main.len().saturating_sub(max_count));
+    let name = named.iter().map(|change| change.label.as_str()).collect::<Vec<_>>().join("; ");
+    if omitted.is_empty() { name } else { format!("{name};\u{a0}\u{2026}") }
 }
 
 impl Strips {
+    /// Returns the present phase, if traffic is on, and then the phase with which the caption compares it.
+    pub fn compared_phases(&self) -> [Option<&NamedPhase>; 2] {
+        let mut compared = self.phases.iter().rev().filter(|phase| phase.is_compared);
+        [compared.next(), compared.next()]
+    }
+
     /// Returns the values of all lines as a table, the latest first.
     pub fn table(&self, max_rows: usize) -> Table {
         let lines = || {
@@ -272,7 +306,15 @@ impl Strip {
             to,
             ticks: ticks.into(),
         };
-        Self { title: title.to_owned(), is_subject: false, axis, lines, slo: None, note: None }
+        Self {
+            title: title.to_owned(),
+            is_subject: false,
+            axis,
+            lines,
+            slo: None,
+            note: None,
+            percentile: None,
+        }
     }
 
     /// Whether no line leaves zero.

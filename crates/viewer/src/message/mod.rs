@@ -31,6 +31,7 @@ use std::convert::Infallible;
 
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::staleness::Timescale;
+use ringside_lab::story::Percentile;
 use ringside_lab::timeline::{Column, Mark};
 use ringside_lab::{Command, Duration, Instant, MessageId, NodeId, Person, RequestId};
 
@@ -303,6 +304,8 @@ pub enum LayoutMessage {
     ShowChart(StalenessChart),
     /// Chooses whether "Over time" shows the whole run, or the last minute.
     SetChartSpan(ChartSpan),
+    /// Chooses the percentile of Waiting in "Over time".
+    SetPercentile(Percentile),
 }
 
 /// A seek in the run, or a change to how it is played.

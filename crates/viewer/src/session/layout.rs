@@ -38,6 +38,7 @@ impl Session {
             LayoutMessage::SetCurveTime(time_ms) => self.layout.selected_curve_time_ms = time_ms,
             LayoutMessage::ShowChart(chart) => self.layout.staleness_chart = chart,
             LayoutMessage::SetChartSpan(span) => self.layout.chart_span = span,
+            LayoutMessage::SetPercentile(percentile) => self.layout.percentile = Some(percentile),
         }
     }
 

@@ -167,7 +167,6 @@ impl Session {
             clock,
             environment,
         };
-        // `display` prints nothing. It makes all later formatting of node IDs use this scenario's node names.
         session.run.scenario.names.use_in_texts();
         session.select_first_key();
         // Start the scripted write and read that a first visit shows. A run in the URL replaces this script.

@@ -66,6 +66,10 @@ impl Session {
         if let Some(story_view) = timed_step.view {
             self.set_story_view(story_view);
         }
+        let steps_so_far = prepared_story.timed_story.steps[..=index].iter();
+        let percentile = steps_so_far.rev().find_map(|step| step.definition.look.percentile);
+        self.layout.percentile =
+            timed_step.definition.look.percentile.or(self.layout.percentile).or(percentile);
         if let Some(key) = timed_step.key.clone().or(operation_key) {
             self.selection.set_key(key);
         }

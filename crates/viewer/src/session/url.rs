@@ -99,6 +99,7 @@ impl Session {
             view: Some(self.layout.view),
             shows_ranges: self.layout.shows_ranges(),
             chart: (self.layout.view == ViewKind::Staleness).then_some(self.layout.staleness_chart),
+            percentile: self.layout.percentile,
             key: self.selection.shown_key().map(str::to_owned),
             operation: self.selection.operation,
             // The twin is a second simulation of the run, in which one setting differs.
@@ -126,6 +127,7 @@ impl Session {
             self.layout.is_ranges_on = params.shows_ranges;
             self.layout.staleness_chart = params.chart.unwrap_or(self.layout.staleness_chart);
         }
+        self.layout.percentile = params.percentile.or(self.layout.percentile);
         if let Some(key) = params.key {
             self.selection.key = key;
         }

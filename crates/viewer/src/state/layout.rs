@@ -1,6 +1,7 @@
 //! The open view, panel and dialog, and the display preferences.
 
 use ringside_lab::staleness::Timescale;
+use ringside_lab::story::Percentile;
 use ringside_language::text;
 
 use super::disclosures::{Disclosure, Disclosures};
@@ -40,6 +41,8 @@ pub struct Layout {
     pub staleness_chart: StalenessChart,
     /// The time that "Over time" covers.
     pub chart_span: ChartSpan,
+    /// The percentile of Waiting that the user or a story has chosen. Until then, it follows the caption.
+    pub percentile: Option<Percentile>,
     /// Whether the Compare view shows the advisor.
     pub is_advisor_open: bool,
     /// Whether Stage mode is on, which shows large text for a projector.
@@ -85,6 +88,7 @@ impl Layout {
             selected_curve_time_ms: DEFAULT_CURVE_TIME_MS,
             staleness_chart: StalenessChart::OverTime,
             chart_span: ChartSpan::LastMinute,
+            percentile: None,
             is_advisor_open: false,
             is_stage_on: false,
             tabs: TabStyle::Tiles,

@@ -17,6 +17,7 @@
 //! number of journal entries. `twin=R~2` compares the run with its *twin*, the same run with one setting changed: here,
 //! R is 2.
 
+use ringside_lab::story::Percentile;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Instant, RequestId};
 
@@ -42,6 +43,8 @@ pub struct ViewParams {
     pub shows_ranges: bool,
     /// The chart, if the view is Staleness.
     pub chart: Option<StalenessChart>,
+    /// The chosen percentile of Waiting.
+    pub percentile: Option<Percentile>,
     /// The selected key.
     pub key: Option<String>,
     /// The selected operation, if any.
@@ -97,6 +100,11 @@ impl ViewParams {
                         .or(params.chart.and(Some(ViewKind::Staleness)))
                         .or(params.shows_ranges.then_some(ViewKind::Ring));
                 }
+                "percentile" => {
+                    params.percentile = [Percentile::Median, Percentile::P99]
+                        .into_iter()
+                        .find(|percentile| percentile.name() == value);
+                }
                 "key" => params.key = Some(value),
                 "operation" => params.operation = value.parse().ok().map(RequestId),
                 "twin" => {
@@ -121,7 +129,8 @@ impl ViewParams {
 
     /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
-        const KNOWN_NAMES: [&str; 14] = [
+        const KNOWN_NAMES: [&str; 15] = [
+            "percentile",
             "teach",
             "text",
             "puzzle",
@@ -174,6 +183,7 @@ impl ViewParams {
             scenario,
             tour,
             view,
+            self.percentile.map(|percentile| ("percentile", percentile.name().to_owned())),
             key,
             operation,
             twin,
@@ -259,6 +269,7 @@ mod tests {
                     Some(Position { at: Instant::from_us(1_500_000), entry_count: 4_711 });
                 let params = ViewParams {
                     shows_ranges: false,
+                    percentile: Some(Percentile::P99),
                     chart: (view == Some(ViewKind::Staleness)).then_some(StalenessChart::Nodes),
                     scenario: None,
                     tour_part: None,

@@ -18,7 +18,9 @@ use self::Step::{
 };
 use crate::harness::{A, B, Tab, assert_says};
 use crate::pictures::scene_texts;
-use crate::random_user::{check_chart, every_view_caption_agrees_with_its_picture, named_line};
+use crate::random_user::{
+    check_chart, compared_figures, every_view_caption_agrees_with_its_picture,
+};
 use crate::staleness::chart;
 
 /// What the teacher does, or what the class must see.
@@ -134,7 +136,25 @@ fn every_control_proves_its_point() {
     assert!(failed.is_empty(), "{failed:?}");
 }
 
-fn try_claim(steps: &[Step], seed: u64) {
+#[test]
+fn stale_copies_fall_further_with_read_repair_than_by_new_writes_alone() {
+    for seed in 1..=3 {
+        let [without, with] = [false, true].map(|on| {
+            let tab =
+                try_claim(&[Switch(ReadRepair, on), Crash, Watch(20), Restart, Watch(30)], seed);
+            let data = chart(&tab);
+            let [left, at_restart] =
+                compared_figures(&data, BACKLOG).map(|figure| figure.expect("two phases").value);
+            left / at_restart
+        });
+        assert!(
+            without > 0.4 && with < 0.6 * without,
+            "{without} and {with} of the stale copies are left"
+        );
+    }
+}
+
+fn try_claim(steps: &[Step], seed: u64) -> Tab {
     let mut tab = Tab::first_visit();
     tab.send(RunMessage::SetSeed(seed));
     tab.look(ViewKind::Staleness);
@@ -142,6 +162,7 @@ fn try_claim(steps: &[Step], seed: u64) {
     for step in steps {
         take(&mut tab, *step);
     }
+    tab
 }
 
 fn take(tab: &mut Tab, step: Step) {
@@ -186,6 +207,8 @@ fn watch(tab: &mut Tab, seconds: u32) {
     println!("  {:?}", tab.model().snapshot.caption);
     wordings.retain(|wording| wording != "Measuring");
     wordings.dedup();
+    // A share that has fallen to zero may add one last wording.
+    wordings.pop_if(|last| last.ends_with("toafters"));
     assert!(wordings.len() <= 2, "{wordings:?}");
     check_chart(tab);
 }
@@ -196,17 +219,13 @@ fn check_figures(tab: &Tab, name: &str, verb: &str, holds: &dyn Fn(f64, f64) -> 
     let data = chart(tab);
     let caption = tab.caption().to_lowercase();
     assert_says(&caption, &format!("{name}{verb}"));
-    let line = named_line(&data, name).expect("it has a tall row");
-    let lasting: Vec<_> = line
-        .figures
-        .iter()
-        .filter(|figure| figure.span.to_ms - figure.span.from_ms > 3e3)
-        .collect();
-    let [.., old, new] = lasting[..] else { panic!("{name} has only one phase") };
+    let [Some(new), Some(old)] = compared_figures(&data, name) else {
+        panic!("{name} has only one phase")
+    };
     assert!(holds(old.value, new.value), "{name} went from {old:?} to {new:?}");
     let drawn = scene_texts(&Chart::of_strips(&data, Size { width: 740.0, height: 400.0 }).scene);
     for figure in [old, new] {
         assert!(drawn.contains(&figure.text), "{figure:?} is not among {drawn:?}");
-        assert_says(&caption, &figure.text);
+        assert_says(&caption, figure.text.rsplit("\u{2192} ").next().unwrap_or_default());
     }
 }

@@ -5,6 +5,7 @@
 mod alerts;
 mod availability;
 mod claims;
+mod combined;
 mod compatibility;
 mod course;
 mod dashboard;

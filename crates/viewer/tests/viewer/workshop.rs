@@ -7,6 +7,7 @@ use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Mechanism, Message, TimeMessage};
 
 use crate::harness::{A, B, Browser, C, Tab, assert_says};
+use crate::random_user::check_chart;
 use crate::staleness::chart;
 
 const GUIDE: &str = include_str!("../../../../docs/teaching/workshop.md");
@@ -46,6 +47,7 @@ fn a_read_of_all_replicas_waits_longer() {
     expect(&mut tab, 15, "Waiting", [5, 10]);
     tab.set_quorum(3, 3, 2);
     expect(&mut tab, 15, "Waiting", [28, 38]);
+    assert_says(tab.caption(), "R 3, W 2: the median read rose");
 }
 
 #[test]
@@ -53,8 +55,11 @@ fn without_one_zone_no_write_reaches_all_replicas() {
     let mut tab = after_story("zones");
     tab.send(Command::Crash(A));
     tab.send(Command::Crash(D));
+    tab.play_for_ms(4_000);
     tab.set_quorum(3, 2, 3);
     expect(&mut tab, 15, "Failed requests", [25, 35]);
+    assert_says(tab.caption(), "R 2, W 3: failed requests rose");
+    assert_says(tab.caption(), "all writes fail, but new reads do not");
 }
 
 #[test]
@@ -62,6 +67,7 @@ fn speculation_needs_a_spare_replica() {
     let mut tab = after_story("slow-node");
     tab.set_quorum(3, 3, 2);
     expect(&mut tab, 15, "Waiting", [200, 230]);
+    assert_says(tab.caption(), "R 3, W 2: the p99 of reads rose");
 }
 
 #[test]
@@ -74,9 +80,11 @@ fn hints_repair_half_of_an_outage_of_two_windows() {
         tab.wait_ms(2_000);
     }
     expect(&mut tab, 1, "Stale copies", [420, 540]);
-    assert_says(tab.caption(), "Stale copies rose from 0 to");
+    assert_says(tab.caption(), "C down: stale copies rose from 0 to");
     tab.send(Command::Restart(C));
     expect(&mut tab, 60, "Stale copies", [200, 300]);
+    assert_says(tab.caption(), "C back: stale copies fell from");
+    check_chart(&tab);
 }
 
 #[test]
@@ -86,6 +94,7 @@ fn fast_hints_soon_clear_a_backlog() {
     expect(&mut tab, 20, "Stale copies", [500, 650]);
     tab.send(Command::Restart(C));
     expect(&mut tab, 10, "Stale copies", [0, 10]);
+    assert_says(tab.caption(), "The p99 of reads rose");
 }
 
 #[test]

@@ -70,6 +70,7 @@ const LAB: LayeredCrate = LayeredCrate {
         &["plot"],
         &["run"],
         &["observers"],
+        &["faults"],
         &["lab"],
         &["analysis"],
         &["views"],

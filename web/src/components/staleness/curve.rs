@@ -39,7 +39,7 @@ pub(super) fn curve(model: &ViewModel) -> Html {
         Some(Err(reason)) => text!("PBS can\u{2019}t predict this run: {reason}."),
         None => text!("PBS is predicting\u{2026}").to_owned(),
     };
-    let legend = freshness.legend(&plot, line, coordinator);
+    let legend = freshness.legend(&plot, line, coordinator, details.has_fault_in_curve);
     let description = format!("{} {}", freshness.describe_at(0.0), legend.join("; "));
     html! {
         <figure class="live" aria-label={text!("After a write")}>

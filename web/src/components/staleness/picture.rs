@@ -4,7 +4,9 @@ use std::rc::Rc;
 
 use ringside_lab::axis::Tick;
 use ringside_lab::plot::Plot;
+use ringside_lab::story::Percentile;
 use ringside_language::text;
+use ringside_viewer::LayoutMessage;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::pictures::charts::Chart;
 use ringside_viewer::pictures::scene::{Size, TextStyle};
@@ -128,8 +130,28 @@ fn texts(props: &ChartPictureProps, chart: &Chart, unit_px: f64) -> Html {
                 { for chart.scene.groups.iter().map(|group| shapes(&group.shapes)) }
             </svg>
             <>{ for statements }</>
+            if let Some((shown, area)) = strips.iter().find_map(|strip| strip.percentile).zip(chart.percentile_button) {
+                <PercentileButton {shown} style={drawn.style_over(area)} />
+            }
         </>
     }
+}
+
+#[derive(PartialEq, Properties)]
+struct PercentileButtonProps {
+    shown: Percentile,
+    style: String,
+}
+
+/// The button over the name of the percentile of Waiting, which shows the other percentile.
+#[component]
+fn PercentileButton(PercentileButtonProps { shown, style }: &PercentileButtonProps) -> Html {
+    let (other, label) = match shown {
+        Percentile::Median => (Percentile::P99, text!("Show the p99 instead of the median")),
+        Percentile::P99 => (Percentile::Median, text!("Show the median instead of the p99")),
+    };
+    let onclick = use_runtime().send_callback(LayoutMessage::SetPercentile(other));
+    html! { <button type="button" class="over percentile" style={style.clone()} title={label} aria-label={label} {onclick} /> }
 }
 
 #[derive(PartialEq, Properties)]

@@ -5,6 +5,7 @@ use ringside_store::{Event, Instant};
 
 use super::MetricsObserver;
 use super::store_adapter::Replicas;
+use crate::faults::{Fault, Transition};
 
 impl MetricsObserver {
     /// Processes an observation.
@@ -48,6 +49,7 @@ impl MetricsObserver {
             }
             ObservationKind::Ring { ring, n } => {
                 self.n = n;
+                self.follow(at, Transition::Ring(ring.nodes()));
                 self.feed_oracle(at, |oracle, at| oracle.assigned(at, Replicas { ring, n }));
             }
             ObservationKind::ExchangeBegun(_)
@@ -82,6 +84,9 @@ impl MetricsObserver {
             | EntryKind::Lost { .. }
             | EntryKind::Queued { .. } => {}
         }
+        if let Some(transition) = Transition::of(entry) {
+            self.follow(at, transition);
+        }
     }
 
     fn observe_event(&mut self, at: Instant, event: &Event) {
@@ -106,10 +111,22 @@ impl MetricsObserver {
         }
     }
 
-    /// Processes an intervention. One that changes a setting on which predictions depend restarts the
-    /// staleness curve. It also restarts the measurements under each (N, R, W), unless it changes just these, and
-    /// another load does so too: its latencies and its writes are others. Consistency levels do as well, because the same
-    /// numbers mean something else under them.
+    /// Updates the faults, and pauses or restarts the measurements that depend on them.
+    fn follow(&mut self, at: Instant, transition: Transition<'_>) {
+        self.faults.apply(transition);
+        let abandoned = self.faults.abandoned_nodes();
+        self.feed_oracle(at, |oracle, at| oracle.abandoned(at, abandoned));
+        self.monitor.pause_curve(self.faults.list().into_iter().any(Fault::defeats_predictions));
+        if transition.restarts_curve() {
+            self.monitor.restart_curve();
+        }
+        if transition.restarts_quorum_figures() {
+            self.quorum_meter.restart(at);
+        }
+    }
+
+    /// Processes an intervention. Another workload restarts the measurements under each N, R and W, because it has
+    /// other latencies and other writes.
     fn intervene(&mut self, at: Instant, act: &Intervention) {
         if let Intervention::Quorum(quorum) | Intervention::Levels { quorum, .. } = act {
             self.quorum_meter.change(at, *quorum);
@@ -117,34 +134,10 @@ impl MetricsObserver {
         if let Intervention::Settings(settings) = act {
             self.oracle_rules.change_settings(settings);
         }
-        self.outages.apply(act);
-        let abandoned = self.outages.abandoned_nodes();
-        self.feed_oracle(at, |oracle, at| oracle.abandoned(at, abandoned));
-        self.monitor.pause_curve(self.outages.defeats_predictions());
-        let changes_model = matches!(
-            act,
-            Intervention::Quorum(_)
-                | Intervention::Levels { .. }
-                | Intervention::Latency(_)
-                | Intervention::Legs(_)
-                | Intervention::Regions(_)
-                | Intervention::Loss(_)
-                | Intervention::SlowLink { .. }
-                | Intervention::LossyLink { .. }
-                | Intervention::Service(_)
-                | Intervention::Coordinator(_)
-                | Intervention::Settings(_)
-        );
-        if changes_model && act.slowed_sender().is_none() {
-            self.monitor.restart_curve();
-        }
-        let is_new_workload = match act {
-            Intervention::Load(Some(workload)) => {
-                self.workload.replace(workload.clone()).as_ref() != Some(workload)
-            }
-            _ => false,
-        };
-        if is_new_workload || (changes_model && !matches!(act, Intervention::Quorum(_))) {
+
+        if let Intervention::Load(Some(workload)) = act
+            && self.workload.replace(workload.clone()).as_ref() != Some(workload)
+        {
             self.quorum_meter.restart(at);
         }
     }

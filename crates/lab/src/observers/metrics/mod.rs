@@ -36,7 +36,8 @@ use ringside_staleness::slo::{RequestWatch, Timescale};
 use ringside_staleness::{Finding, Monitor};
 use ringside_store::{Instant, Quorum, RequestId};
 
-use super::{Anomaly, Outages};
+use super::Anomaly;
+use crate::faults::ActiveFaults;
 use crate::scenario::Scenario;
 use quorums::QuorumMeter;
 use truth::TrueValues;
@@ -71,7 +72,7 @@ pub(crate) struct MetricsObserver {
     pub(crate) true_values: TrueValues,
     /// The latest workload. It is remembered after the workload is switched off.
     workload: Option<Workload>,
-    pub(super) outages: Outages,
+    pub(crate) faults: ActiveFaults,
     /// The current N: the number of replicas of a key.
     n: u16,
     /// The store's settings that affect the oracle's findings.
@@ -108,6 +109,7 @@ impl MetricsObserver {
         quorum: Quorum,
         workload: Option<Workload>,
         oracle_rules: OracleRules,
+        faults: ActiveFaults,
     ) -> Self {
         let n = replicas.n;
         let targets = scenario.request_slo.targets(scenario.cluster.request_timeout);
@@ -126,7 +128,7 @@ impl MetricsObserver {
             quorum_meter: QuorumMeter::new(quorum),
             update_meter: UpdateMeter::default(),
             true_values: TrueValues::default(),
-            outages: Outages::default(),
+            faults,
             workload,
             n,
             oracle_rules,

@@ -10,7 +10,7 @@ use ringside_store::version::{Siblings, Version};
 
 use super::Explainer;
 use crate::analysis::delivery::{
-    Arrival, Delivery, DeliveryState, Fault, arrival_before_sibling, vote_delivery,
+    Arrival, Delivery, DeliveryState, LossCause, arrival_before_sibling, vote_delivery,
 };
 use crate::analysis::{AcknowledgedWrite, Unconfirmed};
 use crate::format::{
@@ -25,7 +25,6 @@ impl Explainer<'_> {
     pub(super) fn details(&self) -> Vec<String> {
         let operation = &self.analysis.operation;
         let mut details = vec![self.introduction()];
-        // `found` is the result of a successful read, and `acknowledged` is the version of a successful write.
         if let Some(result) = operation.read_result() {
             details.extend(self.read_details(result));
             details.extend(self.sibling_details(result));
@@ -289,7 +288,7 @@ fn why_undelivered(node: NodeId, what: &str, delivery: &Delivery) -> String {
 }
 
 /// Explains the loss of a message in a clause that begins with "because".
-fn why_lost(delivery: &Delivery, loss: Loss, fault: Option<Fault>) -> String {
+fn why_lost(delivery: &Delivery, loss: Loss, fault: Option<LossCause>) -> String {
     let since = fault.map(|fault| moment(fault.since));
     let loss_share = fault.and_then(|fault| fault.loss_share);
     match (loss, delivery.message.from, delivery.message.to, since) {

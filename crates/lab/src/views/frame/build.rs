@@ -159,7 +159,7 @@ fn node_frame(lab: &Lab, node_view: &NodeView<'_>) -> NodeFrame {
         send_delay: lab.cluster().send_delay(node_view.id),
         queued_messages: node_view.waiting,
         skew_us: node_view.clock.offset_us(lab.now()) as i64,
-        status: node_view.disk.status(),
+        status: lab.cluster().status(node_view.id),
         suspects: suspected.map(|member| member.node).collect(),
         hints: node_view.disk.hints().targets().collect(),
         hint_bytes: node_view.disk.hints().bytes(),

@@ -149,7 +149,7 @@ pub struct NodeFrame {
     pub queued_messages: u32,
     /// How far the node's wall clock is ahead, in microseconds. Negative if the clock is behind.
     pub skew_us: i64,
-    /// The node's own view of its membership status, as stored on its disk.
+    /// The node's status in the cluster's view. A removed node may not know it.
     pub status: Status,
     /// The members that the node believes to be down.
     pub suspects: Vec<NodeId>,

@@ -2,17 +2,18 @@
 
 use std::ops::Range;
 
-use ringside_sim::{Entry, EntryKind, Intervention};
-use ringside_sorted::{SortedSet, sort_by_key};
+use ringside_sim::Entry;
+use ringside_sorted::sort_by_key;
 use ringside_store::NodeId;
 
 use super::{MessagesData, Step, StepKind};
+use crate::analysis::fault_history::replay;
+use crate::faults::{ActiveFaults, Fault, Impact, Transition};
 use crate::lab::Lab;
-use crate::views::faults::clean_sides;
 
 /// The beginning or the end of a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Fault {
+pub enum FaultMark {
     /// The cut links change, and leave these sides. There are no sides if the cuts do not divide the nodes cleanly.
     Partition(Vec<Vec<NodeId>>),
     /// No link is cut any more.
@@ -23,18 +24,22 @@ pub enum Fault {
     Wipe(NodeId),
     /// A node is paused.
     Pause(NodeId),
+    /// A stopped node is no longer a member.
+    Gone(NodeId),
     /// A node restarts or resumes.
     Return(NodeId),
 }
 
-impl Fault {
+impl FaultMark {
     /// Returns the affected node, or `None` for a fault of the network.
     pub const fn node(&self) -> Option<NodeId> {
         match self {
             Self::Partition(_) | Self::Heal => None,
-            Self::Crash(node) | Self::Wipe(node) | Self::Pause(node) | Self::Return(node) => {
-                Some(*node)
-            }
+            Self::Crash(node)
+            | Self::Wipe(node)
+            | Self::Pause(node)
+            | Self::Gone(node)
+            | Self::Return(node) => Some(*node),
         }
     }
 
@@ -43,64 +48,61 @@ impl Fault {
         matches!(self, Self::Heal | Self::Return(_))
     }
 
-    /// Returns the fault that an entry records. The sides of a partition are left empty.
-    pub(super) const fn of(entry: &Entry) -> Option<Self> {
-        let EntryKind::Intervention(intervention) = &entry.kind else { return None };
-        Some(match intervention {
-            Intervention::Cut(_) | Intervention::Mend(_) => Self::Partition(Vec::new()),
-            Intervention::Heal => Self::Heal,
-            Intervention::Crash(node) => Self::Crash(*node),
-            Intervention::Wipe(node) => Self::Wipe(*node),
-            Intervention::Pause(node) => Self::Pause(*node),
-            Intervention::Restart(node) | Intervention::Resume(node) => Self::Return(*node),
-            _ => return None,
-        })
+    /// Whether an entry begins or ends a fault that is drawn.
+    pub(super) fn is_in(entry: &Entry) -> bool {
+        let fault = Transition::of(entry).and_then(Transition::fault);
+        fault
+            .is_some_and(|fault| fault == Fault::Cuts || matches!(fault.impact(), Impact::Stops(_)))
+    }
+
+    /// Returns the state of a node's lane, or of the network for `None`.
+    fn of_lane(node: Option<NodeId>, faults: &ActiveFaults) -> Self {
+        let Some(node) = node else {
+            return if faults.holds(Fault::Cuts) {
+                Self::Partition(faults.sides())
+            } else {
+                Self::Heal
+            };
+        };
+        match faults.stop_of(node) {
+            None => Self::Return(node),
+            Some(_) if faults.is_gone(node) => Self::Gone(node),
+            Some(Fault::Paused(_)) => Self::Pause(node),
+            Some(_) => Self::Crash(node),
+        }
+    }
+
+    /// Returns the mark that a transition adds to a lane whose last mark this is.
+    fn next(&self, transition: Transition<'_>, faults: &ActiveFaults) -> Option<Self> {
+        match Self::of_lane(self.node(), faults) {
+            Self::Crash(node) if transition == Transition::Wipe(node) => Some(Self::Wipe(node)),
+            Self::Crash(node) if *self == Self::Wipe(node) => None,
+            mark => (mark != *self).then_some(mark),
+        }
     }
 }
-
-/// The directed links that are cut.
-type Cuts = SortedSet<(NodeId, NodeId)>;
 
 impl MessagesData {
     /// Adds a step for each fault within a range of journal entries, and the earlier faults that last into that range.
     pub(crate) fn add_faults(&mut self, lab: &Lab, entries: Range<u64>) {
-        let mut cuts = Cuts::new();
-        for entry in lab.interventions().take_while(|entry| entry.number < entries.start) {
-            update_cuts(&mut cuts, entry);
-            if let Some(fault) = Fault::of(entry).filter(|fault| fault.node().is_some()) {
-                self.earlier_faults.retain(|earlier| earlier.node() != fault.node());
-                self.earlier_faults.push(fault);
+        let first_faults = &lab.observers.interventions.first_faults;
+        let lanes = lab.cluster().nodes().map(|view| Some(view.id)).chain([None]);
+        let mut marks: Vec<FaultMark> =
+            lanes.map(|node| FaultMark::of_lane(node, first_faults)).collect();
+        self.earlier_faults.clone_from(&marks);
+        replay(lab, &mut |step, faults| {
+            for (last, earlier) in marks.iter_mut().zip(&mut self.earlier_faults) {
+                let Some(mark) = last.next(step.transition, faults) else { continue };
+                last.clone_from(&mark);
+                if step.entry_number < entries.start {
+                    *earlier = mark;
+                } else if step.entry_number < entries.end {
+                    let kind = StepKind::Fault(mark);
+                    self.steps.push(Step { entry_number: step.entry_number, at: step.at, kind });
+                }
             }
-        }
-        self.earlier_faults.push(network_fault(lab, &cuts));
-        self.earlier_faults.retain(|fault| !fault.is_end());
-
-        for entry in lab.interventions().filter(|entry| entries.contains(&entry.number)) {
-            let Some(fault) = Fault::of(entry) else { continue };
-            update_cuts(&mut cuts, entry);
-            let fault = if fault.node().is_some() { fault } else { network_fault(lab, &cuts) };
-            let kind = StepKind::Fault(fault);
-            self.steps.push(Step { entry_number: entry.number, at: entry.at, kind });
-        }
+        });
+        self.earlier_faults.retain(|mark| !mark.is_end());
         sort_by_key(&mut self.steps, |step| step.entry_number);
     }
-}
-
-fn update_cuts(cuts: &mut Cuts, entry: &Entry) {
-    match &entry.kind {
-        EntryKind::Intervention(Intervention::Cut(links)) => cuts.extend(links.iter().copied()),
-        EntryKind::Intervention(Intervention::Mend(links)) => {
-            cuts.retain(|link| !links.contains(link));
-        }
-        EntryKind::Intervention(Intervention::Heal) => cuts.clear(),
-        _ => {}
-    }
-}
-
-fn network_fault(lab: &Lab, cuts: &Cuts) -> Fault {
-    if cuts.is_empty() {
-        return Fault::Heal;
-    }
-    let members = lab.members();
-    Fault::Partition(clean_sides(&members, |from, to| cuts.contains(&(members[from], members[to]))))
 }

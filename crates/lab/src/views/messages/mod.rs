@@ -13,7 +13,7 @@ use ringside_store::{Duration, Instant, NodeId, RequestId};
 
 use crate::lab::Lab;
 use crate::views::frame::OperationFrame;
-pub use faults::Fault;
+pub use faults::FaultMark;
 pub(crate) use page::page_of;
 pub use page::{Page, PagePosition};
 pub use related::related_operations;
@@ -27,7 +27,7 @@ pub struct MessagesData {
     /// The writes that the stale reads among the operations have missed.
     pub missed_writes: Vec<MissedWrite>,
     /// The faults that began before the first step, and still last then.
-    pub earlier_faults: Vec<Fault>,
+    pub earlier_faults: Vec<FaultMark>,
     /// The steps, oldest first.
     pub steps: Vec<Step>,
 }
@@ -71,7 +71,7 @@ impl Step {
     }
 
     /// Returns the fault that begins or ends in this step, if there is one.
-    pub const fn fault(&self) -> Option<&Fault> {
+    pub const fn fault(&self) -> Option<&FaultMark> {
         if let StepKind::Fault(fault) = &self.kind { Some(fault) } else { None }
     }
 
@@ -108,7 +108,7 @@ pub enum StepKind {
     /// A client learns the outcome of its operation, or gives up.
     End(RequestId, Contents),
     /// A fault begins or ends.
-    Fault(Fault),
+    Fault(FaultMark),
     /// An operation of a typed example whose answer is hidden, together with all its messages.
     Hidden(RequestId),
 }

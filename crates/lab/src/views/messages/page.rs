@@ -9,7 +9,7 @@ use ringside_sim::{Endpoint, Entry, EntryKind, MessageKind, Outcome};
 use ringside_sorted::{SortedMap, SortedSet};
 use ringside_store::{Instant, RequestId};
 
-use super::{Fault, MessageEnding, MessagesData, StepKind, build};
+use super::{FaultMark, MessageEnding, MessagesData, StepKind, build};
 use crate::lab::Lab;
 
 /// The maximum number of steps on a page. This many fit on a phone.
@@ -98,7 +98,7 @@ fn is_counted(entry: &Entry, is_wanted: &dyn Fn(MessageKind) -> bool) -> bool {
         }
         EntryKind::Returned { outcome: Outcome::Answered(_), .. } => false,
         EntryKind::Invoked { .. } | EntryKind::Returned { .. } => is_wanted(MessageKind::Request),
-        _ => Fault::of(entry).is_some(),
+        _ => FaultMark::is_in(entry),
     }
 }
 

@@ -10,8 +10,9 @@ use ringside_store::{Duration, NodeId};
 
 use super::caption::{Caption, list_nodes, list_sibling_values, shorten};
 use super::holdings::ReplicaVersions;
-use super::join::larger_n_caption;
+use super::join::{larger_n_caption, smaller_n_caption};
 use super::settings::settings_caption;
+use crate::faults::{Aspect, Fault, Transition};
 use crate::format::{Person, capitalised, configured_duration, summarise_intervention};
 use crate::lab::Lab;
 use crate::views::explain::names::payload_name;
@@ -22,18 +23,10 @@ pub(super) fn has_caption(lab: &Lab, entry: &Entry, change: &Intervention) -> bo
     match change {
         Intervention::Settings(settings) => settings_caption(lab, entry, settings).is_some(),
         Intervention::Cut(links) => !places_new_node(lab, entry, links),
-        // These change one message or the schedule, or start a repair, which has its own caption.
-        Intervention::Hold(_)
-        | Intervention::Release(..)
-        | Intervention::Duplicate { .. }
-        | Intervention::Delay { .. }
-        | Intervention::Planned { .. }
-        | Intervention::Cancelled(_)
-        | Intervention::Refused(_)
-        | Intervention::HoldHints
-        | Intervention::DeliverHints
-        | Intervention::Sync(..) => false,
-        _ => true,
+        // A repair has its own caption.
+        _ => {
+            Transition::of(entry).is_some_and(|change| change != Transition::Change(Aspect::Repair))
+        }
     }
 }
 
@@ -41,8 +34,7 @@ pub(super) fn has_caption(lab: &Lab, entry: &Entry, change: &Intervention) -> bo
 fn places_new_node(lab: &Lab, cut: &Entry, links: &[(NodeId, NodeId)]) -> bool {
     lab.interventions().rev().take_while(|entry| entry.at >= cut.at).any(|entry| {
         let EntryKind::Intervention(Intervention::Join(node)) = entry.kind else { return false };
-        let is_its_link = |(from, to): &(NodeId, NodeId)| *from == node || *to == node;
-        links.iter().all(is_its_link) && !lab.cluster().cuts().iter().all(is_its_link)
+        lab.faults().only_place(links, node)
     })
 }
 
@@ -56,8 +48,15 @@ pub(super) fn change_caption(
 ) -> Caption {
     let quorum_warning = || quorum_warning(frame, replica_versions);
     let summary = || format!("{}.", capitalised(&summarise_intervention(change)));
+    let departure = |headline, node| departure_caption(headline, node, replica_versions);
+    let transition = Transition::of(entry);
+    let affected = transition.and_then(Transition::fault).map(Fault::nodes).unwrap_or_default();
     match change {
+        _ if let Some(node) = affected.iter().find(|node| lab.faults().is_gone(**node)) => {
+            departure(text!("{node} is no longer in the ring."), *node)
+        }
         Intervention::Quorum(_) => larger_n_caption(lab, &replica_versions.key)
+            .or_else(|| smaller_n_caption(lab, &replica_versions.key))
             .unwrap_or_else(|| quorum_caption(frame, replica_versions)),
         Intervention::Crash(node) => Caption::new(
             text!("{node} is down. Its disk stays."),
@@ -95,25 +94,21 @@ pub(super) fn change_caption(
             lab.describe_overload()
                 .unwrap_or_else(|| describe_slowness(lab, frame, replica_versions)),
         ),
-        _ if change.slowed_sender().is_some_and(|(_, by)| by > Duration::ZERO) => {
+        _ if matches!(transition, Some(Transition::Begin(Fault::Slow(_)))) => {
             Caption::new(summary(), describe_slowness(lab, frame, replica_versions))
         }
         Intervention::Clock { node, skew } if skew.skew_us != 0 && skew.drift_ppm == 0 => {
             clock_caption(lab, *node, skew.skew_us)
         }
         Intervention::Leave(node) if frame.nodes[node.index()].status.is_gone() => {
-            departure_caption(text!("{node} has left the ring."), *node, replica_versions)
+            departure(text!("{node} has left the ring."), *node)
         }
-        Intervention::Leave(node) => departure_caption(
-            text!("{node} is leaving, and hands over its keys."),
-            *node,
-            replica_versions,
-        ),
-        Intervention::Remove { node, .. } => departure_caption(
-            text!("{node} is removed from the ring, with its disk."),
-            *node,
-            replica_versions,
-        ),
+        Intervention::Leave(node) => {
+            departure(text!("{node} is leaving, and hands over its keys."), *node)
+        }
+        Intervention::Remove { node, .. } => {
+            departure(text!("{node} is removed from the ring, with its disk."), *node)
+        }
         _ => Caption::new(
             summary(),
             lab.describe_overload().unwrap_or_else(|| replica_versions.describe_agreement(lab)),
@@ -172,7 +167,9 @@ fn describe_destroyed_write(
 fn describe_slowness(lab: &Lab, frame: &Frame, replica_versions: &ReplicaVersions) -> String {
     let replicas = replica_versions.replicas.iter().map(|(node, _)| &frame.nodes[node.index()]);
     let fast_count = replicas.filter(|node| node.up && !node.paused && !node.is_slow()).count();
-    if frame.cuts.is_empty() && fast_count >= usize::from(frame.quorum.r().max(frame.quorum.w())) {
+    if !lab.faults().holds(Fault::Cuts)
+        && fast_count >= usize::from(frame.quorum.r().max(frame.quorum.w()))
+    {
         text!("A quorum does not wait for a slow replica, but the clients of that node do.")
             .to_owned()
     } else {

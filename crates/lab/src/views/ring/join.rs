@@ -1,13 +1,14 @@
-//! New replicas after a join or a larger N: the keys that they need, and how many of them have arrived.
+//! New replicas after a join or a larger N: the keys that they need, and how many of them have arrived. A smaller
+//! N leaves former replicas.
 
 use ringside_language::{count, text};
 use ringside_staleness::oracle::KeyStatus;
 use ringside_store::{Key, NodeId, Status};
 
 use super::caption::{Caption, list_nodes};
+use crate::analysis::fault_history::previous_quorum;
 use crate::lab::Lab;
 use crate::views::frame::Frame;
-use crate::views::staleness::previous_quorum;
 
 /// The progress of a join.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -114,4 +115,27 @@ pub(super) fn larger_n_caption(lab: &Lab, key: &Key) -> Option<Caption> {
         text!("Streaming is off, so the new replicas fetch nothing.").to_owned()
     };
     Some(Caption { headline, detail })
+}
+
+/// Returns the caption for the last change of N, R and W, if that has left `key` with fewer replicas.
+pub(super) fn smaller_n_caption(lab: &Lab, key: &Key) -> Option<Caption> {
+    let cluster = lab.cluster();
+    let n = cluster.quorum().n();
+    let former = cluster.ring().preference_list(key.position(), previous_quorum(lab)?.n());
+    let nodes = former.get(usize::from(n)..).filter(|nodes| !nodes.is_empty())?;
+    let headline = count!(
+        nodes.len() as u64,
+        "With N = {n}, {nodes} is no longer a replica.",
+        "With N = {n}, {nodes} are no longer replicas.",
+        nodes = list_nodes(nodes)
+    );
+    let mut views = nodes.iter().filter_map(|node| cluster.node(*node));
+    let detail = if !views.any(|view| view.disk.get(key).is_some()) {
+        text!("No spare copy is left there.")
+    } else if cluster.settings().streaming.on {
+        text!("A spare copy is handed to the replicas, and then dropped.")
+    } else {
+        text!("A spare copy is still on the disk, but reads do not ask for it.")
+    };
+    Some(Caption::new(headline, detail))
 }

@@ -1,13 +1,13 @@
 //! Why a mechanism is on, and yet cannot help. The caption and "Why?" share these sentences.
 
 use ringside_language::{count, text};
-use ringside_sim::{EntryKind, Intervention};
-use ringside_store::{Instant, Key, NodeId, Operation, Settings};
+use ringside_store::{Key, NodeId, Operation};
 
 use super::caption::list_nodes;
 use super::holders::Divergence;
 use super::holdings::{ReplicaVersions, replica_versions};
 use super::repairs::can_arrive;
+use crate::analysis::fault_history::settings_at;
 use crate::lab::Lab;
 use crate::views::frame::{OperationFrame, Vote};
 
@@ -91,15 +91,6 @@ impl ReplicaVersions {
             text!("{node} is stale: hinted handoff was off during the write.")
         })
     }
-}
-
-fn settings_at(lab: &Lab, at: Instant) -> &Settings {
-    let mut earlier = lab.interventions().rev().filter(|entry| entry.at <= at);
-    let changed = earlier.find_map(|entry| match &entry.kind {
-        EntryKind::Intervention(Intervention::Settings(settings)) => Some(&**settings),
-        _ => None,
-    });
-    changed.unwrap_or(&lab.scenario().store)
 }
 
 /// Says why a sloppy quorum has not saved a write that its coordinator gave up.

@@ -6,6 +6,8 @@ use ringside_store::{Duration, NodeId, Operation};
 
 use super::caption::list_nodes;
 use super::requests::OperationContext;
+use crate::analysis::fault_history::faults_before;
+use crate::faults::Fault;
 use crate::lab::Lab;
 use crate::observers::OperationRecord;
 use crate::views::frame::Vote;
@@ -58,13 +60,7 @@ fn quorum_of(lab: &Lab, request: &OperationRecord) -> String {
 
 /// Whether a node's messages were slow when a request began.
 pub(super) fn was_slow(lab: &Lab, node: NodeId, request: &OperationRecord) -> bool {
-    let mut earlier =
-        lab.interventions().rev().filter(|entry| entry.number < request.invoked.number);
-    let last = earlier.find_map(|entry| match &entry.kind {
-        EntryKind::Intervention(change) => change.slowed_sender().filter(|(slow, _)| *slow == node),
-        _ => None,
-    });
-    last.is_some_and(|(_, by)| by > Duration::ZERO)
+    faults_before(lab, request.invoked.number).holds(Fault::Slow(node))
 }
 
 impl OperationContext<'_> {

@@ -1,15 +1,17 @@
 //! The changes to the cluster, each with a short label, for the markers and bands of a chart over time.
 
-use std::mem::{Discriminant, discriminant};
-
 use ringside_language::text;
-use ringside_sim::{ClockSkew, Entry, EntryKind, Intervention};
+use ringside_sim::Intervention;
 use ringside_store::settings::ReadRepair;
-use ringside_store::{Duration, Instant, Level, Levels, NodeId, Quorum, Settings};
+use ringside_store::{Instant, Level, Levels, NodeId, Quorum, Settings};
 
-use crate::format::{configured_duration, describe_intervention, rounded, setting_changes};
+use crate::analysis::fault_history::{faults_at, replay};
+use crate::faults::{ActiveFaults, Aspect, Fault, Impact, Transition};
+use crate::format::{
+    configured_duration, describe_intervention, percent, rounded, setting_changes,
+};
 use crate::lab::Lab;
-use crate::observers::{Outages, begins_phase};
+use crate::observers::{ChangeKind, FaultStep};
 
 /// A change that can explain a turn in a chart.
 #[derive(Clone, Debug, PartialEq)]
@@ -18,12 +20,51 @@ pub struct ClusterChange {
     pub at: Instant,
     /// What it changes. It holds until the next change of the same subject.
     pub subject: Subject,
+    /// Its kind.
+    pub kind: ChangeKind,
     /// The state from then on, such as `C down`.
     pub label: String,
-    /// Whether that state is a fault.
-    pub is_fault: bool,
+    /// The fault that this state is.
+    pub fault: Option<Fault>,
     /// Whether a node loses its data, which its restart does not undo.
     pub is_wipe: bool,
+    /// Whether it is only a part of another change at that moment, as gossip is of the sloppy quorum.
+    pub is_side_effect: bool,
+}
+
+impl ClusterChange {
+    /// Creates a change that begins no fault.
+    pub const fn new(at: Instant, subject: Subject, label: String) -> Self {
+        Self {
+            at,
+            subject,
+            kind: ChangeKind::Other,
+            label,
+            fault: None,
+            is_wipe: false,
+            is_side_effect: false,
+        }
+    }
+
+    /// Whether the control that makes this change makes the other change too.
+    fn includes(&self, other: &Self) -> bool {
+        match (&self.subject, &other.subject) {
+            (Subject::Setting(own), Subject::Setting(path)) => {
+                own == "quorum.sloppy"
+                    && ["gossip.on", "hints.on", "hints.count", "hints.holder"]
+                        .contains(&path.as_str())
+            }
+            (Subject::Node(_), Subject::Setting(path)) => {
+                matches!(self.kind, ChangeKind::Join | ChangeKind::Leave) && path == "gossip.on"
+            }
+            // Healing also ends the other faults of single links.
+            (Subject::Fault(Fault::Cuts), Subject::Fault(ended)) => {
+                self.fault.is_none() && other.fault.is_none() && ended.nodes().len() == 2
+            }
+            (Subject::Other(Aspect::Workload), Subject::Other(Aspect::Coordinator)) => true,
+            _ => false,
+        }
+    }
 }
 
 /// A part of the cluster's state.
@@ -31,60 +72,39 @@ pub struct ClusterChange {
 pub enum Subject {
     /// N, R and W, or the consistency levels.
     Quorum,
-    /// The cut links.
-    Partition,
     /// Whether a node runs, and is a member.
     Node(NodeId),
+    /// Whether a fault holds that stops no node.
+    Fault(Fault),
     /// The hints for a node that is down.
     Hints(NodeId),
     /// The setting of the store with this path.
     Setting(String),
-    /// What one kind of intervention changes at these nodes, or everywhere.
-    Other(Discriminant<Intervention>, Vec<NodeId>),
-}
-
-/// A span of time in which a fault lasted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct FaultSpan {
-    /// Its beginning.
-    pub from: Instant,
-    /// Its end, or `None` if it still lasts.
-    pub until: Option<Instant>,
+    /// Anything else.
+    Other(Aspect),
 }
 
 /// Lists the changes of the run so far, oldest first. The first names the R and W with which the run began.
 pub fn changes(lab: &Lab) -> Vec<ClusterChange> {
     let usual_n = lab.run.first_quorum.n();
-    let label = quorum_label(usual_n, lab.run.first_quorum, lab.scenario().cluster.levels());
-    let mut changes = vec![ClusterChange {
-        at: Instant::ZERO,
-        subject: Subject::Quorum,
-        label,
-        is_fault: false,
-        is_wipe: false,
-    }];
+    let of_quorum = |at, quorum, levels| {
+        ClusterChange::new(at, Subject::Quorum, quorum_label(usual_n, quorum, levels))
+    };
+    let mut changes =
+        vec![of_quorum(Instant::ZERO, lab.run.first_quorum, lab.scenario().cluster.levels())];
     let mut settings = &lab.scenario().store;
-    let mut outages = Outages::default();
-    for (at, intervention) in
-        lab.interventions().filter(|entry| begins_phase(entry)).filter_map(timed)
-    {
-        changes.extend(passed_hint_windows(&changes, settings, at));
-        outages.apply(intervention);
-        let is_wipe = matches!(intervention, Intervention::Wipe(_));
-        let mut add = |subject, label, is_fault| {
-            changes.push(ClusterChange { at, subject, label, is_fault, is_wipe });
+    replay(lab, &mut |step, faults| {
+        let Some(intervention) =
+            step.intervention.filter(|_| faults.concerns_members(step.transition))
+        else {
+            return;
         };
+        let at = step.at;
+        changes.extend(passed_hint_windows(&changes, settings, at));
         match intervention {
-            Intervention::Quorum(quorum) => {
-                add(Subject::Quorum, quorum_label(usual_n, *quorum, Levels::default()), false);
-            }
+            Intervention::Quorum(quorum) => changes.push(of_quorum(at, *quorum, Levels::default())),
             Intervention::Levels { levels, quorum } => {
-                add(Subject::Quorum, quorum_label(usual_n, *quorum, *levels), false);
-            }
-            Intervention::Cut(_) | Intervention::Mend(_) | Intervention::Heal => {
-                let label =
-                    if outages.has_partition() { text!("partition") } else { text!("healed") };
-                add(Subject::Partition, label.to_owned(), outages.has_partition());
+                changes.push(of_quorum(at, *quorum, *levels));
             }
             Intervention::Settings(new) => {
                 // Backwards, a switch comes before the settings that it needs.
@@ -93,14 +113,34 @@ pub fn changes(lab: &Lab) -> Vec<ClusterChange> {
                 {
                     let label =
                         setting_label(&path, new).unwrap_or_else(|| format!("{path} = {value}"));
-                    add(Subject::Setting(path), label, false);
+                    changes.push(ClusterChange::new(at, Subject::Setting(path), label));
                 }
             }
-            other => add(subject_of(other), label_of(other), is_fault(other)),
+            other => changes.push(ClusterChange {
+                kind: ChangeKind::of(step.transition),
+                is_side_effect: places_new_node(&changes, step, faults),
+                ..change_of(at, step.transition, other, faults)
+            }),
+        }
+    });
+    changes.extend(passed_hint_windows(&changes, settings, lab.now()));
+    for moment in changes.chunk_by_mut(|one, other| one.at == other.at) {
+        for index in 0..moment.len() {
+            moment[index].is_side_effect |= moment.iter().any(|main| main.includes(&moment[index]));
         }
     }
-    changes.extend(passed_hint_windows(&changes, settings, lab.now()));
     changes
+}
+
+/// Whether a step only puts a node that joins at that moment on one side of a partition.
+fn places_new_node(earlier: &[ClusterChange], step: FaultStep<'_>, faults: &ActiveFaults) -> bool {
+    let mut moment = earlier.iter().rev().take_while(|change| change.at == step.at);
+    moment.any(|change| match (&change.subject, change.kind, step.transition) {
+        (Subject::Node(node), ChangeKind::Join, Transition::Cut(links)) => {
+            faults.only_place(links, *node)
+        }
+        _ => false,
+    })
 }
 
 /// Marks each node that has been down for the whole hint window at a moment between the last change and `until`.
@@ -116,34 +156,40 @@ fn passed_hint_windows(
     let passed = |index: usize| {
         let stop = &changes[index];
         let Subject::Node(node) = stop.subject else { return None };
-        let is_still_down =
-            stop.is_fault && changes[index + 1..].iter().all(|later| later.subject != stop.subject);
-        is_still_down.then(|| ClusterChange {
-            at: stop.at + window,
-            subject: Subject::Hints(node),
-            label: text!("hint window for {node} over"),
-            is_fault: false,
-            is_wipe: false,
+        let is_still_down = stop.fault.is_some()
+            && changes[index + 1..].iter().all(|later| later.subject != stop.subject);
+        is_still_down.then(|| {
+            ClusterChange::new(
+                stop.at + window,
+                Subject::Hints(node),
+                text!("hint window for {node} over"),
+            )
         })
     };
     (first..end).filter_map(passed).collect()
 }
 
-/// Merges changes into the state that results from them: the last change of each subject, oldest first.
+/// Merges changes into the state that results from them: the last change of each subject and any wipe, oldest first.
 pub fn resulting_state<'list>(
     changes: impl IntoIterator<Item = &'list ClusterChange>,
 ) -> Vec<ClusterChange> {
     let mut state: Vec<&ClusterChange> = Vec::new();
     for change in changes {
-        // Healing also ends the other faults of single links.
-        let heals = change.subject == Subject::Partition && !change.is_fault;
-        state.retain(|earlier| match &earlier.subject {
-            Subject::Other(_, ends) if heals && ends.first() != ends.last() => false,
-            subject => *subject != change.subject,
+        state.retain(|earlier| {
+            earlier.subject != change.subject || (earlier.is_wipe && !change.is_wipe)
         });
         state.push(change);
     }
     state.into_iter().cloned().collect()
+}
+
+/// Returns the R and W and the faults that hold at a moment. `changes` are those of the run.
+pub fn lasting_state(lab: &Lab, changes: &[ClusterChange], at: Instant) -> Vec<ClusterChange> {
+    let faults = faults_at(lab, at);
+    let quorum =
+        changes.iter().rfind(|change| change.at <= at && change.subject == Subject::Quorum);
+    let lasting = faults.list().into_iter().map(|fault| state_of(at, fault, &faults));
+    quorum.cloned().into_iter().chain(lasting).collect()
 }
 
 fn quorum_label(usual_n: u16, quorum: Quorum, levels: Levels) -> String {
@@ -183,119 +229,83 @@ fn setting_label(path: &str, settings: &Settings) -> Option<String> {
     })
 }
 
-fn subject_of(intervention: &Intervention) -> Subject {
-    let nodes = match *intervention {
-        Intervention::Crash(node)
-        | Intervention::Wipe(node)
-        | Intervention::Pause(node)
-        | Intervention::Restart(node)
-        | Intervention::Resume(node)
-        | Intervention::Remove { node, .. }
-        | Intervention::Join(node)
-        | Intervention::Leave(node) => return Subject::Node(node),
-        Intervention::Unclog { from, to, .. } => {
-            return subject_of(&Intervention::Clog { from, to });
-        }
-        Intervention::Slow { node, .. } | Intervention::Clock { node, .. } => vec![node],
-        Intervention::SlowLink { from, to, .. }
-        | Intervention::LossyLink { from, to, .. }
-        | Intervention::Clog { from, to } => vec![from, to],
-        _ => Vec::new(),
-    };
-    Subject::Other(discriminant(intervention), nodes)
-}
-
-fn label_of(intervention: &Intervention) -> String {
-    match intervention {
-        Intervention::Crash(node) => text!("{node} down"),
-        Intervention::Wipe(node) => text!("{node} wiped"),
-        Intervention::Pause(node) => text!("{node} paused"),
-        Intervention::Restart(node) | Intervention::Resume(node) => text!("{node} back"),
-        Intervention::Join(node) => text!("{node} joins"),
-        Intervention::Leave(node) => text!("{node} leaves"),
-        Intervention::Remove { node, .. } => text!("{node} removed"),
-        Intervention::Slow { node, by: Duration::ZERO } => text!("{node} relieved"),
-        Intervention::Slow { node, .. } => text!("{node} overloaded"),
-        Intervention::Clock { node, .. } if is_fault(intervention) => {
-            text!("clock of {node} wrong")
-        }
-        Intervention::Clock { node, .. } => text!("clock of {node} right"),
-        Intervention::Load(Some(workload)) => {
-            text!("{rate} requests/s", rate = rounded(workload.rate, 1))
-        }
-        Intervention::Sync(..) => text!("trees compared").to_owned(),
-        Intervention::Load(None) => text!("{name} off", name = text!("Traffic")),
-        other => match other.slowed_sender() {
-            Some((node, Duration::ZERO)) => text!("{node} fast"),
-            Some((node, _)) => text!("{node} slow"),
-            None => describe_intervention(other),
+/// Labels an intervention, after which these faults hold.
+fn change_of(
+    at: Instant,
+    transition: Transition<'_>,
+    intervention: &Intervention,
+    faults: &ActiveFaults,
+) -> ClusterChange {
+    let of_node = |node, label| ClusterChange::new(at, Subject::Node(node), label);
+    match transition {
+        Transition::Begin(fault) if let Intervention::Loss(share) = intervention => ClusterChange {
+            label: text!("{share} message loss", share = percent(*share)),
+            ..state_of(at, fault, faults)
         },
-    }
-}
-
-fn is_fault(intervention: &Intervention) -> bool {
-    match *intervention {
-        Intervention::Crash(_)
-        | Intervention::Wipe(_)
-        | Intervention::Pause(_)
-        | Intervention::Clog { .. } => true,
-        Intervention::Slow { by, .. } | Intervention::SlowLink { by, .. } => by > Duration::ZERO,
-        Intervention::Clock { skew, .. } => skew != ClockSkew::default(),
-        Intervention::Loss(share)
-        | Intervention::Chaos(share)
-        | Intervention::LossyLink { share: Some(share), .. } => share > 0.0,
-        _ => false,
-    }
-}
-
-/// Lists each N, R and W that was replaced by another, with the time of that change, oldest first.
-pub fn former_quorums(lab: &Lab) -> Vec<(Instant, Quorum)> {
-    let mut quorum = lab.run.first_quorum;
-    let replaced = |(at, intervention): (Instant, &Intervention)| match *intervention {
-        Intervention::Quorum(new) | Intervention::Levels { quorum: new, .. } if new != quorum => {
-            Some((at, std::mem::replace(&mut quorum, new)))
+        Transition::Begin(fault) | Transition::End(fault) => state_of(at, fault, faults),
+        Transition::Wipe(node) => ClusterChange {
+            label: text!("{node} wiped"),
+            is_wipe: true,
+            ..state_of(at, Fault::Down(node), faults)
+        },
+        Transition::HealLinks([(from, to)]) => ClusterChange {
+            label: text!("{from} \u{2192} {to} healed"),
+            ..state_of(at, Fault::Cuts, faults)
+        },
+        Transition::Cut(_) | Transition::HealLinks(_) => state_of(at, Fault::Cuts, faults),
+        Transition::Join(node) => of_node(node, text!("{node} joins")),
+        Transition::Leave(node) => of_node(node, text!("{node} leaves")),
+        Transition::Remove(node) => of_node(node, text!("{node} removed")),
+        Transition::Change(aspect) => {
+            let label = match intervention {
+                Intervention::Load(Some(workload)) => {
+                    text!("{rate} requests/s", rate = rounded(workload.rate, 1))
+                }
+                Intervention::Load(None) => text!("{name} off", name = text!("Traffic")),
+                Intervention::Sync(..) => text!("trees compared").to_owned(),
+                other => describe_intervention(other),
+            };
+            ClusterChange::new(at, Subject::Other(aspect), label)
         }
-        _ => None,
+        Transition::JoinHeard(_) | Transition::Ring(_) => {
+            unreachable!("these are no interventions")
+        }
+    }
+}
+
+/// Labels a fault as holding, or as ended.
+fn state_of(at: Instant, fault: Fault, faults: &ActiveFaults) -> ClusterChange {
+    let holds = faults.holds(fault);
+    let label = match (fault, holds) {
+        (Fault::Down(node), true) => text!("{node} down"),
+        (Fault::Paused(node), true) => text!("{node} paused"),
+        (Fault::Down(node) | Fault::Paused(node), false) => text!("{node} back"),
+        (Fault::Slow(node), true) => text!("{node} slow"),
+        (Fault::Slow(node), false) => text!("{node} fast"),
+        (Fault::Overloaded(node), true) => text!("{node} overloaded"),
+        (Fault::Overloaded(node), false) => text!("{node} relieved"),
+        (Fault::WrongClock(node), true) => text!("clock of {node} wrong"),
+        (Fault::WrongClock(node), false) => text!("clock of {node} right"),
+        (Fault::Cuts, true) => match faults.cuts().take(2).collect::<Vec<_>>()[..] {
+            [(from, to)] => text!("{from} \u{2192} {to} cut"),
+            _ if faults.sides().is_empty() => text!("links cut").to_owned(),
+            _ => text!("partition").to_owned(),
+        },
+        (Fault::Cuts, false) => text!("healed").to_owned(),
+        (Fault::Clog(from, to), true) => text!("{from} \u{2192} {to} clogged"),
+        (Fault::Clog(from, to), false) => text!("{from} \u{2192} {to} unclogged"),
+        (Fault::SlowLink(from, to), true) => text!("{from} \u{2192} {to} slow"),
+        (Fault::SlowLink(from, to), false) => text!("{from} \u{2192} {to} fast"),
+        (Fault::LossyLink(from, to), true) => text!("{from} \u{2192} {to} lossy"),
+        (Fault::LossyLink(from, to), false) => text!("{from} \u{2192} {to} restored"),
+        (Fault::Loss, true) => text!("message loss").to_owned(),
+        (Fault::Loss, false) => text!("message loss off").to_owned(),
+        (Fault::UnreliableLinks, _) => text!("lossy links").to_owned(),
     };
-    lab.interventions().filter_map(timed).filter_map(replaced).collect()
-}
-
-/// Returns the N, R and W from before their latest change, or `None` if they have never changed.
-pub fn previous_quorum(lab: &Lab) -> Option<Quorum> {
-    former_quorums(lab).pop().map(|(_, quorum)| quorum)
-}
-
-/// Lists the times in which the cluster had a fault, if they have lasted beyond a moment, oldest first.
-pub fn faults_since(lab: &Lab, since: Instant) -> Vec<FaultSpan> {
-    spans_since(lab, since, |outages| outages.fault_count() > 0)
-}
-
-/// Lists the partitions that have lasted beyond a moment, oldest first.
-pub fn partitions_since(lab: &Lab, since: Instant) -> Vec<FaultSpan> {
-    spans_since(lab, since, Outages::has_partition)
-}
-
-fn spans_since(lab: &Lab, since: Instant, has_fault: fn(&Outages) -> bool) -> Vec<FaultSpan> {
-    let mut outages = Outages::default();
-    let mut began = None;
-    let mut spans = Vec::new();
-    for (at, intervention) in lab.interventions().filter_map(timed) {
-        outages.apply(intervention);
-        if has_fault(&outages) {
-            began.get_or_insert(at);
-        } else if let Some(from) = began.take()
-            && at > since
-        {
-            spans.push(FaultSpan { from, until: Some(at) });
-        }
-    }
-    spans.extend(began.map(|from| FaultSpan { from, until: None }));
-    spans
-}
-
-const fn timed(entry: &Entry) -> Option<(Instant, &Intervention)> {
-    match &entry.kind {
-        EntryKind::Intervention(intervention) => Some((entry.at, intervention)),
-        _ => None,
-    }
+    let subject = if let Impact::Stops(node) = fault.impact() {
+        Subject::Node(node)
+    } else {
+        Subject::Fault(fault)
+    };
+    ClusterChange { fault: holds.then_some(fault), ..ClusterChange::new(at, subject, label) }
 }

@@ -6,15 +6,12 @@ mod model;
 mod nodes;
 pub mod runbook;
 
-pub use crate::observers::Phase;
 pub use crate::observers::metrics::{
     AlertMetrics, Buckets, COMPRESSION, MessageReport, NodeTotals, OperationReport, Quantiles,
     QuorumFigures, RepairCounts, RingReport, SECOND_US, Summary, SummaryReport, Updates,
 };
-pub use changes::{
-    ClusterChange, FaultSpan, Subject, changes, faults_since, former_quorums, partitions_since,
-    previous_quorum, resulting_state,
-};
+pub use crate::observers::{LastCase, Phase};
+pub use changes::{ClusterChange, Subject, changes, lasting_state, resulting_state};
 pub use harm::{calm_seconds, indicator_in};
 pub use model::{ModelError, ModelParameters, model, model_level, model_parameters};
 pub use nodes::{
@@ -115,8 +112,8 @@ impl Lab {
     }
 
     /// Lists the points of the measured staleness curve that have reads, by time since the commit. The curve
-    /// restarts whenever a setting changes on which predictions depend, and leaves out the reads during a partition
-    /// or while a node is down or slow.
+    /// restarts whenever a setting changes on which predictions depend, and leaves out the reads during a fault that
+    /// [defeats predictions](crate::faults::Fault::defeats_predictions).
     pub fn curve(&self) -> Vec<CurvePoint> {
         self.checker.metrics.monitor.curve()
     }

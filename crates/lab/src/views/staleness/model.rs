@@ -9,13 +9,14 @@
 
 use ringside_language::{count, text};
 use ringside_random::{Latency, Popularity};
-use ringside_sim::{Channels, CoordinatorChoice, NodeView, Regions, Workload as SimWorkload};
-use ringside_sorted::SortedMap;
+use ringside_sim::{Channels, CoordinatorChoice, Regions, Workload as SimWorkload};
+use ringside_sorted::{SortedMap, SortedSet};
 use ringside_staleness::pbs::{Coordinator, Delay, Layout, Legs, ReadsTo, Wars, WarsError};
 use ringside_store::settings::{Ask, Order, ReadRepair, Settings};
-use ringside_store::{Duration, Level, Node, NodeId, PreferenceList, Quorum, Range, Status};
+use ringside_store::{Duration, Level, NodeId, PreferenceList, Quorum, Range};
 use thiserror::Error;
 
+use crate::faults::Fault;
 use crate::format::{Reason, joined};
 use crate::lab::Lab;
 use crate::scenario::{Distribution, Workload};
@@ -185,40 +186,49 @@ fn client_caveats(lab: &Lab, wars: &Wars) -> Vec<String> {
 /// Returns a caveat for each kind of fault that is active now.
 fn fault_caveats(lab: &Lab) -> Vec<String> {
     let cluster = &lab.run.cluster;
+    let mut down = SortedSet::new();
+    let mut paused = SortedSet::new();
+    let mut slow = SortedSet::new();
+    let mut wrong_clocks = SortedSet::new();
+    let mut impaired_links = SortedSet::new();
+    let mut blocked_link_count = 0;
+    for fault in lab.faults().list() {
+        match fault {
+            Fault::Down(node) => _ = down.insert(node),
+            Fault::Paused(node) => _ = paused.insert(node),
+            Fault::Slow(node) | Fault::Overloaded(node) => _ = slow.insert(node),
+            Fault::WrongClock(node) => _ = wrong_clocks.insert(node),
+            Fault::Cuts => blocked_link_count += lab.faults().cuts().count(),
+            Fault::Clog(..) => blocked_link_count += 1,
+            Fault::SlowLink(from, to) | Fault::LossyLink(from, to) => {
+                _ = impaired_links.insert((from, to));
+            }
+            // The caveats of the network give these with their figures.
+            Fault::Loss | Fault::UnreliableLinks => {}
+        }
+    }
     let mut caveats = Vec::new();
-    let mut add_caveat = |nodes: Vec<NodeId>, describe: fn(String) -> String| {
+    let mut add_caveat = |nodes: SortedSet<NodeId>, describe: fn(String) -> String| {
         if !nodes.is_empty() {
-            caveats.push(describe(joined(&nodes)));
+            caveats.push(describe(joined(nodes.iter().as_slice())));
         }
     };
-    let nodes_where = |predicate: &dyn Fn(&NodeView<'_>) -> bool| {
-        cluster.nodes().filter(|view| predicate(view)).map(|view| view.id).collect::<Vec<_>>()
-    };
-    let is_member = |view: &NodeView<'_>| !view.disk.status().is_gone();
-    add_caveat(nodes_where(&|view| is_member(view) && !view.up), |nodes| {
-        text!("Nodes are down: {nodes}.")
+    add_caveat(down, |nodes| text!("Nodes are down: {nodes}."));
+    add_caveat(paused, |nodes| text!("Nodes are paused: {nodes}."));
+    add_caveat(slow, |nodes| text!("Nodes are slow: {nodes}."));
+    let moving = cluster.nodes().filter(|view| {
+        let status = cluster.status(view.id);
+        status.is_moving()
+            || (!status.is_gone() && view.node.is_some_and(|node| node.fetching() > 0))
     });
-    add_caveat(nodes_where(&|view| view.paused), |nodes| text!("Nodes are paused: {nodes}."));
-    add_caveat(
-        nodes_where(&|view| view.slow_by.max(cluster.send_delay(view.id)) > Duration::ZERO),
-        |nodes| text!("Nodes are slow: {nodes}."),
-    );
-    let is_moving_ranges = |view: &NodeView<'_>| {
-        let is_fetching = view.node.is_some_and(|node: &Node| node.fetching() > 0);
-        is_member(view) && (view.disk.status() != Status::Normal || is_fetching)
-    };
-    add_caveat(nodes_where(&is_moving_ranges), |nodes| {
+    add_caveat(moving.map(|view| view.id).collect(), |nodes| {
         text!("Ranges are moving to or from these nodes: {nodes}.")
     });
-    let has_wrong_clock =
-        |view: &NodeView<'_>| view.clock.skew_us != 0 || view.clock.drift_ppm != 0;
     if cluster.settings().versions.order == Order::LastWriteWins {
-        add_caveat(nodes_where(&has_wrong_clock), |nodes| {
+        add_caveat(wrong_clocks, |nodes| {
             text!("Last write wins, and these nodes\u{2019} wall clocks are wrong: {nodes}.")
         });
     }
-    // A clogged link holds its messages back until it is unclogged.
-    let blocked_link_count = cluster.cuts().len() + cluster.clogs().len();
     if blocked_link_count > 0 {
         caveats.push(count!(
             blocked_link_count as u64,
@@ -226,10 +236,9 @@ fn fault_caveats(lab: &Lab) -> Vec<String> {
             "# links are cut or clogged."
         ));
     }
-    let impaired_link_count = cluster.impairments().len();
-    if impaired_link_count > 0 {
+    if !impaired_links.is_empty() {
         caveats.push(count!(
-            impaired_link_count as u64,
+            impaired_links.len() as u64,
             "# link is slow or lossy.",
             "# links are slow or lossy."
         ));

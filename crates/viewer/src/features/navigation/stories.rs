@@ -45,6 +45,8 @@ pub(crate) fn tell_story(session: &mut Session) {
             reopen_scenario(session, text!("The run was reset."));
             session.set_playback(Playback::PreparingStory(story, Box::new(search)));
             session.begin_story(None);
+            // The story's captions are about its own percentile.
+            session.layout.percentile = None;
             // The navigation feature prepares the story. It may not be loaded yet if a lesson or a search called
             // this.
             session.load_part(Part::Navigation);

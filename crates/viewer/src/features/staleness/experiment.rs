@@ -1,39 +1,55 @@
 //! What a control is meant to show: the quantities that it trades, and the reason.
 //!
 //! The control and the state in which it was used choose the quantities. The reason also follows the measurements since.
+//! Where several changes or faults could be the cause, there is no reason.
 
+use ringside_lab::fault_history::{former_quorums, settings_at};
+use ringside_lab::faults::{Aspect, Fault, Impact};
 use ringside_lab::format::{configured_duration, configured_duration_ms, first_few};
-use ringside_lab::frame::{Frame, NodeFrame};
+use ringside_lab::frame::Frame;
 use ringside_lab::settings::Ask;
 use ringside_lab::staleness::{
-    OperationKind, Phase, RepairCounts, Subject, former_quorums, present_node_figures,
-    repairs_since,
+    ClusterChange, OperationKind, Phase, RepairCounts, Subject, present_node_figures, repairs_since,
 };
-use ringside_lab::{EntryKind, Intervention, Lab, NodeId, Settings};
+use ringside_lab::story::Percentile;
+use ringside_lab::timeline::ChangeKind;
+use ringside_lab::{Lab, Settings};
 use ringside_language::{count, text};
 
+use super::quantity::Quantity;
 use super::quantity::Quantity::{Backlog, Conflicts, Failed, Stale, Wait};
-use super::quantity::{Percentile, Quantity};
-use crate::drawing::strips::NamedPhase;
+use crate::drawing::strips::{MAX_NAMED_CHANGES, NamedPhase, main_changes};
 use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
 
 /// The point of a change.
 pub(super) struct Claim {
     /// The main effect or the gain, and then the price.
-    pub(super) quantities: [Quantity; 2],
+    pub(super) quantities: Vec<Quantity>,
+    /// Whether the first quantity leads the caption even if it has not moved.
+    pub(super) teaches_no_change: bool,
     pub(super) reason: Option<String>,
     /// The step that shows an effect, if the change has none by itself.
     pub(super) next_step: Option<Offer>,
 }
 
 impl Claim {
-    const fn new(quantities: [Quantity; 2], reason: Option<String>) -> Self {
-        Self { quantities, reason, next_step: None }
+    fn new(quantities: [Quantity; 2], reason: Option<String>) -> Self {
+        Self { quantities: quantities.into(), teaches_no_change: false, reason, next_step: None }
+    }
+
+    /// Gives all latencies the chosen percentile, or else that of the first, because they share a row. Returns it.
+    pub(super) fn use_one_percentile(&mut self, mut chosen: Option<Percentile>) -> Percentile {
+        for quantity in &mut self.quantities {
+            if let Wait(_, percentile) = quantity {
+                *percentile = *chosen.get_or_insert(*percentile);
+            }
+        }
+        chosen.unwrap_or(Percentile::Median)
     }
 }
 
-/// The last change, with the phases on its two sides.
+/// The last changes, with the phases on their two sides.
 pub(super) struct Experiment<'run> {
     pub(super) lab: &'run Lab,
     pub(super) frame: &'run Frame,
@@ -43,51 +59,65 @@ pub(super) struct Experiment<'run> {
 
 impl Experiment<'_> {
     pub(super) fn claim(&self) -> Claim {
-        let of_harm = |quantities| Claim::new(quantities, self.describe_outage());
-        let from = self.present.counts.from;
-        let control =
-            self.lab.interventions().rfind(|entry| entry.at == from).map(|entry| &entry.kind);
-        let (Some(before), Some(EntryKind::Intervention(control))) = (self.before, control) else {
-            return of_harm([Stale, Failed]);
+        let Some(before) = self.before else {
+            return Claim::new([Stale, Failed], self.describe_outage());
         };
-        let before = &before.counts;
+        match &main_changes(&self.present.changes)[..] {
+            [only] => self.of_change(only, &before.counts),
+            several => {
+                let mut claim = Claim::new([Failed, Stale], None);
+                for change in several.iter().rev().take(MAX_NAMED_CHANGES) {
+                    claim.quantities.extend(self.of_change(change, &before.counts).quantities);
+                }
+                claim
+            }
+        }
+    }
+
+    fn of_change(&self, change: &ClusterChange, before: &Phase) -> Claim {
+        let of_harm = |quantities| Claim::new(quantities, self.describe_outage());
         let former_harm = if before.own_failed_reads + before.own_failed_writes > before.stale {
             Failed
         } else {
             Stale
         };
         let quorum = self.frame.quorum;
-        match control {
-            Intervention::Quorum(_) | Intervention::Levels { .. } => self.of_quorum(before),
-            Intervention::Settings(_) => self.of_settings(),
-            Intervention::Cut(_) if before.faults > 0 => {
+        match (&change.subject, change.kind) {
+            (Subject::Quorum, _) => self.of_quorum(before),
+            (Subject::Setting(_), _) => self.of_settings(settings_at(self.lab, before.from)),
+            (_, ChangeKind::Cut) if before.faults > 0 => {
                 let trade = blame_earlier_writes(self.lab, &self.present.counts).map(|_| {
                     text!("With R + W > N, only writes from before can still be missed.").to_owned()
                 });
                 Claim::new([Stale, Failed], trade.or_else(|| self.describe_outage()))
             }
-            Intervention::Cut(_) if quorum.r().max(quorum.w()) > 1 => of_harm([Failed, Stale]),
-            Intervention::Crash(_) | Intervention::Wipe(_) | Intervention::Pause(_) => {
-                // A write that needs all replicas leaves none stale. If it fails, it leaves a sibling.
-                match quorum.n() {
-                    1 => of_harm([Failed, Stale]),
-                    n if n == quorum.w() => of_harm([Failed, Conflicts]),
-                    _ => of_harm([Failed, Backlog]),
+            (_, ChangeKind::Cut) if quorum.r().max(quorum.w()) > 1 => of_harm([Failed, Stale]),
+            // A write that needs all replicas leaves none stale. If it fails, it leaves a sibling.
+            (_, ChangeKind::NodeDown) => match quorum.n() {
+                1 => of_harm([Failed, Stale]),
+                n if n == quorum.w() => of_harm([Failed, Conflicts]),
+                _ => Claim { teaches_no_change: before.faults == 0, ..of_harm([Failed, Backlog]) },
+            },
+            (Subject::Node(_), ChangeKind::Recovery) => {
+                let settings = &self.frame.settings;
+                let repairs = Mechanism::ReadRepair.is_on(settings)
+                    || settings.hints.on
+                    || settings.anti_entropy.on;
+                Claim {
+                    teaches_no_change: !repairs,
+                    ..Claim::new([Backlog, former_harm], self.describe_repair())
                 }
             }
-            Intervention::Heal | Intervention::Mend(_) => {
-                Claim::new([former_harm, Backlog], self.describe_repair())
-            }
-            Intervention::Restart(_) | Intervention::Resume(_) => {
-                Claim::new([Backlog, former_harm], self.describe_repair())
-            }
-            Intervention::Slow { .. } | Intervention::Load(_) | Intervention::Service(_) => {
-                of_harm([Quantity::READ_P99, Failed])
-            }
-            Intervention::Latency(_) | Intervention::Legs(_) => {
+            (_, ChangeKind::Recovery) => Claim::new([former_harm, Backlog], self.describe_repair()),
+            (Subject::Fault(Fault::Slow(_)), _) => self.of_slow_node(),
+            (
+                Subject::Fault(Fault::Overloaded(_))
+                | Subject::Other(Aspect::Workload | Aspect::Service),
+                _,
+            ) => of_harm([Quantity::READ_P99, Failed]),
+            (Subject::Other(Aspect::Latency | Aspect::Legs), _) => {
                 of_harm([median(OperationKind::Write), Stale])
             }
-            _ if control.slowed_sender().is_some() => self.of_slow_node(),
             _ => of_harm([Stale, Failed]),
         }
     }
@@ -100,23 +130,23 @@ impl Experiment<'_> {
         let outage = self.describe_outage();
         let slowness = self.describe_slowness(kind);
         let waits_in_tail = self.frame.settings.quorum.ask != Ask::All
-            && !self.members(NodeFrame::is_slow).is_empty();
+            && !self.lab.faults().nodes_with(Impact::Slows).is_empty();
         let cost = match kind {
-            _ if outage.is_some() => Failed,
+            _ if self.has_outage() => Failed,
             OperationKind::Read if waits_in_tail => Quantity::READ_P99,
             _ => median(kind),
         };
         let is_weaker = new.r() + new.w() < old.r() + old.w();
         let quantities =
             if is_weaker || slowness.is_some() { [cost, Stale] } else { [Stale, cost] };
-        let replicas = (old.n() != new.n()).then(|| {
+        let replicas = (old.n() != new.n() && self.lab.faults().is_empty()).then(|| {
             text!("More replicas survive more crashes, but take longer to agree.").to_owned()
         });
         let blame = blame_earlier_writes(self.lab, &self.present.counts);
         // Those writes stay on their side for as long as the partition lasts.
         let next_step =
             (blame.is_some() && !self.lab.sides().is_empty()).then_some(Offer::PartitionAgain);
-        Claim { quantities, reason: slowness.or(blame).or(outage).or(replicas), next_step }
+        Claim { next_step, ..Claim::new(quantities, slowness.or(blame).or(outage).or(replicas)) }
     }
 
     fn of_slow_node(&self) -> Claim {
@@ -128,42 +158,45 @@ impl Experiment<'_> {
         if self.frame.quorum.r() > self.frame.quorum.w() {
             kinds.reverse();
         }
-        Claim::new(kinds.map(median), self.describe_slowness(kinds[0]))
+        let reason = self.describe_slowness(kinds[0]);
+        Claim { teaches_no_change: reason.is_some(), ..Claim::new(kinds.map(median), reason) }
     }
 
-    fn of_settings(&self) -> Claim {
-        let changes = |parts: &[&str]| {
-            self.present.changes.iter().any(|change| {
-                matches!(&change.subject, Subject::Setting(path) if parts.iter().any(|part| path.contains(part)))
-            })
-        };
+    fn of_settings(&self, old: &Settings) -> Claim {
+        let new = &self.frame.settings;
         let phase = &self.present.counts;
-        let is_healthy = phase.faults == 0 && self.frame.loss == 0.0;
+        let is_healthy = self.lab.faults().is_empty();
         let timeout = self.lab.scenario().cluster.request_timeout;
         let had_backlog = phase.oldest_pending_before.is_some_and(|at| at + timeout < phase.from);
         let without_effect = |quantities, reason: &str| Claim {
-            quantities,
-            reason: Some(reason.to_owned()),
+            teaches_no_change: true,
             next_step: Some(Offer::Partition),
+            ..Claim::new(quantities, Some(reason.to_owned()))
         };
-        if changes(&["sloppy"]) {
+        if old.quorum.sloppy != new.quorum.sloppy {
             let quorum = self.frame.quorum;
             if is_healthy {
                 without_effect([Failed, Stale], text!("Without a fault, no fallback is needed."))
-            } else if self.frame.settings.quorum.sloppy {
+            } else if new.quorum.sloppy {
                 let reason = text!("Fallbacks vote, so a read can be stale although R + W > N.");
                 Claim::new(
                     [Failed, Stale],
-                    (quorum.r() + quorum.w() > quorum.n()).then(|| reason.to_owned()),
+                    (self.has_outage() && quorum.r() + quorum.w() > quorum.n())
+                        .then(|| reason.to_owned()),
                 )
             } else {
                 Claim::new([Stale, Failed], self.describe_outage())
             }
-        } else if changes(&["speculation", "ask"]) {
+        } else if old.quorum.speculation != new.quorum.speculation
+            || old.quorum.ask != new.quorum.ask
+        {
             Claim::new([Quantity::READ_P99, Failed], None)
-        } else if changes(&["versions"]) {
+        } else if old.versions != new.versions {
             Claim::new([Conflicts, Stale], None)
-        } else if !changes(&["read_repair", "hints", "anti_entropy"]) {
+        } else if old.read_repair == new.read_repair
+            && old.hints == new.hints
+            && old.anti_entropy == new.anti_entropy
+        {
             Claim::new([Stale, Failed], self.describe_outage())
         } else if is_healthy && !had_backlog {
             without_effect(
@@ -171,21 +204,28 @@ impl Experiment<'_> {
                 text!("Without a fault, every write reaches all replicas anyway."),
             )
         } else {
-            let price =
-                if changes(&["keys_per_second", "period"]) { Quantity::READ_P99 } else { Stale };
+            let has_other_rate = old.hints.period != new.hints.period
+                || old.hints.keys_per_second != new.hints.keys_per_second
+                || old.anti_entropy.period != new.anti_entropy.period
+                || old.anti_entropy.keys_per_second != new.anti_entropy.keys_per_second;
+            let price = if has_other_rate { Quantity::READ_P99 } else { Stale };
             Claim::new([Backlog, price], self.describe_repair())
         }
     }
 
-    fn members(&self, is_meant: fn(&NodeFrame) -> bool) -> Vec<NodeId> {
-        let members = self.frame.nodes.iter().filter(|node| !node.status.is_gone());
-        members.filter(|node| is_meant(node)).map(|node| node.id).collect()
+    /// Whether a node or a link is out of service.
+    fn has_outage(&self) -> bool {
+        self.lab
+            .faults()
+            .list()
+            .iter()
+            .any(|fault| matches!(fault.impact(), Impact::Stops(_) | Impact::Blocks))
     }
 
     /// Says who waits for a slow node, if that is the only fault.
     fn describe_slowness(&self, kind: OperationKind) -> Option<String> {
-        let [node] = self.members(NodeFrame::is_slow)[..] else { return None };
-        if self.present.counts.faults > 1 || self.frame.settings.quorum.ask != Ask::All {
+        let [node] = self.lab.faults().nodes_with(Impact::Slows)[..] else { return None };
+        if self.lab.faults().list().len() > 1 || self.frame.settings.quorum.ask != Ask::All {
             return None;
         }
         let quorum = self.frame.quorum;
@@ -204,10 +244,15 @@ impl Experiment<'_> {
         })
     }
 
-    /// Says what a partition or a stopped node costs, or returns `None` if there is neither.
+    /// Says what a partition or a stopped node costs, if that is the only kind of fault.
     fn describe_outage(&self) -> Option<String> {
         let now = &self.present.counts;
-        if !self.frame.cuts.is_empty() {
+        let mut faults = self.lab.faults().list();
+        let has_passed = |harm: Quantity| harm.zero_after_ms(self.present).is_some();
+        if has_passed(Failed) {
+            return None;
+        }
+        if faults == [Fault::Cuts] && !self.lab.sides().is_empty() && !has_passed(Stale) {
             let sentence = match (now.stale > 0, now.failed > 0) {
                 (true, true) => text!("This partition costs both consistency and availability."),
                 (true, false) => {
@@ -222,16 +267,28 @@ impl Experiment<'_> {
             };
             return Some(sentence.to_owned());
         }
-        let stopped = self.members(|node| !node.up || node.paused);
+        faults.retain(|fault| !matches!(fault.impact(), Impact::Stops(_) | Impact::Misdates));
+        let stopped = self.lab.faults().nodes_with(Impact::Stops);
+        let quorum = self.frame.quorum;
+        let spare_replicas = usize::from(quorum.n() - quorum.r().max(quorum.w()));
+        // Where the quorum may lack replicas, its failures may not have timed out yet, or fallbacks may vote.
+        let can_spare = stopped.len() <= spare_replicas
+            || (spare_replicas > 0
+                && !self.present.is_brief()
+                && !self.frame.settings.quorum.sloppy);
         let nodes = first_few(&stopped, 4);
         Some(match (now.own_failed_reads, now.own_failed_writes) {
-            _ if stopped.is_empty() => return None,
+            _ if stopped.is_empty() || !faults.is_empty() => return None,
+            (0, 0) if !can_spare => return None,
             (0, 0) if now.failed == 0 => text!("The other replicas make a quorum without {nodes}."),
             (0, 0) => count!(
                 now.failed,
                 "Only # request failed, which was already under way.",
                 "Only # requests failed, which were already under way."
             ),
+            (0, _) if now.requests == now.reads + now.failed => {
+                text!("Without {nodes}, all writes fail, but new reads do not.")
+            }
             (0, _) => text!("Without {nodes}, some writes fail, but new reads do not."),
             _ if self.frame.quorum.n() == 1 => text!("The keys of {nodes} have no other replica."),
             _ => text!("Without {nodes}, some requests get too few answers."),
@@ -242,7 +299,7 @@ impl Experiment<'_> {
     fn describe_repair(&self) -> Option<String> {
         let settings = &self.frame.settings;
         let repairs = repairs_since(self.lab, &self.present.counts);
-        if self.describe_outage().is_some() {
+        if !self.lab.sides().is_empty() || !self.lab.faults().nodes_with(Impact::Stops).is_empty() {
             Some(text!("No repair reaches a replica while it is stopped or cut off.").to_owned())
         } else if let Some(ms) = self.present.convergence_ms {
             Some(describe_convergence(settings, repairs, ms))

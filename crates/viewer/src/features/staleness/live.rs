@@ -3,15 +3,15 @@
 //! A chart is a stack of *strips*, which have a point for each second. A `Window` holds the measurements of one second.
 //! A *mark* is a label on the time axis for a change to the cluster.
 
+use ringside_lab::fault_history::{FaultSpan, faults_since};
 use ringside_lab::staleness::{
-    ClusterChange, FaultSpan, OperationKind, Subject, Window, changes, chart_windows, faults_since,
+    ClusterChange, OperationKind, Subject, Window, changes, chart_windows, lasting_state,
     phase_latencies, resulting_state,
 };
+use ringside_lab::timeline::ChangeKind;
 use ringside_lab::{Instant, Lab};
-use ringside_language::text;
 
-use crate::drawing::strips::{Mark, NamedPhase, SPAN, Strips, TimeSpan, short_name, time_axis};
-use crate::format;
+use crate::drawing::strips::{Mark, NamedPhase, SPAN, Strips, TimeSpan, time_axis};
 use crate::state::layout::ChartSpan;
 
 /// Returns a chart without strips, and the windows that it shows.
@@ -29,19 +29,24 @@ pub(super) fn empty_chart(lab: &Lab, span: ChartSpan) -> (Strips, Vec<Window>) {
     };
     windows.retain(|window| window.from_ms >= from_ms);
     let start = Instant::from_us((from_ms * 1e3).round() as u64);
-    let span = |fault: FaultSpan| TimeSpan {
-        from_ms: fault.from.as_ms(),
-        to_ms: fault.until.map_or(now_ms, Instant::as_ms),
-    };
     let chart = Strips {
         strips: Vec::new(),
-        faults: faults_since(lab, start).into_iter().map(span).collect(),
-        marks: marks(&changes, start),
+        faults: fault_bands(lab, start),
+        marks: marks(lab, &changes, start),
         fault: None,
         phases,
         time: time_axis(from_ms, now_ms),
     };
     (chart, windows)
+}
+
+/// Lists the times in which the cluster had a fault, if they have lasted beyond a moment.
+pub(super) fn fault_bands(lab: &Lab, since: Instant) -> Vec<TimeSpan> {
+    let band = |fault: FaultSpan| TimeSpan {
+        from_ms: fault.from.as_ms(),
+        to_ms: fault.until.unwrap_or(lab.now()).as_ms(),
+    };
+    faults_since(lab, since).into_iter().map(band).collect()
 }
 
 fn named_phases(lab: &Lab, changes: &[ClusterChange], windows: &[Window]) -> Vec<NamedPhase> {
@@ -60,35 +65,65 @@ fn named_phases(lab: &Lab, changes: &[ClusterChange], windows: &[Window]) -> Vec
         if !(is_traffic || next.is_none() && lab.workload().on) {
             continue;
         }
-        let so_far = &changes[..changes.partition_point(|change| change.at <= phase.from)];
-        let cause = if follows_traffic {
-            resulting_state(&so_far[so_far.partition_point(|change| change.at < phase.from)..])
-        } else {
-            lasting_state(so_far)
-        };
-        let is_of_partition = |changes: &[ClusterChange], is_fault| matches!(changes, [only] if only.subject == Subject::Partition && only.is_fault == is_fault);
-        let follows_brief_heal = named
-            .last()
-            .is_some_and(|last| last.is_brief() && is_of_partition(&last.changes, false));
         let waits = |kind| [0.5, 0.99].map(|quantile| latencies.quantile_ms(kind, quantile));
-        named.push(NamedPhase {
-            name: match cause[..] {
-                [] => text!("After the change").to_owned(),
-                _ if follows_brief_heal && is_of_partition(&cause, true) => {
-                    format::capitalised(text!("healed, new partition"))
-                }
-                _ => format::capitalised(&short_name(&cause)),
-            },
+        let mut new = NamedPhase {
+            is_compared: false,
             span,
             counts: *phase,
-            changes: cause,
+            changes: Vec::new(),
             read_ms: waits(OperationKind::Read),
             write_ms: waits(OperationKind::Write),
             backlog: next.map_or(lab.backlog(), |next| next.backlog_before),
             convergence_ms: convergence_ms(lab, windows, span),
-        });
+        };
+        let previous = if new.is_comparable() || next.is_none() {
+            named.iter().rfind(|earlier| earlier.is_comparable()).or(named.first())
+        } else {
+            named.last()
+        };
+        if let Some(previous) = previous {
+            new.changes = changes_between(changes, previous.counts.from, phase.from);
+        }
+        if new.changes.is_empty() {
+            new.changes = lasting_state(lab, changes, phase.from);
+        }
+        named.push(new);
     }
     named
+}
+
+/// Lists the changes after one moment and up to another. A setting has only its last value, and counts only if it was
+/// not set back. A fault counts even if it has ended, because it leaves its traces.
+fn changes_between(
+    changes: &[ClusterChange],
+    after: Instant,
+    until: Instant,
+) -> Vec<ClusterChange> {
+    let [start, end] = [after, until].map(|at| changes.partition_point(|change| change.at <= at));
+    let mut between: Vec<ClusterChange> = Vec::new();
+    for change in
+        changes[start..end].iter().filter(|change| !matches!(change.subject, Subject::Hints(_)))
+    {
+        let is_setting = !matches!(change.subject, Subject::Node(_) | Subject::Fault(_));
+        let is_replaced = |earlier: &mut ClusterChange| {
+            let is_removed = change.kind == ChangeKind::Leave && earlier.fault.is_some();
+            earlier.subject == change.subject
+                && !change.is_side_effect
+                && (is_setting || is_removed || earlier.label == change.label)
+        };
+        let replaces = between.extract_if(.., is_replaced).count() > 0;
+        let is_set_back = is_setting
+            && replaces
+            && changes[..start]
+                .iter()
+                .rfind(|old| old.subject == change.subject)
+                .is_some_and(|old| old.label == change.label);
+        between.push(ClusterChange {
+            is_side_effect: change.is_side_effect || is_set_back,
+            ..change.clone()
+        });
+    }
+    between
 }
 
 /// Returns the time, in whole seconds, within which a phase has cleared the backlog with which it began.
@@ -103,21 +138,12 @@ fn convergence_ms(lab: &Lab, windows: &[Window], phase: TimeSpan) -> Option<f64>
     Some(((cleared.to_ms - phase.from_ms) / 1e3).ceil() * 1e3)
 }
 
-/// Returns the R and W and the faults that remain after some changes.
-fn lasting_state(changes: &[ClusterChange]) -> Vec<ClusterChange> {
-    let mut state = resulting_state(changes);
-    state.retain(|change| change.is_fault || change.subject == Subject::Quorum);
-    state
-}
-
 /// Lists a mark with the state at `start`, and then one for each later moment at which the cluster has changed.
-pub(super) fn marks(changes: &[ClusterChange], start: Instant) -> Vec<Mark> {
-    let (earlier, later) = changes.split_at(changes.partition_point(|change| change.at <= start));
-    let first = Mark { at_ms: start.as_ms(), changes: lasting_state(earlier) };
+pub(super) fn marks(lab: &Lab, changes: &[ClusterChange], start: Instant) -> Vec<Mark> {
+    let later = &changes[changes.partition_point(|change| change.at <= start)..];
+    let first = Mark { at_ms: start.as_ms(), changes: lasting_state(lab, changes, start) };
     let moments = later.chunk_by(|one, other| one.at == other.at);
-    Some(first)
-        .filter(|first| !first.changes.is_empty())
-        .into_iter()
+    std::iter::once(first)
         .chain(
             moments.map(|moment| Mark {
                 at_ms: moment[0].at.as_ms(),

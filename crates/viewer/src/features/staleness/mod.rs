@@ -29,6 +29,7 @@ use ringside_lab::staleness::runbook::Runbook;
 use ringside_lab::staleness::{
     CurvePoint, Measured, ModelError, ModelParameters, SECOND_US, Timescale,
 };
+use ringside_lab::story::Percentile;
 use ringside_language::text;
 
 pub use nodes::{NodeCell, NodeColumn, NodeRow, NodeTable, Zone};
@@ -83,6 +84,8 @@ pub struct ReadingDetails {
     pub runbook: Runbook,
     /// The points of the staleness curve.
     pub curve: Vec<CurvePoint>,
+    /// Whether the reads of the curve were made during a fault.
+    pub has_fault_in_curve: bool,
     /// The read guarantee for each N, R and W in the Compare view.
     pub guarantees: Vec<(QuorumChoice, ReadGuarantee)>,
     /// The run's inputs to the PBS (probabilistically bounded staleness) model, or why the model does not apply.
@@ -122,6 +125,7 @@ struct ChartChoice {
     chart: StalenessChart,
     timescale: Timescale,
     span: ChartSpan,
+    percentile: Option<Percentile>,
 }
 
 /// The feature that takes the detailed readings, and requests predictions from the worker.
@@ -170,6 +174,7 @@ impl Staleness {
             chart: session.layout.staleness_chart,
             timescale: session.layout.timescale,
             span: session.layout.chart_span,
+            percentile: session.layout.percentile,
         };
         let now_ms = session.now_ms();
         let is_paused = session.playback.is_paused();
@@ -229,7 +234,7 @@ fn build_chart(
         }
         StalenessChart::OverTime | StalenessChart::AfterWrite => {
             let (strips, finding) =
-                over_time::chart(lab, frame, choice.span, session.playback.is_paused(), trends);
+                over_time::chart(lab, frame, choice, session.playback.is_paused(), trends);
             (ViewFrame::Strips(Rc::new(strips)), finding)
         }
     }
@@ -322,6 +327,7 @@ fn take_readings(lab: &Lab) -> ReadingDetails {
         measured: lab.measured(),
         runbook: Runbook::of(lab),
         curve: lab.curve(),
+        has_fault_in_curve: lab.faults().list().iter().any(|fault| !fault.defeats_predictions()),
         guarantees: guarantees.collect(),
         model_parameters: staleness::model_parameters(lab),
     }
@@ -342,10 +348,10 @@ fn compare_caption(lab: &Lab, frame: &Frame, readings: &StalenessReadings) -> Ca
         }
         None => text!("This run has no prediction."),
     };
-    let remark = if lab.phases().last().is_some_and(|phase| phase.faults > 0) {
-        text!("The figures leave out the present fault.")
-    } else {
+    let remark = if lab.faults().is_empty() {
         text!("Click a row to apply it.")
+    } else {
+        text!("The figures leave out the present fault.")
     };
     Caption::new(
         format!(

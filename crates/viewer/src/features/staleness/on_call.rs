@@ -11,7 +11,7 @@ use ringside_lab::{Instant, Lab};
 use ringside_language::text;
 use ringside_teaching::lesson::Harm;
 
-use super::live::{empty_chart, marks};
+use super::live::empty_chart;
 use super::quantity::Quantity;
 use super::{NodeColumn, NodeTable, nodes, over_time, slos};
 use crate::drawing::strips::{Figure, Mark, Series, Strip, Strips, time_axis};
@@ -59,7 +59,8 @@ pub(crate) fn table_on_call(lab: &Lab, frame: &Frame) -> NodeTable {
 fn chart_without_phases(lab: &Lab) -> Strips {
     let (chart, seconds) = empty_chart(lab, ChartSpan::WholeRun);
     let all = [Quantity::Stale, Quantity::Failed, Quantity::READ_P99, Quantity::Backlog];
-    let mut strips = over_time::strips(lab, &chart, &seconds, &all);
+    let mut strips = over_time::strips(lab, &chart, &seconds, &all, None);
+    strips.iter_mut().for_each(|strip| strip.percentile = None);
     for line in strips.iter_mut().flat_map(|strip| &mut strip.lines) {
         let present =
             line.figures.pop().map(|last| Figure::at(lab.now().as_ms(), last.value, last.text));
@@ -80,14 +81,13 @@ pub(crate) fn own_changes(lab: &Lab) -> Vec<ClusterChange> {
     own
 }
 
-/// Marks each moment at which the student has acted. A wipe gets a subject of its own, so that its restart does not hide it.
+/// Marks each moment at which the student has acted.
 fn own_marks(lab: &Lab) -> Vec<Mark> {
     let mark = |moment: &[ClusterChange]| {
         let mut changes = moment.to_vec();
-        for wipe in changes.iter_mut().filter(|change| change.is_wipe) {
-            wipe.subject = Subject::Setting(wipe.label.clone());
+        if let Some(first) = changes.iter_mut().find(|change| !change.is_side_effect) {
+            first.label = text!("you: {action}", action = first.label);
         }
-        changes[0].label = text!("you: {action}", action = changes[0].label);
         Mark { at_ms: moment[0].at.as_ms(), changes }
     };
     own_changes(lab).chunk_by(|one, other| one.at == other.at).map(mark).collect()
@@ -148,14 +148,14 @@ pub(crate) fn harm_chart(
         .map(|alert| Instant::from_us((alert.since_ms * 1e3) as u64))
         .filter(|at| *at >= fault_at)
         .min();
-    let page = paged_at.map(|at| ClusterChange {
-        at,
-        subject: Subject::Setting("page".to_owned()),
-        label: text!("paged").to_owned(),
-        is_fault: true,
-        is_wipe: false,
+    let page = paged_at.map(|at| {
+        let subject = Subject::Setting("page".to_owned());
+        Mark {
+            at_ms: at.as_ms(),
+            changes: vec![ClusterChange::new(at, subject, text!("paged").to_owned())],
+        }
     });
-    let mut marks = [marks(page.as_slice(), Instant::ZERO), own_marks(lab)].concat();
+    let mut marks: Vec<Mark> = page.into_iter().chain(own_marks(lab)).collect();
     sort_by_key(&mut marks, |mark| mark.changes[0].at);
     Strips {
         time: time_axis(0.0, lab.now().as_ms()),

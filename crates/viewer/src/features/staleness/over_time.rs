@@ -1,19 +1,19 @@
 //! The chart "Over time": stale reads and failed requests under traffic, or else the user's own reads.
 
 use ringside_lab::axis::{Axis, Tick, Unit};
+use ringside_lab::fault_history::{FaultSpan, faults_since};
 use ringside_lab::frame::Frame;
 use ringside_lab::ring::Caption;
-use ringside_lab::staleness::{
-    FaultSpan, OperationKind, Window, changes, faults_since, repairs_since, user_reads,
-};
+use ringside_lab::staleness::{OperationKind, Window, changes, repairs_since, user_reads};
+use ringside_lab::story::Percentile;
 use ringside_lab::{Instant, Lab};
 use ringside_language::{count, text};
 
-use super::Finding;
 use super::experiment::list_repairs;
-use super::live::{empty_chart, marks, points};
+use super::live::{empty_chart, fault_bands, marks, points};
 use super::phase_caption::{Trends, phase_finding};
-use super::quantity::{Percentile, Quantity};
+use super::quantity::Quantity;
+use super::{ChartChoice, Finding};
 use crate::drawing::strips::{Figure, Mark, Series, Strip, Strips, TimeSpan};
 use crate::state::layout::ChartSpan;
 
@@ -24,11 +24,11 @@ const MAX_USER_READS: usize = 12;
 pub(super) fn chart(
     lab: &Lab,
     frame: &Frame,
-    span: ChartSpan,
+    choice: ChartChoice,
     is_paused: bool,
     trends: &mut Trends,
 ) -> (Strips, Finding) {
-    let (mut chart, mut seconds) = empty_chart(lab, span);
+    let (mut chart, mut seconds) = empty_chart(lab, choice.span);
     let traffic_end_ms = chart
         .phases
         .last()
@@ -47,23 +47,36 @@ pub(super) fn chart(
     if let (Some(last), Some(present)) = (seconds.last_mut(), chart.phases.last_mut()) {
         if is_paused || !lab.workload().on {
             last.debt = lab.backlog();
-        } else if span == ChartSpan::LastMinute {
+        } else if choice.span == ChartSpan::LastMinute {
             present.backlog = last.debt;
         }
     }
-    let (finding, subjects) = phase_finding(lab, frame, &chart.phases, trends);
-    chart.strips = strips(lab, &chart, &seconds, &subjects);
+    if let Some((present, earlier)) = chart.phases.split_last_mut().filter(|_| lab.workload().on) {
+        present.is_compared = true;
+        if let Some(before) = earlier.iter_mut().rfind(|phase| phase.is_comparable()) {
+            before.is_compared = true;
+            if before.span.from_ms < chart.time.from {
+                chart.faults = fault_bands(lab, before.counts.from);
+            }
+        }
+    }
+    let (finding, subjects) = phase_finding(lab, frame, &chart, choice.percentile, trends);
+    chart.strips = strips(lab, &chart, &seconds, &subjects, choice.percentile);
     (chart, finding)
 }
 
-/// Builds a strip for each quantity. The `subjects` get the tall strips, and choose the percentile of the latency.
+/// Builds a strip for each quantity. The `subjects` get the tall strips, and give the percentile of the latency unless
+/// one is `chosen`.
 pub(super) fn strips(
     lab: &Lab,
     chart: &Strips,
     seconds: &[Window],
     subjects: &[Quantity],
+    chosen: Option<Percentile>,
 ) -> Vec<Strip> {
-    let phases = || chart.phases.iter().filter(|phase| phase.span.to_ms >= chart.time.from);
+    let phases = || {
+        chart.phases.iter().filter(|phase| phase.is_compared || phase.span.to_ms >= chart.time.from)
+    };
     let line = |quantity: Quantity, name: &str| Series {
         values: points(seconds, &|second| quantity.in_second(second)),
         name: name.to_owned(),
@@ -84,20 +97,21 @@ pub(super) fn strips(
         Quantity::Wait(_, percentile) => Some(*percentile),
         _ => None,
     });
-    let percentile = quoted.unwrap_or(Percentile::Median);
+    let percentile = chosen.or(quoted).unwrap_or(Percentile::Median);
     let waits = vec![
         line(Quantity::Wait(OperationKind::Read, percentile), text!("reads" in "a line")),
         line(Quantity::Wait(OperationKind::Write, percentile), text!("writes" in "a line")),
     ];
     let waiting = Strip {
         is_subject: quoted.is_some(),
+        percentile: Some(percentile),
         note: Some(if percentile == Percentile::P99 { "p99" } else { text!("median") }.to_owned()),
         ..Strip::new(text!("Waiting" in "latency"), Unit::Ms, 10.0, waits)
     };
 
     let mut backlog = strip(text!("Stale copies"), Quantity::Backlog, Unit::Count, 20.0);
     backlog.note = phases()
-        .next()
+        .find(|phase| phase.span.to_ms >= chart.time.from)
         .and_then(|first| list_repairs(repairs_since(lab, &first.counts), &|_| false))
         .map(|counts| text!("repaired: {counts}"));
     if !lab.workload().on {
@@ -168,7 +182,7 @@ fn chart_of_user_reads(lab: &Lab, chart: Strips, reads: &[(Instant, bool)]) -> (
         },
         strips: vec![strip],
         faults: faults_since(lab, reads[0].0).into_iter().map(band).collect(),
-        marks: marks(&changes(lab), reads[0].0)
+        marks: marks(lab, &changes(lab), reads[0].0)
             .into_iter()
             .map(|mark| Mark { at_ms: place(mark.at_ms), ..mark })
             .collect(),

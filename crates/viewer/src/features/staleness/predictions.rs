@@ -8,9 +8,10 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use ringside_lab::fault_history::previous_quorum;
 use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
 use ringside_lab::sorted::sort_by;
-use ringside_lab::staleness::{ModelError, ModelParameters, model_level, previous_quorum};
+use ringside_lab::staleness::{ModelError, ModelParameters, model_level};
 use ringside_lab::{Lab, Quorum};
 
 use super::{choice_in_force, compared_choices};

@@ -1,11 +1,17 @@
 //! The quantities of "Over time". The chart and its caption take their figures from here.
 
-use ringside_lab::format::{measured_duration_ms, rough_share_of};
+use ringside_lab::format::{measured_duration_ms, percent, rough_share_of};
 use ringside_lab::staleness::{OperationKind, Phase, Window};
+use ringside_lab::story::Percentile;
 use ringside_language::text;
 
 use super::live::share;
 use crate::drawing::strips::{Figure, NamedPhase};
+
+/// A share has fallen to zero once it has had no case for this many milliseconds.
+const CALM_MS: f64 = 2_000.0;
+/// At the phase's own share, that time must also have been enough for this many cases, so that it is not luck.
+const EXPECTED_CASES: f64 = 8.0;
 
 /// What one line measures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,13 +21,6 @@ pub(super) enum Quantity {
     Wait(OperationKind, Percentile),
     Backlog,
     Conflicts,
-}
-
-/// A percentile of the latency, as its index in `read_ms` and `write_ms`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Percentile {
-    Median = 0,
-    P99 = 1,
 }
 
 impl Quantity {
@@ -51,6 +50,20 @@ impl Quantity {
         }
     }
 
+    /// If a share has fallen to zero within a phase, returns how long that took, in milliseconds of whole seconds.
+    pub(super) fn zero_after_ms(self, phase: &NamedPhase) -> Option<f64> {
+        let last = match self {
+            Self::Stale => phase.counts.last_stale,
+            Self::Failed => phase.counts.last_failed,
+            Self::Conflicts => phase.counts.last_conflict,
+            Self::Wait(..) | Self::Backlog => return None,
+        };
+        let [part, whole] = self.counts(&phase.counts)?;
+        let expected = share(part, whole)? * (whole - last.whole) as f64;
+        let is_calm = phase.span.to_ms - last.at.as_ms() >= CALM_MS && expected >= EXPECTED_CASES;
+        is_calm.then(|| ((last.at.as_ms() - phase.span.from_ms) / 1e3).ceil() * 1e3)
+    }
+
     pub(super) fn in_phase(self, phase: &NamedPhase) -> Option<Figure> {
         let time = |ms| (ms, measured_duration_ms(ms));
         let (value, text) = match self {
@@ -59,7 +72,11 @@ impl Quantity {
             Self::Backlog => (phase.backlog as f64, phase.backlog.to_string()),
             Self::Stale | Self::Failed | Self::Conflicts => {
                 let [part, whole] = self.counts(&phase.counts)?;
-                (share(part, whole)?, rough_share_of(part, whole))
+                let text = rough_share_of(part, whole);
+                match self.zero_after_ms(phase) {
+                    Some(_) => (0.0, format!("{text} \u{2192} {}", percent(0.0))),
+                    None => (share(part, whole)?, text),
+                }
             }
         };
         Some(Figure { span: phase.span, value, text })

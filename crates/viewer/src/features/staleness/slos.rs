@@ -275,7 +275,7 @@ fn are_quorums_to_blame(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips) -> b
     quorum.r() + quorum.w() <= quorum.n()
         && cluster.levels() == Levels::default()
         && slos.objectives.iter().any(is_too_stale)
-        && !chart.marks.iter().flat_map(|mark| &mark.changes).any(|change| change.is_fault)
+        && chart.faults.is_empty()
 }
 
 /// Says how the window of the SLOs explains what the chart shows.
@@ -311,13 +311,13 @@ fn describe_window(
             "The lines are low again. If they stay so, no alert is left by about {time} s.",
             time = ((last.to_ms + slos.window_ms) / 1e3).round() + 1.0
         ),
-        Some(last) if lab.cluster().cuts().is_empty() && seconds.last() != Some(last) => {
+        Some(last) if lab.faults().is_empty() && seconds.last() != Some(last) => {
             text!("An alert looks back over {window}, so it outlasts its cause.")
         }
         _ if firing.iter().all(|status| is_met(status) != Some(false)) => {
             text!("An alert can fire before its target is missed over the last {window}.")
         }
-        _ if !lab.cluster().cuts().is_empty() => {
+        _ if !lab.sides().is_empty() => {
             text!("Writes cannot reach the replicas beyond the partition.").to_owned()
         }
         _ => text!("An SLO is measured over the last {window}. Each line shows single seconds."),

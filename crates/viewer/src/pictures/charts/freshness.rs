@@ -194,6 +194,7 @@ impl Freshness<'_> {
         plot: &Plot,
         line: String,
         coordinator: Option<Coordinator>,
+        has_fault: bool,
     ) -> Vec<String> {
         let reads: u64 = self.measured.iter().map(|point| point.reads).sum();
         let outside = self.reads_outside(plot);
@@ -209,7 +210,11 @@ impl Freshness<'_> {
         let lines = [
             Some(line),
             coordinator.map(str::to_owned),
-            Some(count!(reads, "dots: # read outside faults", "dots: # reads outside faults")),
+            Some(if has_fault {
+                count!(reads, "dots: # read during a fault", "dots: # reads during a fault")
+            } else {
+                count!(reads, "dots: # read outside faults", "dots: # reads outside faults")
+            }),
             points
                 .any(|point| point.is_faint)
                 .then(|| text!("hollow: too few for an interval").to_owned()),

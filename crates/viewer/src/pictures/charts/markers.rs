@@ -1,10 +1,10 @@
 //! The markers of a chart over time, and their labels.
 
-use ringside_lab::staleness::{Subject, resulting_state};
-use ringside_language::text;
+use ringside_lab::sorted::sort_by;
+use ringside_lab::staleness::{ClusterChange, resulting_state};
 
-use super::{Chart, Field, Form, GAP, Ink, LINE, Trace, abridge, fits, wrap};
-use crate::drawing::strips::{Mark, short_name};
+use super::{Chart, Field, Form, GAP, Ink, LINE, Trace, abridge, fits, margin_for, wrap};
+use crate::drawing::strips::{MAX_NAMED_CHANGES, Mark, NamedPhase, Strips, short_name};
 use crate::pictures::Point;
 use crate::pictures::scene::{Align, Text, TextStyle};
 
@@ -12,12 +12,16 @@ use crate::pictures::scene::{Align, Text, TextStyle};
 const LEAST_ROOM: f64 = 40.0;
 
 /// A marker with this much room always gets its label, if necessary without its last words.
-const AMPLE_ROOM: f64 = 64.0;
+const AMPLE_ROOM: f64 = 104.0;
+
+/// The most lines of the name of a compared phase. Other labels have two.
+const MAX_LINES: usize = 4;
 
 /// A label on the time axis.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlacedMark {
-    /// The state that results from the marker's own changes and from those of the unlabelled markers before it.
+    /// The state that results from the marker's own changes and from those of the unlabelled markers before it. For
+    /// a compared phase, the changes that name it.
     pub mark: Mark,
     /// The lines of the label.
     pub lines: Vec<String>,
@@ -39,14 +43,29 @@ impl Chart {
     }
 
     /// Adds a line for each mark. A label stands between its own line and the next, so it is true of the time below it.
-    pub(super) fn markers(&mut self, field: &Field<'_>, marks: &[Mark], right: f64) {
-        let foot = field.top - 8.0;
+    /// The labels of the `compared` phases come first, and the others get the room that is left.
+    pub(super) fn markers(
+        &mut self,
+        field: &Field<'_>,
+        data: &Strips,
+        compared: Vec<PlacedMark>,
+        right: f64,
+    ) {
+        let mut taken = Vec::new();
+        for label in compared {
+            let x = field.x(label.mark.at_ms);
+            taken.push(x..x + margin_for(label.lines.iter()));
+            self.label(field, label);
+        }
         let mut unlabelled = Vec::new();
-        for (index, mark) in marks.iter().enumerate() {
+        for (index, mark) in data.marks.iter().enumerate() {
             let x = field.x(mark.at_ms);
-            let end = marks.get(index + 1).map_or(right, |next| field.x(next.at_ms));
+            let end = data.marks.get(index + 1).map_or(right, |next| field.x(next.at_ms));
             let room = end - x - GAP;
-            if x > field.left && room > 0.0 {
+            // The first mark only gives the state at the start of the axis.
+            let is_within_phase = mark.at_ms <= data.time.from
+                && matches!(data.compared_phases(), [_, Some(before)] if before.span.from_ms < mark.at_ms && mark.at_ms < before.span.to_ms);
+            if x > field.left && room > 0.0 && !is_within_phase {
                 self.traces.push(Trace {
                     ink: Ink::Muted,
                     opacity: 0.6,
@@ -54,31 +73,45 @@ impl Chart {
                     points: vec![Point::new(x, field.top), Point::new(x, field.bottom)],
                 });
             }
-            let mark = Mark {
-                at_ms: mark.at_ms,
-                changes: resulting_state(unlabelled.iter().chain(&mark.changes)),
-            };
-            let has_healed = unlabelled
-                .iter()
-                .any(|change| change.subject == Subject::Partition && !change.is_fault);
-            let name = match &mark.changes[..] {
-                [only] if has_healed && only.is_fault => {
-                    let whole = text!("healed, new partition");
-                    if fits(&wrap(whole, room), room, 2) { whole } else { text!("new partition") }
-                        .to_owned()
-                }
-                changes => short_name(changes),
-            };
-            let is_whole = fits(&wrap(&name, room), room, 2);
-            if room < LEAST_ROOM || (room < AMPLE_ROOM && !is_whole) {
-                unlabelled = mark.changes;
+            if is_within_phase || taken.iter().any(|span| span.contains(&x)) {
+                unlabelled.clear();
                 continue;
             }
-            unlabelled.clear();
-            let lines = abridge(&name, room, 2);
-            let at = Point::new(x + GAP - 1.0, foot + LINE * (0.5 - lines.len() as f64));
-            self.try_lines(&Text::new(TextStyle::StrongNote, at, "").aligned(Align::Start), &lines);
-            self.marks.push(PlacedMark { mark, lines });
+            unlabelled = resulting_state(unlabelled.iter().chain(&mark.changes));
+            if let Some(lines) = label_lines(&unlabelled, room) {
+                let mark = Mark { at_ms: mark.at_ms, changes: std::mem::take(&mut unlabelled) };
+                self.label(field, PlacedMark { mark, lines });
+            }
         }
+        sort_by(&mut self.marks, |one, other| one.mark.at_ms.total_cmp(&other.mark.at_ms));
     }
+
+    fn label(&mut self, field: &Field<'_>, label: PlacedMark) {
+        let y = field.top - 8.0 + LINE * (0.5 - label.lines.len() as f64);
+        let at = Point::new(field.x(label.mark.at_ms) + GAP - 1.0, y);
+        self.try_lines(
+            &Text::new(TextStyle::StrongNote, at, "").aligned(Align::Start),
+            &label.lines,
+        );
+        self.marks.push(label);
+    }
+}
+
+/// Labels the phases that the caption compares, with the names that the caption gives them.
+pub(super) fn compared_labels(field: &Field<'_>, data: &Strips, right: f64) -> Vec<PlacedMark> {
+    let label = |phase: &NamedPhase, end: f64| PlacedMark {
+        mark: Mark { at_ms: phase.span.from_ms, changes: phase.changes.clone() },
+        lines: abridge(&phase.name(), end - field.x(phase.span.from_ms) - GAP, MAX_LINES),
+    };
+    let [present, before] = data.compared_phases();
+    let before = before.map(|phase| label(phase, field.x(phase.span.to_ms)));
+    before.into_iter().chain(present.map(|phase| label(phase, right))).collect()
+}
+
+/// Names as many of the last changes as have room, or returns `None` if the label is left to the next marker.
+fn label_lines(changes: &[ClusterChange], room: f64) -> Option<Vec<String>> {
+    let mut names =
+        (1..=MAX_NAMED_CHANGES).rev().map(|count| wrap(&short_name(changes, count), room));
+    let whole = names.find(|lines| room >= LEAST_ROOM && fits(lines, room, 2));
+    whole.or_else(|| (room >= AMPLE_ROOM).then(|| abridge(&short_name(changes, 1), room, 2)))
 }

@@ -13,6 +13,7 @@ use ringside_lab::plot::Stroke;
 
 use super::Point;
 use super::scene::{Align, Rect, Scene, Size, Text, TextStyle};
+use crate::drawing::strips::TimeSpan;
 pub use freshness::Freshness;
 pub use markers::PlacedMark;
 pub use phi::{phi_plot, phi_summary, phi_table};
@@ -37,6 +38,8 @@ pub struct Chart {
     pub marks: Vec<PlacedMark>,
     /// For each SLO, the area of its statement, which holds a button.
     pub statements: Vec<Rect>,
+    /// The area of the button that lies over the name of the percentile, and changes it.
+    pub percentile_button: Option<Rect>,
 }
 
 /// Some points, and how they are painted.
@@ -93,11 +96,24 @@ struct Field<'axes> {
     right: f64,
     top: f64,
     bottom: f64,
+    stretch: Option<Stretch>,
+}
+
+/// A span of the horizontal axis that is drawn wider. It may lie before the start of the axis.
+#[derive(Clone, Copy)]
+struct Stretch {
+    span: TimeSpan,
+    extra_width: f64,
 }
 
 impl Field<'_> {
     fn x(&self, at: f64) -> f64 {
-        self.left + self.across.position(at) * (self.right - self.left)
+        let position = self.across.position(at);
+        let shift = self.stretch.map_or(0.0, |Stretch { span, extra_width }| {
+            let passed = ((at - span.from_ms) / (span.to_ms - span.from_ms)).clamp(0.0, 1.0);
+            extra_width * (passed - position)
+        });
+        self.left + position * (self.right - self.left) + shift
     }
 
     fn y(&self, value: f64) -> f64 {
@@ -121,6 +137,7 @@ impl Chart {
             scene: Scene::new(size),
             marks: Vec::new(),
             statements: Vec::new(),
+            percentile_button: None,
         }
     }
 
@@ -211,13 +228,15 @@ fn margin_for<'text>(texts: impl Iterator<Item = &'text String>) -> f64 {
     texts.map(|text| TextStyle::Note.width(text)).fold(0.0, f64::max) + GAP + 1.0
 }
 
-/// Splits a text at the spaces where a line may end, so that `W 2` and `4 s` each stay together.
+/// Splits a text at the spaces where a line may end, so that `W 2`, `4 s` and `A → B` each stay together.
 fn words(text: &str) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();
     for word in text.split(' ') {
         match words.last_mut() {
             Some(last)
-                if ["N", "R", "W"].contains(&last.as_str()) || ["s", "ms"].contains(&word) =>
+                if ["N", "R", "W"].contains(&last.as_str())
+                    || ["s", "ms", "\u{2192}"].contains(&word)
+                    || last.ends_with('\u{2192}') =>
             {
                 last.extend([" ", word]);
             }

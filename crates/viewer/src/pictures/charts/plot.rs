@@ -21,6 +21,7 @@ impl Chart {
             .map(|line| &line.name)
             .chain(points().filter_map(|point| point.label.as_ref()));
         let field = Field {
+            stretch: None,
             across: &plot.x_axis,
             up: &plot.y_axis,
             left: margin_for(plot.y_axis.ticks.iter().map(|tick| &tick.text)),

@@ -6,7 +6,7 @@ use ringside_lab::plot::Stroke;
 use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING, Trace, abridge, margin_for};
 use crate::drawing::strips::{Series, Strip};
 use crate::pictures::Point;
-use crate::pictures::scene::{Align, Size, Text, TextColour, TextStyle};
+use crate::pictures::scene::{Align, Rect, Size, Text, TextColour, TextStyle};
 
 /// The length of the piece of line beside a line's name.
 const SAMPLE: f64 = 18.0;
@@ -126,7 +126,11 @@ impl Chart {
             let right = row.left - ticks_width(strip).max(names_width(strip));
             (at.moved(0.0, LINE + 1.0), right, ((row.bottom - at.y - 10.0) / LINE) as usize)
         };
-        if max_lines > 0 {
+        if strip.percentile.is_some() {
+            let width = TextStyle::Note.width(note) + 2.0 * PADDING;
+            self.percentile_button = Some(Rect::from_left(start, width, LINE + GAP));
+            self.scene.text(Text::note(start, note).aligned(Align::Start));
+        } else if max_lines > 0 {
             self.try_lines(
                 &Text::note(start, "").aligned(Align::Start),
                 &abridge(note, right - start.x, max_lines),

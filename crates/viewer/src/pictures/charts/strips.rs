@@ -2,12 +2,13 @@
 
 use ringside_language::text;
 
+use super::markers::compared_labels;
 use super::rows::RowStyle;
 use super::slo_rows::{describe_budget, figures_left, statement_height};
-use super::{Chart, Field, Form, Ink, LINE, PADDING};
-use crate::drawing::strips::{Strip, Strips};
+use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING, Stretch, fits, wrap};
+use crate::drawing::strips::{NamedPhase, Strip, Strips};
 use crate::pictures::Point;
-use crate::pictures::scene::{Align, Size, Text};
+use crate::pictures::scene::{Align, Size, Text, TextStyle};
 
 /// The height that a plot should have. Below it, only the strips that the caption is about keep their plots.
 const LEAST_PLOT: f64 = 36.0;
@@ -17,6 +18,12 @@ const SUBJECT_WEIGHT: f64 = 2.0;
 
 /// The least width of the column of the present phase.
 const PRESENT_WIDTH: f64 = 118.0;
+
+/// The least width of the column of the phase with which the present one is compared.
+const BEFORE_WIDTH: f64 = 76.0;
+
+/// The largest share of the width that the name of a compared phase may claim.
+const MAX_COLUMN_SHARE: f64 = 0.42;
 
 /// The distance between two cards.
 const CARD_GAP: f64 = 4.0;
@@ -37,14 +44,20 @@ impl Chart {
         } else {
             [style.left, size.width]
         };
+        let (length, stretch) = axis_length(data, end - left);
         let mut whole = Field {
+            stretch,
             across: &data.time,
             up: &data.time,
             left,
-            right: left + axis_length(data, end - left),
+            right: left + length,
             top: 2.0 * LINE + 8.0,
             bottom: size.height - LINE - 7.0,
         };
+        let labels = compared_labels(&whole, data, end);
+        whole.top += LINE
+            * labels.iter().map(|label| label.lines.len().saturating_sub(2)).max().unwrap_or(0)
+                as f64;
         if let Some((at_ms, name)) = &data.fault {
             whole.top += chart.fault(&whole, *at_ms, name);
         }
@@ -56,7 +69,7 @@ impl Chart {
             let bar = [whole.top - 7.0, whole.top - 3.0];
             chart.fill(Ink::Bad, 1.0, [whole.x(span.from_ms), whole.x(span.to_ms)], bar);
         }
-        chart.markers(&whole, &data.marks, end);
+        chart.markers(&whole, data, labels, end);
         chart.ticks_below(&whole);
         let markers = std::mem::take(&mut chart.traces);
         let head = |strip: &Strip| match &strip.slo {
@@ -97,13 +110,41 @@ impl Chart {
     }
 }
 
-/// Returns the length of the time axis within a width. It leaves room for the name and the figures of the present phase.
-fn axis_length(data: &Strips, width: f64) -> f64 {
+/// Returns the length of the time axis within a width. It leaves room for the name and the figures of the present phase,
+/// and stretches the phase before it if that is too narrow for its own.
+fn axis_length(data: &Strips, width: f64) -> (f64, Option<Stretch>) {
     let figures = data.strips.iter().filter_map(|strip| strip.lines[0].figures.last());
     let starts =
         figures.map(|figure| figure.span.from_ms).chain(data.marks.last().map(|mark| mark.at_ms));
-    let present = data.time.position(starts.fold(data.time.from, f64::max));
-    ((width - PRESENT_WIDTH).max(1.0) / present).min(width - PADDING)
+    let last_start = data.time.position(starts.fold(data.time.from, f64::max));
+    let [present, before] = data.compared_phases();
+    let column = |phase, least| column_width(data, phase, least, MAX_COLUMN_SHARE * width);
+    let past_width = width - present.map_or(PRESENT_WIDTH, |phase| column(phase, PRESENT_WIDTH));
+    // Returns the length of an even axis, if a share of it has a fixed width instead.
+    let length_with = |share: f64, fixed: f64| {
+        let up_to_present = (past_width - fixed).max(1.0) / (last_start - share).max(0.0);
+        up_to_present.min((width - PADDING - fixed) / (1.0 - share))
+    };
+    let even_length = length_with(0.0, 0.0);
+    let Some(before) = before else { return (even_length, None) };
+    let share = data.time.position(before.span.to_ms) - data.time.position(before.span.from_ms);
+    let needed = column(before, BEFORE_WIDTH);
+    let length = even_length.min(length_with(share, needed));
+    let extra_width = (needed - share * length).max(0.0);
+    (length + extra_width, Some(Stretch { span: before.span, extra_width }))
+}
+
+/// Returns the width that a phase needs for its figures, and for its name in two lines if `most` allows that.
+fn column_width(data: &Strips, phase: &NamedPhase, least: f64, most: f64) -> f64 {
+    let figures = data.strips.iter().flat_map(|strip| &strip.lines).flat_map(|line| &line.figures);
+    let own = figures.filter(|figure| figure.span == phase.span);
+    let mut width =
+        own.map(|figure| TextStyle::StrongNote.width(&figure.text) + PADDING).fold(least, f64::max);
+    let name = phase.name();
+    while width + GAP <= most && !fits(&wrap(&name, width - PADDING), width - PADDING, 2) {
+        width += GAP;
+    }
+    width
 }
 
 /// Divides the free height among the plots. A quantity that is zero throughout needs none.

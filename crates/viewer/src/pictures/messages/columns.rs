@@ -7,7 +7,7 @@
 //! To fit a narrow picture, the stride and the marks shrink. If that is not enough, steps are left out: first the
 //! answers that came too late to count, and then the steps that are furthest from the present moment.
 
-use ringside_lab::messages::{Fault, MessageEnding, Step, StepKind};
+use ringside_lab::messages::{FaultMark, MessageEnding, Step, StepKind};
 use ringside_lab::{ClientId, Contents, Duration, Endpoint, Instant, NodeId, RequestId};
 use ringside_sorted::sort_by_key;
 
@@ -39,7 +39,7 @@ pub(super) enum Mark<'data> {
     Stalled,
     /// A request whose answer is hidden so that students can guess it.
     Hidden,
-    Fault(&'data Fault),
+    Fault(&'data FaultMark),
 }
 
 pub(super) struct Column<'data> {
@@ -253,7 +253,7 @@ impl<'data> Column<'data> {
     /// Returns the distance from the centre within which there may be no other mark.
     pub(super) fn reach(&self, radius: f64) -> f64 {
         match self.mark {
-            Mark::Start | Mark::Fault(Fault::Partition(_) | Fault::Heal) => 0.0,
+            Mark::Start | Mark::Fault(FaultMark::Partition(_) | FaultMark::Heal) => 0.0,
             Mark::Lost | Mark::Stalled | Mark::Fault(_) => 9.0,
             Mark::Contents(_) | Mark::Hidden => radius,
         }

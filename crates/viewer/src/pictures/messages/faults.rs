@@ -1,7 +1,7 @@
 //! The lines of the lanes, which are broken while a node is down, and the partitions between them.
 
 use ringside_lab::NodeId;
-use ringside_lab::messages::Fault;
+use ringside_lab::messages::FaultMark;
 
 use super::Diagram;
 use super::columns::Mark;
@@ -10,7 +10,7 @@ use crate::pictures::scene::{Paint, Rect, Scene};
 
 /// A stretch of the picture during which a fault lasts.
 pub(super) struct Span<'data> {
-    pub(super) fault: &'data Fault,
+    pub(super) fault: &'data FaultMark,
     pub(super) left: f64,
     pub(super) right: f64,
 }
@@ -23,7 +23,7 @@ pub(super) fn draw<'data>(scene: &mut Scene, diagram: &Diagram<'data>) -> Vec<Sp
         let middle = Point::new(*left, f64::midpoint(lanes.top(), lanes.bottom()));
         let height = lanes.bottom() - lanes.top() + 2.0 * diagram.columns.radius + 6.0;
         scene.rect(Paint::Shade, Rect::from_left(middle, right - left, height), 6.0);
-        let Fault::Partition(sides) = fault else { continue };
+        let FaultMark::Partition(sides) = fault else { continue };
         let side_of = |node: NodeId| sides.iter().position(|side| side.contains(&node));
         for (upper, lower) in lanes.all.iter().zip(&lanes.all[1..]) {
             if let (Some(one), Some(other)) = (upper.node(), lower.node())

@@ -2,7 +2,7 @@
 //!
 //! The diagram shows either a few operations or, if `frame.paging` is set, one *page* of the list "All messages".
 
-use ringside_lab::messages::{Fault, MessagesData, Step, StepKind};
+use ringside_lab::messages::{FaultMark, MessagesData, Step, StepKind};
 use ringside_lab::{ClientId, Endpoint, NodeId, Operation, Person};
 use ringside_language::text;
 use ringside_sorted::{SortedSet, sort_by_key};
@@ -152,7 +152,7 @@ fn participants(frame: &MessagesFrame) -> (Vec<ClientId>, Vec<NodeId>) {
 fn last_sides(data: &MessagesData) -> Option<&[Vec<NodeId>]> {
     let later_faults = data.steps.iter().filter_map(Step::fault);
     data.earlier_faults.iter().chain(later_faults).rev().find_map(|fault| match fault {
-        Fault::Partition(sides) if !sides.is_empty() => Some(sides.as_slice()),
+        FaultMark::Partition(sides) if !sides.is_empty() => Some(sides.as_slice()),
         _ => None,
     })
 }

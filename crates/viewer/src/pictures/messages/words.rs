@@ -1,7 +1,7 @@
 //! The wording of the labels in the Messages view, and of the picture's description.
 
 use ringside_lab::frame::{OperationFrame, OutcomeFrame};
-use ringside_lab::messages::{Arrow, Fault, MessageEnding, MessagesData, Step, StepKind};
+use ringside_lab::messages::{Arrow, FaultMark, MessageEnding, MessagesData, Step, StepKind};
 use ringside_lab::{
     ClientId, Contents, Instant, MessageKind, NodeId, Operation, Person, RequestId,
 };
@@ -110,17 +110,18 @@ pub(super) fn kind_label(kind: MessageKind) -> Option<&'static str> {
 }
 
 /// Returns the label of the period during which a fault lasts.
-pub(super) fn fault_label(fault: &Fault) -> String {
+pub(super) fn fault_label(fault: &FaultMark) -> String {
     match fault {
-        Fault::Partition(sides) if sides.is_empty() => text!("cut links").to_owned(),
-        Fault::Partition(sides) if sides.iter().flatten().count() <= 6 => {
+        FaultMark::Partition(sides) if sides.is_empty() => text!("cut links").to_owned(),
+        FaultMark::Partition(sides) if sides.iter().flatten().count() <= 6 => {
             text!("partition {sides}", sides = sides_text(sides))
         }
-        Fault::Partition(_) => text!("partition").to_owned(),
-        Fault::Wipe(_) => text!("wiped").to_owned(),
-        Fault::Pause(_) => text!("paused").to_owned(),
-        Fault::Crash(_) => text!("down").to_owned(),
-        Fault::Heal | Fault::Return(_) => text!("up").to_owned(),
+        FaultMark::Partition(_) => text!("partition").to_owned(),
+        FaultMark::Wipe(_) => text!("wiped").to_owned(),
+        FaultMark::Pause(_) => text!("paused").to_owned(),
+        FaultMark::Gone(_) => text!("not in the ring").to_owned(),
+        FaultMark::Crash(_) => text!("down").to_owned(),
+        FaultMark::Heal | FaultMark::Return(_) => text!("up").to_owned(),
     }
 }
 
@@ -128,15 +129,18 @@ fn sides_text(sides: &[Vec<NodeId>]) -> String {
     sides.iter().map(|side| format::first_few(side, 5)).collect::<Vec<_>>().join(" | ")
 }
 
-pub(super) fn describe_fault(fault: &Fault) -> String {
+pub(super) fn describe_fault(fault: &FaultMark) -> String {
     match fault {
-        Fault::Partition(sides) if sides.is_empty() => text!("Some links are cut.").to_owned(),
-        Fault::Partition(sides) => text!("It is partitioned: {sides}.", sides = sides_text(sides)),
-        Fault::Heal => text!("The network is healed.").to_owned(),
-        Fault::Crash(node) => text!("{node} is down."),
-        Fault::Wipe(node) => text!("{node} is down, and has lost its disk."),
-        Fault::Pause(node) => text!("{node} is paused."),
-        Fault::Return(node) => text!("{node} is running again."),
+        FaultMark::Partition(sides) if sides.is_empty() => text!("Some links are cut.").to_owned(),
+        FaultMark::Partition(sides) => {
+            text!("It is partitioned: {sides}.", sides = sides_text(sides))
+        }
+        FaultMark::Heal => text!("The network is healed.").to_owned(),
+        FaultMark::Crash(node) => text!("{node} is down."),
+        FaultMark::Wipe(node) => text!("{node} is down, and has lost its disk."),
+        FaultMark::Pause(node) => text!("{node} is paused."),
+        FaultMark::Gone(node) => text!("{node} is no longer in the ring."),
+        FaultMark::Return(node) => text!("{node} is running again."),
     }
 }
 

@@ -86,6 +86,12 @@ impl Tab {
     /// Clicks a node, and then one of its actions or one of their choices.
     #[track_caller]
     pub(crate) fn act_on(&mut self, node: NodeId, label: &str) {
+        let message = self.node_action(node, label).expect("the node has this action");
+        self.send(message);
+    }
+
+    /// Clicks a node, and returns the message of one of its actions, if that is offered.
+    pub(crate) fn node_action(&mut self, node: NodeId, label: &str) -> Option<Message> {
         self.send(SelectionMessage::InspectNode(node));
         let card = self.model().snapshot.node.clone().expect("the panel is open");
         let message =
@@ -99,7 +105,7 @@ impl Tab {
                     choices.iter().find(|(name, _)| name == label).map(|(_, message)| message)
                 }
             });
-        self.send(message.expect("the node has this action").clone());
+        message.cloned()
     }
 
     /// Writes a value through a node, and waits for the outcome.

@@ -268,7 +268,10 @@ impl Claims<'_> {
         {
             self.node(node).up && number(taken) <= number(all)
         } else {
-            return self.of_change(text).or_else(|| self.of_mechanism(text));
+            return self
+                .of_fault(text)
+                .or_else(|| self.of_change(text))
+                .or_else(|| self.of_mechanism(text));
         })
     }
 

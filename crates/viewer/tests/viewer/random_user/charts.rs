@@ -1,14 +1,15 @@
 //! The laws of the charts: their labels can be read and are true, and their captions agree with them.
 
 use ringside_lab::axis::Unit;
-use ringside_lab::format::rough_share_of;
+use ringside_lab::fault_history::faults_at;
+use ringside_lab::format::{capitalised, rough_share_of};
 use ringside_lab::slo::Severity;
-use ringside_lab::staleness::Phase;
-use ringside_lab::{EntryKind, Intervention, Lab};
+use ringside_lab::staleness::{Phase, resulting_state};
+use ringside_lab::{EntryKind, Instant, Intervention, Lab};
 use ringside_viewer::features::staleness::{NodeColumn, NodeTable};
 use ringside_viewer::pictures::charts::Chart;
 use ringside_viewer::pictures::scene::Size;
-use ringside_viewer::pictures::strips::{Mark, Series, Strip, Strips};
+use ringside_viewer::pictures::strips::{Figure, Mark, NamedPhase, Series, Strip, Strips};
 use ringside_viewer::{Snapshot, ViewFrame};
 
 use super::captions::parts;
@@ -49,8 +50,12 @@ pub(crate) fn check_chart(tab: &Tab) {
         {
             assert!(texts.contains(text), "{text:?} is not among {texts:?} in {size:?}");
         }
-        // The next label covers the subject of each change.
-        for mark in &data.marks {
+        let [present, before] = data.compared_phases();
+        for phase in [present, before].into_iter().flatten() {
+            a_compared_phase_is_labelled(data, phase, &chart);
+        }
+        // Unless compared phases take the room, the next label covers the subject of each change.
+        for mark in data.marks.iter().filter(|_| present.is_none()) {
             let next = chart
                 .marks
                 .iter()
@@ -71,6 +76,30 @@ pub(crate) fn check_chart(tab: &Tab) {
     }
 }
 
+/// The phase has its name and all its figures. Only a name of several changes, or a sentence, may lose its end.
+fn a_compared_phase_is_labelled(data: &Strips, phase: &NamedPhase, chart: &Chart) {
+    let placed = chart
+        .marks
+        .iter()
+        .find(|placed| placed.mark.changes == phase.changes)
+        .expect("a compared phase has a label");
+    let label = placed.lines.join(" ");
+    let name = phase.name();
+    assert!(
+        label == name || (name.len() > 45 && name.starts_with(label.trim_end_matches('\u{2026}'))),
+        "{label:?} is not {name:?}"
+    );
+    let texts = scene_texts(&chart.scene);
+    for line in data.strips.iter().flat_map(|strip| &strip.lines) {
+        let figure = line
+            .figures
+            .iter()
+            .find(|figure| figure.span == phase.span)
+            .expect("a compared phase has a figure");
+        assert!(texts.contains(&figure.text), "{figure:?} of {name:?} is not among {texts:?}");
+    }
+}
+
 fn every_change_has_its_marker(lab: &Lab, data: &Strips) {
     let mut settings = &lab.scenario().store;
     for (at_ms, change) in interventions(lab) {
@@ -84,6 +113,16 @@ fn every_change_has_its_marker(lab: &Lab, data: &Strips) {
             | Intervention::Planned { .. }
             | Intervention::Cancelled(_)
             | Intervention::Refused(_) => false,
+            Intervention::Crash(node)
+            | Intervention::Restart(node)
+            | Intervention::Wipe(node)
+            | Intervention::Pause(node)
+            | Intervention::Resume(node)
+            | Intervention::Slow { node, .. }
+            | Intervention::SlowLink { from: node, .. }
+            | Intervention::Clock { node, .. } => {
+                !faults_at(lab, Instant::from_us((at_ms * 1e3).round() as u64)).is_gone(*node)
+            }
             _ => true,
         };
         let has_marker = data.marks.iter().any(|mark| (mark.at_ms - at_ms).abs() < 1e-3);
@@ -100,17 +139,20 @@ fn interventions(lab: &Lab) -> impl DoubleEndedIterator<Item = (f64, &Interventi
 
 /// Compares a label with the last entry of the journal that concerns the same thing.
 fn label_is_true(lab: &Lab, mark: &Mark) {
-    for label in mark.changes.iter().map(|change| change.label.as_str()) {
+    for label in resulting_state(&mark.changes).iter().map(|change| change.label.as_str()) {
         let mut earlier = interventions(lab).rev().filter(|(at_ms, _)| *at_ms <= mark.at_ms);
         let is_true = earlier.find_map(|(_, change)| match change {
             Intervention::Quorum(quorum) if label.contains(", W ") => {
                 Some(label.ends_with(&format!("R {}, W {}", quorum.r(), quorum.w())))
             }
             Intervention::Levels { .. } if label.contains(", W ") => Some(true),
-            Intervention::Crash(node) | Intervention::Restart(node)
+            Intervention::Crash(node)
+            | Intervention::Wipe(node)
+            | Intervention::Restart(node)
+            | Intervention::Join(node)
                 if label == format!("{node} down") =>
             {
-                Some(matches!(change, Intervention::Crash(_)))
+                Some(matches!(change, Intervention::Crash(_) | Intervention::Wipe(_)))
             }
             Intervention::Crash(node)
             | Intervention::Restart(node)
@@ -134,7 +176,7 @@ fn label_is_true(lab: &Lab, mark: &Mark) {
 }
 
 /// Returns the line that a caption names, if it is in one of the tall rows.
-pub(crate) fn named_line<'chart>(chart: &'chart Strips, name: &str) -> Option<&'chart Series> {
+fn named_line<'chart>(chart: &'chart Strips, name: &str) -> Option<&'chart Series> {
     let strip =
         chart.strips.iter().filter(|strip| strip.is_subject).find(|strip| match &strip.note {
             Some(percentile) if strip.title == "Waiting" => name.contains(percentile),
@@ -145,6 +187,9 @@ pub(crate) fn named_line<'chart>(chart: &'chart Strips, name: &str) -> Option<&'
 
 /// Checks a sentence, without its full stop, that compares the present figure of a line with an earlier one.
 fn of_shift(sentence: &str, chart: &Strips) -> Option<bool> {
+    if let Some(is_true) = of_fall_to_zero(sentence, chart) {
+        return Some(is_true);
+    }
     let ([name, old, new], has_risen) = if let Some(shift) = parts(sentence, "* fell from * to *") {
         (shift, Some(false))
     } else if let Some(shift) = parts(sentence, "* rose from * to *") {
@@ -152,16 +197,49 @@ fn of_shift(sentence: &str, chart: &Strips) -> Option<bool> {
     } else if let Some([name, new]) = parts(sentence, "* stayed at *") {
         ([name, new, new], None)
     } else {
-        (parts(sentence, "* changed little (*, now *)")?, None)
+        let [name, figures] = parts(sentence, "* did not clearly change (*)")?;
+        let [old, new] = parts(figures, "* \u{2192} *").unwrap_or([figures; 2]);
+        ([name, old, new], None)
     };
+    let [Some(present), Some(before)] = compared_figures(chart, name) else { return Some(false) };
+    let is_old =
+        before.text.rsplit("\u{2192} ").next() == Some(old) || (old == new && before.value == 0.0);
+    Some(
+        present.text == new
+            && is_old
+            && has_risen.is_none_or(|has_risen| has_risen == (present.value > before.value)),
+    )
+}
+
+/// Returns the figures of a line in the present phase, and in the phase with which it is compared.
+pub(crate) fn compared_figures<'chart>(
+    chart: &'chart Strips,
+    name: &str,
+) -> [Option<&'chart Figure>; 2] {
     let figures = &named_line(chart, name).expect("the caption's line is drawn").figures;
-    let (present, earlier) = figures.split_last()?;
-    let was_drawn = earlier.iter().any(|before| {
-        (before.text == old || (old == new && before.value == 0.0))
-            && has_risen.is_none_or(|has_risen| has_risen == (present.value > before.value))
-    });
-    let has_scrolled = figures.len() < chart.phases.len();
-    Some(present.text == new && (was_drawn || has_scrolled))
+    chart.compared_phases().map(|phase| {
+        figures.iter().find(|figure| Some(figure.span) == phase.map(|phase| phase.span))
+    })
+}
+
+/// Checks a sentence that says when a share fell to zero against the line of that share.
+fn of_fall_to_zero(sentence: &str, chart: &Strips) -> Option<bool> {
+    let [start, seconds] = parts(sentence, "* to 0% after * s")?;
+    let [name, old] = parts(start, "* fell from *").or_else(|| {
+        Some([start.strip_suffix(" rose, and fell back").or(start.strip_suffix(" fell"))?, "0%"])
+    })?;
+    let [present, before] = compared_figures(chart, name);
+    let present = present?;
+    // A point stands in the middle of its second.
+    let calm_from_ms = present.span.from_ms + 1e3 * seconds.parse::<f64>().ok()? + 500.0;
+    let mut later =
+        named_line(chart, name)?.values.iter().filter(|(at_ms, _)| *at_ms > calm_from_ms);
+    Some(
+        present.text.ends_with("\u{2192} 0%")
+            && later.all(|(_, value)| *value <= Some(0.0))
+            && before
+                .is_none_or(|before| before.text == old || (old == "0%" && before.value == 0.0)),
+    )
 }
 
 pub(super) fn of_over_time(text: &str, chart: &Strips, snapshot: &Snapshot) -> Option<bool> {
@@ -174,7 +252,7 @@ pub(super) fn of_over_time(text: &str, chart: &Strips, snapshot: &Snapshot) -> O
     }
     let present = chart.phases.last()?;
     let Phase { stale, reads, failed, requests, .. } = present.counts;
-    if let Some(claim) = text.strip_prefix(&format!("{}: ", present.name)) {
+    if let Some(claim) = text.strip_prefix(&format!("{}: ", capitalised(&present.name()))) {
         return if let Some([new]) = parts(claim, "* of the reads are stale.") {
             Some(stale_figure == new)
         } else if claim == "no read gets an answer." {
@@ -190,6 +268,7 @@ pub(super) fn of_over_time(text: &str, chart: &Strips, snapshot: &Snapshot) -> O
         ("Every request reaches", failed == 0),
         ("No request fails", failed == 0),
         ("make a quorum without", failed == 0),
+        ("all writes fail", failed > 0 && requests == reads + failed),
         ("have no other replica", snapshot.frame.quorum.n() == 1),
         ("Without a fault", chart.faults.iter().all(|fault| fault.to_ms <= present.span.from_ms)),
         (

@@ -50,6 +50,11 @@ pub(super) struct Laws {
 impl Laws {
     pub(super) fn check(&mut self, before: &Before, action: &Action, tab: &Tab) {
         self.the_url_reopens_the_same_run(tab);
+        self.check_screen(before, action, tab);
+    }
+
+    /// Checks all laws but the one that replays the run from its address.
+    pub(super) fn check_screen(&mut self, before: &Before, action: &Action, tab: &Tab) {
         a_reload_keeps_the_run(before, action, tab);
         a_paused_viewer_asks_for_no_frame(before, action, tab);
         a_request_starts_on_the_side_of_its_person(before, action, tab);
@@ -61,6 +66,7 @@ impl Laws {
         self.no_notice_outlives_its_cause(action, tab);
         every_scene_can_be_read(tab);
         super::check_chart(tab);
+        super::faults::every_fault_in_the_caption_holds(tab);
         no_guarantee_breaks_while_it_is_given(tab);
     }
 

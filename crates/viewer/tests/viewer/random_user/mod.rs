@@ -3,9 +3,11 @@
 mod actions;
 mod captions;
 mod charts;
+mod faults;
 mod labels;
 mod laws;
 mod linked_views;
+mod pairs;
 mod reasons;
 mod view_captions;
 
@@ -19,7 +21,7 @@ use ringside_viewer::{LayoutMessage, Message};
 
 use crate::harness::Browser;
 use actions::{Action, action};
-pub(crate) use charts::{check_chart, named_line};
+pub(crate) use charts::{check_chart, compared_figures};
 use laws::Laws;
 pub(crate) use linked_views::check_linked_views;
 pub(crate) use view_captions::every_view_caption_agrees_with_its_picture;

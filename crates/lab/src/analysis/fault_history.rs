@@ -1,0 +1,108 @@
+//! What held earlier in a run: its faults, quorums and settings.
+
+use std::borrow::Cow;
+
+use ringside_sim::{EntryKind, Intervention};
+use ringside_store::{Instant, Quorum, Settings};
+
+use crate::faults::ActiveFaults;
+use crate::lab::Lab;
+use crate::observers::FaultStep;
+
+/// A span of time in which a fault lasted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FaultSpan {
+    /// Its beginning.
+    pub from: Instant,
+    /// Its end, or `None` if it still lasts.
+    pub until: Option<Instant>,
+}
+
+/// Visits each step of the run, oldest first, with the faults that hold after it.
+pub(crate) fn replay<'run>(lab: &'run Lab, visit: &mut dyn FnMut(FaultStep<'run>, &ActiveFaults)) {
+    let history = &lab.observers.interventions;
+    let mut faults = history.first_faults.clone();
+    for step in history.steps() {
+        faults.apply(step.transition);
+        visit(step, &faults);
+    }
+}
+
+/// Returns the faults that held just before an entry of the journal.
+pub(crate) fn faults_before(lab: &Lab, entry_number: u64) -> Cow<'_, ActiveFaults> {
+    faults_after(lab, &|step| step.entry_number < entry_number)
+}
+
+/// Returns the faults that held after all changes of a moment.
+pub fn faults_at(lab: &Lab, at: Instant) -> Cow<'_, ActiveFaults> {
+    faults_after(lab, &|step| step.at <= at)
+}
+
+fn faults_after<'run>(
+    lab: &'run Lab,
+    is_past: &dyn Fn(&FaultStep<'_>) -> bool,
+) -> Cow<'run, ActiveFaults> {
+    let history = &lab.observers.interventions;
+    if history.steps().next_back().is_none_or(|last| is_past(&last)) {
+        return Cow::Borrowed(lab.faults());
+    }
+    let mut faults = history.first_faults.clone();
+    for step in history.steps().take_while(is_past) {
+        faults.apply(step.transition);
+    }
+    Cow::Owned(faults)
+}
+
+/// Lists the times in which the cluster had a fault, if they have lasted beyond a moment, oldest first.
+pub fn faults_since(lab: &Lab, since: Instant) -> Vec<FaultSpan> {
+    spans_since(lab, since, |faults| !faults.is_empty())
+}
+
+/// Lists the times in which any link was cut, if they have lasted beyond a moment, oldest first.
+pub fn partitions_since(lab: &Lab, since: Instant) -> Vec<FaultSpan> {
+    spans_since(lab, since, ActiveFaults::has_any_cut)
+}
+
+fn spans_since(lab: &Lab, since: Instant, has_fault: fn(&ActiveFaults) -> bool) -> Vec<FaultSpan> {
+    let history = &lab.observers.interventions;
+    let mut began = has_fault(&history.first_faults).then_some(history.first_at);
+    let mut spans = Vec::new();
+    replay(lab, &mut |step, faults| {
+        if has_fault(faults) {
+            began.get_or_insert(step.at);
+        } else if let Some(from) = began.take()
+            && step.at > since
+        {
+            spans.push(FaultSpan { from, until: Some(step.at) });
+        }
+    });
+    spans.extend(began.map(|from| FaultSpan { from, until: None }));
+    spans
+}
+
+/// Lists each N, R and W that was replaced by another, with the time of that change, oldest first.
+pub fn former_quorums(lab: &Lab) -> Vec<(Instant, Quorum)> {
+    let mut quorum = lab.run.first_quorum;
+    let replaced = lab.interventions().filter_map(|entry| match entry.kind {
+        EntryKind::Intervention(
+            Intervention::Quorum(new) | Intervention::Levels { quorum: new, .. },
+        ) if new != quorum => Some((entry.at, std::mem::replace(&mut quorum, new))),
+        _ => None,
+    });
+    replaced.collect()
+}
+
+/// Returns the N, R and W from before their latest change, or `None` if they have never changed.
+pub fn previous_quorum(lab: &Lab) -> Option<Quorum> {
+    former_quorums(lab).pop().map(|(_, quorum)| quorum)
+}
+
+/// Returns the store's settings after all changes of a moment.
+pub fn settings_at(lab: &Lab, at: Instant) -> &Settings {
+    let mut earlier = lab.interventions().rev().filter(|entry| entry.at <= at);
+    let changed = earlier.find_map(|entry| match &entry.kind {
+        EntryKind::Intervention(Intervention::Settings(settings)) => Some(&**settings),
+        _ => None,
+    });
+    changed.unwrap_or(&lab.scenario().store)
+}

@@ -1,0 +1,154 @@
+//! The law about faults: one that is named or drawn held at that time. It asks the cluster, and not the model of faults.
+
+use ringside_lab::messages::FaultMark;
+use ringside_lab::settings::Order;
+use ringside_lab::{Duration, Instant, Lab};
+use ringside_viewer::ViewFrame;
+
+use super::captions::{Claims, parts};
+use super::reasons::named_nodes;
+use crate::harness::Tab;
+
+/// Lists the faults of the members, as a chart labels them.
+fn true_faults(lab: &Lab) -> Vec<String> {
+    let cluster = lab.cluster();
+    let members = lab.members();
+    let mut labels = Vec::new();
+    for view in cluster.nodes().filter(|view| members.contains(&view.id)) {
+        let node = view.id;
+        labels.extend((!view.up).then(|| format!("{node} down")));
+        labels.extend(view.paused.then(|| format!("{node} paused")));
+        labels.extend((cluster.send_delay(node) > Duration::ZERO).then(|| format!("{node} slow")));
+        labels.extend((view.slow_by > Duration::ZERO).then(|| format!("{node} overloaded")));
+        labels.extend((view.clock.skew_us != 0).then(|| format!("clock of {node} wrong")));
+        for peer in members.iter().filter(|peer| cluster.cuts().contains(&(node, **peer))) {
+            labels.extend([format!("{node} \u{2192} {peer} cut"), "links cut".to_owned()]);
+        }
+    }
+    labels.extend((!lab.sides().is_empty()).then(|| "partition".to_owned()));
+    labels
+}
+
+/// Checks the faults that the caption of "Over time", "SLOs" or "Nodes" blames.
+pub(super) fn every_fault_in_the_caption_holds(tab: &Tab) {
+    let model = tab.model();
+    let is_chart = matches!(model.snapshot.view_frame, ViewFrame::Strips(_) | ViewFrame::Nodes(_));
+    if !is_chart
+        || model.playing
+        || model.seeking.is_some()
+        || model.snapshot.replay_progress.is_some()
+    {
+        return;
+    }
+    let faults = true_faults(tab.viewer.lab());
+    let is_stopped = |node: &str| {
+        faults.iter().any(|fault| {
+            [format!("{node} down"), format!("{node} paused")]
+                .iter()
+                .any(|stop| fault.ends_with(stop))
+        })
+    };
+    let has_partition = faults.contains(&"partition".to_owned());
+    let text = &model.snapshot.caption.detail;
+    let blamed = parts(text, "*a quorum without *.*")
+        .or(parts(text, "*Without *, *"))
+        .or(parts(text, "*The keys of * have no other*"))
+        .or(parts(text, "*No repair can reach * while it is down*"));
+    let is_true = match blamed {
+        Some([_, "a fault", _]) => faults.is_empty(),
+        Some([_, nodes, _]) => named_nodes(nodes).all(|node| is_stopped(&node)),
+        None if text.contains("stopped or cut off") => has_partition || is_stopped(""),
+        None => has_partition || !text.contains("partition"),
+    };
+    assert!(is_true, "{text:?} is said of {faults:?}");
+}
+
+/// Replays the run, and checks the labels and the bands of the open chart at each marker and at the present.
+pub(super) fn every_fault_in_the_chart_held(tab: &Tab) {
+    let chart = crate::staleness::chart(tab);
+    let mut replay = tab.viewer.lab().at_start();
+    let marks = chart.marks.iter().map(|mark| (mark.at_ms, &mark.changes[..]));
+    for (at_ms, changes) in marks.chain([(tab.now().as_ms() - 1.0, &[][..])]) {
+        replay.advance_to(Instant::from_us((at_ms * 1e3).round() as u64));
+        let faults = true_faults(&replay);
+        let has_band = chart.faults.iter().any(|band| (band.from_ms..band.to_ms).contains(&at_ms));
+        assert_eq!(has_band, !faults.is_empty(), "the band at {at_ms} ms, with {faults:?}");
+        for change in changes.iter().filter(|change| change.fault.is_some() && !change.is_wipe) {
+            assert!(faults.contains(&change.label), "{change:?} is not among {faults:?}");
+        }
+    }
+}
+
+/// Checks the lanes of Messages, for a request that has just begun.
+pub(super) fn every_stopped_lane_is_that_of_a_stopped_member(tab: &Tab) {
+    let model = tab.model();
+    let ViewFrame::Messages(frame) = &model.snapshot.view_frame else {
+        panic!("Messages is not open")
+    };
+    let stops = frame.sequence.earlier_faults.iter().filter_map(|mark| match mark {
+        FaultMark::Crash(node) | FaultMark::Wipe(node) => Some(format!("{node} down")),
+        FaultMark::Pause(node) => Some(format!("{node} paused")),
+        _ => None,
+    });
+    let mut drawn: Vec<String> = stops.collect();
+    drawn.sort();
+    let mut faults = true_faults(tab.viewer.lab());
+    faults.retain(|fault| fault.ends_with("down") || fault.ends_with("paused"));
+    assert_eq!(drawn, faults, "the lanes");
+}
+
+impl Claims<'_> {
+    /// Checks a sentence of the ring about an action in a node's panel, or about a smaller N. Returns `None` for any other.
+    pub(super) fn of_fault(&self, text: &str) -> Option<bool> {
+        let is_cut = |[from, to]: [&str; 2]| {
+            self.frame.cuts.contains(&(self.node(from).id, self.node(to).id))
+        };
+        Some(if let Some(link) = parts(text, "The link from * to * is cut.") {
+            is_cut(link)
+        } else if let Some(link) =
+            parts(text, "The link from * to * still works.").or(parts(text, "* to * healed."))
+        {
+            !is_cut(link)
+        } else if let Some([node]) = parts(text, "* is no longer overloaded.") {
+            self.node(node).slow_by == Duration::ZERO
+        } else if let Some([node]) = parts(text, "* is no longer slow.") {
+            self.node(node).send_delay == Duration::ZERO
+        } else if let Some([node]) = parts(text, "* takes 200 ms longer for each message.") {
+            self.node(node).slow_by == Duration::from_ms(200)
+        } else if let Some([nodes, _]) =
+            parts(text, "* is overloaded: *").or(parts(text, "* are overloaded: *"))
+        {
+            named_nodes(nodes).all(|node| self.node(&node).queued_messages > 0)
+        } else if let Some([node]) = parts(text, "The clock of * is 1 min ahead.") {
+            self.node(node).skew_us == 60_000_000
+        } else if text == "Vector clocks do not use the time of day." {
+            self.frame.settings.order() == Order::Dotted
+        } else if let Some([node]) = parts(text, "* is removed from the ring, with its disk.") {
+            let id = self.node(node).id;
+            self.lab.is_none_or(|lab| {
+                lab.cluster()
+                    .nodes()
+                    .filter_map(|view| view.disk.member(id))
+                    .any(|entry| entry.status.is_gone())
+            })
+        } else if let Some([node]) = parts(text, "* is no longer in the ring.") {
+            self.node(node).status.is_gone()
+        } else {
+            let [n, nodes] = parts(self.headline, "With N = *, * is no longer a replica.")
+                .or(parts(self.headline, "With N = *, * are no longer replicas."))?;
+            let key = &self.frame.key.as_ref()?.key;
+            let has_copy = |lab: &Lab| {
+                named_nodes(nodes)
+                    .filter_map(|node| lab.cluster().node(self.node(&node).id))
+                    .any(|view| view.disk.get(&lab.key(key)).is_some())
+            };
+            if text == self.headline {
+                n.parse() == Ok(self.frame.quorum.n())
+                    && named_nodes(nodes).all(|node| self.held(&node).is_none())
+            } else {
+                let [start, _] = parts(text, "* spare copy is *")?;
+                self.lab.is_none_or(|lab| has_copy(lab) == (start == "A"))
+            }
+        })
+    }
+}

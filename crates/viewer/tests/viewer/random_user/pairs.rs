@@ -1,0 +1,194 @@
+//! Two things at once: the laws hold for every ordered pair of actions under traffic.
+
+use std::panic::catch_unwind;
+
+use ringside_lab::axis::Unit;
+use ringside_lab::{Command, NodeId};
+use ringside_test_size::large_size;
+use ringside_viewer::state::layout::StalenessChart;
+use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{LayoutMessage, Mechanism, Message, Shortcut};
+
+use super::actions::Action;
+use super::faults;
+use super::laws::{Before, Laws};
+use crate::harness::{A, B, Tab};
+
+/// A kind of action on the first screen or in a node's panel.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Kind {
+    Request(Verb),
+    /// Adds to N, R and W.
+    Quorum([i16; 3]),
+    Switch(Mechanism),
+    Partition,
+    Heal,
+    AddNode,
+    Traffic,
+    Undo,
+    /// The action with this label, in which `#` stands for the node.
+    Panel(&'static str),
+}
+
+const PANEL: [&str; 17] = [
+    "Crash",
+    "Restart",
+    "Pause node",
+    "Resume",
+    "Slow",
+    "Full speed",
+    "Overload",
+    "End overload",
+    "Cut off",
+    "Cut # \u{2192} C",
+    "Heal # \u{2192} C",
+    "Wipe",
+    "Leave",
+    "Remove",
+    "Join again",
+    "clock 1 min ahead",
+    "Coordinate",
+];
+
+impl Kind {
+    fn all() -> Vec<Self> {
+        let mut kinds = vec![Self::Partition, Self::Heal, Self::AddNode, Self::Traffic, Self::Undo];
+        kinds.extend([Verb::Put, Verb::Get, Verb::Delete].map(Self::Request));
+        for step in [1, -1] {
+            kinds.extend([[step, 0, 0], [0, step, 0], [0, 0, step]].map(Self::Quorum));
+        }
+        kinds.extend(Mechanism::MAIN.map(Self::Switch));
+        kinds.extend(PANEL.map(Self::Panel));
+        kinds
+    }
+
+    /// Lists the actions after which this one is offered.
+    fn preparation(self) -> &'static [Self] {
+        match self {
+            Self::Heal => &[Self::Partition],
+            Self::Quorum([0, -1, 0]) | Self::Undo => &[Self::Quorum([0, 1, 0])],
+            Self::Panel("Restart" | "Remove") => &[Self::Panel("Crash")],
+            Self::Panel("Join again") => &[Self::Panel("Crash"), Self::Panel("Remove")],
+            Self::Panel("Resume") => &[Self::Panel("Pause node")],
+            Self::Panel("Full speed") => &[Self::Panel("Slow")],
+            Self::Panel("End overload") => &[Self::Panel("Overload")],
+            Self::Panel("Heal # \u{2192} C") => &[Self::Panel("Cut # \u{2192} C")],
+            _ => &[],
+        }
+    }
+
+    /// Returns the message of the action, or `None` if the screen does not offer it now.
+    fn message(self, tab: &mut Tab, node: NodeId) -> Option<Message> {
+        let frame = tab.cluster();
+        Some(match self {
+            Self::Request(verb) => Message::Request(verb),
+            Self::Quorum([n, r, w]) => {
+                let n = frame.quorum.n().saturating_add_signed(n);
+                let r = frame.quorum.r().saturating_add_signed(r).clamp(1, n);
+                let w = frame.quorum.w().saturating_add_signed(w).clamp(1, n);
+                Command::Quorum { n, r, w }.into()
+            }
+            Self::Switch(mechanism) => {
+                Message::SwitchMechanism(mechanism, !mechanism.is_on(&frame.settings))
+            }
+            Self::Partition => tab.model().snapshot.partition_command.clone()?.into(),
+            Self::Heal => Shortcut::Heal.into(),
+            Self::AddNode => Message::AddNode,
+            Self::Traffic => Message::SwitchTraffic(!frame.workload.on),
+            Self::Undo => Message::Undo,
+            Self::Panel(label) => tab.node_action(node, &label.replace('#', &node.to_string()))?,
+        })
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Pair {
+    actions: [(Kind, NodeId); 2],
+    gap_ms: u64,
+}
+
+/// The virtual time in which a phase gets its figures.
+const PHASE_MS: u64 = 2_600;
+
+fn all_pairs() -> Vec<Pair> {
+    let mut pairs = Vec::new();
+    for first in Kind::all() {
+        for second in Kind::all() {
+            let are_on_nodes = matches!((first, second), (Kind::Panel(_), Kind::Panel(_)));
+            for node in [A, B].into_iter().filter(|node| are_on_nodes || *node == A) {
+                pairs.extend(
+                    [0, PHASE_MS]
+                        .map(|gap_ms| Pair { actions: [(first, B), (second, node)], gap_ms }),
+                );
+            }
+        }
+    }
+    pairs
+}
+
+fn try_pair(Pair { actions, gap_ms }: Pair) {
+    let mut tab = crate::staleness::with_traffic();
+    tab.set_speed("10");
+    tab.click_write();
+    tab.play_for_ms(500);
+    for (kind, node) in actions {
+        for step in kind.preparation() {
+            if let Some(message) = step.message(&mut tab, node) {
+                tab.send(message);
+            }
+        }
+    }
+    tab.play_for_ms(PHASE_MS);
+    let mut laws = Laws::default();
+    let mut perform = |tab: &mut Tab, action: Action| {
+        let before = Before::of(tab);
+        action.perform(tab);
+        if matches!(action, Action::Settle) {
+            laws.check(&before, &action, tab);
+        } else {
+            laws.check_screen(&before, &action, tab);
+        }
+    };
+    for ((kind, node), wait_ms) in actions.into_iter().zip([gap_ms, PHASE_MS]) {
+        if let Some(message) = kind.message(&mut tab, node) {
+            perform(&mut tab, Action::Send(message));
+        }
+        if wait_ms > 0 {
+            tab.play_for_ms(wait_ms);
+        }
+    }
+    perform(&mut tab, Action::Settle);
+    if crate::staleness::chart(&tab).time.unit == Unit::Moment {
+        faults::every_fault_in_the_chart_held(&tab);
+    }
+    let charts = [StalenessChart::Slos, StalenessChart::Nodes].map(LayoutMessage::ShowChart);
+    let views = [
+        ViewKind::Ring,
+        ViewKind::Versions,
+        ViewKind::Merkle,
+        ViewKind::Gossip,
+        ViewKind::Messages,
+    ];
+    for message in charts.into_iter().chain(views.map(LayoutMessage::ShowView)) {
+        perform(&mut tab, Action::Send(message.into()));
+    }
+    tab.click_read();
+    faults::every_stopped_lane_is_that_of_a_stopped_member(&tab);
+}
+
+#[test]
+fn the_laws_hold_for_every_pair_of_actions() {
+    // The steps are primes, so that a part has every kind in both places, and both gaps.
+    let pairs: Vec<Pair> = all_pairs().into_iter().step_by(large_size(307, 13, 1)).collect();
+    let has_failed = |pair: &&Pair| {
+        catch_unwind(|| try_pair(**pair)).inspect_err(|_| eprintln!("in {pair:?}")).is_err()
+    };
+    let count_failures = |part: &[Pair]| part.iter().filter(has_failed).count();
+    let (one_half, other_half) = pairs.split_at(pairs.len() / 2);
+    let failed = std::thread::scope(|scope| {
+        let other = scope.spawn(|| count_failures(other_half));
+        count_failures(one_half) + other.join().expect("each panic is caught")
+    });
+    assert_eq!(failed, 0, "of {} pairs", pairs.len());
+}
