@@ -2,17 +2,17 @@
 
 use ringside_lab::{BUILT_IN, Command, NodeId};
 use ringside_test_size::one_in;
-use ringside_viewer::Shortcut;
 use ringside_viewer::guide::StoryState;
 use ringside_viewer::pictures::scene::{Scene, Size};
 use ringside_viewer::pictures::scene_of;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{Shortcut, ViewFrame};
 
 use crate::harness::{Browser, Tab};
 use crate::random_user::every_view_caption_agrees_with_its_picture;
 
 /// The sizes of the pane at 1366x768, on Stage at 1280x720, and at 390x844.
-const SIZES: [Size; 3] = [
+pub(crate) const SIZES: [Size; 3] = [
     Size { width: 990.0, height: 470.0 },
     Size { width: 790.0, height: 400.0 },
     Size { width: 480.0, height: 508.0 },
@@ -40,6 +40,9 @@ pub(crate) fn assert_readable(tab: &Tab, context: &str) {
         let scene = scene_of(&tab.viewer, size).unwrap_or_else(|| panic!("{context}: no picture"));
         assert_no_text_is_hidden(&scene, &context);
         assert_has_few_words(&scene, &context);
+        if let ViewFrame::Versions(frame) = &tab.model().snapshot.view_frame {
+            crate::versions::assert_ancestry_is_drawn(&frame.lineage, &scene, &context);
+        }
     }
 }
 

@@ -1,14 +1,80 @@
 //! Versions: vector clocks, conflicts and merges.
 
-use ringside_lab::Command;
 use ringside_lab::settings::Order;
+use ringside_lab::versions::Lineage;
+use ringside_lab::{Command, Person};
 use ringside_viewer::features::versions::VersionsMessage;
+use ringside_viewer::pictures::Point;
+use ringside_viewer::pictures::scene::{Paint, Scene, Shape};
 use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Message, Shortcut};
 
 use crate::harness::{A, C, E, Tab, assert_says};
+use crate::lecture::{after_one_write, click};
 use crate::pictures::{assert_readable, scene_texts};
+use crate::ring::assert_shows;
+
+/// Asserts that each card stands after the cards of its ancestors, and that a line joins it to the nearest of them.
+#[track_caller]
+pub(crate) fn assert_ancestry_is_drawn(lineage: &Lineage, scene: &Scene, context: &str) {
+    let card = |version: usize| {
+        let key = format!("{} {}", lineage.versions[version].dot, lineage.key);
+        let group = scene.groups.iter().find(|group| group.key == key)?;
+        let Shape::Box(_, area, _) = group.shapes[0] else { panic!("a card begins with its box") };
+        let sides =
+            [-0.5, 0.5].map(|side| Point { x: group.origin.x + side * area.width, ..group.origin });
+        Some((version, sides))
+    };
+    let cards: Vec<_> = (0..lineage.versions.len()).filter_map(card).collect();
+    let is_narrow = scene.size.width < 700.0;
+    for (newer, [end, _]) in &cards {
+        let ancestors = cards.iter().filter(|(older, _)| lineage.descends(*newer, *older));
+        for (older, [left, right]) in ancestors.clone() {
+            let names = [older, newer].map(|version| lineage.versions[*version].name());
+            let is_after = if is_narrow { left.y < end.y } else { right.x < end.x };
+            assert!(is_after, "{context}: {names:?} are out of order");
+            let expected = if lineage.edges.contains(&(*older, *newer)) {
+                Some(Paint::Line)
+            } else {
+                let is_nearest =
+                    ancestors.clone().all(|(other, _)| !lineage.descends(*other, *older));
+                is_nearest.then_some(Paint::Dashed)
+            };
+            let start = if is_narrow { left } else { right };
+            assert_eq!(line_between(scene, *start, *end), expected, "{context}: {names:?}");
+        }
+    }
+}
+
+fn line_between(scene: &Scene, start: Point, end: Point) -> Option<Paint> {
+    scene.groups.iter().flat_map(|group| &group.shapes).find_map(|shape| {
+        let Shape::Path(paint, path) = shape else { return None };
+        let numbers: Vec<f64> =
+            path.split(['M', 'C', 'H', ' ', ',']).flat_map(str::parse).collect();
+        let [start_x, start_y, .., end_y, end_x] = numbers[..] else { return None };
+        let errors = [start_x - start.x, start_y - start.y, end_x - end.x, end_y - end.y];
+        errors.iter().all(|error| error.abs() < 1.0).then_some(*paint)
+    })
+}
+
+/// Returns a first visit in which Ann has replaced green with violet, and Ben, beyond a partition, with orange.
+pub(crate) fn written_on_both_sides() -> Tab {
+    let mut tab = after_the_opening_and_a_write();
+    tab.set_quorum(3, 1, 1);
+    tab.click_partition();
+    click(&mut tab, Message::Request(Verb::Put), "succeeds");
+    click(&mut tab, Message::RequestAs(Person::SECOND, Verb::Put), "succeeds");
+    tab
+}
+
+pub(crate) fn after_the_opening_and_a_write() -> Tab {
+    let mut tab = Tab::first_visit();
+    tab.wait_until(|model| !model.playing);
+    click(&mut tab, Message::Request(Verb::Put), "succeeds");
+    tab
+}
 
 /// Returns a tab with `red` on the user's side of a partition and its sibling `green` on the other side.
 fn in_conflict() -> Tab {
@@ -158,4 +224,41 @@ fn the_two_writes_of_the_story_about_last_write_wins_have_the_same_timestamp() {
     tab.look(ViewKind::Versions);
     tab.play_until(|model| model.snapshot.caption.headline.starts_with("Last write wins"));
     assert_says(&tab.model().snapshot.caption.headline, "bread and milk have the same timestamp");
+}
+
+#[test]
+fn a_fork_stays_in_the_picture_while_one_branch_grows() {
+    let mut tab = written_on_both_sides();
+    tab.look(ViewKind::Versions);
+    for _ in 0..4 {
+        click(&mut tab, Message::Request(Verb::Put), "succeeds");
+        assert_shows(&tab, &["green", "orange"]);
+        assert_readable(&tab, "a long branch");
+    }
+}
+
+#[test]
+fn a_write_that_loses_to_its_parent_stands_right_of_it() {
+    let mut tab = after_one_write();
+    tab.look(ViewKind::Versions);
+    tab.change_settings(|settings| settings.versions.order = Order::LastWriteWins);
+    assert_eq!(tab.caption().matches("ast write wins").count(), 1, "{}", tab.caption());
+    tab.act_on(A, "clock 1 min ahead");
+    tab.write_at(A, "early");
+    for value in ["late", "later", "latest"] {
+        tab.write_at(C, value);
+        assert_shows(&tab, &["early", value, "lost"]);
+        assert_readable(&tab, value);
+    }
+}
+
+#[test]
+fn the_worst_case_after_a_conflict_is_a_read_that_misses_the_rarer_sibling() {
+    let mut tab = written_on_both_sides();
+    tab.send(Command::Heal);
+    let ring = tab.model().snapshot.ring.clone();
+    assert!(ring.is_worst_case);
+    let written = ring.holders.iter().filter(|holder| holder.has_write);
+    let marks: Vec<_> = written.map(|holder| (holder.node, holder.counted_for_read)).collect();
+    assert_eq!(marks, [(C, false)]);
 }

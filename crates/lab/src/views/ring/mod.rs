@@ -31,7 +31,7 @@ pub use messages::ShownMessage;
 pub use messages::shown_messages;
 pub(crate) use obstacles::{repair_obstacle, sloppy_obstacle};
 pub use people::LastUse;
-pub(crate) use repairs::can_arrive;
+pub use repairs::can_arrive;
 pub use repairs::is_repair_expected;
 pub use repairs::repair_task;
 pub use repairs::{Repair, RepairKind};
@@ -39,6 +39,7 @@ pub use topology::{Member, RingToken, Side, StepKind, Topology, WalkStep};
 pub use wait::Wait;
 
 use ringside_language::text;
+use ringside_store::version::Dot;
 use ringside_store::{Instant, NodeId};
 
 use super::frame::{Frame, OperationFrame};
@@ -150,7 +151,13 @@ fn mark_worst_case(
     if frame.read_guarantee.has_levels && frame.placement.is_some() {
         return;
     }
-    let stale = replica_versions.lagging();
+    let newest = holders::newest_of(lab, holders);
+    let mut stale = replica_versions.lagging();
+    // After a conflict, every replica may lack some sibling. The marks are then about the sibling that is easiest to miss.
+    let rarest = rarest_sibling(lab, frame, replica_versions, holders);
+    let has_rarest =
+        |holder: &HolderFrame| rarest.is_some_and(|dot| holder.siblings().contains(dot));
+    stale.retain(|node| !holders.iter().any(|holder| holder.node == *node && has_rarest(holder)));
     // Rank the running replicas, with the up-to-date replicas before the stale ones. The first W replicas are
     // marked as having the write, and the last R as answering the read.
     let (stale_indices, mut ranked_indices): (Vec<usize>, Vec<usize>) =
@@ -166,13 +173,13 @@ fn mark_worst_case(
     }
     ranked_indices.extend(stale_indices.into_iter().filter(is_up));
     let key = &replica_versions.key;
-    let newest = holders::newest_of(lab, holders);
     let fallback_indices = (0..holders.len())
         .filter(|index| holders[*index].role == Role::Fallback && frame.read_guarantee.is_sloppy)
         .filter(is_up);
     let mut written: Vec<usize> =
         ranked_indices.iter().copied().take(written_count).chain(fallback_indices).collect();
     written.retain(|index| match &holders[*index] {
+        holder if rarest.is_some() => has_rarest(holder),
         holder if holder.role == Role::Fallback => {
             holder.siblings().covers(&newest, frame.settings.order())
         }
@@ -188,6 +195,28 @@ fn mark_worst_case(
     for (rank, index) in ranked_indices.into_iter().enumerate() {
         holders[index].counted_for_read = rank + usize::from(frame.quorum.r()) >= running_count;
     }
+}
+
+/// Returns the sibling that the fewest running replicas hold, apart from failed writes. Returns `None` if a running
+/// replica has all siblings, or if none has any.
+fn rarest_sibling(
+    lab: &Lab,
+    frame: &Frame,
+    replica_versions: &ReplicaVersions,
+    holders: &[HolderFrame],
+) -> Option<Dot> {
+    let running = holders
+        .iter()
+        .filter(|holder| holder.role.is_replica() && frame.nodes[holder.node.index()].up);
+    let lagging = replica_versions.lagging();
+    if running.clone().any(|holder| !lagging.contains(&holder.node)) {
+        return None;
+    }
+    let count =
+        |dot: &Dot| running.clone().filter(|holder| holder.siblings().contains(*dot)).count();
+    let has_failed = |dot| lab.observers.operation_log.has_failed(&replica_versions.key, dot);
+    let dots = replica_versions.newest.iter().map(|version| version.dot);
+    dots.filter(|dot| count(dot) > 0 && !has_failed(*dot)).min_by_key(count)
 }
 
 /// Sets the marks for `operation`. For a write, this marks the nodes that have stored it. For a read, see

@@ -95,7 +95,7 @@ pub fn is_repair_expected(lab: &Lab, key: &str) -> bool {
 }
 
 /// Whether a message would arrive: its link is not cut, and its receiver is running.
-pub(crate) fn can_arrive(lab: &Lab, from: NodeId, to: NodeId) -> bool {
+pub fn can_arrive(lab: &Lab, from: NodeId, to: NodeId) -> bool {
     let cluster = lab.cluster();
     let receiver = cluster.node(to);
     receiver.is_some_and(|view| view.up && !view.paused) && !cluster.cuts().contains(&(from, to))

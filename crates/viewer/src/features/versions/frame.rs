@@ -6,7 +6,7 @@ use ringside_lab::versions::{Lineage, WriteOutcome};
 use ringside_language::text;
 
 /// The maximum number of versions of one generation that are drawn.
-const MAX_SIDE_BY_SIDE: usize = 3;
+pub(crate) const MAX_SIDE_BY_SIDE: usize = 3;
 /// The maximum number of versions in the history. There are as many shapes for their values.
 const MAX_HISTORY: usize = 8;
 
@@ -15,8 +15,11 @@ const MAX_HISTORY: usize = 8;
 pub struct VersionsFrame {
     /// All known versions of the key.
     pub lineage: Lineage,
-    /// The versions that matter most, in up to three generations: a common ancestor, the parents, and the newest
-    /// versions, which are the current versions and the lost versions.
+    /// The current versions and the lost versions that are drawn.
+    pub newest: Vec<usize>,
+    /// The generations of the newest versions alone. A false conflict or a wrong clock can make several.
+    pub newest_generations: Vec<Vec<usize>>,
+    /// The generations of the versions that matter most: the newest versions, their parents, and a common ancestor.
     pub generations: Vec<Vec<usize>>,
     /// The latest generations without omissions, oldest first. Each version comes before all that replace it.
     pub history: Vec<Vec<usize>>,
@@ -63,10 +66,12 @@ impl VersionsFrame {
 
         let hidden_newest = front.len() - newest.len();
         let history = history(&lineage, &newest);
-        let mut generations = vec![Vec::from_iter(ancestor), parents, newest];
-        generations.retain(|generation| !generation.is_empty());
+        let newest_generations = generations(&lineage, newest.clone());
+        let generations = generations(&lineage, [ancestor.as_slice(), &parents, &newest].concat());
         Self {
             lineage,
+            newest,
+            newest_generations,
             generations,
             history,
             hidden_newest_count: hidden_newest,
@@ -90,10 +95,20 @@ impl VersionsFrame {
             .map(|read| Person::of(read.client).map_or(text!("client").to_owned(), Person::name));
         failed.into_iter().chain(reader.map(|who| text!("read by {who}"))).collect()
     }
+}
 
-    /// Returns the newest versions that are drawn.
-    pub fn newest(&self) -> &[usize] {
-        self.generations.last().map_or(&[], Vec::as_slice)
+/// Groups versions into generations, oldest first. Each version is in the latest generation that precedes all its descendants.
+fn generations(lineage: &Lineage, mut versions: Vec<usize>) -> Vec<Vec<usize>> {
+    let mut generations = Vec::new();
+    loop {
+        let (older, generation): (Vec<usize>, Vec<usize>) = versions.iter().partition(|index| {
+            versions.iter().any(|other| other != *index && lineage.descends(*other, **index))
+        });
+        if generation.is_empty() {
+            return generations;
+        }
+        generations.insert(0, generation);
+        versions = older;
     }
 }
 
@@ -103,20 +118,12 @@ fn history(lineage: &Lineage, newest: &[usize]) -> Vec<Vec<usize>> {
             && !lineage.current.contains(index)
             && newest.iter().any(|child| lineage.descends(*child, *index))
     };
-    let mut ancestors: Vec<usize> = (0..lineage.versions.len()).filter(is_ancestor).collect();
-    let mut history = vec![newest.to_vec()];
-    let mut count = newest.len();
-    loop {
-        let (older, generation): (Vec<usize>, Vec<usize>) = ancestors.iter().partition(|index| {
-            ancestors.iter().any(|other| other != *index && lineage.descends(*other, **index))
-        });
-        count += generation.len();
-        if !(1..=MAX_SIDE_BY_SIDE).contains(&generation.len()) || count > MAX_HISTORY {
-            return history;
-        }
-        history.insert(0, generation);
-        ancestors = older;
+    let ancestors = (0..lineage.versions.len()).filter(is_ancestor);
+    let mut history = generations(lineage, ancestors.chain(newest.iter().copied()).collect());
+    while history.iter().map(Vec::len).sum::<usize>() > MAX_HISTORY {
+        history.remove(0);
     }
+    history
 }
 
 fn latest(versions: &[usize]) -> Vec<usize> {

@@ -20,7 +20,9 @@ use ringside_lab::versions;
 use ringside_lab::versions::Lineage;
 use ringside_lab::versions::unseen;
 use ringside_lab::{ClientId, Command, Dot, Duration, NodeId, Operation, Person, RequestId};
+use ringside_language::text;
 
+pub(crate) use frame::MAX_SIDE_BY_SIDE;
 pub use frame::{VersionsFrame, value_name};
 pub use states::{Cell, StatesFrame, StatesRow};
 
@@ -229,6 +231,12 @@ impl Feature for Versions {
         let (view_caption, offers) = merge_caption_and_offers
             .unwrap_or_else(|| (caption::of_versions(&frame), default_offers(&frame, snapshot)));
         snapshot.caption = view_caption;
+        // The caption of a version already states this rule.
+        if !frame.newest.is_empty()
+            && snapshot.ring.caption.headline == text!("The last write wins.")
+        {
+            snapshot.action_at = None;
+        }
         snapshot.add_offers(session, offers);
         snapshot.view_frame = ViewFrame::Versions(Rc::new(frame));
     }

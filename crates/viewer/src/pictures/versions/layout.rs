@@ -3,7 +3,7 @@
 use ringside_lab::settings::Order;
 use ringside_lab::versions::ClockEntry;
 
-use crate::features::versions::{VersionsFrame, value_name};
+use crate::features::versions::{MAX_SIDE_BY_SIDE, VersionsFrame, value_name};
 use crate::pictures::Point;
 use crate::pictures::scene::{Size, TextStyle};
 
@@ -26,7 +26,7 @@ const MAX_WORDS: usize = 32;
 /// The versions that fit into the picture, with their positions.
 pub(super) struct Cards<'frame> {
     pub(super) frame: &'frame VersionsFrame,
-    generations: &'frame [Vec<usize>],
+    pub(super) generations: &'frame [Vec<usize>],
     /// Whether each clock stands below its value, which leaves room for more generations.
     pub(super) is_upright: bool,
     /// The clock entries that are drawn, as indices into `Lineage::actors`.
@@ -51,13 +51,15 @@ impl<'frame> Cards<'frame> {
             cards.place_in_rows(size);
             return cards;
         }
-        let endings = |all: &'frame [Vec<usize>]| (0..all.len()).map(move |first| &all[first..]);
-        let histories = endings(&frame.history).take_while(|history| {
-            let versions = history.concat();
-            frame.generations.iter().flatten().all(|version| versions.contains(version))
-        });
-        let mut cards = histories
-            .chain(endings(&frame.generations))
+        let endings = |all: &'frame [Vec<usize>], needed: Vec<usize>| {
+            (0..all.len()).map(move |first| &all[first..]).take_while(move |ending| {
+                let versions = ending.concat();
+                needed.iter().all(|version| versions.contains(version))
+            })
+        };
+        let mut cards = endings(&frame.history, frame.generations.concat())
+            .chain(endings(&frame.generations, frame.newest.clone()))
+            .chain([&frame.newest_generations[..], std::slice::from_ref(&frame.newest)])
             .flat_map(|generations| {
                 [false, true].map(|is_upright| Self::unplaced(frame, generations, is_upright))
             })
@@ -159,8 +161,9 @@ impl<'frame> Cards<'frame> {
         };
         let least_width =
             WRAPPED_WIDTH.max(if self.is_upright { self.clock_width + 10.0 } else { 0.0 });
+        let max_rows = if self.is_upright { 2 } else { MAX_SIDE_BY_SIDE };
         self.spare_width(size) >= (least_width - self.value_width).min(0.0)
-            && !(self.is_upright && self.generations.iter().any(|versions| versions.len() > 2))
+            && self.generations.iter().all(|versions| versions.len() <= max_rows)
             && self.generations.iter().flatten().map(word_count).sum::<usize>() <= MAX_WORDS
     }
 
@@ -201,23 +204,34 @@ impl<'frame> Cards<'frame> {
         self.button = self.frame.can_merge.then_some(button);
     }
 
+    /// Lists the placed descendants of a version, except those that descend from it through another placed version.
+    pub(super) fn children(&self, parent: usize) -> impl Iterator<Item = &(usize, Point)> {
+        let lineage = &self.frame.lineage;
+        let descendants =
+            self.positions.iter().filter(move |(version, _)| lineage.descends(*version, parent));
+        descendants.clone().filter(move |(version, _)| {
+            !descendants.clone().any(|(between, _)| lineage.descends(*version, *between))
+        })
+    }
+
     fn mean_height_of_children(&self, parent: usize) -> Option<f64> {
-        let edges = self.frame.lineage.edges.iter().filter(|(older, _)| *older == parent);
-        let heights: Vec<f64> =
-            edges.filter_map(|(_, child)| Some(self.centre(*child)?.y)).collect();
+        let heights: Vec<f64> = self.children(parent).map(|(_, centre)| centre.y).collect();
         (!heights.is_empty()).then(|| heights.iter().sum::<f64>() / heights.len() as f64)
     }
 
     /// Places each card in its own row, oldest at the top.
     fn place_in_rows(&mut self, size: Size) {
         self.value_width = self.value_width.min(size.width - 90.0 - self.clock_width);
-        let versions: Vec<usize> = self.generations.concat();
+        let mut versions: Vec<usize> = self.generations.concat();
         // Siblings need room for their comparison, so older versions give way to them.
-        let pitch = if self.frame.newest().len() > 1 { 125.0 } else { 100.0 };
+        let pitch = if self.frame.newest.len() > 1 { 125.0 } else { 100.0 };
         let max_rows = (((size.height - 105.0) / pitch) as usize + 1).min(MAX_ROWS);
-        let max_cards =
-            (max_rows - usize::from(self.frame.can_merge)).max(self.frame.newest().len());
-        let versions = &versions[versions.len().saturating_sub(max_cards)..];
+        while versions.len() + usize::from(self.frame.can_merge) > max_rows
+            && let Some(oldest) =
+                versions.iter().position(|version| !self.frame.newest.contains(version))
+        {
+            versions.remove(oldest);
+        }
         let row_count = (versions.len() + usize::from(self.frame.can_merge)) as f64;
         let row_pitch = ((size.height - 105.0) / (row_count - 1.0).max(1.0)).min(150.0);
         let centre = |row: usize| {
@@ -243,7 +257,7 @@ fn choose_entries(frame: &VersionsFrame, generations: &[Vec<usize>]) -> Vec<usiz
     };
     let mut entry_indices: Vec<usize> = (0..lineage.actors.len()).filter(is_used).collect();
     let priority = |entry: &usize| {
-        let mut newest = frame.newest().iter().map(|version| &lineage.versions[*version]);
+        let mut newest = frame.newest.iter().map(|version| &lineage.versions[*version]);
         let wrote_newest_version =
             newest.any(|version| version.dot.actor.to_string() == lineage.actors[*entry]);
         let differs = drawn_versions()

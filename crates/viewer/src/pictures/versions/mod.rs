@@ -4,7 +4,7 @@
 //! A `Lineage` holds all known versions of the key, and the code refers to a version by its `usize` index in the
 //! lineage. A clock has one *entry* for each *actor*, which is a node that assigns counters to writes.
 //!
-//! The cards are grouped into *generations*, each of which replaces the one before. The last generation has the
+//! The cards are grouped into *generations*, each of which replaces the one before. The picture always has the
 //! *newest* versions: the *current* versions, which the store still has, and the *lost* versions. A version is lost if
 //! the store dropped it although no later writer had seen it.
 //!
@@ -29,7 +29,7 @@ use layout::{BUTTON_WIDTH, CARD_HEIGHT, CLOCK_HEIGHT, Cards};
 
 pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    if frame.newest().is_empty() {
+    if frame.newest.is_empty() {
         scene.rect(Paint::Absent, Rect::new(size.centre(), 240.0, CARD_HEIGHT), 14.0);
         scene.text(Text::word(size.centre(), text!("nothing")));
         scene.describe(text!("No replica has a version of the key."));
@@ -44,7 +44,7 @@ pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Sce
     cards.draw_hidden_counts(&mut scene);
     // The comparison is hidden while a lesson asks a question.
     if frame.compares_clocks {
-        for pair in frame.newest().windows(2) {
+        for pair in cards.generations[cards.generations.len() - 1].windows(2) {
             cards.draw_comparison(&mut scene, pair[0], pair[1]);
         }
     }
@@ -53,18 +53,19 @@ pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Sce
 }
 
 impl Cards<'_> {
-    /// Draws a curve from each version to the versions that replace it, and dashed curves from the newest versions to
-    /// the merge button.
+    /// Draws a curve from each version to its children. A curve is dashed if it skips versions that are not drawn, or
+    /// leads from a newest version to the merge button.
     fn draw_edges(&self, scene: &mut Scene) {
         let half_width = self.width() / 2.0;
         let is_narrow = scene.size.is_narrow();
         let curve = |from: Point, to: Point, target_half_width: f64| {
-            let start = from.moved(if is_narrow { -half_width } else { half_width }, 0.0);
+            let is_stacked = is_narrow || from.x >= to.x;
+            let start = from.moved(if is_stacked { -half_width } else { half_width }, 0.0);
             let end = to.moved(-target_half_width, 0.0);
             // An edge that passes a column changes its height before that column.
-            let level = if is_narrow { end } else { Point::new(start.x + self.gap, end.y) };
+            let level = if is_stacked { end } else { Point::new(start.x + self.gap, end.y) };
             let control_x =
-                if is_narrow { start.x - 50.0 } else { f64::midpoint(start.x, level.x) };
+                if is_stacked { start.x - 50.0 } else { f64::midpoint(start.x, level.x) };
             format!(
                 "M{}C{control_x:.1} {:.1} {control_x:.1} {:.1} {}H{:.1}",
                 svg_point(start),
@@ -74,17 +75,15 @@ impl Cards<'_> {
                 end.x
             )
         };
-        let newest = self.frame.newest();
-        for (older, newer) in &self.frame.lineage.edges {
-            if let (Some(from), Some(to)) = (self.centre(*older), self.centre(*newer))
-                && !newest.contains(older)
-                && (is_narrow || from.x < to.x)
-            {
-                scene.path(Paint::Line, curve(from, to, half_width));
+        for (older, from) in &self.positions {
+            for (newer, to) in self.children(*older) {
+                let is_direct = self.frame.lineage.edges.contains(&(*older, *newer));
+                let paint = if is_direct { Paint::Line } else { Paint::Dashed };
+                scene.path(paint, curve(*from, *to, half_width));
             }
         }
         if let Some(button) = self.button {
-            let centres = newest.iter().filter_map(|version| self.centre(*version));
+            let centres = self.frame.newest.iter().filter_map(|version| self.centre(*version));
             for from in centres.filter(|from| is_narrow || from.x < button.x) {
                 scene.path(Paint::Dashed, curve(from, button, BUTTON_WIDTH / 2.0));
             }
@@ -100,7 +99,7 @@ impl Cards<'_> {
     ) {
         let VersionsFrame { lineage, lost, .. } = self.frame;
         let version = &lineage.versions[version_index];
-        let is_newest = self.frame.newest().contains(&version_index);
+        let is_newest = self.frame.newest.contains(&version_index);
         let is_lost = lost.contains(&version_index);
         scene.begin_group(format!("{} {}", version.dot, lineage.key), centre, !is_newest);
         let origin = Point::default();
