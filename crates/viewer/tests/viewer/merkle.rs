@@ -14,8 +14,10 @@ use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Mechanism, Message, ViewFrame};
 
 use crate::harness::{A, B, Browser, C, Tab, assert_says, at_ms};
-use crate::pictures::assert_readable;
+use crate::lecture::click;
+use crate::pictures::{assert_readable, scene_texts};
 use crate::random_user::every_view_caption_agrees_with_its_picture;
+use crate::versions::{after_the_opening_and_a_write, written_on_both_sides};
 
 fn merkle(tab: &Tab) -> Rc<MerkleFrame> {
     let ViewFrame::Merkle(frame) = &tab.model().snapshot.view_frame else {
@@ -213,12 +215,7 @@ fn a_small_tree_is_drawn_whole_with_its_keys_and_each_node_keeps_its_side() {
         let scene = tab.scene();
         let in_style =
             |style| scene.texts().map(|(text, _)| text).filter(move |text| text.style == style);
-        assert_eq!(
-            in_style(TextStyle::Hash).count(),
-            2 * 15,
-            "{:?}",
-            crate::pictures::scene_texts(&scene)
-        );
+        assert_eq!(in_style(TextStyle::Hash).count(), 2 * 15, "{:?}", scene_texts(&scene));
         let names: Vec<_> = in_style(TextStyle::Big).collect();
         assert_eq!(names[0].content < names[1].content, names[0].at.x < names[1].at.x);
         crate::pictures::assert_no_text_is_hidden(&scene, "a whole tree");
@@ -382,9 +379,61 @@ fn a_repair_by_the_third_replica_is_named() {
         tab.send(Offer::SwitchOn(Mechanism::AntiEntropy));
         tab.wait_ms(40_000);
         if tab.caption().contains("found the roots equal") {
-            assert_says(tab.caption(), "C got \u{201c}colour\u{201d} in an exchange with B.");
+            assert_says(tab.caption(), "C got yellow from B.");
             is_named = true;
         }
     }
     assert!(is_named);
+}
+
+fn after_a_comparison_over_a_cut_link() -> Tab {
+    let mut tab = after_the_opening_and_a_write();
+    tab.act_on(A, "Cut A → C");
+    tab.act_on(A, "Coordinate");
+    click(&mut tab, Message::Request(Verb::Put), "succeeds");
+    tab.look(ViewKind::Merkle);
+    tab.take(Offer::CompareTrees);
+    tab.wait_ms(10_000);
+    assert_says(tab.caption(), "has failed. Its message was lost on the cut link from A to C.");
+    tab
+}
+
+#[test]
+fn a_repair_that_goes_round_a_cut_link_is_shown() {
+    let mut tab = after_a_comparison_over_a_cut_link();
+    tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
+    let seen = watch_repair(&mut tab);
+    assert!(seen.iter().any(|(caption, _)| caption.starts_with("B and C compare the roots")));
+    for _ in 0..100 {
+        assert!(tab.caption().starts_with("C got violet from B."), "{}", tab.caption());
+        assert_says(tab.caption(), "The exchange between A and C has failed.");
+        assert_eq!(merkle(&tab).trees.as_ref().map(|trees| trees.ends), Some([B, C]));
+        every_view_caption_agrees_with_its_picture(&tab.model());
+        tab.wait_ms(400);
+    }
+}
+
+#[test]
+fn a_chosen_pair_that_cannot_compare_says_who_repaired_it() {
+    let mut tab = after_a_comparison_over_a_cut_link();
+    tab.send(MerkleMessage::ChoosePair([A, C]));
+    tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
+    tab.wait_ms(30_000);
+    assert!(tab.caption().starts_with("C got violet from B."), "{}", tab.caption());
+    assert_says(tab.caption(), "has failed.");
+    assert_eq!(merkle(&tab).trees.as_ref().map(|trees| trees.ends), Some([A, C]));
+    every_view_caption_agrees_with_its_picture(&tab.model());
+}
+
+#[test]
+fn the_clocks_of_siblings_are_not_drawn_under_a_leaf() {
+    let mut tab = written_on_both_sides();
+    tab.send(Command::Heal);
+    tab.look(ViewKind::Merkle);
+    let clock_count =
+        |tab: &Tab| scene_texts(&tab.scene()).iter().filter(|text| text.contains("A:")).count();
+    assert_eq!(clock_count(&tab), 2);
+    tab.send(MerkleMessage::Compare);
+    watch_repair(&mut tab);
+    assert_eq!(clock_count(&tab), 0);
 }

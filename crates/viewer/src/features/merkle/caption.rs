@@ -1,16 +1,16 @@
 //! The captions of the Merkle trees. Their counts are of the range that is drawn.
 
 use ringside_lab::merkle::{
-    self, Difference, DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeSummary, Fate,
-    ShownNode, ShownTrees, WriteProgress,
+    self, Difference, DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeMessage,
+    ExchangeSummary, Fate, ShownNode, ShownTrees, WriteProgress,
 };
 use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
-use ringside_lab::{ClientId, Endpoint, InFlight, Lab, Loss, MessageKind};
+use ringside_lab::{ClientId, Endpoint, InFlight, Lab, Loss, MessageKind, NodeId};
 use ringside_language::{count, text};
 
-use super::{MerkleFrame, end_that_is_down};
-use crate::format::{configured_duration, first_few, short_key};
+use super::{MerkleFrame, can_compare, end_that_is_down};
+use crate::format::{configured_duration, first_few, short_key, short_value};
 
 /// What a caption describes.
 struct Subject<'frame> {
@@ -86,11 +86,7 @@ impl Subject<'_> {
                 self.describe_equal_roots(),
             );
         }
-        let cluster = self.lab.cluster();
-        let settings = cluster.settings().anti_entropy;
-        let is_blocked = |(from, to)| {
-            cluster.cuts().contains(&(from, to)) || cluster.node(to).is_some_and(|view| view.paused)
-        };
+        let settings = self.lab.cluster().settings().anti_entropy;
         let is_coming_write = |flight: InFlight| {
             flight.kind == MessageKind::Write
                 && ClientId::of(flight.request).is_user()
@@ -100,7 +96,7 @@ impl Subject<'_> {
             text!("{node} is down, so the nodes cannot compare their trees.")
         } else if self.lab.in_flight().any(is_coming_write) {
             text!("A write is still on its way.").to_owned()
-        } else if settings.on && [(a, b), (b, a)].into_iter().any(is_blocked) {
+        } else if settings.on && !can_compare(self.lab, [a, b]) {
             text!("The nodes compare their trees once they can reach each other.").to_owned()
         } else if settings.on {
             text!(
@@ -129,19 +125,16 @@ impl Subject<'_> {
 
     fn of_exchange(&self, exchange: &ExchangeSummary) -> Caption {
         let [a, b] = exchange.ends;
-        let failure = match (self.shown.lost_message().map(|message| message.fate), exchange.ended)
-        {
-            (Some(Fate::Lost(_, Loss::Cut)), _) => {
-                Some(text!("Its message did not get across the partition."))
-            }
-            (Some(_), _) => Some(text!("One of its messages was lost.")),
-            (_, Some((_, ExchangeEnding::TimedOut | ExchangeEnding::Interrupted))) => {
-                Some(text!("It was broken off before its end."))
-            }
-            _ => None,
-        };
-        if let Some(reason) = failure {
-            return Caption::new(text!("The exchange between {a} and {b} has failed."), reason);
+        if let Some(failure) = self.of_failure(self.shown) {
+            return match self
+                .describe_earlier_repair()
+                .filter(|_| self.trees.difference.key_count == 0)
+            {
+                Some(repair) => {
+                    Caption::new(repair, format!("{} {}", failure.headline, failure.detail))
+                }
+                None => failure,
+            };
         }
         let range_index = self.shown.trees.as_ref().map(|trees| trees.index);
         let keys: Vec<&DifferingKeyFrame> = self
@@ -179,6 +172,7 @@ impl Subject<'_> {
                     if is_over { self.describe_end(exchange) } else { self.describe_skips() },
                 )
             }
+            Some(true) if is_over && let Some(detour) = self.of_detour() => detour,
             Some(true) if !keys.is_empty() => self.of_keys(exchange, &keys, is_over),
             Some(true) if is_over => Caption::new(
                 text!("The roots differed, but no key had to be sent."),
@@ -186,6 +180,70 @@ impl Subject<'_> {
             ),
             Some(true) => self.of_descent(),
         }
+    }
+
+    /// Says that an exchange has failed, and why. Returns `None` if it has not.
+    fn of_failure(&self, exchange: &ExchangeFrame) -> Option<Caption> {
+        let reason = match exchange.lost_message() {
+            Some(ExchangeMessage { from, to, fate: Fate::Lost(_, Loss::Cut), .. }) => {
+                if self.lab.sides().iter().any(|side| side.contains(from) != side.contains(to)) {
+                    text!("Its message did not get across the partition.").to_owned()
+                } else {
+                    text!("Its message was lost on the cut link from {from} to {to}.")
+                }
+            }
+            Some(_) => text!("One of its messages was lost.").to_owned(),
+            None if exchange.summary.as_ref()?.ended?.1 == ExchangeEnding::Complete => return None,
+            None => text!("It was broken off before its end.").to_owned(),
+        };
+        let [one, other] = exchange.ends;
+        let headline = text!(
+            "The exchange between {a} and {b} has failed.",
+            a = one.min(other),
+            b = one.max(other)
+        );
+        Some(Caption::new(headline, reason))
+    }
+
+    /// Returns the caption for an exchange that has repaired a node which cannot compare its tree with another replica.
+    fn of_detour(&self) -> Option<Caption> {
+        self.trees.ends.into_iter().find_map(|receiver| {
+            let receipt = self.describe_receipt(self.shown, receiver)?;
+            let mut pairs = self.frame.pairs.iter().filter(|pair| **pair != self.trees.ends);
+            let blocked =
+                pairs.find(|pair| pair.contains(&receiver) && !can_compare(self.lab, **pair))?;
+            let last_attempt = self.frame.recent_exchanges.iter().find(|other| {
+                other.ends.iter().all(|end| blocked.contains(end))
+                    && !self.lab.is_under_way(other.id)
+            });
+            let failure = last_attempt
+                .and_then(|other| self.of_failure(&merkle::exchange(self.lab, other.id, None)?));
+            let detail = match failure {
+                Some(failure) => format!("{} {}", self.describe_result(), failure.headline),
+                None => self.describe_result(),
+            };
+            Some(Caption::new(receipt, detail))
+        })
+    }
+
+    /// Says what an exchange has brought to `receiver`, or returns `None` if it has not changed the selected key there.
+    fn describe_receipt(&self, exchange: &ExchangeFrame, receiver: NodeId) -> Option<String> {
+        let key = exchange.differing_keys.iter().find(|key| key.key == self.frame.selected_key)?;
+        key.deliveries.iter().find(|(node, _, is_new)| *is_new && *node == receiver)?;
+        let side = usize::from(exchange.ends[1] == receiver);
+        let sender = exchange.ends[1 - side];
+        Some(match &key.held_when_compared[1 - side][..] {
+            [only]
+                if key.held_now[side].contains(only)
+                    && let Some(value) = &only.value =>
+            {
+                text!("{receiver} got {value} from {sender}.", value = short_value(value))
+            }
+            _ => text!(
+                "{receiver} got \u{201c}{key}\u{201d} in an exchange with {sender}.",
+                key = short_key(&key.key)
+            ),
+        })
     }
 
     /// Names the third node whose exchange has brought the selected key to one of the pair since the user's last action.
@@ -198,15 +256,12 @@ impl Subject<'_> {
             .iter()
             .filter(|other| other.has_repaired && other.began_at >= *last_action);
         repairs.find_map(|other| {
-            let sender = other.ends.into_iter().find(|node| !pair.contains(node))?;
-            let keys = merkle::exchange(self.lab, other.id, None)?.differing_keys;
-            let key = keys.iter().find(|key| key.key == self.frame.selected_key)?;
-            let (receiver, ..) =
-                key.deliveries.iter().find(|(node, _, is_new)| *is_new && pair.contains(node))?;
-            Some(text!(
-                "{receiver} got \u{201c}{key}\u{201d} in an exchange with {sender}.",
-                key = short_key(&key.key)
-            ))
+            let receiver = match other.ends.map(|end| pair.contains(&end)) {
+                [true, false] => other.ends[0],
+                [false, true] => other.ends[1],
+                _ => return None,
+            };
+            self.describe_receipt(&merkle::exchange(self.lab, other.id, None)?, receiver)
         })
     }
 

@@ -12,15 +12,17 @@ pub use crate::message::MerkleMessage;
 
 use std::rc::Rc;
 
+use ringside_lab::frame::KeyFrame;
 use ringside_lab::merkle::{
     self, Difference, ExchangeFrame, ExchangeSummary, ShownTrees, WriteProgress,
     current_merkle_trees, exchanges, write_progress,
 };
-use ringside_lab::ring::Topic;
+use ringside_lab::ring::{Topic, can_arrive};
 use ringside_lab::story::Trigger;
 use ringside_lab::timeline::Landmark;
 use ringside_lab::{
-    ClientId, Command, Duration, EntryKind, Instant, Intervention, Lab, NodeId, RequestId,
+    ClientId, Command, Duration, EntryKind, Instant, Intervention, Lab, MessageKind, NodeId,
+    RequestId,
 };
 
 use crate::features::{Feature, Snapshot, ViewFrame};
@@ -103,7 +105,8 @@ pub struct Merkle {
 }
 
 impl Merkle {
-    /// Keeps the pair while both nodes are replicas of the key, unless the user or a guide turns to an exchange of other nodes.
+    /// Keeps the pair while both nodes are replicas of the key, unless the user or a guide turns to an exchange of other nodes,
+    /// or the repair has to take a detour.
     fn update_pair(&mut self, session: &mut Session) {
         let lab = session.lab();
         let mut pair = session.selection.pair;
@@ -122,9 +125,38 @@ impl Merkle {
         }
         let pair = pair.map(|[one, other]| [one.min(other), one.max(other)]);
         session.selection.pair = match lab.frame(&session.selection.focus()).key {
-            Some(key) => key.pair_to_compare(pair),
+            Some(key) => key
+                .pair_to_compare(pair)
+                .map(|pair| self.detour(session, &key, pair).unwrap_or(pair)),
             None => lab.cluster().preference_list(&lab.key("")).first_chunk().copied(),
         };
+    }
+
+    /// If `pair` differs in the key but cannot compare its trees, returns one of its nodes and a third replica that
+    /// anti-entropy can bring into agreement.
+    fn detour(&self, session: &Session, key: &KeyFrame, pair: [NodeId; 2]) -> Option<[NodeId; 2]> {
+        let lab = session.lab();
+        let versions = |node| {
+            key.replicas
+                .iter()
+                .find(|replica| replica.node == node)
+                .map(|replica| &replica.versions)
+        };
+        let differs = |[one, other]: [NodeId; 2]| versions(one) != versions(other);
+        let is_picked = self.chosen_pair == Some(pair) || session.followed_exchange().is_some();
+        let needs_detour =
+            lab.cluster().settings().anti_entropy.on && differs(pair) && !can_compare(lab, pair);
+        // A write that is still on its way makes replicas differ that need no repair.
+        let is_writing =
+            lab.workload().on || lab.in_flight().any(|flight| flight.kind == MessageKind::Write);
+        if is_picked || is_writing || !needs_detour {
+            return None;
+        }
+        replica_pairs(key).into_iter().find(|other| {
+            other.iter().any(|node| pair.contains(node))
+                && differs(*other)
+                && can_compare(lab, *other)
+        })
     }
 
     /// Chooses what the trees are marked with: the exchange that the user or the story has picked, or else a current exchange
@@ -219,9 +251,13 @@ fn shown_write(lab: &Lab, snapshot: &Snapshot, trees: &ShownTrees) -> Option<Sho
     Some(ShownWrite { value: write.value.clone(), progress: [one?, other?] })
 }
 
-fn replica_pairs(snapshot: &Snapshot) -> Vec<[NodeId; 2]> {
-    let replicas =
-        snapshot.frame.key.iter().flat_map(|key| &key.replicas).map(|replica| replica.node);
+/// Whether two nodes run, and reach each other in both directions.
+fn can_compare(lab: &Lab, [one, other]: [NodeId; 2]) -> bool {
+    can_arrive(lab, one, other) && can_arrive(lab, other, one)
+}
+
+fn replica_pairs(key: &KeyFrame) -> Vec<[NodeId; 2]> {
+    let replicas = key.replicas.iter().map(|replica| replica.node);
     let pairs = replicas.clone().flat_map(|one| replicas.clone().map(move |other| [one, other]));
     pairs.filter(|[one, other]| one < other).collect()
 }
@@ -327,7 +363,7 @@ impl Feature for Merkle {
             earlier_hashes: Default::default(),
             write: None,
             selected_key,
-            pairs: replica_pairs(snapshot),
+            pairs: snapshot.frame.key.as_ref().map(replica_pairs).unwrap_or_default(),
             chosen_exchange: self.chosen_exchange,
             exchange_frame,
             recent_exchanges,

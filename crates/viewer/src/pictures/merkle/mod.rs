@@ -275,7 +275,10 @@ impl Picture<'_> {
             let middle = self.roots[side].x;
             let mut at = self.value_position(side, leaf).moved(0.0, 26.0);
             at.x = at.x.clamp(middle - leeway, middle + leeway);
-            scene.try_text_over_lines(Text::note(at, label));
+            // The clocks of siblings do not fit on one line.
+            if key.versions[side].len() == 1 {
+                scene.try_text_over_lines(Text::note(at, label));
+            }
             scene.describe(&format!(
                 "{}: {} {stamp}.",
                 self.trees.ends[side],

@@ -271,6 +271,8 @@ fn of_merkle(text: &str, frame: &MerkleFrame, snapshot: &Snapshot) -> Option<boo
             are_ends(ends) && trees.root().differed == Some(true)
         } else if let Some(ends) = parts(text, "* and * found the roots equal.") {
             are_ends(ends) && trees.root().differed == Some(false)
+        } else if let Some(is_true) = of_receipt(text, frame, snapshot) {
+            is_true
         } else if text.starts_with("One leaf of each tree") {
             trees.ends.iter().all(|node| has_write(&node.to_string()) == Some(true))
         } else if let Some([node]) =
@@ -291,6 +293,18 @@ fn of_merkle(text: &str, frame: &MerkleFrame, snapshot: &Snapshot) -> Option<boo
             return of_exchange(text, shown, trees);
         },
     )
+}
+
+/// Checks a sentence that says which node has repaired which.
+fn of_receipt(text: &str, frame: &MerkleFrame, snapshot: &Snapshot) -> Option<bool> {
+    let with_value = parts(text, "* got * from *.");
+    let [receiver, value, sender] = with_value.or(parts(text, "* got * in an exchange with *."))?;
+    let has_repaired = frame.recent_exchanges.iter().any(|exchange| {
+        exchange.has_repaired && names(&format!("{receiver} and {sender}"), exchange.ends)
+    });
+    let holder = snapshot.ring.holders.iter().find(|holder| holder.node.to_string() == receiver)?;
+    let is_held = holder.values().into_iter().flatten().any(|held| short_value(held) == value);
+    Some(has_repaired && (is_held || with_value.is_none()))
 }
 
 fn of_exchange(text: &str, shown: &ExchangeFrame, trees: &ShownTrees) -> Option<bool> {
