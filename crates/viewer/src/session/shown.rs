@@ -106,13 +106,12 @@ impl Session {
         lead != Lead::Over
     }
 
-    /// Names the SLOs whose harm goes on, for a link to them. Without traffic, beside a story, or in the other views on
-    /// Stage, an alert would only distract.
+    /// Names the SLOs whose harm goes on, for a link to them. Without traffic, beside a story, or on Stage,
+    /// an alert would only distract.
     pub(crate) fn alert(&self) -> Option<String> {
         if !self.lab().workload().on
             || self.shows_alerts()
-            || (self.presentation() == DisplayMode::Stage
-                && self.layout.view != ViewKind::Staleness)
+            || self.presentation() == DisplayMode::Stage
             || !self.may_offer()
             || self.guide.lesson().is_some()
         {

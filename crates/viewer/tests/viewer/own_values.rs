@@ -194,7 +194,7 @@ fn the_way_from_a_person_to_any_node_avoids_the_other_people() {
 }
 
 #[test]
-fn stage_names_no_quorum_in_its_count_and_links_to_alerts_only_in_staleness() {
+fn stage_names_no_quorum_in_its_count_and_links_to_no_alert() {
     let mut tab = after_one_write();
     tab.set_quorum(3, 1, 2);
     tab.send(Shortcut::ToggleStage);
@@ -202,7 +202,11 @@ fn stage_names_no_quorum_in_its_count_and_links_to_alerts_only_in_staleness() {
     tab.send(Message::SwitchTraffic(true));
     tab.click_partition();
     tab.look(ViewKind::Staleness);
+    tab.send(Shortcut::ToggleStage);
     tab.play_until(|model| model.snapshot.alert.is_some());
-    tab.look(ViewKind::Ring);
-    assert_eq!(tab.model().snapshot.alert, None);
+    tab.send(Shortcut::ToggleStage);
+    for view in [ViewKind::Staleness, ViewKind::Ring] {
+        tab.look(view);
+        assert_eq!(tab.model().snapshot.alert, None);
+    }
 }
