@@ -302,6 +302,9 @@ impl Snapshot {
             Some(Remark::SideEffects(effects)) if self.is_outcome_news || is_of_ring => {
                 Caption { detail: format!("{} {effects}", caption.detail), ..caption }
             }
+            Some(Remark::Choice(choice)) => {
+                Caption { detail: format!("{} {choice}", caption.detail), ..caption }
+            }
             _ => caption,
         }
     }

@@ -246,8 +246,6 @@ pub enum FormMessage {
     SetPerson(Person),
     /// Sets the coordinator of all further requests. With `None`, the cluster chooses it.
     SetCoordinator(Option<NodeId>),
-    /// Like `SetCoordinator`, but only for the next request.
-    CoordinateNext(Option<NodeId>),
     /// Sets the time to live of the next value.
     SetTtl(Option<Duration>),
 }

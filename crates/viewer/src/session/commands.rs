@@ -12,7 +12,7 @@ use ringside_lab::{
 };
 use ringside_language::text;
 
-use super::remarks::hint_count;
+use super::remarks::{Remark, hint_count};
 use super::{Cause, Change, Session};
 use crate::guide::{Event, Permission, is_takeover};
 use crate::message::FormMessage;
@@ -28,26 +28,41 @@ pub(super) struct Form {
     person: Person,
     /// The coordinator that the user has chosen, if any.
     pub(super) chosen_coordinator: Option<NodeId>,
-    /// Whether that choice holds only for the next request.
-    is_coordinator_for_once: bool,
     ttl: Option<Duration>,
 }
 
-impl Form {
-    pub(super) fn handle(&mut self, message: FormMessage) {
+impl Session {
+    pub(super) fn handle_form(&mut self, message: FormMessage) {
         match message {
-            FormMessage::SetValue(value) => self.value = ValueField::typed(value),
-            FormMessage::SetPerson(person) => self.person = person,
-            FormMessage::SetCoordinator(through) | FormMessage::CoordinateNext(through) => {
-                self.chosen_coordinator = through;
-                self.is_coordinator_for_once = matches!(message, FormMessage::CoordinateNext(_));
+            FormMessage::SetValue(value) => self.form.value = ValueField::typed(value),
+            FormMessage::SetPerson(person) => self.form.person = person,
+            FormMessage::SetCoordinator(node) if node == self.form.chosen_coordinator => {}
+            FormMessage::SetCoordinator(node) => {
+                self.run.undo_points.push(self.undo_point().of_coordinator());
+                self.choose_coordinator(node);
             }
-            FormMessage::SetTtl(ttl) => self.ttl = ttl,
+            FormMessage::SetTtl(ttl) => self.form.ttl = ttl,
         }
     }
-}
 
-impl Session {
+    pub(super) fn choose_coordinator(&mut self, node: Option<NodeId>) {
+        self.form.chosen_coordinator = node;
+        self.set_remark(Remark::Choice(match node {
+            Some(node) => text!("Write and Read now go through {node}."),
+            None => text!("The coordinator is chosen automatically again.").to_owned(),
+        }));
+    }
+
+    /// Gives up a chosen coordinator that is no member. A crashed node stays chosen, because it can come back.
+    pub(super) fn forget_departed_coordinator(&mut self) {
+        if let Some(node) = self.form.chosen_coordinator
+            && !self.lab().members().contains(&node)
+        {
+            self.form.chosen_coordinator = None;
+            self.add_side_effect(text!("{node} is not in the ring, so it cannot coordinate."));
+        }
+    }
+
     /// Returns the form for the next request. During a partition, its person and its coordinator are on the same side.
     pub(crate) fn request_form(&self) -> RequestForm {
         let (person, through) = self.person_and_coordinator(
@@ -75,7 +90,6 @@ impl Session {
         let mut form = self.request_form();
         form.through = through.or(form.through);
         self.send_form(&form, verb);
-        self.form.chosen_coordinator.take_if(|_| self.form.is_coordinator_for_once);
     }
 
     /// Sends the request in the form as a person, through a node on her side of the partition.
@@ -91,7 +105,6 @@ impl Session {
         self.process_due_events();
         let form = self.offered_form(None);
         self.send_form(&RequestForm { through: through.or(form.through), ..form }, Verb::Put);
-        self.form.chosen_coordinator.take_if(|_| self.form.is_coordinator_for_once);
     }
 
     /// Returns the form for a write that the app offers. Its value differs from `rival`, and from what any node holds.
@@ -122,7 +135,15 @@ impl Session {
 
     pub(super) fn send_form(&mut self, form: &RequestForm, verb: Verb) {
         match form.command(verb) {
-            Some(command) => _ = self.execute_user_command(command),
+            Some(command) => {
+                if self.execute_user_command(command).is_ok()
+                    && let Some(node) = form.chosen_coordinator
+                    && form.through == Some(node)
+                    && self.lab().cluster().node(node).is_some_and(|view| !view.up)
+                {
+                    self.add_side_effect(text!("The chosen coordinator {node} is down."));
+                }
+            }
             None => self.notify_while(Notice::info(text!("Type a key first.")), Cause::NoKey),
         }
     }

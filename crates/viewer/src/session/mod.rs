@@ -224,7 +224,7 @@ impl Session {
             Message::Notify(notice) => self.notify(notice),
             Message::Stored(key, text) => self.environment.storage.set(key, text),
             Message::DismissNotice => self.notice = None,
-            Message::Form(message) => self.form.handle(message),
+            Message::Form(message) => self.handle_form(message),
             Message::Selection(message) => self.handle_selection(message),
             Message::Layout(message) => self.handle_layout(message),
             Message::Time(message) => self.handle_time(message),

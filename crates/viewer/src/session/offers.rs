@@ -240,12 +240,13 @@ impl Session {
         let values = outcome.versions.iter().filter_map(|version| version.value.as_deref());
         let value = self.typed_value().or_else(|| Some(merge_values(&values.collect::<Vec<_>>())));
         let operation = Operation::Put;
+        let form = self.request_form();
         _ = self.execute_user_command(Command::Ask {
             person,
             operation,
             key: read.key,
             value,
-            through: None,
+            through: form.chosen_coordinator.filter(|_| form.person == person),
             ttl: None,
         });
     }

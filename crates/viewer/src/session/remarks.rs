@@ -16,6 +16,8 @@ pub(crate) enum Remark {
     Result(Caption),
     /// What the action has changed besides, which follows the caption's second line.
     SideEffects(String),
+    /// A choice that changes only later requests. It follows the second line in every view.
+    Choice(String),
 }
 
 /// A remark, with the time and the number of commands after its action.
@@ -31,9 +33,9 @@ impl Session {
         (*at <= self.lab().now() && *command_count == self.lab().commands().len()).then_some(remark)
     }
 
-    /// Takes the result of a measurement out of the caption, because another picture has its own.
+    /// Takes the result of a measurement, or a choice, out of the caption, because another picture has its own.
     pub(super) fn dismiss_result(&mut self) {
-        self.remark.take_if(|dated| matches!(dated.remark, Remark::Result(_)));
+        self.remark.take_if(|dated| matches!(dated.remark, Remark::Result(_) | Remark::Choice(_)));
     }
 
     pub(super) fn set_remark(&mut self, remark: Remark) {

@@ -133,8 +133,7 @@ impl Session {
     fn adapt_choices_to_new_run(&mut self, previous: &Run) {
         let node_count = self.lab().cluster().nodes().count();
         self.selection.reset(node_count);
-        // Forget the chosen coordinator (`through`) if the new run has no such node.
-        self.form.chosen_coordinator.take_if(|node| node.index() >= node_count);
+        self.form.chosen_coordinator = None;
         self.compare_with.take_if(|comparison| !comparison.exists_in_every_run());
         // The user has a checklist of things to try. Do not credit the user with tasks that the new run already
         // contains.

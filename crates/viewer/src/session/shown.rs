@@ -58,6 +58,7 @@ impl Session {
     /// - records the finished tasks in the checklist of things to try;
     /// - reports a scheduled command that was refused;
     /// - closes the card of a message, or the panel of a node, that is gone;
+    /// - gives up a chosen coordinator that is gone;
     /// - updates whether messages are too fast to draw.
     pub(crate) fn observe_run(&mut self) {
         let lab = self.run.timeline.lab();
@@ -74,6 +75,7 @@ impl Session {
         }
         self.last_shown.refusal = refusal;
         self.close_outdated_menu();
+        self.forget_departed_coordinator();
         let has_node =
             self.selection.inspected.is_some_and(|node| self.lab().cluster().node(node).is_some());
         if !has_node

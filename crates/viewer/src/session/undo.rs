@@ -1,7 +1,7 @@
 //! Undo: taking back the user's actions, the last one first.
 
 use ringside_lab::frame::OperationFrame;
-use ringside_lab::{Command, Operation, RequestId};
+use ringside_lab::{Command, NodeId, Operation, RequestId};
 use ringside_language::text;
 
 use super::{Change, Playback, Session};
@@ -21,6 +21,15 @@ pub(super) struct UndoPoint {
     bookmark: Bookmark,
     value: ValueField,
     dismissed: Option<RequestId>,
+    coordinator: Option<NodeId>,
+    /// Whether the action has changed the run, and not just the chosen coordinator.
+    changes_run: bool,
+}
+
+impl UndoPoint {
+    pub(super) fn of_coordinator(self) -> Self {
+        Self { changes_run: false, ..self }
+    }
 }
 
 impl Session {
@@ -32,6 +41,8 @@ impl Session {
             bookmark: self.guide.bookmark(),
             value: self.form.value.clone(),
             dismissed: self.selection.dismissed,
+            coordinator: self.form.chosen_coordinator,
+            changes_run: true,
         }
     }
 
@@ -45,7 +56,11 @@ impl Session {
     pub(super) fn can_repeat(&self, write: &OperationFrame) -> bool {
         let cluster = self.lab().cluster();
         matches!(self.lab().commands().last(), Some((at, Command::Ask { .. })) if *at == write.invoked)
-            && self.run.undo_points.last().is_some_and(|point| point.position.at <= write.invoked)
+            && self
+                .run
+                .undo_points
+                .last()
+                .is_some_and(|point| point.changes_run && point.position.at <= write.invoked)
             && write.operation != Operation::Get
             && write.outcome.as_ref().is_some_and(|outcome| !outcome.ok)
             && (1..cluster.quorum().w().into()).contains(&write.counted_votes.len())
@@ -80,11 +95,14 @@ impl Session {
         }
     }
 
-    /// Takes back the last action, and stops time at the moment before it.
+    /// Takes back the last action. If it changed the run, time stops at the moment before it.
     pub(crate) fn undo(&mut self) {
         let Some(point) = self.run.undo_points.pop() else {
             return self.post(RunMessage::Undo);
         };
+        if !point.changes_run {
+            return self.choose_coordinator(point.coordinator);
+        }
         self.complete_seek();
         self.suspend_guide();
         self.set_playback(Playback::Paused);
@@ -105,6 +123,6 @@ impl Session {
         let nodes = self.lab().cluster().nodes().count();
         self.selection.reset(nodes);
         self.selection.dismissed = point.dismissed;
-        self.form.chosen_coordinator.take_if(|node| node.index() >= nodes);
+        self.form.chosen_coordinator = point.coordinator;
     }
 }

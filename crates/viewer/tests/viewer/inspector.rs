@@ -65,17 +65,6 @@ fn a_fallback_shows_its_hint_and_whom_it_suspects() {
 }
 
 #[test]
-fn a_node_coordinates_only_the_next_request() {
-    let mut tab = free_play();
-    tab.act_on(D, "Coordinate");
-    for is_first in [true, false] {
-        tab.click_write();
-        tab.outcome();
-        assert_eq!(tab.operation().coordinator == Some(D), is_first);
-    }
-}
-
-#[test]
 fn the_panel_closes_when_its_node_is_undone() {
     let mut tab = free_play();
     tab.send(Message::AddNode);

@@ -7,6 +7,7 @@ mod availability;
 mod claims;
 mod combined;
 mod compatibility;
+mod coordinator;
 mod course;
 mod dashboard;
 mod data_types;

@@ -92,9 +92,9 @@ impl NodeCard {
             clock_action(id),
             NodeAction {
                 label: text!("Coordinate"),
-                effect: text!("The next write or read goes to this node"),
+                effect: text!("Write and Read go through this node until you click again"),
                 control: NodeControl::Toggle(
-                    FormMessage::CoordinateNext((!is_coordinator).then_some(id)).into(),
+                    FormMessage::SetCoordinator((!is_coordinator).then_some(id)).into(),
                     is_coordinator,
                 ),
                 is_enabled: is_member,

@@ -90,6 +90,7 @@ impl<'view> RingPicture<'view> {
         let mut named_nodes = Vec::from_iter(coordinator);
         named_nodes.extend(model.selection.nodes.iter().chain(&*model.selection.highlighted));
         named_nodes.extend(model.selection.inspected);
+        named_nodes.extend(model.form.chosen_coordinator);
         let layout = RingLayout::new(&LayoutInput {
             named_nodes: &named_nodes,
             key_turn: snapshot.frame.key.as_ref().map(|key| key.position),
@@ -145,6 +146,7 @@ impl<'view> RingPicture<'view> {
         self.begin_layer("notes");
         self.label_faults();
         self.label_nodes(model);
+        self.label_chosen_coordinator(model);
     }
 
     /// Hands the layout to the scene, so that the app can put buttons and messages on it.

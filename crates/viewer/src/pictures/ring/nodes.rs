@@ -115,6 +115,17 @@ impl RingPicture<'_> {
         }
     }
 
+    /// Marks the coordinator that the user has chosen. The label names the node, because it may not fit beside it.
+    pub(super) fn label_chosen_coordinator(&mut self, model: &ViewModel) {
+        let Some(node) = model.form.chosen_coordinator else { return };
+        let Some(placed) = self.layout.node(node).copied() else { return };
+        self.scene.describe(&text!("Write and Read now go through {node}."));
+        let label = Text::note(placed.disc.centre, text!("through {node}")).strong();
+        if !self.label_node(&placed, label.clone()) {
+            self.label_near(label, self.layout.ring.radius);
+        }
+    }
+
     fn note(&self, model: &ViewModel, node: NodeId) -> Option<Text> {
         let state = &self.frame.nodes[node.index()];
         let holder = self.holders.iter().find(|holder| holder.node == node);

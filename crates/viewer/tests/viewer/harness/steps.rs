@@ -15,7 +15,7 @@ use ringside_viewer::pictures::scene::{Scene, Size};
 use ringside_viewer::pictures::scene_of;
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::offer::Offer;
-use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::request_form::{RequestForm, Verb};
 use ringside_viewer::state::speed::SpeedChoice;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{
@@ -78,9 +78,10 @@ impl Tab {
         self.send(Message::Request(Verb::Get));
     }
 
+    /// Sends the form's request through a node, without choosing that node for later requests.
     pub(crate) fn request_through(&mut self, node: NodeId, verb: Verb) {
-        self.send(FormMessage::CoordinateNext(Some(node)));
-        self.send(Message::Request(verb));
+        let form = RequestForm { through: Some(node), ..RequestForm::clone(&self.model().form) };
+        self.send(form.command(verb).expect("the form has a key"));
     }
 
     /// Clicks a node, and then one of its actions or one of their choices.

@@ -162,7 +162,7 @@ fn nodes() -> impl Iterator<Item = NodeId> {
 }
 
 fn requests() -> BoxedStrategy<Action> {
-    let through = nodes().map(|node| FormMessage::CoordinateNext(Some(node)));
+    let through = nodes().map(|node| FormMessage::SetCoordinator(Some(node)));
     prop_oneof![
         3 => one_of([Verb::Put, Verb::Put, Verb::Get, Verb::Get, Verb::Delete].map(Message::Request)),
         1 => one_of(through),
@@ -172,7 +172,6 @@ fn requests() -> BoxedStrategy<Action> {
         1 => one_of([
             FormMessage::SetPerson(Person::FIRST),
             FormMessage::SetPerson(Person::SECOND),
-            FormMessage::SetCoordinator(Some(NodeId(0))),
             FormMessage::SetCoordinator(None),
         ]),
     ]
