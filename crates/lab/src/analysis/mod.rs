@@ -128,13 +128,13 @@ impl<'run> OperationAnalysis<'run> {
     /// the read's result neither contains nor replaces it.
     ///
     /// A read that is not stale can still miss a write that is concurrent with its result. Such a write counts only if
-    /// the read returned a value, and the write had not been deleted, replaced or expired.
+    /// the read found a value or a tombstone, and the write had not been deleted, replaced or expired.
     pub(crate) fn missed_write(&self) -> Option<AcknowledgedWrite<'run>> {
         let result = self.operation.read_result()?;
         let is_stale = self.is_stale();
         self.last_write_where(&|write| {
             !self.result_includes(write.version, write.record.rule)
-                && (is_stale || (result.is_live() && self.is_current(write)))
+                && (is_stale || (!result.is_empty() && self.is_current(write)))
         })
     }
 
@@ -155,7 +155,7 @@ impl<'run> OperationAnalysis<'run> {
     pub(crate) fn is_sibling_of_result(&self, missed: AcknowledgedWrite<'_>) -> bool {
         // Only counters and sets have a `state`, and only registers have a `rank`. Neither kind has siblings.
         self.operation.read_result().is_some_and(|result| {
-            result.is_live()
+            !result.is_empty()
                 && missed.version.state.is_none()
                 && missed.version.rank == 0
                 && !self.is_last_write_wins(missed.record.rule)

@@ -262,3 +262,15 @@ fn the_worst_case_after_a_conflict_is_a_read_that_misses_the_rarer_sibling() {
     let marks: Vec<_> = written.map(|holder| (holder.node, holder.counted_for_read)).collect();
     assert_eq!(marks, [(C, false)]);
 }
+
+#[test]
+fn a_read_that_finds_a_delete_names_the_sibling_that_it_misses() {
+    let mut tab = written_on_both_sides();
+    tab.send(Command::Heal);
+    tab.look(ViewKind::Versions);
+    click(&mut tab, Message::Request(Verb::Delete), "succeeds");
+    let read = Message::Request(Verb::Get);
+    click(&mut tab, read, "The read gets nothing, and misses its sibling orange.");
+    tab.send(Message::Explain(tab.operation().request));
+    assert_says(tab.explanation().reasons.join(" "), "The read missed a sibling");
+}
