@@ -11,7 +11,7 @@ use crate::observers::checklist::Task;
 use crate::observers::hazards::Hazards;
 use crate::observers::metrics::{KEPT_SECONDS, Summary};
 use crate::observers::ring::Shares;
-use crate::observers::{Interest, Mark, Observers, RunChecker};
+use crate::observers::{Anomaly, Interest, Mark, Observers, RunChecker};
 use crate::run::{CommandError, LinkError};
 use crate::run::{Refusal, Run, UserCommand};
 use crate::scenario::Command;
@@ -319,6 +319,11 @@ impl Lab {
     /// cluster from outside, such as a crash or a new setting.
     pub fn interventions(&self) -> impl DoubleEndedIterator<Item = &Entry> {
         self.observers.interventions.iter()
+    }
+
+    /// Lists the anomalies of a recent operation.
+    pub fn anomalies(&self, request: RequestId) -> &[Anomaly] {
+        self.checker.anomalies.for_request(request)
     }
 
     /// Whether an operation or a background task is still waiting for answers, or has messages in flight.

@@ -31,9 +31,10 @@ impl Observer for Option<LatestJoin> {
                     last_informed_at: entry.at,
                 });
             }
-            (EntryKind::Node { node, event: Event::MemberChanged { member, .. } }, Some(join))
-                if *member == join.node && !join.informed.contains(node) =>
-            {
+            (
+                EntryKind::Node { node, event: Event::MemberChanged { member, status } },
+                Some(join),
+            ) if *member == join.node && !status.is_gone() && !join.informed.contains(node) => {
                 join.informed.push(*node);
                 join.last_informed_at = entry.at;
             }

@@ -39,7 +39,7 @@ fn a_removed_node_is_named_while_its_ranges_stream_and_then_forgotten() {
     for action in ["Cut off", "Crash", "Remove"] {
         tab.act_on(E, action);
     }
-    tab.play_for_ms(100);
+    tab.pause();
     assert_says(
         &tab.model().snapshot.caption.detail,
         "still taking over the ranges of the removed E",

@@ -202,7 +202,7 @@ fn build_operation_frame(lab: &Lab, request: Option<RequestId>) -> Option<Operat
         operation_frame(entries.filter(|entry| entry.kind.request() == Some(request)))
     }?;
     frame.neighbours = neighbours(lab, request);
-    frame.anomalies = lab.checker.anomalies.for_request(request).to_vec();
+    frame.anomalies = lab.anomalies(request).to_vec();
     frame.deadline = next_deadline(lab, request);
     let key = lab.key(&frame.key);
     for hint in &mut frame.hints {

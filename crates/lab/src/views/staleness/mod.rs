@@ -164,12 +164,7 @@ pub fn user_reads(lab: &Lab) -> Vec<(Instant, bool)> {
     let reads =
         records.filter(|record| record.client().is_user() && record.read_result().is_some());
     reads
-        .map(|read| {
-            (
-                read.invoked.at,
-                lab.checker.anomalies.for_request(read.request).iter().any(Anomaly::is_stale),
-            )
-        })
+        .map(|read| (read.invoked.at, lab.anomalies(read.request).iter().any(Anomaly::is_stale)))
         .collect()
 }
 

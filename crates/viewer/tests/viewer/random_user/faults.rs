@@ -73,7 +73,9 @@ pub(super) fn every_fault_in_the_chart_held(tab: &Tab) {
         let faults = true_faults(&replay);
         let has_band = chart.faults.iter().any(|band| (band.from_ms..band.to_ms).contains(&at_ms));
         assert_eq!(has_band, !faults.is_empty(), "the band at {at_ms} ms, with {faults:?}");
-        for change in changes.iter().filter(|change| change.fault.is_some() && !change.is_wipe) {
+        for change in changes.iter().filter(|change| {
+            change.fault.is_some() && !change.is_wipe && !change.label.ends_with("healed")
+        }) {
             assert!(faults.contains(&change.label), "{change:?} is not among {faults:?}");
         }
     }
@@ -134,15 +136,16 @@ impl Claims<'_> {
         } else if let Some([node]) = parts(text, "* is no longer in the ring.") {
             self.node(node).status.is_gone()
         } else {
-            let [n, nodes] = parts(self.headline, "With N = *, * is no longer a replica.")
-                .or(parts(self.headline, "With N = *, * are no longer replicas."))?;
+            let sentence = if text.starts_with("With N") { text } else { self.headline };
+            let [n, nodes] = parts(sentence, "With N = *, * is no longer a replica.")
+                .or(parts(sentence, "With N = *, * are no longer replicas."))?;
             let key = &self.frame.key.as_ref()?.key;
             let has_copy = |lab: &Lab| {
                 named_nodes(nodes)
                     .filter_map(|node| lab.cluster().node(self.node(&node).id))
                     .any(|view| view.disk.get(&lab.key(key)).is_some())
             };
-            if text == self.headline {
+            if text == sentence {
                 n.parse() == Ok(self.frame.quorum.n())
                     && named_nodes(nodes).all(|node| self.held(&node).is_none())
             } else {

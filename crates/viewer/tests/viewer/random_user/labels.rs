@@ -4,8 +4,8 @@
 use ringside_lab::Event;
 use ringside_lab::format::rough_share_of;
 use ringside_lab::{
-    Anomaly, ClientId, Entry, EntryKind, Focus, Instant, Intervention, Lab, Operation, Outcome,
-    Person, RequestId, Response,
+    Anomaly, ClientId, Entry, EntryKind, Instant, Intervention, Lab, Operation, Outcome, Person,
+    RequestId, Response,
 };
 use ringside_viewer::ViewModel;
 use ringside_viewer::state::view::ViewKind;
@@ -213,10 +213,8 @@ pub(super) fn staleness_line(line: &str, lab: &Lab) -> Option<bool> {
             {
                 failures = [failures[0] + u64::from(!outcome.is_ok()), failures[1] + 1];
                 if matches!(outcome, Outcome::Answered(Response::Found { .. })) {
-                    let read =
-                        lab.frame(&Focus { key: None, operation: Some(*request) }).operation?;
-                    let is_stale = read
-                        .anomalies
+                    let is_stale = lab
+                        .anomalies(*request)
                         .iter()
                         .any(|anomaly| matches!(anomaly, Anomaly::Stale { .. }));
                     stale_reads = [stale_reads[0] + u64::from(is_stale), stale_reads[1] + 1];

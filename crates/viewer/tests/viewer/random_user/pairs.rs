@@ -3,7 +3,7 @@
 use std::panic::catch_unwind;
 
 use ringside_lab::axis::Unit;
-use ringside_lab::{Command, NodeId};
+use ringside_lab::{Command, Duration, NodeId};
 use ringside_test_size::large_size;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::request_form::Verb;
@@ -105,11 +105,11 @@ impl Kind {
 #[derive(Clone, Copy, Debug)]
 struct Pair {
     actions: [(Kind, NodeId); 2],
-    gap_ms: u64,
+    gap_ms: u32,
 }
 
 /// The virtual time in which a phase gets its figures.
-const PHASE_MS: u64 = 2_600;
+const PHASE_MS: u32 = 2_600;
 
 fn all_pairs() -> Vec<Pair> {
     let mut pairs = Vec::new();
@@ -127,11 +127,21 @@ fn all_pairs() -> Vec<Pair> {
     pairs
 }
 
+/// Plays for some virtual time at ten times the speed, and pauses.
+fn play(tab: &mut Tab, virtual_ms: u32) {
+    let until = tab.viewer.lab().now() + Duration::from_ms(virtual_ms.into());
+    tab.play();
+    while tab.viewer.lab().now() < until {
+        tab.frame();
+    }
+    tab.pause();
+}
+
 fn try_pair(Pair { actions, gap_ms }: Pair) {
     let mut tab = crate::staleness::with_traffic();
     tab.set_speed("10");
     tab.click_write();
-    tab.play_for_ms(500);
+    play(&mut tab, 500);
     for (kind, node) in actions {
         for step in kind.preparation() {
             if let Some(message) = step.message(&mut tab, node) {
@@ -139,7 +149,7 @@ fn try_pair(Pair { actions, gap_ms }: Pair) {
             }
         }
     }
-    tab.play_for_ms(PHASE_MS);
+    play(&mut tab, PHASE_MS);
     let mut laws = Laws::default();
     let mut perform = |tab: &mut Tab, action: Action| {
         let before = Before::of(tab);
@@ -155,7 +165,7 @@ fn try_pair(Pair { actions, gap_ms }: Pair) {
             perform(&mut tab, Action::Send(message));
         }
         if wait_ms > 0 {
-            tab.play_for_ms(wait_ms);
+            play(&mut tab, wait_ms);
         }
     }
     perform(&mut tab, Action::Settle);
@@ -180,7 +190,7 @@ fn try_pair(Pair { actions, gap_ms }: Pair) {
 #[test]
 fn the_laws_hold_for_every_pair_of_actions() {
     // The steps are primes, so that a part has every kind in both places, and both gaps.
-    let pairs: Vec<Pair> = all_pairs().into_iter().step_by(large_size(307, 13, 1)).collect();
+    let pairs: Vec<Pair> = all_pairs().into_iter().step_by(large_size(307, 11, 1)).collect();
     let has_failed = |pair: &&Pair| {
         catch_unwind(|| try_pair(**pair)).inspect_err(|_| eprintln!("in {pair:?}")).is_err()
     };

@@ -172,8 +172,11 @@ fn of_gossip(text: &str, frame: &GossipFrame) -> Option<bool> {
     let suspecting = frame.opinions.iter().filter(|(_, opinion)| *opinion == Opinion::Down);
     let suspecting: Vec<_> = suspecting.map(|(node, _)| *node).collect();
     let is_responsive = frame.peer_views.true_states[frame.subject.index()].is_responsive();
-    let informed =
-        frame.opinions.iter().filter(|(_, opinion)| *opinion != Opinion::Unknown).count();
+    let informed = frame
+        .opinions
+        .iter()
+        .filter(|(_, opinion)| !matches!(opinion, Opinion::Unknown | Opinion::Gone))
+        .count();
     let is_subject = |name: &str| name == frame.subject.to_string();
     Some(if text.starts_with("Gossip is off") {
         !frame.peer_views.is_gossip_on
