@@ -260,7 +260,7 @@ const TABLE: &[Row] = &[
     global(
         Group::Actions,
         &["M"],
-        label!("show or hide the Mechanisms panel"),
+        label!("show or hide the mechanisms in Settings"),
         &[
             ("m", NO_SHIFT, Shortcut::ToggleMechanisms),
             ("M", NO_SHIFT, Shortcut::ToggleMechanisms),

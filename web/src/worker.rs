@@ -3,6 +3,7 @@
 use gloo::worker::Registrable;
 use ringside_viewer::workers::advisor::AdvisorWorker;
 use ringside_viewer::workers::finder::Finder;
+use ringside_viewer::workers::latency_reader::LatencyReader;
 use ringside_viewer::workers::predictor::Predictor;
 use ringside_viewer::workers::prover::Prover;
 use ringside_viewer::workers::{Worker, WorkerKind};
@@ -33,6 +34,9 @@ fn load(kind: WorkerKind) -> Loading<Box<dyn Worker>> {
         WorkerKind::Finder => lazy!(finder: Box<dyn Worker> = Box::new(Finder::default())),
         WorkerKind::Advisor => {
             lazy!(advisor_worker: Box<dyn Worker> = Box::new(AdvisorWorker::default()))
+        }
+        WorkerKind::LatencyReader => {
+            lazy!(advisor_worker: Box<dyn Worker> = Box::new(LatencyReader::default()))
         }
         WorkerKind::Prover => lazy!(prover: Box<dyn Worker> = Box::new(Prover::default())),
     }

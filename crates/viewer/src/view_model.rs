@@ -5,7 +5,8 @@
 
 use std::rc::Rc;
 
-use ringside_lab::story::opening::is_opening_scenario;
+use ringside_lab::scenario::Shape;
+use ringside_lab::story::opening::{OWN_TITLE, is_opening_scenario};
 use ringside_lab::timeline::Mark;
 use ringside_lab::{Instant, Scenario};
 use ringside_language::{text, translated};
@@ -99,13 +100,18 @@ impl ViewModel {
 
     pub(crate) fn new(session: &Session, snapshot: Rc<Snapshot>) -> Self {
         let title = match &snapshot.lesson {
-            Some(frame) => &frame.title,
-            None if session.guide.teach_page().is_some() => text!("Teach"),
-            None => translated(&session.run.scenario.title),
+            Some(frame) => frame.title.clone(),
+            None if session.guide.teach_page().is_some() => text!("Teach").to_owned(),
+            None if session.run.scenario.title == OWN_TITLE.english() => {
+                let shape =
+                    Shape { nodes: snapshot.members.len() as u16, ..session.run.scenario.shape() };
+                format!("{}: {}", OWN_TITLE.text(), shape.describe())
+            }
+            None => translated(&session.run.scenario.title).to_owned(),
         };
         Self {
-            caption: session.guide.caption(snapshot.shown_caption(), title),
-            title: title.to_owned(),
+            caption: session.guide.caption(snapshot.shown_caption(), &title),
+            title,
             snapshot,
             scenario: session.run.scenario.clone(),
             origin: session.run.origin,
@@ -160,6 +166,11 @@ impl ViewModel {
             self.embedding.is_none() && !self.is_lesson_shown() && self.snapshot.example.is_none();
         (is_free && self.guide.allows(&Message::SwitchTraffic(true)))
             .then_some(self.snapshot.frame.workload.on)
+    }
+
+    /// Whether the user is free to change the cluster. A lesson and a typed example are tied to theirs.
+    pub fn offers_settings(&self) -> bool {
+        self.guide.lesson().is_none() && self.snapshot.example.is_none()
     }
 
     /// Whether a lesson fills the side column.

@@ -3,13 +3,12 @@
 use ringside_lab::guarantees::Strength;
 use ringside_lab::model_checking::Question;
 use ringside_viewer::ViewModel;
-use ringside_viewer::state::disclosures::Disclosure;
 use ringside_viewer::state::layout::DisplayMode;
 use yew::prelude::*;
 
 use crate::browser::styles;
 use crate::components::checklist::ChecklistPanel;
-use crate::components::controls::{MechanismsPanel, NetworkPanel, RequestOptions, WorkloadPanel};
+use crate::components::controls::RequestOptions;
 use crate::components::invariants::{self, InvariantsPanel};
 use crate::components::lessons::lesson_panel;
 use crate::components::log::LogPanel;
@@ -43,19 +42,6 @@ pub(super) fn guarantees(_: &Runtime, model: &ViewModel) -> Html {
 pub(super) fn log(_: &Runtime, model: &ViewModel) -> Html {
     styles::add(include_str!("../../../static/styles/log.css"));
     html! { <LogPanel snapshot={model.snapshot.clone()} /> }
-}
-
-pub(super) fn network(_: &Runtime, model: &ViewModel) -> Html {
-    html! {
-        <>
-            <NetworkPanel snapshot={model.snapshot.clone()} shows_rare_faults={model.layout.disclosures.is_open(Disclosure::MoreFaults)} />
-            <WorkloadPanel workload={model.snapshot.frame.workload.clone()} />
-        </>
-    }
-}
-
-pub(super) fn mechanisms(_: &Runtime, model: &ViewModel) -> Html {
-    html! { <MechanismsPanel snapshot={model.snapshot.clone()} disclosures={model.layout.disclosures} /> }
 }
 
 pub(super) fn run(_: &Runtime, model: &ViewModel) -> Html {

@@ -16,6 +16,7 @@ use ringside_viewer::features::proofs::Proofs;
 use ringside_viewer::features::puzzles::Puzzles;
 use ringside_viewer::features::ranges::Ranges;
 use ringside_viewer::features::readings::Readings;
+use ringside_viewer::features::settings::Settings;
 use ringside_viewer::features::share::Share;
 use ringside_viewer::features::staleness::Staleness;
 use ringside_viewer::features::teach::Teach;
@@ -27,6 +28,7 @@ use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Feature, LoadedFeature, Part};
 
 use super::{compare, dialogs, panels};
+use crate::components::controls::settings_panel;
 use crate::components::details::details_panel;
 use crate::components::example::example_panel;
 use crate::components::host::host_listeners;
@@ -86,8 +88,7 @@ fn load_panel(panel: SidePanel) -> Loading<PartCode> {
         SidePanel::Details => lazy!(panels: PartCode = components(details_panel)),
         SidePanel::Log => lazy!(panels: PartCode = components(panels::log)),
         SidePanel::Node => lazy!(operation: PartCode = components(node_panel)),
-        SidePanel::Network => lazy!(panels: PartCode = components(panels::network)),
-        SidePanel::Mechanisms => lazy!(panels: PartCode = components(panels::mechanisms)),
+        SidePanel::Settings => lazy!(panels: PartCode = both::<Settings>(settings_panel)),
         SidePanel::Run => lazy!(run: PartCode = components(panels::run)),
         SidePanel::Checklist => lazy!(panels: PartCode = components(panels::checklist)),
     }

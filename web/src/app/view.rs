@@ -14,7 +14,9 @@ use yew::prelude::*;
 
 use super::part;
 use crate::browser::url;
-use crate::components::controls::{QuorumPanel, fault_buttons, requests, switches, unfold_button};
+use crate::components::controls::{
+    QuorumPanel, fault_buttons, requests, settings_button, switches, unfold_button,
+};
 use crate::components::ring::ring;
 use crate::components::shell::{PanelFrame, VIEW_BODY, ViewTabs, bar, notices, sentence};
 use crate::components::story::story_bar;
@@ -134,13 +136,14 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
             }
             <QuorumPanel quorum={frame.quorum} guarantee={frame.read_guarantee.clone()} levels={frame.levels}
                 centres={frame.centres_guarantee} ring={snapshot.ring.clone()}
-                has_several_centres={frame.placement.as_ref().is_some_and(|placement| placement.replicas.len() > 1)}
+                replicas={frame.placement.as_ref().map(|placement| placement.replicas.clone()).unwrap_or_default()} can_restart={model.offers_settings()}
                 nodes={snapshot.members.len().max(1)} {is_locked}>
                 { runtime.render(Part::ModelCheckingResults, model) }
             </QuorumPanel>
             if !model.is_lesson_shown() {
                 { fault_buttons(runtime, snapshot) }
-                if panel != Some(SidePanel::Mechanisms) { { switches(runtime, &frame.settings) } }
+                if panel != Some(SidePanel::Settings) { { switches(runtime, &frame.settings) } }
+                if panel.is_none() && model.offers_settings() { { settings_button(runtime) } }
                 if model.folded_controls().is_some() { { unfold_button(runtime) } }
             }
             if model.guide.has_lesson_card() {

@@ -25,6 +25,7 @@ mod read;
 mod request;
 mod request_slo;
 mod same_run;
+mod shape;
 mod tokens;
 mod workload;
 
@@ -46,8 +47,9 @@ pub use planned::Planned;
 pub use read::{deserialize, set};
 pub use request::{DetailedRequest, UserRequest};
 pub use request_slo::RequestSlo;
+pub use shape::Shape;
 pub use tokens::{MAX_TOKENS, PlacedTokens, Tokens};
-pub use workload::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
+pub use workload::{Distribution, MAX_CLIENTS, MAX_KEYS, MAX_RATE, Workload};
 
 use std::sync::Arc;
 

@@ -48,6 +48,18 @@ impl RequestSlo {
 }
 
 impl Scenario {
+    /// Lists each SLO with its limit, in the order of [`Lab::slos`](crate::Lab::slos).
+    pub fn slo_limits(&self) -> Vec<(slo::Sli, f64)> {
+        let requests = self.request_slo.targets(self.cluster.request_timeout);
+        let of_staleness = self.slo.objectives.iter().map(|slo| (slo.indicator.into(), slo.target));
+        of_staleness
+            .chain([
+                (slo::Sli::FailedRequests, 1.0 - requests.success),
+                (slo::Sli::ReadLatency { quantile: requests.quick_reads }, requests.read_time_ms),
+            ])
+            .collect()
+    }
+
     /// Sets the limit of the SLO that has this index in [`Lab::slos`](crate::Lab::slos): a share of bad cases, or
     /// milliseconds. The limits of its alerts move in proportion.
     pub fn set_slo_limit(&mut self, index: usize, limit: f64) {

@@ -15,6 +15,8 @@ use crate::scenario::ScenarioError;
 
 /// The maximum rate of a workload, in operations per second.
 pub const MAX_RATE: f64 = 100_000.0;
+/// The maximum number of keys of a workload.
+pub const MAX_KEYS: u32 = Popularity::MAX_KEYS;
 /// The maximum number of clients of a workload.
 pub const MAX_CLIENTS: u16 = 1_000;
 
@@ -132,7 +134,7 @@ impl Workload {
             let reason = text!("together with modify_share it makes {total}, but the maximum is 1");
             return Err(ScenarioError::new("insert_share", reason));
         }
-        check_range("keys", self.keys, 1..=Popularity::MAX_KEYS)?;
+        check_range("keys", self.keys, 1..=MAX_KEYS)?;
         // The constructors of `Popularity` are called only to validate the distribution's parameters. A key count of 1
         // is enough for that, because the real count was checked above.
         let (popularity, field) = match self.distribution {

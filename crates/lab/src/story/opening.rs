@@ -49,6 +49,8 @@ pub const SHOWN_FROM: Instant = Instant::from_us(200_000);
 pub const TOP_OF_RING: f64 = 0.25;
 
 const TITLE: Label = label!("A write, then an immediate read");
+/// The title of a run whose cluster the user has changed.
+pub const OWN_TITLE: Label = label!("Your cluster");
 const NODES: u16 = 5;
 /// A seed that makes the reads of the first two rounds stale: the replica answers the read before the write arrives
 /// there.
@@ -109,7 +111,8 @@ pub fn scenario() -> Scenario {
 /// Whether `other` is the scenario of the opening. Its seed and its cluster may differ, as they do with virtual nodes and
 /// in the links of earlier releases.
 pub fn is_opening_scenario(other: &Scenario) -> bool {
-    other.title == TITLE.english()
+    let has_its_keys = other.events.last().is_some_and(|event| event.command == put(0));
+    (other.title == TITLE.english() || (other.title == OWN_TITLE.english() && has_its_keys))
         && !other.workload.on
         && other.events.iter().all(|event| event.at == Duration::ZERO)
 }

@@ -10,6 +10,7 @@ pub mod hash_ring;
 pub mod inspect;
 pub mod merkle;
 pub mod messages;
+pub mod present;
 pub mod ring;
 pub mod staleness;
 pub mod tiles;

@@ -11,7 +11,8 @@ use ringside_store::Duration;
 use ringside_store::settings::Ask;
 use serde::{Deserialize, Serialize};
 
-use super::{AdviceRow, latency_model};
+use super::AdviceRow;
+use crate::latencies::network;
 use crate::latencies::{Model, Models};
 use ringside_lab::ScenarioError;
 use ringside_lab::format::duration;
@@ -164,7 +165,7 @@ impl Deployment {
         cluster.request_timeout = Duration::from_secs(timeout_s as u64);
         let network = &mut scenario.network;
         network.latency = LatencyModel::Constant(Duration::from_ms(1));
-        (network.legs, network.regions) = (Some(latency_model::legs(legs)), regions);
+        (network.legs, network.regions) = (Some(network::legs(legs)), regions);
         network.client_latency = LatencyModel::Constant(Duration::ZERO);
         network.client_timeout = Duration::from_secs(2 * timeout_s as u64);
         // Choose the number of keys and the mix of operations so that each key is written once per `write_every` on

@@ -32,7 +32,6 @@
 mod deployment;
 mod error;
 mod export;
-mod latency_model;
 mod parse;
 mod predictions;
 mod ranking;

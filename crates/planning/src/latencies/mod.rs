@@ -29,6 +29,7 @@ mod hdr_log;
 mod inflater;
 mod level;
 mod model;
+pub mod network;
 mod nodetool;
 mod operation_table;
 mod parse_report;

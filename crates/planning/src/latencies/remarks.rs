@@ -37,7 +37,8 @@ pub struct Note {
 }
 
 impl Note {
-    pub(super) fn about(setting: Setting, message: impl Into<String>) -> Self {
+    /// Creates a note on what was assumed for `setting`.
+    pub fn about(setting: Setting, message: impl Into<String>) -> Self {
         Self { message: message.into(), setting: Some(setting), is_warning: false }
     }
 }

@@ -5,6 +5,7 @@ pub use crate::message::{FileMessage, ReadFileError};
 use std::path::Path;
 use std::rc::Rc;
 
+use ringside_lab::present::present_traffic;
 use ringside_lab::scenario::duplicate_field_warnings;
 use ringside_lab::{Command, Lab, Scenario};
 use ringside_language::text;
@@ -14,11 +15,10 @@ use ringside_teaching::example::looks_like_example;
 use ringside_teaching::homework::{assignment_name, is_archive};
 
 use super::Feature;
-use super::advisor::AdvisorMessage;
 use super::example::ExampleMessage;
 use super::lessons::LessonMessage;
 use super::navigation::open_lab;
-use crate::message::TeachMessage;
+use crate::message::{SettingsMessage, TeachMessage};
 use crate::session::Session;
 use crate::state::history::Origin;
 use crate::state::notice::Notice;
@@ -54,7 +54,7 @@ fn open(session: &mut Session, name: String, bytes: Rc<Vec<u8>>) {
         return session.post(grade(name));
     }
     if bytes.len() > LARGEST_SCENARIO {
-        return session.post(AdvisorMessage::ReadFile(name, bytes));
+        return session.post(SettingsMessage::ReadFile(name, bytes));
     }
     let text = match decode(&bytes) {
         Ok(text) => text,
@@ -68,7 +68,7 @@ fn open(session: &mut Session, name: String, bytes: Rc<Vec<u8>>) {
         }
         FileKind::Lesson => session.post(LessonMessage::OpenFile(name, text)),
         FileKind::Workload => open_workload(session, &name, &text),
-        FileKind::Latencies => session.post(AdvisorMessage::ReadFile(name, bytes)),
+        FileKind::Latencies => session.post(SettingsMessage::ReadFile(name, bytes)),
     }
 }
 
@@ -103,7 +103,7 @@ fn open_workload(session: &mut Session, name: &str, text: &str) {
         Err(error) => return refuse_file(session, name, &error.to_string()),
     };
     session.complete_seek();
-    let run_workload = workload.apply_to(session.lab().workload());
+    let run_workload = workload.apply_to(&present_traffic(session.lab()));
     if session.execute_user_command(Command::Workload(run_workload)).is_ok() {
         let notes = workload.notes.join(" ");
         session.notify(Notice::info(text!("{name} is now the workload. {notes}")));

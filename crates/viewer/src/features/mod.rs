@@ -19,6 +19,7 @@ pub mod proofs;
 pub mod puzzles;
 pub mod ranges;
 pub mod readings;
+pub mod settings;
 pub mod share;
 mod snapshot;
 pub mod staleness;

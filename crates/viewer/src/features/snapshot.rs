@@ -26,6 +26,7 @@ use super::proofs::ModelCheckResults;
 use super::puzzles::PuzzleFrame;
 use super::ranges::RangesFrame;
 use super::readings::KeyVerdict;
+use super::settings::GroupFrame;
 use super::share::ShareFrame;
 use super::staleness::{NodeTable, Predictions, StalenessReadings};
 use super::teach::TeachFrame;
@@ -134,6 +135,8 @@ pub struct Snapshot {
     pub find_dialog: Option<FindState>,
     /// The state of the advisor, while it is open.
     pub advisor: Option<Rc<AdvisorState>>,
+    /// The groups of Settings, while it is open.
+    pub settings: Rc<Vec<GroupFrame>>,
     /// The link that "Share" has copied last.
     pub share: Option<Rc<ShareFrame>>,
     /// Whether a second window shows the run.
@@ -241,6 +244,7 @@ impl Snapshot {
             teach: None,
             find_dialog: None,
             advisor: None,
+            settings: Rc::default(),
             share: None,
             has_second_window: session.has_second_window,
         }

@@ -1,7 +1,5 @@
 //! The messages of the advisor.
 
-use std::rc::Rc;
-
 use ringside_lab::Quorum;
 use ringside_lab::pbs::Preset;
 
@@ -10,8 +8,6 @@ use ringside_lab::pbs::Preset;
 pub enum AdvisorMessage {
     /// Chooses the latencies.
     UseLatencies(LatencySource),
-    /// Reads latencies from a file, given its name and its bytes. The advisor opens once the file is read.
-    ReadFile(String, Rc<Vec<u8>>),
     /// Sets the text of a field of the form.
     SetField(Field, String),
     /// Selects a row of the advice.
@@ -37,22 +33,8 @@ pub enum Field {
     WriteEvery,
     /// The number of nodes; empty if it is not known.
     NodeCount,
-    /// The unit of the times in the file; empty if the file states its unit.
-    Unit,
-    /// The name of the series of times to read from the file; empty for all series. Jobs call this name the `tag`.
-    SeriesName,
-    /// The time of a round trip in the network; empty if it is not known.
-    RoundTrip,
-    /// The format of the file; empty to detect the format from the content.
-    Format,
-    /// Where the latencies were measured, such as at a replica or at a coordinator; empty to infer that from the file.
-    MeasuredAt,
-    /// The consistency level of the measured operations; empty if it is not known.
-    Level,
     /// The replicas that a read is sent to, `all` or `quorum`; empty to use the default that comes with the latencies.
     ReadsTo,
-    /// The column that holds the times, if the file is a table.
-    Column,
 }
 
 /// Where the advisor's latencies come from.
@@ -62,6 +44,4 @@ pub enum LatencySource {
     Preset(Preset),
     /// The latencies of the simulated network in the current run.
     Network,
-    /// The latencies in a file that the user has opened.
-    File,
 }

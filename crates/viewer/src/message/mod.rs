@@ -11,6 +11,7 @@ mod advisor;
 mod guides;
 mod puzzles;
 mod runs;
+mod settings;
 mod teach;
 mod views;
 
@@ -21,6 +22,7 @@ pub use runs::{
     FileMessage, FindMessage, HostMessage, ReadFileError, RunMessage, ShareMessage, UrlMessage,
     WindowMessage,
 };
+pub use settings::{Control, SettingsMessage};
 pub use teach::{ChosenFile, TeachMessage};
 pub use views::{
     AllMessagesMessage, CompareWith, GossipViewMessage, MerkleMessage, RangesMessage, TwinsMessage,
@@ -40,7 +42,7 @@ use crate::effect::Timer;
 use crate::part::Part;
 use crate::state::disclosures::Disclosure;
 use crate::state::key_settings::KeySettings;
-use crate::state::layout::{ChartSpan, Dialog, SidePanel, StalenessChart, TabStyle};
+use crate::state::layout::{ChartSpan, Dialog, SettingsGroup, SidePanel, StalenessChart, TabStyle};
 use crate::state::mechanism::Mechanism;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
@@ -122,6 +124,8 @@ pub enum Message {
     Find(FindMessage),
     /// Controls the advisor, which suggests N, R and W for measured latencies.
     Advisor(AdvisorMessage),
+    /// Changes a setting.
+    Settings(SettingsMessage),
     /// Controls the second window.
     Window(WindowMessage),
     /// Shares the run.
@@ -175,6 +179,7 @@ impl_from_for_message!(
     File(FileMessage),
     Find(FindMessage),
     Advisor(AdvisorMessage),
+    Settings(SettingsMessage),
     Window(WindowMessage),
     Share(ShareMessage),
     Host(HostMessage),
@@ -222,6 +227,7 @@ impl_feature_message!(
     File(FileMessage),
     Find(FindMessage),
     Advisor(AdvisorMessage),
+    Settings(SettingsMessage),
     Depart(Departure),
     Share(ShareMessage),
     Host(HostMessage),
@@ -280,6 +286,8 @@ pub enum LayoutMessage {
     ShowRanges(bool),
     /// Replaces the open panel with this panel, or closes the open panel for `None`.
     ShowPanel(Option<SidePanel>),
+    /// Opens Settings with one group unfolded, or with none.
+    ShowSettings(Option<SettingsGroup>),
     /// Opens a dialog, or closes the dialog for `None`.
     ShowDialog(Option<Dialog>),
     /// Shows or hides the advisor in the Compare view.
@@ -399,7 +407,7 @@ pub enum Shortcut {
     Partition,
     /// Heals the network: restores every link between nodes.
     Heal,
-    /// Opens or closes the panel of all mechanisms.
+    /// Opens or closes the mechanisms in Settings.
     ToggleMechanisms,
     /// Deselects all nodes.
     DeselectNodes,

@@ -39,6 +39,8 @@ pub enum RunMessage {
     SetVirtualNodes(TokenChoice),
     /// Opens the same cluster with this many nodes.
     SetNodeCount(u16),
+    /// Opens the same cluster with this many replicas in each data centre.
+    SetReplicas(u16),
     /// Replays the run with another limit for the SLO that has this index in [`Lab::slos`](ringside_lab::Lab::slos).
     SetSloLimit(usize, f64),
     /// Plays the opening again.

@@ -359,6 +359,14 @@ impl Session {
         self.checklist.exclude_tasks(self.run.timeline.lab().tasks_done());
     }
 
+    /// Completes a seek or the replay of a run, so that all its settings are in force.
+    pub(crate) fn catch_up(&mut self) {
+        if matches!(self.playback, Playback::Replaying(replay) if replay.skip_from.is_none()) {
+            self.continue_replay(&self.deadline(f64::INFINITY));
+        }
+        self.complete_seek();
+    }
+
     /// Seeks to the furthest moment that the run has reached, and begins a measurement. If no workload with reads is
     /// running, this starts one, except during a challenge.
     pub(crate) fn start_measurement(&mut self) {

@@ -8,7 +8,7 @@ use crate::message::LayoutMessage;
 use crate::part::Part;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
-use crate::state::layout::{DisplayMode, SidePanel, StalenessChart};
+use crate::state::layout::{DisplayMode, SettingsGroup, SidePanel, StalenessChart};
 use crate::state::storage::StorageKey;
 use crate::state::view::{RANGES_NAME, ViewKind};
 
@@ -21,6 +21,7 @@ impl Session {
             LayoutMessage::ShowView(view) => self.show_picture(view, self.layout.is_ranges_on),
             LayoutMessage::ShowRanges(is_on) => self.show_picture(ViewKind::Ring, is_on),
             LayoutMessage::ShowPanel(panel) => self.show_panel(panel),
+            LayoutMessage::ShowSettings(group) => self.show_settings(group),
             LayoutMessage::ShowDialog(dialog) => self.layout.dialog = dialog,
             LayoutMessage::ShowAdvisor(is_open) => self.layout.is_advisor_open = is_open,
             LayoutMessage::ToggleDisclosure(disclosure) => self.toggle_disclosure(disclosure),
@@ -108,15 +109,20 @@ impl Session {
                 self.layout.view = before_why.view;
             }
         }
+        self.layout.panel = panel;
         // The app saves the open disclosures for the next visit, but not the open panel. So save the state of the
-        // Mechanisms panel as a disclosure, which makes the panel reopen at the next visit.
-        let shows_mechanisms = panel == Some(SidePanel::Mechanisms);
+        // mechanisms as a disclosure, which makes them reopen at the next visit.
+        let shows_mechanisms = self.layout.shows_mechanisms();
         if self.layout.disclosures.is_open(Disclosure::Mechanisms) != shows_mechanisms {
             self.toggle_disclosure(Disclosure::Mechanisms);
         }
-        self.layout.panel = panel;
         self.selection.menu = None;
         self.selection.inspected = None;
+    }
+
+    pub(crate) fn show_settings(&mut self, group: Option<SettingsGroup>) {
+        self.layout.settings_group = group;
+        self.show_panel(Some(SidePanel::Settings));
     }
 
     fn toggle_disclosure(&mut self, disclosure: Disclosure) {

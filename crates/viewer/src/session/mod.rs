@@ -244,6 +244,9 @@ impl Session {
             Message::Advisor(_) | Message::WorkerAnswer(WorkerKind::Advisor, _) => {
                 return Some((Part::Advisor, message));
             }
+            Message::Settings(_) | Message::WorkerAnswer(WorkerKind::LatencyReader, _) => {
+                return Some((Part::Panel(SidePanel::Settings), message));
+            }
             Message::WorkerAnswer(WorkerKind::Predictor, _) => {
                 return Some((Part::Staleness, message));
             }

@@ -5,7 +5,9 @@
 
 use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_lab::pace::next_change_before_rest;
+use ringside_lab::present::usual_traffic;
 use ringside_lab::ring::{RingFrame, Topic};
+use ringside_lab::scenario::Workload;
 use ringside_lab::settings::Order;
 use ringside_lab::{Command, Duration, Endpoint, Lab, NodeId, Operation, Person};
 use ringside_teaching::lesson::LESSONS;
@@ -206,7 +208,8 @@ impl Session {
                 _ = self.execute_user_command(Command::Settings(Box::new(settings)));
             }
             Offer::AddNode => self.add_node(),
-            Offer::StartTraffic | Offer::StartReads => self.switch_traffic(true),
+            Offer::StartTraffic => self.switch_traffic(true),
+            Offer::StartReads => self.set_traffic(Workload { on: true, ..usual_traffic() }),
             Offer::ShowNodes => self.layout.staleness_chart = StalenessChart::Nodes,
             Offer::TuneRepairs => self.show_panel(Some(SidePanel::Measurements)),
             Offer::ShowTrees => self.show_merkle_trees(),

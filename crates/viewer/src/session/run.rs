@@ -71,6 +71,16 @@ impl Run {
         self.timeline.furthest() > Instant::ZERO || !self.timeline.lab().commands().is_empty()
     }
 
+    /// Whether the user has acted in this run.
+    pub(crate) const fn has_actions(&self) -> bool {
+        !self.undo_points.is_empty()
+    }
+
+    /// Makes the actions so far a part of the run's start, so that Undo leads to the previous run.
+    pub(crate) fn forget_actions(&mut self) {
+        self.undo_points.clear();
+    }
+
     pub(crate) fn position(&self) -> Position {
         Position { at: self.timeline.now(), entry_count: self.timeline.lab().entries_written() }
     }

@@ -5,7 +5,7 @@ use ringside_language::text;
 
 use super::{Cause, Session};
 use crate::message::{LayoutMessage, PuzzleMessage, Shortcut, TimeMessage};
-use crate::state::layout::{Dialog, SidePanel};
+use crate::state::layout::{Dialog, SettingsGroup};
 use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
 
@@ -39,10 +39,8 @@ impl Session {
             Shortcut::SendRequest(verb) => self.send_request(verb, None),
             Shortcut::Partition => self.partition_selected_or_default(),
             Shortcut::Heal => self.heal_by_key(),
-            Shortcut::ToggleMechanisms => {
-                let is_open = self.layout.panel == Some(SidePanel::Mechanisms);
-                self.show_panel((!is_open).then_some(SidePanel::Mechanisms));
-            }
+            Shortcut::ToggleMechanisms if self.layout.shows_mechanisms() => self.show_panel(None),
+            Shortcut::ToggleMechanisms => self.show_settings(Some(SettingsGroup::Mechanisms)),
             Shortcut::DeselectNodes => {
                 self.selection.clear_nodes();
                 self.show_panel(None);

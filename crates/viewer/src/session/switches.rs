@@ -1,12 +1,12 @@
 //! The switches of the mechanisms and of traffic, and "Add a node". Each turns on whatever it needs, by ordinary commands.
 
+use ringside_lab::present::{has_own_traffic, present_traffic};
 use ringside_lab::ring::key_count;
-use ringside_lab::scenario::{Distribution, Workload};
+use ringside_lab::scenario::Workload;
 use ringside_lab::{Command, CoordinatorChoice, Duration, EntryKind, NodeId};
 use ringside_language::{count, text};
 
 use super::Session;
-use super::advance::has_reads;
 use crate::state::mechanism::Mechanism;
 
 /// The number of keys that a cluster is given before a join, if it has fewer.
@@ -33,25 +33,21 @@ impl Session {
         Command::Settings(Box::new(settings))
     }
 
-    /// Switches traffic on or off. A scenario keeps its own workload. In any other run, each client keeps to one node, and so to one
-    /// side of a partition, and most keys are seldom used, so that they stay stale until they are repaired.
-    pub(super) fn switch_traffic(&mut self, on: bool) {
+    /// Switches the traffic that Settings shows on or off.
+    pub(crate) fn switch_traffic(&mut self, on: bool) {
         self.process_due_events();
-        let mut traffic = Workload { on, ..self.lab().workload().clone() };
-        let mut choice = self.choice_before_traffic().filter(|_| !on);
-        if on && !(self.run.scenario.workload.on && has_reads(&traffic)) {
-            let distribution = Distribution::Hotspot { key_share: 0.02, operation_share: 0.9 };
-            traffic = Workload {
-                on,
-                rate: 200.0,
-                read_share: 0.75,
-                keys: 500,
-                clients: 20,
-                distribution,
-                ..Workload::default()
-            };
-            choice = Some(CoordinatorChoice::Fixed);
-        }
+        self.set_traffic(Workload { on, ..present_traffic(self.lab()) });
+    }
+
+    /// Starts or stops some traffic. Unless the scenario or the user has chosen the coordinators, each client keeps to one
+    /// node, and so to one side of a partition.
+    pub(super) fn set_traffic(&mut self, traffic: Workload) {
+        let on = traffic.on;
+        let mut choice = if on {
+            (!self.has_chosen_coordinators()).then_some(CoordinatorChoice::Fixed)
+        } else {
+            self.choice_before_traffic()
+        };
         choice.take_if(|choice| {
             *choice == self.lab().cluster().coordinator() || self.guide.is_in_challenge()
         });
@@ -70,8 +66,19 @@ impl Session {
         }
     }
 
+    /// Whether the scenario or the user has said how clients choose their coordinators.
+    fn has_chosen_coordinators(&self) -> bool {
+        let commands = self.lab().commands();
+        let last =
+            commands.iter().rposition(|(_, command)| matches!(command, Command::Coordinator(_)));
+        let is_by_user = last.is_some_and(|index| !matches!(commands.get(index + 1), Some((at, Command::Workload(_))) if *at == commands[index].0));
+        is_by_user
+            || has_own_traffic(&self.run.scenario)
+            || self.lab().cluster().coordinator() != CoordinatorChoice::default()
+    }
+
     /// Returns how clients chose their coordinators before traffic fixed them, or `None` if it has not. People go on choosing so.
-    pub(super) fn choice_before_traffic(&self) -> Option<CoordinatorChoice> {
+    pub(crate) fn choice_before_traffic(&self) -> Option<CoordinatorChoice> {
         let mut choice = self.run.scenario.cluster.coordinator;
         let mut before_traffic = None;
         let commands = self.lab().commands();

@@ -25,6 +25,8 @@ pub struct Layout {
     pub(crate) is_ranges_on: bool,
     /// The open panel, if any.
     pub panel: Option<SidePanel>,
+    /// The group of Settings that is unfolded, if any.
+    pub settings_group: Option<SettingsGroup>,
     /// What to return to when the panel "Why?" closes, or `None` while that panel is closed.
     pub(crate) before_why: Option<BeforeWhy>,
     /// The open dialog, if any.
@@ -70,17 +72,29 @@ impl Layout {
         self.view == ViewKind::Ring && self.is_ranges_on
     }
 
+    /// Whether Settings is open, and shows the mechanisms.
+    pub fn shows_mechanisms(&self) -> bool {
+        self.panel == Some(SidePanel::Settings)
+            && self.settings_group == Some(SettingsGroup::Mechanisms)
+    }
+
     /// Creates the layout from the preferences of earlier visits. Without a stored theme, the system's theme is used.
     pub(crate) fn new(storage: &Storage, prefers_dark: bool) -> Self {
         let view = storage.get(StorageKey::View).and_then(ViewKind::find).unwrap_or_default();
         let disclosures =
             storage.get(StorageKey::Disclosures).map(Disclosures::read).unwrap_or_default();
+        let shows_mechanisms = disclosures.is_open(Disclosure::Mechanisms);
         let system_theme = if prefers_dark { Theme::Dark } else { Theme::Light };
         Self {
             view,
             chosen_view: view,
             is_ranges_on: storage.get(StorageKey::View).is_some_and(names_ranges),
-            panel: disclosures.is_open(Disclosure::Mechanisms).then_some(SidePanel::Mechanisms),
+            panel: shows_mechanisms.then_some(SidePanel::Settings),
+            settings_group: Some(if shows_mechanisms {
+                SettingsGroup::Mechanisms
+            } else {
+                SettingsGroup::Cluster
+            }),
             before_why: None,
             dialog: None,
             disclosures,
@@ -207,10 +221,8 @@ pub enum SidePanel {
     Log,
     /// The contents and the actions of one node.
     Node,
-    /// The latency, the loss and the rare faults of the network, and the workload.
-    Network,
-    /// The settings of all mechanisms.
-    Mechanisms,
+    /// The cluster, the network, the traffic, the SLOs and the mechanisms.
+    Settings,
     /// The scenario, its seed, its schedule and its files.
     Run,
     /// The checklist of things to try.
@@ -227,10 +239,37 @@ impl SidePanel {
             Self::Measurements | Self::Details => text!("Details"),
             Self::Log => text!("Log"),
             Self::Node => text!("Node"),
-            Self::Network => text!("Network and workload"),
-            Self::Mechanisms => text!("Mechanisms"),
+            Self::Settings => text!("Settings"),
             Self::Run => text!("This run"),
             Self::Checklist => text!("Things to try"),
+        }
+    }
+}
+
+/// A group of the panel Settings.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SettingsGroup {
+    /// The settings that need a new run.
+    Cluster,
+    /// The delays and the faults of the network.
+    Network,
+    /// The workload that the Traffic switch runs.
+    Traffic,
+    /// The limits of the SLOs.
+    Slos,
+    /// The mechanisms of the store.
+    Mechanisms,
+}
+
+impl SettingsGroup {
+    /// The name of the group.
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Cluster => text!("Cluster"),
+            Self::Network => text!("Network"),
+            Self::Traffic => text!("Traffic"),
+            Self::Slos => text!("SLOs"),
+            Self::Mechanisms => text!("Mechanisms"),
         }
     }
 }

@@ -6,6 +6,7 @@
 pub mod advisor;
 pub mod finder;
 pub mod forecast;
+pub mod latency_reader;
 pub mod predictor;
 pub mod prover;
 mod worded_error;
@@ -22,7 +23,9 @@ pub enum WorkerKind {
     Predictor,
     /// Searches for a run that meets a condition.
     Finder,
-    /// Reads measured latencies, and predicts every choice of N, R and W with them.
+    /// Reads a file of measured latencies.
+    LatencyReader,
+    /// Predicts every choice of N, R and W.
     Advisor,
     /// Does model checking.
     Prover,
@@ -30,13 +33,15 @@ pub enum WorkerKind {
 
 impl WorkerKind {
     /// All kinds.
-    pub const ALL: [Self; 4] = [Self::Predictor, Self::Finder, Self::Advisor, Self::Prover];
+    pub const ALL: [Self; 5] =
+        [Self::Predictor, Self::Finder, Self::LatencyReader, Self::Advisor, Self::Prover];
 
     /// The name in the URL of the worker's script.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Predictor => "predictor",
             Self::Finder => "finder",
+            Self::LatencyReader => "latencies",
             Self::Advisor => "advisor",
             Self::Prover => "prover",
         }

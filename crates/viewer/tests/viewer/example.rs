@@ -171,7 +171,7 @@ fn every_view_and_panel_shows_every_line_and_the_run_goes_on_by_hand() {
             SidePanel::Guarantees,
             SidePanel::Measurements,
             SidePanel::Log,
-            SidePanel::Network,
+            SidePanel::Settings,
             SidePanel::Run,
         ] {
             tab.open_panel(panel);

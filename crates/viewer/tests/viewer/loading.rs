@@ -33,8 +33,8 @@ fn the_first_minute_loads_no_panel_no_view_and_one_worker() {
     );
     let is_for_other_worker = |effect: &Effect| matches!(effect, Effect::SendToWorker(kind, _) if *kind != WorkerKind::Prover);
     assert!(!tab.effects.iter().any(is_for_other_worker));
-    tab.open_panel(SidePanel::Network);
-    assert_eq!(loaded(&tab)[4..], [Part::Panel(SidePanel::Network)]);
+    tab.open_panel(SidePanel::Settings);
+    assert_eq!(loaded(&tab)[4..], [Part::Panel(SidePanel::Settings)]);
 }
 
 #[test]

@@ -40,6 +40,7 @@ mod requests;
 mod ring;
 mod ring_laws;
 mod second_window;
+mod settings;
 mod shortcuts;
 mod staleness;
 mod stories;

@@ -67,7 +67,7 @@ fn keys_open_and_close_panels_dialogs_and_stage() {
     let mut tab = Tab::quiet();
     tab.send(Shortcut::ToggleMechanisms);
     tab.reload();
-    assert_eq!(tab.model().layout.panel, Some(SidePanel::Mechanisms), "it outlives the visit");
+    assert!(tab.model().layout.shows_mechanisms(), "it outlives the visit");
     tab.send(SelectionMessage::ToggleNode(A));
     tab.send(Shortcut::DeselectNodes);
     assert!(tab.model().layout.panel.is_none() && tab.model().selection.nodes.is_empty());

@@ -201,7 +201,7 @@ fn the_advisor_predicts_each_choice_and_runs_the_selected_one() {
 fn a_file_without_latencies_is_refused_with_its_line() {
     let mut tab = Tab::quiet();
     tab.drop_file("notes.txt", "hello");
-    tab.run_worker_until(WorkerKind::Advisor, |model| model.notice.is_some());
+    tab.run_worker_until(WorkerKind::LatencyReader, |model| model.notice.is_some());
     assert_says(tab.notice(), "notes.txt was not opened: line 1");
     assert_eq!(tab.model().layout.view, ViewKind::Ring);
 }

@@ -22,19 +22,14 @@ pub(super) struct FormProps {
 }
 
 /// Renders a text field.
-pub(super) fn text_field(
-    state: &AdvisorState,
-    field: Field,
-    label: &'static str,
-    hint: &'static str,
-) -> Html {
+fn text_field(state: &AdvisorState, field: Field, label: &'static str, hint: &'static str) -> Html {
     html! {
         <AdvisorTextField {field} {label} text={state.text(field).to_owned()} {hint} problem={state.field_error(field)} />
     }
 }
 
 /// Renders a list to choose the text of a field from.
-pub(super) fn select_field(
+fn select_field(
     runtime: &Runtime,
     state: &AdvisorState,
     field: Field,

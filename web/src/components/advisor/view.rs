@@ -15,7 +15,7 @@ use super::details::Details;
 use super::file::AdviceFormat;
 use super::form::Form;
 use super::front::front;
-use super::latencies::LatencySelector;
+use super::latencies::latency_choice;
 use super::table::choices;
 use crate::browser::{files, styles};
 use crate::components::export::notify_of_download;
@@ -57,7 +57,7 @@ pub(crate) fn AdvisorView(props: &AdvisorViewProps) -> Html {
                     { text!("Which N, R and W meet your SLO, with the latencies that you measured?") }
                 </p>
             }
-            <LatencySelector state={SharedAdvisorState(state.clone())} />
+            { latency_choice(&runtime, state) }
             <details class="advisor-cluster">
                 <summary>{ text!("My cluster and SLO: {objective}", objective = state.text(Field::Slo)) }</summary>
                 <Form state={SharedAdvisorState(state.clone())} />

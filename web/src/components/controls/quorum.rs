@@ -4,9 +4,10 @@ use std::rc::Rc;
 
 use ringside_lab::guarantees::{CentresGuarantee, ReadGuarantee, Strength};
 use ringside_lab::ring::RingFrame;
-use ringside_lab::{Command, Level, Levels, Quorum};
+use ringside_lab::{Command, Level, Levels, MAX_NODES, Quorum};
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
+use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::compare::level_name;
 use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
@@ -27,8 +28,10 @@ pub(crate) struct QuorumPanelProps {
     pub(crate) levels: Levels,
     /// The read guarantee across data centres, or `None` if the cluster has no data centres.
     pub(crate) centres: Option<CentresGuarantee>,
-    /// Whether there is more than one data centre, and not just one with zones.
-    pub(crate) has_several_centres: bool,
+    /// The replicas in each data centre, if the cluster has zones or data centres.
+    pub(crate) replicas: Vec<u16>,
+    /// Whether another N may start a new run, which it needs with zones or data centres.
+    pub(crate) can_restart: bool,
     /// The replicas and fallbacks of the selected key.
     pub(crate) ring: Rc<RingFrame>,
     /// The number of nodes, which N cannot exceed.
@@ -39,8 +42,8 @@ pub(crate) struct QuorumPanelProps {
     pub(crate) children: Html,
 }
 
-/// Steppers that change N, R and W on the running cluster, with the current read guarantee. With data centres, N is
-/// fixed, and reads and writes each have a consistency level.
+/// Steppers that change N, R and W on the running cluster, with the current read guarantee. With data centres, N
+/// counts the replicas in each, and reads and writes each have a consistency level.
 #[component]
 pub(crate) fn QuorumPanel(props: &QuorumPanelProps) -> Html {
     let runtime = use_runtime();
@@ -57,21 +60,40 @@ pub(crate) fn QuorumPanel(props: &QuorumPanelProps) -> Html {
         })
     };
     let locked = props.is_locked.then(|| text!("The lesson sets N, R and W."));
-    let fixed =
-        centres.map(|_| text!("N is the sum of the replicas in all data centres")).or(locked);
+    let in_each = props
+        .replicas
+        .first()
+        .copied()
+        .filter(|first| props.replicas.iter().all(|count| count == first));
+    let centre_count = props.replicas.len() as u16;
+    let fixed = match in_each {
+        None => centres.map(|_| text!("N is the sum of the replicas in all data centres")),
+        Some(_) => (!props.can_restart).then(|| text!("Another N would need a new run.")),
+    };
+    let (most, on_set) = if in_each.is_some() {
+        let runtime = runtime.clone();
+        (
+            MAX_NODES / centre_count,
+            Callback::from(move |count| runtime.send(RunMessage::SetReplicas(count))),
+        )
+    } else {
+        (props.nodes as u16, set(|quorum, n| (n, quorum.r().min(n), quorum.w().min(n))))
+    };
     // Lessons do not teach the levels, and data centres have their own lists.
     let alias = |size| level_name(n, size).filter(|_| !props.is_locked && centres.is_none());
     html! {
         <section class="card quorum" aria-label={text!("Quorum")}>
             <div class="steppers">
-                <Stepper name="N" term={Term::N} meaning={text!("replicas of each key")} value={n}
-                    most={props.nodes as u16} {fixed}
-                    on_set={set(|quorum, n| (n, quorum.r().min(n), quorum.w().min(n)))} />
+                <Stepper name="N" term={Term::N} meaning={text!("replicas of each key")} value={in_each.unwrap_or(n)}
+                    {most} fixed={fixed.or(locked)} {on_set} />
                 <Stepper name="R" term={Term::R} meaning={text!("must answer a read")} value={r} alias={alias(r)} most={n} fixed={locked}
                     on_set={set(|quorum, r| (quorum.n(), r, quorum.w()))} />
                 <Stepper name="W" term={Term::W} meaning={text!("must store a write")} value={w} alias={alias(w)} most={n} fixed={locked}
                     on_set={set(|quorum, w| (quorum.n(), quorum.r(), w))} />
             </div>
+            if in_each.is_some() && centre_count > 1 {
+                <small>{ text!("N counts each data centre: {n} replicas in all.") }</small>
+            }
             if centres.is_some() {
                 { level_choices(&runtime, props.levels) }
             }
@@ -80,7 +102,7 @@ pub(crate) fn QuorumPanel(props: &QuorumPanelProps) -> Html {
             if centres.is_none() {
                 { inequality(*quorum) }
             }
-            { guarantee_summary(&runtime, guarantee, centres.filter(|_| props.has_several_centres), props.children.clone()) }
+            { guarantee_summary(&runtime, guarantee, centres.filter(|_| props.replicas.len() > 1), props.children.clone()) }
         </section>
     }
 }

@@ -4,6 +4,7 @@ use ringside_lab::Settings;
 use ringside_language::text;
 
 use ringside_viewer::state::disclosures::Disclosure;
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::{LayoutMessage, Mechanism, Message};
 use yew::prelude::*;
 
@@ -40,6 +41,12 @@ pub(crate) fn traffic_switch(runtime: &Runtime, is_on: Option<bool>) -> Option<H
             <small>{ text!("requests of other clients") }</small>
         </div>
     })
+}
+
+/// Renders the button that opens Settings. The styles show it in the top bar, or below the switches.
+pub(crate) fn settings_button(runtime: &Runtime) -> Html {
+    let onclick = runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Settings)));
+    html! { <button type="button" class="settings-button" {onclick}>{ SidePanel::Settings.title() }</button> }
 }
 
 /// Renders the button with which a phone shows the switches and the rarer controls from now on.

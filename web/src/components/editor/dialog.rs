@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::Scenario;
+use ringside_lab::present::present_scenario_with_schedule;
 use ringside_language::text;
 use ringside_viewer::features::navigation::RunMessage;
 use web_sys::HtmlDialogElement;
@@ -14,41 +15,32 @@ use super::text::ScenarioText;
 use crate::components::widgets::{Picture, icon, read_more};
 use crate::runtime::use_runtime;
 
-/// The props of `ScenarioEditor`.
-#[derive(PartialEq, Properties)]
-pub(crate) struct ScenarioEditorProps {
-    /// The scenario of the shown run.
-    pub(crate) scenario: Rc<Scenario>,
-}
-
-/// A button, and the dialog that it opens: the run's scenario as text, checked as a scenario file is. The
+/// A button, and the dialog that it opens: the present settings and the schedule as text, checked as a scenario file is. The
 /// changes stay until they are opened or discarded, also while the dialog is closed.
 #[component]
-pub(crate) fn ScenarioEditor(props: &ScenarioEditorProps) -> Html {
+pub(crate) fn ScenarioEditor() -> Html {
     let runtime = use_runtime();
     let dialog = use_node_ref();
     let draft = use_state(|| None::<Rc<str>>);
     let error = use_state(|| None::<Rc<LocatedError>>);
-    // The scenario is written out only once the dialog opens.
-    let opened = use_state(|| false);
-    let written = use_memo((props.scenario.clone(), *opened), |(scenario, opened)| {
-        if *opened { scenario.to_json() } else { String::new() }
-    });
+    // The settings are written out each time that the dialog opens.
+    let written = use_state(String::new);
     let text: Rc<str> = (*draft).clone().unwrap_or_else(|| written.as_str().into());
     let close = {
         let dialog = dialog.clone();
-        let opened = opened.clone();
         Callback::from(move |()| {
             if let Some(dialog) = dialog.cast::<HtmlDialogElement>() {
                 dialog.close();
             }
-            opened.set(false);
         })
     };
     let on_show = {
         let dialog = dialog.clone();
+        let runtime = runtime.clone();
         Callback::from(move |_: MouseEvent| {
-            opened.set(true);
+            written.set(runtime.read_when_finished(|viewer| {
+                present_scenario_with_schedule(viewer.lab()).to_json()
+            }));
             if let Some(dialog) = dialog.cast::<HtmlDialogElement>().filter(|dialog| !dialog.open())
             {
                 // This fails only if the dialog is already open or not in the document, and neither is the case here.

@@ -1,4 +1,4 @@
-//! A form over the text of a scenario, for the fields that are changed most.
+//! A form over the text of a scenario, for its title and its seed.
 
 use std::rc::Rc;
 
@@ -18,18 +18,8 @@ pub(super) struct ShortFormProps {
 }
 
 /// The fields: the label, the path in the scenario, and whether the value is text.
-const FIELDS: [(Label, &str, bool); 10] = [
-    (label!("Title"), "title", true),
-    (label!("Nodes"), "cluster.nodes", false),
-    (label!("N, replicas"), "cluster.n", false),
-    (label!("R, to read"), "cluster.r", false),
-    (label!("W, to write"), "cluster.w", false),
-    (label!("Random seed"), "seed", false),
-    (label!("Loss, 0 to 1"), "network.loss", false),
-    (label!("Requests per second"), "load.rate", false),
-    (label!("Clients"), "load.clients", false),
-    (label!("Duration"), "duration", true),
-];
+const FIELDS: [(Label, &str, bool); 2] =
+    [(label!("Title"), "title", true), (label!("Random seed"), "seed", false)];
 
 /// A few fields of the scenario. Each changes its own value in the text and nothing else; the reader checks
 /// the values when the text is opened.

@@ -1,5 +1,5 @@
 //! The scenario editor: the text of a scenario with the checks of its reader, a form over the text for the
-//! most common fields, and the field of the seed.
+//! title and the seed, and the field of the seed.
 
 mod dialog;
 mod form;

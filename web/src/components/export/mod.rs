@@ -11,7 +11,7 @@ mod scenario;
 pub(crate) use dialog::ExportDialog;
 pub(crate) use drop::DropTarget;
 pub(crate) use pictures::{has_picture, save_view, save_view_as_png};
-pub(crate) use scenario::{open_file_button, scenario_buttons};
+pub(crate) use scenario::{file_button, open_file_button, scenario_buttons};
 
 use ringside_language::text;
 use ringside_viewer::state::notice::Notice;

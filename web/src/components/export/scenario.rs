@@ -47,6 +47,18 @@ pub(crate) fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>) -> Ht
 
 /// Renders a button that opens any file that can be dropped on the app.
 pub(crate) fn open_file_button(runtime: &Runtime, label: &str) -> Html {
+    let accept = Some(".json,.txt,.csv,.zip,application/json,text/plain");
+    file_button(runtime, label, text!("Scenario file"), accept, drop::open)
+}
+
+/// Renders a button that lets the user choose a file, which has one of the types in `accept` if that is given.
+pub(crate) fn file_button(
+    runtime: &Runtime,
+    label: &str,
+    input_name: &'static str,
+    accept: Option<&'static str>,
+    open: fn(Runtime, web_sys::File),
+) -> Html {
     let on_open_file_chooser = Callback::from(|event: MouseEvent| {
         // A file input looks different in each browser, so it is hidden and this button clicks it.
         let input = event.target_unchecked_into::<Element>().next_element_sibling();
@@ -62,15 +74,14 @@ pub(crate) fn open_file_button(runtime: &Runtime, label: &str) -> Html {
             // An empty field reports the same file again.
             input.set_value("");
             if let Some(file) = file {
-                // Open the file as if the user had dragged and dropped it onto the app.
-                drop::open(runtime.clone(), file);
+                open(runtime.clone(), file);
             }
         })
     };
     html! {
         <>
             <button type="button" onclick={on_open_file_chooser}>{ label }</button>
-            <input type="file" hidden={true} accept=".json,.txt,.csv,.zip,application/json,text/plain" aria-label={text!("Scenario file")}
+            <input type="file" hidden={true} {accept} aria-label={input_name}
                 onchange={on_file_chosen} />
         </>
     }

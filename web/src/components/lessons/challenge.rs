@@ -6,7 +6,7 @@ use ringside_teaching::lesson::{Challenge, CriterionVerdict, Figure, Grading, Le
 use ringside_teaching::puzzle::Level;
 use ringside_viewer::features::lessons::{ChallengeError, LessonFrame, LessonMessage};
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::layout::SettingsGroup;
 use ringside_viewer::{LayoutMessage, SelectionMessage, ViewModel};
 use yew::prelude::*;
 
@@ -113,11 +113,7 @@ fn best_known(figure: Figure, best: f64) -> String {
 /// Renders the ways to the allowed commands that the main view lacks.
 fn tools(runtime: &Runtime, challenge: &Challenge) -> Html {
     let has = |names: &[&str]| challenge.allowed.iter().any(|name| names.contains(&name.as_str()));
-    let panel = |panel: SidePanel| {
-        html! {
-            <button type="button" onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(panel)))}>{ panel.title() }{ "\u{a0}\u{2026}" }</button>
-        }
-    };
+    let group = SettingsGroup::Mechanisms;
     html! {
         <>
             { for challenge.look.nodes.iter().map(|&node| html! {
@@ -127,7 +123,7 @@ fn tools(runtime: &Runtime, challenge: &Challenge) -> Html {
                 <small>{ text!("Click a node for its actions.") }</small>
             }
             if has(&["settings", "coordinator"]) {
-                { panel(SidePanel::Mechanisms) }
+                <button type="button" onclick={runtime.send_callback(LayoutMessage::ShowSettings(Some(group)))}>{ group.title() }{ "\u{a0}\u{2026}" }</button>
             }
         </>
     }

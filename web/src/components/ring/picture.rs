@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::story::RingDetail;
-use ringside_lab::{MAX_NODES, NodeId};
+use ringside_lab::{MAX_NODES, NodeId, Scenario};
 use ringside_language::text;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::ranges::RangesMessage;
@@ -43,9 +43,11 @@ pub(crate) fn ring_with_ranges(runtime: &Runtime, model: &ViewModel) -> Html {
 }
 
 /// Renders the number of nodes, as a list of the usual numbers.
-fn node_count(runtime: &Runtime, count: usize) -> Html {
+fn node_count(runtime: &Runtime, scenario: &Scenario, count: usize) -> Html {
+    let least = usize::from(scenario.least_nodes());
     let is_listed = |number: &usize| {
-        matches!(number, 1..=10 | 12 | 15 | 20 | 30 | 50 | 100) || *number == count
+        (matches!(number, 1..=10 | 12 | 15 | 20 | 30 | 50 | 100) && *number >= least)
+            || *number == count
     };
     let choices: Vec<Choice> = (1..=usize::from(MAX_NODES))
         .filter(is_listed)
@@ -60,7 +62,7 @@ fn node_count(runtime: &Runtime, count: usize) -> Html {
 
 /// Renders the list of the ways to place tokens. It also has the run's own way, if that is none of the usual ones.
 fn virtual_nodes(runtime: &Runtime, present: Option<TokenChoice>) -> Html {
-    let value = present.map_or_else(|| text!("as in the run").to_owned(), TokenChoice::label);
+    let value = present.map_or_else(|| text!("from the scenario").to_owned(), TokenChoice::label);
     let mut labels = Vec::from(TokenChoice::LISTED.map(TokenChoice::label));
     if !labels.contains(&value) {
         labels.push(value.clone());
@@ -86,11 +88,10 @@ fn ring_view(runtime: &Runtime, model: &ViewModel, source: SceneSource, more_too
             if model.embedding.is_none() && !model.is_lesson_shown() {
                 <div class="view-tools">
                     { named_switch(text!("Ranges"), shows_ranges, runtime.send_callback(LayoutMessage::ShowRanges(!shows_ranges))) }
-                    // A challenge and a typed example are tied to their tokens.
-                    if model.guide.lesson().is_none() && model.snapshot.example.is_none() {
+                    if model.offers_settings() {
                         { virtual_nodes(runtime, TokenChoice::of(&model.scenario)) }
-                        if !shows_ranges && model.snapshot.frame.placement.is_none() {
-                            { node_count(runtime, topology.members.len()) }
+                        if !shows_ranges {
+                            { node_count(runtime, &model.scenario, topology.members.len()) }
                         }
                     }
                     { more_tools }

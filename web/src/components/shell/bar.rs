@@ -10,6 +10,7 @@ use yew::prelude::*;
 
 use super::menus::{MAIN_MENU, main_menu, share_button};
 use super::notices;
+use crate::components::controls::settings_button;
 use crate::components::widgets::{Picture, focus, icon, manual_link};
 use crate::runtime::Runtime;
 
@@ -42,6 +43,7 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
             if !model.is_lesson_shown() {
                 { undo_and_reset(runtime, model.can_undo) }
             }
+            if model.offers_settings() { { settings_button(runtime) } }
             <button type="button" aria-haspopup="dialog" onclick={runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)))}>
                 { text!("Runs") }
             </button>

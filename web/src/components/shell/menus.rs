@@ -35,7 +35,7 @@ fn entry(menu: &'static str, label: &'static str, onclick: Callback<MouseEvent>)
 
 /// Renders the further views, and the panels that inspect and change the cluster.
 pub(super) fn more(runtime: &Runtime) -> Html {
-    use SidePanel::{Guarantees, Log, Mechanisms, Network};
+    use SidePanel::{Guarantees, Log, Settings};
     let view_entry = |view: &ViewKind| {
         entry(MORE_MENU, view.title(), runtime.send_callback(LayoutMessage::ShowView(*view)))
     };
@@ -58,7 +58,7 @@ pub(super) fn more(runtime: &Runtime) -> Html {
             </div>
             <div>
                 <small>{ text!("Change") }</small>
-                { for [Network, Mechanisms].map(panel) }
+                { panel(Settings) }
             </div>
         </>
     };

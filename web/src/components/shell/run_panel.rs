@@ -48,7 +48,7 @@ pub(crate) fn RunPanel(props: &RunPanelProps) -> Html {
         <Panel name="this-run" title={translated(&scenario.title).to_owned()}>
             <div class="run-buttons">
                 <TellButton scenario={scenario.clone()} />
-                <ScenarioEditor scenario={scenario.clone()} />
+                <ScenarioEditor />
                 { file_buttons }
                 <ExportDialog scenario={scenario.clone()} {view} />
             </div>

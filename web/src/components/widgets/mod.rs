@@ -32,8 +32,8 @@ pub(crate) use panel::Panel;
 pub(crate) use scale::{Scale, duration, whole};
 pub(crate) use scales::{
     CHAOS, CONCURRENCY_LIMIT, COUNT, KEYS_PER_SECOND, LIFETIME, LINK_DELAY, MAILBOX_SIZE,
-    MEAN_DELAY, MERKLE_DEPTH, MESSAGE_FAULT_SHARE, PERIOD, PHI, QUANTILE, RETENTION_TIME,
-    SERVICE_TIME, SHARE, TIME_AFTER_WRITE, WORKING_SET, WORKLOAD_RATE,
+    MERKLE_DEPTH, MESSAGE_FAULT_SHARE, PERIOD, PHI, QUANTILE, RETENTION_TIME, SERVICE_TIME,
+    TIME_AFTER_WRITE,
 };
 pub(crate) use segments::Segments;
 pub(crate) use select::Select;

@@ -16,31 +16,8 @@ const MINUTE: f64 = 60.0 * SECOND;
 const HOUR: f64 = 60.0 * MINUTE;
 const DAY: f64 = 24.0 * HOUR;
 
-/// The rate of the workload, in operations per second.
-pub(crate) static WORKLOAD_RATE: Scale = scale(
-    &[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0, 2_000.0, 5_000.0],
-    Unit::PerSecond,
-);
-
 /// The times after a write that the user can select, to see the chance of a stale read at that time.
 pub(crate) static TIME_AFTER_WRITE: Scale = scale(&SELECTABLE_TIMES_MS, Unit::Time);
-
-/// A share, from 0 to 1.
-pub(crate) static SHARE: Scale =
-    scale(&[0.0, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 0.95, 1.0], Unit::Percent);
-
-/// The number of different keys that the workload uses.
-pub(crate) static WORKING_SET: Scale =
-    scale(&[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0], Unit::Keys);
-
-/// A mean message delay.
-pub(crate) static MEAN_DELAY: Scale = scale(
-    &[
-        0.1, 0.2, 0.5, 1.0, 2.0, 3.0, 5.0, 8.0, 10.0, 15.0, 20.0, 30.0, 50.0, 80.0, 100.0, 150.0,
-        200.0, 300.0, 500.0, 1_000.0,
-    ],
-    Unit::Time,
-);
 
 /// The share of messages that are lost, duplicated or reordered.
 pub(crate) static MESSAGE_FAULT_SHARE: Scale = scale(
@@ -159,10 +136,6 @@ mod tests {
     #[test]
     fn scales_ascend_and_find_their_own_stops() {
         let all = [
-            &WORKLOAD_RATE,
-            &SHARE,
-            &WORKING_SET,
-            &MEAN_DELAY,
             &MESSAGE_FAULT_SHARE,
             &PERIOD,
             &RETENTION_TIME,
@@ -184,17 +157,15 @@ mod tests {
                 assert_eq!(scale.nearest(scale.value(stop)), stop);
             }
         }
-        assert_eq!(WORKLOAD_RATE.nearest(12.0), 3);
-        assert_eq!(WORKLOAD_RATE.nearest(INFINITY), 0, "infinity does not panic");
+        assert_eq!(PERIOD.nearest(1.1 * PERIOD.value(3)), 3);
+        assert_eq!(PERIOD.nearest(INFINITY), 0, "infinity does not panic");
         assert_eq!(LIFETIME.nearest(20.0 * DAY), LIFETIME.last() - 1);
     }
 
     #[test]
     fn values_are_written_with_their_unit() {
-        assert_eq!(WORKLOAD_RATE.written(12.0), "12/s");
-        assert_eq!(MEAN_DELAY.written(10.9), "10.9 ms");
+        assert_eq!(PERIOD.written(10.9), "10.9 ms");
         assert_eq!(MESSAGE_FAULT_SHARE.written(0.005), "0.5%");
-        assert_eq!(WORKING_SET.written(1.0), "1 key");
         assert_eq!(PERIOD.written(500.0), "500 ms");
         assert_eq!([LIFETIME.written(3.0 * HOUR), LIFETIME.written(INFINITY)], ["3 h", "forever"]);
         assert_eq!(

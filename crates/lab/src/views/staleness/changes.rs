@@ -1,7 +1,7 @@
 //! The changes to the cluster, each with a short label, for the markers and bands of a chart over time.
 
-use ringside_language::text;
-use ringside_sim::Intervention;
+use ringside_language::{count, text};
+use ringside_sim::{Intervention, Workload};
 use ringside_store::settings::ReadRepair;
 use ringside_store::{Instant, Level, Levels, NodeId, Quorum, Settings};
 
@@ -61,7 +61,9 @@ impl ClusterChange {
             (Subject::Fault(Fault::Cuts), Subject::Fault(ended)) => {
                 self.fault.is_none() && other.fault.is_none() && ended.nodes().len() == 2
             }
-            (Subject::Other(Aspect::Workload), Subject::Other(Aspect::Coordinator)) => true,
+            (Subject::Other(Aspect::Workload), Subject::Other(Aspect::Coordinator))
+            | (Subject::Other(Aspect::Latency), Subject::Other(Aspect::Legs))
+            | (Subject::Other(Aspect::Legs), Subject::Other(Aspect::Regions)) => true,
             _ => false,
         }
     }
@@ -93,6 +95,7 @@ pub fn changes(lab: &Lab) -> Vec<ClusterChange> {
     let mut changes =
         vec![of_quorum(Instant::ZERO, lab.run.first_quorum, lab.scenario().cluster.levels())];
     let mut settings = &lab.scenario().store;
+    let mut workload = lab.scenario().workload.to_sim();
     replay(lab, &mut |step, faults| {
         let Some(intervention) =
             step.intervention.filter(|_| faults.concerns_members(step.transition))
@@ -105,6 +108,14 @@ pub fn changes(lab: &Lab) -> Vec<ClusterChange> {
             Intervention::Quorum(quorum) => changes.push(of_quorum(at, *quorum, Levels::default())),
             Intervention::Levels { levels, quorum } => {
                 changes.push(of_quorum(at, *quorum, *levels));
+            }
+            Intervention::Load(new) => {
+                let old = std::mem::replace(&mut workload, new.clone());
+                changes.push(ClusterChange::new(
+                    at,
+                    Subject::Other(Aspect::Workload),
+                    workload_label(old.as_ref(), new.as_ref()),
+                ));
             }
             Intervention::Settings(new) => {
                 // Backwards, a switch comes before the settings that it needs.
@@ -201,6 +212,21 @@ fn quorum_label(usual_n: u16, quorum: Quorum, levels: Levels) -> String {
     if quorum.n() == usual_n { label } else { format!("N {}, {label}", quorum.n()) }
 }
 
+/// Names what a workload has changed, or else its rate.
+fn workload_label(old: Option<&Workload>, new: Option<&Workload>) -> String {
+    let Some(new) = new else { return text!("{name} off", name = text!("Traffic")) };
+    match old.filter(|old| Workload { rate: new.rate, ..(*old).clone() } != *new) {
+        None => text!("{rate} requests/s", rate = rounded(new.rate, 1)),
+        Some(old) if Workload { read_share: new.read_share, ..old.clone() } == *new => {
+            text!("{share} reads", share = percent(new.read_share))
+        }
+        Some(old) if Workload { keys: new.keys, ..old.clone() } == *new => {
+            count!(new.keys, "# key", "# keys")
+        }
+        Some(_) => text!("other traffic").to_owned(),
+    }
+}
+
 /// Words the value of a setting, or returns `None` for the rarer ones.
 fn setting_label(path: &str, settings: &Settings) -> Option<String> {
     let Settings { hints, anti_entropy, streaming, quorum, .. } = settings;
@@ -258,10 +284,15 @@ fn change_of(
         Transition::Remove(node) => of_node(node, text!("{node} removed")),
         Transition::Change(aspect) => {
             let label = match intervention {
-                Intervention::Load(Some(workload)) => {
-                    text!("{rate} requests/s", rate = rounded(workload.rate, 1))
+                Intervention::Latency(latency) if latency.mean_us().is_finite() => {
+                    text!("mean delay {ms} ms", ms = rounded(latency.mean_us() / 1e3, 1))
                 }
-                Intervention::Load(None) => text!("{name} off", name = text!("Traffic")),
+                Intervention::Latency(_) | Intervention::Legs(_) => {
+                    text!("other delays").to_owned()
+                }
+                Intervention::Regions(Some(regions)) => {
+                    text!("centres {time} apart", time = configured_duration(regions.apart))
+                }
                 Intervention::Sync(..) => text!("trees compared").to_owned(),
                 other => describe_intervention(other),
             };

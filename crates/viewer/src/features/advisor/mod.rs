@@ -1,6 +1,6 @@
 //! The advisor predicts which choices of N, R and W meet an SLO, given the latencies of a system.
 //!
-//! The user fills in a form, and may open a file of measured latencies. A web worker reads the file and computes the
+//! The user fills in a form. A web worker computes the
 //! advice, which is a table with one row for each choice. The user can then open a run with a row's N, R and W, or
 //! compare that row with the current run. A *job* is the input of one request to the worker.
 
@@ -15,12 +15,10 @@ use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Lab, Quorum, Scenario};
 use ringside_planning::advisor::AdviceRow;
-use ringside_planning::latencies::Setup;
 
 use form::Edit;
-pub use form::{AdvisorState, LatencyFile, quorum_of};
+pub use form::{AdvisorState, quorum_of};
 
-use super::files::refuse_file;
 use super::navigation::open_with_undo;
 use super::twins::{CompareWith, TwinsMessage};
 use crate::effect::Effect;
@@ -28,7 +26,7 @@ use crate::features::{Feature, Snapshot};
 use crate::session::Session;
 use crate::state::history::Origin;
 use crate::state::view::ViewKind;
-use crate::workers::advisor::{AdviceJob, AdvisorAnswer, AdvisorRequest, FileJob};
+use crate::workers::advisor::{AdviceJob, AdvisorAnswer};
 use crate::workers::{WorkerKind, decode, encode};
 
 /// The feature that handles the advisor's form and talks to its worker.
@@ -39,8 +37,6 @@ pub struct Advisor {
     /// The number of the latest request to the worker. Each answer repeats its request's number, so that outdated
     /// answers can be dropped.
     latest_request_number: u32,
-    /// The job that is reading a file, with the number of its request.
-    pending_file_job: Option<(u32, Rc<FileJob>)>,
     /// The latest job that asked the worker for advice, with the number of its request.
     latest_advice_job: Option<(u32, AdviceJob)>,
 }
@@ -52,7 +48,7 @@ impl Advisor {
     }
 
     /// Sends a request to the worker, and returns the number of the request.
-    fn send(&mut self, session: &mut Session, request: &AdvisorRequest) -> u32 {
+    fn send(&mut self, session: &mut Session, request: &AdviceJob) -> u32 {
         self.latest_request_number += 1;
         session.emit(Effect::SendToWorker(
             WorkerKind::Advisor,
@@ -61,34 +57,24 @@ impl Advisor {
         self.latest_request_number
     }
 
-    fn send_file_job(&mut self, session: &mut Session, job: FileJob) {
-        let request_number = self.send(session, &AdvisorRequest::ReadFile(Box::new(job.clone())));
-        self.pending_file_job = Some((request_number, Rc::new(job)));
-    }
-
-    /// Applies an edit to the form. If the edit changes how the file is read, the worker is asked to read the file
-    /// again. If the edit changes an input of the advice, the worker is asked for new advice.
+    /// Applies an edit to the form. If the edit changes an input of the advice, the worker is asked for new advice.
     fn edit(&mut self, session: &mut Session, edit: Edit) {
-        if matches!(edit, Edit::UseLatencies(..) | Edit::UseFile | Edit::StoreFile(..)) {
-            // These edits discard the advice, so it has to be requested again.
+        if matches!(edit, Edit::UseLatencies(..)) {
+            // This edit discards the advice, so it has to be requested again.
             self.latest_advice_job = None;
         }
         Rc::make_mut(self.state_mut(session)).apply(edit);
         let state = self.state_mut(session).clone();
-        if let Some(job) = state.file_job(self.pending_file_job.as_ref().map(|(_, job)| &**job)) {
-            self.send_file_job(session, job);
-        }
         if let Some(job) = state.advice_job()
             && self.latest_advice_job.as_ref().is_none_or(|(_, sent_job)| *sent_job != job)
         {
-            let request_number = self.send(session, &AdvisorRequest::Advise(Box::new(job.clone())));
+            let request_number = self.send(session, &job);
             self.latest_advice_job = Some((request_number, job));
         }
     }
 
     fn use_latencies(&mut self, session: &mut Session, source: LatencySource) {
         let edit = match source {
-            LatencySource::File => Edit::UseFile,
             // The legs are the delay distributions of four kinds of message: a write, its acknowledgement, a read and
             // its answer. `model.wars` is the WARS staleness model, which is named after these four legs.
             LatencySource::Preset(preset) => Edit::UseLatencies(source, preset.legs()),
@@ -98,41 +84,6 @@ impl Advisor {
             },
         };
         self.edit(session, edit);
-    }
-
-    fn handle_answer(
-        &mut self,
-        session: &mut Session,
-        (answered_request_number, answer): (u32, AdvisorAnswer),
-    ) {
-        match answer {
-            AdvisorAnswer::FileRead(content) => {
-                let Some((_, job)) = self
-                    .pending_file_job
-                    .take_if(|(request_number, _)| *request_number == answered_request_number)
-                else {
-                    return;
-                };
-                match content {
-                    Ok(content) => {
-                        self.edit(session, Edit::StoreFile(job, content));
-                        session.layout.is_advisor_open = true;
-                        // The advisor is a part of the Compare view.
-                        session.show_view(ViewKind::Compare);
-                    }
-                    Err(error) => refuse_file(session, &job.name, &error.to_string()),
-                }
-            }
-            AdvisorAnswer::Advised(advice) => {
-                if self
-                    .latest_advice_job
-                    .as_ref()
-                    .is_some_and(|(request_number, _)| *request_number == answered_request_number)
-                {
-                    Rc::make_mut(self.state_mut(session)).apply(Edit::StoreAdvice(advice));
-                }
-            }
-        }
     }
 
     /// Returns the selected row, and a scenario with that row's N, R and W and the chosen latencies. If the scenario
@@ -194,14 +145,6 @@ impl Feature for Advisor {
     fn handle(&mut self, session: &mut Session, message: AdvisorMessage) {
         match message {
             AdvisorMessage::UseLatencies(source) => self.use_latencies(session, source),
-            AdvisorMessage::ReadFile(name, bytes) => {
-                // Keep the settings that describe the user's system: the round-trip time, and which replicas a read
-                // asks. Clear the settings that describe only the previous file: where its latencies were measured, and
-                // at which consistency level.
-                let previous_setup = self.state_mut(session).setup().unwrap_or_default();
-                let setup = Setup { measured_at: None, level: None, ..previous_setup };
-                self.send_file_job(session, FileJob { name, bytes, setup, ..FileJob::default() });
-            }
             AdvisorMessage::SetField(field, text) => {
                 self.edit(session, Edit::SetField(field, text));
             }
@@ -214,7 +157,10 @@ impl Feature for Advisor {
     }
 
     fn on_worker_answer(&mut self, session: &mut Session, answer: &[u8]) {
-        self.handle_answer(session, decode(answer));
+        let (number, advice): (u32, AdvisorAnswer) = decode(answer);
+        if self.latest_advice_job.as_ref().is_some_and(|(latest, _)| *latest == number) {
+            Rc::make_mut(self.state_mut(session)).apply(Edit::StoreAdvice(advice));
+        }
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {

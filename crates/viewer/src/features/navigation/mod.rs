@@ -5,7 +5,7 @@
 //! own entry in the browser's history.
 
 mod links;
-mod other_ring;
+pub(super) mod other_cluster;
 pub(super) mod sharing;
 pub(super) mod stories;
 
@@ -13,7 +13,7 @@ pub use crate::message::{RunMessage, StoryMessage};
 
 use ringside_lab::model_checking::{Question, ShortestRun};
 use ringside_lab::story::opening;
-use ringside_lab::{BuiltIn, Lab, LinkError, Scenario};
+use ringside_lab::{BuiltIn, Lab, LinkError, Scenario, ScenarioError};
 use ringside_language::{text, translated};
 use ringside_teaching::gallery::FOR_OPERATORS;
 
@@ -30,7 +30,7 @@ use crate::state::notice::Notice;
 use crate::state::puzzle_address;
 use crate::state::view::ViewKind;
 use links::{follow_url, start};
-use other_ring::{set_node_count, set_virtual_nodes};
+use other_cluster::{ClusterSetting, restart_with};
 use sharing::copy_link;
 use stories::{continue_preparing_story, handle_story, tell_story};
 
@@ -95,9 +95,16 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
             let scenario = Scenario { seed, ..(*session.run.scenario).clone() };
             open_with_undo(session, scenario, origin, is_playing);
         }
-        RunMessage::SetVirtualNodes(choice) => set_virtual_nodes(session, choice),
-        RunMessage::SetNodeCount(count) => set_node_count(session, count),
-        RunMessage::SetSloLimit(index, limit) => set_slo_limit(session, index, limit),
+        RunMessage::SetVirtualNodes(choice) => {
+            change_cluster(session, ClusterSetting::Tokens(choice));
+        }
+        RunMessage::SetNodeCount(count) => change_cluster(session, ClusterSetting::Nodes(count)),
+        RunMessage::SetReplicas(count) => change_cluster(session, ClusterSetting::Replicas(count)),
+        RunMessage::SetSloLimit(index, limit) => {
+            if let Err(error) = set_slo_limit(session, index, limit) {
+                session.refuse(error.to_string());
+            }
+        }
         RunMessage::ReplayOpening => {
             if open_with_undo(session, opening::scenario(), Origin::Own, false) {
                 session.show_view(ViewKind::Ring);
@@ -114,15 +121,22 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
     }
 }
 
+fn change_cluster(session: &mut Session, setting: ClusterSetting) {
+    if let Err(error) = restart_with(session, setting) {
+        session.refuse(error.to_string());
+    }
+}
+
 /// Replays the run up to the present moment, measured against another limit.
-fn set_slo_limit(session: &mut Session, index: usize, limit: f64) {
+pub(super) fn set_slo_limit(
+    session: &mut Session,
+    index: usize,
+    limit: f64,
+) -> Result<(), ScenarioError> {
     session.complete_seek();
     let mut scenario = (*session.run.scenario).clone();
     scenario.set_slo_limit(index, limit);
-    let lab = match session.lab().restart_with_scenario(scenario) {
-        Ok(lab) => lab,
-        Err(error) => return session.refuse(error.to_string()),
-    };
+    let lab = session.lab().restart_with_scenario(scenario)?;
     let replay = match session.playback {
         Playback::Replaying(replay) => Replay { skip_from: None, ..replay },
         _ => Replay {
@@ -138,6 +152,7 @@ fn set_slo_limit(session: &mut Session, index: usize, limit: f64) {
     session.layout = layout;
     session.selection.key = key;
     session.set_playback(Playback::Replaying(replay));
+    Ok(())
 }
 
 /// Resets the run and the form. If the run is the opening or a lesson's challenge, it then stays paused until the

@@ -115,7 +115,7 @@ impl Experiment<'_> {
                 | Subject::Other(Aspect::Workload | Aspect::Service),
                 _,
             ) => of_harm([Quantity::READ_P99, Failed]),
-            (Subject::Other(Aspect::Latency | Aspect::Legs), _) => {
+            (Subject::Other(Aspect::Latency | Aspect::Legs | Aspect::Regions), _) => {
                 of_harm([median(OperationKind::Write), Stale])
             }
             _ => of_harm([Stale, Failed]),

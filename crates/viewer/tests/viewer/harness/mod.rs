@@ -10,7 +10,8 @@ use ringside_viewer::features::navigation::{Navigation, RunMessage};
 use ringside_viewer::features::url::{UrlMessage, UrlWriter};
 use ringside_viewer::features::{
     advisor, example, explanations, files, find, gossip, host, inspector, lessons, merkle,
-    messages, proofs, puzzles, ranges, readings, share, staleness, teach, twins, versions,
+    messages, proofs, puzzles, ranges, readings, settings, share, staleness, teach, twins,
+    versions,
 };
 use ringside_viewer::state::history::HistoryEntry;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
@@ -18,6 +19,7 @@ use ringside_viewer::state::storage::Storage;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::workers::advisor::AdvisorWorker;
 use ringside_viewer::workers::finder::Finder;
+use ringside_viewer::workers::latency_reader::LatencyReader;
 use ringside_viewer::workers::predictor::Predictor;
 use ringside_viewer::workers::prover::Prover;
 use ringside_viewer::workers::{Worker, WorkerKind};
@@ -339,6 +341,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::View(ViewKind::Merkle) => LoadedFeature::new::<merkle::Merkle>(),
         Part::View(ViewKind::Gossip) => LoadedFeature::new::<gossip::Gossip>(),
         Part::View(ViewKind::Twins) => LoadedFeature::new::<twins::Twins>(),
+        Part::Panel(SidePanel::Settings) => LoadedFeature::new::<settings::Settings>(),
         Part::Ranges => LoadedFeature::new::<ranges::Ranges>(),
         Part::Overlays
         | Part::SecondWindow
@@ -358,6 +361,7 @@ fn worker_of(kind: WorkerKind) -> Box<dyn Worker> {
         WorkerKind::Predictor => Box::new(Predictor::default()),
         WorkerKind::Finder => Box::new(Finder::default()),
         WorkerKind::Advisor => Box::new(AdvisorWorker::default()),
+        WorkerKind::LatencyReader => Box::new(LatencyReader::default()),
         WorkerKind::Prover => Box::new(Prover::default()),
     }
 }

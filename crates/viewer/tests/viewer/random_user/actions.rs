@@ -12,6 +12,7 @@ use ringside_viewer::features::gossip::GossipViewMessage;
 use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::features::merkle::MerkleMessage;
 use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
+use ringside_viewer::features::settings::{Control, SettingsMessage};
 use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::features::versions::VersionsMessage;
 use ringside_viewer::guide::StoryPosition;
@@ -210,6 +211,21 @@ fn changes() -> BoxedStrategy<Action> {
     .boxed()
 }
 
+fn settings() -> BoxedStrategy<Action> {
+    let others = [
+        (Control::Delay, "my own"),
+        (Control::Delay, "Yammer"),
+        (Control::Zones, "1"),
+        (Control::Rate, "many"),
+    ];
+    let values = crate::settings::VALUES.into_iter().chain(others);
+    prop_oneof![
+        1 => one_of([LayoutMessage::ShowPanel(Some(SidePanel::Settings))]),
+        6 => one_of(values.map(|(control, text)| SettingsMessage::Set(control, text.to_owned()))),
+    ]
+    .boxed()
+}
+
 fn time() -> BoxedStrategy<Action> {
     let speeds = ["auto", "auto~4", "1-30", "1"].into_iter().filter_map(SpeedChoice::parse);
     prop_oneof![
@@ -292,6 +308,7 @@ pub(super) fn action() -> impl Strategy<Value = Action> {
     Union::new_weighted(vec![
         (7, requests()),
         (4, changes()),
+        (2, settings()),
         (4, time()),
         (3, guides()),
         (3, views()),

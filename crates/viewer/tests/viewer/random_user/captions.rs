@@ -269,7 +269,7 @@ impl Claims<'_> {
             self.node(node).up && number(taken) <= number(all)
         } else {
             return self
-                .of_fault(text)
+                .of_fault(text).or_else(|| self.of_network(text))
                 .or_else(|| self.of_change(text))
                 .or_else(|| self.of_mechanism(text));
         })
@@ -316,6 +316,31 @@ impl Claims<'_> {
                 parts(text, "Hinted handoff: * has received a hint that it did not need.")?;
             self.held(node).is_none_or(|held| !held.is_empty())
         })
+    }
+
+    /// Checks a sentence about a change in the group Network of Settings. Returns `None` for any other sentence.
+    fn of_network(&self, text: &str) -> Option<bool> {
+        let frame = self.frame;
+        Some(
+            if let Some([mean]) = parts(text, "Messages between nodes now take * ms on average.") {
+                mean == format!("{:.1}", frame.latency.mean_ms()?)
+            } else if let Some([share]) = parts(text, "*% of messages between nodes are lost now.")
+            {
+                share == format!("{:.1}", frame.loss * 100.0)
+            } else if text.starts_with("Between nodes: writes take") {
+                frame.legs.is_some()
+            } else if text.starts_with("Read and write messages take as long") {
+                frame.legs.is_none()
+            } else {
+                let [count, apart] = parts(
+                    text,
+                    "The nodes are in * regions, and a message between regions takes * longer.",
+                )?;
+                frame.regions.is_some_and(|regions| {
+                    count.parse() == Ok(regions.count) && apart.parse() == Ok(regions.apart)
+                })
+            },
+        )
     }
 
     fn of_mechanism(&self, text: &str) -> Option<bool> {

@@ -41,12 +41,12 @@ pub(super) fn MechanismSection(props: &MechanismSectionProps) -> Html {
         <section class={classes!("mechanism", open.then_some("is-open"))} aria-labelledby={id("name")}>
             <div class="mechanism-head">
                 <header>
-                    <h3 id={id("name")}>
+                    <h4 id={id("name")}>
                         <button type="button" class="mechanism-name" aria-expanded={open.to_string()}
                             aria-controls={id("body")} title={spec.sentence.text()} onclick={on_toggle}>
                             { spec.title.text() }
                         </button>
-                    </h3>
+                    </h4>
                     { master_switch(spec, handle, id("sentence")) }
                 </header>
                 <p class="mechanism-summary">{ summary }</p>

@@ -5,7 +5,6 @@ use std::rc::Rc;
 use ringside_lab::frame::Frame;
 use ringside_viewer::Snapshot;
 use ringside_viewer::state::disclosures::{Disclosure, Disclosures, MechanismGroup};
-use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 
 use super::catalog::{GROUPS, spec_of};
@@ -13,7 +12,6 @@ use super::group::MechanismSection;
 use super::handle::{InForce, SettingsHandle};
 use super::spec::Spec;
 use super::{anti_entropy, hints, streaming};
-use crate::components::widgets::Panel;
 use crate::runtime::{Runtime, use_runtime};
 
 /// The state that the panel shows.
@@ -39,11 +37,7 @@ pub(crate) fn MechanismsPanel(props: &MechanismsPanelProps) -> Html {
                 open={disclosures.is_open(Disclosure::Group(group))} />
         }
     };
-    html! {
-        <Panel name="mechanisms" title={SidePanel::Mechanisms.title()}>
-            <div class="mechanism-list">{ for GROUPS.into_iter().map(group) }</div>
-        </Panel>
-    }
+    html! { <div class="mechanism-list">{ for GROUPS.into_iter().map(group) }</div> }
 }
 
 /// Renders only the period and the rate of each background repair that is on, and the hint window.

@@ -4,9 +4,9 @@ use ringside_lab::Command;
 use ringside_lab::frame::Frame;
 use ringside_lab::scenario::{LatencyModel, Service};
 use ringside_language::{label, text};
+use ringside_viewer::features::settings::{mean_ms, scaled_to};
 use yew::prelude::*;
 
-use super::super::latency::{mean_ms, scaled_to};
 use super::controls::described_slider;
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};

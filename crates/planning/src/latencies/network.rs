@@ -4,6 +4,7 @@ use ringside_staleness::pbs;
 use ringside_staleness::pbs::{Delay, Preset};
 use ringside_store::Duration;
 
+use super::{Model, Models};
 use ringside_lab::format::duration;
 use ringside_lab::scenario::{LatencyModel, LegModels, Legs, MAX_DURATION, Part, PartModel};
 
@@ -14,8 +15,55 @@ const KNOTS: [f64; 17] = [
     0.999_99,
 ];
 
+/// The quantiles of typed delays, each with its distance from the median of a normal distribution, in standard deviations.
+/// The two ends cut off the unbounded tails.
+const NORMAL_KNOTS: [(f64, f64); 9] = [
+    (0.0, -2.326),
+    (0.1, -1.282),
+    (0.5, 0.0),
+    (0.75, 0.674),
+    (0.9, 1.282),
+    (0.97, 1.881),
+    (0.99, P99_DEVIATIONS),
+    (0.999, 3.09),
+    (1.0, 3.719),
+];
+const P99_DEVIATIONS: f64 = 2.326;
+
+/// Returns delays that have this median and this p99, and are otherwise close to a log-normal distribution.
+pub fn with_median_and_p99(median: Duration, p99: Duration) -> LatencyModel {
+    let ratio = p99.as_ms() / median.as_ms();
+    let ends = NORMAL_KNOTS.map(|(_, deviations)| {
+        duration(median.as_ms() * libm::pow(ratio, deviations / P99_DEVIATIONS))
+    });
+    let mut parts = parts_between(&NORMAL_KNOTS.map(|(share, _)| share), &ends);
+    // Short weights survive a scenario file exactly, so that the model is recognised again.
+    for part in &mut parts {
+        part.weight = (part.weight * 1e3).round();
+    }
+    LatencyModel::Mixture(parts)
+}
+
+/// Returns the median and the p99 of a model, or `None` if the model is invalid.
+pub fn median_and_p99(model: &LatencyModel) -> Option<[Duration; 2]> {
+    let delay = Delay::from(&model.to_latency().ok()?);
+    Some([0.5, 0.99].map(|share| quantile(&delay, share)))
+}
+
+/// Returns the model in which a read right after a write is most often stale, at N = 3 and R = W = 1.
+pub fn stalest(models: &Models) -> Option<&Model> {
+    const TRIALS: u32 = 20_000;
+    let fresh_count = |model: &&Model| {
+        let wars = pbs::Wars::new(3, 1, 1, models.reads_to, model.legs.clone()).ok()?;
+        let mut prediction = pbs::Prediction::new(wars, &[0.0], 1).ok()?;
+        prediction.run(0..TRIALS);
+        Some((prediction.p_at_once()?.value * f64::from(TRIALS)) as u32)
+    };
+    models.all.iter().min_by_key(fresh_count)
+}
+
 /// Converts the delays of the four legs into a scenario's form: the name of a preset, or a model for each leg.
-pub(super) fn legs(legs: &pbs::Legs) -> Legs {
+pub fn legs(legs: &pbs::Legs) -> Legs {
     let matches_legs = |preset: &Preset| {
         let preset_legs = preset.legs();
         [&preset_legs.w, &preset_legs.a, &preset_legs.r, &preset_legs.s]
@@ -66,8 +114,12 @@ fn part_model(delay: &Delay) -> Option<PartModel> {
 
 /// Approximates a delay by one uniform distribution between each pair of neighbouring [`KNOTS`].
 fn piecewise_uniform(delay: &Delay) -> Vec<Part> {
-    let ends = KNOTS.map(|share| quantile(delay, share));
-    let shares = KNOTS.windows(2).map(|knots| knots[1] - knots[0]);
+    parts_between(&KNOTS, &KNOTS.map(|share| quantile(delay, share)))
+}
+
+/// Returns a uniform distribution between each pair of neighbouring quantiles, whose delays are `ends`.
+fn parts_between(knots: &[f64], ends: &[Duration]) -> Vec<Part> {
+    let shares = knots.windows(2).map(|knots| knots[1] - knots[0]);
     let part = |(weight, ends): (f64, &[Duration])| {
         let min = ends[0];
         let max = ends[1];

@@ -35,20 +35,15 @@ impl LatencyForm {
         }
     }
 
-    /// The name of the distribution, which identifies it in English.
+    /// The name of the distribution.
     pub(crate) const fn name(self) -> Label {
         match self {
             Self::Constant => label!("constant"),
             Self::Uniform => label!("uniform"),
             Self::Exponential => label!("exponential"),
             Self::Pareto => label!("Pareto"),
-            Self::Mixture => label!("mixture"),
+            Self::Mixture => label!("from the scenario"),
         }
-    }
-
-    /// Returns the distribution with this English name that the user can choose, or `None` if there is none.
-    pub(crate) fn named(name: &str) -> Option<Self> {
-        Self::CHOICE.into_iter().find(|form| form.name().english() == name)
     }
 
     /// Returns a model with this distribution and mean, or `None` for a mixture.
@@ -75,12 +70,12 @@ const PARETO_SHAPE: f64 = 2.5;
 const ASSUMED_MEAN_MS: f64 = 10.0;
 
 /// Returns the mean of a model in milliseconds, or an assumed one if it has none.
-pub(crate) fn mean_ms(model: &LatencyModel) -> f64 {
+pub fn mean_ms(model: &LatencyModel) -> f64 {
     model.mean_ms().filter(|mean| mean.is_finite() && *mean > 0.0).unwrap_or(ASSUMED_MEAN_MS)
 }
 
 /// Scales a model to another mean and keeps its distribution.
-pub(crate) fn scaled_to(model: &LatencyModel, to_mean_ms: f64) -> LatencyModel {
+pub fn scaled_to(model: &LatencyModel, to_mean_ms: f64) -> LatencyModel {
     let factor = to_mean_ms / mean_ms(model);
     let scale = |delay: Duration| duration(delay.as_ms() * factor);
     match model {
@@ -125,7 +120,6 @@ mod tests {
         for form in LatencyForm::CHOICE {
             let model = form.with_mean(10.0).expect("a form that can be chosen");
             assert_eq!(LatencyForm::of(&model), form);
-            assert_eq!(LatencyForm::named(form.name().english()), Some(form));
             assert!((mean_ms(&model) - 10.0).abs() < 0.01, "{model:?}");
             let longer = scaled_to(&model, 25.0);
             assert_eq!(LatencyForm::of(&longer), form);

@@ -1,0 +1,148 @@
+//! The present settings of a run, as a scenario from which a new run can start.
+
+use ringside_store::{Duration, NodeId};
+
+use crate::lab::Lab;
+use crate::scenario::{Cluster, Command, Distribution, Network, Scenario, Workload};
+
+/// Returns the run's present settings with its starting data, and without its later history and faults.
+pub fn present_scenario(lab: &Lab) -> Scenario {
+    let first = lab.scenario();
+    let channels = lab.cluster().channels();
+    let starting_data = first.events.iter().filter(|event| {
+        event.at == Duration::ZERO
+            && (event.command.request().is_some()
+                || matches!(event.command, Command::Preload { .. }))
+    });
+    // Every field is named, so that a new one does not compile before it is decided here.
+    let mut scenario = Scenario {
+        format: first.format,
+        title: first.title.clone(),
+        description: first.description.clone(),
+        seed: first.seed,
+        duration: first.duration,
+        names: first.names.clone(),
+        keys: first.keys.clone(),
+        cluster: present_cluster(lab),
+        store: lab.cluster().settings().clone(),
+        network: Network {
+            latency: lab.latency().clone(),
+            legs: lab.legs().cloned(),
+            regions: lab.run.regions,
+            client_latency: first.network.client_latency.clone(),
+            client_timeout: first.network.client_timeout,
+            loss: channels.loss,
+            duplication: channels.duplication,
+            reordering: channels.reordering,
+            links: first.network.links.clone(),
+        },
+        workload: present_traffic(lab),
+        slo: first.slo.clone(),
+        request_slo: first.request_slo,
+        events: starting_data.cloned().collect(),
+        // They tell of the history.
+        example: None,
+        story: None,
+    };
+    scenario.forget_missing_nodes();
+    scenario
+}
+
+fn present_cluster(lab: &Lab) -> Cluster {
+    let first = &lab.scenario().cluster;
+    let cluster = lab.cluster();
+    let quorum = cluster.quorum();
+    Cluster {
+        nodes: (lab.members().len() as u16).max(quorum.n()),
+        tokens: first.tokens.clone(),
+        partitions: first.partitions,
+        n: quorum.n(),
+        r: quorum.r(),
+        w: quorum.w(),
+        request_timeout: first.request_timeout,
+        coordinator: cluster.coordinator(),
+        service: lab.service().clone(),
+        clocks: first.clocks.clone(),
+        time_of_day: first.time_of_day,
+        placement: first.placement.clone(),
+        read_level: cluster.levels().read,
+        write_level: cluster.levels().write,
+    }
+}
+
+/// Returns the present settings with the scenario's own schedule, for editing.
+pub fn present_scenario_with_schedule(lab: &Lab) -> Scenario {
+    let first = lab.scenario();
+    let mut scenario = Scenario {
+        events: first.events.clone(),
+        example: first.example.clone(),
+        story: first.story.clone(),
+        ..present_scenario(lab)
+    };
+    let changes_members = first.events.iter().any(|event| {
+        matches!(event.command, Command::Join(_) | Command::Leave(_) | Command::Remove { .. })
+    });
+    // The schedule may rely on the first nodes.
+    if changes_members || scenario.check().is_err() {
+        scenario.cluster.nodes = first.cluster.nodes.max(scenario.cluster.n);
+        scenario.cluster.clocks.clone_from(&first.cluster.clocks);
+        scenario.network.links.clone_from(&first.network.links);
+        scenario.keys.clone_from(&first.keys);
+    }
+    scenario
+}
+
+/// Whether a scenario brings its own traffic, and not only the writes that fill its cluster.
+pub fn has_own_traffic(scenario: &Scenario) -> bool {
+    scenario.workload.on && scenario.workload.read_share > 0.0
+}
+
+/// Returns the workload that runs, or else the one that the Traffic switch would start.
+pub fn present_traffic(lab: &Lab) -> Workload {
+    let present = lab.workload();
+    let first = &lab.scenario().workload;
+    // Without traffic, a scenario has the default workload or its filling writes, and neither was chosen as traffic.
+    let is_default = *present == Workload { keys: present.keys, ..Workload::default() };
+    let is_filling =
+        first.on && *present == Workload { on: false, rate: present.rate, ..first.clone() };
+    if !has_own_traffic(lab.scenario()) && (is_default || is_filling) {
+        usual_traffic()
+    } else {
+        present.clone()
+    }
+}
+
+/// Returns the traffic of a run that has none, switched off. Most of its keys are seldom used, so that they stay stale
+/// until they are repaired.
+pub fn usual_traffic() -> Workload {
+    Workload {
+        rate: 200.0,
+        read_share: 0.75,
+        keys: 500,
+        clients: 20,
+        distribution: Distribution::Hotspot { key_share: 0.02, operation_share: 0.9 },
+        ..Workload::default()
+    }
+}
+
+impl Scenario {
+    /// Drops what names a node beyond the cluster's last: its clock, its links, and its part in the starting data.
+    pub fn forget_missing_nodes(&mut self) {
+        let count = self.cluster.nodes;
+        let exists = |node: NodeId| node.0 < count || node.person().is_some();
+        self.cluster.clocks.retain(|clock| exists(clock.node));
+        self.network.links.retain(|link| exists(link.from) && exists(link.to));
+        for event in &mut self.events {
+            if let Command::Put { through, .. } | Command::Ask { through, .. } = &mut event.command
+            {
+                through.take_if(|node| !exists(*node));
+            }
+        }
+        self.events.retain(|event| event.command.check(count).is_ok());
+        for key in &mut self.keys {
+            if !key.on.iter().all(|node| exists(*node)) {
+                key.on.clear();
+            }
+        }
+    }
+}
