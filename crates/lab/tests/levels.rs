@@ -96,7 +96,7 @@ fn a_frame_has_the_data_centres_and_the_levels_in_force() {
     let mut lab = open(&[("cluster.placement.racks", "[0, 0, 1]")]);
     let frame = lab.frame(&Focus::default());
     assert_eq!(frame.nodes.iter().map(|node| node.centre).collect::<Vec<_>>(), [0, 1, 0, 1, 0, 1]);
-    let racks: Vec<Option<u16>> = frame.nodes.iter().map(|node| node.rack).collect();
+    let racks: Vec<Option<u16>> = frame.nodes.iter().map(|node| node.groups.last()?.zone).collect();
     assert_eq!(racks, [Some(0), Some(0), Some(1), None, None, None]);
     assert_eq!(frame.placement, Some(Placement { replicas: vec![3, 3], racks: vec![0, 0, 1] }));
     let in_force = |frame: &Frame| (frame.levels.read, frame.levels.write, frame.quorum);

@@ -45,6 +45,8 @@ pub enum Part {
     Host,
     /// The look inside a node or a message.
     Inspector,
+    /// The cards with the faults of each zone or data centre on the ring.
+    GroupPickers,
     /// The ranges of the ring.
     Ranges,
     /// A dialog.
@@ -60,7 +62,7 @@ impl Part {
     pub(crate) const fn dependencies(self) -> &'static [Self] {
         match self {
             Self::Incident => &[Self::Lessons],
-            Self::Panel(SidePanel::Node) => &[Self::Inspector],
+            Self::Panel(SidePanel::Node) | Self::GroupPickers => &[Self::Inspector],
             Self::View(ViewKind::Staleness | ViewKind::Compare) => &[Self::Staleness],
             Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],
             Self::Panel(SidePanel::Guarantees) => &[Self::Readings, Self::ModelCheckingResults],

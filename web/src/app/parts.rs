@@ -42,6 +42,7 @@ use crate::components::second_window::second_window;
 use crate::components::share::share_menu;
 use crate::components::staleness::{measurements_panel, staleness_view};
 use crate::components::teach::teach_screen;
+use crate::components::widgets::group_pickers;
 use crate::lazy::{Loading, lazy};
 use crate::runtime::{PartCode, Render};
 
@@ -55,6 +56,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Navigation => lazy!(navigation: PartCode = feature::<Navigation>()),
         Part::SecondWindow => lazy!(share: PartCode = components(second_window)),
         Part::Inspector => lazy!(operation: PartCode = both::<Inspector>(message_card)),
+        Part::GroupPickers => lazy!(operation: PartCode = components(group_pickers)),
         Part::Share => lazy!(share: PartCode = both::<Share>(share_menu)),
         Part::Host => lazy!(navigation: PartCode = both::<Host>(host_listeners)),
         Part::Staleness => lazy!(staleness: PartCode = feature::<Staleness>()),

@@ -17,9 +17,11 @@ impl Guide {
         matches!(self.lesson(), Some(LessonPosition { section: Section::Incident(_), .. }))
     }
 
-    /// Whether a message is dropped, because an open incident does not offer it.
+    /// Whether a message is dropped, because an open incident does not offer it. No lesson or typed example offers
+    /// the faults of a whole zone.
     pub(crate) fn withholds(&self, message: &Message) -> bool {
-        self.is_in_incident() && !is_offered(message)
+        (self.is_in_incident() && !is_offered(message))
+            || (matches!(message, Message::ActOnGroup(..)) && !self.has_row_of_offers())
     }
 }
 

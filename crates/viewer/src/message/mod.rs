@@ -31,6 +31,7 @@ pub use views::{
 
 use std::convert::Infallible;
 
+use ringside_lab::frame::NodeGroup;
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::staleness::Timescale;
 use ringside_lab::story::Percentile;
@@ -41,6 +42,7 @@ use crate::drawing::Point;
 use crate::effect::Timer;
 use crate::part::Part;
 use crate::state::disclosures::Disclosure;
+use crate::state::group_action::GroupAction;
 use crate::state::key_settings::KeySettings;
 use crate::state::layout::{ChartSpan, Dialog, SettingsGroup, SidePanel, StalenessChart, TabStyle};
 use crate::state::mechanism::Mechanism;
@@ -63,6 +65,8 @@ pub enum Message {
     /// Executes a command. If the run was rewound, the command starts a new branch. Time then starts, unless the
     /// user has chosen a fixed speed.
     Command(Command),
+    /// Acts on all nodes of a zone or a data centre.
+    ActOnGroup(NodeGroup, GroupAction),
     /// Partitions these nodes from the others. The two points define the line that the user has drawn across the ring.
     DrawPartition(Vec<NodeId>, [Point; 2]),
     /// Releases a held network message, and delays its arrival.
@@ -228,7 +232,6 @@ impl_feature_message!(
     Find(FindMessage),
     Advisor(AdvisorMessage),
     Settings(SettingsMessage),
-    Depart(Departure),
     Share(ShareMessage),
     Host(HostMessage),
     AllMessages(AllMessagesMessage),

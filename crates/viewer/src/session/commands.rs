@@ -3,6 +3,7 @@
 //! The user acts as one of the *people* Ann, Ben and Cy. During a partition they are on different sides. At the *automatic
 //! pace*, the app chooses the playback speed and skips idle time.
 
+use ringside_lab::frame::NodeGroup;
 use ringside_lab::frame::can_be_informed;
 use ringside_lab::frame::is_writing;
 use ringside_lab::frame::planned_request_numbers;
@@ -17,6 +18,7 @@ use super::{Cause, Change, Session};
 use crate::guide::{Event, Permission, is_takeover};
 use crate::message::FormMessage;
 use crate::state::embedding::Embedding;
+use crate::state::group_action::GroupAction;
 use crate::state::notice::Notice;
 use crate::state::proposals::unused_proposal;
 use crate::state::request_form::{RequestForm, ValueField, Verb};
@@ -228,6 +230,22 @@ impl Session {
             self.pacing.stops_at_rest = self.guide.time_limit().is_some();
         }
         Ok(request_id)
+    }
+
+    /// Acts on all nodes of a group at one instant. One Undo takes all of that back.
+    pub(crate) fn act_on_group(&mut self, group: NodeGroup, action: GroupAction) {
+        self.process_due_events();
+        let frame = self.lab().frame(&self.selection.focus());
+        let mut commands = action.commands(&frame, group).into_iter();
+        if let Some(first) = commands.next()
+            && self.execute_user_command(first).is_ok()
+        {
+            for command in commands {
+                if let Err(error) = self.execute(command) {
+                    return self.notify_while(Notice::refused(error.to_string()), Cause::Refusal);
+                }
+            }
+        }
     }
 
     /// Brings the run into the state that a command expects. During a partition, it also gives a request a coordinator

@@ -184,6 +184,10 @@ impl Session {
             parts.push(Part::Host);
             return parts;
         }
+        let cluster = self.lab().cluster();
+        if cluster.placement().is_some() || cluster.channels().regions.is_some() {
+            parts.push(Part::GroupPickers);
+        }
         // Once the user has moved the pointer or pressed a key, preload the parts that are likely to be needed soon.
         if self.has_user_interacted {
             parts.extend([Part::Url, Part::Overlays, Part::ModelCheckingResults]);

@@ -238,24 +238,15 @@ impl Session {
             Message::Teach(_) => return Some((Part::Teach, message)),
             Message::Puzzle(_) => return Some((Part::Puzzles, message)),
             Message::File(_) => return Some((Part::Files, message)),
-            Message::Find(_) | Message::WorkerAnswer(WorkerKind::Finder, _) => {
-                return Some((Part::Dialog(Dialog::Find), message));
-            }
-            Message::Advisor(_) | Message::WorkerAnswer(WorkerKind::Advisor, _) => {
-                return Some((Part::Advisor, message));
-            }
-            Message::Settings(_) | Message::WorkerAnswer(WorkerKind::LatencyReader, _) => {
-                return Some((Part::Panel(SidePanel::Settings), message));
-            }
-            Message::WorkerAnswer(WorkerKind::Predictor, _) => {
-                return Some((Part::Staleness, message));
-            }
-            Message::WorkerAnswer(WorkerKind::Prover, _) => {
-                return Some((Part::ModelCheckingResults, message));
-            }
+            Message::Find(_) => return Some((Part::Dialog(Dialog::Find), message)),
+            Message::Advisor(_) => return Some((Part::Advisor, message)),
+            Message::Settings(_) => return Some((Part::Panel(SidePanel::Settings), message)),
+            Message::WorkerAnswer(worker, _) => return Some((part_that_asks(worker), message)),
             Message::Share(_) => return Some((Part::Share, message)),
             Message::Host(_) => return Some((Part::Host, message)),
-            Message::Depart(_) => return Some((Part::Inspector, message)),
+            Message::Depart(_) | Message::ActOnGroup(..) => {
+                return Some((Part::Inspector, message));
+            }
             Message::AllMessages(_) => return Some((Part::View(ViewKind::Messages), message)),
             Message::Versions(_) => return Some((Part::View(ViewKind::Versions), message)),
             Message::Merkle(_) => return Some((Part::View(ViewKind::Merkle), message)),
@@ -358,5 +349,16 @@ impl Session {
             self.parts.set(part, Loading::Requested);
             self.emit(Effect::LoadPart(part));
         }
+    }
+}
+
+/// Returns the part whose feature sends jobs to a worker.
+fn part_that_asks(worker: WorkerKind) -> Part {
+    match worker {
+        WorkerKind::Finder => Part::Dialog(Dialog::Find),
+        WorkerKind::Advisor => Part::Advisor,
+        WorkerKind::LatencyReader => Part::Panel(SidePanel::Settings),
+        WorkerKind::Predictor => Part::Staleness,
+        WorkerKind::Prover => Part::ModelCheckingResults,
     }
 }

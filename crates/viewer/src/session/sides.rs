@@ -1,7 +1,7 @@
 //! Partitions: where the Partition button splits the ring, and which nodes each person can reach.
 
 use ringside_lab::frame::Frame;
-use ringside_lab::ring::{Member, Topology};
+use ringside_lab::ring::Topology;
 use ringside_lab::sorted::sort_by_key;
 use ringside_lab::{Command, Duration, Focus, NodeId, Person};
 use ringside_language::text;
@@ -130,13 +130,13 @@ impl Session {
 
 /// Returns the nodes that the Partition button cuts off if none are selected.
 fn default_side(topology: &Topology, frame: &Frame) -> Vec<NodeId> {
-    let nodes_of =
-        |members: &[Member]| members.iter().map(|member| member.node).collect::<Vec<_>>();
-    let centres = topology.members.chunk_by(|one, other| one.centre == other.centre);
-    if let Some(last_centre) = centres.skip(1).last() {
-        return nodes_of(last_centre);
+    let mut nodes: Vec<NodeId> = topology.members.iter().map(|member| member.node).collect();
+    let centre_of = |node: &NodeId| frame.nodes[node.index()].centre;
+    let last_centre = nodes.iter().map(centre_of).max().unwrap_or_default();
+    if nodes.iter().any(|node| centre_of(node) != last_centre) {
+        nodes.retain(|node| centre_of(node) == last_centre);
+        return nodes;
     }
-    let mut nodes = nodes_of(&topology.members);
     // Begin with the lowest-numbered node, which usually stands at the top.
     let first = (0..nodes.len()).min_by_key(|index| nodes[*index]);
     nodes.rotate_left(first.unwrap_or_default());

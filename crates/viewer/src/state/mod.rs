@@ -5,6 +5,7 @@ pub mod compare;
 pub mod disclosures;
 pub mod embedding;
 pub mod family;
+pub mod group_action;
 pub mod history;
 pub mod key_settings;
 pub mod language;

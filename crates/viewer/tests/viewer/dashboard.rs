@@ -10,6 +10,7 @@ use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::staleness::{NodeColumn, NodeTable};
 use ringside_viewer::pictures::charts::Chart;
 use ringside_viewer::pictures::strips::Mark;
+use ringside_viewer::state::group_action::GroupAction;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::timeline_position::quorum_labels;
@@ -174,9 +175,8 @@ fn quorum_survives_a_zone_but_not_two() {
     let mut tab = lab_at("zones", 18);
     assert_says(finding(&tab), "are behind");
     assert_eq!(nodes(&tab).rows[0].cells[NodeColumn::Failed as usize].figure, "0%");
-    for command in &nodes(&tab).rows[2].zone.as_ref().expect("a zone").crash {
-        tab.send(command.clone());
-    }
+    let zone = nodes(&tab).rows[2].zone.expect("a zone");
+    tab.send(Message::ActOnGroup(zone, GroupAction::Crash));
     tab.play_to(at_ms(31_000));
     tab.scrub_to(at_ms(31_000));
     assert_eq!(nodes(&tab).rows[0].cells[NodeColumn::Failed as usize].figure, "100%");
@@ -194,8 +194,8 @@ fn a_large_cluster_has_rows_for_its_worst_nodes() {
     tab.send(Command::Crash(ringside_lab::NodeId(11)));
     tab.pause();
     assert_eq!(
-        nodes(&tab).rows[6..].iter().map(|row| row.name.as_str()).collect::<Vec<_>>(),
-        ["L", "+5 more"]
+        nodes(&tab).rows[7..].iter().map(|row| row.name.as_str()).collect::<Vec<_>>(),
+        ["L", "+4 more"]
     );
 }
 

@@ -234,7 +234,7 @@ fn what_if_there_are_twenty_nodes_or_any_other_number() {
 fn what_about_two_data_centres() {
     let mut tab = Tab::scenario("local-quorum");
     tab.click_partition();
-    assert_shows(&tab, &["centre 1", "centre 2"]);
+    assert_shows(&tab, &["Centre 1", "Centre 2"]);
     let frame = tab.cluster();
     assert!(
         frame

@@ -9,14 +9,17 @@ use proptest::test_runner::TestRunner;
 use ringside_lab::format::client_text;
 use ringside_lab::ring::{Role, StepKind};
 use ringside_lab::scenario::{Cluster, Tokens};
+use ringside_lab::story::opening;
 use ringside_lab::{BUILT_IN, Command, Lab, Names, NodeId, Operation, Person, Regions, Scenario};
-use ringside_lab::{Duration, settings::Order};
+use ringside_lab::{Duration, Placement, settings::Order};
 use ringside_test_size::one_in;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::guide::StoryState;
 use ringside_viewer::pictures::ring::{PlacedNode, RingLayout};
 use ringside_viewer::pictures::scene::{Scene, Shape, Size, Text, TextColour};
 use ringside_viewer::pictures::{Point, moving_layer_of, scene_of};
+use ringside_viewer::state::group_action::GroupAction;
+use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::{LayoutMessage, Mechanism, Message, Shortcut, ViewModel};
 
 use crate::harness::{Browser, Tab};
@@ -54,6 +57,7 @@ fn check_ring(tab: &mut Tab, context: &str) {
                 assert_has_few_words(&scene, &context);
             }
             picture.nothing_covers_a_node();
+            picture.each_group_is_shown();
             picture.everybody_is_on_the_right_side();
             for message in moving_layer_of(&tab.viewer, &scene).messages {
                 let covers_text = scene.texts().any(|(_, area)| area.overlaps(message.area));
@@ -120,6 +124,34 @@ impl Picture<'_> {
                 layout.people.iter().all(|person| !disc.overlaps(person.area)),
                 "{context}: a person covers {node:?}"
             );
+        }
+    }
+
+    fn each_group_is_shown(&self) {
+        let Self { layout, context, .. } = self;
+        let snapshot = &self.model.snapshot;
+        let names = self.texts_of("groups");
+        let tags = self.texts_of("tags");
+        for member in &snapshot.ring.topology.members {
+            let groups = &snapshot.frame.nodes[member.node.index()].groups;
+            let Some((largest, smallest)) = groups.first().zip(groups.last()) else { continue };
+            assert!(
+                names.iter().any(|name| name.content == largest.title()),
+                "{context}: {largest:?} has no name"
+            );
+            // On a crowded ring, a tag gives way to the numbers of the sides and to other nodes.
+            if member.group.is_none()
+                && layout.nodes.len() <= 12
+                && snapshot.sides.is_empty()
+                && snapshot.frame.placement.is_some()
+            {
+                let disc = layout.node(member.node).expect("a member").disc;
+                let is_own = |tag: &&Text| {
+                    tag.content == smallest.number()
+                        && tag.at.distance(disc.centre) < disc.radius + 30.0
+                };
+                assert!(tags.iter().any(is_own), "{context}: {member:?} has no tag");
+            }
         }
     }
 
@@ -293,6 +325,57 @@ fn the_ring_is_right_at_every_step_of_every_story() {
     }
 }
 
+/// Opens the first screen's run with other nodes, and with three replicas in each data centre.
+pub(crate) fn cluster_with_zones(
+    nodes: u16,
+    centres: u16,
+    zones: u16,
+    has_virtual_nodes: bool,
+) -> Tab {
+    let mut scenario = opening::scenario();
+    scenario.events.retain(|event| matches!(event.command, Command::Preload { .. }));
+    let racks = (0..100).map(|node| node / centres % zones).filter(|_| zones > 1).collect();
+    scenario.cluster = Cluster {
+        nodes,
+        n: 3 * centres,
+        tokens: if has_virtual_nodes { Tokens::Random(8) } else { Tokens::evenly_spaced(nodes) },
+        placement: Some(Placement { replicas: vec![3; centres.into()], racks }),
+        ..scenario.cluster
+    };
+    scenario.network.regions =
+        (centres > 1).then_some(Regions { count: centres, apart: Duration::from_ms(20) });
+    let mut tab = Tab::quiet();
+    tab.send(RunMessage::OpenScenario(scenario.clone().into()));
+    assert_eq!(*tab.model().scenario, scenario, "{}", tab.notice());
+    tab.set_speed("1");
+    tab.type_key("fruit");
+    tab
+}
+
+#[test]
+fn the_ring_is_right_with_any_zones_and_data_centres() {
+    choose_language();
+    let shapes: Vec<(u16, u16)> =
+        (1..=3).flat_map(|centres| (1..=5).map(move |zones| (centres, zones))).collect();
+    for &(centres, zones) in one_in(7, &shapes) {
+        for nodes in [(centres * zones).max(9), 30, 100] {
+            for has_virtual_nodes in [false, true] {
+                let context =
+                    format!("{nodes} nodes, {centres} x {zones}, virtual {has_virtual_nodes}");
+                let mut tab = cluster_with_zones(nodes, centres, zones, has_virtual_nodes);
+                check_ring(&mut tab, &context);
+                let Some(&group) = tab.cluster().groups().first() else { continue };
+                for action in &GroupAction::ALL[..3] {
+                    tab.send(Message::ActOnGroup(group, *action));
+                    tab.send(Message::Request(Verb::Put));
+                    tab.play_for_ms(300);
+                    check_ring(&mut tab, &format!("{context}, {action:?}"));
+                }
+            }
+        }
+    }
+}
+
 /// The source of the random clusters. It always begins with the same seed.
 struct Dice(TestRunner);
 
@@ -432,5 +515,5 @@ fn all_that_holds_in_german_too() {
         .output()
         .expect("it starts");
     let report = String::from_utf8_lossy(&output.stdout);
-    assert!(report.contains("ok. 2 passed"), "{report}");
+    assert!(report.contains("ok. 3 passed"), "{report}");
 }

@@ -124,3 +124,12 @@ fn wiping_the_returned_node_comes_too_late() {
     tab.send(Command::Wipe(NodeId(4)));
     assert_eq!(read(&mut tab, A), ["milk"]);
 }
+
+#[test]
+fn a_chart_names_the_crash_and_the_restart_of_a_zone_once() {
+    let tab = after_story("zones");
+    let mut changes = ringside_lab::staleness::changes(tab.viewer.lab());
+    changes.retain(|change| !change.is_side_effect && change.at.as_us() > 0);
+    let labels: Vec<&str> = changes.iter().map(|change| change.label.as_str()).collect();
+    assert_eq!(labels, ["zone 3 down", "B down", "B back", "zone 3 back"]);
+}

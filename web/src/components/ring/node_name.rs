@@ -13,9 +13,7 @@ pub(super) fn describe_node(frame: &Frame, node: &NodeFrame, shows_replicas: boo
         format::node_state(node).unwrap_or(text!("up")).to_owned(),
         count!(node.key_count, "# key", "# keys"),
     ];
-    if frame.placement.is_some() {
-        parts.push(text!("data centre {number}", number = node.centre + 1));
-    }
+    parts.extend(node.groups.iter().map(|group| group.name()));
     for (target, held) in &node.hints {
         parts.push(count!(*held, "keeps # hint for {target}", "keeps # hints for {target}"));
     }

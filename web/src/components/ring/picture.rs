@@ -11,7 +11,9 @@ use ringside_viewer::pictures::ring::{PlacedNode, RingLayout};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::tokens::TokenChoice;
-use ringside_viewer::{LayoutMessage, Message, SelectionMessage, Snapshot, ViewFrame, ViewModel};
+use ringside_viewer::{
+    LayoutMessage, Message, Part, SelectionMessage, Snapshot, ViewFrame, ViewModel,
+};
 use yew::prelude::*;
 
 use super::FlyingMessages;
@@ -20,7 +22,7 @@ use super::node_name::describe_node;
 use crate::components::picture::{
     DrawnScene, SceneSource, Tool, buttons, details_button, use_scene,
 };
-use crate::components::widgets::{Choice, Select, named_switch};
+use crate::components::widgets::{Choice, Select, group_button, named_switch};
 use crate::runtime::{Runtime, use_runtime};
 
 /// Renders the Ring view without its ranges.
@@ -153,6 +155,10 @@ fn layers(
                 <Ground layout={layout.clone()} unit_px={drawn.unit_px} />
             }
             <div>{ for by_number.filter_map(node_button) }</div>
+            if !layout.group_buttons.is_empty() {
+                <div>{ for layout.group_buttons.iter().map(|(group, area)| group_button(*group, Some(drawn.style_over(*area)))) }</div>
+                <div>{ runtime.render(Part::GroupPickers, &model) }</div>
+            }
             if let Some((area, request)) = asking.filter(|_| model.embedding.is_none()) {
                 <button type="button" class="over handle" style={drawn.style_over(area)}
                     aria-label={text!("Explain the answer")} title={text!("Why?")}

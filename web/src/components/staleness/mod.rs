@@ -7,7 +7,6 @@ mod chart;
 mod curve;
 mod details;
 mod nodes;
-mod picker;
 mod picture;
 mod runbook;
 mod view;

@@ -3,14 +3,13 @@
 use std::fmt::Write;
 use std::rc::Rc;
 
-use ringside_lab::Command;
+use ringside_lab::frame::NodeGroup;
 use ringside_language::text;
-use ringside_viewer::features::staleness::{NodeCell, NodeColumn, NodeRow, NodeTable, Zone};
-use ringside_viewer::{Message, SelectionMessage};
+use ringside_viewer::SelectionMessage;
+use ringside_viewer::features::staleness::{NodeCell, NodeColumn, NodeRow, NodeTable};
 use yew::prelude::*;
 
-use super::picker::picker;
-use crate::components::widgets::{Choice, Select};
+use crate::components::widgets::{Choice, Select, group_button};
 use crate::runtime::{Runtime, use_runtime};
 
 #[derive(PartialEq, Properties)]
@@ -37,45 +36,29 @@ pub(super) fn Nodes(NodesProps { table, can_crash }: &NodesProps) -> Html {
         html! { <th scope="col" class={(column != chosen).then_some("is-optional")}>{ name }{ " " }<small>{ note }</small></th> }
     };
     let has_zones = table.rows.iter().any(|row| row.zone.is_some());
-    let group = |(number, rows): (usize, &[NodeRow])| {
+    let zone_name =
+        |zone: NodeGroup| if *can_crash { group_button(zone, None) } else { zone.title().into() };
+    let group = |rows: &[NodeRow]| {
         let mut head = has_zones.then(|| {
             let rowspan = rows.len().to_string();
-            match &rows[0].zone {
-                Some(zone) => html! { <th scope="rowgroup" {rowspan}>{ zone_name(&runtime, zone, number, *can_crash) }</th> },
+            match rows[0].zone {
+                Some(zone) => html! { <th scope="rowgroup" {rowspan}>{ zone_name(zone) }</th> },
                 None => html! { <td {rowspan} /> },
             }
         });
         html! { <tbody>{ for rows.iter().map(|shown| row(&runtime, shown, head.take(), chosen)) }</tbody> }
     };
     html! {
-        <div class="nodes" style={format!("--rows:{}", table.rows.len())}>
+        <div class={classes!("nodes", (table.rows.len() > 7).then_some("is-long"))} style={format!("--rows:{}", table.rows.len())}>
             <Select label={text!("Column")} {choices} value={chosen.heading()[0]} {on_choose} />
             <table aria-label={text!("Nodes")}>
                 <thead>
                     <tr>if has_zones { <td class="nodes-zone" /> }<td class="nodes-name" />{ for NodeColumn::ALL.map(heading) }</tr>
                 </thead>
-                { for table.rows.chunk_by(|one, other| one.zone == other.zone).enumerate().map(group) }
+                { for table.rows.chunk_by(|one, other| one.zone == other.zone).map(group) }
             </table>
         </div>
     }
-}
-
-fn zone_name(runtime: &Runtime, zone: &Zone, number: usize, can_crash: bool) -> Html {
-    if !can_crash {
-        return zone.name.clone().into();
-    }
-    let messages = |commands: &[Command]| commands.iter().cloned().map(Message::from).collect();
-    let choices = vec![
-        (text!("Crash").to_owned(), messages(&zone.crash)),
-        (text!("Restart").to_owned(), messages(&zone.restart)),
-    ];
-    picker(
-        runtime,
-        &format!("zone-{number}"),
-        &zone.name,
-        &text!("All nodes of {zone}:", zone = zone.name),
-        choices,
-    )
 }
 
 fn row(runtime: &Runtime, row: &NodeRow, zone: Option<Html>, chosen: NodeColumn) -> Html {

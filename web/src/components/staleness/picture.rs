@@ -15,9 +15,9 @@ use ringside_viewer::state::theme::Theme;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::picker::picker;
 use crate::browser::resize_observer::ResizeWatcher;
 use crate::components::picture::{DrawnScene, shapes};
+use crate::components::widgets::picker;
 use crate::graphics::charts::{Palette, paint};
 use crate::runtime::use_runtime;
 
@@ -166,7 +166,7 @@ struct LimitProps {
 #[component]
 fn Limit(LimitProps { index, statement, limit, choices }: &LimitProps) -> Html {
     let choice =
-        |tick: &Tick| (tick.text.clone(), vec![RunMessage::SetSloLimit(*index, tick.value).into()]);
+        |tick: &Tick| (tick.text.clone(), RunMessage::SetSloLimit(*index, tick.value).into());
     let runtime = use_runtime();
     let prompt = text!("{statement}. Replay this run with another limit:");
     picker(

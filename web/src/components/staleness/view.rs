@@ -8,6 +8,7 @@ use super::curve::curve;
 use super::nodes::Nodes;
 use super::picture::{ChartData, ChartPicture};
 use crate::components::picture::{Tool, buttons, view_frame};
+use crate::components::widgets::group_pickers;
 use crate::runtime::Runtime;
 
 /// Renders the chosen chart under the buttons that choose it.
@@ -16,6 +17,9 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
     let is_free = model.guide.has_row_of_offers() && model.embedding.is_none();
     let chart = match model.layout.staleness_chart {
         StalenessChart::AfterWrite => curve(model),
+        StalenessChart::Nodes if is_free => html! {
+            <>{ live_chart(&model.snapshot.view_frame, &model.layout, is_free) }{ group_pickers(runtime, model) }</>
+        },
         _ => live_chart(&model.snapshot.view_frame, &model.layout, is_free),
     };
     let tools = chart_choice(runtime, &StalenessChart::ALL, model.layout.staleness_chart);

@@ -10,6 +10,7 @@ mod icon;
 mod manual_link;
 mod modal;
 mod panel;
+mod picker;
 mod scale;
 mod scales;
 mod segments;
@@ -29,6 +30,7 @@ pub(crate) use icon::{Picture, icon};
 pub(crate) use manual_link::{manual_link, read_more};
 pub(crate) use modal::use_modal;
 pub(crate) use panel::Panel;
+pub(crate) use picker::{group_button, group_pickers, picker};
 pub(crate) use scale::{Scale, duration, whole};
 pub(crate) use scales::{
     CHAOS, CONCURRENCY_LIMIT, COUNT, KEYS_PER_SECOND, LIFETIME, LINK_DELAY, MAILBOX_SIZE,

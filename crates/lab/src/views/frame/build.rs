@@ -10,7 +10,7 @@ use ringside_store::version::Siblings;
 use ringside_store::{Event, Key, Node, NodeId, RequestId};
 
 use super::{
-    Frame, HintFrame, HintStage, KeyFrame, NodeFrame, OperationDeadline, OperationFrame,
+    Frame, HintFrame, HintStage, KeyFrame, NodeFrame, NodeGroup, OperationDeadline, OperationFrame,
     PlannedCommandFrame, ReplicaFrame, operation_frame, version_frames,
 };
 use crate::lab::Lab;
@@ -149,7 +149,7 @@ fn node_frame(lab: &Lab, node_view: &NodeView<'_>) -> NodeFrame {
     NodeFrame {
         id: node_view.id,
         centre: placement.map_or_else(region, |placement| placement.centre(node_view.id)),
-        rack: placement.and_then(|placement| placement.rack(node_view.id)),
+        groups: NodeGroup::of(lab, node_view.id),
         up: node_view.up,
         key_count: node_view.disk.live_keys(),
         coordinating: node_view.coordinating as u32,

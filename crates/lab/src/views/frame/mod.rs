@@ -3,6 +3,7 @@
 //! A *dot* identifies one write to a key, such as `A3`. A *vote* is a replica's answer to the coordinator.
 
 mod build;
+mod groups;
 pub(crate) mod log;
 mod operation;
 mod reader;
@@ -18,6 +19,7 @@ pub use build::last_user_request;
 pub use build::planned_event_indices;
 pub use build::planned_request_numbers;
 pub use build::ring_report;
+pub use groups::NodeGroup;
 pub use log::{LogLine, Tone, describe_entry, log};
 pub(crate) use operation::{operation_frame, version_frames};
 pub use reader::ClientReads;
@@ -129,8 +131,8 @@ pub struct NodeFrame {
     pub id: NodeId,
     /// The index of the node's data centre, from zero. This is also its region in the network.
     pub centre: u16,
-    /// The index of the node's rack within the data centre, or `None` if the node is alone in its rack.
-    pub rack: Option<u16>,
+    /// The node's data centre if there are several, and then its zone if it has one.
+    pub groups: Vec<NodeGroup>,
     /// Whether the node is running.
     pub up: bool,
     /// The number of keys with a live value on the node's disk, even if the node is stopped.

@@ -9,6 +9,7 @@ use ringside_store::settings::Order;
 use ringside_store::{Duration, NodeId};
 
 use super::caption::{Caption, list_nodes, list_sibling_values, shorten};
+use super::groups::group_caption;
 use super::holdings::ReplicaVersions;
 use super::join::{larger_n_caption, smaller_n_caption};
 use super::settings::settings_caption;
@@ -40,6 +41,17 @@ fn places_new_node(lab: &Lab, cut: &Entry, links: &[(NodeId, NodeId)]) -> bool {
 
 /// Returns the caption for a change. `entry` is the change's journal entry.
 pub(super) fn change_caption(
+    lab: &Lab,
+    frame: &Frame,
+    replica_versions: &ReplicaVersions,
+    entry: &Entry,
+    change: &Intervention,
+) -> Caption {
+    group_caption(lab, frame, replica_versions, entry.at, change)
+        .unwrap_or_else(|| single_change_caption(lab, frame, replica_versions, entry, change))
+}
+
+fn single_change_caption(
     lab: &Lab,
     frame: &Frame,
     replica_versions: &ReplicaVersions,
@@ -244,10 +256,16 @@ pub(super) fn idle_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Cap
     let replicas = cluster.preference_list(&replica_versions.key);
     let replica_count = replicas.len() as u64;
     let nodes = list_nodes(&replicas);
+    let has_centres = cluster.placement().is_some_and(|placement| placement.replicas.len() > 1);
+    let has_zones = cluster.placement().is_some_and(|placement| !placement.racks.is_empty());
     let detail = if !replica_versions.lagging().is_empty() {
         replica_versions.describe_agreement(lab)
-    } else if cluster.placement().is_some() {
-        text!("The walk clockwise picks its replicas by data centre and rack: {nodes}.")
+    } else if has_centres && has_zones {
+        text!("The walk clockwise picks its replicas by data centre and zone: {nodes}.")
+    } else if has_centres {
+        text!("The walk clockwise picks its replicas by data centre: {nodes}.")
+    } else if has_zones {
+        text!("The walk clockwise picks its replicas by zone: {nodes}.")
     } else if lab.tokens().len() > cluster.ring().nodes().len() {
         count!(
             replica_count,
@@ -334,7 +352,7 @@ fn partition_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Option<Ca
 }
 
 /// Returns a warning if too few replicas are up for a strict quorum.
-fn quorum_warning(frame: &Frame, replica_versions: &ReplicaVersions) -> Option<String> {
+pub(super) fn quorum_warning(frame: &Frame, replica_versions: &ReplicaVersions) -> Option<String> {
     // Nodes other than the replicas can answer in two cases: fallback nodes if the quorum is sloppy, and the new owners
     // while a range is moving. Counting the replicas is then not enough.
     if frame.read_guarantee.is_sloppy || frame.read_guarantee.are_ranges_moving {

@@ -7,6 +7,7 @@
 mod answer;
 mod caption;
 mod changes;
+mod groups;
 mod handled;
 mod holders;
 mod holdings;

@@ -7,7 +7,7 @@ use ringside_store::{Key, NodeId, Position, Token};
 
 use crate::format::Person;
 use crate::lab::Lab;
-use crate::views::frame::{FULL_TURN, Frame};
+use crate::views::frame::{FULL_TURN, Frame, NodeGroup};
 
 /// The maximum number of tokens that are listed. More could not be told apart in a picture.
 const MAX_LISTED_TOKENS: usize = 1_024;
@@ -15,7 +15,7 @@ const MAX_LISTED_TOKENS: usize = 1_024;
 /// The members of the cluster in the order of the picture, and the sides of a partition.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Topology {
-    /// The members, clockwise: by token if they stand at their tokens, and otherwise by data centre and number.
+    /// The members, clockwise: by token if they stand at their tokens, and otherwise by group and number.
     pub members: Vec<Member>,
     /// The tokens, clockwise. The list is empty if there are too many to draw.
     pub tokens: Vec<RingToken>,
@@ -28,12 +28,12 @@ pub struct Topology {
 pub struct Member {
     /// The node.
     pub node: NodeId,
-    /// The turn of the node's token, or `None` if the cluster has virtual nodes or data centres.
+    /// The turn of the node's token, or `None` if the cluster has virtual nodes.
     pub turn: Option<f64>,
     /// The index of the node's side, which is zero without a partition.
     pub side: usize,
-    /// The index of the node's data centre, or `None` if there is only one.
-    pub centre: Option<u16>,
+    /// The data centre, or else the zone, whose nodes stand together. It is `None` if nodes stand at their tokens.
+    pub group: Option<NodeGroup>,
 }
 
 /// A token on the ring.
@@ -86,18 +86,17 @@ impl Topology {
         let tokens = lab.tokens();
         let has_virtual_nodes = tokens.len() > lab.cluster().ring().nodes().len()
             || lab.scenario().cluster.partitions.is_some();
-        let has_centres = frame.nodes.iter().any(|node| node.centre > 0);
         let sides = lab.sides();
         let member = |node: NodeId| Member {
             node,
-            turn: (!has_virtual_nodes && !has_centres).then(|| first_token(lab, node).turn),
+            turn: (!has_virtual_nodes).then(|| first_token(lab, node).turn),
             side: sides.iter().position(|side| side.contains(&node)).unwrap_or_default(),
-            centre: has_centres.then(|| frame.nodes[node.index()].centre),
+            group: frame.nodes[node.index()].groups.first().copied().filter(|_| has_virtual_nodes),
         };
         let mut members: Vec<Member> = lab.members().into_iter().map(member).collect();
         // Positive numbers have the same order as their bits.
         sort_by_key(&mut members, |member| {
-            (member.centre, member.turn.map(f64::to_bits), member.node)
+            (member.group, member.turn.map(f64::to_bits), member.node)
         });
         let listed_tokens = if tokens.len() <= MAX_LISTED_TOKENS { tokens } else { &[] };
         let side = |(index, nodes): (usize, &Vec<NodeId>)| Side {

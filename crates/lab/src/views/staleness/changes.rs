@@ -5,6 +5,7 @@ use ringside_sim::{Intervention, Workload};
 use ringside_store::settings::ReadRepair;
 use ringside_store::{Instant, Level, Levels, NodeId, Quorum, Settings};
 
+use super::groups::name_groups;
 use crate::analysis::fault_history::{faults_at, replay};
 use crate::faults::{ActiveFaults, Aspect, Fault, Impact, Transition};
 use crate::format::{
@@ -136,6 +137,7 @@ pub fn changes(lab: &Lab) -> Vec<ClusterChange> {
     });
     changes.extend(passed_hint_windows(&changes, settings, lab.now()));
     for moment in changes.chunk_by_mut(|one, other| one.at == other.at) {
+        name_groups(lab, moment);
         for index in 0..moment.len() {
             moment[index].is_side_effect |= moment.iter().any(|main| main.includes(&moment[index]));
         }
@@ -200,6 +202,8 @@ pub fn lasting_state(lab: &Lab, changes: &[ClusterChange], at: Instant) -> Vec<C
     let quorum =
         changes.iter().rfind(|change| change.at <= at && change.subject == Subject::Quorum);
     let lasting = faults.list().into_iter().map(|fault| state_of(at, fault, &faults));
+    let mut lasting: Vec<ClusterChange> = lasting.collect();
+    name_groups(lab, &mut lasting);
     quorum.cloned().into_iter().chain(lasting).collect()
 }
 

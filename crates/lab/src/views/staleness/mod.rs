@@ -1,6 +1,7 @@
 //! The measurements of a run, the parameters of its prediction, and the figures for the runbook.
 
 mod changes;
+mod groups;
 mod harm;
 mod model;
 mod nodes;

@@ -293,8 +293,6 @@ fn facts(snapshot: &Snapshot, node: &NodeFrame, figures: &NodeFigures) -> Vec<St
         }),
         (node.wipe_count > 0)
             .then(|| count!(node.wipe_count, "disk lost # time", "disk lost # times")),
-        frame.placement.is_some().then(|| text!("data centre {number}", number = node.centre + 1)),
-        node.rack.map(|rack| text!("rack {number}", number = rack + 1)),
     ];
-    facts.into_iter().flatten().collect()
+    facts.into_iter().flatten().chain(node.groups.iter().map(|group| group.name())).collect()
 }

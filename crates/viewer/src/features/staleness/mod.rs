@@ -32,7 +32,7 @@ use ringside_lab::staleness::{
 use ringside_lab::story::Percentile;
 use ringside_language::text;
 
-pub use nodes::{NodeCell, NodeColumn, NodeRow, NodeTable, Zone};
+pub use nodes::{NodeCell, NodeColumn, NodeRow, NodeTable};
 pub(crate) use on_call::{chart_on_call, harm_chart, own_changes, page, table_on_call};
 use phase_caption::Trends;
 use predictions::WorkerRequests;

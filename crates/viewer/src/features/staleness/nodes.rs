@@ -4,10 +4,10 @@ use std::cmp::Reverse;
 
 use ringside_lab::axis::{Unit, format_value};
 use ringside_lab::format::rough_share_of;
-use ringside_lab::frame::{Frame, NodeFrame};
+use ringside_lab::frame::{Frame, NodeFrame, NodeGroup};
 use ringside_lab::sorted::sort_by_key;
 use ringside_lab::staleness::{NodeFigures, SECOND_US, node_figures, present_node_figures};
-use ringside_lab::{Command, EntryKind, Intervention, Lab, NodeId, Status};
+use ringside_lab::{EntryKind, Intervention, Lab, NodeId, Status};
 use ringside_language::{count, text};
 
 use super::Finding;
@@ -17,7 +17,7 @@ use crate::drawing::strips::SPAN;
 use crate::format;
 
 /// The most rows. In a larger cluster, the last row stands for the nodes that are doing best.
-const MAX_ROWS: usize = 8;
+const MAX_ROWS: usize = 9;
 
 /// The number of points in the history of a cell.
 const HISTORY_POINTS: u64 = 30;
@@ -62,24 +62,13 @@ pub struct NodeRow {
     /// The heading.
     pub name: String,
     /// The zone or the data centre.
-    pub zone: Option<Zone>,
+    pub zone: Option<NodeGroup>,
     /// The state in a few words.
     pub status: String,
     /// Whether the row has one node, which is stopped.
     pub is_down: bool,
     /// One cell for each of [`NodeColumn::ALL`].
     pub cells: [NodeCell; 6],
-}
-
-/// Nodes that fail together: a data centre, or a rack of the only data centre.
-#[derive(Debug, PartialEq)]
-pub struct Zone {
-    /// Its name.
-    pub name: String,
-    /// The commands that crash its running nodes.
-    pub crash: Vec<Command>,
-    /// The commands that restart the others.
-    pub restart: Vec<Command>,
 }
 
 /// One figure with its last minute.
@@ -181,7 +170,7 @@ pub(super) fn table(lab: &Lab, frame: &Frame, is_incident: bool) -> (NodeTable, 
     });
     let rest = if members.len() > MAX_ROWS { members.split_off(MAX_ROWS - 1) } else { Vec::new() };
     sort_by_key(&mut members, |figures| {
-        (zone_number(frame, &frame.nodes[figures.node.index()]), figures.node)
+        (zone(frame, &frame.nodes[figures.node.index()]), figures.node)
     });
     let row = |figures: &NodeFigures| NodeRow {
         node: Some(figures.node),
@@ -236,26 +225,9 @@ fn cell(
     }
 }
 
-fn has_centres(frame: &Frame) -> bool {
-    frame.placement.as_ref().is_some_and(|placement| placement.replicas.len() > 1)
-}
-
-fn zone_number(frame: &Frame, node: &NodeFrame) -> Option<u16> {
-    if has_centres(frame) { Some(node.centre) } else { node.rack }
-}
-
-fn zone(frame: &Frame, node: &NodeFrame) -> Option<Zone> {
-    let index = zone_number(frame, node)?;
-    let number = u32::from(index) + 1;
-    let members = frame
-        .nodes
-        .iter()
-        .filter(|other| !other.status.is_gone() && zone_number(frame, other) == Some(index));
-    Some(Zone {
-        name: if has_centres(frame) { text!("Centre {number}") } else { text!("Zone {number}") },
-        crash: members.clone().filter(|node| node.up).map(|node| Command::Crash(node.id)).collect(),
-        restart: members.filter(|node| !node.up).map(|node| Command::Restart(node.id)).collect(),
-    })
+/// Returns the group under which a node is listed: its data centre, or else its zone.
+fn zone(frame: &Frame, node: &NodeFrame) -> Option<NodeGroup> {
+    node.groups.first().copied().filter(|_| frame.placement.is_some())
 }
 
 const fn is_running(node: &NodeFrame) -> bool {

@@ -21,6 +21,8 @@ const MIN_VALUE_WIDTH: f64 = 36.0;
 const MARK_SIZE: f64 = 16.0;
 /// The share of a wide card that its name and its role take.
 const WIDE_HEADING_SHARE: f64 = 0.45;
+/// With more holders than this, cards do not name zones and data centres.
+const MAX_HOLDERS_WITH_GROUPS: usize = 6;
 
 /// How tightly the cards are set.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -276,6 +278,21 @@ impl<'view> RingPicture<'view> {
         }
     }
 
+    /// Names the role of a single replica with its zone or data centre, unless the cards are too many for more words.
+    fn role_in_group(&self, card: &Card<'_>) -> Option<String> {
+        let holder = card
+            .holder
+            .filter(|holder| holder.role == Role::Replica && holder.hints_for.is_empty())?;
+        let group = self.frame.nodes[holder.node.index()].groups.last()?;
+        let number = group.number();
+        (card.nodes.len() == 1 && self.holders.len() <= MAX_HOLDERS_WITH_GROUPS).then(
+            || match group.zone {
+                Some(_) => text!("replica in zone {number}"),
+                None => text!("replica in centre {number}"),
+            },
+        )
+    }
+
     fn flag(&self, holder: &HolderFrame, hidden: &[RingDetail]) -> Option<&'static str> {
         let state = &self.frame.nodes[holder.node.index()];
         if !state.up || state.paused {
@@ -368,8 +385,11 @@ impl<'view> RingPicture<'view> {
         self.scene.text(heading.put(Align::Start, TextStyle::Word, &names));
         if !style.is_wide() && !card.has_heading_row(style) {
             values.left = heading.left;
-        } else if let Some(role) =
-            card.roles.iter().find(|role| TextStyle::Note.width(role) <= heading.width())
+        } else if let Some(role) = self
+            .role_in_group(card)
+            .iter()
+            .chain(&card.roles)
+            .find(|role| TextStyle::Note.width(role) <= heading.width())
         {
             self.scene.text(heading.put(Align::Start, TextStyle::Note, role));
         }

@@ -196,7 +196,7 @@ impl<'view> RingPicture<'view> {
         for column in columns.iter_mut().filter(|_| !rooms.is_stacked) {
             // A single column keeps the cards of each data centre together, and any column those of each side.
             sort_by_key(column, |card| {
-                let centre = self.layout.node(card.nodes[0]).and_then(|node| node.centre);
+                let centre = self.layout.node(card.nodes[0]).and_then(|node| node.group?.centre);
                 let same_side = cards.iter().filter(|other| other.side == card.side);
                 let side_top = same_side.map(|other| self.anchor(other).y as u32).min();
                 (centre.filter(|_| rooms.cards.len() == 1), side_top, card.side, rank(card))

@@ -1,5 +1,6 @@
 //! Where the nodes of a ring stand, and how large they are.
 
+use ringside_lab::frame::NodeGroup;
 use ringside_lab::ring::{Member, RingFrame};
 use ringside_lab::story::opening;
 use ringside_lab::{NodeId, Person, Scenario};
@@ -44,7 +45,8 @@ pub struct PlacedNode {
     pub(super) turn: f64,
     /// The turn at which the node would stand if it had no neighbours.
     pub(super) ideal_turn: f64,
-    pub(super) centre: Option<u16>,
+    /// The group on whose arc the node stands.
+    pub(super) group: Option<NodeGroup>,
     /// Whether the disc has room for values.
     pub(super) is_large: bool,
 }
@@ -60,6 +62,8 @@ pub struct RingLayout {
     pub people: Vec<PlacedPerson>,
     /// The dots of the keys that can be selected.
     pub key_dots: Vec<KeyDot>,
+    /// The names of zones or data centres that open their faults.
+    pub group_buttons: Vec<(NodeGroup, Rect)>,
     /// The circle on which the nodes stand. It is the ring itself unless there is a band.
     pub(super) node_circle: Circle,
     pub(super) has_band: bool,
@@ -146,6 +150,7 @@ impl RingLayout {
             nodes: Vec::new(),
             people: Vec::new(),
             key_dots: Vec::new(),
+            group_buttons: Vec::new(),
             node_circle,
             has_band,
             has_large_names: input.has_large_names,
@@ -201,13 +206,18 @@ impl RingLayout {
 
     /// Lists the turns at which one side of a partition ends and another begins.
     pub(super) fn borders(&self) -> Vec<f64> {
+        self.borders_where(|node, next| node.side != next.side)
+    }
+
+    /// Lists the turns between the neighbours that `differ`.
+    pub(super) fn borders_where(&self, differ: fn(&PlacedNode, &PlacedNode) -> bool) -> Vec<f64> {
         let pairs = self.nodes.iter().zip(self.nodes.iter().cycle().skip(1));
         let border = |(node, next): (&PlacedNode, &PlacedNode)| {
             let gap = (next.turn - node.turn).rem_euclid(1.0);
             node.turn
                 + f64::midpoint(gap, self.node_circle.turns(node.disc.radius - next.disc.radius))
         };
-        pairs.filter(|(node, next)| node.side != next.side).map(border).collect()
+        pairs.filter(|(node, next)| differ(node, next)).map(border).collect()
     }
 
     fn find_boundary(&self, dragged_line: Option<[Point; 2]>) -> Option<Boundary> {
@@ -236,7 +246,7 @@ impl RingLayout {
                 side: member.side,
                 turn: *turn,
                 ideal_turn: if *turn < start { turn + 1.0 } else { *turn },
-                centre: member.centre,
+                group: member.group,
                 is_large: false,
             });
         }
@@ -311,14 +321,14 @@ fn large_radius(input: &LayoutInput<'_>, reach: f64, has_band: bool) -> f64 {
     usual.max(for_names).max(LEAST_LARGE_RADIUS).floor()
 }
 
-/// Returns the turn of each member: that of its token, or else an even spacing with a gap between data centres.
+/// Returns the turn of each member: that of its token, or else an even spacing with a gap between groups.
 fn ideal_turns(members: &[Member], top: f64) -> Vec<f64> {
     let gap = (members.len() as f64 / 14.0).max(0.5);
     let mut steps = Vec::new();
     let mut total = 0.0;
     for (member, next) in members.iter().zip(members.iter().cycle().skip(1)) {
         steps.push(total);
-        total += if member.centre == next.centre { 1.0 } else { 1.0 + gap };
+        total += if member.group == next.group { 1.0 } else { 1.0 + gap };
     }
     let turn =
         |(member, step): (&Member, f64)| member.turn.unwrap_or(top + FIRST_TURN + step / total);

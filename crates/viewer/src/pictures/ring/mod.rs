@@ -1,7 +1,7 @@
 //! The ring of the Dynamo paper: the nodes, the walk from the selected key to its replicas, the people who make
 //! requests, and a card for each holder of the key.
 //!
-//! With one token each, the nodes stand at their tokens. With virtual nodes or data centres, the tokens form a *band*,
+//! With one token each, the nodes stand at their tokens. With virtual nodes, the tokens form a *band*,
 //! and the nodes stand inside it. Angles are *turns*: fractions of the full circle, clockwise.
 //!
 //! [`RingLayout`] decides where the nodes and the people stand. Labels then take the space that is left.
@@ -11,6 +11,7 @@ mod card;
 mod cards;
 mod faults;
 mod geometry;
+mod groups;
 mod keys;
 mod layout;
 mod messages;
@@ -138,7 +139,7 @@ impl<'view> RingPicture<'view> {
         );
         self.draw_people();
         self.draw_keys(&model.snapshot.key_sample, key_number);
-        self.label_centres();
+        self.label_groups(model);
     }
 
     /// Draws the labels that are left out if there is no room.

@@ -211,51 +211,6 @@ impl RingPicture<'_> {
         };
         layout.space.nearest(ideal, outline.radius + wanted.width / 2.0 + 16.0, &is_beside)
     }
-
-    /// Lists each data centre with the turns of its first and its last node.
-    fn centres(&self) -> Vec<(u16, [f64; 2])> {
-        let groups = self.layout.nodes.chunk_by(|one, other| one.centre == other.centre);
-        groups
-            .filter_map(|group| Some((group[0].centre?, [group[0].turn, group.last()?.turn])))
-            .collect()
-    }
-
-    /// Joins the nodes of each data centre by a shaded arc.
-    pub(super) fn draw_centres(&mut self) {
-        let arcs = self
-            .centres()
-            .into_iter()
-            .map(|(_, [start, end])| self.layout.node_circle.arc(start, end + 0.001));
-        self.scene.path(Paint::Group, arcs.collect());
-    }
-
-    /// Names each data centre once.
-    pub(super) fn label_centres(&mut self) {
-        self.begin_layer("centres");
-        for (centre, [start, end]) in self.centres() {
-            let name = text!("centre {number}", number = centre + 1);
-            let nodes = self.layout.nodes.iter().filter(|node| node.centre == Some(centre));
-            let nodes: Vec<NodeId> = nodes.map(|node| node.node).collect();
-            self.scene.describe(&format!("{name}: {}.", format::first_few(&nodes, 8)));
-            let turn = f64::midpoint(start, end);
-            let inside = Text::note(self.layout.node_circle.grown(-30.0).at(turn), name).strong();
-            let outside = Text { at: self.layout.ring.grown(30.0).at(turn), ..inside.clone() };
-            let layout = &self.layout;
-            let is_at_own_centre = |area: Rect| {
-                let distance = |node: &&PlacedNode| node.disc.centre.distance(area.centre) as u32;
-                layout.ring.contains(area)
-                    && layout
-                        .nodes
-                        .iter()
-                        .min_by_key(distance)
-                        .is_some_and(|node| node.centre == Some(centre))
-            };
-            match layout.space.nearest(inside.area().grown(1.0), 100.0, &is_at_own_centre) {
-                Some(area) => self.label(Text { at: area.centre, ..inside }),
-                None => _ = self.label_near(outside, 130.0),
-            }
-        }
-    }
 }
 
 /// Shortens a node's name to a width. Where an ellipsis would take most of the room, the name keeps only its number, or else its

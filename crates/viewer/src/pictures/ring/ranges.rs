@@ -46,7 +46,6 @@ pub(in crate::pictures) fn draw(frame: &RangesFrame, model: &ViewModel, size: Si
             picture.draw_figures(frame, handover, &rooms);
         }
     }
-    picture.label_racks();
     picture.draw_cards(&rooms, model);
     picture.draw_notes(model);
     picture.finish();
@@ -119,17 +118,6 @@ impl RingPicture<'_> {
                 Text::note(self.layout.ring.grown(-30.0).at(range.middle()), label).strong();
             if self.layout.has_band || !self.label_near(at_range, 45.0) {
                 self.label_node(node, Text::note(Point::default(), share).strong());
-            }
-        }
-    }
-
-    fn label_racks(&mut self) {
-        for node in self.layout.nodes.clone().iter().filter(|node| node.has_disc()) {
-            if let Some(rack) = self.frame.nodes[node.node.index()].rack {
-                self.label_node(
-                    node,
-                    Text::note(Point::default(), text!("rack {number}", number = rack + 1)),
-                );
             }
         }
     }

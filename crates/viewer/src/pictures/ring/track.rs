@@ -24,7 +24,7 @@ impl RingPicture<'_> {
     /// Draws the ring without its tokens.
     pub(in crate::pictures) fn draw_track(&mut self) {
         self.begin_layer("track");
-        self.draw_centres();
+        self.draw_group_arcs();
         self.scene.path(Paint::Track, self.layout.ring.arc(0.0, 1.0));
     }
 

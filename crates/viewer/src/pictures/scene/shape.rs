@@ -66,8 +66,10 @@ pub enum Paint {
     Walk,
     /// The dashed arc from there on to a fallback.
     WalkOn,
-    /// The pale arc behind the nodes of a data centre.
+    /// The pale arc behind the nodes of a zone or a data centre.
     Group,
+    /// The same arc in pale red, if all these nodes are down.
+    DownGroup,
     /// A thin dotted line.
     Dotted,
     /// Large dots in ink at the points of a path.
@@ -113,6 +115,7 @@ impl Paint {
             Self::Walk => "as-walk",
             Self::WalkOn => "as-walk-on",
             Self::Group => "as-group",
+            Self::DownGroup => "as-down-group",
             Self::Dotted => "as-dotted",
             Self::InkDots => "as-ink-dots",
             Self::Paper => "as-paper",

@@ -347,6 +347,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         | Part::SecondWindow
         | Part::LessonCaption
         | Part::Incident
+        | Part::GroupPickers
         | Part::Illustration
         | Part::Dialog(_)
         | Part::Panel(_)

@@ -21,7 +21,12 @@ pub(super) fn every_caption_agrees_with_the_run(tab: &Tab) {
         lab,
         headline: &sentence.headline,
     };
-    let check = |text: &str| claims.of_request(text).or_else(|| claims.of_cluster(text));
+    let check = |text: &str| {
+        claims
+            .of_group(text)
+            .or_else(|| claims.of_request(text))
+            .or_else(|| claims.of_cluster(text))
+    };
     assert_eq!(check(&sentence.headline), Some(true), "{sentence:?} is unknown or untrue");
     let detail = claims.without_wait(claims.without_sloppy_obstacle(&sentence.detail));
     let detail = claims.without_other_stale_replicas(&detail);
@@ -269,7 +274,8 @@ impl Claims<'_> {
             self.node(node).up && number(taken) <= number(all)
         } else {
             return self
-                .of_fault(text).or_else(|| self.of_network(text))
+                .of_fault(text)
+                .or_else(|| self.of_network(text))
                 .or_else(|| self.of_change(text))
                 .or_else(|| self.of_mechanism(text));
         })

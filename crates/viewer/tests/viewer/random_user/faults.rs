@@ -2,7 +2,7 @@
 
 use ringside_lab::messages::FaultMark;
 use ringside_lab::settings::Order;
-use ringside_lab::{Duration, Instant, Lab};
+use ringside_lab::{Duration, Focus, Instant, Lab};
 use ringside_viewer::ViewFrame;
 
 use super::captions::{Claims, parts};
@@ -76,7 +76,14 @@ pub(super) fn every_fault_in_the_chart_held(tab: &Tab) {
         for change in changes.iter().filter(|change| {
             change.fault.is_some() && !change.is_wipe && !change.label.ends_with("healed")
         }) {
-            assert!(faults.contains(&change.label), "{change:?} is not among {faults:?}");
+            let is_stopped_group = change
+                .label
+                .strip_suffix(" down")
+                .and_then(|name| super::groups::is_down(&replay.frame(&Focus::default()), name));
+            assert!(
+                is_stopped_group.unwrap_or(faults.contains(&change.label)),
+                "{change:?} is not among {faults:?}"
+            );
         }
     }
 }

@@ -4,6 +4,7 @@ mod actions;
 mod captions;
 mod charts;
 mod faults;
+mod groups;
 mod labels;
 mod laws;
 mod linked_views;
