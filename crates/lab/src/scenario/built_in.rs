@@ -50,21 +50,31 @@ macro_rules! built_in {
 
 include!(concat!(env!("OUT_DIR"), "/built_in.rs"));
 
+/// Leaves out what may differ in a stored copy of a built-in scenario: its wording, and the zones of future nodes.
+fn identifying_part(mut scenario: Scenario) -> Scenario {
+    if matches!(scenario.title.as_str(), "Two copies, two racks" | "Two replicas, two racks") {
+        "Two replicas, two zones".clone_into(&mut scenario.title);
+    }
+    if let Some(placement) = &mut scenario.cluster.placement {
+        placement.racks.truncate(scenario.cluster.nodes.into());
+    }
+    Scenario { story: None, description: String::new(), ..scenario }
+}
+
 impl BuiltIn {
     /// Finds a built-in scenario by its name, or returns `None` if there is no such scenario.
     pub fn find(name: &str) -> Option<Self> {
         BUILT_IN.into_iter().find(|built_in| built_in.name == name)
     }
 
-    /// Finds the built-in scenario that this one is, apart from its story, or returns `None` if it is none of them. A
-    /// link refers to a story in this way.
+    /// Finds the built-in scenario with the same title and the same run. A link refers to a story in this way.
     pub fn of(scenario: &Scenario) -> Option<Self> {
+        let wanted = identifying_part(scenario.clone());
         // Most are told apart without being read.
         let mut similar =
-            BUILT_IN.into_iter().filter(|candidate| candidate.json().contains(&scenario.title));
+            BUILT_IN.into_iter().filter(|candidate| candidate.json().contains(&wanted.title));
         similar.find(|candidate| {
-            let built_in = candidate.scenario();
-            built_in.is_ok_and(|parsed| parsed == Scenario { story: None, ..scenario.clone() })
+            candidate.scenario().is_ok_and(|parsed| identifying_part(parsed) == wanted)
         })
     }
 
