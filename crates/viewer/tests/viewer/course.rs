@@ -212,6 +212,17 @@ fn assert_lessons_open_whole(file: &str) -> String {
 }
 
 #[test]
+fn the_progress_that_edf4c3d4_stored_opens_whole() {
+    let file = include_str!("../../../../tests/compatibility/browser-edf4c3d4.json");
+    let shown = results(&learn(&mut open_with_progress(file)));
+    assert_eq!(
+        shown,
+        "\u{2713} 0 of 2 right, \u{2713} Challenge solved | begun, Warm-up | \u{2605} 3 moves | \u{2605} 2 moves | \u{2605} 4 moves | \
+         \u{2713} 2 of 3 right, Challenge | \u{2713} Solved!"
+    );
+}
+
+#[test]
 fn the_progress_that_321006e0_stored_opens_whole() {
     let file = include_str!("../../../../tests/compatibility/browser-321006e0.json");
     let shown = results(&learn(&mut open_with_progress(file)));
