@@ -102,10 +102,10 @@ pub(crate) fn summarise_intervention(intervention: &Intervention) -> String {
         Intervention::Legs(legs) => describe_legs(legs),
         Intervention::Regions(Some(Regions { count, apart })) if *count > 1 => {
             text!(
-                "the nodes are in {count} regions, and a message between regions takes {apart} longer"
+                "the nodes are in {count} data centres, and a message between them takes {apart} longer"
             )
         }
-        Intervention::Regions(_) => text!("all nodes are in one region").to_owned(),
+        Intervention::Regions(_) => text!("all nodes are in one data centre").to_owned(),
         Intervention::Loss(share) => {
             text!("{share:.1}% of messages between nodes are lost now", share = share * 100.0)
         }

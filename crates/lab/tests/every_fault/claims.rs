@@ -463,7 +463,7 @@ const FAULTS: &[Claim] = &[
         "The replicas of “colour” are now *|The replicas of “colour” are still *",
         |facts, parts| are(parts[0], &facts.replicas()),
     ),
-    ("Without *, no * can reach its quorum", |facts, parts| {
+    ("Without *, no * of this key can reach its quorum", |facts, parts| {
         let running = facts.replicas().into_iter().filter(|node| facts.node(*node).up);
         all(parts[0], |node| !facts.node(node).up)
             && running.count() < facts.lab.cluster().quorum().w().into()

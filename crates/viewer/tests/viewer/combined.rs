@@ -71,6 +71,28 @@ fn two_quick_changes_are_both_named_and_neither_gets_the_credit() {
 }
 
 #[test]
+fn the_way_back_to_the_first_n_is_named_and_a_slow_node_does_not_explain_it() {
+    let mut tab = with_traffic();
+    tab.act_on(B, "Slow");
+    tab.set_quorum(4, 1, 2);
+    watch(&mut tab, 6);
+    tab.set_quorum(3, 1, 2);
+    let caption = watch(&mut tab, 6);
+    assert!(caption.starts_with("N 3, R 1, W 2:") && !caption.contains("wait for B"), "{caption}");
+}
+
+#[test]
+fn a_repair_is_not_blamed_for_the_stale_copies_of_an_outage() {
+    let mut tab = with_traffic();
+    tab.send(Command::Crash(A));
+    watch(&mut tab, 6);
+    tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
+    let caption = watch(&mut tab, 6);
+    assert_says(&caption, "Anti-entropy on: stale reads");
+    assert_says(&caption, "No repair reaches a replica");
+}
+
+#[test]
 fn of_many_changes_the_caption_names_three_and_the_phase_keeps_all() {
     let mut tab = with_traffic();
     watch(&mut tab, 4);

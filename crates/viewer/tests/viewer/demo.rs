@@ -338,7 +338,7 @@ fn a_failed_write_is_announced_and_named_when_it_is_read() {
     for mut tab in after_reset() {
         click(&mut tab, Command::Quorum { n: 3, r: 2, w: 3 });
         crash(&mut tab);
-        assert_says(tab.caption(), "no write can reach its quorum.");
+        assert_says(tab.caption(), "no write of this key can reach its quorum.");
         write(&mut tab).assert_read(&["Ann\u{2019}s write fails."]);
         click(&mut tab, Message::Request(Verb::Get))
             .assert_read(&["The read gets yellow, from the write that failed."]);

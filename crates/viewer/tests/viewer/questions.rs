@@ -83,7 +83,7 @@ fn what_if_two_replicas_are_down() {
     let mut tab = free_play();
     tab.act_on(B, "Crash");
     tab.act_on(C, "Crash");
-    assert_says(tab.caption(), "Without B and C, no write can reach its quorum.");
+    assert_says(tab.caption(), "Without B and C, no write of this key can reach its quorum.");
     assert!(!write(&mut tab));
     assert_eq!(why(&mut tab)[1], "B and C were down.");
 }

@@ -169,7 +169,7 @@ fn data_centres_are_named_once_and_partition_cuts_between_them() {
         tab.click_partition();
         let texts = scene_texts(&tab.scene());
         assert_eq!(
-            texts.iter().filter(|text| text.starts_with("centre ")).count(),
+            texts.iter().filter(|text| text.starts_with("Centre ")).count(),
             centre_count,
             "{name}"
         );

@@ -6,7 +6,7 @@ use ringside_lab::{
     BUILT_IN, Command, CoordinatorChoice, Duration, Endpoint, EntryKind, Lab, Level, NodeId,
 };
 use ringside_planning::latencies::Setting;
-use ringside_test_size::one_in;
+use ringside_test_size::{large_size, one_in};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::settings::{Control, Row, SettingsMessage};
 use ringside_viewer::state::layout::{SettingsGroup, SidePanel};
@@ -121,7 +121,7 @@ impl Choice {
             Self::N => tab.set_quorum(2, frame.quorum.r(), 2),
             Self::R => tab.set_quorum(frame.quorum.n(), 2, frame.quorum.w()),
             Self::Level => {
-                tab.send(Command::Levels { read: Some(Level::LocalQuorum), write: None })
+                tab.send(Command::Levels { read: Some(Level::LocalQuorum), write: None });
             }
             Self::Hints => tab.send(Message::SwitchMechanism(Mechanism::HintedHandoff, true)),
             Self::Coordinator => tab.send(Command::Coordinator(CoordinatorChoice::Any)),
@@ -169,10 +169,9 @@ impl Choice {
 fn no_control_forgets_the_value_of_another() {
     let pairs = Choice::all().flat_map(|first| Choice::all().map(move |second| [first, second]));
     let mut lost = Vec::new();
-    for [first, second] in one_in(
-        7,
-        pairs.filter(|[first, second]| !first.overlaps(*second) && !second.overlaps(*first)),
-    ) {
+    let pairs =
+        pairs.filter(|[first, second]| !first.overlaps(*second) && !second.overlaps(*first));
+    for [first, second] in pairs.step_by(large_size(97, 7, 1)) {
         let mut tab = open();
         first.prepare(&mut tab);
         second.prepare(&mut tab);
@@ -241,7 +240,7 @@ fn nine_nodes_in_three_zones_run_what_was_typed() {
     tab.send(Message::Undo);
     assert_eq!(tab.model().scenario.cluster.request_timeout, Duration::from_ms(500));
     tab.send(Message::AddNode);
-    assert_eq!(tab.cluster().nodes[9].rack, Some(0));
+    assert_eq!(tab.cluster().nodes[9].groups[0].zone, Some(0));
 }
 
 #[test]

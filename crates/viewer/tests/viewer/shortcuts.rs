@@ -2,7 +2,7 @@
 
 use ringside_lab::Instant;
 use ringside_lab::story::opening::OpeningStage;
-use ringside_viewer::state::layout::{Dialog, DisplayMode, SidePanel};
+use ringside_viewer::state::layout::{Dialog, DisplayMode};
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{SelectionMessage, Shortcut};

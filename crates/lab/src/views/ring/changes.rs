@@ -367,9 +367,11 @@ pub(super) fn quorum_warning(frame: &Frame, replica_versions: &ReplicaVersions) 
     let up_count = replica_versions.replicas.len() - down_replicas.len();
     let nodes = list_nodes(&down_replicas);
     match (up_count < usize::from(frame.quorum.w()), up_count < usize::from(frame.quorum.r())) {
-        (true, true) => Some(text!("Without {nodes}, no write and no read can reach its quorum.")),
-        (true, false) => Some(text!("Without {nodes}, no write can reach its quorum.")),
-        (false, true) => Some(text!("Without {nodes}, no read can reach its quorum.")),
+        (true, true) => {
+            Some(text!("Without {nodes}, no write and no read of this key can reach its quorum."))
+        }
+        (true, false) => Some(text!("Without {nodes}, no write of this key can reach its quorum.")),
+        (false, true) => Some(text!("Without {nodes}, no read of this key can reach its quorum.")),
         (false, false) => None,
     }
 }

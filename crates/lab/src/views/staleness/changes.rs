@@ -89,9 +89,11 @@ pub enum Subject {
 
 /// Lists the changes of the run so far, oldest first. The first names the R and W with which the run began.
 pub fn changes(lab: &Lab) -> Vec<ClusterChange> {
-    let usual_n = lab.run.first_quorum.n();
-    let of_quorum = |at, quorum, levels| {
-        ClusterChange::new(at, Subject::Quorum, quorum_label(usual_n, quorum, levels))
+    // Once N has changed, every label has it, so that the way back is named too.
+    let mut names_n = false;
+    let mut of_quorum = |at, quorum: Quorum, levels| {
+        names_n |= quorum.n() != lab.run.first_quorum.n();
+        ClusterChange::new(at, Subject::Quorum, quorum_label(names_n, quorum, levels))
     };
     let mut changes =
         vec![of_quorum(Instant::ZERO, lab.run.first_quorum, lab.scenario().cluster.levels())];
@@ -207,13 +209,13 @@ pub fn lasting_state(lab: &Lab, changes: &[ClusterChange], at: Instant) -> Vec<C
     quorum.cloned().into_iter().chain(lasting).collect()
 }
 
-fn quorum_label(usual_n: u16, quorum: Quorum, levels: Levels) -> String {
+fn quorum_label(names_n: bool, quorum: Quorum, levels: Levels) -> String {
     let name = |level: Option<Level>, size: u16| {
         level.map_or(size.to_string(), |level| level.name().to_owned())
     };
     let label =
         format!("R {}, W {}", name(levels.read, quorum.r()), name(levels.write, quorum.w()));
-    if quorum.n() == usual_n { label } else { format!("N {}, {label}", quorum.n()) }
+    if names_n { format!("N {}, {label}", quorum.n()) } else { label }
 }
 
 /// Names what a workload has changed, or else its rate.

@@ -128,7 +128,7 @@ impl Experiment<'_> {
         let old = replaced.map_or(new, |(_, old)| old);
         let kind = if old.r() == new.r() { OperationKind::Write } else { OperationKind::Read };
         let outage = self.describe_outage();
-        let slowness = self.describe_slowness(kind);
+        let slowness = self.describe_slowness(kind).filter(|_| old.n() == new.n());
         let waits_in_tail = self.frame.settings.quorum.ask != Ask::All
             && !self.lab.faults().nodes_with(Impact::Slows).is_empty();
         let cost = match kind {
@@ -139,8 +139,8 @@ impl Experiment<'_> {
         let is_weaker = new.r() + new.w() < old.r() + old.w();
         let quantities =
             if is_weaker || slowness.is_some() { [cost, Stale] } else { [Stale, cost] };
-        let replicas = (old.n() != new.n() && self.lab.faults().is_empty()).then(|| {
-            text!("More replicas survive more crashes, but take longer to agree.").to_owned()
+        let replicas = (old.n() < new.n() && self.lab.faults().is_empty()).then(|| {
+            text!("More replicas survive more crashes, but a write takes longer to reach them all.").to_owned()
         });
         let blame = blame_earlier_writes(self.lab, &self.present.counts);
         // Those writes stay on their side for as long as the partition lasts.
@@ -203,6 +203,12 @@ impl Experiment<'_> {
                 [Stale, Backlog],
                 text!("Without a fault, every write reaches all replicas anyway."),
             )
+        } else if self.is_a_replica_out_of_reach() {
+            // The outage goes on making stale copies, which must not be put down to the repair.
+            Claim {
+                teaches_no_change: true,
+                ..Claim::new([Stale, Backlog], self.describe_repair())
+            }
         } else {
             let has_other_rate = old.hints.period != new.hints.period
                 || old.hints.keys_per_second != new.hints.keys_per_second
@@ -220,6 +226,10 @@ impl Experiment<'_> {
             .list()
             .iter()
             .any(|fault| matches!(fault.impact(), Impact::Stops(_) | Impact::Blocks))
+    }
+
+    fn is_a_replica_out_of_reach(&self) -> bool {
+        !self.lab.sides().is_empty() || !self.lab.faults().nodes_with(Impact::Stops).is_empty()
     }
 
     /// Says who waits for a slow node, if that is the only fault.
@@ -299,13 +309,13 @@ impl Experiment<'_> {
     fn describe_repair(&self) -> Option<String> {
         let settings = &self.frame.settings;
         let repairs = repairs_since(self.lab, &self.present.counts);
-        if !self.lab.sides().is_empty() || !self.lab.faults().nodes_with(Impact::Stops).is_empty() {
+        if self.is_a_replica_out_of_reach() {
             Some(text!("No repair reaches a replica while it is stopped or cut off.").to_owned())
         } else if let Some(ms) = self.present.convergence_ms {
             Some(describe_convergence(settings, repairs, ms))
         } else if settings.hints.on || settings.anti_entropy.on || repairs.streaming > 0 {
             list_repairs(repairs, &|mechanism| mechanism.is_on(settings))
-                .map(|counts| text!("Repaired so far: {counts}."))
+                .map(|counts| text!("Repaired since then: {counts}."))
         } else if Mechanism::ReadRepair.is_on(settings) {
             Some(text!("Read repair fixes only the keys that are read.").to_owned())
         } else {

@@ -85,8 +85,9 @@ pub(crate) fn own_changes(lab: &Lab) -> Vec<ClusterChange> {
 fn own_marks(lab: &Lab) -> Vec<Mark> {
     let mark = |moment: &[ClusterChange]| {
         let mut changes = moment.to_vec();
-        if let Some(first) = changes.iter_mut().find(|change| !change.is_side_effect) {
-            first.label = text!("you: {action}", action = first.label);
+        if let Some(main) = changes.iter().position(|change| !change.is_side_effect) {
+            changes[..=main].rotate_right(1);
+            changes[0].label = text!("you: {action}", action = changes[0].label);
         }
         Mark { at_ms: moment[0].at.as_ms(), changes }
     };

@@ -78,6 +78,8 @@ impl Chart {
                 continue;
             }
             unlabelled = resulting_state(unlabelled.iter().chain(&mark.changes));
+            let later_starts = taken.iter().map(|span| span.start).filter(|start| *start > x);
+            let room = later_starts.fold(end, f64::min) - x - GAP;
             if let Some(lines) = label_lines(&unlabelled, room) {
                 let mark = Mark { at_ms: mark.at_ms, changes: std::mem::take(&mut unlabelled) };
                 self.label(field, PlacedMark { mark, lines });

@@ -16,6 +16,7 @@ use ringside_viewer::features::settings::{Control, SettingsMessage};
 use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::features::versions::VersionsMessage;
 use ringside_viewer::guide::StoryPosition;
+use ringside_viewer::state::group_action::GroupAction;
 use ringside_viewer::state::layout::{ChartSpan, SidePanel, StalenessChart};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
@@ -59,6 +60,7 @@ pub(super) enum Action {
     ClickColumn(Index),
     ClickWhy,
     HoldMessage(Index),
+    ActOnGroup(Index, GroupAction),
     OpenScenario(&'static str),
     EnterScenario(&'static str),
     Wait(u32),
@@ -100,6 +102,8 @@ impl Action {
                 let shown = pick(*index, &tab.viewer.moving_messages());
                 shown.map(|shown| SelectionMessage::ToggleMessageMenu(shown.flight.id).into())
             }
+            Self::ActOnGroup(index, action) => pick(*index, &snapshot.frame.groups())
+                .map(|group| Message::ActOnGroup(group, *action)),
             other => return other.perform_in_browser(tab),
         };
         if let Some(message) = message {
@@ -221,6 +225,7 @@ fn settings() -> BoxedStrategy<Action> {
     let values = crate::settings::VALUES.into_iter().chain(others);
     prop_oneof![
         1 => one_of([LayoutMessage::ShowPanel(Some(SidePanel::Settings))]),
+        2 => (any::<Index>(), select(&GroupAction::ALL)).prop_map(|(group, action)| Action::ActOnGroup(group, action)),
         6 => one_of(values.map(|(control, text)| SettingsMessage::Set(control, text.to_owned()))),
     ]
     .boxed()

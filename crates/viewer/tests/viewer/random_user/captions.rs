@@ -340,7 +340,7 @@ impl Claims<'_> {
             } else {
                 let [count, apart] = parts(
                     text,
-                    "The nodes are in * regions, and a message between regions takes * longer.",
+                    "The nodes are in * data centres, and a message between them takes * longer.",
                 )?;
                 frame.regions.is_some_and(|regions| {
                     count.parse() == Ok(regions.count) && apart.parse() == Ok(regions.apart)

@@ -297,6 +297,10 @@ impl Claims<'_> {
                 parts(text, "By their timestamps, * (*) beats * (*).")
             {
                 (later.len(), later) >= (earlier.len(), earlier)
+            } else if let Some([winner, _]) =
+                parts(text, "Last write wins: * and * have the same timestamp.")
+            {
+                self.are_held(winner)
             } else if let Some([node, _, timestamps]) = parts(text, "The clock of * is * behind. *")
             {
                 self.node(node).skew_us < 0 && self.of_reason(timestamps)?
@@ -346,7 +350,8 @@ impl Claims<'_> {
             .or(parts(text, "The replicas of * are * *.").map(|[_, _, nodes]| [nodes]))
         {
             names_nodes(nodes, replicas)
-        } else if let Some([nodes, requests]) = parts(text, "Without *, no * can reach its quorum.")
+        } else if let Some([nodes, requests]) =
+            parts(text, "Without *, no * of this key can reach its quorum.")
         {
             let (up, down): (Vec<_>, Vec<_>) =
                 replicas.partition(|node| self.frame.nodes[node.index()].up);
