@@ -27,13 +27,13 @@ async function* screens(ringside) {
     yield name;
   }
   const panels = ['Request options', 'Guarantees', 'Log'];
-  for (const name of panels) {
+  for (const name of [...panels, 'Cluster', 'Traffic', 'SLOs']) {
     await show(page, name);
     yield name;
   }
-  await show(page, 'Network and workload');
+  await show(page, 'Network');
   await ringside.click('Rare faults');
-  yield 'Network and workload';
+  yield 'Network';
   await ringside.node('B').click();
   await ringside.click('Set clock');
   yield 'a node';
@@ -249,9 +249,7 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
     });
   });
   const announcements = () => page.evaluate(() => globalThis.announcements.length);
-  await show(page, 'Network and workload');
   await ringside.workload.click();
-  await ringside.click('Play');
   await runFor(page, 1_500);
   const before = await announcements();
   await runFor(page, 1_500);
@@ -297,12 +295,13 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
   expect(await style(tab('Ring'), 'borderBottomWidth')).not.toBe(await style(tab('Messages'), 'borderBottomWidth'));
 
   // Tracks and bars are painted: the browser would drop a background that is a gradient.
-  await show(page, 'Network and workload');
   await ringside.workload.click();
+  await show(page, 'Network');
+  await ringside.click('Rare faults');
   for (const [what, panel, locator] of [
     ['the timeline', null, ringside.timeline],
-    ['a slider', 'Network and workload', page.getByRole('slider', { name: 'Rate' })],
-    ['a switch', 'Network and workload', page.locator('.switch-track:visible').first()],
+    ['a slider', 'Network', page.getByRole('slider', { name: 'Duplication' })],
+    ['a switch', 'Network', page.locator('.switch-track:visible').first()],
   ]) {
     await show(page, panel);
     const colours = await colourCount(page, await locator.screenshot());

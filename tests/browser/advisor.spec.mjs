@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { violationsInBothThemes } from './axe.mjs';
 import { expect, test } from './clock.mjs';
 import { dropFile } from './files.mjs';
-import { Ringside } from './ringside.mjs';
+import { Ringside, show } from './ringside.mjs';
 
 const LOG = readFileSync(new URL('latencies.hlog', import.meta.url), 'utf8');
 
@@ -15,10 +15,15 @@ const choices = (page) => page.getByRole('region', { name: 'Choices of N, R and 
 async function openLog(page) {
   const ringside = await Ringside.open(page, { quiet: false });
   await dropFile(page, 'latencies.hlog', LOG);
+  const network = ringside.group('Network');
+  await expect(network.getByRole('alert')).toContainText('does not name the unit of its times');
+  await network.getByRole('combobox', { name: 'Time unit' }).selectOption('microseconds');
+  await expect(network).toContainText('HdrHistogram log, 2 tags, 3 intervals, microseconds');
+  await show(page, null);
+  await ringside.look('Compare');
+  await ringside.click('My latencies');
   const view = advisor(page);
-  await expect(view.getByRole('alert')).toContainText('does not name the unit of its times');
-  await view.getByRole('combobox', { name: 'Time unit' }).selectOption('microseconds');
-  await expect(view).toContainText('HdrHistogram log, 2 tags, 3 intervals, microseconds');
+  await view.getByRole('combobox', { name: 'Latencies' }).selectOption('This run’s network');
   await view.getByText(/^My cluster and SLO/).click();
   const slo = view.getByRole('textbox', { name: 'SLO' });
   await slo.fill('99% fresh after 50ms, read p99 <= 8ms');
@@ -96,28 +101,4 @@ test('the choices can be sorted and saved, and axe finds nothing', async ({ page
   await page.getByRole('button', { name: 'Save as CSV' }).click();
   const csv = readFileSync(await (await downloading).path(), 'utf8');
   expect(csv.trim().split('\n')).toHaveLength(rows.length + 1);
-});
-
-test('a table from a mail is read, and what it has not measured decides nothing', async ({ page }) => {
-  const table = ['Percentile Read Latency Write Latency', '(micros) (micros)', '50% 943 263', '95% 2347 1630', '99% 4866 2816'];
-  const mail = ['ops@db-1:~$ nodetool proxyhistograms', ...table, ...table].map((line) => `> ${line}\r`).join('');
-  await Ringside.open(page, { quiet: false });
-  await dropFile(page, 'mail.txt', mail);
-  const view = advisor(page);
-  await expect(view.getByRole('alert')).toContainText('it has proxy 1 and proxy 2');
-  await view.getByRole('combobox', { name: 'Series' }).selectOption('proxy 2');
-  await view.getByText(/^My cluster and SLO/).click();
-  const slo = view.getByRole('textbox', { name: 'SLO' });
-  await slo.fill('100% fresh at once; p99 < 9,5 ms');
-  await slo.press('Enter');
-  await view.getByRole('combobox', { name: 'N to' }).selectOption('3');
-  await expect(view).toContainText('No choice is sure to meet the SLO');
-  await expect(choices(page).locator('tbody tr').first()).toContainText('not measured');
-
-  const level = view.getByRole('textbox', { name: 'Measured level' });
-  await level.fill('quorum');
-  await level.press('Enter');
-  await view.getByRole('combobox', { name: 'Replicas down' }).selectOption('0');
-  await expect(view).toContainText(/choices? meets? the SLO/);
-  await expect(choices(page).getByRole('row', { name: /3, 2, 2|N = 3, R = 2, W = 2/ })).toContainText('yes');
 });

@@ -34,13 +34,14 @@ test('Space pauses after a click on Write, and writes nothing', async ({ page })
   await page.keyboard.press('Space');
   await expect(time.button('Pause')).toBeVisible();
   await page.keyboard.press('Space');
-  await show(page, 'Network and workload');
-  await time.workload.focus();
+  const repair = time.switch('Read repair');
+  await show(page, 'Mechanisms');
+  await repair.focus();
   await page.keyboard.press('Shift+Tab');
   await page.keyboard.press('Tab');
-  const on = await time.workload.getAttribute('aria-checked');
+  const on = await repair.getAttribute('aria-checked');
   await page.keyboard.press('Space');
-  await expect(time.workload).not.toHaveAttribute('aria-checked', on);
+  await expect(repair).not.toHaveAttribute('aria-checked', on);
   await expect(time.button('Play')).toBeVisible();
 });
 

@@ -12,7 +12,8 @@ test('nodes name their data centres, and another consistency level acts at once'
 
   const panel = page.getByRole('region', { name: 'Quorum' });
   const level = (name) => panel.getByRole('combobox', { name });
-  await expect(size(page, 'N')).toBeDisabled();
+  await expect(size(page, 'N')).toHaveValue('3');
+  await expect(panel).toContainText('N counts each data centre: 6 replicas in all.');
   await expect(level('Writes')).toHaveValue('LOCAL_QUORUM');
   await expect(panel).toContainText('can miss a write from another data centre until that write arrives');
   await level('Writes').selectOption('EACH_QUORUM');
@@ -57,24 +58,22 @@ test('crash, restart and wipe act on the selected node', async ({ page }) => {
 
 test('a preset sets the mix of the workload, and another mix is no longer that preset', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await show(page, 'Network and workload');
-  const panel = page.getByRole('region', { name: 'Workload', exact: true });
+  await show(page, 'Traffic');
+  const panel = ringside.group('Traffic');
   const preset = panel.getByRole('combobox', { name: 'Preset' });
-  const slider = (name) => panel.getByRole('slider', { name });
-  await expect(preset).toHaveValue('own');
-  const rate = await slider('Rate').getAttribute('aria-valuetext');
-  await preset.selectOption('ycsb-b');
-  await expect(preset).toHaveValue('ycsb-b');
-  await expect(slider('Reads')).toHaveAttribute('aria-valuetext', /^95\s?%$/);
-  await expect(slider('Rate')).toHaveAttribute('aria-valuetext', rate);
-  await expect(panel.getByRole('combobox', { name: 'Popularity' })).toHaveValue('zipf');
-  await show(page, 'Network and workload');
-  await expect(ringside.workload).toHaveAttribute('aria-checked', 'true');
+  const field = (name) => panel.getByRole('textbox', { name });
+  const rate = await field('Requests a second').inputValue();
+  await preset.selectOption(await preset.getByRole('option', { name: /YCSB.B/ }).getAttribute('value'));
+  await expect(field('Reads')).toHaveValue('95%');
+  await expect(field('Requests a second')).toHaveValue(rate);
+  await expect(panel.getByRole('combobox', { name: 'Popularity' })).toHaveValue(/^Zipf/);
+  await expect(ringside.workload).not.toBeChecked();
 
-  await slider('Working set').press('ArrowLeft');
-  await expect(preset).toHaveValue('ycsb-b');
-  await panel.getByRole('combobox', { name: 'Popularity' }).selectOption('uniform');
-  await expect(preset).toHaveValue('own');
+  await field('Keys').fill('70');
+  await field('Keys').press('Enter');
+  await expect(preset).toHaveValue(/YCSB.B/);
+  await panel.getByRole('combobox', { name: 'Popularity' }).selectOption('all keys equally');
+  await expect(preset).toHaveValue('my own');
 });
 
 test('a message can be held, dropped and delivered by keyboard', async ({ page }) => {

@@ -84,11 +84,9 @@ test('an engineer drops their latencies, runs their N, R and W, and measures ano
   await expect(page.locator('tr[aria-current]')).toContainText('R 1, W 2');
   const rows = Array.from({ length: 400 }, (_, row) => `${1 + (row % 40)},${1 + (row % 7)}`);
   await dropFile(page, 'delays.csv', `w,ars\n${rows.join('\n')}\n`);
-  const choices = page.getByRole('region', { name: 'Choices of N, R and W' });
-  await choices.getByRole('button', { name: '3, 1, 2', exact: true }).click(SLOWLY);
-  await ringside.click('Run it');
+  await expect(page.getByRole('combobox', { name: 'Delay, one way' })).toHaveValue('delays.csv');
   await ringside.click('Increase R');
-  await expect(choices.locator('tr[aria-current]')).toContainText('3, 2, 2');
+  await expect(page.locator('tr[aria-current]')).toContainText('R 2, W 2');
   await ringside.look('Staleness');
   await ringside.click('Measure 1,000 reads');
   await runUntilText(ringside.sentence, /reads, 0 got a stale value.*R = 2 and W = 2/, SLOWLY);

@@ -10,7 +10,7 @@ async function logSays(ringside, words) {
 
 /** Opens the less common faults. */
 async function moreFaults(ringside) {
-  await show(ringside.page, 'Network and workload');
+  await show(ringside.page, 'Network');
   const more = ringside.button('Rare faults');
   if ((await more.getAttribute('aria-expanded')) === 'false') await more.click();
   return ringside.page.getByRole('region', { name: 'One direction of a link' });
@@ -111,22 +111,21 @@ test.describe('the scenario editor', () => {
     expect(await text.inputValue()).not.toBe(broken);
   });
 
-  test('has a form for the most common settings', async ({ page }) => {
+  test('has fields for the title and the seed', async ({ page }) => {
     const { ringside, dialog, text } = await open(page);
     const field = (name) => dialog.getByRole('textbox', { name, exact: true });
-    await expect(field('Nodes')).toHaveValue('5');
-    await field('Nodes').fill('6');
-    await field('Nodes').press('Tab');
-    await expect(text).toHaveValue(/"nodes": 6,/);
-    await field('Loss, 0 to 1').fill('much');
-    await field('Loss, 0 to 1').press('Tab');
+    await field('Title').fill('Ours');
+    await field('Title').press('Tab');
+    await expect(text).toHaveValue(/"title": "Ours",/);
+    await field('Random seed').fill('much');
+    await field('Random seed').press('Tab');
     await dialog.getByRole('button', { name: 'Open', exact: true }).click();
-    await expect(dialog.getByRole('alert')).toHaveText(/network\.loss/);
-    await field('Loss, 0 to 1').fill('0.2');
-    await field('Loss, 0 to 1').press('Tab');
+    await expect(dialog.getByRole('alert')).toHaveText(/seed/);
+    await field('Random seed').fill('2');
+    await field('Random seed').press('Tab');
     await dialog.getByRole('button', { name: 'Open', exact: true }).click();
     await expect(dialog).toBeHidden();
-    await expect(ringside.node('F')).toBeVisible();
+    await expect(ringside.title).toHaveText('Ours');
   });
 });
 

@@ -167,7 +167,7 @@ test('every control can be reached by Tab, and shows its focus', async ({ page }
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue' });
   await ringside.stepToTheEnd();
-  await show(page, 'Network and workload');
+  await show(page, 'Network');
   await ringside.click('Rare faults');
   const tabs = await page.getByRole('tablist', { name: 'View' }).getByRole('tab').evaluateAll((tabs) => tabs.map((tab) => tab.firstChild.textContent));
   for (const tab of tabs) {

@@ -121,7 +121,7 @@ test('each change is one command, and in force at once', async ({ page }) => {
   await says('deletes.default_ttl');
   await slide(page.getByRole('slider', { name: 'Per message' }), 'End');
   await says('a node takes 100.0 ms per message');
-  await show(page, 'Network and workload');
+  await show(page, 'Network');
   await ringside.click('Rare faults');
   await slide(page.getByRole('slider', { name: 'Duplication' }), 'End');
   await says('100.0% of messages between nodes arrive twice');
@@ -168,10 +168,10 @@ test('a key opens the panel, Escape closes it, and the focus follows', async ({ 
   await show(page, null);
   await ringside.button('Write').focus();
   await page.keyboard.press('m');
-  await expect(page.getByRole('group', { name: 'Mechanisms' })).toBeFocused();
+  await expect(page.getByRole('group', { name: 'Settings' })).toBeFocused();
   await expect(ringside.group('Versions')).toBeVisible();
-  await page.keyboard.press('Tab');
-  await page.keyboard.press('Tab');
+  // The focus passes Close and the five groups of Settings.
+  for (let stop = 0; stop < 7; stop += 1) await page.keyboard.press('Tab');
   await page.keyboard.press('Enter');
   await expect(page.getByRole('radiogroup', { name: 'Order' })).toBeVisible();
   await page.keyboard.press('Tab');
@@ -185,7 +185,7 @@ test('a key opens the panel, Escape closes it, and the focus follows', async ({ 
 
 test('axe finds nothing where everything is open', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await show(page, 'Network and workload');
+  await show(page, 'Network');
   await ringside.click('Rare faults');
   await ringside.actOn('A', 'Pause node');
   await expectNoViolations(page);

@@ -23,8 +23,14 @@ function picture() {
     return data.reduce((total, byte, index) => (index % 4 === 3 ? total + byte : total), 0);
   };
   const attributes = (shape) => [...shape.attributes].map(({ name, value }) => `${name}=${value}`).sort().join();
+  // Only the teacher's window has the cards of pickers.
+  const withoutPickers = (part) => {
+    const copy = part.cloneNode(true);
+    for (const card of copy.querySelectorAll('.picker')) card.remove();
+    return copy.textContent;
+  };
   return {
-    texts: visible('.caption-text p, .view-body, .board, .why-reasons, .contents, .example-text ol').map((part) => part.textContent),
+    texts: visible('.caption-text p, .view-body, .board, .why-reasons, .contents, .example-text ol').map(withoutPickers),
     shapes: visible('.scene > svg').flatMap((scene) => [...scene.querySelectorAll('*')].map(attributes)),
     charts: visible('.view-body canvas').map(sum),
     fields: visible('.stepper input, .example textarea').map((field) => field.value),

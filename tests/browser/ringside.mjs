@@ -23,16 +23,28 @@ const ALSO_OFFERED = /^(Write|Write on the other side|Read|Partition|Heal|Restar
 /** The entries of the bar's menu. */
 const IN_MENU = /^(Shortcuts|(Dark|Light) colours|Deutsch|Second window|Keep for offline use)$/;
 
-/** Opens a panel, or with null closes it, and returns the one that was open. It clicks from a script, which is quicker. */
+/** The groups of the panel Settings. */
+export const SETTINGS = ['Cluster', 'Network', 'Traffic', 'SLOs', 'Mechanisms'];
+
+/**
+ * Opens a panel or a group of Settings, or with null closes it, and returns the one that was open. It clicks from a
+ * script, which is quicker.
+ */
 export async function show(page, name) {
-  const before = await page.locator('.side').evaluate((side, name) => {
-    const before = side.querySelector('.side-panel[role=group]')?.ariaLabel ?? null;
+  const panel = SETTINGS.includes(name) ? 'Settings' : name;
+  const before = await page.locator('.side').evaluate((side, panel) => {
+    const open = side.querySelector('.side-panel[role=group]')?.ariaLabel ?? null;
+    const group = side.querySelector('.settings-group[aria-label]')?.ariaLabel;
     const buttons = [...document.querySelectorAll('#more-menu button, .requests button, .view-details, .bar-title')];
-    const opener = buttons.find((button) => [button.ariaLabel, button.textContent, button.title].includes(name));
-    if (before !== name) (name ? opener : side.querySelector('.panel-close')).click();
-    return before;
-  }, name);
-  if (name && before !== name) await page.locator(`.side-panel[aria-label="${name}"] > .panel`).first().waitFor();
+    const opener = buttons.find((button) => [button.ariaLabel, button.textContent, button.title].includes(panel));
+    if (open !== panel) (panel ? opener : side.querySelector('.panel-close')).click();
+    return group ?? open;
+  }, panel);
+  if (name && before !== name) await page.locator(`.side-panel[aria-label="${panel}"] > .panel`).first().waitFor();
+  if (panel !== name) {
+    const heading = page.locator('.settings-group > :first-child').getByRole('button', { name, exact: true });
+    await heading.evaluate((button) => button.ariaExpanded === 'true' || button.click());
+  }
   await idle(page);
   return before;
 }
@@ -79,7 +91,7 @@ export class Ringside {
     this.log = page.getByRole('log', { name: 'Event log' });
     this.digest = page.getByRole('status', { name: 'Digest' });
     this.clock = page.getByRole('timer', { name: 'Virtual time' });
-    this.workload = page.getByRole('switch', { name: 'Workload' });
+    this.workload = page.getByRole('switch', { name: 'Traffic', exact: true });
     this.speedMenu = page.getByRole('group', { name: 'Speed', exact: true });
     this.timeline = page.getByRole('slider', { name: 'Operations', exact: true });
   }

@@ -201,9 +201,9 @@ test('PBS predicts below a path as well, and with a preset of the paper', async 
   const curve = figure(page, 'After a write').getByRole('img');
   await expect(curve).toHaveAccessibleName(/PBS predicts|according to PBS/);
   await ringside.click('Decrease W');
-  await show(page, 'Network and workload');
-  const latency = page.getByRole('combobox', { name: 'Latency' });
-  await latency.selectOption({ label: 'PBS: WAN' });
+  await show(page, 'Network');
+  const latency = page.getByRole('combobox', { name: 'Delay, one way' });
+  await latency.selectOption({ label: 'distant data centres' });
   await expect(curve).toHaveAccessibleName(/ [1-9]\d(\.\d)?%/);
   const far = await curve.getAttribute('aria-label');
   await latency.selectOption({ label: 'constant' });

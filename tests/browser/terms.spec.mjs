@@ -85,7 +85,7 @@ test.describe('on a phone', () => {
     await ringside.why.getByRole('heading', { level: 2 }).tap();
     await expect(tip(page)).toHaveCount(0);
     // The label of a control is explained without using the control.
-    await show(page, 'Network and workload');
+    await show(page, 'Traffic');
     await term(page, 'Popularity').tap();
     await expect(tip(page)).toContainText('Zipf');
     await expect(page.getByRole('combobox', { name: 'Popularity' })).not.toBeFocused();

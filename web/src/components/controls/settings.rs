@@ -34,11 +34,11 @@ fn group(runtime: &Runtime, model: &ViewModel, frame: &GroupFrame) -> Html {
     let is_open = model.layout.settings_group == Some(kind);
     let onclick = runtime.send_callback(LayoutMessage::ShowSettings((!is_open).then_some(kind)));
     html! {
-        <section key={kind as u8} class="settings-group" aria-label={is_open.then(|| kind.title())}>
-            <header>
+        <div key={kind as u8} class="settings-group" role={is_open.then_some("region")} aria-label={is_open.then(|| kind.title())}>
+            <div class="settings-head">
                 <h3><button type="button" class="mechanism-name" aria-expanded={is_open.to_string()} {onclick}>{ kind.title() }</button></h3>
                 <small>{ &frame.summary }</small>
-            </header>
+            </div>
             if is_open {
                 <div>{ for frame.warnings.iter().map(|warning| html! { <p class="settings-problem" role="alert">{ warning }</p> }) }</div>
                 <div>{ for frame.rows.iter().map(|row| html! { <SettingsRow key={row.label.as_str()} row={row.clone()} /> }) }</div>
@@ -48,7 +48,7 @@ fn group(runtime: &Runtime, model: &ViewModel, frame: &GroupFrame) -> Html {
                     <MechanismsPanel snapshot={model.snapshot.clone()} disclosures={model.layout.disclosures} />
                 }
             }
-        </section>
+        </div>
     }
 }
 

@@ -2,7 +2,7 @@
 
 use ringside_lab::Duration;
 use ringside_lab::format::rounded;
-use ringside_language::{Label, count};
+use ringside_language::Label;
 
 use ringside_viewer::format;
 
@@ -28,8 +28,6 @@ pub(super) enum Unit {
     Percent,
     /// A quantile, as `p95`.
     Quantile,
-    /// Keys.
-    Keys,
     /// A number that needs no unit.
     Plain,
 }
@@ -66,7 +64,6 @@ impl Scale {
             Unit::Time => span(value),
             Unit::Percent => format::percent(value),
             Unit::Quantile => format!("p{}", rounded(value * 100.0, 2)),
-            Unit::Keys => count!(value.max(0.0) as u64, "# key", "# keys"),
             Unit::Plain if value >= 1_000.0 => format::thousands(value as u64),
             Unit::Plain => rounded(value, 2),
         }
