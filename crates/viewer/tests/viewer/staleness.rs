@@ -334,7 +334,8 @@ fn the_figure_of_each_phase_is_a_count_from_the_journal() {
                 [requests, failed, reads, stale]
             );
             let label = chart.strips[0].lines[STALE].figures.last().expect("a figure");
-            assert_eq!(label.text, rough_share_of(stale, reads));
+            // A share that has since fallen to zero says so after its count.
+            assert_eq!(label.text.trim_end_matches(" \u{2192} 0%"), rough_share_of(stale, reads));
         }
     }
 }

@@ -282,14 +282,16 @@ pub(super) fn idle_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Cap
     Caption::new(text!("The key \u{201c}{key}\u{201d} hashes to a point on the ring."), detail)
 }
 
-/// Describes whether the other nodes suspect a crashed node. Returns `None` if gossip is off, because nodes then
-/// suspect nobody.
+/// Describes whether the other nodes suspect a crashed node. Returns `None` if they do not watch it, because gossip is off,
+/// or because they have not heard that it has joined again.
 fn describe_suspicion(lab: &Lab, node: NodeId) -> Option<String> {
-    if !lab.cluster().settings().gossip.on {
+    let running_nodes = || lab.cluster().nodes().filter_map(|view| view.node);
+    let counts_as_gone = running_nodes()
+        .any(|other| other.members().any(|member| member.node == node && member.status.is_gone()));
+    if counts_as_gone || !lab.cluster().settings().gossip.on {
         return None;
     }
-    let mut running_nodes = lab.cluster().nodes().filter_map(|view| view.node);
-    Some(if running_nodes.any(|other| other.believes_up(node)) {
+    Some(if running_nodes().any(|other| other.believes_up(node)) {
         text!("Not all nodes have noticed that yet.").to_owned()
     } else {
         text!("Its heartbeats have stopped, so the others suspect it.").to_owned()

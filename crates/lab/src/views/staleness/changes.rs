@@ -138,6 +138,7 @@ pub fn changes(lab: &Lab) -> Vec<ClusterChange> {
         }
     });
     changes.extend(passed_hint_windows(&changes, settings, lab.now()));
+    drop_faults_that_left_at_once(lab, &mut changes);
     for moment in changes.chunk_by_mut(|one, other| one.at == other.at) {
         name_groups(lab, moment);
         for index in 0..moment.len() {
@@ -145,6 +146,21 @@ pub fn changes(lab: &Lab) -> Vec<ClusterChange> {
         }
     }
     changes
+}
+
+/// Drops each fault that never held, because its node was removed at the same moment.
+fn drop_faults_that_left_at_once(lab: &Lab, changes: &mut Vec<ClusterChange>) {
+    let departures: Vec<Instant> = changes
+        .iter()
+        .filter(|change| change.kind == ChangeKind::Leave)
+        .map(|change| change.at)
+        .collect();
+    changes.retain(|change| match (&change.subject, change.fault) {
+        (Subject::Fault(_), Some(fault)) if departures.contains(&change.at) => {
+            faults_at(lab, change.at).holds(fault)
+        }
+        _ => true,
+    });
 }
 
 /// Whether a step only puts a node that joins at that moment on one side of a partition.

@@ -202,3 +202,20 @@ fn the_laws_hold_for_every_pair_of_actions() {
     });
     assert_eq!(failed, 0, "of {} pairs", pairs.len());
 }
+
+#[test]
+fn the_laws_hold_where_a_node_is_removed_or_joins_again_beside_its_own_fault() {
+    let changes_the_ring = |pair: &Pair| {
+        let [(_, one), (_, other)] = pair.actions;
+        one == other
+            && pair
+                .actions
+                .iter()
+                .any(|(kind, _)| matches!(kind, Kind::Panel("Remove" | "Join again")))
+    };
+    all_pairs()
+        .into_iter()
+        .filter(changes_the_ring)
+        .step_by(large_size(53, 1, 1))
+        .for_each(try_pair);
+}
