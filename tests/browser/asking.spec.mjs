@@ -35,7 +35,7 @@ test('Space pauses after a click on Write, and writes nothing', async ({ page })
   await expect(time.button('Pause')).toBeVisible();
   await page.keyboard.press('Space');
   const repair = time.switch('Read repair');
-  await show(page, 'Mechanisms');
+  await show(page, null);
   await repair.focus();
   await page.keyboard.press('Shift+Tab');
   await page.keyboard.press('Tab');

@@ -66,6 +66,6 @@ test('a table from a mail becomes the network, and only what it leaves open is a
   await expect(network).toContainText('It has no percentile above 99%.');
   await expect(control(page, 'combobox', 'Time unit')).toHaveCount(0);
   await type(page, 'Measured level', 'quorum');
-  await expect(network).toContainText('QUORUM');
+  await expect(network).toContainText('The measured reads waited for 2 of 3 replicas');
   await expectNoViolations(page);
 });

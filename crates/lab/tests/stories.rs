@@ -151,7 +151,7 @@ fn the_pace_slows_down_for_an_operation_and_passes_over_idle_times() {
 fn stored_runs_with_zones_still_find_their_stories() {
     for (name, file) in [
         ("zones", include_str!("../../../tests/compatibility/scenarios/of-321006e0/zones.json")),
-        ("racks", include_str!("../../../tests/compatibility/scenarios/saved/racks.json")),
+        ("racks", include_str!("../../../tests/compatibility/scenarios/written/racks.json")),
     ] {
         let stored = Scenario::parse(file).expect(name);
         assert_eq!(BuiltIn::of(&stored), BuiltIn::find(name));
