@@ -8,6 +8,7 @@
 //! The crate reads no file itself, and starts threads only to decode a long log. All numbers come from `ringside_lab`.
 
 pub mod advisor;
+pub mod compare;
 pub mod file;
 pub mod latencies;
 pub mod report;

@@ -3,7 +3,7 @@
 use ringside_lab::guarantees::{ReadGuarantee, Strength};
 use ringside_lab::pbs::Quantile;
 use ringside_language::text;
-use ringside_viewer::state::compare::QuorumChoice;
+use ringside_planning::compare::QuorumChoice;
 use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
 

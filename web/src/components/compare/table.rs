@@ -6,7 +6,7 @@ use ringside_language::text;
 use yew::prelude::*;
 
 use super::columns::{Cell, Head, sizes};
-use ringside_viewer::state::compare::level_names;
+use ringside_planning::compare::level_names;
 
 /// A choice with its figures.
 #[derive(Clone, Debug, PartialEq)]

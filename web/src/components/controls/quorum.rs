@@ -6,9 +6,9 @@ use ringside_lab::guarantees::{CentresGuarantee, ReadGuarantee, Strength};
 use ringside_lab::ring::RingFrame;
 use ringside_lab::{Command, Level, Levels, MAX_NODES, Quorum};
 use ringside_language::text;
+use ringside_planning::compare::level_name;
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::state::compare::level_name;
 use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 

@@ -31,6 +31,7 @@ use ringside_lab::staleness::{
 };
 use ringside_lab::story::Percentile;
 use ringside_language::text;
+use ringside_planning::compare::QuorumChoice;
 
 pub use nodes::{NodeCell, NodeColumn, NodeRow, NodeTable};
 pub(crate) use on_call::{chart_on_call, harm_chart, own_changes, page, table_on_call};
@@ -42,7 +43,6 @@ pub(crate) use slos::explain_page;
 use crate::features::{Feature, Snapshot, ViewFrame};
 use crate::format;
 use crate::session::{Change, Session};
-use crate::state::compare::QuorumChoice;
 use crate::state::layout::{ChartSpan, StalenessChart};
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;

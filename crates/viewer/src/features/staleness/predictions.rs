@@ -13,10 +13,10 @@ use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
 use ringside_lab::sorted::sort_by;
 use ringside_lab::staleness::{ModelError, ModelParameters, model_level};
 use ringside_lab::{Lab, Quorum};
+use ringside_planning::compare::QuorumChoice;
 
 use super::{choice_in_force, compared_choices};
 use crate::effect::Effect;
-use crate::state::compare::QuorumChoice;
 use crate::workers::forecast::{Answer, Forecast, Job, PredictorRequest, Purpose};
 use crate::workers::{WordedError, WorkerKind, encode};
 

@@ -1,0 +1,5 @@
+//! Compares the choices of R and W.
+
+mod choice;
+
+pub use choice::{QuorumChoice, level_name, level_names};
