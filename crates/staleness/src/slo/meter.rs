@@ -108,7 +108,11 @@ pub(super) struct TargetMeter {
 impl TargetMeter {
     pub(super) fn new(slo_target: &SloTargetOf<Sli>) -> Self {
         let limits = [slo_target.target, slo_target.warning.above, slo_target.page.above];
-        Self { indicator: slo_target.indicator, limits, limits_us: limits.map(ms_to_whole_us) }
+        Self::with_limits(slo_target.indicator, limits)
+    }
+
+    pub(super) fn with_limits(indicator: Sli, limits: [f64; 1 + RULE_COUNT]) -> Self {
+        Self { indicator, limits, limits_us: limits.map(ms_to_whole_us) }
     }
 
     /// Adds a finding to `counts`, if the finding is relevant to this target's indicator.

@@ -10,6 +10,7 @@
 
 mod alerts;
 mod check;
+mod counter;
 mod meter;
 mod parts;
 mod requests;
@@ -21,6 +22,7 @@ mod watch;
 use serde::{Deserialize, Serialize};
 
 pub use check::{SloError, SloFault};
+pub use counter::SloCounter;
 pub(crate) use meter::{PendingWrites, TargetCounts};
 pub use parts::WindowParts;
 pub use requests::{RequestEnd, RequestSlo, RequestWatch};
