@@ -67,7 +67,7 @@ impl FileJob {
             let model = network::stalest(&models).expect("a file that was read has a model");
             if models.all.len() > 1 {
                 notes.push(Note::about(Setting::RoundTrip, text!(
-                    "it has no one-way delays, so the stalest way to split its times is used: {assumption}", assumption = model.assumption)));
+                    "it has no one-way delays, so its times are split in the way that gives the most stale reads").to_owned()));
             } else if !model.assumption.is_empty() {
                 notes.push(Note::about(Setting::RoundTrip, model.assumption.clone()));
             }

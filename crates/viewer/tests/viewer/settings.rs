@@ -318,6 +318,7 @@ fn a_bad_value_gets_its_reason_and_changes_nothing() {
         (Control::Rate, "", "Type a number"),
         (Control::Keys, "2.5", "whole number"),
         (Control::Slo(1), "0%", "Use a value"),
+        (Control::Slo(2), "30", "such as 8 ms or 2 s"),
     ] {
         set(&mut tab, control, text);
         assert_says(row(&tab, control).and_then(|row| row.problem).expect(text), reason);
@@ -350,7 +351,7 @@ fn a_file_sets_only_the_legs_and_asks_only_what_it_lacks() {
     assert_eq!(tab.model().layout.settings_group, Some(SettingsGroup::Network));
     assert_says(
         tab.model().snapshot.settings[1].notes.join(" "),
-        "stalest way to split its times is used: A, R and S take equally long, and W the rest",
+        "split in the way that gives the most stale reads",
     );
     expected.network.legs = tab.cluster().legs;
     assert_eq!(present_scenario(tab.viewer.lab()), expected);

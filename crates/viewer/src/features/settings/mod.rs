@@ -210,7 +210,7 @@ fn slo_group(scenario: &Scenario) -> Group<'_> {
     });
     Group {
         notes: vec![
-            text!("Each is an upper limit. A change measures the run so far again.").to_owned(),
+            text!("Each is an upper limit. A new limit also applies to the run so far.").to_owned(),
         ],
         ..Group::new(
             SettingsGroup::Slos,

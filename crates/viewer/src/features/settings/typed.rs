@@ -79,13 +79,16 @@ pub(super) fn share(text: &str, range: RangeInclusive<f64>) -> Result<f64, Probl
     within(amount(text, "%", f64::NEG_INFINITY..=f64::INFINITY)? / 100.0, range, percent)
 }
 
-/// Reads a time. Without a unit, it has the unit that the field showed for its `old` time.
+/// Reads a time. It needs a unit, unless the field showed its `old` time in milliseconds.
 pub(super) fn time(text: &str, old: Duration, least: Duration) -> Result<Duration, Problem> {
     let (value, mut unit) = split(text).map_err(|problem| {
         if matches!(problem, Problem::NoNumber) { Problem::NoTime } else { problem }
     })?;
     if unit.is_empty() {
-        unit = configured_duration(old).replace(|character: char| !character.is_alphabetic(), "");
+        if value != 0.0 && old != Duration::ZERO && !configured_duration(old).ends_with("ms") {
+            return Err(Problem::NoTime);
+        }
+        unit = "ms".to_owned();
     }
     let one: Duration = format!("1{}", unit.replace(['\u{b5}', '\u{3bc}'], "u"))
         .parse()
