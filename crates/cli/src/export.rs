@@ -6,7 +6,7 @@ use anyhow::{Result, anyhow, bail};
 use clap::{Args, ValueEnum};
 use ringside_lab::Duration;
 use ringside_lab::staleness::Timescale;
-use ringside_planning::rules::{RulesFormat, RulesTest, Store, rules};
+use ringside_planning::rules::{LEFT_OUT_NOTE, RulesFormat, RulesTest, Store, rules};
 
 use crate::arguments::ChosenRun;
 use crate::identity::check_no_overwrite;
@@ -109,6 +109,9 @@ pub(crate) fn export(arguments: &Export) -> Result<()> {
     let timescale = if *compressed { Timescale::Compressed } else { Timescale::Full };
     let store = Store::from(*store);
     let exported = rules(lab.scenario(), RulesFormat::from(*format), store, timescale);
+    if out.is_some() {
+        note(LEFT_OUT_NOTE.english());
+    }
     let Some(test) = test else { return write("--out", out.as_deref(), &exported) };
     let Some(out) = out.as_deref().filter(|out| !input::is_standard_stream(out)) else {
         bail!("--test needs --out FILE, because the test refers to the rules file by name");

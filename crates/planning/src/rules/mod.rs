@@ -18,14 +18,16 @@ mod yaml;
 pub use store::Store;
 pub use unit_test::RulesTest;
 
-use ringside_language::{in_english, text};
+use ringside_language::{Label, in_english, label, text};
 
 use plan::RulesPlan;
 use ringside_lab::Scenario;
 use ringside_staleness::slo::Timescale;
 
-/// Every format says this.
-const LEFT_OUT: &str = "The SLOs for failed requests and read latency are left out.";
+/// The sentence that every file has, and that the app and the command show.
+pub const LEFT_OUT_NOTE: Label =
+    label!("The SLOs for failed requests and read latency are left out.");
+const LEFT_OUT: &str = LEFT_OUT_NOTE.english();
 
 /// A format in which SLOs can be exported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

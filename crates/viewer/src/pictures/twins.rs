@@ -1,6 +1,8 @@
 //! The picture of the Twins view, which compares two runs side by side. For each run, it draws the ring with the
-//! selected operation, and the number of stale reads.
+//! selected operation, the number of stale reads, and their price: the waits and the failures.
 
+use ringside_lab::format::duration;
+use ringside_lab::twins::AnswerMeasurements;
 use ringside_language::text;
 
 use super::Point;
@@ -12,8 +14,10 @@ use crate::view_model::ViewModel;
 
 /// The height reserved above each ring, for the run's name.
 const NAME_HEIGHT: f64 = 30.0;
-/// The height reserved below each ring, for the number of stale reads.
-const COUNT_HEIGHT: f64 = 62.0;
+/// The height reserved below each ring, for the figures.
+const COUNT_HEIGHT: f64 = 122.0;
+/// The height of each line of the price.
+const LINE_HEIGHT: f64 = 20.0;
 
 pub(super) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
     let mut scene = Scene::new(size);
@@ -51,6 +55,27 @@ pub(super) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
                 .bad_if(staleness.stale > 0),
         );
         scene.text(Text::note(centre.moved(0.0, outer_radius + 50.0), text!("reads were stale")));
+        for (line, number) in price(&run.answered_in_both).into_iter().zip(1..) {
+            scene.describe(&format!("{line}."));
+            let place = centre.moved(0.0, outer_radius + 52.0 + LINE_HEIGHT * f64::from(number));
+            scene.text(Text::new(
+                TextStyle::Word,
+                place,
+                TextStyle::Word.fit(&line, size.width / 2.0 - 10.0),
+            ));
+        }
     }
     scene
+}
+
+/// Lists the median waits, and any failures.
+fn price(AnswerMeasurements { reads, writes, .. }: &AnswerMeasurements) -> Vec<String> {
+    let wait = |ms| format::wait(duration(ms));
+    let failed = reads.failed + writes.failed;
+    let lines = [
+        reads.p50_ms.map(|ms| text!("median read {time}", time = wait(ms))),
+        writes.p50_ms.map(|ms| text!("median write {time}", time = wait(ms))),
+        (failed > 0).then(|| text!("{count} failed", count = format::thousands(failed))),
+    ];
+    lines.into_iter().flatten().collect()
 }

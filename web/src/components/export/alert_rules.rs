@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::Scenario;
 use ringside_lab::staleness::Timescale;
 use ringside_language::text;
-use ringside_planning::rules::{RulesFormat, Store, rules};
+use ringside_planning::rules::{LEFT_OUT_NOTE, RulesFormat, Store, rules};
 use yew::prelude::*;
 
 use super::notify_of_download;
@@ -63,7 +63,7 @@ pub(super) fn AlertRules(props: &AlertRulesProps) -> Html {
     let description = if has_none {
         text!("This scenario has no SLOs for staleness.").to_owned()
     } else {
-        format!("{} {}", format.describe(), store.describe())
+        format!("{} {} {}", format.describe(), store.describe(), LEFT_OUT_NOTE.text())
     };
     let choice = |name: &'static str| Choice::new(name, name);
     let formats: Vec<Choice> = RulesFormat::ALL.map(|format| choice(format.name())).into();
