@@ -167,6 +167,7 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
 test('Compare predicts the time that a client waits, and a click on a row applies it', async ({ page }) => {
   const ringside = await Ringside.open(page, { quiet: false });
   await ringside.look('Compare');
+  await ringside.click('Predicted');
   const row = page.getByRole('row', { name: /^Apply R 1, W 1/ });
   // With R = 1 the coordinator may answer from its own disk, but the client is 3 ms away from it.
   const readLatency = row.getByRole('cell').nth(3);

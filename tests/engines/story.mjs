@@ -13,7 +13,7 @@ const VIEWS = {
   Gossip: /“[A-E] is up”/,
   Twins: /reads were stale/,
   Staleness: /Stale copies/,
-  Compare: /Stale right after a write/,
+  Compare: /Measured with/,
   Ring: /green pear/,
 };
 

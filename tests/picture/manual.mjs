@@ -71,7 +71,7 @@ const PICTURES = {
   }],
   compare: ['', async (ringside) => {
     await afterOpening(ringside, 'Compare');
-    await ringside.viewIsComplete();
+    await ringside.page.locator('.measured table[aria-busy=false]').waitFor();
   }],
   ranges: ['?scenario=join-leave', (ringside) => toStep(ringside, 1)],
   gossip: ['?scenario=failure-detector', (ringside) => toStep(ringside, 3)],

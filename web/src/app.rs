@@ -1,6 +1,5 @@
 //! The app as a whole.
 
-mod compare;
 mod dialogs;
 mod panels;
 mod parts;

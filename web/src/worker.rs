@@ -1,7 +1,7 @@
 //! The program as a web worker: it loads one of the viewer's workers and runs it.
 
 use gloo::worker::Registrable;
-use ringside_viewer::workers::advisor::AdvisorWorker;
+use ringside_viewer::workers::comparer::Comparer;
 use ringside_viewer::workers::finder::Finder;
 use ringside_viewer::workers::latency_reader::LatencyReader;
 use ringside_viewer::workers::predictor::Predictor;
@@ -32,11 +32,11 @@ fn load(kind: WorkerKind) -> Loading<Box<dyn Worker>> {
     match kind {
         WorkerKind::Predictor => lazy!(predictor: Box<dyn Worker> = Box::new(Predictor::default())),
         WorkerKind::Finder => lazy!(finder: Box<dyn Worker> = Box::new(Finder::default())),
-        WorkerKind::Advisor => {
-            lazy!(advisor_worker: Box<dyn Worker> = Box::new(AdvisorWorker::default()))
+        WorkerKind::Comparer => {
+            lazy!(comparer: Box<dyn Worker> = Box::new(Comparer::default()))
         }
         WorkerKind::LatencyReader => {
-            lazy!(advisor_worker: Box<dyn Worker> = Box::new(LatencyReader::default()))
+            lazy!(latency_reader: Box<dyn Worker> = Box::new(LatencyReader::default()))
         }
         WorkerKind::Prover => lazy!(prover: Box<dyn Worker> = Box::new(Prover::default())),
     }

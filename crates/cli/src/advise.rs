@@ -135,6 +135,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
     } else if arguments.markdown {
         print(advice.markdown().trim_end())?;
         note(Advice::describe_model_limits());
+        note(&describe_assumptions(arguments));
     } else if arguments.link {
         let best = advice.rows.first().filter(|row| row.meets_slo());
         let best = best.context("no choice meets the SLO, so there is nothing to run")?;
@@ -208,6 +209,7 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
             advice.write_every
         ),
         Advice::describe_model_limits().to_owned(),
+        describe_assumptions(arguments),
         String::new(),
     ]);
     lines.extend(table_lines(advice));
@@ -234,6 +236,19 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
         lines.push(format!("\nN R W  why it fails\n{}", failure_lines.join("\n")));
     }
     lines.join("\n")
+}
+
+/// Says what the prediction assumes about nodes and writes, and what to use for another cluster.
+fn describe_assumptions(arguments: &Advise) -> String {
+    let nodes = match arguments.cluster.nodes {
+        Some(nodes) => format!("any of {} coordinates", count(nodes, "node")),
+        None => "no coordinator is a replica".to_owned(),
+    };
+    format!(
+        "Assumed: {nodes} (--nodes), and each key is written every {} (--write-every).\n\
+         To measure your own cluster and traffic, also under faults, use `ringside compare`.",
+        arguments.write_every
+    )
 }
 
 /// Names the best choice, and describes its consistency, availability, durability and data per node. A choice that may

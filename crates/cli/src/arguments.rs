@@ -17,6 +17,7 @@ use crate::changes::Changes;
 use crate::check::Check;
 use crate::clock::Clock;
 use crate::cluster::Cluster;
+use crate::compare::Compare;
 use crate::completions::Completions;
 use crate::export::Export;
 use crate::find::Find;
@@ -55,6 +56,8 @@ pub(crate) enum CliCommand {
     Find(Find),
     /// List the guarantees of a run, and whether they held
     Invariants(Invariants),
+    /// Measure each R and W against your SLOs, also under faults
+    Compare(Compare),
     /// Predict staleness and latency from network delays
     Predict(Predict),
     /// Recommend N, R and W for your latencies and SLO

@@ -98,6 +98,14 @@ const GROUPS: [(&str, &[Topic]); 5] = [
                 "",
             ),
             topic(
+                "compare",
+                [
+                    "ringside compare zones --survive node,zone",
+                    "ringside compare healthy --set load.rate=500 --csv",
+                ],
+                "1 if no choice is known to meet the SLOs",
+            ),
+            topic(
                 "predict",
                 [
                     "ringside predict --latency LNKD-DISK -r 2",

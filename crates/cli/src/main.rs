@@ -11,6 +11,7 @@ mod changes;
 mod check;
 mod clock;
 mod cluster;
+mod compare;
 mod completions;
 mod diagram;
 mod export;
@@ -68,6 +69,7 @@ fn main() -> ExitCode {
             invariants::list(&arguments).map(|()| ExitCode::SUCCESS)
         }
         CliCommand::Predict(arguments) => predict::predict(&arguments).map(|()| ExitCode::SUCCESS),
+        CliCommand::Compare(arguments) => compare::compare(&arguments),
         CliCommand::Advise(arguments) => advise::advise(&arguments),
         CliCommand::Clock(arguments) => clock::clock(&arguments).map(|()| ExitCode::SUCCESS),
         CliCommand::Quorum(arguments) => quorum::quorum(&arguments).map(|()| ExitCode::SUCCESS),

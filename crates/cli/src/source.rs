@@ -70,6 +70,11 @@ impl Source<'_> {
         is_link.then_some(&self.text)
     }
 
+    /// Replaces a link with a scenario, which the options can change.
+    pub(crate) fn replace_with(&mut self, scenario: &Scenario) {
+        self.text = scenario.to_json();
+    }
+
     /// Returns the name of the input, for messages.
     pub(crate) fn name(&self) -> &str {
         &self.name

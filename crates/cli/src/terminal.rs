@@ -7,6 +7,7 @@ use std::io::{self, Write};
 use anstream::{AutoStream, ColorChoice};
 use anyhow::Result;
 use clap::builder::styling::{AnsiColor, Style};
+use indicatif::{ProgressBar, ProgressStyle};
 use textwrap::{Options, WordSplitter};
 
 /// The widest line of help and of wrapped text, in columns.
@@ -49,6 +50,18 @@ pub(crate) fn coloured(word: &str, is_good: bool) -> String {
     }
     let style = if is_good { GOOD } else { BAD };
     format!("{style}{word}{style:#}")
+}
+
+/// Shows a progress bar on the error stream, if that is a terminal. `things` names what it counts.
+pub(crate) fn progress_bar(count: usize, things: &'static str) -> ProgressBar {
+    let bar = ProgressBar::new(count as u64).with_message(things);
+    if let Ok(style) =
+        ProgressStyle::with_template("{bar:40} {percent:>3}%  {pos} of {len} {msg}  {eta} left")
+    {
+        bar.set_style(style);
+    }
+    bar.tick();
+    bar
 }
 
 /// Reports why the command has failed.

@@ -3,6 +3,7 @@
 mod advise;
 mod check;
 mod checkers;
+mod compare;
 mod examples;
 mod export;
 mod files;

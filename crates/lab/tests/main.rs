@@ -3,7 +3,6 @@
 mod anomalies;
 mod answered;
 mod built_in;
-mod by_quorum;
 mod checklist;
 mod commands;
 mod companion;

@@ -356,7 +356,7 @@ fn metrics_do_not_depend_on_time_slices() {
             ringside_lab::staleness::Timescale::Compressed,
         ]
         .map(|timescale| lab.slo_status(timescale));
-        (lab.measured(), lab.series(), slo_statuses, lab.curve(), lab.by_quorum())
+        (lab.measured(), lab.series(), slo_statuses, lab.curve(), lab.phases().to_vec())
     };
     let whole = run(u64::MAX);
     assert!(whole.0.staleness.stale > 0 && whole.1.len() > 10 && !whole.3.is_empty());
@@ -370,16 +370,12 @@ fn operations_are_counted_under_the_quorum_that_is_in_force() {
     lab.advance_to(Instant::ZERO + Duration::from_ms(4_000));
     lab.command(Command::Quorum { n: 3, r: 1, w: 1 }).expect("possible");
     lab.advance_to(Instant::ZERO + Duration::from_ms(10_000));
-    let [weak, strict] = lab.by_quorum()[..] else { panic!("two quorums were in force") };
-    assert_eq!((weak.quorum.r(), strict.quorum.r()), (1, 2));
-    assert!(
-        (weak.in_force_ms - 6_000.0).abs() < 1e-9 && (strict.in_force_ms - 4_000.0).abs() < 1e-9
-    );
+    let [strict, weak] = *lab.phases() else { panic!("two quorums were in force") };
+    assert_eq!(weak.from.as_us(), 4_000_000);
     let measured = lab.measured();
     // What began under one and ended under the other is left out.
     let left_out = measured.staleness.reads - weak.reads - strict.reads;
     assert!((1..50).contains(&left_out), "{left_out}");
     assert!(weak.stale > 0 && weak.stale <= measured.staleness.stale);
     assert_eq!(strict.stale, 0, "overlapping quorums without a failure miss nothing");
-    assert!(weak.read_p99_ms < strict.read_p99_ms, "{weak:?} {strict:?}");
 }

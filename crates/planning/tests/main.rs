@@ -1,6 +1,8 @@
 //! Tests of plans for real clusters by the public interface.
 
 mod advisor;
+#[cfg(not(target_arch = "wasm32"))]
+mod compare;
 mod report;
 #[cfg(not(target_arch = "wasm32"))]
 mod sweep;

@@ -15,7 +15,8 @@ const HOSTILE: [&str; 7] = [
     "\u{1b}[31m\u{0}&amp;",
 ];
 
-const HEADINGS: [&str; 8] = [
+const HEADINGS: [&str; 9] = [
+    "Phases",
     "Settings",
     "Staleness, predicted and measured",
     "Measurements",
@@ -169,4 +170,18 @@ fn a_run_without_requests_can_be_reported() {
     let text = report(&Subject { run: &run, other: None, base_url: None }, ReportFormat::Markdown);
     assert!(text.contains("| reads | 0, and 0 failed |"), "{text}");
     assert!(text.contains("There was no alert."));
+}
+
+#[test]
+fn a_report_begins_with_the_phases_before_and_after_a_change() {
+    let mut run = Lab::open(scenario("latency-alone")).expect("possible");
+    run.advance_to(second(3));
+    run.command(Command::Quorum { n: 3, r: 2, w: 2 }).expect("possible");
+    run.advance_to(second(6));
+    let text = report(&Subject { run: &run, other: None, base_url: None }, ReportFormat::Markdown);
+    let phases = text.split("## ").nth(1).expect("a section");
+    assert!(phases.contains("| 0.000 s | 3.000 s | R 1, W 1 | "), "{phases}");
+    assert!(!phases.contains("R 1, W 1 | 0 of"), "{phases}");
+    assert!(phases.contains("| 3.000 s | 6.000 s | R 2, W 2 | 0 of "), "{phases}");
+    assert!(text.contains("with several phases together"));
 }

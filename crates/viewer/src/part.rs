@@ -33,8 +33,6 @@ pub enum Part {
     Puzzles,
     /// Assignments, worksheets, and the grading of a class.
     Teach,
-    /// The choice of N, R and W for measured latencies.
-    Advisor,
     /// Opening files.
     Files,
     /// The second window.

@@ -135,10 +135,9 @@ impl ViewModel {
         }
     }
 
-    /// Whether the tabs are tiles, if the window has room. The advisor's table needs the whole width.
+    /// Whether the tabs are tiles, if the window has room.
     pub fn has_tiles(&self) -> bool {
-        let shows_advisor = self.layout.view == ViewKind::Compare && self.layout.is_advisor_open;
-        self.layout.tabs == TabStyle::Tiles && !shows_advisor && !self.snapshot.tiles.is_empty()
+        self.layout.tabs == TabStyle::Tiles && !self.snapshot.tiles.is_empty()
     }
 
     /// Returns the line of the Staleness tile, which stands in the footer where there are no tiles. That view has its own counts.

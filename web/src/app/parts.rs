@@ -1,6 +1,6 @@
 //! The code of each part of the app, and the file that it is loaded from.
 
-use ringside_viewer::features::advisor::Advisor;
+use ringside_viewer::features::compare::Compare;
 use ringside_viewer::features::example::Editor;
 use ringside_viewer::features::explanations::Explanations;
 use ringside_viewer::features::files::Files;
@@ -27,7 +27,8 @@ use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Feature, LoadedFeature, Part};
 
-use super::{compare, dialogs, panels};
+use super::{dialogs, panels};
+use crate::components::compare::compare_view;
 use crate::components::controls::settings_panel;
 use crate::components::details::details_panel;
 use crate::components::example::example_panel;
@@ -65,7 +66,6 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::LessonCaption => lazy!(lessons: PartCode = components(lesson_caption)),
         Part::Illustration => lazy!(views: PartCode = components(illustration)),
         Part::Ranges => lazy!(views: PartCode = both::<Ranges>(ring_with_ranges)),
-        Part::Advisor => lazy!(staleness: PartCode = both::<Advisor>(compare::advisor)),
         Part::Example => lazy!(example: PartCode = both::<Editor>(example_panel)),
         Part::Puzzles => lazy!(lessons: PartCode = both::<Puzzles>(puzzles_screen)),
         Part::Teach => lazy!(teach: PartCode = both::<Teach>(teach_screen)),
@@ -106,7 +106,7 @@ fn load_view(view: ViewKind) -> Loading<PartCode> {
         ViewKind::Gossip => lazy!(views: PartCode = both::<Gossip>(scene_view)),
         ViewKind::Twins => lazy!(views: PartCode = both::<Twins>(scene_view)),
         ViewKind::Staleness => lazy!(staleness: PartCode = components(staleness_view)),
-        ViewKind::Compare => lazy!(staleness: PartCode = components(compare::compare)),
+        ViewKind::Compare => lazy!(staleness: PartCode = both::<Compare>(compare_view)),
     }
 }
 

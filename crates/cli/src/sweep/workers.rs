@@ -6,10 +6,10 @@ use std::sync::mpsc;
 use std::thread;
 
 use anyhow::{Context as _, Result};
-use indicatif::{ProgressBar, ProgressStyle};
 use ringside_planning::sweep::{RunResult, Sweep};
 
 use crate::stop::Stop;
+use crate::terminal::progress_bar;
 
 /// Simulates runs on `jobs` threads, and passes each to `keep` as it is finished. Returns early if a stop is
 /// requested; unfinished runs are then dropped. A problem with one run stops all.
@@ -34,8 +34,7 @@ pub(super) fn run(
             }
         }
     };
-    let bar = new_bar(run_numbers.len());
-    bar.tick();
+    let bar = progress_bar(run_numbers.len(), "runs");
     let mut problem = None;
     thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
@@ -55,13 +54,4 @@ pub(super) fn run(
     });
     bar.finish_and_clear();
     problem.map_or(Ok(()), Err)
-}
-
-/// Creates a progress bar on the error stream, which is visible only on a terminal.
-fn new_bar(run_count: usize) -> ProgressBar {
-    let bar = ProgressBar::new(run_count as u64);
-    match ProgressStyle::with_template("{bar:40} {percent:>3}%  {pos} of {len} runs  {eta} left") {
-        Ok(style) => bar.with_style(style),
-        Err(_) => bar,
-    }
 }

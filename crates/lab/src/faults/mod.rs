@@ -92,22 +92,4 @@ impl Fault {
             Impact::Impairs | Impact::Misdates => false,
         }
     }
-
-    /// Whether the fault changes how long messages take or how many are lost, so that the measurements under each N, R
-    /// and W start again.
-    const fn changes_network(self) -> bool {
-        match self {
-            Self::Slow(_)
-            | Self::SlowLink(..)
-            | Self::LossyLink(..)
-            | Self::Loss
-            | Self::UnreliableLinks => true,
-            Self::Down(_)
-            | Self::Paused(_)
-            | Self::Overloaded(_)
-            | Self::WrongClock(_)
-            | Self::Cuts
-            | Self::Clog(..) => false,
-        }
-    }
 }

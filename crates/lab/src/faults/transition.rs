@@ -153,13 +153,6 @@ impl<'run> Transition<'run> {
         matches!(self, Self::Change(aspect) if aspect.changes_model())
             || self.fault().is_some_and(|fault| !fault.defeats_predictions())
     }
-
-    /// Whether the measurements under each N, R and W start again. Consistency levels restart them, because the same
-    /// numbers then mean something else.
-    pub(crate) fn restarts_quorum_figures(self) -> bool {
-        matches!(self, Self::Change(aspect) if aspect.changes_model() && aspect != Aspect::Quorum)
-            || self.fault().is_some_and(Fault::changes_network)
-    }
 }
 
 impl Aspect {

@@ -161,7 +161,7 @@ pub(crate) fn summarise_intervention(intervention: &Intervention) -> String {
 }
 
 /// Describes which node clients choose as the coordinator.
-pub(crate) fn describe_coordinator_choice(choice: CoordinatorChoice) -> &'static str {
+pub fn describe_coordinator_choice(choice: CoordinatorChoice) -> &'static str {
     match choice {
         CoordinatorChoice::Replica => text!("one of the key's replicas"),
         CoordinatorChoice::Any => text!("any node" in "clients ask"),

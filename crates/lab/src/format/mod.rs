@@ -32,10 +32,8 @@ mod slo;
 
 pub(crate) use clocks::{describe_context, vector_clock};
 pub use clocks::{stamp, timestamp};
-pub use interventions::describe_intervention;
-pub(crate) use interventions::{
-    describe_coordinator_choice, describe_links, signed_duration, summarise_intervention,
-};
+pub use interventions::{describe_coordinator_choice, describe_intervention};
+pub(crate) use interventions::{describe_links, signed_duration, summarise_intervention};
 pub use people::Person;
 pub use phrases::{
     client_name, client_text, counter_totals, describe_levels, describe_value, endpoint_name,

@@ -27,14 +27,11 @@ impl RunChecker {
         let ring = Arc::clone(cluster.ring());
         let quorum = cluster.quorum();
         let replicas = Replicas { ring, n: quorum.n() };
-        let workload = cluster.workload().cloned();
         let rules = OracleRules::new(cluster.settings(), cluster.time_of_day());
         let faults = ActiveFaults::of_cluster(cluster);
         Self {
             summary: Summary::default(),
-            metrics: Box::new(MetricsObserver::new(
-                scenario, replicas, quorum, workload, rules, faults,
-            )),
+            metrics: Box::new(MetricsObserver::new(scenario, replicas, rules, faults)),
             anomalies: Anomalies::default(),
             marks: MarkLog::default(),
         }

@@ -1,9 +1,10 @@
 //! The present settings of a run, as a scenario from which a new run can start.
 
+use ringside_sim::CoordinatorChoice;
 use ringside_store::{Duration, NodeId};
 
 use crate::lab::Lab;
-use crate::scenario::{Cluster, Command, Distribution, Network, Scenario, Workload};
+use crate::scenario::{Cluster, Command, Distribution, Network, Scenario, Tokens, Workload};
 
 /// Returns the run's present settings with its starting data, and without its later history and faults.
 pub fn present_scenario(lab: &Lab) -> Scenario {
@@ -112,6 +113,32 @@ pub fn present_traffic(lab: &Lab) -> Workload {
     }
 }
 
+/// Returns how clients choose their coordinators under traffic. Unless the scenario or the user has said otherwise, each
+/// client keeps to one node, and so to one side of a partition.
+pub fn coordinators_under_traffic(lab: &Lab) -> CoordinatorChoice {
+    let commands = lab.commands();
+    let last = commands.iter().rposition(|(_, command)| matches!(command, Command::Coordinator(_)));
+    let is_by_switch = |index: usize| match commands.get(index + 1) {
+        Some((at, Command::Workload(_))) => *at == commands[index].0,
+        _ => false,
+    };
+    let present = lab.cluster().coordinator();
+    let is_chosen = last.is_some_and(|index| !is_by_switch(index))
+        || has_own_traffic(lab.scenario())
+        || present != CoordinatorChoice::default();
+    if is_chosen { present } else { CoordinatorChoice::Fixed }
+}
+
+/// Returns the settings that the run has, or would have, with the Traffic switch on.
+pub fn scenario_under_traffic(lab: &Lab) -> Scenario {
+    let mut scenario = present_scenario(lab);
+    if !scenario.workload.on {
+        scenario.workload.on = true;
+        scenario.cluster.coordinator = coordinators_under_traffic(lab);
+    }
+    scenario
+}
+
 /// Returns the traffic of a run that has none, switched off. Most of its keys are seldom used, so that they stay stale
 /// until they are repaired.
 pub fn usual_traffic() -> Workload {
@@ -126,6 +153,17 @@ pub fn usual_traffic() -> Workload {
 }
 
 impl Scenario {
+    /// Divides the ring by other tokens. Positions and replicas that were chosen by hand go with the old ones.
+    pub fn replace_tokens(&mut self, tokens: Tokens) {
+        self.cluster.partitions = None;
+        self.cluster.tokens = tokens;
+        self.keys.retain_mut(|key| {
+            key.at = None;
+            key.on.clear();
+            key.data_type.is_some()
+        });
+    }
+
     /// Drops what names a node beyond the cluster's last: its clock, its links, and its part in the starting data.
     pub fn forget_missing_nodes(&mut self) {
         let count = self.cluster.nodes;

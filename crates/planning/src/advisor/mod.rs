@@ -311,18 +311,6 @@ impl Advice {
         ranking::has_p99(&self.rows)
     }
 
-    /// Lists each choice with the sum of its read latency and its write latency, in milliseconds. These are p99
-    /// latencies if [`Self::has_p99`] is true, and medians otherwise. Choices whose latencies are unknown are left out.
-    pub fn total_latencies(&self) -> impl Iterator<Item = (&AdviceRow, f64)> {
-        let has_p99 = self.has_p99();
-        // The criteria are the read latency, the write latency and the share of stale reads. An unknown latency is
-        // infinite.
-        let criteria = self.rows.iter().map(move |row| (row, ranking::criteria(row, has_p99)));
-        criteria
-            .map(|(row, [read_ms, write_ms, _])| (row, read_ms + write_ms))
-            .filter(|(_, total_ms)| total_ms.is_finite())
-    }
-
     /// Returns the number of choices that meet the SLO. They come first in `rows`.
     pub fn passing_count(&self) -> usize {
         self.rows.iter().take_while(|row| row.meets_slo()).count()

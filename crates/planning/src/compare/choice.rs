@@ -2,7 +2,8 @@
 
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::Tolerance;
-use ringside_lab::{Command, Level, Levels, Operation, Placement, Quorum};
+use ringside_lab::{Command, Lab, Level, Levels, Operation, Placement, Quorum, Scenario};
+use serde::{Deserialize, Serialize};
 
 /// Returns the consistency levels that stores have names for, with their sizes among `n` replicas.
 const fn levels(n: u16) -> [(Level, u16); 3] {
@@ -17,7 +18,7 @@ fn quorums_to_compare(in_force: Quorum) -> Vec<Quorum> {
 }
 
 /// Names the levels of reads and writes, such as `ONE / QUORUM`, or returns `None` if R or W is no level.
-pub fn level_names(quorum: Quorum) -> Option<String> {
+fn level_names(quorum: Quorum) -> Option<String> {
     Some(format!(
         "{} / {}",
         level_name(quorum.n(), quorum.r())?,
@@ -43,7 +44,7 @@ const LEVELS_WITH_CENTRES: [[Level; 2]; 8] = [
 ];
 
 /// A row of Compare.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QuorumChoice {
     /// N, with the numbers of answers that reads and writes need.
     pub quorum: Quorum,
@@ -55,6 +56,31 @@ impl QuorumChoice {
     /// Returns the choice that is in force.
     pub const fn of(frame: &Frame) -> Self {
         Self { quorum: frame.quorum, levels: frame.levels }
+    }
+
+    /// Returns the choice that is in force in a run.
+    pub const fn in_force(lab: &Lab) -> Self {
+        Self { quorum: lab.cluster().quorum(), levels: lab.cluster().levels() }
+    }
+
+    /// Lets a scenario start with this choice.
+    pub const fn apply_to(self, scenario: &mut Scenario) {
+        let cluster = &mut scenario.cluster;
+        cluster.r = self.quorum.r();
+        cluster.w = self.quorum.w();
+        cluster.read_level = self.levels.read;
+        cluster.write_level = self.levels.write;
+    }
+
+    /// Names the choice in a sentence: `R 2, W 2`, `LOCAL_QUORUM`, or `ONE / ALL`.
+    pub fn label(self) -> String {
+        match self.levels.read {
+            Some(level) if self.levels.write == Some(level) => level.name().to_owned(),
+            _ => match self.name().filter(|_| self.levels != Levels::default()) {
+                Some(levels) => levels,
+                None => format!("R {}, W {}", self.quorum.r(), self.quorum.w()),
+            },
+        }
     }
 
     /// Lists the rows of Compare while this choice is in force. It is always one of them.

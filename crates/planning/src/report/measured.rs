@@ -45,7 +45,11 @@ const ROWS: [MeasurementRow; 23] = [
 /// Returns the section with the measurements.
 pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
     let row = |(name, value): MeasurementRow| (name, runs.iter().map(value).collect());
-    vec![Block::Heading("Measurements"), Block::Table(table_by_run(runs, ROWS.map(row)))]
+    vec![
+        Block::Heading("Measurements"),
+        Block::Text("These figures cover the whole run, with all its phases together.".to_owned()),
+        Block::Table(table_by_run(runs, ROWS.map(row))),
+    ]
 }
 
 fn operations(operations: &OperationReport) -> String {

@@ -1,6 +1,6 @@
 //! Reports: one self-contained document about one or two runs.
 //!
-//! A report has the settings, PBS's predictions next to the measurements, the charts, the SLO status, the verdicts, the
+//! A report has the phases, the settings, PBS's predictions next to the measurements, the charts, the SLO status, the verdicts, the
 //! first operation that differs between two runs, and the links that reproduce them. It is always in English, and the
 //! same runs give the same text.
 //!
@@ -17,6 +17,7 @@
 //! ```
 
 mod chart;
+mod choices;
 mod difference;
 mod document;
 mod escape;
@@ -25,6 +26,7 @@ mod html;
 mod markdown;
 mod measured;
 mod over_time;
+mod phases;
 mod reproduce;
 mod run;
 mod settings;
@@ -35,6 +37,8 @@ mod verdicts;
 pub use escape::markdown as markdown_text;
 
 pub use chart::plot_as_svg;
+pub use choices::choices_report;
+pub(crate) use choices::list_settings;
 
 use ringside_language::in_english;
 
@@ -100,6 +104,7 @@ fn document(subject: &Subject<'_>) -> Document {
          independent."
             .to_owned(),
     )];
+    blocks.extend(phases::blocks(&runs));
     blocks.extend(settings::blocks(&runs));
     blocks.extend(staleness::blocks(&runs));
     blocks.extend(measured::blocks(&runs));

@@ -93,7 +93,10 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
         }
     }
     if !always_zero_names.is_empty() {
-        blocks.push(Block::Text(format!("Always zero: {}.", always_zero_names.join(", "))));
+        blocks.push(Block::Text(format!(
+            "Zero at every point of its chart: {}.",
+            always_zero_names.join(", ")
+        )));
     }
     if end_ms > 0.0 {
         blocks.push(Block::Table(table(runs, &windows_by_run, end_ms)));

@@ -44,30 +44,42 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
     blocks
 }
 
-/// Returns a table with one row for each setting and one column for each run. A row is left out if its setting is off
-/// or absent in every run.
+type RowDefinition = (&'static str, fn(&Lab) -> String);
+
+fn build_row((name, cell_of): RowDefinition, labs: &[&Lab]) -> (&'static str, Vec<String>) {
+    (name, labs.iter().copied().map(cell_of).collect())
+}
+
+/// Returns a table with one row for each setting and one column for each run.
 fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
-    type RowDefinition = (&'static str, fn(&Lab) -> String);
     const FIRST_ROWS: [RowDefinition; 4] = [
         ("Scenario", |lab| lab.scenario().title.clone()),
         ("Seed", |lab| lab.scenario().seed.to_string()),
         ("Virtual time", |lab| moment(lab.now())),
         ("Nodes", |lab| thousands(lab.cluster().ring().nodes().len() as u64)),
     ];
-    const LAST_ROWS: [RowDefinition; 5] = [
+    let labs: Vec<&Lab> = runs.iter().map(|run| run.lab).collect();
+    table_by_run(runs, FIRST_ROWS.map(|row| build_row(row, &labs)).into_iter().chain(rows(&labs)))
+}
+
+/// Lists the settings of the store, the network and the traffic, each with its value in each run. A setting that is off or absent in
+/// every run is left out.
+pub(super) fn rows(labs: &[&Lab]) -> Vec<(&'static str, Vec<String>)> {
+    const LAST_ROWS: [RowDefinition; 7] = [
+        ("Zones", |lab| match lab.scenario().shape().zones {
+            1 => empty_cell(),
+            zones => zones.to_string(),
+        }),
+        ("Request timeout", |lab| configured_duration(lab.scenario().cluster.request_timeout)),
         ("Consistency levels", levels_cell),
         ("Delay between nodes", |lab| describe_mean(lab.latency().mean_ms())),
         ("Delays of reads and writes", |lab| lab.legs().map_or_else(empty_cell, describe_legs)),
         ("Regions", describe_regions),
         ("Load", describe_workload),
     ];
-    let build_row = |(name, cell_of): RowDefinition| {
-        (name, runs.iter().map(|run| cell_of(run.lab)).collect::<Vec<String>>())
-    };
-    // A `TwinSetting` is a setting that the app can vary in a side-by-side comparison, such as N or read repair. These
-    // settings go between `FIRST_ROWS` and `LAST_ROWS`.
+    // A `TwinSetting` is a setting that the app can vary in a side-by-side comparison, such as N or read repair.
     let twin_settings_by_run: Vec<Vec<TwinSetting>> =
-        runs.iter().map(|run| TwinSetting::all_current(run.lab)).collect();
+        labs.iter().copied().map(TwinSetting::all_current).collect();
     let mut names: Vec<&'static str> = Vec::new();
     for setting in twin_settings_by_run.iter().flatten() {
         // `TwinSetting::Latency` can only name a preset, but a run may have custom delays. So it is skipped here, and
@@ -86,11 +98,12 @@ fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
     let is_in_use = |(_, values): &(&str, Vec<String>)| {
         values.iter().any(|value| !matches!(value.as_str(), "off" | EMPTY_CELL))
     };
-    let rows = FIRST_ROWS.into_iter().map(build_row);
-    let rows = rows
-        .chain(names.into_iter().map(twin_setting_row))
-        .chain(LAST_ROWS.into_iter().map(build_row));
-    table_by_run(runs, rows.filter(is_in_use))
+    names
+        .into_iter()
+        .map(twin_setting_row)
+        .chain(LAST_ROWS.map(|row| build_row(row, labs)))
+        .filter(is_in_use)
+        .collect()
 }
 
 fn empty_cell() -> String {

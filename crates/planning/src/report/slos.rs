@@ -56,8 +56,11 @@ fn runbook_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
 
 fn describe_window(run: &ReportedRun<'_>) -> String {
     let slo_status = run.lab.slos_for_run();
+    let start_ms = (run.lab.now().as_ms() - slo_status.window_ms).max(0.0);
+    let has_change = run.lab.phases().iter().any(|phase| phase.from.as_ms() > start_ms);
+    let phases = if has_change { ", with several phases together" } else { "" };
     let window = format!(
-        "{}: evaluated over the last {}.",
+        "{}: evaluated over the last {}{phases}.",
         run.name,
         configured_duration(duration(slo_status.window_ms))
     );
@@ -66,7 +69,7 @@ fn describe_window(run: &ReportedRun<'_>) -> String {
     }
     let compression = rounded(slo_status.compression, 1);
     format!(
-        "{window} The run is shorter than the SLO window, so all SLO durations are divided by {compression}."
+        "{window} The run is shorter than the SLO window, so the window and the waits of the alerts are divided by {compression}."
     )
 }
 

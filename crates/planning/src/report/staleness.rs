@@ -33,6 +33,11 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
                 .to_owned(),
         ),
         Block::Table(table(runs)),
+        Block::Text(
+            "The predictions are for the settings at the end of the run, and freshness is measured \
+             since these last changed. The measured latencies cover the whole run."
+                .to_owned(),
+        ),
     ];
     let all_caveats: Vec<String> =
         runs.iter().flat_map(|run| caveats(run, runs.len() > 1)).collect();
@@ -165,15 +170,6 @@ fn caveats(run: &ReportedRun<'_>, prefix_run_name: bool) -> Vec<String> {
              predicted latencies do not include it.",
             measured_duration(duration(one_way_ms))
         ));
-    }
-    // `by_quorum` has an entry for each (N, R, W) that the run has used. `quorum_figures_start` is the time at which a
-    // setting other than N, R and W last changed.
-    if lab.by_quorum().len() > 1 || lab.quorum_figures_start() > ringside_store::Instant::ZERO {
-        reasons.push(
-            "The settings changed during the run. Predictions and shares of fresh reads are for the \
-             final settings; measured latencies are for the whole run."
-                .to_owned(),
-        );
     }
     if prefix_run_name {
         reasons.iter_mut().for_each(|reason| *reason = format!("{}: {reason}", run.name));

@@ -29,6 +29,7 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
     };
     let mut blocks = vec![
         Block::Heading("Verdicts"),
+        Block::Text("These verdicts cover the whole run.".to_owned()),
         Block::Table(table_by_run(runs, longest.iter().map(row))),
         Block::List(runs.iter().map(summary).collect()),
     ];

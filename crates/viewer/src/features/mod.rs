@@ -1,7 +1,7 @@
 //! The features: what the viewer can do beyond the first screen. Each is a [`Feature`] with its own
 //! state, and adds its data to the [`Snapshot`].
 
-pub mod advisor;
+pub mod compare;
 mod course;
 pub mod example;
 pub mod explanations;

@@ -13,7 +13,7 @@ use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::tiles::Tile;
 use ringside_lab::{Command, Instant, NodeId};
 
-use super::advisor::AdvisorState;
+use super::compare::CompareFrame;
 use super::example::{DiagramFrame, ExampleFrame, HistoryFrame};
 use super::explanations::Why;
 use super::find::FindState;
@@ -133,8 +133,6 @@ pub struct Snapshot {
     pub teach: Option<Rc<TeachFrame>>,
     /// The state of the Find dialog, which searches for a run, while it is open.
     pub find_dialog: Option<FindState>,
-    /// The state of the advisor, while it is open.
-    pub advisor: Option<Rc<AdvisorState>>,
     /// The groups of Settings, while it is open.
     pub settings: Rc<Vec<GroupFrame>>,
     /// The link that "Share" has copied last.
@@ -178,6 +176,8 @@ pub enum ViewFrame {
     Strips(Rc<Strips>),
     /// The table of the nodes in the Staleness view.
     Nodes(Rc<NodeTable>),
+    /// The measured table of Compare.
+    Compare(Rc<CompareFrame>),
 }
 
 impl Snapshot {
@@ -243,7 +243,6 @@ impl Snapshot {
             puzzle: None,
             teach: None,
             find_dialog: None,
-            advisor: None,
             settings: Rc::default(),
             share: None,
             has_second_window: session.has_second_window,
@@ -260,6 +259,14 @@ impl Snapshot {
     /// Adds the open view's offers to the caption, unless the caption already has an offer, such as a step of the tour.
     pub(super) fn add_offers(&mut self, session: &Session, offers: Vec<Offer>) {
         if session.may_offer() && self.offers.is_empty() && !session.run.timeline.is_in_the_past() {
+            self.first_view_offer = offers.first().copied();
+            self.offers = offers;
+        }
+    }
+
+    /// Puts these offers in place of all others.
+    pub(super) fn replace_offers(&mut self, session: &Session, offers: Vec<Offer>) {
+        if !session.is_read_only() {
             self.first_view_offer = offers.first().copied();
             self.offers = offers;
         }

@@ -1,8 +1,7 @@
 //! The Twins view, which compares the *shown run* with an *other run* that advances in step with it.
 //!
-//! The other run is usually a *twin*: the same run with one setting changed. It can also be another branch, or a run
-//! with the N, R and W that the advisor suggests. A `Companion` holds the other run, and compares the operations of the
-//! two.
+//! The other run is usually a *twin*: the same run with one setting changed. It can also be another branch.
+//! A `Companion` holds the other run, and compares the operations of the two.
 
 pub use crate::message::{CompareWith, TwinsMessage};
 
@@ -99,9 +98,6 @@ impl TwinsFrame {
             Some(CompareWith::Run(number)) => {
                 [this_run(), RunName { number, forked_at: None }.short_name()]
             }
-            Some(CompareWith::Advised(quorum)) => {
-                [this_run(), format!("N {}, R {}, W {}", quorum.n(), quorum.r(), quorum.w())]
-            }
             None => [this_run(), text!("The other run").to_owned()],
         }
     }
@@ -116,8 +112,6 @@ impl PartialEq for TwinsFrame {
 /// The feature that builds the Twins view.
 #[derive(Debug, Default)]
 pub struct Twins {
-    /// The run with the advisor's N, R and W, at time zero.
-    advised_run: Option<Rc<Timeline>>,
     /// The comparison in progress. It is created when the view is open, and discarded when the user chooses a different
     /// run to compare with.
     comparison: Option<Comparison>,
@@ -147,8 +141,6 @@ enum OtherRunError {
     Setting(ScenarioError),
     #[error("{}", text!("Run {number} is no longer kept"))]
     BranchGone { number: u32 },
-    #[error("{}", text!("the run is no longer kept"))]
-    AdvisedRunGone,
 }
 
 impl Twins {
@@ -159,7 +151,7 @@ impl Twins {
         if is_shown { comparison.companion.as_ref().ok() } else { None }
     }
 
-    fn begin_comparison(&self, session: &Session) -> Comparison {
+    fn begin_comparison(session: &Session) -> Comparison {
         let timeline = &session.run.timeline;
         let branches = &session.run.branches;
         // The user may have switched to the very branch that was chosen for the comparison. Ignore the choice then, so
@@ -177,10 +169,6 @@ impl Twins {
             CompareWith::Run(number) => {
                 branches.kept(number).map(companion_of).ok_or(OtherRunError::BranchGone { number })
             }
-            CompareWith::Advised(_) => {
-                let other = self.advised_run.as_deref().map(companion_of);
-                other.ok_or(OtherRunError::AdvisedRunGone)
-            }
         };
         Comparison {
             user_choice: session.compare_with,
@@ -197,7 +185,7 @@ impl Twins {
             compare_with: Some(comparison.compare_with),
             shown_setting: match comparison.compare_with {
                 CompareWith::Setting(setting) => setting.with_current_value(timeline.lab()),
-                _ => None,
+                CompareWith::Run(_) => None,
             },
             alternative_settings: TwinSetting::alternatives(timeline.lab()),
             ..TwinsFrame::default()
@@ -288,19 +276,11 @@ impl Feature for Twins {
     fn handle(&mut self, session: &mut Session, message: TwinsMessage) {
         match message {
             TwinsMessage::Compare(compare_with) => session.compare_with = Some(compare_with),
-            TwinsMessage::CompareAdvised(quorum, run) => {
-                session.compare_with = Some(CompareWith::Advised(quorum));
-                self.advised_run = Some(run);
-                self.forget_comparison();
-            }
             TwinsMessage::ToNextDifference => self.go_to_next_difference(session),
         }
     }
 
     fn on_change(&mut self, _session: &mut Session, change: Change) {
-        if change == Change::Run {
-            self.advised_run = None;
-        }
         if matches!(change, Change::Run | Change::Branch) {
             self.forget_comparison();
         }
@@ -319,7 +299,7 @@ impl Feature for Twins {
             self.forget_comparison();
         }
         let mut comparison =
-            self.comparison.take().unwrap_or_else(|| self.begin_comparison(session));
+            self.comparison.take().unwrap_or_else(|| Self::begin_comparison(session));
         comparison.has_caught_up = match &mut comparison.companion {
             Ok(companion) => deadline.repeat_until(&mut || companion.follow(&session.run.timeline)),
             Err(_) => true,

@@ -40,6 +40,7 @@ pub(crate) use steps::{RemoteAction, Situation};
 pub use story::{Phase, PreparedStory, StoryState, story_of};
 pub use tour::TourPosition;
 
+use crate::state::layout::CompareTable;
 use lesson::OpenLesson;
 use puzzle::OpenPuzzle;
 
@@ -99,6 +100,16 @@ impl Guide {
             }
             State::Lesson(_) => self.story().map(|_| Mode::Story),
             State::Example(..) => Some(Mode::Example),
+        }
+    }
+
+    /// Returns the table that Compare shows. Only free play begins with the measured one, and lessons, typed examples and
+    /// puzzles have no SLOs to measure.
+    pub fn compare_table(&self, chosen: Option<CompareTable>) -> CompareTable {
+        match self.state {
+            State::Free | State::Opening(_) => chosen.unwrap_or(CompareTable::Measured),
+            State::Story(_) | State::Tour(_) => chosen.unwrap_or(CompareTable::Predicted),
+            State::Lesson(_) | State::Example(_) | State::Puzzle(_) => CompareTable::Predicted,
         }
     }
 

@@ -7,7 +7,6 @@
 //!
 //! The messages of the features are defined here too, so that the session can post them without knowing the features.
 
-mod advisor;
 mod guides;
 mod puzzles;
 mod runs;
@@ -15,7 +14,6 @@ mod settings;
 mod teach;
 mod views;
 
-pub use advisor::{AdvisorMessage, Field, LatencySource};
 pub use guides::{ExampleMessage, IncidentMessage, LessonMessage, StoryMessage, StoryPosition};
 pub use puzzles::{PendingChoice, PuzzleMessage};
 pub use runs::{
@@ -25,8 +23,8 @@ pub use runs::{
 pub use settings::{Control, SettingsMessage};
 pub use teach::{ChosenFile, TeachMessage};
 pub use views::{
-    AllMessagesMessage, CompareWith, GossipViewMessage, MerkleMessage, RangesMessage, TwinsMessage,
-    VersionsMessage,
+    AllMessagesMessage, CompareMessage, CompareWith, GossipViewMessage, MerkleMessage,
+    RangesMessage, TwinsMessage, VersionsMessage,
 };
 
 use std::convert::Infallible;
@@ -37,6 +35,7 @@ use ringside_lab::staleness::Timescale;
 use ringside_lab::story::Percentile;
 use ringside_lab::timeline::{Column, Mark};
 use ringside_lab::{Command, Duration, Instant, MessageId, NodeId, Person, RequestId};
+use ringside_planning::compare::Situation;
 
 use crate::drawing::Point;
 use crate::effect::Timer;
@@ -44,7 +43,9 @@ use crate::part::Part;
 use crate::state::disclosures::Disclosure;
 use crate::state::group_action::GroupAction;
 use crate::state::key_settings::KeySettings;
-use crate::state::layout::{ChartSpan, Dialog, SettingsGroup, SidePanel, StalenessChart, TabStyle};
+use crate::state::layout::{
+    ChartSpan, CompareTable, Dialog, SettingsGroup, SidePanel, StalenessChart, TabStyle,
+};
 use crate::state::mechanism::Mechanism;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
@@ -126,8 +127,8 @@ pub enum Message {
     File(FileMessage),
     /// Controls the dialog that searches for a run with a given outcome.
     Find(FindMessage),
-    /// Controls the advisor, which suggests N, R and W for measured latencies.
-    Advisor(AdvisorMessage),
+    /// Controls the measured table of Compare.
+    Compare(CompareMessage),
     /// Changes a setting.
     Settings(SettingsMessage),
     /// Controls the second window.
@@ -182,7 +183,7 @@ impl_from_for_message!(
     Teach(TeachMessage),
     File(FileMessage),
     Find(FindMessage),
-    Advisor(AdvisorMessage),
+    Compare(CompareMessage),
     Settings(SettingsMessage),
     Window(WindowMessage),
     Share(ShareMessage),
@@ -230,7 +231,7 @@ impl_feature_message!(
     Teach(TeachMessage),
     File(FileMessage),
     Find(FindMessage),
-    Advisor(AdvisorMessage),
+    Compare(CompareMessage),
     Settings(SettingsMessage),
     Share(ShareMessage),
     Host(HostMessage),
@@ -293,8 +294,10 @@ pub enum LayoutMessage {
     ShowSettings(Option<SettingsGroup>),
     /// Opens a dialog, or closes the dialog for `None`.
     ShowDialog(Option<Dialog>),
-    /// Shows or hides the advisor in the Compare view.
-    ShowAdvisor(bool),
+    /// Chooses the table of the Compare view.
+    ShowTable(CompareTable),
+    /// Ticks a fault in the measured table, or takes its tick away.
+    Survive(Situation, bool),
     /// Opens or closes a collapsible section.
     ToggleDisclosure(Disclosure),
     /// Enters or leaves Stage, the mode for projectors.

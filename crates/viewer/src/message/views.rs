@@ -1,11 +1,9 @@
 //! The messages of the views.
 
-use std::rc::Rc;
-
 use ringside_lab::messages::PagePosition;
-use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::TwinSetting;
-use ringside_lab::{Instant, NodeId, Quorum, RequestId};
+use ringside_lab::{Instant, NodeId, RequestId};
+use ringside_planning::compare::Place;
 
 use crate::state::family::Family;
 
@@ -59,13 +57,18 @@ pub enum RangesMessage {
     ShowHandover(bool),
 }
 
+/// An action in the measured table of Compare.
+#[derive(Clone, Copy, Debug)]
+pub enum CompareMessage {
+    /// Plays the first run of a cell.
+    Watch(Place),
+}
+
 /// An action in the Twins view.
 #[derive(Clone, Debug)]
 pub enum TwinsMessage {
     /// Chooses the run to compare with.
     Compare(CompareWith),
-    /// Compares with this new run, which uses the N, R and W that the advisor suggests.
-    CompareAdvised(Quorum, Rc<Timeline>),
     /// Goes to the next operation whose answers differ, or to the first such operation if there is no later one.
     ToNextDifference,
 }
@@ -77,8 +80,6 @@ pub enum CompareWith {
     Setting(TwinSetting),
     /// The run or branch with this number.
     Run(u32),
-    /// A run with the N, R and W that the advisor suggests.
-    Advised(Quorum),
 }
 
 impl CompareWith {

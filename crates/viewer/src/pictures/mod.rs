@@ -59,7 +59,9 @@ pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
         ViewFrame::Nothing if model.layout.view == ViewKind::Ring => {
             return ring::scene(viewer, size);
         }
-        ViewFrame::Nothing | ViewFrame::Strips(_) | ViewFrame::Nodes(_) => return None,
+        ViewFrame::Nothing | ViewFrame::Strips(_) | ViewFrame::Nodes(_) | ViewFrame::Compare(_) => {
+            return None;
+        }
     })
 }
 

@@ -8,7 +8,7 @@ use crate::message::LayoutMessage;
 use crate::part::Part;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
-use crate::state::layout::{DisplayMode, SettingsGroup, SidePanel, StalenessChart};
+use crate::state::layout::{CompareTable, DisplayMode, SettingsGroup, SidePanel, StalenessChart};
 use crate::state::storage::StorageKey;
 use crate::state::view::{RANGES_NAME, ViewKind};
 
@@ -23,7 +23,13 @@ impl Session {
             LayoutMessage::ShowPanel(panel) => self.show_panel(panel),
             LayoutMessage::ShowSettings(group) => self.show_settings(group),
             LayoutMessage::ShowDialog(dialog) => self.layout.dialog = dialog,
-            LayoutMessage::ShowAdvisor(is_open) => self.layout.is_advisor_open = is_open,
+            LayoutMessage::ShowTable(table) => {
+                self.layout.compare_table = Some(table);
+                self.layout.panel.take_if(|panel| *panel == SidePanel::Details);
+            }
+            LayoutMessage::Survive(fault, is_ticked) => {
+                self.layout.survival = self.layout.survival.with(fault, is_ticked);
+            }
             LayoutMessage::ToggleDisclosure(disclosure) => self.toggle_disclosure(disclosure),
             LayoutMessage::SetTabs(style) => self.layout.tabs = style,
             LayoutMessage::ToggleStage => self.layout.is_stage_on = !self.layout.is_stage_on,
@@ -174,9 +180,6 @@ impl Session {
             parts.push(Part::View(layout.view));
         }
         parts.extend(layout.shows_ranges().then_some(Part::Ranges));
-        if layout.view == ViewKind::Compare && layout.is_advisor_open {
-            parts.push(Part::Advisor);
-        }
         parts.extend(self.selection.menu.map(|_| Part::Inspector));
         parts.extend(self.selection.inspected.map(|_| Part::Panel(SidePanel::Node)));
         // An embedded app shows no other panel.
@@ -200,10 +203,17 @@ impl Session {
         parts
     }
 
+    /// Whether Compare is open, and shows its measured table.
+    pub(crate) fn shows_measured_table(&self) -> bool {
+        self.layout.view == ViewKind::Compare
+            && self.guide.compare_table(self.layout.compare_table) == CompareTable::Measured
+    }
+
     /// Whether the open view or panel shows the detailed measurements of staleness.
     pub(crate) fn shows_measurements(&self) -> bool {
         match (self.layout.view, self.layout.panel) {
-            (ViewKind::Compare, _) | (_, Some(SidePanel::Measurements)) => true,
+            (ViewKind::Compare, _) => !self.shows_measured_table(),
+            (_, Some(SidePanel::Measurements)) => true,
             (ViewKind::Staleness, _) => self.layout.staleness_chart == StalenessChart::AfterWrite,
             _ => false,
         }

@@ -239,7 +239,7 @@ impl Session {
             Message::Puzzle(_) => return Some((Part::Puzzles, message)),
             Message::File(_) => return Some((Part::Files, message)),
             Message::Find(_) => return Some((Part::Dialog(Dialog::Find), message)),
-            Message::Advisor(_) => return Some((Part::Advisor, message)),
+            Message::Compare(_) => return Some((Part::View(ViewKind::Compare), message)),
             Message::Settings(_) => return Some((Part::Panel(SidePanel::Settings), message)),
             Message::WorkerAnswer(worker, _) => return Some((part_that_asks(worker), message)),
             Message::Share(_) => return Some((Part::Share, message)),
@@ -356,7 +356,7 @@ impl Session {
 fn part_that_asks(worker: WorkerKind) -> Part {
     match worker {
         WorkerKind::Finder => Part::Dialog(Dialog::Find),
-        WorkerKind::Advisor => Part::Advisor,
+        WorkerKind::Comparer => Part::View(ViewKind::Compare),
         WorkerKind::LatencyReader => Part::Panel(SidePanel::Settings),
         WorkerKind::Predictor => Part::Staleness,
         WorkerKind::Prover => Part::ModelCheckingResults,

@@ -5,7 +5,7 @@
 
 use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_lab::pace::next_change_before_rest;
-use ringside_lab::present::usual_traffic;
+use ringside_lab::present::{present_traffic, usual_traffic};
 use ringside_lab::ring::{RingFrame, Topic};
 use ringside_lab::scenario::Workload;
 use ringside_lab::settings::Order;
@@ -17,7 +17,7 @@ use super::{MAX_SKIP, Session};
 use crate::guide::Situation;
 use crate::message::{LessonMessage, MerkleMessage, PuzzleMessage, RunMessage, VersionsMessage};
 use crate::state::embedding::Embedding;
-use crate::state::layout::{SidePanel, StalenessChart};
+use crate::state::layout::{SettingsGroup, SidePanel, StalenessChart};
 use crate::state::offer::Offer;
 use crate::state::proposals::merge_values;
 use crate::state::request_form::{RequestForm, Verb};
@@ -175,6 +175,10 @@ impl Session {
             Offer::ChangeW(_, w) => {
                 _ = self.execute_user_command(Command::Quorum { n: quorum.n(), r: quorum.r(), w });
             }
+            Offer::Use(choice) => _ = self.execute_user_command(choice.command()),
+            Offer::WatchLive => self.watch_live(),
+            Offer::ChangeSlos => self.show_settings(Some(SettingsGroup::Slos)),
+            Offer::BackToOwnRun => return self.post(RunMessage::Undo),
             Offer::RewindWithW(w) => self.repeat_with_w(w),
             Offer::Write => self.send_offered_write(None),
             Offer::WriteAsBen => {
@@ -224,6 +228,15 @@ impl Session {
         if let Some(bookmark) = next_bookmark {
             self.guide.go_to(bookmark);
         }
+    }
+
+    fn watch_live(&mut self) {
+        self.layout.staleness_chart = StalenessChart::OverTime;
+        self.show_view(ViewKind::Staleness);
+        if !present_traffic(self.lab()).on {
+            self.switch_traffic(true);
+        }
+        self.set_playing(true);
     }
 
     fn partition_again(&mut self) {

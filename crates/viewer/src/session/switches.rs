@@ -1,6 +1,6 @@
 //! The switches of the mechanisms and of traffic, and "Add a node". Each turns on whatever it needs, by ordinary commands.
 
-use ringside_lab::present::{has_own_traffic, present_traffic};
+use ringside_lab::present::{coordinators_under_traffic, present_traffic};
 use ringside_lab::ring::key_count;
 use ringside_lab::scenario::Workload;
 use ringside_lab::{Command, CoordinatorChoice, Duration, EntryKind, NodeId};
@@ -39,12 +39,11 @@ impl Session {
         self.set_traffic(Workload { on, ..present_traffic(self.lab()) });
     }
 
-    /// Starts or stops some traffic. Unless the scenario or the user has chosen the coordinators, each client keeps to one
-    /// node, and so to one side of a partition.
+    /// Starts or stops some traffic, and gives the clients the coordinators that go with that.
     pub(super) fn set_traffic(&mut self, traffic: Workload) {
         let on = traffic.on;
         let mut choice = if on {
-            (!self.has_chosen_coordinators()).then_some(CoordinatorChoice::Fixed)
+            Some(coordinators_under_traffic(self.lab()))
         } else {
             self.choice_before_traffic()
         };
@@ -64,17 +63,6 @@ impl Session {
         if is_switched && on && choice.is_some() {
             self.add_side_effect(text!("Each client keeps to one node.").to_owned());
         }
-    }
-
-    /// Whether the scenario or the user has said how clients choose their coordinators.
-    fn has_chosen_coordinators(&self) -> bool {
-        let commands = self.lab().commands();
-        let last =
-            commands.iter().rposition(|(_, command)| matches!(command, Command::Coordinator(_)));
-        let is_by_user = last.is_some_and(|index| !matches!(commands.get(index + 1), Some((at, Command::Workload(_))) if *at == commands[index].0));
-        is_by_user
-            || has_own_traffic(&self.run.scenario)
-            || self.lab().cluster().coordinator() != CoordinatorChoice::default()
     }
 
     /// Returns how clients chose their coordinators before traffic fixed them, or `None` if it has not. People go on choosing so.

@@ -13,6 +13,7 @@ use crate::message::{CompareWith, ExampleMessage};
 use crate::state::embedding::Embedding;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
+use crate::state::layout::CompareTable;
 use crate::state::view::ViewKind;
 use crate::state::view_params::ViewParams;
 
@@ -100,6 +101,7 @@ impl Session {
             shows_ranges: self.layout.shows_ranges(),
             chart: (self.layout.view == ViewKind::Staleness).then_some(self.layout.staleness_chart),
             percentile: self.layout.percentile,
+            survival: self.shows_measured_table().then_some(self.layout.survival),
             key: self.selection.shown_key().map(str::to_owned),
             operation: self.selection.operation,
             // The twin is a second simulation of the run, in which one setting differs.
@@ -126,6 +128,11 @@ impl Session {
             self.layout.view = view;
             self.layout.is_ranges_on = params.shows_ranges;
             self.layout.staleness_chart = params.chart.unwrap_or(self.layout.staleness_chart);
+        }
+        if params.view == Some(ViewKind::Compare) {
+            let table = params.survival.map_or(CompareTable::Predicted, |_| CompareTable::Measured);
+            self.layout.compare_table = Some(table);
+            self.layout.survival = params.survival.unwrap_or(self.layout.survival);
         }
         self.layout.percentile = params.percentile.or(self.layout.percentile);
         if let Some(key) = params.key {

@@ -3,6 +3,7 @@
 use ringside_lab::staleness::Timescale;
 use ringside_lab::story::Percentile;
 use ringside_language::text;
+use ringside_planning::compare::Survival;
 
 use super::disclosures::{Disclosure, Disclosures};
 use super::key_settings::KeySettings;
@@ -45,8 +46,10 @@ pub struct Layout {
     pub chart_span: ChartSpan,
     /// The percentile of Waiting that the user or a story has chosen. Until then, it follows the caption.
     pub percentile: Option<Percentile>,
-    /// Whether the Compare view shows the advisor.
-    pub is_advisor_open: bool,
+    /// The table of Compare that the user or an address has chosen.
+    pub compare_table: Option<CompareTable>,
+    /// The ticked columns of the measured table.
+    pub survival: Survival,
     /// Whether Stage mode is on, which shows large text for a projector.
     pub is_stage_on: bool,
     /// How the tabs look where there is room for tiles.
@@ -103,7 +106,8 @@ impl Layout {
             staleness_chart: StalenessChart::OverTime,
             chart_span: ChartSpan::LastMinute,
             percentile: None,
-            is_advisor_open: false,
+            compare_table: None,
+            survival: Survival::default(),
             is_stage_on: false,
             tabs: TabStyle::Tiles,
             theme: storage.get(StorageKey::Theme).and_then(Theme::find).unwrap_or(system_theme),
@@ -181,6 +185,15 @@ impl StalenessChart {
             Self::Nodes => text!("Nodes"),
         }
     }
+}
+
+/// One of the tables of the Compare view.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CompareTable {
+    /// Runs of the store, checked against the SLOs.
+    Measured,
+    /// The predictions of PBS.
+    Predicted,
 }
 
 /// The time that a chart covers.

@@ -2,6 +2,7 @@
 
 use ringside_lab::NodeId;
 use ringside_language::text;
+use ringside_planning::compare::QuorumChoice;
 
 use super::mechanism::Mechanism;
 
@@ -12,6 +13,14 @@ pub enum Offer {
     ChangeR(u16, u16),
     /// Changes W from the first number to the second.
     ChangeW(u16, u16),
+    /// Applies a row of Compare.
+    Use(QuorumChoice),
+    /// Opens the live chart, with traffic.
+    WatchLive,
+    /// Opens the limits of the SLOs.
+    ChangeSlos,
+    /// Leaves the run of a cell of Compare.
+    BackToOwnRun,
     /// Takes back the write that has just failed, and repeats it with this W.
     RewindWithW(u16),
     /// Writes the value of the form.
@@ -99,6 +108,10 @@ impl Offer {
             Self::Write => text!("Write" in "button"),
             Self::WriteAsBen => text!("Write on the other side"),
             Self::Read => text!("Read" in "button"),
+            Self::Use(choice) => return text!("Use {choice}", choice = choice.label()),
+            Self::WatchLive => text!("Watch it live"),
+            Self::ChangeSlos => text!("Change the SLOs"),
+            Self::BackToOwnRun => text!("Back to my run and the table"),
             Self::Merge => text!("Merge"),
             Self::MakeConflict => text!("Make a conflict"),
             Self::UpdateTwice => text!("Add at two replicas at once"),

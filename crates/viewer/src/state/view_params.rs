@@ -20,6 +20,7 @@
 use ringside_lab::story::Percentile;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Instant, RequestId};
+use ringside_planning::compare::Survival;
 
 use super::layout::StalenessChart;
 use super::puzzle_address::TEACH_PREFIX;
@@ -45,6 +46,8 @@ pub struct ViewParams {
     pub chart: Option<StalenessChart>,
     /// The chosen percentile of Waiting.
     pub percentile: Option<Percentile>,
+    /// The ticked columns of the measured table. Without them, Compare shows its predictions.
+    pub survival: Option<Survival>,
     /// The selected key.
     pub key: Option<String>,
     /// The selected operation, if any.
@@ -105,6 +108,7 @@ impl ViewParams {
                         .into_iter()
                         .find(|percentile| percentile.name() == value);
                 }
+                "survive" => params.survival = Survival::parse(&value),
                 "key" => params.key = Some(value),
                 "operation" => params.operation = value.parse().ok().map(RequestId),
                 "twin" => {
@@ -129,7 +133,8 @@ impl ViewParams {
 
     /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
-        const KNOWN_NAMES: [&str; 15] = [
+        const KNOWN_NAMES: [&str; 16] = [
+            "survive",
             "percentile",
             "teach",
             "text",
@@ -183,6 +188,7 @@ impl ViewParams {
             scenario,
             tour,
             view,
+            self.survival.map(|survival| ("survive", survival.encode())),
             self.percentile.map(|percentile| ("percentile", percentile.name().to_owned())),
             key,
             operation,
@@ -268,6 +274,7 @@ mod tests {
                 let position =
                     Some(Position { at: Instant::from_us(1_500_000), entry_count: 4_711 });
                 let params = ViewParams {
+                    survival: view.and(Survival::parse("node,zone")),
                     shows_ranges: false,
                     percentile: Some(Percentile::P99),
                     chart: (view == Some(ViewKind::Staleness)).then_some(StalenessChart::Nodes),

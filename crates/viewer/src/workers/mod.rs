@@ -3,7 +3,7 @@
 //! Jobs and results pass between the viewer and a worker as bytes. So the code that encodes them is loaded with the
 //! feature that needs the worker, and the runtime has one kind of channel for all workers.
 
-pub mod advisor;
+pub mod comparer;
 pub mod finder;
 pub mod forecast;
 pub mod latency_reader;
@@ -25,8 +25,8 @@ pub enum WorkerKind {
     Finder,
     /// Reads a file of measured latencies.
     LatencyReader,
-    /// Predicts every choice of N, R and W.
-    Advisor,
+    /// Measures every choice of R and W.
+    Comparer,
     /// Does model checking.
     Prover,
 }
@@ -34,7 +34,7 @@ pub enum WorkerKind {
 impl WorkerKind {
     /// All kinds.
     pub const ALL: [Self; 5] =
-        [Self::Predictor, Self::Finder, Self::LatencyReader, Self::Advisor, Self::Prover];
+        [Self::Predictor, Self::Finder, Self::LatencyReader, Self::Comparer, Self::Prover];
 
     /// The name in the URL of the worker's script.
     pub const fn name(self) -> &'static str {
@@ -42,7 +42,7 @@ impl WorkerKind {
             Self::Predictor => "predictor",
             Self::Finder => "finder",
             Self::LatencyReader => "latencies",
-            Self::Advisor => "advisor",
+            Self::Comparer => "comparer",
             Self::Prover => "prover",
         }
     }

@@ -266,7 +266,7 @@ fn a_slow_node_is_named_wherever_it_matters() {
     let loads = table.rows.iter().map(|row| &row.cells[NodeColumn::Load as usize].figure);
     let load: u32 = loads.map(|load| load.parse::<u32>().expect("a rate")).sum();
     assert!((185..215).contains(&load), "{load}");
-    tab.look(ViewKind::Compare);
+    tab.show_predictions();
     assert_says(finding(&tab), "any node as coordinator. The figures leave out the present fault.");
     tab.look(ViewKind::Ring);
     tab.write_at(C, "tea");

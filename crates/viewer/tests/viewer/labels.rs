@@ -139,7 +139,7 @@ fn the_merkle_caption_states_the_present_difference() {
 #[test]
 fn an_outcome_leads_a_view_of_the_cluster_for_a_few_seconds() {
     let mut tab = after_one_write();
-    tab.look(ViewKind::Compare);
+    tab.show_predictions();
     assert!(tab.caption().starts_with("R 1, W 2:"));
     click(&mut tab, Command::Crash(E), "E is down.");
     tab.wait_ms(4_100);

@@ -6,6 +6,7 @@ mod alerts;
 mod availability;
 mod claims;
 mod combined;
+mod compare;
 mod compatibility;
 mod coordinator;
 mod course;

@@ -234,7 +234,7 @@ fn the_switch_ranges_lists_the_ranges_that_are_handed_over() {
 #[test]
 fn readings_are_spaced_while_time_runs_and_up_to_date_in_a_pause() {
     let mut tab = Tab::scenario("latency-alone");
-    tab.look(ViewKind::Compare);
+    tab.show_predictions();
     let number = |tab: &Tab| tab.model().snapshot.staleness_readings.serial_number;
     let before = number(&tab);
     tab.play();

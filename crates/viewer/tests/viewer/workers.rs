@@ -1,20 +1,17 @@
-//! What the workers compute: proofs, predictions, searches and advice.
+//! What the workers compute: proofs, predictions and searches.
 
 use std::rc::Rc;
 
+use ringside_lab::Instant;
 use ringside_lab::guarantees::Invariant;
 use ringside_lab::model_checking::{ModelCheckResult, Question};
-use ringside_lab::pbs::Preset;
-use ringside_lab::{Instant, Quorum};
 use ringside_planning::compare::QuorumChoice;
-use ringside_viewer::features::advisor::{AdvisorMessage, Field, LatencySource};
 use ringside_viewer::features::find::{FindMessage, FindPhase};
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::twins::CompareWith;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::workers::WorkerKind;
-use ringside_viewer::{LayoutMessage, Message, ViewFrame, ViewModel};
+use ringside_viewer::{LayoutMessage, Message, ViewModel};
 
 use crate::harness::{Tab, assert_says};
 
@@ -169,31 +166,6 @@ fn closing_the_dialog_ends_the_search() {
     assert_eq!(
         tab.model().snapshot.find_dialog.as_ref().map(|find| &find.phase),
         Some(&FindPhase::Idle)
-    );
-}
-
-#[test]
-fn the_advisor_predicts_each_choice_and_runs_the_selected_one() {
-    let mut tab = Tab::quiet();
-    tab.look(ViewKind::Compare);
-    tab.send(LayoutMessage::ShowAdvisor(true));
-    tab.send(AdvisorMessage::SetField(Field::MaxN, "2".to_owned()));
-    tab.send(AdvisorMessage::UseLatencies(LatencySource::Preset(Preset::LnkdSsd)));
-    tab.run_worker_until(WorkerKind::Advisor, |model| {
-        model.snapshot.advisor.as_ref().is_some_and(|state| state.advice.is_some())
-    });
-    let choice = Quorum::new(2, 1, 2).expect("a quorum");
-    tab.send(AdvisorMessage::SelectRow(choice));
-    tab.send(AdvisorMessage::RunSelected);
-    assert_eq!(tab.cluster().quorum, choice);
-    tab.wait_until(|model| {
-        model.snapshot.advisor.as_ref().is_some_and(|state| state.measured(choice).is_some())
-    });
-    let other = Quorum::new(1, 1, 1).expect("a quorum");
-    tab.send(AdvisorMessage::SelectRow(other));
-    tab.send(AdvisorMessage::CompareSelected);
-    assert!(
-        matches!(&tab.model().snapshot.view_frame, ViewFrame::Twins(frame) if frame.compare_with == Some(CompareWith::Advised(other)) && frame.problem.is_none())
     );
 }
 

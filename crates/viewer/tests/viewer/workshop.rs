@@ -1,11 +1,14 @@
 //! The labs of the workshop give the figures that the leader's guide expects.
 
 use ringside_lab::{Command, NodeId};
+use ringside_planning::compare::Situation;
+use ringside_viewer::features::settings::{Control, SettingsMessage};
 use ringside_viewer::guide::Phase;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Mechanism, Message, TimeMessage};
 
+use crate::compare::measure_until;
 use crate::harness::{A, B, Browser, C, Tab, assert_says};
 use crate::random_user::check_chart;
 use crate::staleness::chart;
@@ -132,4 +135,21 @@ fn a_chart_names_the_crash_and_the_restart_of_a_zone_once() {
     changes.retain(|change| !change.is_side_effect && change.at.as_us() > 0);
     let labels: Vec<&str> = changes.iter().map(|change| change.label.as_str()).collect();
     assert_eq!(labels, ["zone 3 down", "B down", "B back", "zone 3 back"]);
+}
+
+#[test]
+#[ignore = "measures a whole table"]
+fn nine_nodes_in_three_zones_need_a_majority_and_cannot_survive_a_partition() {
+    let mut tab = Tab::first_visit();
+    for (control, value) in [(Control::Nodes, "9"), (Control::Zones, "3")] {
+        tab.send(SettingsMessage::Set(control, value.to_owned()));
+    }
+    for (fault, expected) in
+        [(Situation::Zone, "R 2, W 2"), (Situation::Partition, "the CAP theorem")]
+    {
+        tab.send(LayoutMessage::Survive(fault, true));
+        measure_until(&mut tab, |frame| frame.answer.is_some());
+        assert_says(tab.caption(), expected);
+        assert_says(GUIDE, &format!("**{expected}**"));
+    }
 }

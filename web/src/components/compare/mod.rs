@@ -1,10 +1,44 @@
-//! The view "Compare": the one table of N, R and W, under the delays of the run or those of a file.
+//! The view "Compare": the choices of R and W, measured or predicted.
 
-mod columns;
+mod measured;
 mod overview;
-mod table;
-mod view;
 
-pub(crate) use columns::{Cell, Figures, Head, Span, common_cells, common_heads, sizes};
-pub(crate) use table::{ChoiceRow, ChoiceTable};
-pub(crate) use view::compare_view;
+use ringside_language::text;
+use ringside_viewer::state::layout::{CompareTable, SidePanel};
+use ringside_viewer::{LayoutMessage, ViewFrame, ViewModel};
+use yew::prelude::*;
+
+use crate::browser::styles;
+use crate::components::picture::{Tool, buttons, view_frame};
+use crate::runtime::Runtime;
+use measured::MeasuredTable;
+
+/// Renders the chosen table, under the buttons that choose it.
+pub(crate) fn compare_view(runtime: &Runtime, model: &ViewModel) -> Html {
+    styles::add(include_str!("../../../../static/styles/compare.css"));
+    let shown = model.guide.compare_table(model.layout.compare_table);
+    let choice =
+        |name, table| Tool::choice(name, LayoutMessage::ShowTable(table).into(), table == shown);
+    let mut tools = Vec::new();
+    if model.offers_settings() {
+        tools = vec![
+            choice(text!("Measured"), CompareTable::Measured),
+            choice(text!("Predicted"), CompareTable::Predicted),
+        ];
+    }
+    let is_measured = shown == CompareTable::Measured;
+    let tools = html! {
+        <>
+            { buttons(runtime, tools) }
+            if is_measured {
+                <small class="measured-hint">{ text!("Tick what you must survive. Click a cell to watch it.") }</small>
+            }
+        </>
+    };
+    let table = match &model.snapshot.view_frame {
+        ViewFrame::Compare(frame) => html! { <MeasuredTable frame={frame.clone()} /> },
+        _ if is_measured => Html::default(),
+        _ => overview::overview(runtime, model),
+    };
+    view_frame(runtime, model, tools, is_measured.then_some(SidePanel::Details), table)
+}

@@ -1,4 +1,4 @@
-//! The table of Compare: for each R and W, the stale reads, the faults that it survives and its latencies.
+//! The predicted table: for each R and W, the stale reads, the faults that it survives and its latencies.
 
 use ringside_lab::guarantees::{ReadGuarantee, Strength};
 use ringside_lab::pbs::Quantile;

@@ -1,5 +1,6 @@
 //! The panel "Details": the open view's data that its picture does not show.
 
+mod compare;
 mod gossip;
 mod merkle;
 mod ranges;
@@ -29,6 +30,7 @@ pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
         ViewFrame::Ranges(frame) => ranges::details(&frame.data, &model.snapshot.frame),
         ViewFrame::Gossip(frame) => gossip::details(runtime, model, frame),
         ViewFrame::Twins(frame) => twins::details(runtime, frame),
+        ViewFrame::Compare(frame) => compare::details(runtime, frame),
         ViewFrame::Nothing
         | ViewFrame::Messages(_)
         | ViewFrame::Strips(_)

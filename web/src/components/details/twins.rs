@@ -114,10 +114,6 @@ pub(crate) fn comparison_selects(
         .extend(branches.map(|(_, run)| option(run.short_name(), CompareWith::Run(run.number))));
     let Some(CompareWith::Setting(setting)) = twins.compare_with else {
         let [_, twin_name] = twins.names();
-        // A run with the advisor's recommended N, R and W is listed only while it is the twin.
-        if let Some(advised @ CompareWith::Advised(_)) = twins.compare_with {
-            comparison_options.push(option(twin_name.clone(), advised));
-        }
         return select(runtime, text!("Differs in"), comparison_options, &twin_name);
     };
     let mut values: Vec<TwinSetting> = twins
@@ -191,7 +187,7 @@ fn describe_comparison(twins: &TwinsFrame) -> String {
             value = setting.display_value(),
             lack = describe_unmet_dependency(twins, setting)
         ),
-        Some(CompareWith::Run(_) | CompareWith::Advised(_)) => {
+        Some(CompareWith::Run(_)) => {
             text!("Both runs are shown at the same time. Your commands apply only to this run.")
                 .to_owned()
         }

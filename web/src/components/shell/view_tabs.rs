@@ -85,6 +85,11 @@ fn Tab(TabProps { view, is_chosen, tile, marks }: &TabProps) -> Html {
             { view.title() }
         </button>
     };
+    if *view == ViewKind::Compare {
+        return html! {
+            <div class="tile">{ button }<small aria-hidden="true">{ text!("Which R and W?") }</small></div>
+        };
+    }
     let Some(tile) = tile else { return button };
     let scene = tiles::draw(&tile.miniature, marks);
     // The line describes the tab and is no part of its label, which stays the same for voice control.

@@ -13,7 +13,6 @@ mod view;
 
 pub(crate) use chart::{Chart, max_rows};
 pub(crate) use details::measurements_panel;
-pub(crate) use picture::{ChartData, ChartPicture};
 pub(crate) use view::{chart_choice, live_chart, staleness_view};
 
 use crate::browser::styles;

@@ -3,8 +3,8 @@
 use ringside_sim::{Entry, EntryKind, Intervention, Observation, ObservationKind};
 use ringside_store::{Event, Instant};
 
-use super::MetricsObserver;
 use super::store_adapter::Replicas;
+use super::{MetricsObserver, Sample};
 use crate::faults::{Fault, Transition};
 
 impl MetricsObserver {
@@ -64,6 +64,9 @@ impl MetricsObserver {
         let at = entry.at;
         if let Some(request) = self.node_meter.observe(entry) {
             self.request_watch.record(request);
+            if let Some(samples) = &mut self.samples {
+                samples.push((at, Sample::Request(request)));
+            }
             self.slow_reads += u64::from(
                 request.has_read_latency()
                     && !request.has_failed
@@ -78,8 +81,11 @@ impl MetricsObserver {
                 self.true_values.observe(&entry.kind);
             }
             EntryKind::Node { event, .. } => self.observe_event(at, event),
-            EntryKind::Intervention(act) => self.intervene(at, act),
-            EntryKind::Sent { .. }
+            EntryKind::Intervention(Intervention::Settings(settings)) => {
+                self.oracle_rules.change_settings(settings);
+            }
+            EntryKind::Intervention(_)
+            | EntryKind::Sent { .. }
             | EntryKind::Delivered { .. }
             | EntryKind::Lost { .. }
             | EntryKind::Queued { .. } => {}
@@ -119,26 +125,6 @@ impl MetricsObserver {
         self.monitor.pause_curve(self.faults.list().into_iter().any(Fault::defeats_predictions));
         if transition.restarts_curve() {
             self.monitor.restart_curve();
-        }
-        if transition.restarts_quorum_figures() {
-            self.quorum_meter.restart(at);
-        }
-    }
-
-    /// Processes an intervention. Another workload restarts the measurements under each N, R and W, because it has
-    /// other latencies and other writes.
-    fn intervene(&mut self, at: Instant, act: &Intervention) {
-        if let Intervention::Quorum(quorum) | Intervention::Levels { quorum, .. } = act {
-            self.quorum_meter.change(at, *quorum);
-        }
-        if let Intervention::Settings(settings) = act {
-            self.oracle_rules.change_settings(settings);
-        }
-
-        if let Intervention::Load(Some(workload)) = act
-            && self.workload.replace(workload.clone()).as_ref() != Some(workload)
-        {
-            self.quorum_meter.restart(at);
         }
     }
 }

@@ -9,7 +9,6 @@ mod alert_metrics;
 mod feed;
 mod nodes;
 mod operations;
-mod quorums;
 mod store_adapter;
 mod summary;
 mod truth;
@@ -19,7 +18,6 @@ pub use alert_metrics::{AlertMetrics, Buckets};
 pub(crate) use nodes::{KEPT_SECONDS, request_end};
 pub use nodes::{NodeTotals, RepairCounts};
 pub(crate) use operations::OracleRules;
-pub use quorums::QuorumFigures;
 pub(crate) use store_adapter::{Replicas, RingsideStore, Write};
 pub use summary::{
     MessageReport, OperationReport, OutcomeCounts, Quantiles, RingReport, Summary, SummaryReport,
@@ -30,16 +28,15 @@ pub use updates::Updates;
 
 use ringside_sorted::SortedSet;
 
-use ringside_sim::{Entry, Workload};
+use ringside_sim::Entry;
 use ringside_staleness::oracle::{KeyStatus, Oracle, OracleLimits};
-use ringside_staleness::slo::{RequestWatch, Timescale};
+use ringside_staleness::slo::{RequestEnd, RequestWatch, Timescale};
 use ringside_staleness::{Finding, Monitor};
-use ringside_store::{Instant, Quorum, RequestId};
+use ringside_store::{Instant, RequestId};
 
 use super::Anomaly;
 use crate::faults::ActiveFaults;
 use crate::scenario::Scenario;
-use quorums::QuorumMeter;
 use truth::TrueValues;
 use updates::{LostUpdate, UpdateMeter};
 
@@ -55,8 +52,7 @@ pub const SECOND_US: u64 = 1_000_000;
 pub(crate) struct MetricsObserver {
     /// The oracle, together with the SLO measurements.
     pub(crate) monitor: Monitor<RingsideStore>,
-    /// Separate counts for each combination of N, R and W that the run has used.
-    pub(crate) quorum_meter: QuorumMeter,
+    stale_reads: u64,
     /// The SLOs for failures and latency.
     pub(crate) request_watch: RequestWatch,
     /// The longest time of a quick read, by that SLO.
@@ -70,8 +66,6 @@ pub(crate) struct MetricsObserver {
     pub(crate) update_meter: UpdateMeter,
     /// The values that counters and sets should have, given the updates so far.
     pub(crate) true_values: TrueValues,
-    /// The latest workload. It is remembered after the workload is switched off.
-    workload: Option<Workload>,
     pub(crate) faults: ActiveFaults,
     /// The current N: the number of replicas of a key.
     n: u16,
@@ -88,6 +82,17 @@ pub(crate) struct MetricsObserver {
     second_end_us: u64,
     /// The metrics for testing a monitoring system's alerting rules, or `None` if this run tests no such rules.
     alert_metrics: Option<AlertMetrics>,
+    /// The samples that the caller has not taken yet, or `None` if it wants none.
+    pub(crate) samples: Option<Vec<(Instant, Sample)>>,
+}
+
+/// A single measurement of a run.
+#[derive(Clone, Copy, Debug)]
+pub enum Sample {
+    /// A finding of the oracle.
+    Finding(Finding),
+    /// The end of a request.
+    Request(RequestEnd),
 }
 
 /// An anomaly that this observer has found, such as a stale read or a lost write.
@@ -106,8 +111,6 @@ impl MetricsObserver {
     pub(crate) fn new(
         scenario: &Scenario,
         replicas: Replicas,
-        quorum: Quorum,
-        workload: Option<Workload>,
         oracle_rules: OracleRules,
         faults: ActiveFaults,
     ) -> Self {
@@ -125,11 +128,10 @@ impl MetricsObserver {
             slow_reads: 0,
             wiped_writes: 0,
             node_meter: nodes::NodeMeter::default(),
-            quorum_meter: QuorumMeter::new(quorum),
+            stale_reads: 0,
             update_meter: UpdateMeter::default(),
             true_values: TrueValues::default(),
             faults,
-            workload,
             n,
             oracle_rules,
             anomalies: Vec::new(),
@@ -137,6 +139,7 @@ impl MetricsObserver {
             last_alert_time: Instant::ZERO,
             second_end_us: SECOND_US,
             alert_metrics: None,
+            samples: None,
         }
     }
 
@@ -148,7 +151,7 @@ impl MetricsObserver {
         tell_oracle: impl FnOnce(&mut Oracle<RingsideStore>, u64),
     ) {
         self.begin_second_of(at);
-        let Self { monitor, quorum_meter, anomalies, alert_metrics, .. } = self;
+        let Self { monitor, stale_reads, anomalies, alert_metrics, samples, .. } = self;
         let at_us = at.as_us();
         monitor.observe(
             at_us,
@@ -157,6 +160,7 @@ impl MetricsObserver {
                 let at = Instant::from_us(found_at_us);
                 match finding {
                     Finding::Read(read) => {
+                        *stale_reads += u64::from(read.is_stale());
                         let read_anomalies = Anomaly::of_read(read);
                         anomalies.extend(read_anomalies.map(|anomaly| FoundAnomaly {
                             at,
@@ -171,7 +175,9 @@ impl MetricsObserver {
                     }
                     _ => {}
                 }
-                quorum_meter.record(at, finding);
+                if let Some(samples) = samples {
+                    samples.push((at, Sample::Finding(*finding)));
+                }
                 alert_metrics.iter_mut().for_each(|alert_metrics| alert_metrics.record(finding));
             },
         );
@@ -245,7 +251,7 @@ impl MetricsObserver {
 
     /// Returns the number of stale reads so far.
     pub(crate) fn stale_read_count(&self) -> u64 {
-        self.quorum_meter.stale()
+        self.stale_reads
     }
 
     /// Returns the anomalies that were found since the previous call.

@@ -2,13 +2,14 @@
 
 use ringside_language::text;
 use ringside_store::NodeId;
+use serde::{Deserialize, Serialize};
 
 use super::{Frame, NodeFrame};
 use crate::format::capitalised;
 use crate::lab::Lab;
 
 /// A data centre or a zone. Scenarios and the store call a zone a rack, as Cassandra does.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct NodeGroup {
     /// The index of the data centre, or `None` if there is only one.
     pub centre: Option<u16>,

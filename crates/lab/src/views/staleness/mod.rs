@@ -9,7 +9,7 @@ pub mod runbook;
 
 pub use crate::observers::metrics::{
     AlertMetrics, Buckets, COMPRESSION, MessageReport, NodeTotals, OperationReport, Quantiles,
-    QuorumFigures, RepairCounts, RingReport, SECOND_US, Summary, SummaryReport, Updates,
+    RepairCounts, RingReport, SECOND_US, Sample, Summary, SummaryReport, Updates,
 };
 pub use crate::observers::{LastCase, Phase};
 pub use changes::{ClusterChange, Subject, changes, lasting_state, resulting_state};
@@ -119,22 +119,20 @@ impl Lab {
         self.checker.metrics.monitor.curve()
     }
 
-    /// Lists the measurements under each (N, R, W) that has been in force since [`Lab::quorum_figures_start`], in the
-    /// order of N, R and W.
-    pub fn by_quorum(&self) -> Vec<QuorumFigures> {
-        self.checker.metrics.quorum_meter.figures(self.now())
-    }
-
     /// Returns the number of reads that have been answered or have failed.
     pub fn reads_ended(&self) -> u64 {
         let reads = self.checker.summary.totals(0).reads;
         reads.ok + reads.failed
     }
 
-    /// Returns the time since which the latencies, the workload and the store's settings have not changed. The
-    /// measurements by N, R and W begin at this time.
-    pub fn quorum_figures_start(&self) -> Instant {
-        self.checker.metrics.quorum_meter.began()
+    /// Starts keeping every single measurement for [`Self::take_samples`].
+    pub fn keep_samples(&mut self) {
+        self.checker.metrics.samples.get_or_insert_default();
+    }
+
+    /// Removes and returns the kept measurements, each with its time, oldest first.
+    pub fn take_samples(&mut self) -> Vec<(Instant, Sample)> {
+        self.checker.metrics.samples.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
     /// Starts counting the metrics that an instrumented store would export.

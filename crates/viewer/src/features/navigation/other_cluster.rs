@@ -110,7 +110,10 @@ fn changed_scenario(lab: &Lab, setting: Option<ClusterSetting>) -> Scenario {
     let needs_tokens =
         (has_other_nodes && scenario.cluster.partitions.is_none()) || scenario.check().is_err();
     if let Some(choice) = tokens.or(needs_tokens.then(|| nearest_choice(lab))) {
-        replace_tokens(&mut scenario, choice);
+        scenario.replace_tokens(match choice {
+            TokenChoice::Random(count) => Tokens::Random(count),
+            TokenChoice::Even => Tokens::evenly_spaced(scenario.cluster.nodes),
+        });
     }
     scenario
 }
@@ -141,19 +144,4 @@ fn nearest_choice(lab: &Lab) -> TokenChoice {
     let has_several = lab.tokens().len() > lab.cluster().ring().nodes().len();
     let similar = if has_several { TokenChoice::Random(8) } else { TokenChoice::Even };
     TokenChoice::of(lab.scenario()).unwrap_or(similar)
-}
-
-fn replace_tokens(scenario: &mut Scenario, choice: TokenChoice) {
-    let cluster = &mut scenario.cluster;
-    cluster.partitions = None;
-    cluster.tokens = match choice {
-        TokenChoice::Random(count) => Tokens::Random(count),
-        TokenChoice::Even => Tokens::evenly_spaced(cluster.nodes),
-    };
-    // Positions and replicas that were chosen by hand belong to the old tokens.
-    scenario.keys.retain_mut(|key| {
-        key.at = None;
-        key.on.clear();
-        key.data_type.is_some()
-    });
 }

@@ -258,10 +258,7 @@ impl Feature for Staleness {
             return;
         }
         self.update_readings(session);
-        let shows_advisor =
-            session.layout.view == ViewKind::Compare && session.layout.is_advisor_open;
         if let Some(details) = &self.readings.details
-            && !shows_advisor
             && matches!(session.layout.view, ViewKind::Compare | ViewKind::Staleness)
         {
             self.worker_requests.request_predictions(
@@ -280,7 +277,7 @@ impl Feature for Staleness {
         }
         let mut remedy = None;
         match (session.layout.view, session.layout.staleness_chart) {
-            (ViewKind::Compare, _) => {
+            (ViewKind::Compare, _) if !session.shows_measured_table() => {
                 snapshot.caption = compare_caption(session.lab(), &snapshot.frame, &self.readings);
             }
             (ViewKind::Staleness, StalenessChart::AfterWrite) => {
@@ -311,12 +308,8 @@ impl Feature for Staleness {
     }
 }
 
-const fn choice_in_force(lab: &Lab) -> QuorumChoice {
-    QuorumChoice { quorum: lab.cluster().quorum(), levels: lab.cluster().levels() }
-}
-
 fn compared_choices(lab: &Lab) -> Vec<QuorumChoice> {
-    choice_in_force(lab).rows(lab.cluster().placement())
+    QuorumChoice::in_force(lab).rows(lab.cluster().placement())
 }
 
 fn take_readings(lab: &Lab) -> ReadingDetails {

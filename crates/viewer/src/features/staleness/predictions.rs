@@ -15,7 +15,7 @@ use ringside_lab::staleness::{ModelError, ModelParameters, model_level};
 use ringside_lab::{Lab, Quorum};
 use ringside_planning::compare::QuorumChoice;
 
-use super::{choice_in_force, compared_choices};
+use super::compared_choices;
 use crate::effect::Effect;
 use crate::workers::forecast::{Answer, Forecast, Job, PredictorRequest, Purpose};
 use crate::workers::{WordedError, WorkerKind, encode};
@@ -133,7 +133,7 @@ impl WorkerRequests {
         if self.curve_inputs.as_ref() != Some(wars) || self.previous_quorum != previous_quorum {
             self.curve_request_number += 1;
             self.curve_inputs = Some(wars.clone());
-            self.curve_choice = Some(choice_in_force(lab));
+            self.curve_choice = Some(QuorumChoice::in_force(lab));
             self.previous_quorum = previous_quorum;
             let job = prediction_job(wars, model_quorum, curve_times_ms(), CURVE_TRIALS);
             send(effects, &PredictorRequest::Curve(self.curve_request_number, Box::new(job)));

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use ringside_viewer::features::navigation::{Navigation, RunMessage};
 use ringside_viewer::features::url::{UrlMessage, UrlWriter};
 use ringside_viewer::features::{
-    advisor, example, explanations, files, find, gossip, host, inspector, lessons, merkle,
+    compare, example, explanations, files, find, gossip, host, inspector, lessons, merkle,
     messages, proofs, puzzles, ranges, readings, settings, share, staleness, teach, twins,
     versions,
 };
@@ -17,7 +17,7 @@ use ringside_viewer::state::history::HistoryEntry;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::storage::Storage;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::workers::advisor::AdvisorWorker;
+use ringside_viewer::workers::comparer::Comparer;
 use ringside_viewer::workers::finder::Finder;
 use ringside_viewer::workers::latency_reader::LatencyReader;
 use ringside_viewer::workers::predictor::Predictor;
@@ -326,7 +326,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::ModelCheckingResults => LoadedFeature::new::<proofs::Proofs>(),
         Part::Staleness => LoadedFeature::new::<staleness::Staleness>(),
         Part::Lessons => LoadedFeature::new::<lessons::Lessons>(),
-        Part::Advisor => LoadedFeature::new::<advisor::Advisor>(),
+        Part::View(ViewKind::Compare) => LoadedFeature::new::<compare::Compare>(),
         Part::Example => LoadedFeature::new::<example::Editor>(),
         Part::Teach => LoadedFeature::new::<teach::Teach>(),
         Part::Puzzles => LoadedFeature::new::<puzzles::Puzzles>(),
@@ -361,7 +361,7 @@ fn worker_of(kind: WorkerKind) -> Box<dyn Worker> {
     match kind {
         WorkerKind::Predictor => Box::new(Predictor::default()),
         WorkerKind::Finder => Box::new(Finder::default()),
-        WorkerKind::Advisor => Box::new(AdvisorWorker::default()),
+        WorkerKind::Comparer => Box::new(Comparer::default()),
         WorkerKind::LatencyReader => Box::new(LatencyReader::default()),
         WorkerKind::Prover => Box::new(Prover::default()),
     }

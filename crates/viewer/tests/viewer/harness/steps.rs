@@ -13,6 +13,7 @@ use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::pictures::scene::{Scene, Size};
 use ringside_viewer::pictures::scene_of;
+use ringside_viewer::state::layout::CompareTable;
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::{RequestForm, Verb};
@@ -151,6 +152,11 @@ impl Tab {
         let mut settings = self.cluster().settings;
         change(&mut settings);
         self.send(Command::Settings(Box::new(settings)));
+    }
+
+    pub(crate) fn show_predictions(&mut self) {
+        self.look(ViewKind::Compare);
+        self.send(LayoutMessage::ShowTable(CompareTable::Predicted));
     }
 
     pub(crate) fn show_ranges(&mut self) {

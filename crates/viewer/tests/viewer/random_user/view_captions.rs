@@ -46,7 +46,7 @@ pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
         ViewFrame::History(_) | ViewFrame::Diagram(_) => {
             panic!("a figure has the caption of its editor")
         }
-        ViewFrame::Nothing => of_predictions(text, model),
+        ViewFrame::Nothing | ViewFrame::Compare(_) => of_predictions(text, model),
     };
     assert_eq!(check(&caption.headline), Some(true), "{caption:?} is unknown or untrue");
     assert_ne!(check(&caption.detail), Some(false), "{caption:?} is untrue");
@@ -70,7 +70,13 @@ fn is_named(named: &str, value: &str) -> bool {
 fn of_predictions(text: &str, model: &ViewModel) -> Option<bool> {
     let frame = &model.snapshot.frame;
     let guarantee = frame.read_guarantee.describe_simply();
-    Some(if model.layout.view == ViewKind::Compare {
+    Some(if text == "Which R and W meet your SLOs?" {
+        model.layout.view == ViewKind::Compare
+    } else if let ViewFrame::Compare(compared) = &model.snapshot.view_frame {
+        // The tests of `planning` check the answer itself.
+        compared.table.present().quorum == frame.quorum
+            && compared.answer.as_ref()?.caption.headline == text
+    } else if model.layout.view == ViewKind::Compare {
         let [r, w, rest] = parts(text, "R *, W *: *")?;
         [r, w] == [frame.quorum.r(), frame.quorum.w()].map(|size| size.to_string())
             && rest == guarantee

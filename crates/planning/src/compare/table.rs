@@ -1,0 +1,227 @@
+//! The table: its settings, its rows and columns, and the cells that have been measured.
+
+use ringside_lab::format::{
+    configured_duration, configured_duration_ms, indicator_name, indicator_value, percent, rounded,
+    thousands,
+};
+use ringside_lab::present::usual_traffic;
+use ringside_lab::scenario::{Event, MAX_DURATION, Tokens, Workload};
+use ringside_lab::{Command, Duration, Levels, Scenario, ScenarioError};
+use ringside_language::text;
+use serde::{Deserialize, Serialize};
+
+use super::{Cell, Column, QuorumChoice, Situation};
+
+/// The least length of a phase, in seconds and in request timeouts.
+const PHASE_SECONDS: u64 = 10;
+const PHASE_TIMEOUTS: u64 = 4;
+
+/// The row and the column of a cell.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Place {
+    /// The row.
+    pub choice: QuorumChoice,
+    /// The column.
+    pub situation: Situation,
+}
+
+/// The choices of R and W for one cluster, as far as they have been measured.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Table {
+    /// The settings, with the present choice.
+    scenario: Scenario,
+    present: QuorumChoice,
+    columns: Vec<Column>,
+    cells: Vec<(Place, Cell)>,
+}
+
+impl Table {
+    /// Creates an empty table for the settings that
+    /// [`scenario_under_traffic`](ringside_lab::present::scenario_under_traffic) gives.
+    ///
+    /// # Errors
+    ///
+    /// Fails if no run can start with these settings.
+    pub fn new(mut scenario: Scenario) -> Result<Self, ScenarioError> {
+        // A request of the schedule would be caught by the fault, and count as traffic.
+        scenario.events.retain(|event| matches!(event.command, Command::Preload { .. }));
+        if scenario.check().is_err() {
+            // Nodes have joined or left since their names and positions were chosen.
+            scenario.names.nodes.clear();
+            scenario.reshape(scenario.shape());
+        }
+        if scenario.check().is_err() {
+            scenario.replace_tokens(Tokens::evenly_spaced(scenario.cluster.nodes));
+        }
+        let columns = Column::list(&scenario)?;
+        let present = QuorumChoice {
+            quorum: scenario.cluster.quorum_in_force()?,
+            levels: scenario.cluster.levels(),
+        };
+        let mut table = Self { scenario, present, columns, cells: Vec::new() };
+        table.set_present(present);
+        Ok(table)
+    }
+
+    /// Whether two scenarios give the same cells. They may differ in R and W.
+    pub fn has_same_cells(one: &Scenario, other: &Scenario) -> bool {
+        let [one, other] = [one, other].map(|scenario| {
+            let mut scenario = scenario.clone();
+            scenario.title.clear();
+            scenario.description.clear();
+            scenario.duration = Duration::ZERO;
+            scenario.events.retain(|event| matches!(event.command, Command::Preload { .. }));
+            scenario.cluster.r = 1;
+            scenario.cluster.w = 1;
+            scenario.cluster.read_level = None;
+            scenario.cluster.write_level = None;
+            scenario
+        });
+        one == other
+    }
+
+    /// Returns the settings, with the present choice.
+    pub const fn scenario(&self) -> &Scenario {
+        &self.scenario
+    }
+
+    /// Returns the choice that is in force.
+    pub const fn present(&self) -> QuorumChoice {
+        self.present
+    }
+
+    /// Notes that another choice is in force. The measured cells stay.
+    pub fn set_present(&mut self, mut choice: QuorumChoice) {
+        if self
+            .scenario
+            .cluster
+            .placement
+            .as_ref()
+            .is_none_or(|placement| placement.replicas.len() == 1)
+        {
+            // In one data centre, a level only stands for its number.
+            choice.levels = Levels::default();
+        }
+        choice.apply_to(&mut self.scenario);
+        self.present = choice;
+    }
+
+    /// Lists the rows.
+    pub fn choices(&self) -> Vec<QuorumChoice> {
+        self.present.rows(self.scenario.cluster.placement.as_ref())
+    }
+
+    /// Lists the columns, beginning with the healthy cluster.
+    pub fn columns(&self) -> &[Column] {
+        &self.columns
+    }
+
+    /// Returns a cell, once it has been measured.
+    pub fn cell(&self, choice: QuorumChoice, situation: Situation) -> Option<&Cell> {
+        let place = Place { choice, situation };
+        self.cells.iter().find(|(other, _)| *other == place).map(|(_, cell)| cell)
+    }
+
+    /// Stores a measured cell.
+    pub fn insert(&mut self, place: Place, cell: Cell) {
+        self.cells.push((place, cell));
+    }
+
+    /// Lists the cells that are missing: those of the present row, and then the others column by column.
+    pub fn unmeasured(&self) -> Vec<Place> {
+        let choices = self.choices();
+        let places = self.columns.iter().flat_map(|column| {
+            choices.iter().map(|choice| Place { choice: *choice, situation: column.situation })
+        });
+        let missing = places.filter(|place| self.cell(place.choice, place.situation).is_none());
+        let (first, others): (Vec<_>, Vec<_>) =
+            missing.partition(|place| place.choice == self.present);
+        [first, others].concat()
+    }
+
+    /// Returns the length of the fault, of the recovery, and of a healthy run.
+    pub fn phase_length(&self) -> Duration {
+        let timeouts_us = self.scenario.cluster.request_timeout.as_us() * PHASE_TIMEOUTS;
+        let length_us = timeouts_us.min(MAX_DURATION.as_us() / 2);
+        Duration::from_secs(length_us.div_ceil(1_000_000).max(PHASE_SECONDS))
+    }
+
+    /// Returns the scenario of a cell's first run.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the table has no such column.
+    pub fn scenario_of(&self, place: Place) -> Scenario {
+        let column = self
+            .columns
+            .iter()
+            .find(|column| column.situation == place.situation)
+            .expect("the table has the column");
+        let length = self.phase_length();
+        let mut scenario = self.scenario.clone();
+        place.choice.apply_to(&mut scenario);
+        scenario.title = format!("{}: {}", place.choice.label(), column.title());
+        scenario.description.clear();
+        scenario.duration = length;
+        if place.situation != Situation::Healthy {
+            scenario.duration += length;
+        }
+        for (at, commands) in [Duration::ZERO, length].into_iter().zip(column.commands()) {
+            scenario.events.extend(commands.into_iter().map(|command| Event { at, command }));
+        }
+        scenario
+    }
+
+    /// Says which traffic the runs have.
+    pub fn describe_traffic(&self) -> String {
+        let traffic = &self.scenario.workload;
+        let rate = if traffic.rate < 1e3 {
+            rounded(traffic.rate, 3)
+        } else {
+            thousands(traffic.rate as u64)
+        };
+        let reads = percent(traffic.read_share);
+        if *traffic == (Workload { on: true, ..usual_traffic() }) {
+            text!("Measured with the app\u{2019}s traffic: {rate} requests/s, {reads} reads.")
+        } else {
+            text!("Measured with this run\u{2019}s traffic: {rate} requests/s, {reads} reads.")
+        }
+    }
+
+    /// Lists each SLO's name and limit.
+    pub fn describe_slos(&self) -> Vec<Vec<String>> {
+        let limits = self.scenario.slo_limits().into_iter();
+        limits.map(|(sli, limit)| vec![indicator_name(sli), indicator_value(sli, limit)]).collect()
+    }
+
+    /// Says how the cells are measured, and what they cannot show.
+    pub fn describe_method(&self) -> Vec<String> {
+        let length = configured_duration(self.phase_length());
+        let mut sentences = vec![
+            text!("Each fault lasts {length}, and so does the recovery. A cell shows the worse of the two. A request that waits until the fault ends can still succeed. Convergence counts only when healthy."),
+            text!("A cell runs with more seeds until its verdict is clear. If its budget ends first, it says \u{201c}too close to call\u{201d} or \u{201c}not measured\u{201d}.").to_owned(),
+        ];
+        if let Some(ms) = self.scenario.network.client_latency.mean_ms().filter(|ms| *ms > 0.0) {
+            let time = configured_duration_ms(2.0 * ms);
+            sentences.push(text!("The waits are those of Healthy, with {time} for the trip between client and coordinator."));
+        }
+        let store = &self.scenario.store;
+        let repairs = [
+            store.hints.on.then_some((text!("Hinted handoff"), store.hints.period)),
+            store.anti_entropy.on.then_some((text!("Anti-entropy"), store.anti_entropy.period)),
+        ];
+        for (repair, period) in repairs.into_iter().flatten() {
+            if period > self.phase_length() {
+                let period = configured_duration(period);
+                sentences.push(text!(
+                    "{repair} runs only every {period}, so a run may end before it helps."
+                ));
+            }
+        }
+        sentences.push(
+            text!("This measures Ringside\u{2019}s store, and proves nothing about production.")
+                .to_owned(),
+        );
+        sentences
+    }
+}
