@@ -53,9 +53,15 @@ fn assert_fails_every_request(table: &Table, label: &str) {
     assert!(cell(table, label, Zone).phases[0].failed_share() > 0.95);
     let scenario = table.scenario_of(Place { choice: choice(table, label), situation: Zone });
     let mut lab = Lab::open(scenario).expect("valid");
-    lab.advance_to(Instant::ZERO + table.phase_length());
-    let summary = lab.summary().report();
-    assert_eq!([summary.reads.ok, summary.writes.ok], [0, 0]);
+    let mut succeeded = 0;
+    lab.advance_with(Instant::ZERO + table.phase_length(), u64::MAX, &mut |entry| {
+        // The starting data are written at time zero, before the fault.
+        let is_traffic = entry.at > Instant::ZERO;
+        if let EntryKind::Returned { outcome, .. } = &entry.kind {
+            succeeded += u64::from(is_traffic && outcome.is_ok());
+        }
+    });
+    assert_eq!(succeeded, 0);
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use ringside_lab::present::scenario_under_traffic;
-use ringside_lab::ring::{AnswerFrame, Caption};
+use ringside_lab::ring::{Caption, Topic};
 use ringside_lab::{Lab, Scenario};
 use ringside_language::text;
 use ringside_planning::compare::{Answer, QuorumChoice, Survival, Table};
@@ -82,8 +82,8 @@ impl Compare {
     }
 
     fn show_table(&mut self, session: &Session, snapshot: &mut Snapshot) {
-        // The table leaves out what happens in the present run, and its caption reports only a failed request.
-        if !snapshot.ring.answer.as_ref().is_some_and(AnswerFrame::has_failed) {
+        // The table leaves out what happens in the present run, so its caption reports only the user's own request.
+        if snapshot.ring.topic != Topic::Operation || snapshot.opening.is_some() {
             snapshot.action_at = None;
         }
         snapshot.caption = match &self.report {

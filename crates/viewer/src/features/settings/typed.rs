@@ -88,7 +88,7 @@ pub(super) fn time(text: &str, old: Duration, least: Duration) -> Result<Duratio
         if value != 0.0 && old != Duration::ZERO && !configured_duration(old).ends_with("ms") {
             return Err(Problem::NoTime);
         }
-        unit = "ms".to_owned();
+        unit.push_str("ms");
     }
     let one: Duration = format!("1{}", unit.replace(['\u{b5}', '\u{3bc}'], "u"))
         .parse()
