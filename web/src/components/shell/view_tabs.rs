@@ -87,7 +87,7 @@ fn Tab(TabProps { view, is_chosen, tile, marks }: &TabProps) -> Html {
     };
     if *view == ViewKind::Compare {
         return html! {
-            <div class="tile">{ button }<small aria-hidden="true">{ text!("Which R and W?") }</small></div>
+            <div class="tile is-plain">{ button }<small aria-hidden="true">{ text!("Which R and W?") }</small></div>
         };
     }
     let Some(tile) = tile else { return button };
