@@ -57,10 +57,15 @@ impl Profile {
         if self.is_split { BUNDLER } else { "ringside-bind" }
     }
 
-    /// Returns the name of the folder in which cargo puts the output of this profile.
-    fn folder(self) -> &'static str {
-        if self.name == "dev" { "debug" } else { self.name }
+    /// Returns the cargo profile of the bundler. Optimising it pays only where it runs after every edit.
+    fn bundler_profile(self) -> &'static str {
+        if self.name == Self::DEV.name { "rebundle" } else { "dev" }
     }
+}
+
+/// Returns the name of the folder in which cargo puts the output of a profile.
+fn output_folder(profile: &str) -> &str {
+    if profile == "dev" { "debug" } else { profile }
 }
 
 /// Builds the site into dist/; any web server can serve it from any path.
@@ -126,8 +131,10 @@ fn compile_and_bundle(context: &Context, profile: Profile) -> Result<PathBuf> {
     tools::ensure_wasm_target(&context.project)?;
     compile(context, profile)?;
     let target = &context.packages()?.target;
-    let app_wasm = target.join(WASM_TARGET).join(profile.folder()).join("ringside-web.wasm");
-    let bundler = target.join("debug").join(profile.bundler()).with_extension(EXE_EXTENSION);
+    let app_wasm =
+        target.join(WASM_TARGET).join(output_folder(profile.name)).join("ringside-web.wasm");
+    let bundler_folder = target.join(output_folder(profile.bundler_profile()));
+    let bundler = bundler_folder.join(profile.bundler()).with_extension(EXE_EXTENSION);
     let program_folder = app_wasm.with_file_name(profile.bundler());
     // It is written last, so that an aborted run does not count.
     let stamp = program_folder.with_extension("done");
@@ -155,6 +162,7 @@ fn compile(context: &Context, profile: Profile) -> Result<()> {
     let app_build = app_build.args(split_arguments.iter().filter(|_| profile.is_split));
     let bundler_build = Invocation::cargo(&context.project)
         .args(["build", "-p", BUNDLER, "--bin", profile.bundler()])
+        .args(["--profile", profile.bundler_profile()])
         .args((!profile.is_split).then_some("--no-default-features"));
     let progress = &*context.progress;
     progress.reset();
