@@ -165,6 +165,24 @@ fn a_wiped_node_needs_a_repair_that_refills_it() {
     assert!(!wins(&challenge, &lab, solution(&challenge)));
 }
 
+#[test]
+fn the_switch_of_anti_entropy_refills_no_node() {
+    let [a, c] = [0, 2].map(NodeId);
+    for (name, period_s, commands) in [
+        ("checkout-errors", 1, vec![Command::Wipe(c), Command::Restart(c), Command::Crash(c)]),
+        ("server-is-back", 3_600, vec![Command::Wipe(a), Command::Restart(a)]),
+    ] {
+        let challenge = incident(name).challenge.expect("a challenge");
+        let mut lab = at_page(&challenge);
+        let mut settings = lab.cluster().settings().clone();
+        settings.anti_entropy.on = true;
+        settings.anti_entropy.period = Duration::from_secs(period_s);
+        lab.command(Command::Settings(Box::new(settings))).expect("the tool works");
+        lab.advance_to(lab.now() + Duration::from_secs(40));
+        assert!(!wins(&challenge, &lab, commands), "{name}");
+    }
+}
+
 /// Returns the harm at the end of a run, unless it reaches `limit`.
 fn harm_below(mut lab: Lab, challenge: &Challenge, limit: u64) -> Option<u64> {
     while Harm::of(&lab).total() < limit {

@@ -96,7 +96,7 @@ pub enum Figure {
     Overlap,
     /// The number of acknowledged writes that were lost because their last disk was wiped.
     WipedWrites,
-    /// The number of wiped nodes that lack data, and that nothing will refill.
+    /// The number of wiped nodes that lack data, and are not fetching it.
     UnfilledNodes,
 }
 
@@ -246,7 +246,7 @@ impl Figure {
             Self::Harm => text!("the number of failed, stale, lost or slow requests"),
             Self::NodesDown => text!("the number of nodes that are down"),
             Self::WipedWrites => text!("the number of writes that a wipe has destroyed"),
-            Self::UnfilledNodes => text!("the number of wiped nodes that nothing will refill"),
+            Self::UnfilledNodes => text!("the number of wiped nodes that are not refilled"),
             Self::Overlap => "R + W \u{2212} N",
             Self::SmallestN => text!("the smallest N"),
             Self::SmallestW => text!("the smallest W"),

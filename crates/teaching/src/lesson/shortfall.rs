@@ -7,20 +7,16 @@ use ringside_language::{count, text};
 
 use super::Figure;
 
-/// Lists the wiped nodes that lack data, unless anti-entropy or streaming will refill them. Hints and read repair reach
-/// only the keys that are used.
+/// Lists the wiped nodes that lack data, and are not fetching it.
 pub(super) fn unfilled_nodes(lab: &Lab) -> Vec<NodeId> {
-    let settings = lab.cluster().settings();
+    let can_fetch = lab.cluster().settings().streaming.on;
     let is_unfilled = |node: &NodeId| {
         lagging_nodes(lab).iter().any(|figures| {
-            figures.node == *node && !(settings.streaming.on && figures.gauges.keys_to_fetch > 0)
+            figures.node == *node && !(can_fetch && figures.gauges.keys_to_fetch > 0)
         })
     };
     let wiped = lab.cluster().nodes().filter(|view| view.disk.generation() > 0);
-    wiped
-        .map(|view| view.id)
-        .filter(|node| !settings.anti_entropy.on && is_unfilled(node))
-        .collect()
+    wiped.map(|view| view.id).filter(is_unfilled).collect()
 }
 
 impl Figure {
@@ -37,7 +33,7 @@ impl Figure {
                 )
             }
             Self::UnfilledNodes if number > 0 => {
-                text!("Nothing will refill {nodes}", nodes = list(&unfilled_nodes(lab)))
+                text!("Wiped, and not refilled: {nodes}", nodes = list(&unfilled_nodes(lab)))
             }
             Self::LostWrites => {
                 count!(number, "# write or delete was lost", "# writes or deletes were lost")

@@ -120,7 +120,7 @@ fn the_review_is_a_postmortem_and_survives_a_reload() {
     tab.wait_ms(1_000);
     let goals = tab.model().snapshot.lesson.as_ref().expect("an incident").goals.clone();
     assert_eq!(goals[0].shortfall.as_deref(), Some("No failure for 9 of 10 s"));
-    assert_eq!(goals[1].shortfall.as_deref(), Some("Nothing will refill C"));
+    assert_eq!(goals[1].shortfall.as_deref(), Some("Wiped, and not refilled: C"));
     tab.send(LessonMessage::Incident(IncidentMessage::Review));
     let review = screen(&mut tab).review.expect("a review");
     assert_eq!(review.steps.len(), 5, "{:?}", review.steps);
