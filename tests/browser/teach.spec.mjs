@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expectNoViolations } from './axe.mjs';
 import { expect, runUntilText, test } from './clock.mjs';
+import { dropFile } from './files.mjs';
 
 const ZIP = fileURLToPath(new URL('submissions.zip', import.meta.url));
 const button = (scope, name) => scope.getByRole('button', { name, exact: true });
@@ -13,7 +14,7 @@ async function saved(page, control) {
   return readFileSync(await download.path());
 }
 
-test('a ZIP file gets the table of the command, byte for byte', async ({ page }) => {
+test('a ZIP file gets the table of the command, after a byte order mark', async ({ page }) => {
   await page.goto('./');
   await button(page, 'Teach').click();
   await button(page, 'Grade a class').click();
@@ -23,11 +24,12 @@ test('a ZIP file gets the table of the command, byte for byte', async ({ page })
   await expect(page.getByRole('rowheader')).toHaveText(['Student 3 (13)', 'Student 4 (14)', '=<b>Zoë, 2 (12)', 'Student 1 (11)']);
   await expectNoViolations(page);
   const printed = spawnSync(process.env.RINGSIDE_COMMAND, ['grade', 'quorums', ZIP, '--csv']).stdout;
-  expect(await saved(page, button(page, 'Save as CSV'))).toEqual(printed);
+  expect(await saved(page, button(page, 'Save as CSV'))).toEqual(Buffer.concat([Buffer.from('\ufeff'), printed]));
 
   const [run] = await Promise.all([page.context().waitForEvent('page'), page.getByRole('link', { name: 'Watch' }).last().click()]);
   await expect(run.getByRole('main')).toBeVisible();
   await runUntilText(run.getByRole('main'), 'Solved!');
+  await expect(run.getByRole('banner')).toContainText('Handed in by Student 1 (11)');
   expect(await run.evaluate(() => JSON.stringify(localStorage))).not.toMatch(/quorums|Student/);
   await run.close();
 });
@@ -62,4 +64,9 @@ test('the address of an own lesson asks for its file, and Teach then lists it', 
   await expect(button(page, 'Check and copy the link')).toBeVisible();
   await page.goto('./#?teach=all');
   await expect(page.getByRole('row', { name: /Your lesson my-replicas/ })).toContainText('Why replicate?');
+
+  const lesson = JSON.parse(buffer);
+  lesson.challenge.solution = [];
+  await dropFile(page, 'mine.json', JSON.stringify(lesson));
+  await expect(page.getByText(/mine.json is open, but has 1 flaw/)).toBeVisible();
 });

@@ -4,6 +4,7 @@ use gloo::worker::Registrable;
 use ringside_viewer::workers::comparer::Comparer;
 use ringside_viewer::workers::finder::Finder;
 use ringside_viewer::workers::latency_reader::LatencyReader;
+use ringside_viewer::workers::lesson_checker::LessonChecker;
 use ringside_viewer::workers::predictor::Predictor;
 use ringside_viewer::workers::prover::Prover;
 use ringside_viewer::workers::{Worker, WorkerKind};
@@ -37,6 +38,9 @@ fn load(kind: WorkerKind) -> Loading<Box<dyn Worker>> {
         }
         WorkerKind::LatencyReader => {
             lazy!(latency_reader: Box<dyn Worker> = Box::new(LatencyReader::default()))
+        }
+        WorkerKind::LessonChecker => {
+            lazy!(lesson_checker: Box<dyn Worker> = Box::new(LessonChecker::default()))
         }
         WorkerKind::Prover => lazy!(prover: Box<dyn Worker> = Box::new(Prover::default())),
     }

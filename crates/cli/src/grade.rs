@@ -12,7 +12,8 @@ use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use ringside_teaching::homework::{
     self, Archive, Assignment, Class, Criterion, Gradebook, Grading, Item, Layout, PUZZLES,
-    Submission, are_class_archives, chosen_levels, csv_table, is_ignored, looks_like_link,
+    Submission, archive_among_files, are_class_archives, chosen_levels, csv_table, is_archive,
+    is_ignored, looks_like_link,
 };
 use ringside_teaching::lesson::GradeError;
 use serde_json::json;
@@ -107,14 +108,17 @@ fn open_assignment(Grade { lesson: name, levels, .. }: &Grade) -> Result<Assignm
 }
 
 fn read_arguments(arguments: &Grade) -> Result<Vec<Item>> {
-    let unpacks = !arguments.gradescope && are_class_archives(arguments.links.iter());
+    let are_all_archives = are_class_archives(arguments.links.iter());
     let read = |argument: &String| {
         let path = Path::new(argument);
         if input::is_standard_stream(path) {
             Ok(Item::pasted(&input::name(path), &input::read_bytes(path)?))
-        } else if unpacks && path.is_file() {
-            Ok(read_archive(path)
-                .unwrap_or_else(|reason| Item::unreadable(path, &reason.to_string())))
+        } else if !arguments.gradescope && is_archive(path) && path.is_file() {
+            Ok(match read_archive(path) {
+                Ok(folder) if are_all_archives => folder,
+                Ok(folder) => archive_among_files(path, folder),
+                Err(reason) => Item::unreadable(path, &reason.to_string()),
+            })
         } else if path.exists() {
             read_path(path, 0)
         } else if looks_like_link(argument) || path.extension().is_none() {
@@ -207,13 +211,17 @@ fn format_result(grade: &homework::Grade) -> String {
         }
         Err(reason) => lines.push(format!("  {reason}")),
     }
+    lines.extend(grade.describe_unread().map(|files| format!("  {files}")));
     lines.extend(grade.submission.doubt.iter().map(|doubt| format!("  doubt: {doubt}")));
     lines.join("\n")
 }
 
 fn json_row(grade: &homework::Grade) -> serde_json::Value {
-    let Submission { name, doubt, .. } = &grade.submission;
-    json!({ "name": name, "result": grade.word(), "reason": grade.failure(), "score": grade.score(), "doubt": doubt })
+    let Submission { name, doubt, id, email, .. } = &grade.submission;
+    json!({
+        "name": name, "result": grade.word(), "reason": grade.failure(), "score": grade.score(), "doubt": doubt,
+        "id": id, "email": email, "points": grade.points(), "link": grade.tidy_link(),
+    })
 }
 
 /// Returns the `results.json` that Gradescope, a grading service, expects from an autograder. It has one test for each

@@ -70,7 +70,8 @@ proptest! {
                 let owners = rows.iter().flat_map(|row| &row.files).filter(|file| file.trim_start_matches("all/") == path);
                 prop_assert_eq!(owners.count(), 1, "{} in {:?}", path, layout);
             }
-            prop_assert!(layout == Layout::Auto || rows.iter().all(|row| row.doubt.is_none()));
+            let is_settled = |doubt: &String| doubt.contains("whole class") || doubt.contains("has the account of");
+            prop_assert!(layout == Layout::Auto || rows.iter().flat_map(|row| &row.doubt).all(is_settled));
         }
     }
 }
@@ -97,6 +98,84 @@ fn what_can_be_read_in_two_ways_is_marked_and_a_layout_settles_it() {
     assert_eq!(students(&list, Layout::Auto), "monday?");
     assert_eq!(students(&list, Layout::Row), "Mia, Tom");
     assert_eq!(students(&[("a.csv", "Name,Link\nMia,LINK\nTom,")], Layout::Auto), "Mia, Tom");
+}
+
+#[test]
+fn merging_needs_evidence() {
+    for (paths, layout, expected) in [
+        ("red/mia.txt red/tom.pdf blue/eva.txt", Layout::Auto, "blue, red?"),
+        ("red/mia.txt red/tom.pdf blue/eva.txt", Layout::Folder, "blue, red"),
+        (
+            "Title/Work/mia/a.txt Title/Work/tom/a.txt Title/Title.pdf",
+            Layout::Folder,
+            "Title, Work?",
+        ),
+        (
+            "mia_11_507_a.txt mia_11_508_b.txt tom_12_509_a.txt",
+            Layout::Folder,
+            "mia (11), tom (12)",
+        ),
+        (
+            "hw_1_1001_mia.txt hw_1_1002_tom.pdf lab_2_1003_zoe.txt",
+            Layout::Auto,
+            "hw (1)?, lab (2)",
+        ),
+        ("mia.txt mia2.txt tom.txt", Layout::Auto, "mia?, mia2?, tom"),
+        ("mia.txt mia2.txt tom.txt", Layout::File, "mia, mia2, tom"),
+        (
+            "ds_mia_reed.txt ds_mia_stone.txt ds_tom_reed.txt",
+            Layout::Auto,
+            "ds_mia_reed, ds_mia_stone, ds_tom_reed",
+        ),
+        ("eva.txt mia.txt stonemia_11_text.html", Layout::Auto, "eva, mia?, stonemia (11)?"),
+    ] {
+        let files: Vec<_> = paths
+            .split(' ')
+            .map(|path| (path, if path.contains(".pdf") { "%PDF-" } else { "LINK" }))
+            .collect();
+        assert_eq!(students(&files, layout), expected);
+    }
+}
+
+#[test]
+fn a_link_is_read_whole_wherever_it_is_wrapped_and_whatever_is_glued_on() {
+    let of_lesson = |name| lesson(name).attempt_link(&[]).expect("a link");
+    let without_view = of_lesson("replicas").split('?').next().expect("a run").to_owned();
+    let of_puzzle = "?puzzle=solved~1~old-news.s0c.s1a~fc8a61c7".to_owned();
+    for fragment in [of_lesson("quorums"), of_lesson("old-prices"), without_view, of_puzzle] {
+        let link = format!("https://ringside.example/#{fragment}");
+        let escaped =
+            link.replace('#', "%23").replace('?', "%3F").replace('=', "%3D").replace('/', "%2F");
+        let redirect = format!("https://mail.example/?url={escaped}&data=05");
+        let mut texts = vec![format!("{link}The read misses it."), format!("{link}{link}")];
+        for width in one_in(7, 30..100) {
+            for (link, gap) in [(&link, "\n> "), (&link, " "), (&link, "\n\n"), (&redirect, "\n")] {
+                let pieces: Vec<_> =
+                    link.as_bytes().chunks(width).map(String::from_utf8_lossy).collect();
+                texts.push(format!("{}\nR=3 overlaps.", pieces.join(gap)));
+            }
+        }
+        for text in texts {
+            let found = Submission::of_items(&[Item::file(Path::new("a.txt"), text.as_bytes())]);
+            assert_eq!(
+                found.links.iter().map(|link| clean_link(link)).collect::<Vec<_>>(),
+                [&*fragment],
+                "{text}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_list_in_windows_1252_keeps_its_letters_and_a_long_attachment_its_link() {
+    let list = Item::file(Path::new("a.csv"), b"Name,Link\r\nJ\xfcrgen \x8aimek,");
+    assert_eq!(
+        Class::read(&[list], Layout::Auto).expect("a class").submissions[0].name,
+        "Jürgen Šimek"
+    );
+    let (items, links) = read(&[("a.csv".to_owned(), &("2.5\n".repeat(20_000) + "LINK"))], false);
+    let rows = Class::read(&items, Layout::Auto).expect("a class").submissions;
+    assert_eq!(rows.iter().map(|row| clean_link(&row.links[0])).collect::<Vec<_>>(), links);
 }
 
 const ZIP: &[u8] = include_bytes!("../../../tests/browser/submissions.zip");
@@ -185,8 +264,9 @@ fn an_endless_run_costs_only_its_row() {
 #[test]
 fn a_saved_lesson_opens_under_its_new_name_without_a_flaw() {
     for name in one_in(6, LESSONS.iter().chain(INCIDENTS)) {
-        let original = lesson(name);
+        let mut original = lesson(name);
         let saved = Lesson::parse(&original.editable_file().1).expect(name);
+        original.challenge.iter_mut().for_each(|challenge| challenge.needs_quick_clicks = false);
         assert_eq!(saved.name, format!("my-{name}"));
         assert_eq!((&saved.runs, &saved.challenge), (&original.runs, &original.challenge));
         assert_eq!(saved.examine().expect(name).flaws, [], "{name}");

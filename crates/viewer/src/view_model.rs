@@ -37,6 +37,8 @@ pub struct ViewModel {
     pub caption: ShownCaption,
     /// The title in the bar. During a lesson it is the lesson's, because the title of a run can give an answer away.
     pub title: String,
+    /// The student whose homework is shown.
+    pub student: Option<String>,
     /// The run's scenario.
     pub scenario: Rc<Scenario>,
     /// Where the run came from.
@@ -112,6 +114,7 @@ impl ViewModel {
         Self {
             caption: session.guide.caption(snapshot.shown_caption(), &title),
             title,
+            student: session.run.student.clone(),
             snapshot,
             scenario: session.run.scenario.clone(),
             origin: session.run.origin,

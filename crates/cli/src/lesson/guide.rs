@@ -178,51 +178,47 @@ fn built_in_link(name: &str) -> Option<String> {
 }
 
 fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
-    let text = &lesson.text;
-    let Some(challenge) = &lesson.challenge else { return Ok(Vec::new()) };
-    let scenario = challenge.scenario().with_context(|| lesson.name.clone())?;
+    let (Some(challenge), Some(task)) = (&lesson.challenge, lesson.homework()) else {
+        return Ok(Vec::new());
+    };
     let mut lines = vec![
         String::new(),
         format!("## Challenge{}", if challenge.is_warm_up { ": a warm-up" } else { "" }),
         String::new(),
-        escape_markdown(text.get("challenge")),
+        format!("{} [Open it]({APP}{}).", escape_markdown(&task.description), task.fragment),
+        String::new(),
     ];
-    lines.push(String::new());
-    lines.extend(
-        challenge
-            .goals
-            .iter()
-            .map(|goal| format!("- {}", escape_markdown(text.get(&goal.description_key)))),
-    );
-    lines.extend([
-        String::new(),
-        "<details><summary>Solution</summary>\n".to_owned(),
-        format!("Run: {}. One solution:", describe_scenario(&scenario)),
-        String::new(),
-    ]);
-    let solution = challenge.solution.iter();
-    lines.extend(solution.map(|scheduled| {
-        format!(
-            "- at {}: {}",
-            scheduled.at,
-            escape_markdown(&describe_command(&scheduled.command, &scenario.store, "Mechanisms"))
-        )
-    }));
-    if let Some(puzzle) = challenge.replacing_puzzle() {
-        lines.extend([
-            String::new(),
-            format!(
-                "It takes quick clicks, so the course offers [a puzzle]({APP}#?puzzle={puzzle}) instead of [this challenge]({APP}#?lesson={}).",
-                lesson::challenge_parameter_value(&lesson.name)
-            ),
-        ]);
+    lines.extend(task.goals.iter().map(|goal| format!("- {}", escape_markdown(goal))));
+    if lesson.homework_puzzle().is_some() {
+        lines.push(format!(
+            "This puzzle replaces [a challenge]({APP}#?lesson={}) that takes quick clicks. A solution of either passes.",
+            lesson::challenge_parameter_value(&lesson.name)
+        ));
     }
-    let hints: Vec<String> = text.list("hint").map(escape_markdown).collect();
-    if !hints.is_empty() {
-        lines.extend([String::new(), format!("Hints: {}", hints.join(" "))]);
+    lines.extend([String::new(), "<details><summary>Solution</summary>\n".to_owned()]);
+    if let Some(level) = lesson.homework_puzzle() {
+        lines.extend(
+            level.puzzle().and_then(|puzzle| puzzle.texts.idea).as_deref().map(escape_markdown),
+        );
+        lines.push("In the puzzle, **Hint** leads through a solution.".to_owned());
+    } else {
+        let scenario = challenge.scenario().with_context(|| lesson.name.clone())?;
+        lines.extend([
+            format!("Run: {}. One solution:", describe_scenario(&scenario)),
+            String::new(),
+        ]);
+        lines.extend(challenge.solution.iter().map(|scheduled| {
+            let command = describe_command(&scheduled.command, &scenario.store, "Mechanisms");
+            format!("- at {}: {}", scheduled.at, escape_markdown(&command))
+        }));
+    }
+    if !task.hints.is_empty() {
+        lines.extend([String::new(), format!("Hints: {}", escape_markdown(&task.hints.join(" ")))]);
     }
     lines.push("\n</details>".to_owned());
-    if let (Some(figure), Some(_)) = (challenge.score, challenge.best) {
+    if let (Some(figure), Some(_), None) =
+        (challenge.score, challenge.best, lesson.homework_puzzle())
+    {
         let score =
             format!("Score: {}. Best known: {}.", figure.describe(), figure.format(challenge.best));
         lines.extend([String::new(), score]);

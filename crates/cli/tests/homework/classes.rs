@@ -1,9 +1,11 @@
-//! A property of the grader: in every layout, the rows of a generated class are exactly its students.
+//! A property of the grader: in every layout, each student of a generated class has her own right row, or is in a
+//! doubtful one.
 
 use proptest::prelude::*;
 use proptest::sample::select;
+use serde_json::Value;
 
-use super::{assert_download, assert_rows};
+use super::{assert_download, assert_rows, graded};
 
 const NAMES: [&str; 5] = ["Ana de la Cruz", "Ben Best", "Mia Stone", "Tom Link", "Zo\u{eb} Reed"];
 const GREETINGS: [&str; 4] =
@@ -132,8 +134,98 @@ fn assert_rows_are_students(class: &[Work], layout: Layout) {
     }
 }
 
+/// The paths of a student's files, and whether they tie them together. `N` counts her files.
+const PATHS: [(&str, bool); 13] = [
+    ("NAME_ID_assignsubmission_file/FILE", true),
+    (". NAME_ID_assignsubmission_file_FILE", true),
+    ("NAME_LATE_ID_90IDN_FILE", true),
+    ("team_NAME_ID_90IDN_FILE", true),
+    ("anon_k3PID_90IDN_FILE", true),
+    ("NAMEID_question_70_90IDN_FILE", true),
+    ("Quorums_NAME_attempt_2027-01-04-09-00-0N_FILE", true),
+    ("ID-77 - NAME - Jan 4, 2027 90N AM/FILE", true),
+    ("Quorums/Abgaben/NAME_x_login_ID/FILE", true),
+    ("NAME/FILE", false),
+    ("NAME - FILE", false),
+    ("week2/NAME (N).txt", false),
+    ("GROUP/NAME/FILE", false),
+];
+
+/// Lays a class out as a folder and as a ZIP file, and looks for each student in the rows.
+fn assert_nobody_is_lost(class: &[Work], (pattern, is_platform): (&str, bool)) {
+    let group = |id: usize| ["red", "blue"][id % 2];
+    for root in ["class", "class.zip"] {
+        let mut files = Vec::new();
+        for (id, (name, work)) in (11..).zip(NAMES.iter().zip(class)) {
+            for (number, (file, text)) in work.files().into_iter().enumerate() {
+                let path = pattern
+                    .replace("NAME", name)
+                    .replace("ID", &id.to_string())
+                    .replace('N', &number.to_string());
+                let is_empty =
+                    work.files().len() == 1 && work.links.is_empty() && pattern.ends_with("/FILE");
+                let path = path
+                    .replace("GROUP", group(id))
+                    .replace("FILE", if is_empty { "" } else { file });
+                files.push((format!("{root}/{path}"), text));
+            }
+        }
+        // An archive without any file is refused.
+        if files.iter().all(|(path, _)| path.ends_with('/')) {
+            return;
+        }
+        let files: Vec<(&str, &str)> = files.iter().map(|(path, text)| (&**path, *text)).collect();
+        for table in graded(&files, &[root, "--json"]) {
+            let rows = table.as_array().expect("rows");
+            for (id, (name, work)) in (11..).zip(NAMES.iter().zip(class)) {
+                let names = |row: &Value, word: &str| row["name"].to_string().contains(word);
+                let own: Vec<&Value> = rows
+                    .iter()
+                    .filter(|row| names(row, name) || names(row, &format!("{id})")))
+                    .collect();
+                let is_right = matches!(own[..], [row] if row["result"] == work.result());
+                let holds_her = |row: &Value| {
+                    [name, group(id), "week2"]
+                        .iter()
+                        .any(|word| row["doubt"].to_string().contains(word))
+                };
+                let is_in_doubt = if own.is_empty() {
+                    rows.iter().any(holds_her)
+                } else {
+                    own.iter().all(|row| row["doubt"].is_string())
+                };
+                // A folder with one file is certain, whatever it is called.
+                let is_alone = pattern.starts_with("GROUP")
+                    && (11..11 + class.len()).filter(|other| group(*other) == group(id)).count()
+                        == 1;
+                let has_group_row = is_alone
+                    && rows
+                        .iter()
+                        .any(|row| names(row, group(id)) && row["result"] == work.result());
+                assert!(
+                    is_right || has_group_row || (is_in_doubt && !is_platform),
+                    "{name} in {files:?}: {table:#}"
+                );
+            }
+            let is_ordinary = is_platform || (pattern == "NAME/FILE" && files.len() == class.len());
+            assert!(
+                !is_ordinary
+                    || (rows.len() == class.len() && rows.iter().all(|row| row["doubt"].is_null())),
+                "{table:#}"
+            );
+        }
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(ringside_test_size::large_size(1, 6, 30)))]
+
+    #[test]
+    fn each_student_has_her_own_right_row_or_a_doubtful_one(class in prop::collection::vec(work(": "), 2..=NAMES.len())) {
+        for paths in ringside_test_size::one_in(3, PATHS) {
+            assert_nobody_is_lost(&class, paths);
+        }
+    }
 
     #[test]
     fn the_rows_are_exactly_the_students(

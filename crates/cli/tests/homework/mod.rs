@@ -3,9 +3,11 @@
 mod classes;
 
 use std::fs;
+use std::io::Write as _;
 use std::process::{Command, Output};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use rawzip::extra_fields::ExtraFieldId;
 use serde_json::{Value, json};
 
 use super::{Scratch, in_repository, ringside};
@@ -14,7 +16,7 @@ const PAGE: &str = "<!DOCTYPE html><html><head><meta charset=\"UTF-8\"></head><b
 const CANVAS_PAGE: &str = "<html>\n<head>\n<meta http-equiv=\"Refresh\" content=\"0; url=ESCAPED\">\n<title>Homework: Mia Stone</title>\n</head>\n<body>\nA URL was submitted.\n<a href=\"ESCAPED\">Go on</a>\n</body>\n</html>";
 
 /// Grades files in which `LINK` stands for a passing link, `ESCAPED` for its form in HTML, and `OTHER` for a link
-/// to another task.
+/// to another task. A name that ends in a slash is an empty folder, and the files below `class.zip/` are packed.
 fn grade(files: &[(&str, &str)], arguments: &[&str]) -> [Output; 2] {
     static NEXT_FOLDER: AtomicUsize = AtomicUsize::new(0);
     let homework =
@@ -30,14 +32,27 @@ fn grade(files: &[(&str, &str)], arguments: &[&str]) -> [Output; 2] {
             let number = NEXT_FOLDER.fetch_add(1, Ordering::Relaxed);
             let folder = std::env::temp_dir()
                 .join(format!("ringside-homework-{}-{number}", std::process::id()));
+            fs::create_dir_all(&folder).expect("a temporary folder");
+            let mut packed = Vec::new();
             for (name, text) in files {
                 let path = folder.join(name);
                 let text = text
                     .replace("LINK", &link)
                     .replace("ESCAPED", &link.replace('&', "&amp;"))
                     .replace("OTHER", other_link);
-                fs::create_dir_all(path.parent().expect("a folder")).expect("a temporary folder");
-                fs::write(path, text).expect("a temporary file");
+                if let Some(name) = name.strip_prefix("class.zip/") {
+                    packed.push((name, text));
+                } else if name.ends_with('/') {
+                    fs::create_dir_all(path).expect("a temporary folder");
+                } else {
+                    fs::create_dir_all(path.parent().expect("a folder"))
+                        .expect("a temporary folder");
+                    fs::write(path, text).expect("a temporary file");
+                }
+            }
+            if !packed.is_empty() {
+                fs::write(folder.join("class.zip"), pack(&packed).expect("an archive"))
+                    .expect("a temporary file");
             }
             let mut command = Command::new(env!("CARGO_BIN_EXE_ringside"));
             command.arg("grade").args(assignment.split(' ')).args(arguments).current_dir(&folder);
@@ -46,6 +61,31 @@ fn grade(files: &[(&str, &str)], arguments: &[&str]) -> [Output; 2] {
             output
         },
     )
+}
+
+/// Packs files as some programs do: with plain names, and the true names in the Unicode Path field.
+fn pack(files: &[(&str, String)]) -> Result<Vec<u8>, rawzip::Error> {
+    let mut archive = rawzip::ZipArchiveWriter::new(Vec::new());
+    for (name, text) in files {
+        if name.ends_with('/') {
+            archive.new_dir(*name).create()?;
+            continue;
+        }
+        let plain = name.replace(|letter: char| !letter.is_ascii(), "_");
+        let field =
+            [&[1], &rawzip::crc32(plain.as_bytes()).to_le_bytes()[..], name.as_bytes()].concat();
+        let file = archive.new_file(plain.as_str()).extra_field(
+            ExtraFieldId::INFO_ZIP_UNICODE_PATH,
+            &field,
+            rawzip::Header::default(),
+        )?;
+        let (mut entry, config) = file.start()?;
+        let mut writer = config.wrap(&mut entry);
+        writer.write_all(text.as_bytes())?;
+        let (_, descriptor) = writer.finish()?;
+        entry.finish(descriptor)?;
+    }
+    archive.finish()
 }
 
 fn graded(files: &[(&str, &str)], arguments: &[&str]) -> [Value; 2] {
@@ -297,4 +337,63 @@ fn of_two_passing_links_the_better_score_counts() {
         super::json(&["grade", "merkle", Scratch::new("scores.csv", &table).name(), "--json"]);
     let is_best = [0, 1, 2, 3].map(|row| rows[row]["score"] == rows[0]["score"]);
     assert_eq!(is_best, [true, false, true, true], "{rows:#}");
+}
+
+#[test]
+fn a_download_joins_its_worksheet_and_a_late_file() {
+    for header in [
+        "Identifier,Full name,Email address,Feedback comments",
+        "Identifiant,Nom complet,Adresse de courriel,Feedback",
+    ] {
+        let sheet = format!(
+            "{header}\nParticipant 11,Mia Stone,m@example.org,\nParticipant 12,Tom Reed,t@example.org,See LINK"
+        );
+        let files = [
+            (
+                "class.zip/Mia Stone_11_assignsubmission_file/a.html",
+                "<a href='https://a.example/OTHER'>ESCAPED</a>",
+            ),
+            ("class.zip/Tom Reed_12_assignsubmission_file/draft.txt", "OTHER"),
+            ("class.zip/Tom Reed_12_assignsubmission_file/final.pdf", "%PDF-"),
+            ("class.zip/Tom Reed_12_assignfeedback_file/model.txt", "LINK"),
+            ("sheet.csv", &sheet),
+            ("eva.txt", "(LINK)"),
+        ];
+        for rows in graded(&files, &["class.zip", "sheet.csv", "eva.txt", "--json"]) {
+            let fields =
+                |row: &Value| json!(["id", "email", "points", "doubt"].map(|field| &row[field]));
+            assert_eq!(
+                rows.as_array().expect("rows").iter().map(fields).collect::<Value>(),
+                json!([
+                    ["11", "m@example.org", 1, null],
+                    ["12", "t@example.org", null, null],
+                    [null, null, 1, null]
+                ])
+            );
+            assert!(rows[1]["reason"].to_string().contains("final.pdf"), "{rows}");
+            assert_eq!(rows[2]["link"], rows[0]["link"]);
+        }
+    }
+}
+
+#[test]
+fn an_answer_changes_neither_the_separator_nor_the_name() {
+    let form = "Name,Link,Name the rule that you used\nMia,LINK,\"N=3;\nR=\"\"3\"\";\nW=1;\nthey overlap;\"\nTom,,A guess";
+    assert_download(&[("form.csv", form)], &["Mia: pass", "Tom: refused"]);
+}
+
+#[test]
+fn a_lesson_that_sets_a_puzzle_accepts_both_kinds_of_link() {
+    let links =
+        fs::read_to_string(in_repository("tests/compatibility/homework.txt")).expect("links");
+    let puzzles = "#?puzzle=solved~1~old-news.s0c.s1a~fc8a61c7";
+    let status = |homework, link| ringside(&["grade", homework, link]).status.code();
+    for name in ["stale", "siblings"] {
+        let run = links.lines().find_map(|line| line.strip_prefix(name)).expect("a link");
+        assert_eq!(status(name, run.trim()), Some(0));
+    }
+    assert_eq!(
+        ["stale", "siblings", "puzzles"].map(|name| status(name, puzzles)),
+        [0, 1, 1].map(Some)
+    );
 }

@@ -62,7 +62,7 @@ fn a_handout_has_its_key_on_a_page_of_its_own() {
         questions.contains("Through which node") && !questions.contains("One answer is enough")
     );
     assert!(key.contains("<strong>C</strong> One answer is enough"));
-    assert!(questions.contains("#?lesson=stale~challenge"));
+    assert!(questions.contains("#?puzzle=old-news"));
 }
 
 #[test]
@@ -103,7 +103,7 @@ fn links_are_graded_one_by_one_and_as_tables() {
     let file = Scratch::new("links.txt", &format!("Ada, {link}\n\n{link}"));
     let table = text(&["grade", "stale", file.name(), "--csv"]);
     let rows: Vec<&str> = table.lines().collect();
-    assert_eq!((rows.len(), rows[0]), (3, "name,result,reason,score,doubt"));
+    assert_eq!((rows.len(), rows[0]), (3, "name,result,reason,score,doubt,id,email,points,link"));
     assert!(rows[1].starts_with("Ada,refused,") && rows[2].starts_with("2,refused,"), "{table}");
     let rows = ringside(&["grade", "stale", file.name(), "--json"]).stdout;
     let rows: serde_json::Value = serde_json::from_slice(&rows).expect("JSON");

@@ -213,7 +213,10 @@ fn the_texts_of_users_stay_text() {
     let table = ringside(&["grade", &lesson, list.name(), "--csv"]).stdout;
     assert_eq!(
         String::from_utf8_lossy(&table),
-        "name,result,reason,score,doubt\n'=1+1,pass,,,\n'@Ben,refused,there is no link,,\n"
+        format!(
+            "name,result,reason,score,doubt,id,email,points,link\n\
+             '=1+1,pass,,,,,,1,{link}'@Ben,refused,there is no link,,,,,,\n"
+        )
     );
     let own = Scratch::new("ann.txt", &link);
     assert!(said(&["grade", &lesson, own.name()]).0.contains("-ann: pass"));

@@ -48,7 +48,7 @@ pub struct Score {
 }
 
 /// How far a student has come, apart from her solutions of puzzles. The browser stores it as JSON.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CourseProgress {
     /// The name of the unit that she has worked on last.
@@ -59,7 +59,7 @@ pub struct CourseProgress {
 }
 
 /// How far a student has come in one lesson.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LessonRecord {
     name: String,
@@ -77,6 +77,18 @@ pub struct LessonRecord {
     pub is_finished: bool,
     /// Whether she has solved the challenge.
     pub is_challenge_solved: bool,
+    /// Her best solution of the challenge or incident. Progress from a link or an earlier release has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub solution: Option<KeptSolution>,
+}
+
+/// A run that has solved a challenge.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct KeptSolution {
+    /// The fragment of its link.
+    pub fragment: String,
+    /// Its score, of which less is better.
+    pub score: Option<f64>,
 }
 
 impl LessonRecord {

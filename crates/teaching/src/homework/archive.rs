@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
+use rawzip::extra_fields::{ExtraFieldId, ExtraFields};
 use rawzip::{CompressionMethod, ZipArchive, ZipArchiveEntryWayfinder, ZipSliceArchive};
 use ringside_lab::format::thousands;
 use ringside_language::text;
@@ -25,24 +26,32 @@ pub fn is_archive(path: &Path) -> bool {
     has_extension(path, &["zip"])
 }
 
-/// Whether files that were chosen together are to be unpacked. Among other files, an archive is one student's attachment.
+/// Whether files that were chosen together are all archives. Otherwise, see [`archive_among_files`](super::archive_among_files).
 pub fn are_class_archives<'name>(mut names: impl Iterator<Item = &'name String>) -> bool {
     names.all(|name| is_archive(Path::new(name)))
 }
 
 /// Decodes a name without losing a letter, which could merge the folders of two students.
-fn decode_name(bytes: &[u8]) -> String {
+fn decode_name(bytes: &[u8], mut extra_fields: ExtraFields<'_>) -> String {
+    // The Unicode Path field has a version, and the checksum of the name that it replaces (APPNOTE, section 4.6.9).
+    let unicode = extra_fields.find(|(id, _)| *id == ExtraFieldId::INFO_ZIP_UNICODE_PATH);
+    let unicode = unicode.and_then(|(_, field)| {
+        field.strip_prefix(&[1])?.strip_prefix(&rawzip::crc32(bytes).to_le_bytes())
+    });
+    let bytes = unicode.filter(|name| !name.is_empty()).unwrap_or(bytes);
     String::from_utf8(bytes.to_vec()).unwrap_or_else(|_| {
         let letters: Vec<char> = ('\0'..='\x7f').chain(CODE_PAGE_437.chars()).collect();
         bytes.iter().map(|byte| letters[usize::from(*byte)]).collect()
     })
 }
 
-/// The files of an archive. Their paths begin with its name, and an error is the reason to refuse all of them.
+/// The files and folders of an archive. Their paths begin with its name, and an error is the reason to refuse all of them.
 #[derive(Debug)]
 pub struct Archive<Bytes> {
     zip: ZipSliceArchive<Bytes>,
     entries: std::vec::IntoIter<Entry>,
+    /// A student's folder may be empty.
+    folders: Vec<PathBuf>,
 }
 
 #[derive(Debug)]
@@ -89,6 +98,7 @@ impl<Bytes: AsRef<[u8]>> Archive<Bytes> {
         let mut unclaimed_bytes = bytes.as_ref().len() as u64;
         let zip = ZipArchive::from_slice(bytes).map_err(|_| ArchiveError::Damaged)?;
         let mut entries = Vec::new();
+        let mut folders = Vec::new();
         let mut total_size = 0;
         let mut record_count = 0;
         for record in zip.entries() {
@@ -98,11 +108,19 @@ impl<Bytes: AsRef<[u8]>> Archive<Bytes> {
             unclaimed_bytes = unclaimed_bytes
                 .checked_sub(record.compressed_size_hint())
                 .ok_or(ArchiveError::Damaged)?;
-            let stored_path = decode_name(record.file_path().as_bytes()).replace('\\', "/");
+            let stored_path = decode_name(record.file_path().as_bytes(), record.extra_fields())
+                .replace('\\', "/");
             let parts: Vec<&str> =
                 stored_path.split('/').filter(|part| !["", ".", ".."].contains(part)).collect();
             let path = parts.join("/");
-            if stored_path.ends_with('/') || path.is_empty() || is_ignored(Path::new(&path)) {
+            if path.is_empty() || is_ignored(Path::new(&path)) {
+                continue;
+            }
+            if stored_path.ends_with('/') {
+                if folders.len() == 2 * MAX_FILES {
+                    return Err(ArchiveError::TooLarge);
+                }
+                folders.push(format!("{name}/{path}").into());
                 continue;
             }
             let method = record.compression_method();
@@ -133,7 +151,7 @@ impl<Bytes: AsRef<[u8]>> Archive<Bytes> {
         if entries.is_empty() {
             return Err(ArchiveError::Empty);
         }
-        Ok(Self { zip, entries: entries.into_iter() })
+        Ok(Self { zip, entries: entries.into_iter(), folders })
     }
 
     fn unpack(&self, entry: &Entry) -> Option<Item> {
@@ -153,7 +171,9 @@ impl<Bytes: AsRef<[u8]>> Iterator for Archive<Bytes> {
     type Item = Result<Item, ArchiveError>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        let entry = self.entries.next()?;
+        let Some(entry) = self.entries.next() else {
+            return self.folders.pop().map(|path| Ok(Item::folder(&path, Vec::new())));
+        };
         Some(self.unpack(&entry).ok_or(ArchiveError::Damaged))
     }
 }

@@ -3,12 +3,11 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-use ringside_lab::Instant;
 use ringside_lab::format::{list, moment};
 use ringside_language::{text, translated};
 use thiserror::Error;
 
-use crate::lesson::{self, Lesson, challenge_parameter_value};
+use crate::lesson::{self, CriterionVerdict, Lesson};
 use crate::puzzle::{LEVELS, Level, Progress};
 
 /// The word that stands for the puzzles in place of a lesson's name.
@@ -32,6 +31,8 @@ pub struct Grading {
     pub failure: Option<String>,
     /// A rating that is independent of whether the link passes.
     pub score: Option<String>,
+    /// The number of solved puzzles, or else 1 for a pass and 0 for a fail.
+    pub points: usize,
     /// The score as a number, of which less is better.
     cost: f64,
 }
@@ -45,11 +46,9 @@ impl Grading {
                 time = moment(verdict.at)
             )
         });
-        let verdicts = grading.verdicts.into_iter();
-        let criteria = verdicts
-            .map(|verdict| Criterion::of_challenge(verdict.description, verdict.met, verdict.at));
         Self {
-            criteria: criteria.collect(),
+            criteria: grading.verdicts.into_iter().map(Criterion::of_challenge).collect(),
+            points: failure.is_none().into(),
             failure,
             score: grading.score,
             cost: grading.score_value.unwrap_or(f64::INFINITY),
@@ -64,16 +63,19 @@ impl Grading {
             criteria: levels.iter().map(|level| Criterion::of_level(level, progress)).collect(),
             failure: (!numbers.is_empty())
                 .then(|| text!("not solved: {levels}", levels = list(&numbers))),
+            points: levels.len() - numbers.len(),
             score: Some(progress.describe(levels)),
             cost: levels.iter().filter(|level| !has_star(level)).count() as f64,
         }
     }
 
-    /// Orders two gradings by the criteria that they meet, and then by their scores. The better one is greater.
+    /// Orders two gradings by their points, by the criteria that they meet, and then by their scores. The better one is greater.
     pub(super) fn compare(&self, other: &Self) -> Ordering {
         let met =
             |grading: &Self| grading.criteria.iter().filter(|criterion| criterion.is_met).count();
-        met(self).cmp(&met(other)).then(other.cost.total_cmp(&self.cost))
+        (self.points, met(self))
+            .cmp(&(other.points, met(other)))
+            .then(other.cost.total_cmp(&self.cost))
     }
 }
 
@@ -88,13 +90,16 @@ pub struct Criterion {
     pub verdict: String,
     /// What stands in brackets after the description.
     pub detail: String,
+    /// What the run has reached, as the student was told.
+    pub reached: Option<String>,
 }
 
 impl Criterion {
-    fn of_challenge(description: String, is_met: bool, at: Instant) -> Self {
+    fn of_challenge(verdict: CriterionVerdict) -> Self {
+        let CriterionVerdict { description, met: is_met, at, reached, .. } = verdict;
         let detail = moment(at);
         let verdict = format!("{} at {detail}", if is_met { "met" } else { "not met" });
-        Self { description, is_met, verdict, detail }
+        Self { description, is_met, verdict, detail, reached }
     }
 
     fn of_level(level: &Level, progress: &Progress) -> Self {
@@ -108,20 +113,13 @@ impl Criterion {
             description: level.heading(),
             is_met: score.is_some(),
             detail: verdict.clone(),
+            reached: None,
             verdict,
         }
     }
 }
 
 impl Assignment {
-    /// Returns the task that the course offers after a lesson: its challenge, or the puzzle that replaces it.
-    pub fn after(lesson: Arc<Lesson>) -> Option<Self> {
-        Some(match lesson.challenge.as_ref()?.replacing_puzzle().and_then(Level::find) {
-            Some(level) => Self::Puzzles(vec![level]),
-            None => Self::Challenge(lesson),
-        })
-    }
-
     /// Returns its title.
     pub fn title(&self) -> &str {
         match self {
@@ -135,28 +133,23 @@ impl Assignment {
         let mut lines = vec![text!("Homework: {title}", title = self.title()), String::new()];
         let hand_in = match self {
             Self::Challenge(lesson) => {
-                let goals = lesson.challenge.iter().flat_map(|challenge| &challenge.goals);
-                lines.push(translated(lesson.text.get("challenge")).to_owned());
-                lines.extend(goals.map(|goal| {
-                    format!("- {}", translated(lesson.text.get(&goal.description_key)))
-                }));
-                let (place, hand_in) = match lesson.incident() {
-                    Some(_) => (
-                        lesson.name.clone(),
-                        text!(
-                            "Name the cause, and end the incident. In the review, click \u{201c}Copy link\u{201d}."
-                        ),
-                    ),
-                    None => (
-                        challenge_parameter_value(&lesson.name),
-                        text!("When you are done, click \u{201c}Check and copy the link\u{201d}."),
-                    ),
-                };
-                lines.extend([String::new(), format!("{app_url}#?lesson={place}")]);
-                if lesson::built_in(&lesson.name).is_none() {
+                if let Some(task) = lesson.homework() {
+                    lines.push(task.description);
+                    lines.extend(task.goals.iter().map(|goal| format!("- {goal}")));
+                    lines.extend([String::new(), format!("{app_url}{}", task.fragment)]);
+                }
+                if lesson.homework_puzzle().is_none() && lesson::built_in(&lesson.name).is_none() {
                     lines.push(text!("The app then asks for the file of this lesson.").to_owned());
                 }
-                hand_in
+                match (lesson.homework_puzzle(), lesson.incident()) {
+                    (Some(_), _) => {
+                        text!("When you have solved it, click \u{201c}Copy my solution\u{201d}.")
+                    }
+                    (_, Some(_)) => text!(
+                        "Name the cause, and end the incident. In the review, click \u{201c}Copy link\u{201d}."
+                    ),
+                    _ => text!("When you are done, click \u{201c}Check and copy the link\u{201d}."),
+                }
             }
             Self::Puzzles(levels) => {
                 lines.push(
@@ -167,14 +160,15 @@ impl Assignment {
                     format!("- {} {app_url}#?puzzle={}", level.heading(), level.name)
                 }));
                 text!(
-                    "Use one browser for all puzzles. When you are done, click \u{201c}Learn\u{201d}, and then \u{201c}Copy a link with my progress\u{201d}."
+                    "Use one browser for all puzzles. After the last one, click \u{201c}Copy my solution\u{201d}; that link has all of them."
                 )
             }
         };
         format!(
-            "{}\n\n{hand_in} {}\n",
+            "{}\n\n{hand_in} {} {}\n",
             lines.join("\n"),
-            text!("Hand in that link as text, not as a picture or a PDF file.")
+            text!("Hand in that link as text, not as a picture or a PDF file."),
+            text!("Below it, say in a sentence why your solution works.")
         )
     }
 }

@@ -2,19 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use super::links::{distinct, is_homework_link, join_wrapped_links, link_score};
+use super::columns::{
+    Columns, best_link_score, filled_cells, find_header, has_word, is_clear_header,
+    is_worksheet_row,
+};
+use super::link_repair::repair_links;
+use super::links::{distinct, excerpt, is_homework_link, link_score};
 use super::{html, names};
 
-/// Words that mark a column header as a student's name, in English and German.
-const NAME_HEADERS: [&str; 8] =
-    ["name", "surname", "firstname", "lastname", "fullname", "student", "vorname", "nachname"];
-/// Words that mark a column header as the link, in English and German.
-const LINK_HEADERS: [&str; 5] = ["link", "links", "url", "submission", "abgabe"];
-/// The headers of a column with a student's account, without spaces and hyphens.
-const ACCOUNT_HEADERS: [&str; 5] =
-    ["email", "emailaddress", "emailadresse", "username", "nutzername"];
-/// The first header of the table that a form fills, with a row for each response.
-const FORM_HEADERS: [&str; 2] = ["timestamp", "zeitstempel"];
 /// Words that mark a row above the students as a title, in English and German.
 const TITLE_WORDS: [&str; 14] = [
     "homework",
@@ -32,19 +27,22 @@ const TITLE_WORDS: [&str; 14] = [
     "blatt",
     "kurs",
 ];
-/// What tables have in place of an account that they do not know, without spaces and hyphens.
-const MISSING_ACCOUNTS: [&str; 7] = ["", "?", "n/a", "none", "unknown", "anonymous", "anonym"];
+const SEPARATORS: [char; 4] = ['|', ',', ';', '\t'];
 /// The beginnings of code fences, and of the line in which Excel declares the separator.
 const MARKUP_PREFIXES: [&str; 5] = ["```", "~~~", "{code", "{noformat}", "sep="];
 
 /// A student's entry.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct StudentEntry {
     /// The student's name, which is empty if the list has no names.
     pub(super) name: String,
     pub(super) links: Vec<String>,
     /// The student's email address or user name, if a column has it.
     pub(super) account: Option<String>,
+    pub(super) id: Option<String>,
+    pub(super) email: Option<String>,
+    /// Her cells, each after its header.
+    pub(super) text: String,
 }
 
 /// The students of a class list, and what else the list contains.
@@ -102,8 +100,7 @@ impl ClassList {
 /// Reads a class list. Cells may be separated by tabs, semicolons, commas or bars. The list may have a header, with
 /// titles above it.
 pub(super) fn read(text: &str) -> ClassList {
-    let text = join_wrapped_links(text);
-    let separator = detect_separator(&text);
+    let separator = detect_separator(text);
     let mut reader = csv::ReaderBuilder::new();
     reader.has_headers(false).flexible(true).delimiter(separator as u8);
     // Reading cannot fail, because the text is in memory and rows may differ in length.
@@ -111,19 +108,17 @@ pub(super) fn read(text: &str) -> ClassList {
     let rows = records.map(|record| record.iter().map(cell_text).collect::<Vec<_>>());
     let rows: Vec<Vec<String>> = rows.filter(|row| !is_decoration(row)).collect();
     let first_run = rows.iter().position(|row| best_link_score(row) == 2).unwrap_or(rows.len());
-    let header_index = find_header(&rows[..first_run]);
+    let is_worksheet = first_run > 0
+        && matches!(&rows[..], [first, second, ..] if !is_worksheet_row(first) && is_worksheet_row(second));
+    let header_index = if is_worksheet { Some(0) } else { find_header(&rows[..first_run]) };
     let header = header_index.map(|index| rows[index].clone()).unwrap_or_default();
-    let is_name_column = |column: &usize| {
-        has_word(&header[*column], &NAME_HEADERS) && !has_word(&header[*column], &LINK_HEADERS)
-    };
-    let name_columns: Vec<usize> = (0..header.len()).filter(is_name_column).collect();
-    let account_column = header.iter().position(|cell| is_one_of(cell, &ACCOUNT_HEADERS));
-    let is_form = header.first().is_some_and(|cell| is_one_of(cell, &FORM_HEADERS));
-    let has_names = is_clear_header(&header) && !name_columns.is_empty();
-    let has_links =
-        first_run < rows.len() || header.iter().any(|cell| has_word(cell, &LINK_HEADERS));
-    let has_student_columns =
-        header.len() > 1 && (account_column.is_some() || (has_links && (has_names || is_form)));
+    let columns = Columns::of(&header, rows.get(1).map_or(&[], Vec::as_slice));
+    let has_names = is_clear_header(&header) && !columns.names.is_empty();
+    let has_links = first_run < rows.len() || columns.has_link_header;
+    let has_student_columns = header.len() > 1
+        && (is_worksheet
+            || !columns.accounts.is_empty()
+            || (has_links && (has_names || columns.is_form)));
     let shape = if has_student_columns {
         Shape::StudentColumns
     } else if filled_cells(&header).count() > 1 || has_labelled_links(&rows) {
@@ -140,20 +135,41 @@ pub(super) fn read(text: &str) -> ClassList {
         if is_above_header || (best_link_score(&row) == 0 && is_other_text) {
             list.remarks.push(filled_cells(&row).collect::<Vec<_>>().join(", "));
         } else {
-            let account = account_column.and_then(|column| row.get(column));
-            let account = account
-                .map(|cell| cell.trim().to_owned())
-                .filter(|cell| !is_one_of(cell, &MISSING_ACCOUNTS));
-            let mut entry = StudentEntry { account, ..parse_row(row, &name_columns, separator) };
-            if let Some(account) = &entry.account
-                && (entry.name.is_empty() || (is_form && name_columns.is_empty()))
-            {
-                entry.name.clone_from(account);
-            }
-            list.entries.push(entry);
+            list.entries.push(read_entry(row, &header, &columns, separator));
         }
     }
     list
+}
+
+fn read_entry(
+    mut row: Vec<String>,
+    header: &[String],
+    columns: &Columns,
+    separator: char,
+) -> StudentEntry {
+    let mut lines = Vec::new();
+    for (column, cell) in row.iter_mut().enumerate() {
+        if columns.feedback.contains(&column) {
+            cell.clear();
+        } else if !cell.trim().is_empty() {
+            lines.push(
+                header.get(column).map_or_else(|| cell.clone(), |name| format!("{name}: {cell}")),
+            );
+        }
+    }
+    let mut entry = StudentEntry {
+        account: columns.account(&row),
+        id: columns.id(&row),
+        email: columns.email(&row),
+        text: excerpt(&lines.join("\n")),
+        ..parse_row(row, &columns.names, separator)
+    };
+    if let Some(account) = &entry.account
+        && (entry.name.is_empty() || (columns.is_form && columns.names.is_empty()))
+    {
+        entry.name.clone_from(account);
+    }
+    entry
 }
 
 /// Whether at least half of the rows with a link begin like `Label: link`.
@@ -169,22 +185,10 @@ fn has_labelled_links(rows: &[Vec<String>]) -> bool {
 /// Removes the HTML from a cell with a link. Any other cell stays as it is, because it may be a name.
 fn cell_text(cell: &str) -> String {
     if html::has_tags(cell) && cell.split_whitespace().any(|word| link_score(word) > 0) {
-        html::to_text(cell)
+        repair_links(&html::to_text(cell))
     } else {
         cell.to_owned()
     }
-}
-
-fn is_one_of(cell: &str, headers: &[&str]) -> bool {
-    headers.contains(&&*cell.to_lowercase().replace([' ', '-'], ""))
-}
-
-fn filled_cells(row: &[String]) -> impl Iterator<Item = &str> {
-    row.iter().map(|cell| cell.trim()).filter(|cell| !cell.is_empty())
-}
-
-fn best_link_score(row: &[String]) -> u8 {
-    row.iter().flat_map(|cell| cell.split_whitespace()).map(link_score).max().unwrap_or(0)
 }
 
 /// Whether a row is empty, a horizontal rule, a code fence, or Excel's declaration of the separator.
@@ -192,34 +196,6 @@ fn is_decoration(row: &[String]) -> bool {
     let has_text = row.iter().any(|cell| cell.contains(char::is_alphanumeric));
     let is_markup = || MARKUP_PREFIXES.iter().any(|prefix| row[0].trim_start().starts_with(prefix));
     !has_text || (is_markup() && best_link_score(row) == 0)
-}
-
-/// Finds the header among the rows above the first link. A title such as "Student list" can look like a header too, so
-/// the row with the most column names wins.
-fn find_header(rows: &[Vec<String>]) -> Option<usize> {
-    let is_candidate = |index: &usize| match index {
-        0 => is_header(&rows[0]),
-        _ => is_clear_header(&rows[*index]),
-    };
-    let score = |index: &usize| (column_name_count(&rows[*index]), is_clear_header(&rows[*index]));
-    // Of equal rows, `max_by_key` returns the last one that it sees.
-    (0..rows.len()).rev().filter(is_candidate).max_by_key(score)
-}
-
-fn column_name_count(row: &[String]) -> usize {
-    let is_column_name =
-        |cell: &&str| has_word(cell, &NAME_HEADERS) || has_word(cell, &LINK_HEADERS);
-    filled_cells(row).filter(is_column_name).count()
-}
-
-/// Whether a row is a header wherever it stands. `Ben Student,no link` is not, because no cell is just a column's name.
-fn is_clear_header(row: &[String]) -> bool {
-    let is_column_name = |cell: &str| {
-        let name = cell.to_lowercase().replace(' ', "");
-        let name = name.trim_start_matches("your").trim_end_matches(':');
-        NAME_HEADERS.contains(&name) || LINK_HEADERS.contains(&name) || name == "studentname"
-    };
-    is_header(row) && filled_cells(row).any(is_column_name)
 }
 
 /// Whether a row above the students is a title, such as "Homework 2".
@@ -273,40 +249,34 @@ fn parse_row(mut row: Vec<String>, name_columns: &[usize], separator: char) -> S
             name_columns.iter().filter_map(|column| row.get(*column)).map(|cell| cell.trim());
         cells.filter(|cell| !cell.is_empty()).collect::<Vec<_>>().join(" ")
     };
-    StudentEntry { name, links, account: None }
+    StudentEntry { name, links, ..StudentEntry::default() }
 }
 
-/// Whether a row holds column headers. A cell such as "Student 1" counts as a name, not as a header.
-fn is_header(row: &[String]) -> bool {
-    let has_links = best_link_score(row) > 0;
-    let is_known_header = |cell: &String| {
-        is_one_of(cell, &LINK_HEADERS)
-            || is_one_of(cell, &ACCOUNT_HEADERS)
-            || is_one_of(cell, &FORM_HEADERS)
-    };
-    let has_name = row.iter().any(|cell| has_word(cell, &NAME_HEADERS));
-    let has_numbered_student =
-        row.iter().any(|cell| has_word(cell, &["student"]) && cell.ends_with(char::is_numeric));
-    !has_links && ((has_name && !has_numbered_student) || row.iter().any(is_known_header))
-}
-
-pub(super) fn has_word(cell: &str, keywords: &[&str]) -> bool {
-    cell.split(|character: char| !character.is_alphabetic())
-        .any(|word| keywords.contains(&&*word.to_lowercase()))
-}
-
-/// Returns the separator that occurs in the most lines.
+/// Returns the separator that occurs in the most rows, outside quoted cells.
 fn detect_separator(text: &str) -> char {
-    let count_lines = |separator: &char| {
-        // Proofpoint's mail filter adds `__;` to links, and HTML has entities. Their semicolons separate nothing.
-        let plain = |line: &str| line.replace("__;", "").replace("&amp;", "").replace("&nbsp;", "");
-        text.lines().filter(|line| plain(line).contains(*separator)).count()
-    };
-    let most_frequent = ['|', ',', ';', '\t']
+    // Proofpoint's mail filter adds `__;` to links, and HTML has entities. Their semicolons separate nothing.
+    let plain =
+        without_quoted_cells(text).replace("__;", "").replace("&amp;", "").replace("&nbsp;", "");
+    let count_rows =
+        |separator: &char| plain.lines().filter(|line| line.contains(*separator)).count();
+    SEPARATORS
         .into_iter()
-        .filter(|separator| count_lines(separator) > 0)
-        .max_by_key(count_lines);
-    most_frequent.unwrap_or(',')
+        .filter(|separator| count_rows(separator) > 0)
+        .max_by_key(count_rows)
+        .unwrap_or(',')
+}
+
+fn without_quoted_cells(text: &str) -> String {
+    let mut plain = String::new();
+    let mut parts = text.split('"');
+    while let Some(outside) = parts.next() {
+        plain += outside;
+        // Only a quote at the start of a cell opens it. Between a doubled quote, `outside` is empty.
+        if outside.is_empty() || outside.ends_with('\n') || outside.ends_with(SEPARATORS) {
+            parts.next();
+        }
+    }
+    plain
 }
 
 #[cfg(test)]
@@ -325,7 +295,11 @@ mod tests {
         let link = link();
         let text = text.replace("LINK", &format!("http://localhost/#{link}")).replace("RUN", &link);
         let is_whole = |found: &[String]| matches!(found, [found] if clean_link(found) == link);
-        read(&text).entries.into_iter().map(|entry| (entry.name, is_whole(&entry.links))).collect()
+        read(&repair_links(&text))
+            .entries
+            .into_iter()
+            .map(|entry| (entry.name, is_whole(&entry.links)))
+            .collect()
     }
 
     #[test]
@@ -378,7 +352,11 @@ mod tests {
         assert_eq!(list.remarks, ["Spring 2027", "Vorname, E-Mail, Abgabe"]);
         assert_eq!(
             list.entries,
-            [StudentEntry { name: "Ann".into(), links: Vec::new(), account: None }]
+            [StudentEntry {
+                name: "Ann".into(),
+                text: "Name: Ann\n".into(),
+                ..StudentEntry::default()
+            }]
         );
     }
 

@@ -4,12 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
-use ringside_lab::encoding::decode_whole;
+use ringside_lab::encoding::{NotText, decode_whole};
 use ringside_language::text;
 use thiserror::Error;
 
-use super::class_list::{self, ClassList, Shape, has_word};
-use super::{html, is_archive, links, names};
+use super::class_list::{self, ClassList, Shape};
+use super::columns::has_word;
+use super::link_repair::repair_links;
+use super::{html, is_archive, links, names, platforms};
 
 /// The size of the largest file that is searched for links.
 pub const MAX_FILE_BYTES: usize = 20_000_000;
@@ -22,7 +24,14 @@ const LIST_WORDS: [&str; 9] =
     ["class", "group", "list", "roster", "section", "students", "gruppe", "kurs", "liste"];
 
 /// A file or a folder in which this many entries have links is more likely a class than one student's attempts.
-const MIN_CLASS_SIZE: usize = 10;
+pub(super) const MIN_CLASS_SIZE: usize = 10;
+
+/// The most lines and bytes of a class list without links. Each link allows a hundredth more.
+const LIST_LINES: usize = 10_000;
+const LIST_BYTES: usize = 1_000_000;
+
+/// The bytes from 128 to 159 in Windows-1252. All others are those of Unicode.
+const WINDOWS_1252: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
 
 /// A file or a folder, with what it contains.
 #[derive(Debug)]
@@ -39,6 +48,7 @@ pub(super) enum Content {
     Text {
         links: Vec<String>,
         list: ClassList,
+        excerpt: String,
     },
     /// A link that was given without a file.
     Link(String),
@@ -85,7 +95,7 @@ impl Item {
         if bytes.len() > MAX_FILE_BYTES {
             return Self::too_large(path);
         }
-        let text = match decode_whole(bytes) {
+        let text = match decode(bytes) {
             Ok(text) if is_page(path) => html::to_text(&text),
             Ok(text) => text,
             Err(_) if has_extension(path, &["doc", "docx", "odt", "pages"]) => {
@@ -96,12 +106,14 @@ impl Item {
             }
             Err(error) => return Self::unreadable(path, &error.to_string()),
         };
-        let list = class_list::read(&text);
+        let text = repair_links(&text);
+        let list = read_list(&text);
         let in_words = links::find_all(&text);
         // In a table, no space stands between a link and the next cell.
         let in_cells = links::distinct(list.homework_links().cloned());
-        let links = if in_cells.len() >= in_words.len() { in_cells } else { in_words };
-        Self::new(path, Content::Text { links, list })
+        let is_table = list.shape == Shape::StudentColumns || in_cells.len() >= in_words.len();
+        let links = if is_table { in_cells } else { in_words };
+        Self::new(path, Content::Text { links, list, excerpt: links::excerpt(&text) })
     }
 
     /// Reads pasted text, which is a class list in every layout. Messages call it `name`.
@@ -148,10 +160,15 @@ impl Item {
         }
         let mut items = Vec::new();
         for (path, mut below) in groups {
+            // An archive may also list a folder that is not empty.
+            let is_listed = below
+                .extract_if(.., |item| item.is_folder() && item.path == Path::new(&path))
+                .count()
+                > 0;
             items.extend(below.extract_if(.., |file| {
                 depth == MAX_DEPTH || file.path.iter().nth(depth).is_none()
             }));
-            if !below.is_empty() {
+            if is_listed || !below.is_empty() {
                 items.push(Self::folder(Path::new(&path), Self::tree_at(below, depth + 1)));
             }
         }
@@ -166,7 +183,7 @@ impl Item {
     /// Counts its links, including equal ones in different rows or files.
     pub fn link_count(&self) -> usize {
         match &self.content {
-            Content::Text { links, list } => links.len().max(list.homework_links().count()),
+            Content::Text { links, list, .. } => links.len().max(list.homework_links().count()),
             Content::Link(_) => 1,
             Content::Unreadable(_) => 0,
             Content::Folder(items) => items.iter().map(Self::link_count).sum(),
@@ -175,9 +192,14 @@ impl Item {
 
     /// Lists the files below a folder. A file lists itself.
     pub fn files(&self) -> Vec<&Self> {
-        match &self.content {
-            Content::Folder(items) => items.iter().flat_map(Self::files).collect(),
-            _ => vec![self],
+        self.leaves().into_iter().filter(|leaf| !leaf.is_folder()).collect()
+    }
+
+    /// Like [`Self::files`], with the empty folders.
+    pub(super) fn leaves(&self) -> Vec<&Self> {
+        match self.entries() {
+            [] => vec![self],
+            items => items.iter().flat_map(Self::leaves).collect(),
         }
     }
 
@@ -304,7 +326,9 @@ impl Neighbours {
     /// Whether a table with a column of names could also be one student's list of her attempts.
     pub(super) fn question_table(&self, list: &ClassList) -> bool {
         let is_among_students = self.has_student_file || self.student_folder_count > 0;
+        // Only a platform's sheet has its numbers for the students.
         list.entries.len() < MIN_CLASS_SIZE
+            && list.entries.iter().all(|entry| entry.id.is_none())
             && (is_among_students || list.link_labels().any(names::is_own_label))
     }
 
@@ -319,6 +343,38 @@ impl Neighbours {
     }
 }
 
+/// Decodes a text, also from Windows-1252, or takes the address from a shortcut of macOS.
+fn decode(bytes: &[u8]) -> Result<String, NotText> {
+    if bytes.starts_with(b"bplist") {
+        return Ok(bytes
+            .iter()
+            .map(|byte| if byte.is_ascii_graphic() { char::from(*byte) } else { ' ' })
+            .collect());
+    }
+    match decode_whole(bytes) {
+        Err(NotText::Encoding { .. }) => {
+            let letters: Vec<char> =
+                ('\0'..='\x7f').chain(WINDOWS_1252.chars()).chain('\u{a0}'..='\u{ff}').collect();
+            let text: String = bytes.iter().map(|byte| letters[usize::from(*byte)]).collect();
+            decode_whole(text.as_bytes())
+        }
+        result => result,
+    }
+}
+
+/// Reads a text as a class list. Of a text that is too long for one, such as measurements, only the lines with links count.
+fn read_list(text: &str) -> ClassList {
+    let has_link = |line: &&str| line.split_whitespace().any(links::is_homework_link);
+    let with_link: Vec<&str> = text.lines().filter(has_link).collect();
+    let allowed = |base: usize| (base / 100).saturating_mul(100 + with_link.len());
+    if text.len() <= allowed(LIST_BYTES) && text.lines().count() <= allowed(LIST_LINES) {
+        return class_list::read(text);
+    }
+    let mut list = class_list::read(&with_link.join("\n"));
+    list.remarks.push(text!("each line without a link in this long file").to_owned());
+    list
+}
+
 pub(super) fn has_extension(path: &Path, extensions: &[&str]) -> bool {
     path.extension()
         .is_some_and(|own| extensions.iter().any(|other| own.eq_ignore_ascii_case(other)))
@@ -328,8 +384,12 @@ fn is_page(path: &Path) -> bool {
     has_extension(path, &["html", "htm"])
 }
 
-/// Whether a relative path is, or lies in, something that an operating system has left behind.
+/// Whether a relative path is, or lies in, a teacher's feedback or something that an operating system has left behind.
 pub fn is_ignored(path: &Path) -> bool {
     let mut names = path.iter().map(|name| name.to_string_lossy());
-    names.any(|name| name.starts_with('.') || SYSTEM_FILES.contains(&&*name))
+    // A dot before a space stands for a missing first name.
+    let is_hidden = |name: &str| name.starts_with('.') && !name.starts_with(". ");
+    names.any(|name| {
+        is_hidden(&name) || SYSTEM_FILES.contains(&&*name) || platforms::is_feedback(&name)
+    })
 }

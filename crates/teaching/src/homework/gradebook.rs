@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 
 use ringside_lab::escape::spreadsheet_text;
+use ringside_lab::format::first_few;
 use ringside_language::text;
 use thiserror::Error;
 
-use super::{Assignment, Grading, Submission, UnreadableFile};
+use super::{Assignment, Grading, Submission, UnreadableFile, links};
 use crate::lesson::{GradeError, Grader};
 use crate::puzzle::{Progress, ProgressError};
 
@@ -30,6 +31,9 @@ pub enum SubmissionError {
     /// Her link holds no solutions of puzzles.
     #[error(transparent)]
     Puzzles(#[from] ProgressError),
+    /// Her link is for the puzzles, but the homework is a challenge.
+    #[error("{}", text!("this link has solutions of puzzles, and holds no run of this lesson"))]
+    OnlyPuzzles,
     /// Her run would hold up the class.
     #[error("{}", text!("this run has more than ten million events, which is too long to grade"))]
     TooLong,
@@ -51,10 +55,33 @@ pub struct Grade {
 impl Grade {
     /// Returns the reason why she does not pass, or `None` if she passes.
     pub fn failure(&self) -> Option<String> {
-        match &self.result {
-            Ok(grading) => grading.failure.clone(),
-            Err(error) => Some(error.to_string()),
-        }
+        let reason = match &self.result {
+            Ok(grading) => grading.failure.clone()?,
+            Err(error) => error.to_string(),
+        };
+        Some([reason].into_iter().chain(self.describe_unread()).collect::<Vec<_>>().join("; "))
+    }
+
+    /// Names the unread files of a student who does not pass, except one that the result names.
+    pub fn describe_unread(&self) -> Option<String> {
+        let skipped = match self.result {
+            Ok(Grading { failure: None, .. }) => return None,
+            Err(SubmissionError::File(_)) => 1,
+            _ => 0,
+        };
+        let names: Vec<&str> =
+            self.submission.unread.iter().skip(skipped).map(|file| file.name.as_str()).collect();
+        (!names.is_empty()).then(|| text!("not read: {files}", files = first_few(&names, 10)))
+    }
+
+    /// Returns her points, or `None` without a verdict.
+    pub fn points(&self) -> Option<usize> {
+        Some(self.result.as_ref().ok()?.points)
+    }
+
+    /// Returns the link that counts, as a browser can open it.
+    pub fn tidy_link(&self) -> Option<String> {
+        self.link.as_deref().map(links::tidy)
     }
 
     /// Returns the result as the tables spell it in every language.
@@ -116,8 +143,9 @@ impl Gradebook {
         });
         let no_link = || {
             Err(submission
-                .file_error
-                .clone()
+                .unread
+                .first()
+                .cloned()
                 .map_or(SubmissionError::NoLink, SubmissionError::File))
         };
         Some(Grade {
@@ -131,6 +159,10 @@ impl Gradebook {
     fn continue_link(&mut self, link: &str) -> Result<Option<Grading>, SubmissionError> {
         let mut replay = match (&self.assignment, self.replay.take()) {
             (_, Some(replay)) if replay.link == link => replay,
+            (Assignment::Challenge(lesson), _) if Progress::find_in_link(link).is_some() => {
+                let level = lesson.homework_puzzle().ok_or(SubmissionError::OnlyPuzzles)?;
+                return Ok(Some(Grading::of_puzzles(&[level], &Progress::from_link(link)?)));
+            }
             (Assignment::Challenge(lesson), _) => {
                 let grader = Grader::new(lesson, link)?;
                 Replay { link: link.to_owned(), grader, slices: 0 }
@@ -155,20 +187,23 @@ impl Gradebook {
 /// Returns the table for a spreadsheet.
 pub fn csv_table(grades: &[Grade]) -> String {
     let rows = grades.iter().map(|grade| {
-        let Submission { name, doubt, .. } = &grade.submission;
+        let Submission { name, doubt, id, email, .. } = &grade.submission;
         [
             Some(name.as_str()),
             Some(grade.word()),
             grade.failure().as_deref(),
             grade.score(),
             doubt.as_deref(),
+            id.as_deref(),
+            email.as_deref(),
+            grade.points().map(|points| points.to_string()).as_deref(),
+            grade.tidy_link().as_deref(),
         ]
         .map(|cell| spreadsheet_text(cell.unwrap_or_default()))
     });
     let mut writer = csv::Writer::from_writer(Vec::new());
-    for row in
-        [["name", "result", "reason", "score", "doubt"].map(str::to_owned)].into_iter().chain(rows)
-    {
+    let header = ["name", "result", "reason", "score", "doubt", "id", "email", "points", "link"];
+    for row in [header.map(str::to_owned)].into_iter().chain(rows) {
         // Writing rows of one length into memory cannot fail.
         _ = writer.write_record(row);
     }

@@ -2,6 +2,7 @@
 
 use html5gum::{Token, Tokenizer};
 
+use super::link_repair::is_intact;
 use super::links::is_homework_link;
 
 /// The elements that begin and end a line.
@@ -18,13 +19,15 @@ pub(super) fn to_text(html: &str) -> String {
     let mut text = String::new();
     let mut is_in_row = false;
     let mut is_hidden = false;
-    // The target of the open link, which follows the link's text unless that text is a link itself.
+    // The target of the open link, which follows the link's text. It replaces a text that is only a shortened address.
     let mut target = None;
     for token in Tokenizer::new(html).flatten() {
         let (name, is_start) = match token {
             Token::String(content) if !is_hidden => {
                 let content = String::from_utf8_lossy(&content).replace(char::is_whitespace, " ");
-                text += &target.take_if(|_| content.contains("://")).unwrap_or(content);
+                text += &target
+                    .take_if(|_| content.contains("://") && !is_intact(&content))
+                    .unwrap_or(content);
                 continue;
             }
             Token::StartTag(tag) => {

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use ringside_lab::{Lab, clean_link, has_link};
+use ringside_lab::format::shortened;
+use ringside_lab::{clean_link, has_link};
 
 use super::PUZZLES;
 use crate::lesson::{challenge_lesson_name, lesson_parameter};
@@ -10,15 +11,22 @@ use crate::puzzle::Progress;
 
 /// The minimum length of a bare link, which is an encoded run without a URL in front.
 const MIN_BARE_LINK_LENGTH: usize = 40;
-/// The maximum number of extra lines over which a mail program may have wrapped a link.
-const MAX_WRAPPED_LINES: usize = 200;
+/// The number of characters that a teacher is shown of a student's text, and of each link in it.
+const EXCERPT_LENGTH: usize = 4_000;
+const SHOWN_LINK_LENGTH: usize = 40;
 
 /// Scores how much a word looks like a link: 2 for an encoded run or solutions of puzzles, 1 for any other URL, and 0 for anything else.
 pub(super) fn link_score(word: &str) -> u8 {
+    if word.len() < MIN_BARE_LINK_LENGTH && !word.bytes().any(|byte| b"#%?/".contains(&byte)) {
+        return 0;
+    }
     let encoded_run = word.split('?').next().unwrap_or_default();
     let is_bare = encoded_run.len() >= MIN_BARE_LINK_LENGTH
         && encoded_run.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
-    if is_bare || has_link(word) || Progress::find_in_link(word).is_some() {
+    if is_bare
+        || has_link(word)
+        || (word.contains("solved") && Progress::find_in_link(word).is_some())
+    {
         2
     } else {
         u8::from(
@@ -51,9 +59,11 @@ pub fn assignment_name(link: &str) -> Option<String> {
 
 /// Lists the words of a text that look most like links.
 pub(super) fn find_all(text: &str) -> Vec<String> {
-    let text = join_wrapped_links(text);
-    let best_score = text.split_whitespace().map(link_score).max().filter(|score| *score > 0);
-    let links = text.split_whitespace().filter(|word| Some(link_score(word)) == best_score);
+    let best_score = text.split_whitespace().map(link_score).max().unwrap_or(0);
+    if best_score == 0 {
+        return Vec::new();
+    }
+    let links = text.split_whitespace().filter(|word| link_score(word) == best_score);
     distinct(links.map(str::to_owned))
 }
 
@@ -63,31 +73,30 @@ pub(super) fn distinct(links: impl IntoIterator<Item = String>) -> Vec<String> {
     links.into_iter().filter(|link| seen.insert(clean_link(link))).collect()
 }
 
-/// Joins links that a mail program has wrapped over several lines. A link is complete once its checksum is valid.
-pub(super) fn join_wrapped_links(text: &str) -> String {
-    let lines: Vec<&str> = text.lines().collect();
-    let mut joined = String::new();
-    let mut line_index = 0;
-    while let Some(line) = lines.get(line_index) {
-        let pieces = lines[line_index + 1..]
-            .iter()
-            .map(|line| line.trim_start_matches(['>', ' ']).trim_end());
-        let is_piece =
-            |piece: &&str| !piece.is_empty() && !piece.contains([' ', '\t', ',', ';', '#']);
-        let pieces: Vec<&str> = pieces.take_while(is_piece).take(MAX_WRAPPED_LINES).collect();
-        let link_start =
-            line.split_whitespace().last().filter(|word| word.contains('#') && !pieces.is_empty());
-        let is_valid_link = |start: &str, count: usize| {
-            let link = format!("{start}{}", pieces[..count].concat());
-            Lab::open_link(&link).is_ok() || Progress::from_link(&link).is_ok()
-        };
-        let piece_count = link_start
-            .and_then(|start| (0..=pieces.len()).find(|count| is_valid_link(start, *count)))
-            .unwrap_or(0);
-        joined += line.trim_end_matches(' ');
-        joined += &pieces[..piece_count].concat();
-        joined.push('\n');
-        line_index += 1 + piece_count;
+/// Returns a link without the punctuation and the redirects around it.
+pub(super) fn tidy(link: &str) -> String {
+    if !is_homework_link(link) {
+        return link.to_owned();
     }
-    joined
+    let before = link.split_once('#').map_or("", |(before, _)| before);
+    let address = before.find("http").map_or("", |start| &before[start..]);
+    format!("{address}#{}", clean_link(link))
+}
+
+/// Returns the beginning of a text for the teacher to read, with its links shortened.
+pub(super) fn excerpt(text: &str) -> String {
+    let mut excerpt = String::new();
+    for line in text.lines().filter(|line| !line.trim().is_empty()) {
+        for word in line.split_whitespace() {
+            if excerpt.len() > EXCERPT_LENGTH {
+                return excerpt + "\u{2026}";
+            }
+            let length = if is_homework_link(word) { SHOWN_LINK_LENGTH } else { EXCERPT_LENGTH };
+            excerpt += &shortened(word, length);
+            excerpt.push(' ');
+        }
+        excerpt.pop();
+        excerpt.push('\n');
+    }
+    excerpt
 }

@@ -4,20 +4,25 @@
 
 mod archive;
 mod assignment;
+mod class;
 mod class_list;
+mod columns;
+mod doubts;
 mod files;
 mod gradebook;
 mod html;
+mod link_repair;
 mod links;
 mod names;
 mod platforms;
-mod submissions;
+mod submission;
 
 pub use archive::{
     Archive, ArchiveError, MAX_FILES, MAX_UNPACKED_BYTES, are_class_archives, is_archive,
 };
 pub use assignment::{Assignment, Criterion, Grading, PUZZLES, UnknownLevel, chosen_levels};
+pub use class::{Class, Layout, archive_among_files};
 pub use files::{Item, MAX_FILE_BYTES, UnreadableFile, is_ignored};
 pub use gradebook::{Grade, Gradebook, SubmissionError, csv_table, most_missed};
 pub use links::{assignment_name, looks_like_link};
-pub use submissions::{Class, Layout, Submission};
+pub use submission::Submission;

@@ -1,5 +1,7 @@
 //! Tells the name of a person from a student's own label, such as "First try", in a file without a header.
 
+use std::collections::BTreeSet;
+
 use crate::lesson::LESSONS;
 
 /// Lower-case words that can follow a first name.
@@ -10,6 +12,8 @@ const LABEL_WORDS: &str = "answer assignment attempt backup best better bonus ch
     part problem puzzle puzzles question readme regards result retry run second solution submission task thanks third \
     three try two update url version abgabe antwort aufgabe blatt danke erster hallo lektion l\u{f6}sung mein meine neu \
     teil versuch zweiter";
+/// Further words in the names of files that belong to no person.
+const FILE_WORDS: &str = "explanation group lab late reason report screenshot sheet student team text week why work gruppe woche";
 /// A number with fewer digits counts tasks or attempts, and a longer number can be a student's.
 const MIN_STUDENT_NUMBER_DIGITS: usize = 3;
 
@@ -69,4 +73,18 @@ pub(super) fn is_full_name(label: &str) -> bool {
 /// Whether a label has words, but names nobody.
 pub(super) fn is_own_label(label: &str) -> bool {
     person_in(label).is_none() && (words(label).any(is_label_word) || words(label).count() > 2)
+}
+
+/// Returns the words of a row's name that could be those of a person: `mia` for `Week 3 - Mia2 (late)`.
+pub(super) fn personal_words(name: &str) -> BTreeSet<String> {
+    let personal = |word: &str| {
+        let letters = word.trim_end_matches(char::is_numeric);
+        // Up to four digits are a counter or a year.
+        let word = if word.len() - letters.len() > 4 { word } else { letters }.to_lowercase();
+        let is_common = is_label_word(&word)
+            || is_listed(&word, FILE_WORDS)
+            || is_listed(&word, NAME_PARTICLES);
+        (word.len() > 1 && !is_common).then_some(word)
+    };
+    words(name).filter_map(personal).collect()
 }

@@ -3,30 +3,161 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-/// Returns `Mia Stone (11)` for a path in which a name begins with `Mia Stone_11_assignsubmission_`.
-pub(super) fn moodle_student(path: &Path) -> Option<String> {
-    path.iter().find_map(|part| {
-        let part = part.to_string_lossy();
-        let (student, _) = part.split_once("_assignsubmission_")?;
-        let (name, id) = student.rsplit_once('_')?;
-        Some(format!("{name} ({id})"))
+use super::names;
+
+/// Reads a student from a name, given the name of the folder above it.
+type Pattern = fn(&str, &str) -> Option<Student>;
+
+/// The names of each platform. All but Canvas's ordinary ones are too peculiar to arise by chance.
+const PLATFORMS: [(Platform, Pattern); 7] = [
+    // Mia Stone_11_assignsubmission_file
+    (Platform::Moodle, moodle),
+    // 501-77 - Mia Stone - Jan 4, 2027 900 AM
+    (Platform::Brightspace, brightspace),
+    // Quorums_mstone_attempt_2027-01-04-09-00-00_run.txt
+    (Platform::Blackboard, blackboard),
+    // Submissions/Stone_Mia_ms1_11
+    (Platform::Ilias, ilias),
+    // LATE_anon_k3Pxa_9001_run.txt
+    (Platform::CanvasAnonymous, canvas_anonymous),
+    // stone_mia11_question_70_9001_run.txt
+    (Platform::CanvasQuiz, canvas_quiz),
+    // stonemia_LATE_11_text.html, team_blue_14_9003_run.txt
+    (Platform::Canvas, canvas),
+];
+
+/// What precedes a student's number in Moodle's grading worksheet, in several languages.
+const WORKSHEET_PREFIXES: [&str; 5] =
+    ["Participant", "Teilnehmer/in", "Participante", "Partecipante", "Deelnemer"];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Platform {
+    Moodle,
+    Brightspace,
+    Blackboard,
+    Ilias,
+    CanvasAnonymous,
+    CanvasQuiz,
+    Canvas,
+}
+
+/// A student or a group, as a platform names her.
+#[derive(Clone, Debug)]
+pub(super) struct Student {
+    /// The name of her row, which nobody else has.
+    pub(super) label: String,
+    pub(super) id: Option<String>,
+}
+
+impl Student {
+    pub(super) fn new(name: &str, id: &str) -> Self {
+        Self { label: format!("{name} ({id})"), id: Some(id.to_owned()) }
+    }
+}
+
+/// Returns the student whom a file, or a folder above it, names. [`Platform::Canvas`] needs [more evidence](is_canvas_download).
+pub(super) fn student_in(path: &Path) -> Option<(Platform, Student)> {
+    let names: Vec<_> = path.iter().map(|name| name.to_string_lossy()).collect();
+    PLATFORMS.iter().find_map(|(platform, pattern)| {
+        // Canvas makes no folders.
+        let first = if *platform == Platform::Canvas { names.len().checked_sub(1)? } else { 0 };
+        let folder = |index: usize| index.checked_sub(1).map_or("", |above| &names[above]);
+        Some((
+            *platform,
+            (first..names.len()).find_map(|index| pattern(&names[index], folder(index)))?,
+        ))
     })
 }
 
-/// Returns `stonemia (11)` for `stonemia_11_link.html`, `stonemia_LATE_11_text.html` or `stonemia_11_507_any.txt`.
-pub(super) fn canvas_student(path: &Path) -> Option<String> {
-    CanvasFile::parse(path).map(|file| format!("{} ({})", file.student, file.id))
+/// Whether Moodle has given this name to a teacher's feedback.
+pub(super) fn is_feedback(name: &str) -> bool {
+    name.contains("_assignfeedback_")
+}
+
+/// Returns `11` for the cell `Participant 11` of Moodle's grading worksheet.
+pub(super) fn worksheet_id(cell: &str) -> Option<&str> {
+    let rests = WORKSHEET_PREFIXES.iter().filter_map(|prefix| cell.strip_prefix(prefix));
+    rests.map(str::trim).find(|id| is_number(id))
+}
+
+pub(super) fn is_number(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+fn moodle(name: &str, _folder: &str) -> Option<Student> {
+    let (student, id) = name.split_once("_assignsubmission_")?.0.rsplit_once('_')?;
+    Some(Student::new(student, id))
+}
+
+fn brightspace(name: &str, _folder: &str) -> Option<Student> {
+    let [numbers, student, date, ..] = name.split(" - ").collect::<Vec<_>>()[..] else {
+        return None;
+    };
+    let (id, assignment) = numbers.split_once('-')?;
+    let has_time = date.split(' ').filter(|word| word.starts_with(char::is_numeric)).count() > 2;
+    (is_number(id) && is_number(assignment) && has_time).then(|| Student::new(student, id))
+}
+
+fn blackboard(name: &str, _folder: &str) -> Option<Student> {
+    let (title_and_user, rest) = name.split_once("_attempt_")?;
+    let time: Vec<&str> = rest.split(['_', '.']).next()?.split('-').collect();
+    // A user name can have underscores too, so it keeps all but the title's first word.
+    let label = title_and_user.split_once('_')?.1.to_owned();
+    (time.len() == 6 && time.into_iter().all(is_number)).then_some(Student { label, id: None })
+}
+
+fn ilias(name: &str, folder: &str) -> Option<Student> {
+    let [_, _, _, .., id] = name.split('_').collect::<Vec<_>>()[..] else { return None };
+    (["Submissions", "Abgaben"].contains(&folder) && is_number(id))
+        .then(|| Student { label: name.to_owned(), id: Some(id.to_owned()) })
+}
+
+fn canvas_anonymous(name: &str, _folder: &str) -> Option<Student> {
+    let ["anon", id, ref rest @ ..] = canvas_words(name)[..] else { return None };
+    (id.len() == 5 && is_canvas_ending(rest)).then(|| Student::new("anon", id))
+}
+
+fn canvas_quiz(name: &str, _folder: &str) -> Option<Student> {
+    let (student_and_id, rest) = name.split_once("_question_")?;
+    let student = student_and_id.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    let id = &student_and_id[student.len()..];
+    let [question, ref ending @ ..] = canvas_words(rest)[..] else { return None };
+    (is_number(id) && is_number(question) && is_canvas_ending(ending))
+        .then(|| Student::new(student, id))
+}
+
+fn canvas(name: &str, _folder: &str) -> Option<Student> {
+    CanvasFile::parse(Path::new(name)).map(|file| Student::new(&file.student, &file.id.to_string()))
+}
+
+fn canvas_words(name: &str) -> Vec<&str> {
+    name.split('_').filter(|word| !word.eq_ignore_ascii_case("late")).collect()
+}
+
+/// Whether these words name one of Canvas's own pages, or an attachment. Canvas counts attachments across all courses, so
+/// `sheet_1_2_mia.txt` is somebody's own name for a file.
+fn is_canvas_ending(words: &[&str]) -> bool {
+    match words {
+        ["link.html" | "text.html"] => true,
+        [number, _, ..] => number.parse::<u64>().is_ok_and(|number| number >= 100),
+        _ => false,
+    }
 }
 
 /// Whether files come from Canvas. The name of one attachment cannot show that, because `hw_1_1001_mia.txt` has the
 /// same form. A download has one of Canvas's own pages, or several students who each have their own number.
 pub(super) fn is_canvas_download(paths: &[PathBuf]) -> bool {
-    let files: Vec<_> = paths.iter().filter_map(|path| CanvasFile::parse(path)).collect();
-    let names: BTreeSet<_> = files.iter().map(|file| file.student).collect();
-    let ids: BTreeSet<_> = files.iter().map(|file| file.id).collect();
-    let students: BTreeSet<_> = files.iter().map(|file| (file.student, file.id)).collect();
-    files.iter().any(|file| file.attachment.is_none())
-        || (names.len() > 1 && ids.len() == students.len())
+    let is_evident = |files: &[CanvasFile<'_>]| {
+        let names: BTreeSet<_> = files.iter().map(|file| &file.student).collect();
+        let ids: BTreeSet<_> = files.iter().map(|file| file.id).collect();
+        let students: BTreeSet<_> = files.iter().map(|file| (&file.student, file.id)).collect();
+        files.iter().any(|file| file.attachment.is_none())
+            || (names.len() > 1 && ids.len() == students.len())
+    };
+    let files = paths.iter().filter_map(|path| CanvasFile::parse(path));
+    let (of_groups, others): (Vec<_>, Vec<_>) = files.partition(|file| file.student.contains('_'));
+    is_evident(&others)
+        || (is_evident(&[of_groups, others].concat()) && have_own_attachments(paths))
 }
 
 /// Whether no two students share the number of an attachment, as `hw_1_2026_a.csv` and `lab_2_2026_b.csv` would.
@@ -37,9 +168,16 @@ pub(super) fn have_own_attachments(paths: &[PathBuf]) -> bool {
     attachments.all(|(number, id)| *owners.entry(number).or_insert(id) == id)
 }
 
-/// The parts of a file name in the form of Canvas.
+/// Whether a name in the form of Canvas may begin with a task and its number, as `hw_1_1001_mia.txt` does.
+pub(super) fn may_be_chance(path: &Path) -> bool {
+    CanvasFile::parse(path)
+        .is_some_and(|file| file.id < 10 || names::personal_words(&file.student).is_empty())
+}
+
+/// The parts of a file name in the ordinary form of Canvas.
+#[derive(Clone)]
 struct CanvasFile<'a> {
-    student: &'a str,
+    student: String,
     id: u64,
     /// The number of an attachment, or `None` for one of Canvas's own pages.
     attachment: Option<&'a str>,
@@ -47,20 +185,13 @@ struct CanvasFile<'a> {
 
 impl<'a> CanvasFile<'a> {
     fn parse(path: &'a Path) -> Option<Self> {
-        let parts = path.file_name()?.to_str()?.split('_');
-        let parts: Vec<&str> = parts.filter(|part| !part.eq_ignore_ascii_case("late")).collect();
-        let (student, id, attachment) = match parts[..] {
-            [student, id, "link.html" | "text.html"] => (student, id, None),
-            [student, id, number, _, ..] if is_attachment_number(number) => {
-                (student, id, Some(number))
-            }
-            _ => return None,
-        };
-        Some(Self { student, id: id.parse().ok()?, attachment })
+        let words = canvas_words(path.file_name()?.to_str()?);
+        let index = (1..words.len())
+            .find(|index| is_number(words[*index]) && is_canvas_ending(&words[index + 1..]))?;
+        Some(Self {
+            student: words[..index].join("_"),
+            id: words[index].parse().ok()?,
+            attachment: Some(words[index + 1]).filter(|word| is_number(word)),
+        })
     }
-}
-
-/// Canvas counts attachments across all courses, so `sheet_1_2_mia.txt` is somebody's own name for a file.
-fn is_attachment_number(text: &str) -> bool {
-    text.parse::<u64>().is_ok_and(|number| number >= 100)
 }

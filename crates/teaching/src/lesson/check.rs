@@ -165,13 +165,13 @@ impl Lesson {
                         // `explained_choice_id` names the choice that the lesson's text presents as correct.
                         if correct_ids != [question.explained_choice_id.as_str()] {
                             let correct_choices = if correct_ids.is_empty() {
-                                "none".to_owned()
+                                text!("none").to_owned()
                             } else {
-                                correct_ids.join(" and ")
+                                ringside_lab::format::list(&correct_ids)
                             };
-                            let reason = format!(
-                                "the text explains {}, but in the run the correct choice is {correct_choices}",
-                                question.explained_choice_id
+                            let reason = text!(
+                                "the text explains {explained}, but in the run the correct choice is {correct_choices}",
+                                explained = question.explained_choice_id
                             );
                             report.flaws.push(Flaw::new(path, reason));
                         }
@@ -231,17 +231,23 @@ impl Lesson {
         };
         let (link, grading) = attempt(&challenge.solution)?;
         if let Some(failed) = grading.first_failure() {
-            let reason = format!("the solution fails at {}: {}", failed.at, failed.description);
+            let reason = text!(
+                "the solution fails at {time}: {goal}",
+                time = failed.at,
+                goal = failed.description
+            );
             report.flaws.push(Flaw::new("challenge", reason));
         }
         report.warnings.extend(challenge.warnings(&link, &grading));
         if let Some(diagnosis) = &challenge.diagnosis
             && attempt(&diagnosis.tempting)?.1.passed()
         {
-            report.flaws.push(Flaw::new("challenge.diagnosis.tempting", "it solves the incident"));
+            report
+                .flaws
+                .push(Flaw::new("challenge.diagnosis.tempting", text!("it solves the incident")));
         }
         if attempt(&[])?.1.passed() {
-            report.flaws.push(Flaw::new("challenge", "it is solved without any action"));
+            report.flaws.push(Flaw::new("challenge", text!("it is solved without any action")));
         }
         Ok(())
     }
@@ -271,7 +277,7 @@ impl Lesson {
         }
         let flaw = |key: &str, reason: &str| Flaw::new(format!("text.{key}"), reason);
         let missing = required_keys.iter().filter(|key| self.text.find(key).is_none());
-        let mut flaws: Vec<Flaw> = missing.map(|key| flaw(key, "is missing")).collect();
+        let mut flaws: Vec<Flaw> = missing.map(|key| flaw(key, text!("is missing"))).collect();
         for key in self.text.keys() {
             // Keys such as `rule.2` are entries of numbered lists, which may have any length. Such keys never count as
             // unused.
@@ -289,10 +295,10 @@ impl Lesson {
                 && !required_keys.contains(key)
                 && !owner.is_some_and(|owner| required_keys.contains(owner))
             {
-                flaws.push(flaw(key, "is not used"));
+                flaws.push(flaw(key, text!("is not used")));
             }
             if self.text.get(key).len() > MAX_TEXT_BYTES {
-                flaws.push(flaw(key, "is too long"));
+                flaws.push(flaw(key, text!("is too long")));
             }
         }
         flaws

@@ -22,7 +22,7 @@ use ringside_lab::format::capitalised;
 const LESSON_PARAMETER: &str = "lesson";
 
 /// The suffix of the `lesson` parameter in a link to a challenge, as in `lesson=quorums~challenge`.
-const CHALLENGE_SUFFIX: &str = "~challenge";
+pub(crate) const CHALLENGE_SUFFIX: &str = "~challenge";
 
 /// Returns the value of the `lesson` parameter for links to the challenge of the lesson `name`.
 pub fn challenge_parameter_value(name: &str) -> String {

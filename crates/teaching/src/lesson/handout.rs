@@ -4,7 +4,7 @@ use ringside_lab::ScenarioError;
 use ringside_lab::escape::escaped;
 use ringside_language::{text, translated};
 
-use super::{Lesson, LessonRun, Question, Text, built_in, challenge_parameter_value};
+use super::{HomeworkTask, Lesson, LessonRun, Question, Text, built_in};
 
 /// The styles of an element with the class `worksheet`: plain, with room to write.
 pub const HANDOUT_STYLES: &str = ".worksheet{font:12pt/1.45 Georgia,serif;max-width:42em;margin:2em auto;padding:0 1em;overflow-wrap:anywhere}\
@@ -54,13 +54,8 @@ pub fn handout_body(
             text!("Why?")
         ));
     }
-    if let Some(challenge) = &lesson.challenge {
-        let goals: String = challenge
-            .goals
-            .iter()
-            .map(|goal| element("li", text.get(&goal.description_key)))
-            .collect();
-        let fragment = format!("#?lesson={}", challenge_parameter_value(&lesson.name));
+    if let Some(HomeworkTask { description, goals, fragment, .. }) = lesson.homework() {
+        let goals: String = goals.iter().map(|goal| element("li", goal)).collect();
         let way = match app_url {
             Some(url) => format!("{url}{fragment}"),
             None => text!("To open it, append {fragment} to the address of Ringside."),
@@ -72,7 +67,7 @@ pub fn handout_body(
         parts.push(format!(
             "<section>{}{}<ul>{goals}</ul>{}{file_note}</section>\n",
             element("h2", text!("Challenge")),
-            element("p", text.get("challenge")),
+            element("p", &description),
             element("p", &way)
         ));
     }
@@ -125,7 +120,8 @@ fn key_page(lesson: &Lesson) -> Result<String, ScenarioError> {
         let reason = escaped(translated(text.get(&format!("{right}.why"))));
         Ok(format!("<li>{} {reason}</li>\n", element("strong", text.get(right))))
     };
-    let mut hints: String = text.list("hint").map(|hint| element("p", hint)).collect();
+    let hints = lesson.homework().into_iter().flat_map(|task| task.hints);
+    let mut hints: String = hints.map(|hint| element("p", &hint)).collect();
     if !hints.is_empty() {
         hints.insert_str(0, &element("h2", text!("Hints for the challenge")));
     }

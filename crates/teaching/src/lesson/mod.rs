@@ -31,6 +31,7 @@ mod run;
 mod shortfall;
 mod simplified;
 mod source;
+mod task;
 mod text;
 mod trial;
 mod warnings;
@@ -41,7 +42,7 @@ pub use condition::Condition;
 pub use demo::{DEMOS, Demo};
 pub use evidence::Finding;
 pub use figure::Figure;
-pub(crate) use grade::lesson_parameter;
+pub(crate) use grade::{CHALLENGE_SUFFIX, lesson_parameter};
 pub use grade::{
     CriterionVerdict, GradeError, Grader, Grading, challenge_lesson_name,
     challenge_parameter_value, grade,
@@ -54,6 +55,7 @@ pub use question::{Answer, Choice, Question};
 pub use run::{LessonRun, LessonStep};
 pub use simplified::{Simplified, simplified};
 pub use source::Source;
+pub use task::HomeworkTask;
 pub use text::Text;
 pub use trial::Trial;
 
@@ -198,6 +200,11 @@ impl Lesson {
         let own = Self {
             name: format!("my-{}", self.name),
             former_challenge: None,
+            // Her homework is the challenge that she can edit, and not a built-in puzzle.
+            challenge: self
+                .challenge
+                .clone()
+                .map(|challenge| Challenge { needs_quick_clicks: false, ..challenge }),
             text: self.text.translated(&is_used),
             ..self.clone()
         };

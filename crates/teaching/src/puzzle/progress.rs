@@ -221,8 +221,7 @@ impl Progress {
     ///
     /// Fails if the text is damaged, or has a newer format.
     pub fn decode(text: &str) -> Result<Self, ProgressError> {
-        let is_whole = |(body, sum): &(&str, &str)| checksum_word(body) == *sum;
-        let (body, _) = text.rsplit_once('~').filter(is_whole).ok_or(ProgressError::Damaged)?;
+        let body = Self::checked_body(text).ok_or(ProgressError::Damaged)?;
         let mut entries = body.split('~');
         if entries.next() != Some(FORMAT) {
             return Err(ProgressError::Newer);
@@ -236,6 +235,12 @@ impl Progress {
             }
         }
         Ok(progress)
+    }
+
+    /// Returns encoded solutions without their checksum, if that is right.
+    pub(crate) fn checked_body(text: &str) -> Option<&str> {
+        let (body, sum) = text.rsplit_once('~')?;
+        (checksum_word(body) == sum).then_some(body)
     }
 
     /// Returns the encoded solutions in a link, which may have been passed on by mail or chat. Returns `None` for any

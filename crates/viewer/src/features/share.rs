@@ -9,6 +9,7 @@ use qrcodegen::{QrCode, QrCodeEcc};
 use ringside_lab::escape::escaped;
 use ringside_language::{text, translated};
 
+use super::url::puzzle_fragment;
 use super::{Feature, Snapshot};
 use crate::effect::Effect;
 use crate::features::navigation::sharing::{copy_fragment, shared_fragment};
@@ -61,7 +62,12 @@ impl Share {
             let frame =
                 ShareFrame { is_local: is_local(app_url), qr_code: qr_picture(&link), link };
             self.frame = Some(Rc::new(frame));
-            self.embedded_fragment = for_presenting(fragment);
+            // A slide shows the puzzle, and not the solutions that the link may have.
+            let puzzle = session
+                .guide
+                .puzzle_address()
+                .and_then(|address| puzzle_fragment(session, address).ok());
+            self.embedded_fragment = for_presenting(puzzle.as_ref().unwrap_or(fragment));
             translated(&session.run.scenario.title).clone_into(&mut self.title);
         }
         copy_fragment(session, fragment);

@@ -36,7 +36,7 @@ fn is_offered(message: &Message) -> bool {
         | Message::Layout(LayoutMessage::ToggleStage)
         | Message::Shortcut(Shortcut::ToggleStage | Shortcut::RemoteKey { forward: true })
         | Message::Window(_)
-        | Message::Run(RunMessage::CopyLink)
+        | Message::Run(RunMessage::CopyLink | RunMessage::CopySolution(_))
         // The browser's own events.
         | Message::Browser(_)
         | Message::Url(_)

@@ -58,6 +58,8 @@ pub enum RunMessage {
     Undo,
     /// Puts the link to the run into the address bar and on the clipboard.
     CopyLink,
+    /// Puts the link of a kept solution on the clipboard, given its fragment.
+    CopySolution(String),
 }
 
 /// A reason to write the URL.

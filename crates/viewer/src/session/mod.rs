@@ -101,6 +101,8 @@ pub struct Session {
     pub(crate) guide: Guide,
     /// The lessons that were opened from files, until Teach lists them. Its code may not be loaded yet.
     pub(crate) unlisted_lessons: Vec<Arc<Lesson>>,
+    /// The address of the player's solutions, while a solved level is shown. A shared link then has them.
+    pub(crate) shown_solutions: Option<String>,
     /// The list of things to try, with those that the user has done.
     pub(crate) checklist: Checklist,
     /// The notice that is shown to the user, with its cause. The notice is removed once that cause no longer applies.
@@ -147,6 +149,7 @@ impl Session {
             compare_with: None,
             guide: Guide::default(),
             unlisted_lessons: Vec::new(),
+            shown_solutions: None,
             checklist: storage.get(StorageKey::Checklist).map(Checklist::read).unwrap_or_default(),
             notice: None,
             url_state: UrlState::new(&environment, Origin::Own),
@@ -359,6 +362,7 @@ fn part_that_asks(worker: WorkerKind) -> Part {
         WorkerKind::Comparer => Part::View(ViewKind::Compare),
         WorkerKind::LatencyReader => Part::Panel(SidePanel::Settings),
         WorkerKind::Predictor => Part::Staleness,
+        WorkerKind::LessonChecker => Part::Lessons,
         WorkerKind::Prover => Part::ModelCheckingResults,
     }
 }

@@ -43,6 +43,8 @@ pub(crate) struct Run {
     pub(crate) origin: Origin,
     /// Whether this is the previous run's cluster with another ring, to which Undo leads back.
     pub(crate) is_other_ring: bool,
+    /// The student whose homework the teacher is watching.
+    pub(crate) student: Option<String>,
     /// The state before each action of the user on the shown branch, oldest first.
     pub(super) undo_points: Vec<UndoPoint>,
 }
@@ -56,6 +58,7 @@ impl Run {
             origin,
             undo_points: Vec::new(),
             is_other_ring: false,
+            student: None,
         }
     }
 

@@ -97,6 +97,7 @@ impl Session {
             scenario: None,
             tour_part: None,
             text: None,
+            student: None,
             view: Some(self.layout.view),
             shows_ranges: self.layout.shows_ranges(),
             chart: (self.layout.view == ViewKind::Staleness).then_some(self.layout.staleness_chart),
@@ -134,6 +135,7 @@ impl Session {
             self.layout.compare_table = Some(table);
             self.layout.survival = params.survival.unwrap_or(self.layout.survival);
         }
+        self.run.student = params.student.or(self.run.student.take());
         self.layout.percentile = params.percentile.or(self.layout.percentile);
         if let Some(key) = params.key {
             self.selection.key = key;

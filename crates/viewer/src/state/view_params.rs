@@ -64,6 +64,8 @@ pub struct ViewParams {
     pub example_line: Option<u32>,
     /// The [address](super::puzzle_address) of the open puzzle, if any.
     pub puzzle: Option<String>,
+    /// The student who has handed the link in. Only "Watch" writes this, and the app does not pass it on.
+    pub student: Option<String>,
     /// The language of the app, or `None` for the user's own language.
     pub language: Option<Language>,
 }
@@ -88,7 +90,7 @@ impl ViewParams {
         let Some((packed_run, query)) = fragment.split_once('?') else { return params };
         for (name, value) in query.split('&').filter_map(|parameter| parameter.split_once('=')) {
             let Some(mut value) = percent_decode(value) else { continue };
-            if !matches!(name, "key" | "twin" | "text") {
+            if !matches!(name, "key" | "twin" | "text" | "student") {
                 // Only these values can contain spaces. In any other value, a space comes from a mail
                 // program that wrapped the link, so remove it.
                 value.retain(|character| !character.is_whitespace());
@@ -109,6 +111,7 @@ impl ViewParams {
                         .find(|percentile| percentile.name() == value);
                 }
                 "survive" => params.survival = Survival::parse(&value),
+                "student" => params.student = Some(value),
                 "key" => params.key = Some(value),
                 "operation" => params.operation = value.parse().ok().map(RequestId),
                 "twin" => {
@@ -133,7 +136,8 @@ impl ViewParams {
 
     /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
-        const KNOWN_NAMES: [&str; 16] = [
+        const KNOWN_NAMES: [&str; 17] = [
+            "student",
             "survive",
             "percentile",
             "teach",
@@ -199,6 +203,7 @@ impl ViewParams {
             example,
             puzzle,
             language,
+            self.student.clone().map(|name| ("student", name)),
             self.text.clone().map(|text| ("text", text)),
         ];
         let parameters = parameters.into_iter().flatten();
@@ -274,6 +279,7 @@ mod tests {
                 let position =
                     Some(Position { at: Instant::from_us(1_500_000), entry_count: 4_711 });
                 let params = ViewParams {
+                    student: key.clone(),
                     survival: view.and(Survival::parse("node,zone")),
                     shows_ranges: false,
                     percentile: Some(Percentile::P99),

@@ -7,6 +7,7 @@ pub mod comparer;
 pub mod finder;
 pub mod forecast;
 pub mod latency_reader;
+pub mod lesson_checker;
 pub mod predictor;
 pub mod prover;
 mod worded_error;
@@ -29,12 +30,20 @@ pub enum WorkerKind {
     Comparer,
     /// Does model checking.
     Prover,
+    /// Checks a teacher's lesson.
+    LessonChecker,
 }
 
 impl WorkerKind {
     /// All kinds.
-    pub const ALL: [Self; 5] =
-        [Self::Predictor, Self::Finder, Self::LatencyReader, Self::Comparer, Self::Prover];
+    pub const ALL: [Self; 6] = [
+        Self::Predictor,
+        Self::Finder,
+        Self::LatencyReader,
+        Self::Comparer,
+        Self::Prover,
+        Self::LessonChecker,
+    ];
 
     /// The name in the URL of the worker's script.
     pub const fn name(self) -> &'static str {
@@ -44,6 +53,7 @@ impl WorkerKind {
             Self::LatencyReader => "latencies",
             Self::Comparer => "comparer",
             Self::Prover => "prover",
+            Self::LessonChecker => "lessons",
         }
     }
 }

@@ -13,7 +13,7 @@ use ringside_viewer::state::offer::Offer;
 use crate::harness::{Browser, Tab, assert_says};
 use crate::lessons::{go_to_question, lesson, section, stage};
 
-fn learn(tab: &mut Tab) -> Rc<CourseFrame> {
+pub(crate) fn learn(tab: &mut Tab) -> Rc<CourseFrame> {
     tab.send(RunMessage::OpenPuzzle("all".to_owned()));
     match tab.model().snapshot.puzzle.as_deref() {
         Some(PuzzleFrame::Course(course)) => course.clone(),
@@ -214,7 +214,11 @@ fn assert_lessons_open_whole(file: &str) -> String {
 #[test]
 fn the_progress_that_edf4c3d4_stored_opens_whole() {
     let file = include_str!("../../../../tests/compatibility/browser-edf4c3d4.json");
-    let shown = results(&learn(&mut open_with_progress(file)));
+    let course = learn(&mut open_with_progress(file));
+    let ways =
+        course.chapters.iter().flat_map(|chapter| &chapter.cards).flat_map(|card| &card.hand_in);
+    assert_eq!(ways.filter(|way| way.label == "Solve again").count(), 2);
+    let shown = results(&course);
     assert_eq!(
         shown,
         "\u{2713} 0 of 2 right, \u{2713} Challenge solved | begun, Warm-up | \u{2605} 3 moves | \u{2605} 2 moves | \u{2605} 4 moves | \

@@ -20,6 +20,7 @@ mod first_visit;
 mod guide;
 mod harness;
 mod held_messages;
+mod homework;
 mod incidents;
 mod inspector;
 mod labels;

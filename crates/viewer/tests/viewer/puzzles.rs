@@ -59,7 +59,7 @@ fn taps(tab: &Tab) -> Vec<(Message, bool)> {
 }
 
 #[track_caller]
-fn click(tab: &mut Tab, label: &str) {
+pub(crate) fn click(tab: &mut Tab, label: &str) {
     let message = with_table(tab, |table| {
         actions(table).find(|action| action.label.contains(label))?.message.clone()
     });
@@ -77,7 +77,7 @@ fn tap_lit(tab: &mut Tab) -> bool {
 }
 
 /// Takes hints and follows them, until the puzzle is solved.
-fn follow_hints(tab: &mut Tab) {
+pub(crate) fn follow_hints(tab: &mut Tab) {
     for _ in 0..40 {
         if with_table(tab, |table| table.is_solved) {
             return;

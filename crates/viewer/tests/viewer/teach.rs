@@ -5,6 +5,7 @@ use ringside_teaching::homework::Layout;
 use ringside_teaching::lesson::{Lesson, built_in};
 use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::features::teach::{ClassFrame, TeachMessage, TeachPage};
+use ringside_viewer::workers::WorkerKind;
 
 use crate::harness::{Browser, PAGE, Tab, assert_says};
 
@@ -20,7 +21,7 @@ fn links(lesson: &Lesson) -> [String; 2] {
         .map(|commands| format!("{PAGE}#{}", lesson.attempt_link(&commands).expect("a link")))
 }
 
-fn class(tab: &mut Tab) -> ClassFrame {
+pub(crate) fn class(tab: &mut Tab) -> ClassFrame {
     tab.wait_ms(500);
     let frame = tab.model().snapshot.teach.clone().expect("Teach is open");
     let TeachPage::Class(class) = &frame.page else { panic!("{frame:?}") };
@@ -65,7 +66,7 @@ fn a_class_list_that_is_opened_anywhere_is_graded() {
     assert_eq!(tab.fragment(), "?teach=grade");
     let shown = class(&mut tab);
     assert_says(shown.caption.detail, "(1 student)");
-    assert_says(shown.csv.expect("a table"), "doubt\nMia,pass");
+    assert_says(shown.csv.expect("a table"), "doubt,id,email,points,link\nMia,pass");
 
     tab.send(TeachMessage::SetStopped(true));
     tab.send(TeachMessage::Paste(Some(2), right));
@@ -145,5 +146,65 @@ fn a_worksheet_follows_the_latest_file_of_her_lesson() {
         tab.enter("?teach=my-replicas");
         let frame = tab.model().snapshot.teach.clone().expect("Teach is open");
         assert!(matches!(&frame.page, TeachPage::Worksheet { html, .. } if html.contains(title)));
+    }
+}
+
+#[test]
+fn a_fail_shows_the_students_words_her_text_and_her_name() {
+    let [_, wrong] = links(&lesson("quorums"));
+    let mut tab = Browser::default().open("?teach=grade");
+    add(&mut tab, "class.csv", &format!("Name,Link,Why\nZo\u{eb} Reed,{wrong},I guessed."));
+    let row = class(&mut tab).rows.remove(0);
+    assert_says(&row.text, "Why: I guessed.");
+    let mut watched = Browser::default().open(&row.fragments[0]);
+    assert!(!has_passed(&mut watched));
+    assert_eq!(watched.model().student, Some(row.name));
+    let frame = watched.model().snapshot.lesson.clone().expect("a lesson");
+    let verdicts =
+        frame.grade.as_deref().and_then(|grade| grade.clone().ok()).expect("a grade").verdicts;
+    let missed =
+        verdicts.into_iter().filter(|goal| !goal.met).map(|goal| (goal.description, goal.reached));
+    assert_eq!(row.missed, missed.collect::<Vec<_>>());
+    assert!(!watched.share().contains("student"));
+}
+
+#[test]
+fn one_answer_settles_the_doubts_of_a_class() {
+    let [right, _] = links(&lesson("replicas"));
+    let mut tab = Browser::default().open("?teach=grade");
+    let files = [
+        ("a/mia/link.txt", &*right),
+        ("a/mia/why.txt", "So."),
+        ("a/tom/link.txt", &right),
+        ("a/tom/why.txt", "So."),
+    ];
+    tab.send(TeachMessage::AddFiles(
+        files.map(|(name, text)| (name.to_owned(), Ok(text.as_bytes().into()))).into(),
+    ));
+    let (label, answer) = class(&mut tab).question.expect("a question").answers.remove(1);
+    assert_eq!(label, "a folder (2 students)");
+    tab.send(answer);
+    assert!(class(&mut tab).question.is_none());
+    assert_says(class(&mut tab).caption.headline, "2 pass, 0 fail, and 0 need");
+}
+
+#[test]
+fn her_own_lesson_opens_and_is_then_checked() {
+    let mut unsolvable = lesson("replicas");
+    unsolvable.challenge.as_mut().expect("a challenge").solution.clear();
+    for (lesson, notice) in [
+        (lesson("replicas"), "its runs agree"),
+        (unsolvable, "1 flaw. challenge: the solution fails"),
+    ] {
+        let (name, file) = lesson.editable_file();
+        let mut played = Tab::first_visit();
+        played.drop_file(&name, &file);
+        assert!(played.model().is_lesson_shown());
+        let mut grading = Browser::default().open("?teach=grade");
+        add(&mut grading, &name, &file);
+        for tab in [&mut played, &mut grading] {
+            assert!(tab.run_worker(WorkerKind::LessonChecker));
+            assert_says(tab.notice(), notice);
+        }
     }
 }

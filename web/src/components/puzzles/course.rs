@@ -17,7 +17,7 @@ fn card(runtime: &Runtime, card: &UnitCard) -> Html {
             <button type="button" onclick={runtime.send_callback(card.message.clone())}>
                 <small>{ &card.kind }</small>{ " " }<b>{ &card.title }</b>{ " " }<span>{ card.result.clone() }</span>
             </button>
-            for action in card.challenge.iter().chain(&card.summary) {
+            for action in card.challenge.iter().chain(&card.hand_in).chain(&card.summary) {
                 <button type="button" class="link" aria-label={format!("{}: {}", action.label, card.title)}
                     onclick={action.message.clone().map(|message| runtime.send_callback(message))}>{ &action.label }</button>
             }

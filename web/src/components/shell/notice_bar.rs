@@ -8,33 +8,38 @@ use yew::prelude::*;
 use crate::components::widgets::{Picture, icon};
 use crate::runtime::Runtime;
 
-/// Renders the notice. A screen reader announces it politely, unless a link could not be opened.
+/// Renders whose homework is shown, and the notice. A screen reader announces that politely, unless a link could not be opened.
 pub(crate) fn notices(runtime: &Runtime, model: &ViewModel) -> Html {
     let (alarm, polite) = match &model.notice {
         Some(notice) if notice.tone == NoticeTone::Damaged => (Some(notice), None),
         notice => (None, notice.as_ref()),
     };
     html! {
-        <div class="notices">
-            if let Some(notice) = alarm {
-                <div role="alert">{ shown(runtime, notice) }</div>
+        <>
+            if let Some(name) = &model.student {
+                <b class="bar-student">{ text!("Handed in by {name}") }</b>
             }
-            // A live region must be in the document before its text changes, or screen readers miss the change.
-            <div role="status" aria-live="polite">
-                if let Some(share) = model.snapshot.replay_progress {
-                    <p class="notice">
-                        <span>{ if model.snapshot.skip_from.is_some() { text!("Skipping ten minutes\u{2026}") } else { text!("Replaying the run\u{2026}") } }</span>
-                        <progress max="1" value={format!("{share:.2}")} aria-label={text!("Progress")} />
-                        if model.snapshot.skip_from.is_some() {
-                            <button type="button" onclick={runtime.send_callback(TimeMessage::StopSkipping)}>{ text!("Stop") }</button>
-                        }
-                    </p>
+            <div class="notices">
+                if let Some(notice) = alarm {
+                    <div role="alert">{ shown(runtime, notice) }</div>
                 }
-                if let Some(notice) = polite {
-                    { shown(runtime, notice) }
-                }
+                // A live region must be in the document before its text changes, or screen readers miss the change.
+                <div role="status" aria-live="polite">
+                    if let Some(share) = model.snapshot.replay_progress {
+                        <p class="notice">
+                            <span>{ if model.snapshot.skip_from.is_some() { text!("Skipping ten minutes\u{2026}") } else { text!("Replaying the run\u{2026}") } }</span>
+                            <progress max="1" value={format!("{share:.2}")} aria-label={text!("Progress")} />
+                            if model.snapshot.skip_from.is_some() {
+                                <button type="button" onclick={runtime.send_callback(TimeMessage::StopSkipping)}>{ text!("Stop") }</button>
+                            }
+                        </p>
+                    }
+                    if let Some(notice) = polite {
+                        { shown(runtime, notice) }
+                    }
+                </div>
             </div>
-        </div>
+        </>
     }
 }
 

@@ -49,8 +49,11 @@ pub(super) fn class(runtime: &Runtime, catalogue: &Catalogue, class: &ClassFrame
                 if class.contents.is_some() { { button("link", text!("Forget this class"), runtime.send_callback(TeachMessage::Clear)) } }
                 { save }
             </div>
-            if class.rows.iter().any(|row| row.doubt.is_some()) {
-                <p class="is-doubtful">{ text!("Some files can be read in two ways. Check their rows, or choose above what one student is.") }</p>
+            if let Some(question) = &class.question {
+                <div class="card teach-row" role="group" aria-label={question.text}>
+                    <p class="is-doubtful">{ question.text }</p>
+                    { for question.answers.iter().map(|(label, message)| button("", label, runtime.send_callback(message.clone()))) }
+                </div>
             }
             if !class.rows.is_empty() {
                 { table([text!("Student"), text!("Result"), text!("Why"), text!("From" in "file"), text!("Run")], rows.collect()) }
@@ -123,8 +126,15 @@ fn Student(StudentProps { row }: &StudentProps) -> Html {
             <td class={classes!("teach-word", class)}><span aria-hidden="true">{ mark }</span>{ row.result }</td>
             <td class="teach-text">
                 { &row.reason }{ " " }
-                if row.passes.is_none() { <Paste student={Some(row.index)} /> }
+                if !row.missed.is_empty() {
+                    <ul>{ for row.missed.iter().map(|(goal, reached)| html! { <li>{ goal }{ " " }<small>{ reached.clone() }</small></li> }) }</ul>
+                }
+                { row.unread.clone() }{ " " }
+                if row.passes.is_none() || row.unread.is_some() { <Paste student={Some(row.index)} /> }
                 if let Some(doubt) = &row.doubt { <p class="is-doubtful">{ "? " }{ doubt }</p> }
+                if !row.text.is_empty() {
+                    <details><summary>{ text!("What was handed in") }</summary><p dir="auto">{ &row.text }</p></details>
+                }
             </td>
             <td class="teach-text teach-small">{ &row.files }</td>
             <td><div class="teach-links">{ for row.fragments.iter().zip(1..).map(watch) }</div></td>

@@ -72,6 +72,7 @@ pub(super) fn overview(
             </p>
             { cards(runtime) }
             <h3>{ text!("Lessons and incidents") }</h3>
+            <p>{ text!("Hints and solutions are public, so homework is practice, and no exam.") }</p>
             { table([text!("Lesson"), text!("Time"), text!("In class"), text!("To prepare"), text!("Homework")], rows) }
             <p>
                 { text!("A saved lesson is a file that you can edit. Drop it on the app to open it.") }

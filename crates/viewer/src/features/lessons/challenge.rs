@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ringside_lab::story::View;
 use ringside_lab::{ClientId, Lab, Operation, Scenario};
 use ringside_language::{text, translated};
+use ringside_teaching::course::KeptSolution;
 use ringside_teaching::lesson::{Challenge, Grader, Lesson};
 
 use super::goals::LiveGoals;
@@ -12,6 +13,7 @@ use super::{AfterGrading, ChallengeError, ENTRIES_PER_DEADLINE_CHECK, Lessons};
 use crate::drawing::values::ValueMarks;
 use crate::environment::Deadline;
 use crate::features::course::change_course_progress;
+use crate::features::navigation::sharing::shared_fragment;
 use crate::guide::Guide;
 use crate::message::{FormMessage, RunMessage};
 use crate::session::{Playback, Session};
@@ -154,9 +156,17 @@ impl Lessons {
         if let Some((grader, after_grading)) = finished_grader {
             let grading = grader.grading();
             let is_progress = grading.passed() && after_grading != AfterGrading::Watch;
-            if let Some(position) = session.guide.lesson().cloned().filter(|_| is_progress) {
+            if let Some((lesson, position)) = self.current_lesson(session).filter(|_| is_progress) {
+                let score = grading.score_value;
+                let solution =
+                    shared_fragment(session).ok().map(|fragment| KeptSolution { fragment, score });
                 change_course_progress(session, |progress| {
                     let record = progress.work_on(&position.name);
+                    // The teacher may have changed her challenge since the kept solution.
+                    let is_better = |kept: &KeptSolution| {
+                        kept.score < score && Grader::new(&lesson, &kept.fragment).is_ok()
+                    };
+                    record.solution = record.solution.take().filter(is_better).or(solution);
                     match position.section {
                         Section::Incident(_) => record.is_finished = true,
                         _ => record.is_challenge_solved = true,

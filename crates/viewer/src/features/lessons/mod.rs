@@ -9,6 +9,7 @@ mod frame;
 mod free_runs;
 mod goals;
 mod incident;
+mod own_check;
 mod progress;
 mod quiz;
 mod runs;
@@ -29,6 +30,7 @@ pub use frame::{ChallengeError, LessonFrame};
 pub use goals::GoalStanding;
 use goals::LiveGoals;
 pub(crate) use incident::IncidentRecord;
+pub(super) use own_check::check_lesson;
 use progress::Event;
 pub use progress::{Progress, QuestionStage};
 use quiz::Quiz;
@@ -143,6 +145,7 @@ impl Lessons {
                 session.unlisted_lessons.push(lesson);
                 // A link or a reload may have led to this challenge, which has only waited for its file.
                 if !is_awaited {
+                    session.emit(check_lesson(file_name, text));
                     self.open(session, &name);
                 } else if !is_its_run {
                     self.show_own_run(session);
@@ -420,6 +423,10 @@ impl Feature for Lessons {
         }
     }
 
+    fn on_worker_answer(&mut self, session: &mut Session, answer: &[u8]) {
+        session.notify(own_check::describe_check(answer));
+    }
+
     fn on_change(&mut self, session: &mut Session, change: Change) {
         if change != Change::Seek {
             self.forget_grade();
@@ -524,6 +531,7 @@ impl Feature for Lessons {
             solution: self.quiz.as_ref().and_then(|quiz| quiz.solution.clone()),
             missed_count: 0,
             way_on: None,
+            best_solution: None,
             grade: self.grade.clone(),
             incident: self.replays.record.clone(),
             is_grading: self.pending_grading.is_some() || self.grader.is_some(),
@@ -543,8 +551,9 @@ impl Feature for Lessons {
                 self.show_run(session, lesson, index, &mut frame);
             }
             (Some(lesson), Section::Rules | Section::Challenge | Section::Incident(_)) => {
-                frame.missed_count =
-                    course_progress(session).lesson(&lesson.name).missed(lesson).len();
+                let record = course_progress(session).lesson(&lesson.name);
+                frame.missed_count = record.missed(lesson).len();
+                frame.best_solution = record.solution.map(|solution| solution.fragment);
                 self.way_on.take_if(|(name, _)| *name != position.name);
                 let (_, button) =
                     self.way_on.get_or_insert_with(|| (position.name, way_on(&lesson.name)));

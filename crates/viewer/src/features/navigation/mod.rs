@@ -31,7 +31,7 @@ use crate::state::puzzle_address;
 use crate::state::view::ViewKind;
 use links::{follow_url, start};
 use other_cluster::{ClusterSetting, restart_with};
-use sharing::copy_link;
+use sharing::{copy_fragment, copy_link};
 use stories::{continue_preparing_story, handle_story, tell_story};
 
 /// The feature that opens runs.
@@ -118,6 +118,7 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
         RunMessage::Reset => reset_run_and_form(session),
         RunMessage::Undo => return_to_previous_run(session),
         RunMessage::CopyLink => copy_link(session),
+        RunMessage::CopySolution(fragment) => copy_fragment(session, Ok(fragment)),
     }
 }
 

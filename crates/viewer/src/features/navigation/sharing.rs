@@ -2,6 +2,7 @@
 
 use ringside_lab::{BuiltIn, LinkError};
 use ringside_language::text;
+use ringside_teaching::puzzle::SOLVED_PREFIX;
 
 use crate::effect::Effect;
 use crate::features::url::{puzzle_fragment, replace_url};
@@ -22,12 +23,19 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
         Err(error) => return session.refuse(text!("No link was copied: {error}.")),
     };
     replace_url(session, fragment.clone());
+    let done = match ViewParams::parse(&fragment).puzzle {
+        Some(address) if address.starts_with(SOLVED_PREFIX) => {
+            text!("Link copied. It has the solutions of the puzzles.")
+        }
+        Some(_) => text!("Link copied. It holds no solution."),
+        None => text!("Link copied. It is in the address bar, too."),
+    };
     session.emit(Effect::CopyToClipboard {
         text: format!(
             "{}{}#{fragment}",
             session.environment.app_url, session.environment.parameters
         ),
-        done: Notice::info(text!("Link copied. It is in the address bar, too.")),
+        done: Notice::info(done),
         refused: Notice::info(text!(
             "The link is in the address bar: copy it from there. The browser denies access to the \
              clipboard."
@@ -38,9 +46,18 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
 /// Returns the fragment of the run up to the present moment, or of the open puzzle.
 pub(crate) fn shared_fragment(session: &mut Session) -> Result<String, LinkError> {
     if let Some(address) = session.guide.puzzle_address() {
-        return puzzle_fragment(session, address);
+        return puzzle_fragment(session, session.shown_solutions.as_deref().unwrap_or(address));
     }
     let view_params = session.view_params();
+    if let Some(end) = session.guide.time_limit()
+        && !session.is_time_up()
+        && !session.lab().commands().is_empty()
+        && !session.run.timeline.is_in_the_past()
+    {
+        // A student may hand this link in. It opens at the present moment, but its run lasts as long as grading needs.
+        let view_params = ViewParams { position: Some(session.run.position()), ..view_params };
+        return Ok(view_params.append_to(&session.lab().whole_link(end)?));
+    }
     Ok(match built_in_of_story(session) {
         Some(built_in) => {
             let scenario = Some(built_in.name.to_owned());

@@ -6,7 +6,7 @@ use ringside_teaching::puzzle::{LEVELS, Progress};
 
 use super::frame::Action;
 use crate::features::course::open_unit;
-use crate::message::{LessonMessage, Message, PuzzleMessage};
+use crate::message::{LessonMessage, Message, PuzzleMessage, RunMessage};
 
 /// The course, as the app draws it.
 #[derive(Debug)]
@@ -51,6 +51,8 @@ pub struct UnitCard {
     pub is_puzzle: bool,
     /// The way to a lesson's challenge.
     pub challenge: Option<Action>,
+    /// The way to hand in what she has solved.
+    pub hand_in: Option<Action>,
     /// The way to the summary of a finished lesson.
     pub summary: Option<Action>,
 }
@@ -72,7 +74,8 @@ impl CourseFrame {
         is_from_link: bool,
     ) -> Self {
         let chapter = |(chapter, units): (&'static Chapter, &Vec<Unit>)| {
-            let cards: Vec<_> = units.iter().map(|unit| card(unit, progress, solutions)).collect();
+            let cards: Vec<_> =
+                units.iter().map(|unit| card(unit, progress, solutions, is_from_link)).collect();
             let standing = match cards.iter().filter(|card| card.is_done).count() {
                 0 => text!(
                     "{minutes} min",
@@ -121,7 +124,12 @@ impl CourseFrame {
     }
 }
 
-fn card(unit: &Unit, progress: &CourseProgress, solutions: &Progress) -> UnitCard {
+fn card(
+    unit: &Unit,
+    progress: &CourseProgress,
+    solutions: &Progress,
+    is_from_link: bool,
+) -> UnitCard {
     let minutes = text!("{minutes} min", minutes = unit.minutes);
     let record = progress.lesson(unit.name);
     let (kind, result) = if let Some(level) = unit.level {
@@ -149,7 +157,20 @@ fn card(unit: &Unit, progress: &CourseProgress, solutions: &Progress) -> UnitCar
     } else {
         unit.challenge
     };
+    let copy = text!("Copy my solution");
+    let hand_in = match record.solution {
+        _ if is_from_link => None,
+        Some(solution) => Some(Action::new(copy, RunMessage::CopySolution(solution.fragment))),
+        None if unit.level.is_some() && result.is_some() => {
+            Some(Action::new(copy, PuzzleMessage::CopySolutions))
+        }
+        None if record.is_challenge_solved || (unit.is_incident() && record.is_finished) => Some(
+            Action::new(text!("Solve again"), LessonMessage::OpenChallenge(unit.name.to_owned())),
+        ),
+        None => None,
+    };
     UnitCard {
+        hand_in,
         kind: format!("{kind} \u{b7} {minutes}"),
         title: unit.title.clone(),
         result,

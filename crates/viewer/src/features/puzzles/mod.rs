@@ -117,6 +117,14 @@ impl Screen {
         Self::Game(Box::new(Game::new(typed, level)))
     }
 
+    fn solution(&self) -> Option<Solution> {
+        match self {
+            Self::Game(game) => game.solution(),
+            Self::Trial(trial) => trial.solution(),
+            Self::Closed | Self::List(_) => None,
+        }
+    }
+
     fn level(&self) -> Option<&'static Level> {
         match self {
             Self::Game(game) => game.level,
@@ -261,16 +269,9 @@ impl Puzzles {
 
     /// Keeps the solution of a level that has just been solved, and lets the model checker's playback go on.
     fn after_change(&mut self, session: &mut Session) {
-        let solution = match &self.screen {
-            Screen::Game(game) => game.solution(),
-            Screen::Trial(trial) => {
-                if trial.is_playing {
-                    session.start_timer(Timer::Puzzle, MOVE_INTERVAL_MS);
-                }
-                trial.solution()
-            }
-            Screen::Closed | Screen::List(_) => None,
-        };
+        if matches!(&self.screen, Screen::Trial(trial) if trial.is_playing) {
+            session.start_timer(Timer::Puzzle, MOVE_INTERVAL_MS);
+        }
         let Some(level) = self.screen.level() else { return };
         change_course_progress(session, |progress| {
             level.name.clone_into(&mut progress.last_unit);
@@ -279,7 +280,7 @@ impl Puzzles {
                 _ => String::new(),
             };
         });
-        if let Some(solution) = solution {
+        if let Some(solution) = self.screen.solution() {
             self.change_progress(session, |progress| progress.record(level, solution));
         }
     }
@@ -394,6 +395,9 @@ impl Feature for Puzzles {
 
     fn update(&mut self, session: &mut Session) {
         self.follow_guide(session);
+        let is_solved = self.screen.level().is_some() && self.screen.solution().is_some();
+        session.shown_solutions =
+            is_solved.then(|| format!("{SOLVED_PREFIX}{}", self.progress(session).encode()));
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
@@ -421,6 +425,11 @@ impl Feature for Puzzles {
         };
         let mut table =
             Table { way_back: self.address.is_none().then(|| text!("Back to the run")), ..table };
+        if self.screen.level().is_some_and(|level| self.progress(session).score(level).is_some()) {
+            table
+                .actions
+                .push(Action::new(text!("Copy my solution"), PuzzleMessage::CopySolutions));
+        }
         if table.way_back.is_some() && self.covers_challenge {
             table.way_back = Some(text!("Back to the challenge"));
             table.actions.retain(|action| {

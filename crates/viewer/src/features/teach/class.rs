@@ -4,16 +4,18 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use ringside_lab::format::first_few;
-use ringside_language::{count, text};
+use ringside_language::{count, text, translated};
 use ringside_planning::file::{FileKind, decode};
 use ringside_teaching::homework::{
-    Class, Grade, Gradebook, Item, Layout, UnreadableFile, assignment_name, csv_table,
+    Class, Grade, Gradebook, Item, Layout, PUZZLES, UnreadableFile, assignment_name, csv_table,
 };
 use ringside_teaching::lesson::Lesson;
 
-use super::frame::{ClassFrame, describe_layout, rows, summary};
+use super::frame::{ClassFrame, Question, describe_layout, rows, summary};
 use super::intake::Intake;
-use super::{Catalogue, ChosenFile, HomeworkError, sentence};
+use super::{Catalogue, ChosenFile, HomeworkError, TeachMessage, sentence};
+use crate::effect::Effect;
+use crate::features::lessons::check_lesson;
 
 #[derive(Debug, Default)]
 pub(super) struct ClassGrading {
@@ -37,13 +39,17 @@ pub(super) struct ClassGrading {
     pub(super) is_stopped: bool,
 }
 
-/// Reads a lesson that the teacher has chosen by itself. A file among the students' work never sets the rules.
-fn own_lesson(files: &[ChosenFile]) -> Option<Result<Lesson, UnreadableFile>> {
+/// Reads a lesson that the teacher has chosen by itself, and returns it with the effect that checks it.
+/// A file among the students' work never sets the rules.
+fn own_lesson(files: &[ChosenFile]) -> Option<Result<(Lesson, Effect), UnreadableFile>> {
     let [(name, Ok(bytes))] = files else { return None };
     let text = decode(bytes).ok()?;
     // A lesson with a typing error looks like any other JSON.
     matches!(FileKind::detect(&text), FileKind::Lesson | FileKind::Scenario if !text.trim().is_empty())
-        .then(|| Lesson::parse(&text).map_err(|error| UnreadableFile::new(name, &error.with_line(&text))))
+        .then(|| match Lesson::parse(&text) {
+            Ok(lesson) => Ok((lesson, check_lesson(name, &text))),
+            Err(error) => Err(UnreadableFile::new(name, &error.with_line(&text))),
+        })
 }
 
 impl ClassGrading {
@@ -51,17 +57,23 @@ impl ClassGrading {
         &self.classes[self.layout as usize]
     }
 
-    pub(super) fn add_files(&mut self, files: Vec<ChosenFile>, catalogue: &mut Catalogue) {
+    pub(super) fn add_files(
+        &mut self,
+        files: Vec<ChosenFile>,
+        catalogue: &mut Catalogue,
+    ) -> Option<Effect> {
         self.refusal = None;
         self.is_stopped = false;
         match own_lesson(&files) {
-            Some(Ok(lesson)) => {
+            Some(Ok((lesson, check))) => {
                 self.set_homework(lesson.name.clone());
                 catalogue.add_own(Arc::new(lesson));
+                return Some(check);
             }
             Some(Err(reason)) => self.refusal = Some(reason),
             None => self.intakes.push_back(Intake::new(files)),
         }
+        None
     }
 
     pub(super) fn paste(&mut self, student: Option<usize>, text: String) {
@@ -153,12 +165,50 @@ impl ClassGrading {
             }
         } else if let Some(student) =
             self.classes[self.layout as usize].submissions.get(self.grades.len())
-            && let Ok(gradebook) = self
-                .gradebook
-                .get_or_insert_with(|| catalogue.assignment(&self.homework).map(Gradebook::new))
+            && let Ok(gradebook) = self.gradebook.get_or_insert_with(|| {
+                // A link has all of a student's solutions, and does not say which were set.
+                if self.homework == PUZZLES
+                    && !self.is_homework_chosen
+                    && catalogue.levels.trim().is_empty()
+                {
+                    return Err(HomeworkError::NoLevels);
+                }
+                catalogue.assignment(&self.homework).map(Gradebook::new)
+            })
         {
             self.grades.extend(gradebook.advance(student));
         }
+    }
+
+    fn question(&self, catalogue: &Catalogue) -> Option<Question> {
+        if matches!(self.gradebook, Some(Err(HomeworkError::NoLevels))) {
+            let lessons = catalogue
+                .own
+                .iter()
+                .chain(&catalogue.built_in)
+                .filter(|lesson| lesson.homework_puzzle().is_some());
+            let choices = lessons
+                .map(|lesson| (translated(lesson.text.get("title")), lesson.name.as_str()))
+                .chain([(text!("All puzzles"), PUZZLES)]);
+            return Some(Question {
+                text: text!("Which homework have you set?"),
+                answers: choices
+                    .map(|(label, name)| {
+                        (label.to_owned(), TeachMessage::SetHomework(name.to_owned()))
+                    })
+                    .collect(),
+            });
+        }
+        let answer = |layout: Layout| (self.describe(layout), TeachMessage::SetLayout(layout));
+        let has_doubt = self.class().submissions.iter().any(|student| student.doubt.is_some());
+        (has_doubt && self.layout == Layout::Auto).then(|| Question {
+            text: text!("Some files can be read in two ways. In this class, what is one student?"),
+            answers: [Layout::File, Layout::Folder, Layout::Row].map(answer).into(),
+        })
+    }
+
+    fn describe(&self, layout: Layout) -> String {
+        describe_layout(layout, self.classes[layout as usize].submissions.len())
     }
 
     pub(super) fn frame(&self, catalogue: &Catalogue) -> ClassFrame {
@@ -178,16 +228,16 @@ impl ClassGrading {
             homework: self.homework.clone(),
             contents: self.contents.clone(),
             layout: self.layout,
-            layouts: Layout::ALL.map(|layout| {
-                describe_layout(layout, self.classes[layout as usize].submissions.len())
-            }),
+            layouts: Layout::ALL.map(|layout| self.describe(layout)),
             refusal: self.refusal.as_ref().map(UnreadableFile::to_string),
             caption,
             progress: self.has_work().then_some([done, all]),
             is_stopped: self.is_stopped,
             rows: rows(&self.grades, &self.homework, catalogue),
             notes: class.notes.clone(),
-            csv: (done > 0 && !self.has_work()).then(|| csv_table(&self.grades)),
+            csv: (done > 0 && !self.has_work())
+                .then(|| format!("\u{feff}{}", csv_table(&self.grades))),
+            question: self.question(catalogue),
         }
     }
 }

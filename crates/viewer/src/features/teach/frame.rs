@@ -9,7 +9,8 @@ use ringside_lab::sorted::sort_by_key;
 use ringside_language::{count, text};
 use ringside_teaching::homework::{Grade, Layout, SubmissionError, assignment_name, most_missed};
 
-use super::{Catalogue, sentence};
+use super::{Catalogue, TeachMessage, sentence};
+use crate::state::view_params::ViewParams;
 
 /// The most links of one student that can be watched.
 const MAX_WATCHED: usize = 10;
@@ -65,8 +66,19 @@ pub struct ClassFrame {
     pub rows: Vec<GradeRow>,
     /// What was skipped, merged or guessed.
     pub notes: Vec<String>,
-    /// The table of `ringside grade --csv`, once it is complete.
+    /// The table of `ringside grade --csv`, once it is complete. Its byte order mark tells Excel the encoding.
     pub csv: Option<String>,
+    /// What only the teacher can know.
+    pub question: Option<Question>,
+}
+
+/// A question about the whole class.
+#[derive(Clone, Debug)]
+pub struct Question {
+    /// The question.
+    pub text: &'static str,
+    /// The label and the message of each answer.
+    pub answers: Vec<(String, TeachMessage)>,
 }
 
 /// One student.
@@ -82,6 +94,12 @@ pub struct GradeRow {
     pub result: &'static str,
     /// The reason for a failure, or else her score.
     pub reason: String,
+    /// Each goal that she has missed, with what she was told about it.
+    pub missed: Vec<(String, Option<String>)>,
+    /// The sentence about her unread files, if she does not pass.
+    pub unread: Option<String>,
+    /// The text that she has handed in.
+    pub text: String,
     /// How her file was read, if it can be read in another way.
     pub doubt: Option<String>,
     /// Her files.
@@ -90,8 +108,8 @@ pub struct GradeRow {
     pub fragments: Vec<String>,
 }
 
-const fn needs_look(grade: &Grade) -> bool {
-    grade.result.is_err() || grade.submission.doubt.is_some()
+fn needs_look(grade: &Grade) -> bool {
+    grade.result.is_err() || grade.submission.doubt.is_some() || grade.describe_unread().is_some()
 }
 
 pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> Vec<GradeRow> {
@@ -99,8 +117,11 @@ pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> V
         let student = &grade.submission;
         let passes = grade.result.is_ok().then(|| grade.failure().is_none());
         let others = student.links.iter().filter(|link| Some(*link) != grade.link.as_ref());
-        let other_homework =
-            grade.link.as_deref().and_then(assignment_name).filter(|name| name != homework);
+        let other_homework = grade
+            .link
+            .as_deref()
+            .and_then(assignment_name)
+            .filter(|name| name != homework && passes.is_none());
         let reason = match other_homework.as_ref().and_then(|name| catalogue.assignment(name).ok())
         {
             Some(other) => {
@@ -120,6 +141,9 @@ pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> V
                 (None, Some(_)) => text!("unusable link"),
             },
             reason,
+            missed: missed(grade),
+            unread: grade.describe_unread().as_deref().map(sentence),
+            text: student.texts.join("\n").trim().to_owned(),
             doubt: student.doubt.clone(),
             files: first_few(&student.files, 10),
             fragments: grade
@@ -127,7 +151,7 @@ pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> V
                 .iter()
                 .chain(others)
                 .take(MAX_WATCHED)
-                .map(|link| clean_link(link))
+                .map(|link| watch_fragment(link, &student.name))
                 .collect(),
         }
     };
@@ -136,11 +160,31 @@ pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> V
     rows
 }
 
+fn watch_fragment(link: &str, student: &str) -> String {
+    let link = clean_link(link);
+    let run = link.split('?').next().unwrap_or_default();
+    ViewParams { student: Some(student.to_owned()), position: None, ..ViewParams::parse(&link) }
+        .append_to(run)
+}
+
+fn missed(grade: &Grade) -> Vec<(String, Option<String>)> {
+    let criteria = grade.result.iter().flat_map(|grading| &grading.criteria);
+    criteria
+        .filter(|goal| !goal.is_met)
+        .map(|goal| (goal.description.clone(), goal.reached.clone()))
+        .collect()
+}
+
 /// Words the failure or the score, without the path that stands beside it.
 fn reason(grade: &Grade) -> String {
     let clause = match (&grade.result, &grade.submission.files[..]) {
         (Err(SubmissionError::File(file)), [_]) => Some(file.reason.clone()),
-        _ => grade.failure(),
+        (Err(error), _) => Some(error.to_string()),
+        // The missed goals are listed, and a score means nothing without them.
+        (Ok(grading), _) if grading.points == 0 => {
+            Some(count!(missed(grade).len() as u64, "# goal missed", "# goals missed"))
+        }
+        (Ok(_), _) => None,
     };
     let reason = clause.as_deref().or(grade.score()).map(sentence).unwrap_or_default();
     match grade.graded_count {

@@ -5,7 +5,7 @@ mod frame;
 mod intake;
 
 pub use crate::message::{ChosenFile, TeachMessage};
-pub use frame::{ClassFrame, GradeRow, TeachFrame, TeachPage};
+pub use frame::{ClassFrame, GradeRow, Question, TeachFrame, TeachPage};
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -57,6 +57,8 @@ enum HomeworkError {
     Unnamed,
     #[error("{}", text!("the links are for the lesson \u{201c}{name}\u{201d}, which is not built in: add its file"))]
     NotBuiltIn { name: String },
+    #[error("{}", text!("the links are for puzzles: type the levels that you have set, or choose below"))]
+    NoLevels,
     #[error(transparent)]
     Levels(#[from] UnknownLevel),
 }
@@ -90,14 +92,6 @@ impl Catalogue {
             None => Err(HomeworkError::NotBuiltIn { name: name.to_owned() }),
         }
     }
-
-    fn instructions(&self, name: &str, app_url: &str) -> Result<String, HomeworkError> {
-        let assignment = self
-            .lesson(name)
-            .and_then(Assignment::after)
-            .map_or_else(|| self.assignment(name), Ok)?;
-        Ok(assignment.instructions(app_url))
-    }
 }
 
 fn copy_effect(text: String, app_url: &str) -> Effect {
@@ -125,15 +119,14 @@ impl Feature for Teach {
 
     fn handle(&mut self, session: &mut Session, message: TeachMessage) {
         match message {
-            TeachMessage::CopyAssignment(name) => {
-                match self.catalogue.instructions(&name, &session.environment.app_url) {
-                    Ok(text) => {
-                        session.emit(copy_effect(text.clone(), &session.environment.app_url));
-                        self.copied = Some((name, text));
-                    }
-                    Err(error) => session.refuse(sentence(&error.to_string())),
+            TeachMessage::CopyAssignment(name) => match self.catalogue.assignment(&name) {
+                Ok(assignment) => {
+                    let text = assignment.instructions(&session.environment.app_url);
+                    session.emit(copy_effect(text.clone(), &session.environment.app_url));
+                    self.copied = Some((name, text));
                 }
-            }
+                Err(error) => session.refuse(sentence(&error.to_string())),
+            },
             TeachMessage::SetLevels(levels) => {
                 self.catalogue.levels = levels;
                 self.class.forget_results();
@@ -145,7 +138,7 @@ impl Feature for Teach {
             TeachMessage::AddFiles(files) => {
                 // One of them may be a new version of her lesson.
                 self.worksheet = None;
-                self.class.add_files(files, &mut self.catalogue);
+                session.effects.extend(self.class.add_files(files, &mut self.catalogue));
                 if !session.guide.is_grading_class() {
                     session.post(RunMessage::OpenPuzzle(puzzle_address::GRADE.to_owned()));
                 }

@@ -20,6 +20,7 @@ use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::workers::comparer::Comparer;
 use ringside_viewer::workers::finder::Finder;
 use ringside_viewer::workers::latency_reader::LatencyReader;
+use ringside_viewer::workers::lesson_checker::LessonChecker;
 use ringside_viewer::workers::predictor::Predictor;
 use ringside_viewer::workers::prover::Prover;
 use ringside_viewer::workers::{Worker, WorkerKind};
@@ -363,6 +364,7 @@ fn worker_of(kind: WorkerKind) -> Box<dyn Worker> {
         WorkerKind::Finder => Box::new(Finder::default()),
         WorkerKind::Comparer => Box::new(Comparer::default()),
         WorkerKind::LatencyReader => Box::new(LatencyReader::default()),
+        WorkerKind::LessonChecker => Box::new(LessonChecker::default()),
         WorkerKind::Prover => Box::new(Prover::default()),
     }
 }

@@ -1,17 +1,19 @@
 //! Collects one submission for each student from links, class lists, single files and folders.
 
 use std::collections::BTreeMap;
-use std::mem;
 use std::path::{Path, PathBuf};
 
 use ringside_lab::format::shortened;
 use ringside_language::text;
 use strum::{EnumString, IntoStaticStr};
 
-use super::class_list::{ClassList, Shape};
+use super::class_list::{ClassList, Shape, StudentEntry};
 use super::files::{Content, Item, Neighbours, Owner, UnreadableFile};
-use super::platforms::{canvas_student, have_own_attachments, is_canvas_download, moodle_student};
-use super::{is_archive, links};
+use super::platforms::{
+    Platform, Student, have_own_attachments, is_canvas_download, may_be_chance, student_in,
+};
+use super::submission::{Source, Submission};
+use super::{doubts, is_archive, names};
 
 /// The number of characters that a note quotes from a line of a class list.
 const MAX_REMARK_CHARACTERS: usize = 60;
@@ -36,57 +38,15 @@ impl Layout {
     pub const ALL: [Self; 4] = [Self::Auto, Self::File, Self::Folder, Self::Row];
 }
 
-/// What one student has handed in.
-#[derive(Clone, Debug, Default)]
-pub struct Submission {
-    /// The student's name, the name of her file or folder, or else the submission's number, counted from 1.
-    pub name: String,
-    /// Her different links.
-    pub links: Vec<String>,
-    /// The paths of the files that they come from.
-    pub files: Vec<String>,
-    /// How her file or folder was read, if it can also be read in another way.
-    pub doubt: Option<String>,
-    /// The reason why one of her files could not be read.
-    pub(super) file_error: Option<UnreadableFile>,
-    /// The name to use if another submission has the same `name`.
-    longer_name: Option<String>,
-}
-
-impl Submission {
-    /// Reads everything as the work of one student.
-    pub fn of_items(items: &[Item]) -> Self {
-        let mut submission = Self::default();
-        for file in items.iter().flat_map(Item::files) {
-            match &file.content {
-                Content::Text { links, .. } => submission.links.extend_from_slice(links),
-                Content::Link(link) => submission.links.push(link.clone()),
-                Content::Unreadable(error) => {
-                    _ = submission.file_error.get_or_insert_with(|| error.clone());
-                }
-                Content::Folder(_) => {}
-            }
-            submission.files.push(file.label());
-        }
-        Self { links: links::distinct(submission.links), ..submission }
-    }
-
-    fn of_item(item: &Item) -> Self {
-        Self::of_items(std::slice::from_ref(item))
-    }
-
-    /// Adds the links of a pasted text.
-    pub fn add_pasted(&mut self, name: &str, text: &str) {
-        self.merge(Self::of_item(&Item::pasted(name, text.as_bytes())));
-    }
-
-    fn merge(&mut self, other: Self) {
-        self.links = links::distinct(mem::take(&mut self.links).into_iter().chain(other.links));
-        self.file_error = self.file_error.take().or(other.file_error);
-        self.doubt = self.doubt.take().or(other.doubt);
-        self.files.extend(other.files);
-        self.files.dedup();
-    }
+/// Returns an unpacked archive that was chosen beside other files, if it is a platform's download. Any other is one
+/// student's attachment, which is not read.
+pub fn archive_among_files(path: &Path, unpacked: Item) -> Item {
+    let class = Class {
+        is_from_canvas: is_from_canvas(std::slice::from_ref(&unpacked)),
+        ..Class::default()
+    };
+    let is_students = student_in(path).is_some_and(|(platform, _)| platform != Platform::Canvas);
+    if class.is_from_platform(&unpacked) && !is_students { unpacked } else { Item::file(path, &[]) }
 }
 
 /// Whether the files come from Canvas. The names of class lists can have Canvas's form by chance, so they count only
@@ -153,7 +113,7 @@ impl Class {
         let mut class = Self { is_from_canvas: is_from_canvas(items), ..Self::default() };
         let neighbours = Neighbours::of(items);
         let has_one_folder = items.iter().filter(|item| item.is_folder()).count() == 1;
-        for item in items {
+        for item in class.without_index(items) {
             match (&item.content, layout) {
                 (Content::Link(_), _) => class.add(None, Submission::of_item(item)),
                 (Content::Text { list, .. }, _) if item.is_pasted => class.add_list(item, list),
@@ -164,10 +124,19 @@ impl Class {
                 }
                 (_, Layout::Auto) => class.add_argument(item, &neighbours),
                 (_, Layout::Folder) => {
-                    class.add_folders(item, has_one_folder || is_archive(&item.path));
+                    if neighbours.is_alone && is_archive(&item.path) {
+                        class.add_entries(item);
+                    } else {
+                        class.add_folders(item, has_one_folder || is_archive(&item.path));
+                    }
                 }
                 (_, Layout::File | Layout::Row) => class.add_files(item, layout),
             }
+        }
+        if layout == Layout::Auto {
+            doubts::mark_namesakes(&mut class.submissions);
+        } else {
+            doubts::mark_swallowed_class(&mut class.submissions);
         }
         class.make_names_distinct();
         Ok(class)
@@ -184,29 +153,68 @@ impl Class {
         }
     }
 
-    /// Adds a student's folder, or the entries of a folder that `may_be_class` and has further folders.
+    /// Adds a student's folder. A download has a student in each entry, and so has a folder that `may_be_class` and has
+    /// further folders.
     fn add_folders(&mut self, item: &Item, may_be_class: bool) {
-        let entries = item.entries();
-        if may_be_class && entries.iter().any(Item::is_folder) {
-            for entry in entries {
-                self.add_folders(entry, entries.len() == 1);
-            }
+        let student = self.platform_student(&item.path);
+        let has_folders = item.entries().iter().any(Item::is_folder);
+        if student.is_none() && ((may_be_class && has_folders) || self.is_from_platform(item)) {
+            self.add_entries(item);
         } else {
-            self.add(self.platform_student(&item.path), self.named_submission(item));
+            self.add(student.map(|student| student.label), self.named_submission(item));
         }
     }
 
+    fn add_entries(&mut self, folder: &Item) {
+        for entry in self.without_index(folder.entries()) {
+            self.add_folders(entry, folder.entries().len() == 1);
+        }
+    }
+
+    /// Leaves out the `index.html` in which Brightspace lists everybody's comments. If these have links, it gets a
+    /// doubtful row.
+    fn without_index<'item>(&mut self, items: &'item [Item]) -> Vec<&'item Item> {
+        let is_of_brightspace =
+            |item: &Item| matches!(student_in(&item.path), Some((Platform::Brightspace, _)));
+        let (indexes, others): (Vec<_>, Vec<_>) = items.iter().partition(|item| {
+            item.path.ends_with("index.html")
+                && !is_of_brightspace(item)
+                && items.iter().any(is_of_brightspace)
+        });
+        for index in indexes {
+            let note = text!("{name} has the comments of all students", name = index.label());
+            if index.link_count() > 0 {
+                self.add(
+                    None,
+                    Submission { doubt: Some(note.clone()), ..self.named_submission(index) },
+                );
+            }
+            self.notes.push(note);
+        }
+        others
+    }
+
     fn named_submission(&self, item: &Item) -> Submission {
-        let name = self.platform_student(&item.path).unwrap_or_else(|| item.name());
-        Submission { name, longer_name: Some(item.label()), ..Submission::of_item(item) }
+        let submission =
+            Submission { longer_name: Some(item.label()), ..Submission::of_item(item) };
+        let source = match self.platform_student(&item.path) {
+            Some(Student { label, id }) => {
+                return Submission { name: label, id, source: Source::Platform, ..submission };
+            }
+            None if item.is_folder() => Source::Folder,
+            None if item.owner() == Owner::Student => Source::File,
+            None => Source::List,
+        };
+        Submission { name: item.name(), source, ..submission }
     }
 
     fn is_from_platform(&self, item: &Item) -> bool {
-        item.files().iter().any(|file| self.platform_student(&file.path).is_some())
+        item.leaves().iter().any(|leaf| self.platform_student(&leaf.path).is_some())
     }
 
-    fn platform_student(&self, path: &Path) -> Option<String> {
-        moodle_student(path).or_else(|| canvas_student(path).filter(|_| self.is_from_canvas))
+    fn platform_student(&self, path: &Path) -> Option<Student> {
+        let (platform, student) = student_in(path)?;
+        (platform != Platform::Canvas || self.is_from_canvas).then_some(student)
     }
 
     /// Adds a submission, or merges it into an earlier one with the same `identity`.
@@ -226,15 +234,16 @@ impl Class {
     /// Adds the work in one student's file or folder, whose path names her.
     fn add_student(&mut self, item: &Item) {
         let name = item.label();
-        let student = self.platform_student(&item.path);
+        let student = self.platform_student(&item.path).map(|student| student.label);
+        let is_canvas = matches!(student_in(&item.path), Some((Platform::Canvas, _)));
         let has_several_parts = match &item.content {
             Content::Text { list, .. } => list.entries.len() > 1,
-            _ => item.files().len() > 1,
+            _ => item.leaves().len() > 1,
         };
         let note = match &student {
             // Other names can have the form of Canvas's by chance, and a student must not vanish without a word.
             Some(student)
-                if self.indices.contains_key(student) && moodle_student(&item.path).is_none() =>
+                if self.indices.contains_key(student) && is_canvas && may_be_chance(&item.path) =>
             {
                 Some(text!(
                     "{name} is read as another Canvas file of {student}; rename it if it is somebody else's"
@@ -248,8 +257,9 @@ impl Class {
             )),
             _ => None,
         };
-        // It takes a second link to hide a student who has done the homework.
-        let doubt = note.clone().filter(|_| item.link_count() > usize::from(student.is_none()));
+        // In one file, it takes a second link to hide a student who has done the homework.
+        let doubt =
+            note.clone().filter(|_| student.is_some() || item.is_folder() || item.link_count() > 1);
         self.notes.extend(note);
         self.add(student, Submission { doubt, ..self.named_submission(item) });
     }
@@ -274,7 +284,7 @@ impl Class {
     /// Adds the work of one student or of several.
     fn add_item(&mut self, item: &Item, neighbours: &Neighbours) {
         let has_several_students = match item.owner() {
-            _ if self.is_from_platform(item) => item.is_folder(),
+            _ if self.is_from_platform(item) => !item.entries().is_empty(),
             Owner::Class => true,
             Owner::Unclear => !neighbours.make_personal(item),
             Owner::Student => false,
@@ -299,7 +309,7 @@ impl Class {
             self.add_list(item, list);
         }
         let neighbours = Neighbours::of(item.entries());
-        for entry in item.entries() {
+        for entry in self.without_index(item.entries()) {
             self.add_item(entry, &neighbours);
         }
         self.doubt = outer_doubt;
@@ -311,32 +321,49 @@ impl Class {
             self.notes
                 .push(text!("{name}: `{remark}` is not read as a student", name = file.label()));
         }
-        let file_name = (list.entries.len() == 1).then(|| file.label());
         for entry in &list.entries {
-            let name = entry.name.clone();
-            let detail = entry.account.as_ref().or(file_name.as_ref());
-            let longer_name = detail.map(|detail| format!("{name} ({detail})"));
-            let identity = entry.account.as_ref().map(|account| account.to_lowercase());
-            if let Some(index) = identity.as_ref().and_then(|account| self.indices.get(account))
-                && let earlier = &self.submissions[*index].name
-                && !earlier.eq_ignore_ascii_case(&name)
-            {
-                self.notes.push(text!(
-                    "{name} has the account of {earlier}, so both rows are read as one student"
-                ));
-            }
-            let links = entry.links.clone();
-            self.add(
-                identity,
-                Submission {
-                    name,
-                    links,
-                    files: vec![file.label()],
-                    longer_name,
-                    ..Submission::default()
-                },
-            );
+            self.add_row(file, entry, list.entries.len() == 1);
         }
+    }
+
+    fn add_row(&mut self, file: &Item, entry: &StudentEntry, is_only_row: bool) {
+        let StudentEntry { name, links, account, id, email, text } = entry.clone();
+        let detail = account.clone().or_else(|| is_only_row.then(|| file.label()));
+        let account = account.map(|account| account.to_lowercase());
+        // A row of Moodle's worksheet belongs to the folder with the same name and number.
+        let label = id.as_ref().map(|id| Student::new(&name, id).label);
+        let earlier = account.as_ref().and_then(|account| self.indices.get(account)).copied();
+        let mut doubt = None;
+        if let Some(earlier) = earlier.map(|index| &self.submissions[index].name)
+            && !earlier.eq_ignore_ascii_case(&name)
+        {
+            let note =
+                text!("{name} has the account of {earlier}, so both rows are read as one student");
+            doubt = names::personal_words(&name)
+                .is_disjoint(&names::personal_words(earlier))
+                .then(|| note.clone());
+            self.notes.push(note);
+        }
+        let index = earlier
+            .or_else(|| self.indices.get(label.as_ref()?).copied())
+            .unwrap_or(self.submissions.len());
+        for identity in account.iter().chain(&label) {
+            self.indices.insert(identity.clone(), index);
+        }
+        let submission = Submission {
+            longer_name: detail.map(|detail| format!("{name} ({detail})")),
+            source: if account.is_some() { Source::Account } else { Source::Row },
+            link_count: links.len(),
+            name,
+            id,
+            email,
+            links,
+            doubt,
+            files: vec![file.label()],
+            texts: vec![text],
+            unread: Vec::new(),
+        };
+        self.add(account.or(label), submission);
     }
 
     fn make_names_distinct(&mut self) {

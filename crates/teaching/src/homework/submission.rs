@@ -1,0 +1,90 @@
+//! What one student has handed in.
+
+use std::mem;
+
+use super::files::{Content, Item, UnreadableFile};
+use super::links;
+
+/// What one student has handed in.
+#[derive(Clone, Debug, Default)]
+pub struct Submission {
+    /// The student's name, the name of her file or folder, or else the submission's number, counted from 1.
+    pub name: String,
+    /// The number that a platform has given to her or to her group.
+    pub id: Option<String>,
+    /// Her email address, if a list has it.
+    pub email: Option<String>,
+    /// Her different links.
+    pub links: Vec<String>,
+    /// The paths of her files and of her empty folders.
+    pub files: Vec<String>,
+    /// The beginning of each of her texts.
+    pub texts: Vec<String>,
+    /// How her file or folder was read, if it can also be read in another way.
+    pub doubt: Option<String>,
+    /// Her files that could not be read.
+    pub unread: Vec<UnreadableFile>,
+    /// The name to use if another submission has the same `name`.
+    pub(super) longer_name: Option<String>,
+    pub(super) source: Source,
+    /// The number of links in her files, including equal ones.
+    pub(super) link_count: usize,
+}
+
+/// What makes a submission one student's.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Source {
+    /// It is one file or link.
+    #[default]
+    File,
+    /// It is one file, which could also be a class list.
+    List,
+    Folder,
+    /// It is a row of a list, without an account.
+    Row,
+    Account,
+    Platform,
+}
+
+impl Submission {
+    /// Reads everything as the work of one student.
+    pub fn of_items(items: &[Item]) -> Self {
+        let mut submission = Self::default();
+        for file in items.iter().flat_map(Item::leaves) {
+            match &file.content {
+                Content::Text { links, excerpt, .. } => {
+                    submission.links.extend_from_slice(links);
+                    submission.texts.push(excerpt.clone());
+                }
+                Content::Link(link) => submission.links.push(link.clone()),
+                Content::Unreadable(error) => submission.unread.push(error.clone()),
+                Content::Folder(_) => {}
+            }
+            submission.files.push(file.label());
+            submission.link_count += file.link_count();
+        }
+        Self { links: links::distinct(submission.links), ..submission }
+    }
+
+    pub(super) fn of_item(item: &Item) -> Self {
+        Self::of_items(std::slice::from_ref(item))
+    }
+
+    /// Adds the links of a text that the teacher has copied from her unread files.
+    pub fn add_pasted(&mut self, name: &str, text: &str) {
+        self.unread.clear();
+        self.merge(Self::of_item(&Item::pasted(name, text.as_bytes())));
+    }
+
+    pub(super) fn merge(&mut self, other: Self) {
+        self.links = links::distinct(mem::take(&mut self.links).into_iter().chain(other.links));
+        self.id = self.id.take().or(other.id);
+        self.email = self.email.take().or(other.email);
+        self.doubt = self.doubt.take().or(other.doubt);
+        self.unread.extend(other.unread);
+        self.texts.extend(other.texts);
+        self.link_count += other.link_count;
+        self.files.extend(other.files);
+        self.files.dedup();
+    }
+}
