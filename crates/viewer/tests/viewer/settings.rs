@@ -353,6 +353,7 @@ fn a_file_sets_only_the_legs_and_asks_only_what_it_lacks() {
         tab.model().snapshot.settings[1].notes.join(" "),
         "split in the way that gives the most stale reads",
     );
+    assert_says(tab.model().snapshot.settings[1].notes.join(" "), "A client also waits 4 ms");
     expected.network.legs = tab.cluster().legs;
     assert_eq!(present_scenario(tab.viewer.lab()), expected);
     set(&mut tab, Control::Delay, "constant");

@@ -18,7 +18,7 @@ pub(super) fn group<'run>(
     scenario: &'run Scenario,
     file: Option<&'run LatencyFile>,
 ) -> Group<'run> {
-    let Network { latency, legs, loss, .. } = &scenario.network;
+    let Network { latency, legs, loss, client_latency, .. } = &scenario.network;
     let [median, p99] = median_and_p99(latency)
         .expect("the run has this model")
         .map(|time| time.max(Duration::from_us(1)));
@@ -41,7 +41,7 @@ pub(super) fn group<'run>(
         fields.extend(own_fields(median, p99));
     } else {
         // Legs are the delays of writes and reads only.
-        let label = if legs.is_some() { text!("Other messages") } else { text!("Mean") };
+        let label = if legs.is_some() { text!("Gossip and repairs") } else { text!("Mean") };
         fields.push(Field::typed(Control::Mean, label, configured_duration(mean), move |text| {
             Ok(Edit::Command(Command::Latency(scaled_to(
                 latency,
@@ -68,6 +68,12 @@ pub(super) fn group<'run>(
     group.notes.extend(legs.as_ref().map(Legs::describe));
     if let Some(file) = file_in_use.or(file.filter(|file| file.legs().is_none())) {
         file.add_to(&mut group);
+    }
+    if let Some(ms) = client_latency.mean_ms().filter(|ms| *ms > 0.0) {
+        let time = configured_duration(duration(2.0 * ms));
+        group
+            .notes
+            .push(text!("A client also waits {time} for the trip to its coordinator and back."));
     }
     group
 }
