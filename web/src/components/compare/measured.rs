@@ -55,8 +55,8 @@ pub(super) fn MeasuredTable(MeasuredTableProps { frame }: &MeasuredTableProps) -
                 <thead>
                     <tr>
                         <th scope="col">{ format!("N {}", table.present().quorum.n()) }<small>{ text!("read / write") }</small></th>
-                        <th scope="col">{ text!("Reads") }<small>{ text!("median") }</small></th>
-                        <th scope="col">{ text!("Writes") }<small>{ text!("median") }</small></th>
+                        <th scope="col">{ text!("Reads" in "narrow column") }<small>{ text!("median") }</small></th>
+                        <th scope="col">{ text!("Writes" in "narrow column") }<small>{ text!("median") }</small></th>
                         <th scope="col">{ table.columns()[0].title() }</th>
                         { for faults.iter().map(heading) }
                     </tr>
