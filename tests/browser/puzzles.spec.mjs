@@ -48,7 +48,8 @@ test('the top bar leads to the first level, which is played with one key and rem
   await expectNoViolations(page, 'a win');
   await page.reload();
   await button(page, 'Learn').click();
-  await expect(button(page, /Deliver the news/)).toContainText('★ 3 moves');
+  await expect(button(page, /^Puzzle .* Deliver the news/)).toContainText('★ 3 moves');
+  await expect(button(page, 'Copy my solution: Deliver the news')).toBeVisible();
 });
 
 test('faults, claims and designs work by keyboard', async ({ page }) => {

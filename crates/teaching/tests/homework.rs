@@ -101,6 +101,13 @@ fn what_can_be_read_in_two_ways_is_marked_and_a_layout_settles_it() {
 }
 
 #[test]
+fn a_link_with_the_sentence_that_was_asked_for_needs_no_note() {
+    let files = ["mia.txt", "tom.txt"].map(|name| (name.to_owned(), "LINK\nThe sets overlap."));
+    let class = Class::read(&read(&files, false).0, Layout::Auto).expect("a class");
+    assert_eq!((class.submissions.len(), class.notes), (2, Vec::new()));
+}
+
+#[test]
 fn merging_needs_evidence() {
     for (paths, layout, expected) in [
         ("red/mia.txt red/tom.pdf blue/eva.txt", Layout::Auto, "blue, red?"),

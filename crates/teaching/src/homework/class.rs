@@ -237,7 +237,13 @@ impl Class {
         let student = self.platform_student(&item.path).map(|student| student.label);
         let is_canvas = matches!(student_in(&item.path), Some((Platform::Canvas, _)));
         let has_several_parts = match &item.content {
-            Content::Text { list, .. } => list.entries.len() > 1,
+            Content::Text { list, .. } => {
+                // The assignment asks for a link, and for a sentence below it.
+                let is_as_asked = |first: &StudentEntry| {
+                    first.name.is_empty() && !first.links.is_empty() && item.link_count() == 1
+                };
+                matches!(&list.entries[..], [first, _, ..] if !is_as_asked(first))
+            }
             _ => item.leaves().len() > 1,
         };
         let note = match &student {
