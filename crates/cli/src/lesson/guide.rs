@@ -154,7 +154,11 @@ pub(super) fn find_correct_answers<'a>(
 fn question_lines(lesson: &Lesson, answered: &AnsweredQuestion) -> Vec<String> {
     let text = &lesson.text;
     let question = answered.question;
-    let mut lines = vec![format!("**{}**", escape_markdown(text.get(&question.id))), String::new()];
+    let mut lines = vec![
+        format!("**{}**", escape_markdown(text.get(&question.id))),
+        String::new(),
+        "<details><summary>Answer</summary>\n".to_owned(),
+    ];
     for (index, choice) in question.choices.iter().enumerate() {
         let explanation = escape_markdown(text.get(&format!("{}.why", choice.id)));
         let choice_text = escape_markdown(text.get(&choice.id));
@@ -168,7 +172,7 @@ fn question_lines(lesson: &Lesson, answered: &AnsweredQuestion) -> Vec<String> {
             format!("- \u{201c}{choice_text}\u{201d} is wrong. {explanation}{refutation}")
         });
     }
-    lines.push(String::new());
+    lines.push("\n</details>\n".to_owned());
     lines
 }
 
