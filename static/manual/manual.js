@@ -1,5 +1,5 @@
 // The manual's colours, its search, and its examples. The text can be read without this script.
-'use strict';
+// The build puts search.js before this file.
 
 const MANUAL = new URL('.', document.currentScript.src);
 const MAX_RESULTS = 30;
@@ -19,20 +19,7 @@ function chooseTheme() {
   document.documentElement.dataset.theme = theme;
 }
 
-/** Returns how well a section fits the words of a search, or 0 if it lacks one of them. */
-function score(section, words) {
-  const [title, heading, text] = [section.title, section.heading, section.text].map((part) => part.toLowerCase());
-  if (!words.every((word) => `${title} ${heading} ${text}`.includes(word))) return 0;
-  const phrase = words.join(' ');
-  const inHeading = words.filter((word) => heading.includes(word)).length / words.length;
-  const inText = Math.min(3, text.split(phrase).length - 1);
-  return 1 + 6 * inHeading + 3 * heading.startsWith(phrase) + title.includes(phrase) + 2 * Math.sqrt(inText);
-}
-
-function resultOf({ title, heading, address, text }, words) {
-  const found = [words.join(' '), ...words].map((word) => text.toLowerCase().indexOf(word)).find((index) => index >= 0);
-  const start = found > 60 ? text.lastIndexOf(' ', found - 60) + 1 : 0;
-  const excerpt = `${start > 0 ? '… ' : ''}${text.slice(start, start + 200)}${text.length > start + 200 ? ' …' : ''}`;
+function resultOf({ section: { title, heading, address }, excerpt }) {
   const item = create('li');
   item.append(
     create('a', { href: new URL(address, MANUAL), textContent: title === heading ? title : `${title}: ${heading}` }),
@@ -48,21 +35,20 @@ function startSearch() {
   let index;
   async function search() {
     const query = field.value;
-    // A plural also finds its singular.
-    const words = query.toLowerCase().replace(/(\w{3})s\s*$/, '$1').split(/[\s"?]+/).filter(Boolean);
-    results.hidden = words.length === 0;
+    results.hidden = query.trim() === '';
     document.querySelector('article').hidden = !results.hidden;
     status.textContent = '';
     if (results.hidden) return;
-    index ??= fetch(new URL('search.json', MANUAL)).then((answer) => answer.json());
-    const sections = await index.catch(() => (index = undefined));
+    index ??= fetch(new URL('search.json', MANUAL)).then(async (answer) => new SearchIndex(await answer.json()));
+    const loaded = await index.catch(() => (index = undefined));
     if (query !== field.value) return;
-    const found = (sections ?? []).map((section) => ({ section, score: score(section, words) })).filter(({ score }) => score > 0);
-    const best = found.sort((one, other) => other.score - one.score).slice(0, MAX_RESULTS);
-    results.lastElementChild.replaceChildren(...best.map(({ section }) => resultOf(section, words)));
-    if (!sections) status.textContent = 'The search could not be loaded. Check your connection, and type again.';
-    else if (found.length === 0) status.textContent = 'No section has all these words. Try fewer words.';
-    else status.textContent = `Sections shown: ${best.length} of ${found.length}.`;
+    const found = loaded?.find(query) ?? [];
+    const best = found.slice(0, MAX_RESULTS);
+    results.lastElementChild.replaceChildren(...best.map(resultOf));
+    if (!loaded) status.textContent = 'The search could not be loaded. Check your connection, and type again.';
+    else if (found.length === 0) status.textContent = 'Nothing was found. Try other words.';
+    else if (found.some(({ hasAllWords }) => hasAllWords)) status.textContent = `Sections shown: ${best.length} of ${found.length}.`;
+    else status.textContent = 'No section has all these words. These sections have some of them.';
   }
   // The words stand after the #, so that no server sees them.
   function followAddress() {

@@ -56,3 +56,39 @@ test('at least 27 of 30 questions find a right page among the first three result
   expect(Object.keys(QUESTIONS)).toHaveLength(30);
   expect(missed.length, missed.join('\n')).toBeLessThanOrEqual(3);
 });
+
+test('plurals, question words, spaces in a formula and one wrong letter make no difference', async ({ page }) => {
+  const spellings = [
+    ['tombstone', 'What are tombstones?', 'tombstome', 'tombstnoe', 'tomstone', 'tombbstone'],
+    ['R + W > N', 'r+w>n', 'R+W > N'],
+  ];
+  for (const [plain, ...others] of spellings) {
+    const expected = await search(page, plain);
+    expect(expected).not.toEqual([]);
+    for (const other of others) expect(await search(page, other), other).toEqual(expected);
+  }
+});
+
+test('a synonym in the glossary also finds the pages that use only the term', async ({ page }) => {
+  expect(await search(page, 'netsplit')).toContain('store/quorums#the-drawback-of-a-large-quorum');
+});
+
+test('an explanation comes before the reference', async ({ page }) => {
+  const results = await search(page, 'quorum');
+  expect(results[0]).toBe('store/quorums#quorums');
+  expect(results).toContain('cli#quorum');
+});
+
+test('the search says when its results have only some of the words, or none', async ({ page }) => {
+  expect((await search(page, 'gossip xylophone'))[0]).toContain('gossip');
+  await expect(page.getByRole('status')).toContainText('No section has all these words');
+  for (const question of ['xylophone', 'what is', '(*[']) {
+    expect(await search(page, question)).toEqual([]);
+    await expect(page.getByRole('status')).toContainText('Nothing was found');
+  }
+});
+
+test('the search gives away no answer to a question of a lesson', async ({ request }) => {
+  const sections = await (await request.get('manual/search.json')).json();
+  expect(sections.filter(({ text }) => /” is (correct|wrong)\./.test(text))).toEqual([]);
+});

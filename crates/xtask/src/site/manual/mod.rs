@@ -51,7 +51,13 @@ pub(super) fn write(project: &Project, site: &Path) -> Result<()> {
                 let page = Page::render(&read(&path)?, &links);
                 index.extend(page.sections.iter().map(|section| {
                     let address = format!("{name}#{}", section.anchor);
-                    json!({ "title": page.title(), "heading": section.heading, "address": address, "text": section.text })
+                    json!({
+                        "group": sidebar.group_of(&path),
+                        "title": page.title(),
+                        "heading": section.heading,
+                        "address": address,
+                        "text": section.text,
+                    })
                 }));
                 let html = template
                     .replace("{{manual}}", &links.manual())
@@ -67,7 +73,8 @@ pub(super) fn write(project: &Project, site: &Path) -> Result<()> {
     }
     let styles = read("static/styles/tokens.css")? + &read("static/manual/manual.css")?;
     write_file(&folder.join("manual.css"), &styles)?;
-    copy(&project.path("static/manual/manual.js"), &folder.join("manual.js"))?;
+    let script = read("static/manual/search.js")? + &read("static/manual/manual.js")?;
+    write_file(&folder.join("manual.js"), &script)?;
     write_file(&folder.join("search.json"), &serde_json::to_string(&index)?)
 }
 

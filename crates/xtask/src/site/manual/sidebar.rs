@@ -28,6 +28,12 @@ impl Sidebar {
         Self(contents.split("\n## ").skip(1).map(group).collect())
     }
 
+    /// Returns the title of the group that lists a page, or `None` if no group does.
+    pub(super) fn group_of(&self, page: &str) -> Option<&str> {
+        let lists_page = |group: &&Group| group.entries.iter().any(|(_, path)| path == page);
+        self.0.iter().find(lists_page).map(|group| group.title.as_str())
+    }
+
     pub(super) fn html(&self, links: &Links<'_>) -> String {
         let item = |(title, path): &(String, String)| {
             let current = if path == links.page { " aria-current=\"page\"" } else { "" };
