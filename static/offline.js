@@ -82,9 +82,18 @@ const kept = async (request) => (await caches.open(CACHE)).match(request, { igno
 /** Whether an address is that of this copy's page, and not of another copy in a folder of it. */
 const isPage = (url) => url.replace(/[?#].*$/, '').replace(/index\.html$/, '') === registration.scope;
 
+/** Returns the kept file for an address. Some hosts redirect `page.html` to `page`. */
+async function keptFor(url) {
+  if (isPage(url)) return kept('./');
+  const path = url.replace(/[?#].*$/, '');
+  const file = path.endsWith('/') ? await kept(`${path}index.html`) : ((await kept(path)) ?? (await kept(`${path}.html`)));
+  // A browser refuses to show a page from an answer that was redirected.
+  return file?.redirected ? withoutAddress(file) : file;
+}
+
 /** Asks the network first, so that a new build is found, and returns the kept file after an error or a stall. */
 async function newest(request) {
-  const old = await kept(isPage(request.url) ? './' : request.url.replace(/[?#].*$/, '').replace(/\/$/, '/index.html'));
+  const old = await keptFor(request.url);
   if (!old) return fetch(request, { cache: 'no-cache' });
   if (isPage(request.url)) usesSavedCopy = false;
   if (usesSavedCopy) return old;

@@ -24,11 +24,16 @@ test.use({ serviceWorkers: 'allow', storageState: { cookies: [], origins: [] } }
 async function serveCopy() {
   const folder = mkdtempSync(join(tmpdir(), 'ringside-'));
   cpSync(DIST, folder, { recursive: true });
-  const site = { folder, isDown: false, hasError: false, stallMs: 0, faultyFiles: /./ };
+  const site = { folder, isDown: false, hasError: false, stallMs: 0, faultyFiles: /./, shortensAddresses: false };
   const server = createServer((request, response) => {
     if (!site.faultyFiles.test(request.url)) return answerFrom(folder, request, response, 'max-age=600');
     if (site.isDown) return request.socket.destroy();
     if (site.hasError) return response.writeHead(503).end('The server is unavailable.');
+    if (site.shortensAddresses) {
+      const short = request.url.replace(/(index)?\.html$/, '');
+      if (short !== request.url) return response.writeHead(308, { location: short }).end();
+      if (fileFor(folder, `${short}.html`)) request.url += '.html';
+    }
     if (site.stallMs && fileFor(folder, request.url)) {
       const body = readFileSync(fileFor(folder, request.url));
       response.write(body.subarray(0, body.length >> 1));
@@ -99,6 +104,20 @@ test('the saved copy has the text, the search and the drawings of the manual, bu
   await page.getByRole('main').getByRole('link', { name: 'Quorums', exact: true }).click();
   await expect(page.getByRole('img')).not.toHaveJSProperty('naturalWidth', 0);
   expect(await page.evaluate(async () => Boolean(await caches.match('../pictures/ring.png')))).toBe(false);
+});
+
+test('the saved manual opens under both addresses of a host that redirects .html away', async ({ page, site }) => {
+  site.shortensAddresses = true;
+  await visit(page, site);
+  await page.goto(`${site.address}manual/store/ring.html`);
+  await expect(page).toHaveURL(/\/ring$/);
+  site.isDown = true;
+  await expireHttpCache(page);
+  const titles = { 'store/ring': 'The ring', 'store/gossip.html': 'Gossip', '': 'The Ringside manual', 'index.html': 'The Ringside manual' };
+  for (const [path, heading] of Object.entries(titles)) {
+    await page.goto(`${site.address}manual/${path}`);
+    await expect(page.getByRole('heading', { level: 1 })).toHaveText(heading);
+  }
 });
 
 test.describe('in real time', () => {
