@@ -62,6 +62,32 @@ test('a reader searches from the app, opens a page and runs its example, under a
   expect(errors).toEqual([]);
 });
 
+test('a column of numbers is aligned, and no page has a style attribute for the policy to block', async ({ page }) => {
+  expect(pages().filter((name) => matches(join(DIST, name), /<[^>]* (style)=/g).length > 0)).toEqual([]);
+  await page.goto('manual/performance.html');
+  await expect(page.locator('td.align-right').first()).toHaveCSS('text-align', 'right');
+});
+
+test('on a phone, no example that explains the store is cut off', async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  for (const name of pages().filter((name) => name.includes('/store/'))) {
+    await page.goto(name);
+    expect(await page.locator('.example pre').evaluate((text) => text.scrollWidth - text.clientWidth), name).toBe(0);
+  }
+});
+
+test('in the example of Merkle trees, the trees send fewer bytes than all keys would', async ({ page }) => {
+  await page.goto('manual/store/merkle-trees.html');
+  await page.getByRole('link', { name: 'Run it' }).click();
+  const frame = page.frameLocator('iframe');
+  await expect(async () => {
+    await frame.getByRole('button', { name: /^Next/ }).click();
+    await expect(frame.getByRole('main')).toContainText('Now both trees have the same root', { timeout: 500 });
+  }).toPass();
+  const [sent, all] = (await frame.getByText(/^\d+ bytes$/).allTextContents()).map((text) => parseInt(text, 10));
+  expect(sent).toBeLessThan(all);
+});
+
 test('a finished lesson offers its summary', async ({ page }) => {
   await page.addInitScript(() => localStorage.setItem('ringside.course', '{"lessons":[{"name":"quorums","is_finished":true}]}'));
   await page.goto('#?puzzle=all');

@@ -8,6 +8,9 @@ use super::links::Links;
 /// What stands between a line and the answer that Ringside gives.
 const ANSWER_MARK: &str = "# -> ";
 
+/// The comment before a table whose pieces of code are examples.
+pub(super) const TABLE_MARK: &str = "<!-- examples -->";
+
 /// Renders a block of code. It is an example if its language is `ringside`, which the name of a view may follow, or if it
 /// passes a text to `ringside run`.
 pub(super) fn block(info: &str, code: &str, links: &Links<'_>) -> String {
@@ -17,24 +20,23 @@ pub(super) fn block(info: &str, code: &str, links: &Links<'_>) -> String {
     let Some(text) = piped.or((words.next() == Some("ringside")).then_some(code)) else {
         return format!("<pre tabindex=\"0\"><code>{}</code></pre>\n", escaped(code));
     };
-    let line = |line: &str| match line.split_once(ANSWER_MARK) {
-        Some((typed, answer)) => format!("{}<b>\u{2192} {}</b>\n", escaped(typed), escaped(answer)),
-        None => escaped(line) + "\n",
-    };
-    let body: String = code.lines().map(line).collect();
+    let body: String = code.lines().map(render_line).collect();
     let button = run_link(text, words.next(), links);
     format!("<div class=\"example\">{button}<pre tabindex=\"0\"><code>{body}</code></pre></div>\n")
 }
 
-/// Renders an example in a table, whose lines are separated by slashes. Returns `None` for any other code.
-pub(super) fn inline(code: &str, links: &Links<'_>) -> Option<String> {
-    (code.matches(" / ").count() > 2).then(|| {
-        format!(
-            "<code>{}</code> {}",
-            escaped(code),
-            run_link(&code.replace(" / ", "\n"), None, links)
-        )
-    })
+/// Renders a line of an example. A line may wrap, unless it draws the bars of a history, whose columns are times.
+fn render_line(line: &str) -> String {
+    let html = match line.split_once(ANSWER_MARK) {
+        Some((typed, answer)) => format!("{}<b>\u{2192} {}\n</b>", escaped(typed), escaped(answer)),
+        None => escaped(line) + "\n",
+    };
+    if line.contains("|-") { html } else { format!("<span class=\"line\">{html}</span>") }
+}
+
+/// Renders an example in a table, whose lines are separated by slashes.
+pub(super) fn inline(code: &str, links: &Links<'_>) -> String {
+    format!("<code>{}</code> {}", escaped(code), run_link(&code.replace(" / ", "\n"), None, links))
 }
 
 fn run_link(text: &str, view: Option<&str>, links: &Links<'_>) -> String {

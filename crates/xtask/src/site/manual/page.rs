@@ -26,6 +26,7 @@ impl Page {
         let mut page = Self::default();
         let mut events = Parser::new_ext(markdown, Options::ENABLE_TABLES);
         let mut output = Vec::new();
+        let mut is_in_examples = false;
         let raw = |html: String| Event::Html(html.into());
         while let Some(event) = events.next() {
             let mut up_to = |end: TagEnd| -> Vec<Event<'_>> {
@@ -53,9 +54,10 @@ impl Page {
                     label.iter().for_each(|event| page.add_text(text_of(event)));
                     output.push(raw(link(label, &dest_url, links)));
                 }
-                Event::Code(code) if let Some(html) = examples::inline(&code, links) => {
-                    output.push(raw(html));
+                Event::Code(code) if is_in_examples => {
+                    output.push(raw(examples::inline(&code, links)))
                 }
+                Event::Html(html) if html.trim() == examples::TABLE_MARK => is_in_examples = true,
                 Event::Html(html) | Event::InlineHtml(html) => {
                     page.is_folded = (page.is_folded || html.contains("<details>"))
                         && !html.contains("</details>");
@@ -65,12 +67,15 @@ impl Page {
                 Event::Start(Tag::Table(_)) => {
                     output.extend([raw("<div class=\"table\" tabindex=\"0\">".to_owned()), event]);
                 }
-                Event::End(TagEnd::Table) => output.extend([event, raw("</div>".to_owned())]),
+                Event::End(TagEnd::Table) => {
+                    is_in_examples = false;
+                    output.extend([event, raw("</div>".to_owned())]);
+                }
                 _ => output.push(event),
             }
         }
         html::push_html(&mut page.html, output.into_iter());
-        page.html = page.html.replace("<th></th>", "<td></td>");
+        page.html = align_by_classes(&page.html).replace("<th></th>", "<td></td>");
         page
     }
 
@@ -98,6 +103,12 @@ impl Page {
             section.text.push_str(text);
         }
     }
+}
+
+/// Replaces the `style` attributes that align a table's cells, because the manual's security policy blocks them.
+fn align_by_classes(html: &str) -> String {
+    html.replace("<th style=\"text-align: ", "<th class=\"align-")
+        .replace("<td style=\"text-align: ", "<td class=\"align-")
 }
 
 fn text_of<'event>(event: &'event Event<'_>) -> &'event str {
@@ -153,9 +164,31 @@ mod tests {
     }
 
     #[test]
+    fn a_column_is_aligned_by_a_class() {
+        let html = Page::render("| a | b |\n|--:|:-:|\n| 1 | 2 |", &LINKS).html;
+        assert!(html.contains("<th class=\"align-right\">a"), "{html}");
+        assert!(
+            html.contains("<td class=\"align-center\">2") && !html.contains("style="),
+            "{html}"
+        );
+    }
+
+    #[test]
+    fn only_the_code_in_a_marked_table_is_an_example() {
+        let table = "| a |\n|---|\n| `x = 1 / show x` |\n\n";
+        let markdown = format!("{table}<!-- examples -->\n\n{table}{table}`1 / 2 / 3 / 4`");
+        let html = Page::render(&markdown, &LINKS).html;
+        assert_eq!(html.matches("Run it").count(), 1, "{html}");
+        assert!(html.contains("#?text=x%20%3D%201%0Ashow%20x"), "{html}");
+    }
+
+    #[test]
     fn an_example_runs_without_its_answers() {
         let html = Page::render("```ringside\nx = <1\nshow x  # -> 1\n```", &LINKS).html;
         assert!(html.contains("href=\"../#?text=x%20%3D%20%3C1%0Ashow%20x\""), "{html}");
-        assert!(html.contains("x = &lt;1\nshow x  <b>\u{2192} 1</b>"), "{html}");
+        assert!(
+            html.contains("x = &lt;1\n") && html.contains("show x  <b>\u{2192} 1\n</b>"),
+            "{html}"
+        );
     }
 }
