@@ -1,6 +1,6 @@
 // Benchmark of the app in Chromium: work per frame, long tasks, seeks, memory, and the first paint.
 //
-//   node bench/bench.mjs --ringside PATH [--minutes 60] [--beside SITE] [--only first|frames|views|puzzles|ten|memory]
+//   node bench/bench.mjs --ringside PATH [--minutes 120] [--beside SITE] [--only first|frames|views|puzzles|ten|memory]
 //
 // prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the frames and
 // the seeks are also measured in the site of that folder, in turns.
@@ -10,12 +10,12 @@ import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
 import { headless } from '../browser/headless.mjs';
 import { answerFrom } from '../browser/server.mjs';
-import { framesOf, quantile } from './trace.mjs';
+import { SNAPSHOT_MARK, framesOf, quantile } from './trace.mjs';
 
 const { values: options } = parseArgs({
   options: {
     ringside: { type: 'string' },
-    minutes: { type: 'string', default: '60' },
+    minutes: { type: 'string', default: '120' },
     beside: { type: 'string' },
     only: { type: 'string' },
   },
@@ -24,9 +24,10 @@ if (!options.ringside) throw new Error('Name the command line with --ringside.')
 
 const VIEWPORT = { width: 1366, height: 768 };
 
-/** Scenes: an address, or the nodes and a load whose mean messages in flight are rate x messages x delay. */
+/** Scenes: an address, changes to the healthy scenario, or the nodes and a load whose mean messages in flight are rate x messages x delay. */
 const SCENES = [
   { name: 'the scenario `healthy`', address: '#?scenario=healthy', limits: { 4: 16 } },
+  { name: 'the ring at 200 requests a second', changes: { 'load.rate': 200 }, limits: { 4: 16 } },
   { name: '10 nodes, with about 300 messages in flight', nodes: 10, rate: 480, limits: { 1: 5, 4: 12 } },
   { name: '100 nodes, with about 2,000 messages in flight', nodes: 100, rate: 3_200, limits: { 1: 12 } },
   { name: '"All messages", 10 nodes under load', nodes: 10, rate: 480, showsAllMessages: true, limits: { 1: 12 } },
@@ -102,41 +103,51 @@ const crowded = (scene) =>
     'load.clients': 20,
   });
 
-/** The milliseconds in which frames are measured. */
-const TRACED = 10_000;
+/** The milliseconds in which frames are measured in one turn. */
+const TRACED = 5_000;
 
-/** Plays at real time, and measures the main thread's work per frame. */
+/** Plays at real time, returns the frames, and closes the window. */
 async function traceFrames(browser, page) {
   if (await button(page, 'Play').isVisible()) await button(page, 'Play').click();
+  // The clock changes with each snapshot, and only then. This works in earlier builds too.
+  await page.getByRole('timer', { name: 'Virtual time' }).evaluate((clock, mark) => {
+    new MutationObserver(() => console.timeStamp(mark)).observe(clock, { childList: true, characterData: true, subtree: true });
+  }, SNAPSHOT_MARK);
   await page.waitForTimeout(4_000);
   await browser.startTracing(page, {
     categories: ['devtools.timeline', 'disabled-by-default-devtools.timeline'],
   });
   await page.waitForTimeout(TRACED);
-  const work = framesOf(JSON.parse((await browser.stopTracing()).toString()).traceEvents);
-  await button(page, 'Pause').click();
-  return { rate: (work.length / TRACED) * 1e3, p50: quantile(work, 0.5), p95: quantile(work, 0.95) };
+  const frames = framesOf(JSON.parse((await browser.stopTracing()).toString()).traceEvents);
+  await page.context().close();
+  return frames;
+}
+
+/** Sums up the frames of several turns. Those with a snapshot are few and costly, so a quantile of all would hide them. */
+function sumUpFrames(turns) {
+  const group = (hasSnapshot) => {
+    const work = turns.flat().filter((frame) => frame.hasSnapshot === hasSnapshot).map(({ ms }) => ms);
+    return { rate: (work.length / (turns.length * TRACED)) * 1e3, p50: quantile(work, 0.5), p95: quantile(work, 0.95) };
+  };
+  return { snapshots: group(true), others: group(false) };
 }
 
 /** Measures the frames of a scene. */
-async function frames(browser, base, scene, throttle) {
-  const { page } = await open(browser, base, scene.address ?? crowded(scene), { throttle });
+async function sceneFrames(browser, base, scene, throttle) {
+  const fragment = scene.address ?? (scene.changes ? link(scene.changes) : crowded(scene));
+  const { page } = await open(browser, base, fragment, { throttle });
   if (scene.showsAllMessages) {
     await page.getByRole('tab', { name: 'Messages', exact: true }).click();
     await button(page, 'All messages').click();
   }
-  const work = await traceFrames(browser, page);
-  await page.context().close();
-  return { scene: scene.name, throttle, ...work, limit: scene.limits[throttle] };
+  return traceFrames(browser, page);
 }
 
 /** Measures the frames of a view. */
 async function viewFrames(browser, base, { key, changes, crowd, throttle }) {
   const { page } = await open(browser, base, crowd ? crowded(crowd) : link(changes), { throttle });
   await page.keyboard.press(key);
-  const work = await traceFrames(browser, page);
-  await page.context().close();
-  return work;
+  return traceFrames(browser, page);
 }
 
 /** Serves the site of `--beside` and returns its address, or returns undefined if there is none. */
@@ -147,14 +158,32 @@ async function serveOtherSite() {
   return `http://127.0.0.1:${other.address().port}/`;
 }
 
-/** Measures each view, and then the same view of the other site if there is one. */
+const otherSite = await serveOtherSite();
+
+/** Measures each site twice, in the order A, B, B, A, so that a machine that speeds up or slows down favours neither. */
+async function inTurns(base, measure, sumUp) {
+  const own = [await measure(base)];
+  const beside = otherSite && sumUp([await measure(otherSite), await measure(otherSite)]);
+  own.push(await measure(base));
+  return { ...sumUp(own), beside };
+}
+
+async function frames(browser, base) {
+  const measured = [];
+  for (const scene of SCENES) {
+    for (const [throttle, limit] of Object.entries(scene.limits)) {
+      const work = await inTurns(base, (site) => sceneFrames(browser, site, scene, Number(throttle)), sumUpFrames);
+      measured.push({ view: scene.name, throttle: Number(throttle), aim: `${limit} ms`, ...work });
+    }
+  }
+  return measured;
+}
+
 async function views(browser, base) {
-  const other = await serveOtherSite();
   const measured = [];
   for (const view of VIEWS) {
-    const work = await viewFrames(browser, base, view);
-    const beside = other && (await viewFrames(browser, other, view));
-    measured.push({ view: view.name, throttle: view.throttle, aim: view.aim, ...work, beside });
+    const work = await inTurns(base, (site) => viewFrames(browser, site, view), sumUpFrames);
+    measured.push({ view: view.name, throttle: view.throttle, aim: view.aim, ...work });
   }
   return measured;
 }
@@ -260,6 +289,13 @@ async function tenMinutes(browser, base) {
     seeks.push(await seekTo(page, random / 2_147_483_647));
   }
   await page.context().close();
+  return { took, tasks, seeks };
+}
+
+/** Sums up several turns of ten minutes. The time and the long tasks are those of the last turn. */
+function sumUpTenMinutes(turns) {
+  const { took, tasks } = turns.at(-1);
+  const seeks = turns.flatMap((turn) => turn.seeks);
   return {
     took_s: took / 1e3,
     long_tasks: tasks.length,
@@ -293,7 +329,7 @@ function seekTo(page, share) {
   );
 }
 
-/** Measures memory, in megabytes, after ten and after more virtual minutes of the live chart. */
+/** Measures memory, in megabytes, after twenty and after more virtual minutes of the live chart. */
 async function memory(browser, base, minutes) {
   const { page, devtools } = await open(browser, base, link({}));
   await page.keyboard.press('s');
@@ -308,7 +344,7 @@ async function memory(browser, base, minutes) {
     const program = await page.evaluate(() => window.programMemory.buffer.byteLength);
     return { minutes: Math.floor((await seconds(page)) / 60), heap: usedSize / 1e6, program: program / 1e6 };
   };
-  const measured = [await after(10), await after(minutes)];
+  const measured = [await after(20), await after(minutes)];
   await page.context().close();
   return measured;
 }
@@ -344,23 +380,10 @@ async function firstPicture(browser, base) {
 /** The measurements by name; `--only` selects one. */
 const MEASURES = {
   first: firstPicture,
-  async frames(browser, base) {
-    const other = await serveOtherSite();
-    const measured = [];
-    for (const scene of SCENES) {
-      for (const throttle of Object.keys(scene.limits).map(Number)) {
-        const work = await frames(browser, base, scene, throttle);
-        measured.push({ ...work, beside: other && (await frames(browser, other, scene, throttle)) });
-      }
-    }
-    return measured;
-  },
+  frames,
   views,
   puzzles,
-  async ten(browser, base) {
-    const other = await serveOtherSite();
-    return { ...(await tenMinutes(browser, base)), beside: other && (await tenMinutes(browser, other)) };
-  },
+  ten: (browser, base) => inTurns(base, (site) => tenMinutes(browser, site), sumUpTenMinutes),
   memory: (browser, base) => memory(browser, base, Number(options.minutes)),
 };
 

@@ -1,6 +1,9 @@
 // Analysis of a Chromium trace: the work of the app's main thread.
 
-/** Returns the milliseconds of work in each frame: the tasks from one animation frame to the next. */
+/** The name of the timestamp with which the benchmark marks a new snapshot. */
+export const SNAPSHOT_MARK = 'snapshot';
+
+/** Returns each frame's milliseconds of work, which is the tasks up to the next frame, and whether it shows a snapshot. */
 export function framesOf(events) {
   // The process of the app is the only one with animation frames.
   const fired = events.filter(({ name }) => name === 'FireAnimationFrame');
@@ -16,7 +19,9 @@ export function framesOf(events) {
     while (frame < work.length && ts + dur > starts[frame + 1]) frame += 1;
     if (ts + dur > starts[0] && frame < work.length) work[frame] += dur / 1e3;
   }
-  return work;
+  const marks = own.filter(({ name, args }) => name === 'TimeStamp' && args.data.message === SNAPSHOT_MARK);
+  const marked = new Set(marks.map(({ ts }) => starts.findLastIndex((start) => start <= ts)));
+  return work.map((ms, index) => ({ ms, hasSnapshot: marked.has(index) }));
 }
 
 /** Returns a quantile: the least number that a share `part` of the numbers does not exceed. */

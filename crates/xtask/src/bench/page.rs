@@ -50,19 +50,13 @@ pub(crate) fn measure(context: &Context, minutes: u32, beside: Option<&Path>) ->
 fn table(report: &Value, [first, all]: [u64; 2]) -> String {
     let at = |path: &str| report.pointer(path).and_then(Value::as_f64).unwrap_or(f64::NAN);
     let ms = |path: &str| format!("{:.1} ms", at(path));
+    let other_seeks = report
+        .pointer("/ten/beside")
+        .map(|_| format!("; the other site: {}", ms("/ten/beside/seek_p90")));
     let mut rows = Vec::new();
-    for frame in report["frames"].as_array().into_iter().flatten() {
-        rows.push([
-            format!(
-                "work per frame: {} (CPU throttled {}x)",
-                frame["scene"].as_str().unwrap_or_default(),
-                frame["throttle"]
-            ),
-            compared_work(frame),
-            format!("{} ms", frame["limit"]),
-        ]);
+    for group in ["frames", "views"] {
+        rows.extend(report[group].as_array().into_iter().flatten().map(view_row));
     }
-    rows.extend(report["views"].as_array().into_iter().flatten().map(view_row));
     rows.extend(puzzle_rows(&report["puzzles"]));
     rows.push([
         "tasks over 50 ms in ten virtual minutes at full speed".into(),
@@ -79,7 +73,8 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
             "seeking within those ten minutes: p90 (median) of {} seeks",
             report["ten"]["seeks"]
         ),
-        format!("{} ({:.1})", ms("/ten/seek_p90"), at("/ten/seek_p50")),
+        format!("{} ({:.1})", ms("/ten/seek_p90"), at("/ten/seek_p50"))
+            + &other_seeks.unwrap_or_default(),
         "100 ms".into(),
     ]);
     for (index, aim) in ["", "10 MB more at most, and 60 MB of the program"].into_iter().enumerate()
@@ -122,15 +117,22 @@ fn without_aims(table: &str) -> String {
 
 /// Describes the work per frame, and that of the other site if one was measured.
 fn compared_work(measured: &Value) -> String {
-    let beside =
-        measured.get("beside").map(|other| format!("; the other site: {}", frame_work(other)));
+    let beside = measured.get("beside").map(|other| {
+        let [own_ms, other_ms] =
+            [measured, other].map(|site| site["snapshots"]["p50"].as_f64().unwrap_or(f64::NAN));
+        format!(
+            "; the other site: {}; ratio with a snapshot: {:.2}",
+            frame_work(other),
+            own_ms / other_ms
+        )
+    });
     frame_work(measured) + &beside.unwrap_or_default()
 }
 
 fn view_row(view: &Value) -> [String; 3] {
     let text = |name: &str| view[name].as_str().unwrap_or_default().to_owned();
     [
-        format!("work per frame: {} (CPU throttled {}x)", text("view"), view["throttle"]),
+        format!("frames a second: {} (CPU throttled {}x)", text("view"), view["throttle"]),
         compared_work(view),
         text("aim"),
     ]
@@ -157,9 +159,12 @@ fn puzzle_rows(puzzles: &Value) -> [[String; 3]; 3] {
 }
 
 fn frame_work(frames: &Value) -> String {
-    let [p95, p50, rate] =
-        ["p95", "p50", "rate"].map(|name| frames[name].as_f64().unwrap_or(f64::NAN));
-    format!("{p95:.1} ms ({p50:.1}), {rate:.0} frames a second")
+    let [snapshots, others] = ["snapshots", "others"].map(|group| {
+        let [p50, p95, rate] =
+            ["p50", "p95", "rate"].map(|name| frames[group][name].as_f64().unwrap_or(f64::NAN));
+        format!("{rate:.0} of {p50:.1} ms ({p95:.1})")
+    });
+    format!("{snapshots} with a snapshot, {others} without")
 }
 
 #[cfg(test)]
@@ -168,25 +173,30 @@ mod tests {
 
     #[test]
     fn the_table_has_one_row_per_aim() {
+        let work =
+            |rate: f64, p50: f64| serde_json::json!({ "rate": rate, "p50": p50, "p95": 2.0 * p50 });
         let report = serde_json::json!({
             "first": { "visits": 7, "p50": 1230.0 },
-            "frames": [{ "scene": "10 nodes", "throttle": 4, "rate": 58.2, "p50": 3.0, "p95": 5.25, "limit": 16 }],
+            "frames": [{ "view": "10 nodes", "throttle": 4, "aim": "16 ms", "snapshots": work(2.0, 20.0), "others": work(56.2, 3.0) }],
             "ten": { "took_s": 61.0, "long_tasks": 0, "longest_ms": 0.0, "seeks": 60, "seek_p50": 20.0, "seek_p90": 44.4 },
-            "views": [{ "view": "Twins", "throttle": 4, "aim": "25 ms", "rate": 60.0, "p50": 2.0, "p95": 9.0,
-                "beside": { "rate": 30.0, "p50": 8.0, "p95": 40.0 } }],
+            "views": [{ "view": "Twins", "throttle": 4, "aim": "25 ms", "snapshots": work(2.0, 30.0), "others": work(58.0, 2.0),
+                "beside": { "snapshots": work(2.0, 40.0), "others": work(30.0, 8.0) } }],
             "puzzles": { "taps": 9, "tap_p95": 20.0, "tap_frames": 1, "hints": 5, "hint_p95": 90.0, "longest_search": 700.0 },
-            "memory": [{ "minutes": 10, "program": 40.0, "heap": 2.5 }, { "minutes": 60, "program": 45.2, "heap": 2.6 }],
+            "memory": [{ "minutes": 20, "program": 40.0, "heap": 2.5 }, { "minutes": 120, "program": 45.2, "heap": 2.6 }],
         });
         let table = table(&report, [299_600, 899_600]);
         let lines: Vec<_> = table.lines().collect();
         assert_eq!(lines.len(), 14, "{table}");
         assert!(
-            lines[3].contains("9.0 ms (2.0), 60 frames a second; the other site: 40.0 ms"),
+            lines[3].contains("the other site: 2 of 40.0 ms")
+                && lines[3].contains("ratio with a snapshot: 0.75"),
             "{table}"
         );
         assert!(
             lines[2].contains("10 nodes (CPU throttled 4x)")
-                && lines[2].contains("5.2 ms (3.0), 58 frames a second | 16 ms"),
+                && lines[2].contains(
+                    "2 of 20.0 ms (40.0) with a snapshot, 56 of 3.0 ms (6.0) without | 16 ms"
+                ),
             "{table}"
         );
         assert!(!table.contains("NaN"), "{table}");

@@ -28,7 +28,7 @@ const RETIRED: [(&[&str], &str); 17] = [
     (&["objective", "objectives"], "SLO"),
     (&["part file", "part files"], "shard file"),
     (&["promise", "promised", "promises"], "guarantee"),
-    (&["debt", "debts"], "repair backlog"),
+    (&["debt", "debts"], "stale replicas"),
     (&["stand in", "stand ins"], "fallback"),
     (&["the page"], "the app"),
     (&["time stamp", "time stamps"], "timestamp"),
