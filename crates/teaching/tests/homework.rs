@@ -301,6 +301,21 @@ fn each_question_of_a_worksheet_has_its_facts_or_else_its_captions() {
 }
 
 #[test]
+fn a_worksheet_draws_the_ring_or_the_tree_that_its_questions_need() {
+    for name in LESSONS {
+        let sheet = handout(&lesson(name), false).expect(name);
+        let labels: &[&str] = match *name {
+            "keys" => &[">cover 95<", ">E<", ">90<"],
+            "merkle" => &[">figs<", ">tea<"],
+            _ => &[],
+        };
+        assert_eq!(sheet.matches("<svg").count(), labels.len().min(1), "{name}");
+        assert!(labels.iter().all(|label| sheet.contains(label)), "{sheet}");
+        assert!(!sheet.contains(">F<"), "where F joins is an answer");
+    }
+}
+
+#[test]
 fn only_the_key_solves_the_challenge() {
     for has_key in [false, true] {
         let sheet = handout(&lesson("quorums"), has_key).expect("a sheet");

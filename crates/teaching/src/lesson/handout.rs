@@ -4,14 +4,16 @@ use ringside_lab::ScenarioError;
 use ringside_lab::escape::escaped;
 use ringside_language::{text, translated};
 
+use super::handout_pictures::picture;
 use super::{HomeworkTask, Lesson, LessonRun, Question, Text, built_in};
 
 /// The styles of an element with the class `worksheet`: plain, with room to write.
-pub const HANDOUT_STYLES: &str = ".worksheet{font:12pt/1.45 Georgia,serif;max-width:42em;margin:2em auto;padding:0 1em;overflow-wrap:anywhere}\
-.worksheet h1{font-size:1.5em}.worksheet h2{font-size:1.1em}.worksheet :is(h2,p,li){margin:.4em 0}\
-.worksheet :is(ul,ol){padding-left:1.6em;list-style:revert}.worksheet .choices{list-style:'\\2610  '}\
-.worksheet .room{height:3.5em;border-bottom:1px solid}.worksheet section{break-inside:avoid;margin-top:1.6em}.worksheet .key{break-before:page}\
-.worksheet .key strong{display:block}";
+pub const HANDOUT_STYLES: &str = ".worksheet{font:11pt/1.3 Georgia,serif;max-width:48em;margin:2em auto;padding:0 1em;overflow-wrap:anywhere}\
+.worksheet h1{font-size:1.5em;margin:0}.worksheet h2{font-size:1.1em}.worksheet :is(h2,p,ul,li){margin:.25em 0}\
+.worksheet :is(ul,ol){padding-left:1.6em;list-style:revert}.worksheet .choices{padding:0;list-style:inside '\\2610  '}\
+.worksheet .choices li{float:left;margin-right:1.5em}.worksheet svg{float:right;width:22em;max-width:100%;background:white;font-size:12px}\
+.worksheet .room{clear:left;height:6em;border-bottom:1px solid;overflow:hidden}.worksheet section{clear:both;break-inside:avoid;margin-top:.8em}\
+.worksheet .key{break-before:page}.worksheet .key strong{display:block}@media print{.worksheet{margin-block:0}}";
 
 /// Returns the worksheet as a web page in one file.
 ///
@@ -43,11 +45,17 @@ pub fn handout_body(
         element("h1", text.get("title")),
         element("p", text.get("goal")),
     ];
+    let mut last_picture = None;
     for ((run, question), number) in questions(lesson).zip(1_u32..) {
+        // Questions about one picture share it.
+        let drawn = picture(question, &run.scenario(text)?)
+            .filter(|drawn| last_picture.as_ref() != Some(drawn));
+        last_picture = drawn.clone().or(last_picture);
         let choices: String =
             question.choices.iter().map(|choice| element("li", text.get(&choice.id))).collect();
         parts.push(format!(
-            "<section>{}{}<p>{}</p><ul class=\"choices\">{choices}</ul><p class=\"room\">{}</p></section>\n",
+            "<section>{}{}{}<p>{}</p><ul class=\"choices\">{choices}</ul><p class=\"room\">{}</p></section>\n",
+            drawn.unwrap_or_default(),
             element("h2", &text!("Question {number}")),
             element("p", &facts(run, question, text)?),
             element("b", text.get(&question.id)),

@@ -22,6 +22,7 @@ mod evidence;
 mod figure;
 mod grade;
 mod handout;
+mod handout_pictures;
 mod harm;
 mod illustration;
 mod incident;
