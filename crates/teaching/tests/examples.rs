@@ -144,6 +144,21 @@ fn a_surprising_answer_has_its_reason() {
 }
 
 #[test]
+fn a_stale_read_names_the_hint_only_while_it_waits() {
+    let read_after = |line: &str| {
+        last(&format!(
+            "nodes 5 / with hints at the coordinator / x on D E A / crash D / Ann writes x = new via C / crash A E / \
+             start D / {line} / Ben reads x via C, R=1"
+        ))
+    };
+    assert!(read_after("wait 1min").contains("The hint for D was still waiting."));
+    assert!(read_after("deliver hints").starts_with("new"));
+    assert!(!read_after("wipe C").contains("hint"));
+    let error = compile("Ann writes x = b, without context").expect_err("no such clause");
+    assert!(error.to_string().contains("another person"), "{error}");
+}
+
+#[test]
 fn show_names_hints_and_clocks() {
     let hinted = |mechanism| {
         last(&format!(
@@ -160,7 +175,7 @@ fn show_names_hints_and_clocks() {
         "{clocks}"
     );
     let clocks = last("Ann writes x = 1 via A / Ben writes x = 2 via A / show clocks of x");
-    assert!(clocks.ends_with("The clock of 2 is [], plus the writes [(A,2)]."), "{clocks}");
+    assert!(clocks.ends_with("The clock of 2 is A:2, saw none."), "{clocks}");
 }
 
 #[test]

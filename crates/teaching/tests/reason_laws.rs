@@ -295,6 +295,14 @@ impl Claims<'_> {
                 "An earlier read by * returned *, but this answer came from *, which did not have it",
             ) {
                 are_nodes(nodes) && self.goes_back_behind(who, write)
+            } else if let Some([nodes]) = parts(text, "The hint for * was still waiting") {
+                are_nodes(nodes)
+                    && self
+                        .lines
+                        .iter()
+                        .any(|line| line.contains("hint") || line.contains("sloppy"))
+            } else if text.starts_with("In a typed example, the line") {
+                self.lines.iter().any(|line| line.contains("hint") || line.contains("sloppy"))
             } else if let Some([nodes, _, _]) = parts(text, "* had stored *, but then lost *") {
                 items(nodes).iter().all(|node| self.has_earlier_line(&format!("wipe {node}")))
             } else if let Some([nodes, _]) =

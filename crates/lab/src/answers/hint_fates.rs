@@ -10,12 +10,15 @@ use ringside_store::{Event, Key, NodeId, RequestId};
 pub(super) enum Fate {
     Expired(u64),
     Delivered(u64),
+    Wiped(u64),
 }
 
 #[derive(Debug, Default)]
 pub(super) struct HintFates {
     /// For each holder and target, the hints that wait, each with its key and writes. The last written comes last.
     waiting: BTreeMap<(NodeId, NodeId), Vec<Hint>>,
+    /// For each write and target, the journal entry in which a hint was first kept.
+    kept: BTreeMap<(RequestId, NodeId), u64>,
     ended: BTreeMap<(RequestId, NodeId), Fate>,
 }
 
@@ -24,7 +27,12 @@ type Hint = (Key, Vec<RequestId>);
 impl HintFates {
     pub(super) fn observe(&mut self, entry: &Entry) {
         if let EntryKind::Intervention(Intervention::Wipe(node)) = entry.kind {
-            self.waiting.retain(|(holder, _), _| *holder != node);
+            for ((_, target), hints) in
+                self.waiting.extract_if(.., |(holder, _), _| *holder == node)
+            {
+                let writes = hints.into_iter().flat_map(|(_, writes)| writes);
+                self.ended.extend(writes.map(|write| ((write, target), Fate::Wiped(entry.number))));
+            }
         }
         let EntryKind::Node { node, event } = &entry.kind else { return };
         let (Event::HintKept { target, .. }
@@ -41,6 +49,7 @@ impl HintFates {
             Event::HintKept { request, key, .. } if ClientId::of(*request).is_user() => {
                 let mut writes = take(key);
                 writes.push(*request);
+                self.kept.entry((*request, *target)).or_insert(entry.number);
                 return hints.push((key.clone(), writes));
             }
             Event::HandedOff { key, .. } => (take(key), Fate::Delivered(entry.number)),
@@ -51,6 +60,13 @@ impl HintFates {
             _ => return,
         };
         self.ended.extend(writes.into_iter().map(|write| ((write, *target), fate)));
+    }
+
+    /// Whether a write's hint for `target` was waiting at the journal entry `number`.
+    pub(super) fn was_waiting(&self, write: RequestId, target: NodeId, number: u64) -> bool {
+        let ends_later = |(Fate::Expired(at) | Fate::Delivered(at) | Fate::Wiped(at))| at > number;
+        self.kept.get(&(write, target)).is_some_and(|at| *at < number)
+            && self.of(write, target).is_none_or(ends_later)
     }
 
     /// Returns the fate of a write's hint for `target`. It is reliable only without a workload, whose hints expire too.

@@ -12,7 +12,7 @@ use ringside_store::version::{Actor, Dot, Siblings, Version};
 use super::read_reasons::list_nodes;
 use super::ring_reports::{MAX_LISTED, describe_walk};
 use super::{describe_values, values_of, values_or_initial};
-use crate::format::{client_text, counter_totals, describe_value, first_few, list};
+use crate::format::{client_text, counter_totals, describe_value, first_few, list, vector_clock};
 use crate::lab::Lab;
 
 /// The replicas of a key, and the values that each node holds for the key.
@@ -220,15 +220,9 @@ fn describe_clock(version: &Version, name: &str, settings: &Settings) -> String 
         clock.raise(actor, counter);
         text!("The clock of {name} is {clock}.", clock = format_clock_entries(clock.iter()))
     } else {
-        // The clock has a gap, which a vector cannot express, so list the dots separately. For example, if the
-        // write A3 has seen only A1, the vector `[(A,3)]` would wrongly claim that A3 has also seen A2.
-        let extra_dots = version.past.beyond().iter().map(|dot| (dot.actor, dot.counter));
-        let dots = extra_dots.chain([(actor, counter)]);
-        text!(
-            "The clock of {name} is {clock}, plus the writes {dots}.",
-            clock = format_clock_entries(version.past.vector().iter()),
-            dots = format_clock_entries(dots)
-        )
+        // The clock has a gap, which a vector cannot express.
+        let clock = vector_clock(version.dot, &version.past, Order::Dotted, &|_| true);
+        text!("The clock of {name} is {clock}.")
     }
 }
 

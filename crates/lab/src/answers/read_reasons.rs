@@ -128,7 +128,7 @@ impl ReadExplainer<'_> {
         Some(reasons.join(" "))
     }
 
-    /// Says that the hint with a missed write has expired, or that an older hint has outlived a missed delete.
+    /// Says that the hint with a missed write has expired or still waits, or that an older hint has outlived a missed delete.
     fn explain_hints(&self, missed: &OperationRecord) -> Option<String> {
         if self.recorder.has_workload() {
             return None;
@@ -141,6 +141,14 @@ impl ReadExplainer<'_> {
             return Some(text!(
                 "The hint for {nodes} had expired at the end of the hint window. Cassandra would keep it for the grace period of tombstones.",
                 nodes = list_nodes(&unserved)
+            ));
+        }
+        let mut awaiting = self.analysis.voters.clone();
+        awaiting.retain(|node| hint_fates.was_waiting(missed.request, *node, read_start));
+        if !awaiting.is_empty() {
+            return Some(text!(
+                "The hint for {nodes} was still waiting. In a typed example, the line \u{201c}deliver hints\u{201d} sends it.",
+                nodes = list_nodes(&awaiting)
             ));
         }
         let has_revived = |write: &OperationRecord| {

@@ -33,6 +33,13 @@ const TOPICS: &[Topic] = &[
         "with tombstones kept for 10 days",
     ),
     topic(
+        "context blind blindly",
+        label!(
+            "A person\u{2019}s write replaces what she has read or written. For a write without context, use another person."
+        ),
+        "Ben writes x = v2",
+    ),
+    topic(
         "disable off no without strict",
         label!(
             "A mechanism is off, and quorums are strict, unless a line of the setup says otherwise."

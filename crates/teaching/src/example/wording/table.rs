@@ -104,7 +104,7 @@ pub(super) const WORDINGS: &[(&str, &str)] = &[
     ("take/bring/shut $nodes down/offline", "crash $nodes"),
     ("$nodes recovers/recover/recovered/restarts/restart/reboots", "restart $nodes"),
     ("$nodes comes/come/came/is/are? back/up/online/back_up/back_online", "restart $nodes"),
-    ("restart/recover/revive/reboot/bring_back/bring_up $nodes", "restart $nodes"),
+    ("restart/start/recover/revive/reboot/bring_back/bring_up $nodes", "restart $nodes"),
     ("bring $nodes back/up/online/back_up/back_online", "restart $nodes"),
     ("$nodes loses/lose all? its/their? disk/disks/data/state", "wipe $nodes"),
     (
