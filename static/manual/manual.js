@@ -64,14 +64,16 @@ function startSearch() {
   if (location.hash.startsWith('#?')) followAddress();
 }
 
-/** Puts the app in place of an example, if there is room. Otherwise the link opens the full app. */
+/** Puts the app in place of an example, if there is room. Otherwise the same small app takes the whole window. */
 function runExample(event) {
   const link = event.currentTarget;
   const example = link.parentElement;
   const isPuzzle = link.hash.startsWith('#?text=puzzle');
-  if (example.clientWidth < FRAME_WIDTH || isPuzzle || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  if (isPuzzle || event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
-  const frame = create('iframe', { src: link.href.replace('#', '?embed=1#'), title: 'The example in Ringside' });
+  const src = link.href.replace('#', '?embed=1#');
+  if (example.clientWidth < FRAME_WIDTH) return location.assign(src);
+  const frame = create('iframe', { src, title: 'The example in Ringside' });
   const back = create('button', { type: 'button', textContent: 'Show the text' });
   const running = create('div', { className: 'running' });
   running.append(frame, create('a', { href: link.href, target: '_blank', textContent: 'Edit it in the full app' }), back);

@@ -76,6 +76,14 @@ test('on a phone, no example that explains the store is cut off', async ({ page 
   }
 });
 
+test('on a phone, an example is stepped through from its first line', async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto('manual/store/quorums.html');
+  await page.getByRole('link', { name: 'Run it' }).click();
+  await expect(page.getByRole('button', { name: 'Previous' })).toHaveAttribute('aria-disabled', 'true');
+  await expect(page.getByRole('button', { name: 'Next line' })).toBeInViewport();
+});
+
 test('in the example of Merkle trees, the trees send fewer bytes than all keys would', async ({ page }) => {
   await page.goto('manual/store/merkle-trees.html');
   await page.getByRole('link', { name: 'Run it' }).click();
