@@ -2,7 +2,7 @@
 // 390 px or at 200%, headings and landmarks are in order, and steps are announced.
 import { violationsInBothThemes } from './axe.mjs';
 import { expect, runFor, runUntilText, settle, test } from './clock.mjs';
-import { Ringside, VIEWS, show } from './ringside.mjs';
+import { Ringside, VIEWS, show, unfold } from './ringside.mjs';
 
 /** Opens the app with a key that has versions, a node that is down, and a partition. */
 async function lively(page) {
@@ -58,15 +58,16 @@ async function* screens(ringside) {
   }
   yield 'Mechanisms';
   await show(page, 'This run');
-  const openers = page.locator('button[aria-haspopup=dialog]');
-  for (let opener = 0; opener < (await openers.count()); opener += 1) {
-    await openers.nth(opener).click();
+  yield 'This run';
+  for (const [name, opener] of [['Runs', 'Runs'], ['Export a report or a file', 'Share'], ['Edit or open a scenario', 'Menu']]) {
+    await ringside.click(name);
     const dialog = page.getByRole('dialog');
     await expect(dialog).toBeVisible();
-    yield `dialog ${opener}: ${await dialog.getByRole('heading').first().innerText()}`;
+    if (opener === 'Share') await unfold(dialog);
+    yield name;
     await page.keyboard.press('Escape');
     await expect(dialog).toBeHidden();
-    await expect(openers.nth(opener)).toBeFocused();
+    await expect(ringside.button(opener)).toBeFocused();
   }
   await ringside.rewindTo(0);
   await expect(ringside.clock).toHaveText(/^0\.000000/);

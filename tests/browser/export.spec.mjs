@@ -4,14 +4,13 @@ import { WIDTHS } from './axe.mjs';
 import { expect, test } from './clock.mjs';
 import { ringside as ringsideRun } from './command.mjs';
 import { dropFile } from './files.mjs';
-import { Ringside, show } from './ringside.mjs';
+import { Ringside, show, unfold } from './ringside.mjs';
 
 /** Opens the dialog. */
 async function openExport(page) {
-  await show(page, 'This run');
-  await page.getByRole('button', { name: 'Export', exact: true }).click();
+  await new Ringside(page).click('Export a report or a file');
   const dialog = page.getByRole('dialog', { name: 'Export' });
-  await expect(dialog).toBeVisible();
+  await unfold(dialog);
   return dialog;
 }
 
@@ -23,9 +22,9 @@ async function save(page, name) {
 }
 
 async function saveScenario(page) {
-  if (await page.getByRole('dialog').isVisible()) await page.keyboard.press('Escape');
-  await show(page, 'This run');
-  return savedBy(page.getByRole('button', { name: 'Save scenario' }));
+  const file = await save(page, 'Save scenario');
+  await page.keyboard.press('Escape');
+  return file;
 }
 
 async function savedBy(button) {
@@ -105,7 +104,7 @@ test('files are refused with the place of the error, and opened by a drop and by
     await expect(notice).toContainText('gossip, which is off');
   });
   await test.step('a button opens one as well', async () => {
-    await show(page, 'This run');
+    await ringside.click('Edit or open a scenario');
     const choosing = page.waitForEvent('filechooser');
     await page.getByRole('button', { name: 'Open a scenario file' }).click();
     const buffer = Buffer.from(JSON.stringify({ ...scenario, title: 'From my desk', seed: 77 }));

@@ -11,11 +11,11 @@ const MARKUP = '<img src=x onerror="globalThis.attacked=1"><script>globalThis.at
 /** Returns a file of this repository as JSON. */
 const json = (path) => JSON.parse(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8'));
 
-/** Opens a file as a user does who chooses it in the panel "This run". */
+/** Opens a file as a user does who chooses it in the editor. */
 async function open(time, name, value) {
-  await show(time.page, 'This run');
+  await time.click('Edit or open a scenario');
   const file = { name, mimeType: 'application/json', buffer: Buffer.from(JSON.stringify(value)) };
-  await time.page.locator('.run-buttons > input[type=file]').setInputFiles(file);
+  await time.page.locator('.editor input[type=file]').setInputFiles(file);
 }
 
 const attacked = (page) => page.evaluate(() => globalThis.attacked);

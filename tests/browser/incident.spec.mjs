@@ -30,5 +30,10 @@ test('an incident hides its cause until it is solved', async ({ page, context })
   expect(await page.locator('body').ariaSnapshot()).not.toMatch(CAUSE);
   await ringside.button('Review').click();
   await runUntilText(ringside.sentence, 'Solved. C could send, but not receive.', { timeout: 30_000 });
-  await expectNoViolations(page);
+  // The projector shows the review a page at a time, and none of them has to be scrolled.
+  for (const heading of ['The evidence when you took over', 'The tempting fix', 'Prevention']) {
+    await expect(projector.getByRole('heading', { name: heading })).toBeInViewport();
+    await expectNoViolations(page);
+    await page.keyboard.press('PageDown');
+  }
 });

@@ -56,7 +56,7 @@ test('the schedule of a scenario is listed and can be cancelled', async ({ page 
 test.describe('the scenario editor', () => {
   const open = async (page) => {
     const ringside = await Ringside.open(page, { quiet: false });
-    await ringside.click('Edit scenario');
+    await ringside.click('Edit or open a scenario');
     const dialog = page.getByRole('dialog', { name: 'Edit scenario' });
     const text = dialog.getByRole('textbox', { name: 'Scenario file' });
     await expect(text).toHaveValue(/"title": "A healthy cluster"/);
@@ -81,7 +81,7 @@ test.describe('the scenario editor', () => {
   });
 
   test('names the field and the line of an error, and loses nothing', async ({ page }) => {
-    const { dialog, text } = await open(page);
+    const { ringside, dialog, text } = await open(page);
     const wrong = (await text.inputValue()).replace(/"w": \d+/, '"w": 9');
     await text.fill(wrong);
     await dialog.getByRole('button', { name: 'Open', exact: true }).click();
@@ -104,28 +104,11 @@ test.describe('the scenario editor', () => {
     // The text is kept when the dialog is closed and opened again.
     await page.keyboard.press('Escape');
     await expect(dialog).toBeHidden();
-    await page.getByRole('button', { name: 'Edit scenario' }).click();
+    await ringside.click('Edit or open a scenario');
     await expect(text).toHaveValue(broken);
     await dialog.getByRole('button', { name: 'Discard changes' }).click();
     await expect(text).toHaveValue(/"title": "A healthy cluster"/);
     expect(await text.inputValue()).not.toBe(broken);
-  });
-
-  test('has fields for the title and the seed', async ({ page }) => {
-    const { ringside, dialog, text } = await open(page);
-    const field = (name) => dialog.getByRole('textbox', { name, exact: true });
-    await field('Title').fill('Ours');
-    await field('Title').press('Tab');
-    await expect(text).toHaveValue(/"title": "Ours",/);
-    await field('Random seed').fill('much');
-    await field('Random seed').press('Tab');
-    await dialog.getByRole('button', { name: 'Open', exact: true }).click();
-    await expect(dialog.getByRole('alert')).toHaveText(/seed/);
-    await field('Random seed').fill('2');
-    await field('Random seed').press('Tab');
-    await dialog.getByRole('button', { name: 'Open', exact: true }).click();
-    await expect(dialog).toBeHidden();
-    await expect(ringside.title).toHaveText('Ours');
   });
 });
 
@@ -134,7 +117,7 @@ test('axe finds nothing in the faults and the editor', async ({ page }) => {
   const link = await moreFaults(ringside);
   await slide(link.getByRole('slider', { name: 'Loses' }), 12);
   await expectNoViolations(page, 'the faults');
-  await ringside.click('Edit scenario');
+  await ringside.click('Edit or open a scenario');
   const dialog = page.getByRole('dialog', { name: 'Edit scenario' });
   await dialog.getByRole('textbox', { name: 'Scenario file' }).fill('{');
   await dialog.getByRole('button', { name: 'Open', exact: true }).click();

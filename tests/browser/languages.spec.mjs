@@ -114,7 +114,9 @@ test('no view, panel or dialog has a text in English that German has', async ({ 
     await look(page, left);
   }
   await page.locator('#run-title').click();
-  for (const names of [['Läufe'], ['Export'], ['Menü', 'Tastenkürzel']]) {
+  await ringside.viewIsComplete();
+  await look(page, left);
+  for (const names of [['Läufe'], ['Teilen', 'Bericht oder Datei exportieren'], ['Menü', 'Szenario bearbeiten oder öffnen'], ['Menü', 'Tastenkürzel']]) {
     for (const name of names) await click(name);
     await expect(page.getByRole('dialog')).toBeVisible();
     await look(page, left);

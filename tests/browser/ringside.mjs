@@ -12,16 +12,11 @@ const SPEEDS = [
 /** All views, and the ring with its ranges. */
 export const VIEWS = ['Messages', 'Versions', 'Merkle trees', 'Staleness', 'Compare', 'Ranges', 'Gossip', 'Twins', 'Ring'];
 
-/** The panels that have these buttons. */
-const PANELS = {
-  'This run': /^(Export|Edit scenario|Tell the story|Save scenario)$/,
-};
-
 /** The buttons whose names an offer under the caption can have too. */
 const ALSO_OFFERED = /^(Write|Write on the other side|Read|Partition|Heal|Restart \w+)$/;
 
 /** The entries of the bar's menu. */
-const IN_MENU = /^(Shortcuts|(Dark|Light) colours|Deutsch|Second window|Keep for offline use)$/;
+const IN_MENU = /^(Shortcuts|Edit or open a scenario|(Dark|Light) colours|Deutsch|Second window|Keep for offline use)$/;
 
 /** The groups of the panel Settings. */
 export const SETTINGS = ['Cluster', 'Network', 'Traffic', 'SLOs', 'Mechanisms'];
@@ -55,6 +50,12 @@ export async function within(page, name, work) {
   const result = await work();
   if (before !== name) await show(page, before);
   return result;
+}
+
+/** Opens all folded content of a panel or a dialog. */
+export async function unfold(scope) {
+  await scope.locator('.folded').first().waitFor();
+  await scope.locator('.folded').evaluateAll((all) => all.forEach((folded) => (folded.open = true)));
 }
 
 /** Opens a built-in scenario from "Runs", by its title or its name. */
@@ -120,15 +121,11 @@ export class Ringside {
 
   /** Clicks a button, in the panel or the menu that has it. */
   async click(name) {
-    const panel = Object.keys(PANELS).find((panel) => PANELS[panel].test(name));
-    const click = async () => {
-      await this.button(name).click();
-      await idle(this.page);
-    };
     if (IN_MENU.test(name)) await this.button('Menu').click();
-    // The dialogs of this panel need it to stay.
-    if (panel === 'This run') await show(this.page, panel);
-    await (panel ? within(this.page, panel, click) : click());
+    if (name === 'Export a report or a file') await this.button('Share').click();
+    if (name === 'Tell the story') await show(this.page, 'This run');
+    await this.button(name).click();
+    await idle(this.page);
   }
 
   async digestText() {
@@ -259,9 +256,9 @@ export class Ringside {
       if (value !== undefined) {
         await this.page.getByRole('textbox', { name: 'Value', exact: true }).fill(value);
       }
-      await this.page.getByRole('combobox', { name: 'As', exact: true }).selectOption({ label: as });
+      await this.page.getByRole('combobox', { name: 'Person', exact: true }).selectOption({ label: as });
       await this.page
-        .getByRole('combobox', { name: 'Through' })
+        .getByRole('combobox', { name: 'Coordinator', exact: true })
         .selectOption({ label: through ?? 'Automatic' });
     });
     await this.click(what);

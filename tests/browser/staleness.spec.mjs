@@ -2,7 +2,7 @@
 import { expectNoViolations } from './axe.mjs';
 import { expect, runUntilText, settle, test } from './clock.mjs';
 import { ringside as command } from './command.mjs';
-import { Ringside, openRun, show } from './ringside.mjs';
+import { Ringside, openRun, show, unfold } from './ringside.mjs';
 import { SUB_PATH } from './server.mjs';
 
 const figure = (page, name) => page.getByRole('figure', { name, exact: true });
@@ -48,7 +48,7 @@ test('traffic starts at a click, and a partition shows in the live chart', async
   await ringside.click('Partition');
   const chart = figure(page, 'Over time');
   const picture = chart.getByRole('img');
-  await expect(picture).toHaveText(/Stale reads.*Failed requests.*Waiting.*median.*Stale copies/);
+  await expect(picture).toHaveText(/Stale reads.*Failed requests.*Latency.*median.*Stale replicas/);
   await ringside.setSpeed('3×');
   await runUntilText(ringside.sentence, 'gives up availability', { timeout: 20_000 });
   await runUntilText(picture, /[1-9]\d%Failed requests/);
@@ -60,6 +60,7 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   test.slow();
   const ringside = await openScenario(page, 'A partition');
   await openDetails(ringside, 'SLOs');
+  await unfold(ringside.details);
   const picture = figure(page, 'SLOs').getByRole('img');
   // Nothing was measured yet, which is not the same as fine.
   await expect(picture.getByText('no data')).toHaveCount(5);
@@ -85,8 +86,22 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   await expect(alert).toContainText('Cut links');
   await expect(new Ringside(page).sentence).toContainText(/Page: /);
 
+  await unfold(panel);
   await page.getByRole('switch', { name: 'Compressed window' }).click();
   await expect(panel).toContainText('The rules cover 1 h');
+});
+
+test('a picker opens beside its button', async ({ page }) => {
+  const ringside = await openScenario(page, 'A partition');
+  await openDetails(ringside, 'SLOs');
+  for (const button of await page.locator('.picker-button').all()) {
+    await button.click();
+    const [word, card] = [await button.boundingBox(), await page.locator('.picker:popover-open').boundingBox()];
+    const gap = Math.max(card.y - word.y - word.height, word.y - card.y - card.height);
+    expect(gap).toBeGreaterThanOrEqual(0);
+    expect(gap).toBeLessThan(20);
+    await page.keyboard.press('Escape');
+  }
 });
 
 test('the chart has a table, and the numbers are those of the store', async ({ page }) => {
@@ -95,11 +110,12 @@ test('the chart has a table, and the numbers are those of the store', async ({ p
   const ringside = await openScenario(page, 'Stale reads without any failure');
   await runTo(page, 20);
   await openDetails(ringside, 'Over time');
+  await unfold(ringside.details);
   const rows = await cells(page.getByRole('table', { name: 'Over time' }));
-  expect(rows[0].slice(0, 6)).toEqual(['at', 'Stale reads', 'Failed requests', 'Waiting, reads', 'Waiting, writes', 'Stale copies']);
+  expect(rows[0].slice(0, 6)).toEqual(['at', 'Stale reads', 'Failed requests', 'Latency, reads', 'Latency, writes', 'Stale replicas']);
   expect(rows.length).toBeGreaterThan(10);
   for (const row of rows) expect(row).toHaveLength(rows[0].length);
-  await expect(figure(page, 'Over time').getByRole('img')).toHaveAccessibleName(new RegExp(`Stale copies: ${rows[1][5]}\\.`));
+  await expect(figure(page, 'Over time').getByRole('img')).toHaveAccessibleName(new RegExp(`Stale replicas: ${rows[1][5]}\\.`));
 
   await ringside.click('Share');
   await expect(page.getByRole('status').filter({ hasText: 'link' })).toBeVisible();

@@ -12,7 +12,7 @@ const VIEWS = {
   'Merkle trees': /\b[\da-f]{3,4}\b/,
   Gossip: /“[A-E] is up”/,
   Twins: /reads were stale/,
-  Staleness: /Stale copies/,
+  Staleness: /Stale replicas/,
   Compare: /Measured with/,
   Ring: /green pear/,
 };

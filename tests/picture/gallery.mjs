@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from '@playwright/test';
 import { headless } from '../browser/headless.mjs';
-import { Ringside, show } from '../browser/ringside.mjs';
+import { Ringside } from '../browser/ringside.mjs';
 
 const [folder] = process.argv.slice(2);
 if (!folder) throw new Error('Name the folder to write to.');
@@ -61,8 +61,7 @@ async function exportExample(page, name, lineCount) {
 
 async function savePicture(page, subject, path) {
   const ringside = new Ringside(page);
-  await show(page, 'This run');
-  await ringside.click('Export');
+  await ringside.click('Export a report or a file');
   await page.getByRole('combobox', { name: 'Picture of' }).selectOption({ label: subject });
   const download = page.waitForEvent('download');
   await ringside.click('Save as SVG');

@@ -50,8 +50,7 @@ pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
             { loaded(Part::Overlays) }
             { loaded(Part::Host) }
             if model.embedding.is_none() { { loaded(Part::SecondWindow) } }
-            { loaded(Part::Dialog(Dialog::Find)) }
-            { loaded(Part::Dialog(Dialog::Help)) }
+            <>{ for [Dialog::Find, Dialog::Help, Dialog::Editor, Dialog::Export].map(|dialog| loaded(Part::Dialog(dialog))) }</>
             if let Some(dialog) = model.layout.dialog {
                 if dialog == Dialog::Runs || model.has_download_failed(Part::Dialog(dialog)) {
                     { part(runtime, &model, Part::Dialog(dialog)) }

@@ -302,7 +302,7 @@ fn staleness_lines(lab: &Lab) -> Vec<String> {
         // counts the repaired pairs.
         format!(
             "{:<14} {:>18}  {} added, {} repaired",
-            "repair backlog", backlog.pairs, backlog.accrued, backlog.paid
+            "stale replicas", backlog.pairs, backlog.accrued, backlog.paid
         ),
     ];
     // `Updates` counts read-modify-writes. `lost` is a lower bound, so the text says "at least".

@@ -189,7 +189,7 @@ fn the_runbook_names_the_lagging_replica_and_its_hints() {
     lab.advance_to(at(14));
     let NodeFigures { stale_copies, totals, .. } = present_node_figures(&lab)[2];
     let expected = format!(
-        "C: {stale_copies} stale copies, no hints waiting, {} expired",
+        "C: {stale_copies} stale replicas, no hints waiting, {} expired",
         totals.hints_expired
     );
     assert_eq!(Runbook::of(&lab).figures(RunbookEntry::LaggingReplicas), expected);

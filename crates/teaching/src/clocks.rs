@@ -317,9 +317,9 @@ impl Clocks {
         Story { steps, rules: vec![rule.to_owned()], suggestion: suggestion.to_owned() }
     }
 
-    /// Formats the clock at `index` as the store does: `{A:2, B:7}`.
+    /// Formats the clock at `index` as the app does: `[A:2, B:7]`.
     fn format_clock(&self, index: usize) -> String {
-        self.vectors[index].to_string()
+        ringside_lab::format::bracketed(&self.vectors[index])
     }
 }
 

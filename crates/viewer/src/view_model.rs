@@ -21,7 +21,7 @@ use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::language::Language;
-use crate::state::layout::{DisplayMode, Layout, TabStyle};
+use crate::state::layout::{DisplayMode, Layout, ReviewPage, TabStyle};
 use crate::state::notice::Notice;
 use crate::state::request_form::RequestForm;
 use crate::state::selection::Selection;
@@ -90,6 +90,12 @@ pub enum FoldedControls {
 }
 
 impl ViewModel {
+    /// Returns the one page of a review that Stage or the second window shows. Elsewhere, the review is whole.
+    pub fn review_page(&self) -> Option<ReviewPage> {
+        (self.presentation == DisplayMode::Stage || self.snapshot.has_second_window)
+            .then_some(self.layout.review_page)
+    }
+
     /// Whether the open story or typed example has a next step (`is_forward`) or a previous step.
     pub fn has_step(&self, is_forward: bool) -> bool {
         if let Some(example) = &self.snapshot.example {

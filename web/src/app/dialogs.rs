@@ -5,6 +5,7 @@ use ringside_viewer::state::layout::Dialog;
 use yew::prelude::*;
 
 use crate::browser::styles;
+use crate::components::editor::ScenarioEditor;
 use crate::components::export::DropTarget;
 use crate::components::invariants::{self, FindDialog};
 use crate::components::runs::RunsDialog;
@@ -38,5 +39,11 @@ pub(super) fn find(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 pub(super) fn help(_: &Runtime, model: &ViewModel) -> Html {
+    styles::add(include_str!("../../../static/styles/help.css"));
     html! { <Help keys={model.layout.key_settings} is_open={model.layout.dialog == Some(Dialog::Help)} /> }
+}
+
+pub(super) fn editor(_: &Runtime, model: &ViewModel) -> Html {
+    styles::add(include_str!("../../../static/styles/editor.css"));
+    html! { <ScenarioEditor is_open={model.layout.dialog == Some(Dialog::Editor)} /> }
 }

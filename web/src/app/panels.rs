@@ -41,12 +41,12 @@ pub(super) fn guarantees(_: &Runtime, model: &ViewModel) -> Html {
 
 pub(super) fn log(_: &Runtime, model: &ViewModel) -> Html {
     styles::add(include_str!("../../../static/styles/log.css"));
-    html! { <LogPanel snapshot={model.snapshot.clone()} /> }
+    html! { <LogPanel snapshot={model.snapshot.clone()} filter={model.selection.log_filter.clone()} /> }
 }
 
 pub(super) fn run(_: &Runtime, model: &ViewModel) -> Html {
     styles::add(include_str!("../../../static/styles/editor.css"));
-    html! { <RunPanel scenario={model.scenario.clone()} snapshot={model.snapshot.clone()} view={model.layout.view} /> }
+    html! { <RunPanel scenario={model.scenario.clone()} snapshot={model.snapshot.clone()} /> }
 }
 
 pub(super) fn checklist(_: &Runtime, model: &ViewModel) -> Html {

@@ -32,6 +32,7 @@ use crate::components::compare::compare_view;
 use crate::components::controls::settings_panel;
 use crate::components::details::details_panel;
 use crate::components::example::example_panel;
+use crate::components::export::export_dialog;
 use crate::components::host::host_listeners;
 use crate::components::incident::incident_screen;
 use crate::components::inspector::{message_card, node_panel};
@@ -73,6 +74,8 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Dialog(Dialog::Runs) => lazy!(lessons: PartCode = components(dialogs::runs)),
         Part::Dialog(Dialog::Find) => lazy!(panels: PartCode = both::<Find>(dialogs::find)),
         Part::Dialog(Dialog::Help) => lazy!(panels: PartCode = components(dialogs::help)),
+        Part::Dialog(Dialog::Editor) => lazy!(run: PartCode = components(dialogs::editor)),
+        Part::Dialog(Dialog::Export) => lazy!(run: PartCode = components(export_dialog)),
         Part::Panel(panel) => load_panel(panel),
         Part::View(view) => load_view(view),
     }

@@ -1,19 +1,20 @@
-//! The menu "Share": the link, its QR code, the HTML to embed, and Markdown with a picture.
+//! The menu "Share": the link, its QR code, the HTML to embed, Markdown with a picture, and the way to Export.
 
 use std::rc::Rc;
 
 use ringside_language::text;
-use ringside_viewer::ViewModel;
 use ringside_viewer::features::share::{QrPicture, ShareFrame, ShareMessage};
 use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::layout::Dialog;
+use ringside_viewer::{LayoutMessage, ViewModel};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::export::{has_picture, save_view_as_png};
-use super::widgets::use_modal;
+use super::shell::SHARE_MENU;
 use crate::browser::styles;
-use crate::components::widgets::read_more;
+use crate::components::widgets::{Modal, read_more};
 use crate::runtime::Runtime;
 
 const STYLES: &str = include_str!("../../../static/styles/share.css");
@@ -21,8 +22,14 @@ const STYLES: &str = include_str!("../../../static/styles/share.css");
 /// Renders the contents of the menu.
 pub(crate) fn share_menu(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
+    let export = html! {
+        if !model.guide.is_in_puzzle() {
+            <button type="button" aria-haspopup="dialog" popovertarget={SHARE_MENU} popovertargetaction="hide"
+                onclick={runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Export)))}>{ text!("Export a report or a file") }</button>
+        }
+    };
     let Some(frame) = &model.snapshot.share else {
-        return html! { <p class="share">{ text!("This run is too long for a link.") }</p> };
+        return html! { <div class="share"><p class="share-warning">{ text!("This run is too long for a link.") }</p>{ export }</div> };
     };
     let copy_code = |embedding| runtime.send_callback(ShareMessage::CopyEmbedding(embedding));
     let select_all = |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
@@ -43,6 +50,7 @@ pub(crate) fn share_menu(runtime: &Runtime, model: &ViewModel) -> Html {
             <button type="button" disabled={!has_picture(model)} onclick={runtime.callback(save_with_markdown)}>
                 { text!("Save a picture, and copy its Markdown") }
             </button>
+            { export }
         </div>
     }
 }
@@ -65,26 +73,18 @@ struct QrButtonProps {
 #[component]
 fn QrButton(QrButtonProps { frame }: &QrButtonProps) -> Html {
     let is_open = use_state(|| false);
-    let dialog = use_modal(*is_open);
     let set_open = is_open.setter().to_callback();
     let Some(QrPicture { size, path }) = &frame.qr_code else {
         return html! {
             <p class="share-warning">{ text!("This link is too long for a QR code. Share an earlier moment of the run.") }</p>
         };
     };
-    let on_cancel = set_open.reform(|event: Event| {
-        event.prevent_default();
-        false
-    });
     html! {
         <>
             <button type="button" aria-haspopup="dialog" onclick={set_open.reform(|_| true)}>{ text!("Show a QR code") }</button>
-            <dialog ref={dialog} class="qr-code" aria-label={text!("QR code")} oncancel={on_cancel} onclick={set_open.reform(|_| false)}>
-                if *is_open {
-                    <svg viewBox={format!("0 0 {size} {size}")} role="img" aria-label={text!("QR code")}><path d={path.clone()} /></svg>
-                    <button type="button">{ text!("Close") }</button>
-                }
-            </dialog>
+            <Modal name="qr-code" title={text!("QR code")} is_open={*is_open} on_close={set_open.reform(|()| false)}>
+                <svg viewBox={format!("0 0 {size} {size}")} role="img" aria-label={text!("QR code")}><path d={path.clone()} /></svg>
+            </Modal>
         </>
     }
 }

@@ -52,7 +52,7 @@ fn a_report_has_the_numbers_of_the_other_commands() {
     }
     for (name, pointer) in [
         ("reads that went back in time", "/sessions/monotonic_reads"),
-        ("repair backlog, max", "/debt/most"),
+        ("stale replicas, max", "/debt/most"),
     ] {
         assert_eq!(row(&report, name), [count(&run, pointer)], "{name}");
     }
@@ -169,7 +169,7 @@ fn an_outage_is_told_with_its_alerts_and_its_lagging_replica() {
     };
     let names_c = |text: &str| {
         text.lines()
-            .any(|line| line.contains("C: ") && line.contains("stale copies, no hints waiting"))
+            .any(|line| line.contains("C: ") && line.contains("stale replicas, no hints waiting"))
     };
     for command in ["run", "report"] {
         let during = output(command, "duration=20s");

@@ -26,6 +26,11 @@ pub fn stamp(version: &Version, settings: &Settings, is_shown: &dyn Fn(Actor) ->
     }
 }
 
+/// Formats one of the store's vectors or contexts as the app writes clocks: `[A:2, C:1]`.
+pub fn bracketed(clock: &dyn Display) -> String {
+    clock.to_string().replace('{', "[").replace('}', "]")
+}
+
 /// Formats the reading of a wall clock: `4.742 s` within its first hour, and then `11:59:04.742`.
 pub fn timestamp(wall: Instant) -> String {
     let ms = wall.as_us() / 1_000;

@@ -135,9 +135,9 @@ pub(crate) fn summarise_intervention(intervention: &Intervention) -> String {
         Intervention::Levels { levels, .. } => {
             text!("the consistency levels are now: {levels}", levels = describe_levels(*levels))
         }
-        Intervention::Load(None) => text!("the workload is off").to_owned(),
+        Intervention::Load(None) => text!("the traffic is off").to_owned(),
         Intervention::Load(Some(workload)) => text!(
-            "the workload is on: {rate} operations a second, {reads:.0}% of them reads",
+            "the traffic is on: {rate} operations a second, {reads:.0}% of them reads",
             rate = number(&workload.rate.to_string()),
             reads = workload.read_share * 100.0
         ),

@@ -30,8 +30,8 @@ mod quantities;
 mod reasons;
 mod slo;
 
+pub use clocks::{bracketed, stamp, timestamp};
 pub(crate) use clocks::{describe_context, vector_clock};
-pub use clocks::{stamp, timestamp};
 pub use interventions::{describe_coordinator_choice, describe_intervention};
 pub(crate) use interventions::{describe_links, signed_duration, summarise_intervention};
 pub use people::Person;

@@ -102,7 +102,9 @@ pub fn describe_runbook_entry(entry: RunbookEntry) -> &'static str {
     match entry {
         RunbookEntry::LaggingReplicas => text!("replicas that lag behind"),
         RunbookEntry::Network => text!("delays, losses and cut links"),
-        RunbookEntry::AntiEntropyBacklog => text!("the repair backlog of anti-entropy"),
+        RunbookEntry::AntiEntropyBacklog => {
+            text!("the stale replicas that anti-entropy has yet to repair")
+        }
         RunbookEntry::Load => text!("operations a second, and queued messages"),
         RunbookEntry::NodesDown => text!("nodes that are down"),
         RunbookEntry::WriteLoad => text!("the write rate, and W"),

@@ -432,11 +432,11 @@ impl Command {
             ),
             Self::Workload(workload) if workload.on => {
                 text!(
-                    "start a workload of {rate} operations a second",
+                    "start traffic of {rate} operations a second",
                     rate = number(&workload.rate.to_string())
                 )
             }
-            Self::Workload(_) => text!("stop the workload").to_owned(),
+            Self::Workload(_) => text!("stop the traffic").to_owned(),
             Self::Service(_) => text!("change the nodes\u{2019} service time").to_owned(),
             Self::Coordinator(choice) => {
                 text!("send requests to {node}", node = describe_coordinator_choice(*choice))

@@ -1,9 +1,8 @@
-//! Finds, reads and replaces fields in the text of a scenario file.
+//! Finds fields in the text of a scenario file.
 
 use std::ops::Range;
 
 use ringside_language::text;
-use serde_json::Value;
 
 use super::json::{blank_out_extensions, string_length};
 use crate::scenario::{ErrorLocation, ScenarioError};
@@ -135,18 +134,6 @@ impl JsonCursor<'_> {
     }
 }
 
-/// Returns the byte range of the value at `path` in the text of a file, or `None` if there is no such value.
-fn find_value(text: &str, path: &str) -> Option<Range<usize>> {
-    // Scenario files may have comments and trailing commas. This replaces them with spaces, which preserves offsets.
-    let text = blank_out_extensions(text);
-    let mut cursor = JsonCursor { text: text.as_bytes(), offset: 0 };
-    cursor.skip_space();
-    for step in parse_path(path) {
-        cursor.enter(&step)?;
-    }
-    Some(cursor.skip_value())
-}
-
 /// Converts the byte offset of a parser error into a path, such as `events[2].do.crash`. The path names the field or
 /// item that ends or begins at `error_offset`. If the offset is at the end of an object or an array, the path names
 /// that object or array. The JSON in `text` must contain no white space.
@@ -197,33 +184,6 @@ pub(super) fn path_at(text: &str, error_offset: usize) -> String {
     path.concat().trim_start_matches('.').to_owned()
 }
 
-/// Returns the scalar at a path in the text of a file: a string without quotation marks, or any other scalar as JSON.
-/// Returns `None` if there is no such value, or if it is an object or an array.
-pub fn field_value(text: &str, path: &str) -> Option<String> {
-    match serde_json::from_str(text.get(find_value(text, path)?)?).ok()? {
-        Value::String(text) => Some(text),
-        Value::Array(_) | Value::Object(_) => None,
-        scalar => Some(scalar.to_string()),
-    }
-}
-
-/// Replaces the value at a path in the text of a file, and leaves the rest unchanged.
-///
-/// If `value` is a number, a Boolean or `null`, it is inserted without quotation marks, unless `force_string` is set.
-/// Anything else is inserted as a JSON string. Returns the new text, or `None` if there is no value at that path.
-pub fn replace_value(text: &str, path: &str, value: &str, force_string: bool) -> Option<String> {
-    let range = find_value(text, path)?;
-    let is_unquoted = |value: &Value| value.is_number() || value.is_boolean() || value.is_null();
-    let scalar = serde_json::from_str::<Value>(value)
-        .ok()
-        .filter(|parsed| is_unquoted(parsed) && !force_string);
-    let json = scalar
-        .map_or_else(|| Value::String(value.to_owned()).to_string(), |scalar| scalar.to_string());
-    let before = text.get(..range.start)?;
-    let after = text.get(range.end..)?;
-    Some(format!("{before}{json}{after}"))
-}
-
 impl ScenarioError {
     /// Returns the line of the error in the text of a file, counted from 1. This is the line of the invalid JSON or of
     /// the invalid field. For a missing field, it is the line of the innermost enclosing value. Returns `None` if the
@@ -260,10 +220,23 @@ impl ScenarioError {
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
+    use serde_json::Value;
 
     use super::*;
     use crate::scenario::BUILT_IN;
     use crate::scenario::Scenario;
+
+    /// Returns the byte range of the value at `path` in the text of a file, or `None` if there is no such value.
+    fn find_value(text: &str, path: &str) -> Option<Range<usize>> {
+        // Scenario files may have comments and trailing commas. This replaces them with spaces, which preserves offsets.
+        let text = blank_out_extensions(text);
+        let mut cursor = JsonCursor { text: text.as_bytes(), offset: 0 };
+        cursor.skip_space();
+        for step in parse_path(path) {
+            cursor.enter(&step)?;
+        }
+        Some(cursor.skip_value())
+    }
 
     /// Lists the path of every field, with the name of the field in quotation marks and its value.
     fn paths(at: &str, value: &Value, found: &mut Vec<(String, String, Value)>) {
@@ -308,7 +281,7 @@ mod tests {
     #[test]
     fn an_error_names_the_line_of_its_field() {
         let text = BUILT_IN[0].scenario().expect("built in").to_json();
-        let bad = replace_value(&text, "cluster.w", "9", false).expect("there");
+        let bad = text.replacen("\"w\": 2", "\"w\": 9", 1);
         let error = Scenario::parse(&bad).expect_err("too many");
         let line = error.line(&bad).expect("a field");
         assert!(bad.lines().nth(line - 1).expect("there").contains("\"w\": 9"), "{error}");
@@ -325,35 +298,14 @@ mod tests {
         assert_eq!(ScenarioError::new("", "").line(&text), None);
     }
 
-    #[test]
-    fn a_value_is_read_and_replaced_in_place() {
-        let text = "{\n  \"title\": \"a \\\"b\\\"\", \"cluster\": {\"r\": 2, \"on\": [1, {\"x\": null}]}\n}";
-        assert_eq!(field_value(text, "title").as_deref(), Some("a \"b\""));
-        assert_eq!(field_value(text, "cluster.r").as_deref(), Some("2"));
-        assert_eq!(field_value(text, "cluster.on[1].x").as_deref(), Some("null"));
-        assert_eq!(field_value(text, "cluster.on"), None);
-        assert_eq!(field_value(text, "cluster.s"), None);
-        let set = |path, value| replace_value(text, path, value, path == "title");
-        assert_eq!(set("cluster.r", "3"), Some(text.replace("\"r\": 2", "\"r\": 3")));
-        assert_eq!(set("cluster.r", "many"), Some(text.replace("\"r\": 2", "\"r\": \"many\"")));
-        let number = text.replace("\"a \\\"b\\\"\"", "\"7\"");
-        assert_eq!(set("title", "7"), Some(number), "a title stays text");
-        assert_eq!(set("cluster.s", "3"), None);
-        let corrected =
-            set("cluster.r", "many").and_then(|text| replace_value(&text, "cluster.r", "2", false));
-        assert_eq!(corrected.as_deref(), Some(text), "a mistyped value can be corrected");
-    }
-
     proptest! {
         #[test]
         fn any_text_is_walked_along_any_path_without_a_panic(text: String, path: String) {
-            let _ = (find_value(&text, &path), field_value(&text, &path), replace_value(&text, &path, "1", false));
             let _ = ScenarioError::new(path, "").line(&text);
         }
 
         #[test]
         fn almost_json_is_walked_without_a_panic(text in "[\\[\\]{}\":,\\\\ a0]{0,40}", path in "[a0.\\[\\]]{0,8}") {
-            let _ = (field_value(&text, &path), replace_value(&text, &path, "1", false));
             let _ = ScenarioError::new(path, "").line(&text);
         }
     }

@@ -40,7 +40,6 @@ pub use json::{duplicate_field_warnings, is_json_object, read_json};
 pub use keys::DeclaredKey;
 pub use latency::{LatencyModel, Part, PartModel};
 pub use legs::{LegModels, Legs};
-pub use locate::{field_value, replace_value};
 pub(crate) use migrate::OLDEST_FORMAT;
 pub use names::{LONGEST_NODE_NAME, LONGEST_PERSON_NAME, check_name};
 pub use planned::Planned;

@@ -190,7 +190,7 @@ fn describe_change(change: ClusterChange) -> &'static str {
         ClusterChange::Heal => text!("links are healed"),
         ClusterChange::Quorum => text!("N, R or W changes"),
         ClusterChange::Settings => text!("the store\u{2019}s settings change"),
-        ClusterChange::Workload => text!("the workload changes"),
+        ClusterChange::Workload => text!("the traffic changes"),
         ClusterChange::Latency => text!("the latency changes"),
         ClusterChange::Clock => text!("a wall clock is set"),
         ClusterChange::Join => text!("a node is asked to join"),

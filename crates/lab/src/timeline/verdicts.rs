@@ -9,7 +9,7 @@ use super::{Mark, MarkKind, Timeline};
 use crate::observers::Anomaly;
 use crate::views::explain::Explanation;
 use crate::views::frame::log::log_with_anomalies;
-use crate::views::frame::{Focus, Frame, LogLine};
+use crate::views::frame::{Focus, Frame, LogFilter, LogLine};
 use crate::views::verdict::{Verdict, ViolatingAnswer};
 
 impl Timeline {
@@ -40,7 +40,12 @@ impl Timeline {
     /// Returns the last `count` lines of the event log, as [`log`](crate::frame::log) does, with what the
     /// verdicts so far say of the operations.
     pub fn log(&self, count: usize) -> Vec<LogLine> {
-        log_with_anomalies(&self.lab, count, |request| {
+        self.filtered_log(count, &LogFilter::default())
+    }
+
+    /// Like [`Self::log`], with only the lines that pass a filter.
+    pub fn filtered_log(&self, count: usize, filter: &LogFilter) -> Vec<LogLine> {
+        log_with_anomalies(&self.lab, count, filter, |request| {
             self.violating_answers.contains_key(&request).then_some(Anomaly::NotLinearizable)
         })
     }

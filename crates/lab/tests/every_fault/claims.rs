@@ -435,7 +435,7 @@ const FAULTS: &[Claim] = &[
     ("* is paused: it keeps its memory and handles nothing", |facts, parts| {
         facts.node(node(parts[0])).paused
     }),
-    ("* takes 250 ms longer for each message", |facts, parts| {
+    ("* is overloaded: messages queue, and each takes 250 ms more", |facts, parts| {
         facts.node(node(parts[0])).slow_by > Duration::ZERO
     }),
     ("A quorum does not wait for a slow replica, but the clients of that node do", |facts, _| {

@@ -34,8 +34,8 @@ const ROWS: [MeasurementRow; 23] = [
     ("reads that missed their client\u{2019}s own write", |run| {
         thousands(run.measured.sessions.read_your_writes)
     }),
-    ("repair backlog, now", |run| thousands(run.measured.debt.pairs)),
-    ("repair backlog, max", |run| thousands(run.measured.debt.most)),
+    ("stale replicas, now", |run| thousands(run.measured.debt.pairs)),
+    ("stale replicas, max", |run| thousands(run.measured.debt.most)),
     ("hints, now", |run| thousands(run.measured.hint_queue.held)),
     ("hints, max", |run| thousands(run.measured.hint_queue.most)),
     ("messages sent", |run| thousands(run.summary.messages.sent.values().sum())),

@@ -67,7 +67,7 @@ const QUANTITIES: [Quantity; 4] = [
     },
     Quantity {
         title: "Repair backlog over time",
-        name: "repair backlog",
+        name: "stale replicas",
         // `debt` is the size of the repair backlog.
         value_of: |windows| highest(windows, |window| Some(window.debt as f64)),
         make_axis: |max| Axis::counts("replicas that lack an acknowledged write", max),

@@ -220,7 +220,7 @@ fn describe_differences(workload: &Workload, specified: SpecifiedFields) -> Vec<
     let empty_keys_note = if workload.read_share < 1.0 {
         text!("All keys are empty at first: a read finds nothing until its key is written.")
     } else {
-        text!("The workload has no writes, so all keys stay empty and every read finds nothing.")
+        text!("The traffic has no writes, so all keys stay empty and every read finds nothing.")
     };
     let mut notes = vec![empty_keys_note.to_owned()];
     if let (true, Distribution::Zipf { exponent }) = (specified.has_keys, workload.distribution)

@@ -295,13 +295,13 @@ pub static TERMS: [Term; 56] = [
     },
     Term {
         lesson: None,
-        forms: label!("Workload"),
+        forms: label!("Traffic"),
         meaning: label!("Other clients that read and write while you watch."),
     },
     Term {
         lesson: None,
         forms: label!("Working set"),
-        meaning: label!("The number of different keys that the workload uses."),
+        meaning: label!("The number of different keys that the traffic uses."),
     },
     Term {
         lesson: None,
@@ -376,8 +376,8 @@ pub static TERMS: [Term; 56] = [
         lesson: None,
         forms: label!("Error budget"),
         meaning: label!(
-            "The share of an SLO\u{2019}s allowed violations that is left. At 100% none of the \
-             budget is spent, and at 0% all of it is."
+            "The violations that an SLO allows within its window. At 100% none of the budget is \
+             spent, and at 0% all of it is."
         ),
     },
     Term {

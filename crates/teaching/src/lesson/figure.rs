@@ -233,7 +233,7 @@ impl Figure {
             }
             Self::Conflicts => text!("the number of reads with siblings"),
             Self::BackwardReads => text!("the number of reads that went back in time"),
-            Self::Backlog => text!("the repair backlog"),
+            Self::Backlog => text!("the number of stale replicas"),
             Self::PeakHints => text!("the greatest number of hints"),
             Self::Hints => text!("the number of undelivered hints"),
             Self::ReadRepairs => text!("the number of read repairs"),

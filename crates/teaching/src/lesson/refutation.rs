@@ -48,8 +48,8 @@ impl Guess {
             Cause::MissedWrites if !is_behind => text!("{node} was not behind."),
             Cause::MissedWrites => count!(
                 stale_copies,
-                "{node} had # stale copy, which repair could cure. There is a worse problem.",
-                "{node} had # stale copies, which repair could cure. There is a worse problem."
+                "{node} had # stale replica, which repair could cure. There is a worse problem.",
+                "{node} had # stale replicas, which repair could cure. There is a worse problem."
             ),
             Cause::DeletedData if frame.mechanisms.tombstones.collected == 0 => {
                 text!("No node had dropped a tombstone, so no delete was forgotten.").to_owned()

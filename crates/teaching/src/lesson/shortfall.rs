@@ -41,7 +41,7 @@ impl Figure {
             Self::WipedWrites => {
                 count!(number, "A wipe has destroyed # write", "A wipe has destroyed # writes")
             }
-            Self::Backlog => count!(number, "# stale copy is left", "# stale copies are left"),
+            Self::Backlog => count!(number, "# stale replica is left", "# stale replicas are left"),
             Self::Succeeded => count!(number, "# request succeeded", "# requests succeeded"),
             Self::Overlap => {
                 let quorum = lab.cluster().quorum();

@@ -106,6 +106,6 @@ fn open_workload(session: &mut Session, name: &str, text: &str) {
     let run_workload = workload.apply_to(&present_traffic(session.lab()));
     if session.execute_user_command(Command::Workload(run_workload)).is_ok() {
         let notes = workload.notes.join(" ");
-        session.notify(Notice::info(text!("{name} is now the workload. {notes}")));
+        session.notify(Notice::info(text!("{name} now sets the traffic. {notes}")));
     }
 }

@@ -90,10 +90,19 @@ struct VerdictCheck {
     verdict: Option<Rc<Verdict>>,
 }
 
+/// Returns the last lines of the log. Its filter holds only in its panel, so that screen readers hear of every step.
+fn log_lines(session: &Session, count: usize) -> Vec<LogLine> {
+    if session.layout.panel == Some(SidePanel::Log) {
+        session.run.timeline.filtered_log(count, &session.selection.log_filter)
+    } else {
+        session.run.timeline.log(count)
+    }
+}
+
 /// Returns up to `LOG_LINES_PAUSED` recent lines of the log, ending with the line `last_line_number`.
 pub(crate) fn log_up_to(session: &Session, last_line_number: u64) -> Rc<Vec<LogLine>> {
     // Fetch twice as many lines as needed, because the lines after `last_line_number` are dropped.
-    let mut lines = session.run.timeline.log(2 * LOG_LINES_PAUSED);
+    let mut lines = log_lines(session, 2 * LOG_LINES_PAUSED);
     lines.retain(|line| line.number <= last_line_number);
     lines.drain(..lines.len().saturating_sub(LOG_LINES_PAUSED));
     Rc::new(lines)
@@ -192,7 +201,7 @@ impl Feature for Readings {
             snapshot.verdict = self.cached_verdict(lab, key);
         }
         let line_count = if session.is_playing() { LOG_LINES_PLAYING } else { LOG_LINES_PAUSED };
-        snapshot.log = Rc::new(session.run.timeline.log(line_count));
+        snapshot.log = Rc::new(log_lines(session, line_count));
         let slo_status = lab.slos(session.layout.timescale);
         if *self.slo_status != slo_status {
             self.slo_status = Rc::new(slo_status);

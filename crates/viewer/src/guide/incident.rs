@@ -33,8 +33,8 @@ fn is_offered(message: &Message) -> bool {
         | Message::Selection(SelectionMessage::InspectNode(_) | SelectionMessage::SetKey(_))
         | Message::Lesson(LessonMessage::Incident(_) | LessonMessage::Act(_) | LessonMessage::Next)
         // Presenting and sharing.
-        | Message::Layout(LayoutMessage::ToggleStage)
-        | Message::Shortcut(Shortcut::ToggleStage | Shortcut::RemoteKey { forward: true })
+        | Message::Layout(LayoutMessage::ToggleStage | LayoutMessage::ShowReviewPage(_))
+        | Message::Shortcut(Shortcut::ToggleStage | Shortcut::RemoteKey { .. })
         | Message::Window(_)
         | Message::Run(RunMessage::CopyLink | RunMessage::CopySolution(_))
         // The browser's own events.

@@ -29,7 +29,7 @@ pub use views::{
 
 use std::convert::Infallible;
 
-use ringside_lab::frame::NodeGroup;
+use ringside_lab::frame::{LogFilter, NodeGroup};
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::staleness::Timescale;
 use ringside_lab::story::Percentile;
@@ -44,7 +44,7 @@ use crate::state::disclosures::Disclosure;
 use crate::state::group_action::GroupAction;
 use crate::state::key_settings::KeySettings;
 use crate::state::layout::{
-    ChartSpan, CompareTable, Dialog, SettingsGroup, SidePanel, StalenessChart, TabStyle,
+    ChartSpan, CompareTable, Dialog, ReviewPage, SettingsGroup, SidePanel, StalenessChart, TabStyle,
 };
 use crate::state::mechanism::Mechanism;
 use crate::state::notice::Notice;
@@ -279,6 +279,8 @@ pub enum SelectionMessage {
     InspectNode(NodeId),
     /// Deselects all nodes, and closes the open menu.
     ClearNodes,
+    /// Chooses the lines of the log.
+    FilterLog(LogFilter),
 }
 
 /// A change to the open view, panel or dialog, or to a preference.
@@ -294,6 +296,8 @@ pub enum LayoutMessage {
     ShowSettings(Option<SettingsGroup>),
     /// Opens a dialog, or closes the dialog for `None`.
     ShowDialog(Option<Dialog>),
+    /// Chooses which page of an incident's review Stage shows.
+    ShowReviewPage(ReviewPage),
     /// Chooses the table of the Compare view.
     ShowTable(CompareTable),
     /// Ticks a fault in the measured table, or takes its tick away.

@@ -14,6 +14,7 @@ use super::postmortem::Postmortem;
 use crate::features::ViewFrame;
 use crate::features::staleness::{chart_on_call, explain_page, page};
 use crate::format;
+use crate::state::layout::{ReviewPage, StalenessChart};
 use crate::viewer::Viewer;
 
 /// The number of keys that a node's panel lists.
@@ -113,7 +114,12 @@ impl IncidentScreen {
         };
         match shown.grade.as_deref() {
             Some(Ok(grading)) => {
-                screen.reveal(lab, shown, grading, model.layout.staleness_chart)?;
+                let chart = match model.review_page() {
+                    Some(ReviewPage::Evidence) => StalenessChart::Nodes,
+                    Some(_) => StalenessChart::OverTime,
+                    None => model.layout.staleness_chart,
+                };
+                screen.reveal(lab, shown, grading, chart)?;
             }
             Some(Err(error)) => screen.caption.detail = format::capitalised(&error.to_string()),
             None => {}

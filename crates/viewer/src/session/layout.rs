@@ -43,7 +43,8 @@ impl Session {
             }
             LayoutMessage::SetTimescale(timescale) => self.layout.timescale = timescale,
             LayoutMessage::SetCurveTime(time_ms) => self.layout.selected_curve_time_ms = time_ms,
-            LayoutMessage::ShowChart(chart) => self.layout.staleness_chart = chart,
+            LayoutMessage::ShowChart(chart) => self.layout.show_chart(chart),
+            LayoutMessage::ShowReviewPage(page) => self.layout.review_page = page,
             LayoutMessage::SetChartSpan(span) => self.layout.chart_span = span,
             LayoutMessage::SetPercentile(percentile) => self.layout.percentile = Some(percentile),
         }

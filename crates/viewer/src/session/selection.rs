@@ -12,6 +12,7 @@ use crate::state::selection::MenuSubject;
 impl Session {
     pub(super) fn handle_selection(&mut self, message: SelectionMessage) {
         match message {
+            SelectionMessage::FilterLog(filter) => self.selection.log_filter = filter,
             SelectionMessage::SetKey(key) => {
                 self.remark = None;
                 if key != self.selection.key {

@@ -46,6 +46,8 @@ pub struct Layout {
     pub chart_span: ChartSpan,
     /// The percentile of Waiting that the user or a story has chosen. Until then, it follows the caption.
     pub percentile: Option<Percentile>,
+    /// Which page of an incident's review Stage shows.
+    pub review_page: ReviewPage,
     /// The table of Compare that the user or an address has chosen.
     pub compare_table: Option<CompareTable>,
     /// The ticked columns of the measured table.
@@ -70,6 +72,13 @@ pub enum TabStyle {
 }
 
 impl Layout {
+    /// Shows a chart of Staleness. Nodes has no details.
+    pub(crate) fn show_chart(&mut self, chart: StalenessChart) {
+        self.staleness_chart = chart;
+        self.panel
+            .take_if(|panel| *panel == SidePanel::Measurements && chart == StalenessChart::Nodes);
+    }
+
     /// Whether the ring is open, and shows its ranges.
     pub fn shows_ranges(&self) -> bool {
         self.view == ViewKind::Ring && self.is_ranges_on
@@ -106,6 +115,7 @@ impl Layout {
             staleness_chart: StalenessChart::OverTime,
             chart_span: ChartSpan::LastMinute,
             percentile: None,
+            review_page: ReviewPage::Evidence,
             compare_table: None,
             survival: Survival::default(),
             is_stage_on: false,
@@ -187,6 +197,40 @@ impl StalenessChart {
     }
 }
 
+/// A page of an incident's review on Stage, which has room for only one at a time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ReviewPage {
+    /// The nodes at the takeover, with the figure that gives the cause away.
+    Evidence,
+    /// The harm of the student's run, beside that of other fixes.
+    Charts,
+    /// What happened, what is still open, and what would have prevented it.
+    Lesson,
+}
+
+impl ReviewPage {
+    /// All pages, in the order of a debrief.
+    pub const ALL: [Self; 3] = [Self::Evidence, Self::Charts, Self::Lesson];
+
+    /// Returns its name.
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Evidence => text!("The evidence"),
+            Self::Charts => text!("The charts"),
+            Self::Lesson => text!("The lesson"),
+        }
+    }
+
+    /// Returns the next or the previous page. The last and the first stay.
+    pub(crate) const fn neighbour(self, forward: bool) -> Self {
+        match (self, forward) {
+            (Self::Evidence, true) | (Self::Lesson, false) => Self::Charts,
+            (_, true) => Self::Lesson,
+            (_, false) => Self::Evidence,
+        }
+    }
+}
+
 /// One of the tables of the Compare view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CompareTable {
@@ -214,6 +258,10 @@ pub enum Dialog {
     Find,
     /// The list of keyboard shortcuts.
     Help,
+    /// The scenario as text.
+    Editor,
+    /// The files that can be saved of the run.
+    Export,
 }
 
 /// The contents of the panel beside the open view.
@@ -236,7 +284,7 @@ pub enum SidePanel {
     Node,
     /// The cluster, the network, the traffic, the SLOs and the mechanisms.
     Settings,
-    /// The scenario, its seed, its schedule and its files.
+    /// The description of the scenario, its schedule and its seed.
     Run,
     /// The checklist of things to try.
     Checklist,

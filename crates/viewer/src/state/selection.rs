@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::frame::LogFilter;
 use ringside_lab::story::RingDetail;
 use ringside_lab::{Focus, MessageId, NodeId, RequestId};
 
@@ -40,6 +41,8 @@ pub struct Selection {
     pub highlighted: Rc<Vec<NodeId>>,
     /// What a step of a story, or a challenge, hides on the ring.
     pub hidden: Vec<RingDetail>,
+    /// The lines that the panel Log shows.
+    pub log_filter: LogFilter,
     /// Whether the view follows the run, which it does until the user selects something.
     pub(crate) is_following: bool,
 }
@@ -57,6 +60,7 @@ impl Default for Selection {
             menu: None,
             highlighted: Rc::default(),
             hidden: Vec::new(),
+            log_filter: LogFilter::default(),
             is_following: true,
         }
     }

@@ -51,9 +51,9 @@ const STALE: &str = "stale reads";
 const FAILED: &str = "failed requests";
 const READ: &str = "the median read";
 const WRITE: &str = "the median write";
-const BACKLOG: &str = "stale copies";
+const BACKLOG: &str = "stale replicas";
 
-/// The stale copies of the writes that are on their way.
+/// The stale replicas of the writes that are on their way.
 const USUAL_BACKLOG: f64 = 6.0;
 
 #[rustfmt::skip]
@@ -91,7 +91,7 @@ const CLAIMS: &[(&str, &[Step])] = &[
         Quorum(3, 1, 1), Watch(10), Switch(ReadRepair, false), Watch(10), Stays(STALE),
         Says("every write reaches all replicas anyway"), Take(Offer::Partition),
     ]),
-    ("stale copies stay without repair", &[
+    ("stale replicas stay without repair", &[
         Switch(ReadRepair, false), Crash, Watch(20), Restart, Watch(10), Stays(BACKLOG),
         Says("until it is written again"),
     ]),
@@ -149,7 +149,7 @@ fn stale_copies_fall_further_with_read_repair_than_by_new_writes_alone() {
         });
         assert!(
             without > 0.4 && with < 0.6 * without,
-            "{without} and {with} of the stale copies are left"
+            "{without} and {with} of the stale replicas are left"
         );
     }
 }

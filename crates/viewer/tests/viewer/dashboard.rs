@@ -63,7 +63,7 @@ fn a_page_leads_to_the_lagging_node_and_its_remedy() {
     assert_eq!(
         finding(&tab),
         format!(
-            "A is behind: it has {stale} stale copies. Hints for A have expired, and anti-entropy is off."
+            "A is behind: it has {stale} stale replicas. Hints for A have expired, and anti-entropy is off."
         )
     );
     assert_says(&nodes(&tab).rows[0].status, "up for ");
@@ -212,7 +212,7 @@ fn speculation_hides_a_slow_node_from_the_p99() {
 fn reads_pay_for_a_faster_repair() {
     let caption = finding(&lab_at("throttled-repair", 54));
     for part in
-        ["Hints at 100 keys/s: stale copies fell", "Converged within", "The p99 of reads rose"]
+        ["Hints at 100 keys/s: stale replicas fell", "Converged within", "The p99 of reads rose"]
     {
         assert_says(&caption, part);
     }

@@ -34,7 +34,7 @@ fn a_file_with_an_error_is_refused_with_its_location_and_the_run_stays() {
 fn a_workload_of_ycsb_becomes_the_workload() {
     let mut tab = Tab::quiet();
     tab.drop_file("workloadb", "readproportion=0.95\nupdateproportion=0.05\noperationcount=1000\n");
-    assert_says(tab.notice(), "workloadb is now the workload");
+    assert_says(tab.notice(), "workloadb now sets the traffic");
     assert_says(tab.notice(), "Ignored here: operationcount");
     let workload = tab.cluster().workload;
     assert!(workload.on && (workload.read_share - 0.95).abs() < 1e-9);

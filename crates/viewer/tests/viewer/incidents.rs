@@ -6,9 +6,9 @@ use ringside_test_size::one_in;
 use ringside_viewer::features::lessons::{IncidentMessage, LessonMessage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::pictures::incident::IncidentScreen;
-use ringside_viewer::state::layout::StalenessChart;
+use ringside_viewer::state::layout::{ReviewPage, StalenessChart};
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, SelectionMessage, ViewFrame};
+use ringside_viewer::{LayoutMessage, SelectionMessage, Shortcut, ViewFrame};
 
 use crate::harness::{A, Browser, C, Tab, assert_says};
 
@@ -105,7 +105,7 @@ fn a_wrong_diagnosis_gets_evidence_and_a_wrong_action_runs() {
     assert_eq!(chart.fault, Some((15_000.0, "C could send, but not receive".to_owned())));
     let stale = &chart.strips[1].lines;
     assert!(stale[0].figure() != stale[1].figure() && stale[1].figure() == "0", "{stale:?}");
-    assert_eq!(stale[2].name, "tempting fix");
+    assert_eq!([&stale[2].name, &stale[3].name], ["tempting fix", "sound fix"]);
 }
 
 #[test]
@@ -127,7 +127,8 @@ fn the_review_is_a_postmortem_and_survives_a_reload() {
     assert_says(&review.steps[0], "Wrong diagnosis: A has a wrong clock");
     assert_says(&review.remarks[0], "no need to wipe C");
     assert_eq!(review.evidence[2], ("C: suspects A, B, D, E".to_owned(), true));
-    for open in ["C is down", "stale copies are left", "off: Anti-entropy", "An alert still fires"]
+    for open in
+        ["C is down", "stale replicas are left", "off: Anti-entropy", "An alert still fires"]
     {
         assert_says(review.still_open.join("\n"), open);
     }
@@ -140,6 +141,23 @@ fn the_review_is_a_postmortem_and_survives_a_reload() {
     let ViewFrame::Nodes(table) = screen(&mut tab).chart else { panic!("no table") };
     let marked = table.rows.iter().flat_map(|row| &row.cells).filter(|cell| cell.is_marked);
     assert_eq!(marked.map(|cell| &cell.figure).collect::<Vec<_>>(), ["100%"]);
+}
+
+#[test]
+fn on_stage_a_remote_turns_the_pages_of_the_review() {
+    let mut tab = Browser::default().open("?lesson=checkout-errors");
+    tab.wait_ms(1_000);
+    tab.send(LessonMessage::Incident(IncidentMessage::Review));
+    assert!(screen(&mut tab).review.is_some() && tab.model().review_page().is_none());
+    tab.send(LayoutMessage::ToggleStage);
+    assert!(matches!(screen(&mut tab).chart, ViewFrame::Nodes(_)));
+    let pages = [true, true, true, false].map(|forward| {
+        tab.send(Shortcut::RemoteKey { forward });
+        tab.model().review_page()
+    });
+    let [_, charts, lesson] = ReviewPage::ALL.map(Some);
+    assert_eq!(pages, [charts, lesson, lesson, charts]);
+    assert!(matches!(screen(&mut tab).chart, ViewFrame::Strips(_)));
 }
 
 #[test]

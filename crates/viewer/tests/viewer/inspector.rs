@@ -1,7 +1,9 @@
 //! The look inside a node or a message.
 
+use ringside_lab::frame::{LogFilter, Tone};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::{Command, NodeId};
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Mechanism, Message, SelectionMessage};
 
@@ -15,17 +17,50 @@ fn labels(tab: &Tab) -> String {
 }
 
 #[test]
+fn the_log_shows_one_key_or_only_failures() {
+    let mut tab = free_play();
+    tab.type_key("tea");
+    assert!(tab.write_at(A, "green").ok);
+    tab.set_quorum(5, 5, 5);
+    tab.send(Command::Crash(D));
+    tab.type_key("milk");
+    assert!(!tab.write_at(A, "white").ok);
+    tab.pause();
+    tab.open_panel(SidePanel::Log);
+    let mut filtered = |key: &str, has_only_failures| {
+        tab.send(SelectionMessage::FilterLog(LogFilter { key: key.to_owned(), has_only_failures }));
+        (tab.log(), tab.model().snapshot.log.iter().map(|line| line.tone).collect::<Vec<_>>())
+    };
+    let (lines, _) = filtered("tea", false);
+    assert!(lines.contains("write tea = green") && lines.contains("quorum met"), "{lines}");
+    assert!(!lines.contains("milk") && !lines.contains("failed"), "{lines}");
+    assert_eq!(filtered("milk", true).1, [Tone::Failure]);
+    assert_eq!(filtered("tea", true).1, []);
+
+    let mut tab = Tab::first_visit();
+    tab.wait_until(|model| model.caption.to_string().contains("stale value"));
+    tab.pause();
+    tab.open_panel(SidePanel::Log);
+    tab.send(SelectionMessage::FilterLog(LogFilter {
+        has_only_failures: true,
+        ..LogFilter::default()
+    }));
+    assert_eq!(tab.model().snapshot.log.len(), 1);
+    assert_says(tab.log(), "stale");
+}
+
+#[test]
 fn the_actions_of_a_node_keep_their_places() {
     let mut tab = free_play();
     tab.send(SelectionMessage::InspectNode(B));
     assert_eq!(
         labels(&tab),
-        "Crash, Pause node, Slow, Overload, Cut off, Cut a link, Wipe, Leave, Set clock, Coordinate"
+        "Crash, Pause node, Wipe, Cut off, Cut a link, Coordinate, Leave, Slow, Overload, Set clock"
     );
     tab.act_on(B, "Crash");
     assert_eq!(
         labels(&tab),
-        "Restart, Pause node, Slow, Overload, Cut off, Cut a link, Wipe, Remove, Set clock, Coordinate"
+        "Restart, Pause node, Wipe, Cut off, Cut a link, Coordinate, Remove, Slow, Overload, Set clock"
     );
 }
 

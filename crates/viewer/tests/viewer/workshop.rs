@@ -47,9 +47,9 @@ fn read(tab: &mut Tab, node: NodeId) -> Vec<String> {
 fn a_read_of_all_replicas_waits_longer() {
     let mut tab = after_story("healthy");
     tab.set_quorum(3, 1, 2);
-    expect(&mut tab, 15, "Waiting", [5, 10]);
+    expect(&mut tab, 15, "Latency", [5, 10]);
     tab.set_quorum(3, 3, 2);
-    expect(&mut tab, 15, "Waiting", [28, 38]);
+    expect(&mut tab, 15, "Latency", [28, 38]);
     assert_says(tab.caption(), "R 3, W 2: the median read rose");
 }
 
@@ -69,7 +69,7 @@ fn without_one_zone_no_write_reaches_all_replicas() {
 fn speculation_needs_a_spare_replica() {
     let mut tab = after_story("slow-node");
     tab.set_quorum(3, 3, 2);
-    expect(&mut tab, 15, "Waiting", [200, 230]);
+    expect(&mut tab, 15, "Latency", [200, 230]);
     assert_says(tab.caption(), "R 3, W 2: the p99 of reads rose");
 }
 
@@ -82,11 +82,11 @@ fn hints_repair_half_of_an_outage_of_two_windows() {
         tab.send(TimeMessage::SkipTenMinutes);
         tab.wait_ms(2_000);
     }
-    expect(&mut tab, 1, "Stale copies", [420, 540]);
-    assert_says(tab.caption(), "C down: stale copies rose from 0 to");
+    expect(&mut tab, 1, "Stale replicas", [420, 540]);
+    assert_says(tab.caption(), "C down: stale replicas rose from 0 to");
     tab.send(Command::Restart(C));
-    expect(&mut tab, 60, "Stale copies", [200, 300]);
-    assert_says(tab.caption(), "C back: stale copies fell from");
+    expect(&mut tab, 60, "Stale replicas", [200, 300]);
+    assert_says(tab.caption(), "C back: stale replicas fell from");
     check_chart(&tab);
 }
 
@@ -94,9 +94,9 @@ fn hints_repair_half_of_an_outage_of_two_windows() {
 fn fast_hints_soon_clear_a_backlog() {
     let mut tab = after_story("throttled-repair");
     tab.send(Command::Crash(C));
-    expect(&mut tab, 20, "Stale copies", [500, 650]);
+    expect(&mut tab, 20, "Stale replicas", [500, 650]);
     tab.send(Command::Restart(C));
-    expect(&mut tab, 10, "Stale copies", [0, 10]);
+    expect(&mut tab, 10, "Stale replicas", [0, 10]);
     assert_says(tab.caption(), "The p99 of reads rose");
 }
 

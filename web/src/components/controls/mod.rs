@@ -17,6 +17,7 @@ pub(crate) use fault_buttons::fault_buttons;
 pub(crate) use mechanisms::repair_rates;
 pub(crate) use quorum::QuorumPanel;
 pub(crate) use request_options::RequestOptions;
-pub(crate) use requests::requests;
+pub(crate) use requests::{MAX_KEY_LENGTH, requests};
 pub(crate) use settings::settings_panel;
 pub(crate) use switches::{settings_button, switches, traffic_switch, unfold_button};
+pub(crate) use text_field::TextField;

@@ -44,16 +44,14 @@ pub(crate) fn RequestOptions(props: &RequestOptionsProps) -> Html {
     html! {
         <Panel name="request-options" title={SidePanel::Request.title()}>
             <div class="request-selects">
+                { person_select(&runtime, props) }
                 { coordinator_select(&runtime, props) }
                 // Counters and sets have no TTL.
                 if runtime.allows(&Message::Request(Verb::Put)) && props.form.data_type.is_none() {
                     { ttl_select(&runtime, props) }
                 }
-                <div class="asker">
-                    { person_select(&runtime, props) }
-                    <Writer client_reads={props.client_reads.clone()} />
-                </div>
             </div>
+            <Writer client_reads={props.client_reads.clone()} />
         </Panel>
     }
 }
@@ -66,7 +64,7 @@ fn person_select(runtime: &Runtime, props: &RequestOptionsProps) -> Html {
         runtime.send(FormMessage::SetPerson(person.unwrap_or_default()));
     });
     let choices = Vec::from(Person::PLAYED.map(|person| Choice::new(person.name(), person.name())));
-    html! { <Select label={text!("As")} {choices} value={props.form.person.name()} {on_choose} /> }
+    html! { <Select label={text!("Person")} {choices} value={props.form.person.name()} {on_choose} /> }
 }
 
 /// Renders the selector for the coordinator.
@@ -84,7 +82,7 @@ fn coordinator_select(runtime: &Runtime, props: &RequestOptionsProps) -> Html {
     let chosen_value =
         props.form.chosen_coordinator.map_or(AUTOMATIC_OPTION.to_owned(), |node| node.to_string());
     html! {
-        <Select label={text!("Through")} term={Term::Through} {choices} value={chosen_value} {on_choose} />
+        <Select label={text!("Coordinator")} term={Term::Through} {choices} value={chosen_value} {on_choose} />
     }
 }
 
@@ -106,6 +104,6 @@ fn ttl_select(runtime: &Runtime, props: &RequestOptionsProps) -> Html {
         .ttl
         .map_or(DEFAULT_TTL_OPTION.to_owned(), |ttl| (ttl.as_us() / 1_000_000).to_string());
     html! {
-        <Select label={text!("Expires after")} term={Term::Expiry} {choices} value={chosen_value} {on_choose} />
+        <Select label={text!("The value expires after")} term={Term::Expiry} {choices} value={chosen_value} {on_choose} />
     }
 }

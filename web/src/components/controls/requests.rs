@@ -15,7 +15,7 @@ use crate::components::widgets::glossary::Term;
 use crate::runtime::{Runtime, use_runtime};
 
 /// The maximum numbers of characters in a key and in a value, so that both fit on the screen.
-const MAX_KEY_LENGTH: usize = 64;
+pub(crate) const MAX_KEY_LENGTH: usize = 64;
 const MAX_VALUE_LENGTH: usize = 200;
 
 pub(crate) fn requests(model: &ViewModel) -> Html {

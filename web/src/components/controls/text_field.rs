@@ -13,27 +13,27 @@ use crate::runtime::use_runtime;
 
 /// The text of the field, and its limit.
 #[derive(PartialEq, Properties)]
-pub(super) struct TextFieldProps {
+pub(crate) struct TextFieldProps {
     /// The name of the field.
-    pub(super) label: AttrValue,
+    pub(crate) label: AttrValue,
     /// The term of the glossary that explains it.
     #[prop_or_default]
-    pub(super) term: Option<Term>,
+    pub(crate) term: Option<Term>,
     /// Whether the mark of the text as a value stands before the text.
     #[prop_or_default]
-    pub(super) shows_mark: bool,
-    pub(super) text: String,
+    pub(crate) shows_mark: bool,
+    pub(crate) text: String,
     /// The number of characters that it can have.
-    pub(super) max_length: usize,
+    pub(crate) max_length: usize,
     /// The text in an empty field.
-    pub(super) placeholder: AttrValue,
+    pub(crate) placeholder: AttrValue,
     /// Receives another text.
-    pub(super) on_text: Callback<String>,
+    pub(crate) on_text: Callback<String>,
 }
 
 /// A field that takes text up to a limit, and says how much it has left out.
 #[component]
-pub(super) fn TextField(props: &TextFieldProps) -> Html {
+pub(crate) fn TextField(props: &TextFieldProps) -> Html {
     let runtime = use_runtime();
     let TextFieldProps { label, term, shows_mark: mark, text, max_length, placeholder, on_text } =
         props;

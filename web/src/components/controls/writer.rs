@@ -71,7 +71,7 @@ mod tests {
     fn versions(values: &[&str]) -> Vec<VersionFrame> {
         let version = |value: &&str| VersionFrame {
             dot: "A1".to_owned(),
-            past: "{}".to_owned(),
+            past: "[]".to_owned(),
             value: Some((*value).to_owned()),
         };
         values.iter().map(version).collect()

@@ -11,7 +11,7 @@ use ringside_viewer::{Message, TimeMessage, format};
 use yew::prelude::*;
 
 use super::select;
-use crate::components::widgets::text_table;
+use crate::components::widgets::{fold, text_table};
 use crate::runtime::Runtime;
 
 /// The name of a metric, and the function that formats its value for one of the two runs (a `RunSnapshot`).
@@ -79,12 +79,23 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame) -> Html {
     };
     // Prefer the first operation whose answers differ. If there is none, show the first whose latencies differ.
     let difference = twins.first_answer_difference.as_ref().or(twins.first_difference.as_ref());
-    html! {
+    let differs = |(_, format_value): &&TwinMetric| {
+        twins.runs.as_ref().is_some_and(|[shown, twin]| format_value(shown) != format_value(twin))
+    };
+    let differing: Vec<TwinMetric> =
+        OPERATION_METRICS.iter().chain(&NODE_METRICS).filter(differs).copied().collect();
+    let all = html! {
         <>
-            <p>{ describe_comparison(twins) }{ describe_unpaired(twins.unpaired, &twin_name) }</p>
-            { difference.map(|difference| difference_paragraph(runtime, twins, difference)) }
             { table(text!("Operations that both runs have answered"), &OPERATION_METRICS) }
             { table(text!("Nodes, so far"), &NODE_METRICS) }
+        </>
+    };
+    html! {
+        <>
+            { difference.map(|difference| difference_paragraph(runtime, twins, difference)) }
+            { table(text!("Figures that differ"), &differing).filter(|_| !differing.is_empty()) }
+            <p class="sentence">{ describe_comparison(twins) }{ describe_unpaired(twins.unpaired, &twin_name) }</p>
+            { fold(text!("All figures"), all) }
         </>
     }
 }
@@ -181,7 +192,7 @@ fn describe_comparison(twins: &TwinsFrame) -> String {
             value = setting.display_value()
         ),
         Some(CompareWith::Setting(setting)) => text!(
-            "The twin has {knob} = {value} from its start. Both runs have the same seed, workload, \
+            "The twin has {knob} = {value} from its start. Both runs have the same seed, traffic, \
              faults and commands, except commands on single messages.{lack}",
             knob = setting.display_name(),
             value = setting.display_value(),

@@ -5,7 +5,7 @@ use ringside_viewer::features::example::{ExampleMessage, OpenQuestions};
 use yew::prelude::*;
 
 use crate::components::export::save_view;
-use crate::components::widgets::{Switch, use_modal};
+use crate::components::widgets::{Modal, Switch};
 use crate::runtime::use_runtime;
 
 /// The props of `SavePicture`.
@@ -21,7 +21,6 @@ pub(super) struct SavePictureProps {
 pub(super) fn SavePicture(props: &SavePictureProps) -> Html {
     let runtime = use_runtime();
     let is_asking = use_state(|| false);
-    let dialog = use_modal(*is_asking);
     let on_click = {
         let is_asking = is_asking.clone();
         let runtime = runtime.clone();
@@ -43,23 +42,17 @@ pub(super) fn SavePicture(props: &SavePictureProps) -> Html {
         })
     };
     let on_save = close.reform(move |_: MouseEvent| save_view(&runtime));
-    let on_cancel = close.reform(|event: Event| event.prevent_default());
     let shows_answers = props.open_questions == OpenQuestions::AnswersShown;
     html! {
         <>
             <button type="button" disabled={props.is_disabled} onclick={on_click}>{ text!("Save picture") }</button>
-            <dialog ref={dialog} class="save-picture" aria-label={text!("Save picture")} oncancel={on_cancel}>
-                if *is_asking {
-                    <p>
-                        { text!("Should the picture show the hidden answers?") }
-                        <Switch label={text!("Show hidden answers")} on={shows_answers} {on_switch} />
-                    </p>
-                    <p>
-                        <button type="button" class="primary" onclick={on_save}>{ text!("Save as SVG") }</button>
-                        <button type="button" onclick={close.reform(|_: MouseEvent| ())}>{ text!("Cancel") }</button>
-                    </p>
-                }
-            </dialog>
+            <Modal name="save-picture" title={text!("Save picture")} is_open={*is_asking} on_close={close}>
+                <p class="modal-buttons">
+                    { text!("Should the picture show the hidden answers?") }
+                    <Switch label={text!("Show hidden answers")} on={shows_answers} {on_switch} />
+                </p>
+                <p><button type="button" class="primary" onclick={on_save}>{ text!("Save as SVG") }</button></p>
+            </Modal>
         </>
     }
 }

@@ -1,11 +1,12 @@
-//! The export dialog, and the button that opens it.
+//! The dialog "Export".
 
 use std::rc::Rc;
 
 use ringside_lab::Scenario;
 use ringside_lab::export::csv;
-use ringside_language::{Label, label, text};
-use ringside_viewer::state::view::ViewKind;
+use ringside_language::text;
+use ringside_viewer::state::layout::Dialog;
+use ringside_viewer::{LayoutMessage, ViewModel};
 use yew::prelude::*;
 
 use super::alert_rules::AlertRules;
@@ -13,87 +14,46 @@ use super::documents::report_buttons;
 use super::notify_of_download;
 use super::pictures::PictureExport;
 use super::record::HistoryExport;
-use crate::browser::files;
-use crate::components::widgets::{Picture, icon, read_more, use_modal};
-use crate::runtime::{Runtime, use_runtime};
+use super::scenario::scenario_button;
+use crate::browser::{files, styles};
+use crate::components::widgets::{Modal, fold, read_more};
+use crate::runtime::Runtime;
 
-/// The props of `ExportDialog`.
-#[derive(PartialEq, Properties)]
-pub(crate) struct ExportDialogProps {
-    /// The scenario of the shown run.
-    pub(crate) scenario: Rc<Scenario>,
-    /// The view that the app currently shows, which can be exported as a picture.
-    pub(crate) view: ViewKind,
-}
-
-/// The Export button and its dialog. The dialog's content is rendered only while the dialog is open.
-#[component]
-pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
-    let runtime = use_runtime();
-    let is_open = use_state(|| false);
-    let dialog = use_modal(*is_open);
-    let is_open_setter = |value: bool| {
-        let is_open = is_open.clone();
-        move || is_open.set(value)
-    };
-    let open_dialog = is_open_setter(true);
-    let close_dialog = is_open_setter(false);
-    // Escape fires `cancel`. Close the dialog through `is_open` instead of letting the browser close it, so that
-    // `is_open` stays correct.
-    let on_cancel = {
-        let close = is_open_setter(false);
-        Callback::from(move |event: Event| {
-            event.prevent_default();
-            close();
-        })
+/// Renders the dialog. The files that only other tools read are folded.
+pub(crate) fn export_dialog(runtime: &Runtime, model: &ViewModel) -> Html {
+    styles::add(include_str!("../../../../static/styles/export.css"));
+    let is_open = model.layout.dialog == Some(Dialog::Export);
+    let scenario = &model.scenario;
+    let for_tools = || {
+        html! {
+            <>
+                { section(text!("Series"), text!("The measurements over virtual time, one line per window."), series_button(runtime, scenario)) }
+                { section(text!("History"), text!("The clients’ operations for “ringside check”, or each host’s events for ShiViz."),
+                    html! { <HistoryExport scenario={scenario.clone()} /> }) }
+                { section(text!("Alert rules"), text!("This scenario\u{2019}s SLOs, for monitoring your own store."), html! { <AlertRules scenario={scenario.clone()} /> }) }
+            </>
+        }
     };
     html! {
-        <>
-            <button type="button" aria-haspopup="dialog" onclick={Callback::from(move |_: MouseEvent| open_dialog())}>
-                { text!("Export") }
-            </button>
-            <dialog ref={dialog} class="export-dialog" aria-labelledby="export-heading" oncancel={on_cancel}>
-                if *is_open {
-                    <div class="export-head">
-                        <h2 id="export-heading">{ text!("Export") }</h2>
-                        <button type="button" class="icon-button" aria-label={text!("Close")} title={text!("Close")}
-                            onclick={Callback::from(move |_: MouseEvent| close_dialog())}>
-                            { icon(Picture::Close) }
-                        </button>
-                    </div>
-                    { body(&runtime, props) }
-                }
-            </dialog>
-        </>
+        <Modal name="export-dialog" title={text!("Export")} aside={read_more("web-app.html#save-and-export").unwrap_or_default()} {is_open}
+            on_close={runtime.send_callback(LayoutMessage::ShowDialog(None))}>
+            if is_open {
+                { section(text!("Report"), text!("The settings, the measurements and the charts of this run, in English. With Twins open, it compares both runs."),
+                    report_buttons(runtime, scenario)) }
+                { section(text!("Picture"), text!("The current view, or one of its charts."),
+                    html! { <PictureExport scenario={scenario.clone()} view={model.layout.view} /> }) }
+                { section(text!("Scenario"), text!("This run with your actions. Drop the file on the app to open it again."), scenario_button(runtime, scenario)) }
+                { fold(text!("For other tools: series, history and alert rules"), for_tools()) }
+            }
+        </Modal>
     }
 }
 
-fn body(runtime: &Runtime, props: &ExportDialogProps) -> Html {
-    let ExportDialogProps { scenario, view } = props;
+fn section(name: &'static str, description: &'static str, body: Html) -> Html {
     html! {
-        <div class="export-parts">
-            { section(label!("Picture"), "hosting.html#share-and-embed", text!("The current view, or one of its charts."),
-                html! { <PictureExport scenario={scenario.clone()} view={*view} /> }) }
-            { section(label!("Report"), "output.html#reports", text!("Settings, predictions, measurements, charts and verdicts in one document, in \
-             English. If the Twins view is open, the report compares both runs."), report_buttons(runtime, scenario)) }
-            { section(label!("Series"), "output.html#columns-of-a-time-series", text!("The measurements over virtual time, one line per window."),
-                series_button(runtime, scenario)) }
-            { section(label!("History"), "histories.html", text!("The clients’ operations for “ringside check”, or each host’s events for ShiViz. \
-                 The run is replayed from its start to write the file."),
-                html! { <HistoryExport scenario={scenario.clone()} /> }) }
-            { section(label!("Alert rules"), "monitoring.html#exporting-alert-rules", text!("This scenario\u{2019}s SLOs, for monitoring your own store."), html! { <AlertRules scenario={scenario.clone()} /> }) }
-        </div>
-    }
-}
-
-/// Renders one section of the dialog. Its element ID comes from the English name, so the ID is the same in all
-/// languages.
-fn section(name: Label, page: &str, description: &'static str, body: Html) -> Html {
-    let id = format!("export-{}", name.english().to_lowercase().replace(' ', "-"));
-    html! {
-        <section class="export-part" aria-labelledby={id.clone()}>
-            <h3 {id}>{ name.text() }</h3>
-            <p>{ description }{ " " }{ read_more(page) }</p>
+        <section class="export-part" aria-label={name}>
+            <h3>{ name }</h3>
+            <p>{ description }</p>
             { body }
         </section>
     }

@@ -8,10 +8,10 @@ mod pictures;
 mod record;
 mod scenario;
 
-pub(crate) use dialog::ExportDialog;
+pub(crate) use dialog::export_dialog;
 pub(crate) use drop::DropTarget;
 pub(crate) use pictures::{has_picture, save_view, save_view_as_png};
-pub(crate) use scenario::{file_button, open_file_button, scenario_buttons};
+pub(crate) use scenario::{file_button, open_file_button};
 
 use ringside_language::text;
 use ringside_viewer::state::notice::Notice;

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::Scenario;
 use ringside_language::text;
+use ringside_viewer::LayoutMessage;
 use ringside_viewer::state::notice::Notice;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement};
@@ -13,8 +14,8 @@ use super::{drop, notify_of_download};
 use crate::browser::files;
 use crate::runtime::Runtime;
 
-/// Renders the buttons that save the run's scenario and open a scenario file.
-pub(crate) fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
+/// Renders the button that saves the run's scenario.
+pub(super) fn scenario_button(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
     let on_save = {
         let runtime = runtime.clone();
         let scenario = scenario.clone();
@@ -38,17 +39,19 @@ pub(crate) fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>) -> Ht
         })
     };
     html! {
-        <>
+        <div class="export-row">
             <button type="button" onclick={on_save}>{ text!("Save scenario") }</button>
-            { open_file_button(runtime, text!("Open a scenario file")) }
-        </>
+        </div>
     }
 }
 
 /// Renders a button that opens any file that can be dropped on the app.
 pub(crate) fn open_file_button(runtime: &Runtime, label: &str) -> Html {
     let accept = Some(".json,.txt,.csv,.zip,application/json,text/plain");
-    file_button(runtime, label, text!("Scenario file"), accept, drop::open)
+    file_button(runtime, label, text!("Scenario file"), accept, |runtime, file| {
+        runtime.send(LayoutMessage::ShowDialog(None));
+        drop::open(runtime, file);
+    })
 }
 
 /// Renders a button that lets the user choose a file, which has one of the types in `accept` if that is given.

@@ -8,11 +8,13 @@ use ringside_language::text;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::guide::Guide;
 use ringside_viewer::pictures::incident::IncidentScreen;
+use ringside_viewer::state::layout::ReviewPage;
 use ringside_viewer::state::puzzle_address;
 use ringside_viewer::{LayoutMessage, ViewModel, WindowMessage};
 use yew::prelude::*;
 
 use super::export::open_file_button;
+use super::picture::{Tool, buttons};
 use super::shell::notices;
 use super::staleness::{self, chart_choice, live_chart};
 use super::widgets::StartAtTop;
@@ -54,8 +56,9 @@ fn body(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
     let screen = runtime.read(IncidentScreen::of)?;
     let frame = model.snapshot.lesson.as_ref()?;
     let lesson = frame.lesson.as_ref()?;
+    let page = model.review_page().filter(|_| screen.review.is_some());
     let card = match &screen.review {
-        Some(postmortem) => review::review(runtime, lesson, frame, postmortem)?,
+        Some(postmortem) => review::review(runtime, lesson, frame, postmortem, page)?,
         None => task::task(runtime, model, lesson, &screen)?,
     };
     Some(html! {
@@ -64,14 +67,24 @@ fn body(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
             <p class="incident-caption" role="status" aria-label={text!("What happens")}>
                 <b>{ &screen.caption.headline }</b>{ " " }{ &screen.caption.detail }
             </p>
-            <section class="incident-story" aria-label={frame.title.clone()}>
-                <h2>{ &frame.title }</h2>
-                { task::complaint(lesson) }
-            </section>
-            <div class="incident-chart">
-                <div class="view-tools">{ chart_choice(runtime, &Guide::INCIDENT_CHARTS, model.layout.staleness_chart) }</div>
-                { live_chart(&screen.chart, &model.layout, false) }
-            </div>
+            if let Some(shown) = page {
+                <div class="view-tools review-pages">{ buttons(runtime, ReviewPage::ALL.map(|page| {
+                    Tool::choice(page.title(), LayoutMessage::ShowReviewPage(page).into(), page == shown)
+                }).into()) }</div>
+            } else {
+                <section class="incident-story" aria-label={frame.title.clone()}>
+                    <h2>{ &frame.title }</h2>
+                    { task::complaint(lesson) }
+                </section>
+            }
+            if page != Some(ReviewPage::Lesson) {
+                <div class="incident-chart">
+                    if page.is_none() {
+                        <div class="view-tools">{ chart_choice(runtime, &Guide::INCIDENT_CHARTS, model.layout.staleness_chart) }</div>
+                    }
+                    { live_chart(&screen.chart, &model.layout, false) }
+                </div>
+            }
             <div class="card incident-card">{ card }</div>
         </>
     })

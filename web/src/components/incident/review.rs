@@ -5,16 +5,19 @@ use ringside_teaching::lesson::Lesson;
 use ringside_viewer::features::lessons::{IncidentMessage, LessonFrame, LessonMessage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::pictures::postmortem::Postmortem;
+use ringside_viewer::state::layout::ReviewPage;
 use yew::prelude::*;
 
 use super::goal;
 use crate::runtime::Runtime;
 
+/// Renders the review in the order of a debrief, or only one `page` of it.
 pub(super) fn review(
     runtime: &Runtime,
     lesson: &Lesson,
     frame: &LessonFrame,
     postmortem: &Postmortem,
+    page: Option<ReviewPage>,
 ) -> Option<Html> {
     let (challenge, diagnosis) = lesson.incident()?;
     let (next, open_next) = frame.way_on.clone()?;
@@ -26,44 +29,49 @@ pub(super) fn review(
         .score
         .zip(challenge.best)
         .map(|(figure, best)| text!("The best known is {best}.", best = figure.format(Some(best))));
+    let shows = |part| page.is_none_or(|page| page == part);
+    let section =
+        |title: &str, content: Html| html! { <section><h3>{ title }</h3>{ content }</section> };
+    let told = |title, key| paragraph(key).map(|text| section(title, text));
+    let failures =
+        failures.map(|verdict| goal(&verdict.description, false, verdict.reached.as_deref()));
+    let figures = evidence.iter().map(|(figure, decides)| {
+        html! {
+            <li>if *decides { <mark>{ figure }</mark> } else { { figure } }</li>
+        }
+    });
+    let report = diagnosis.report.as_ref().map(|address| html! {
+        <a href={address.clone()} target="_blank" rel="noopener noreferrer">
+            { text!("A public report, on {site}", site = address.split('/').nth(2).unwrap_or_default()) }
+        </a>
+    });
     Some(html! {
         <>
             <div class="incident-steps" tabindex="0" role="group" aria-label={text!("Review")}>
-                if !is_solved {
-                    <h3>{ text!("Not met") }</h3>
-                    <ul class="incident-goals">{ for failures.map(|verdict| goal(&verdict.description, false, verdict.reached.as_deref())) }</ul>
+                if !is_solved && shows(ReviewPage::Charts) {
+                    { section(text!("Not met"), html! { <ul class="incident-goals">{ for failures }</ul> }) }
                 }
-                <h3>{ text!("What happened") }</h3>
-                { paragraph("review") }
-                <h3>{ text!("Still open") }</h3>
-                { items(still_open) }
-                <h3>{ text!("What you did") }</h3>
-                { items(steps) }
-                { for remarks.iter().map(|remark| html! { <p class="incident-verdict">{ remark }</p> }) }
-                <h3>{ text!("The evidence when you took over") }</h3>
-                { paragraph("evidence") }
-                <ul class="incident-items">{ for evidence.iter().map(|(figure, decides)| html! {
-                    <li>if *decides { <mark>{ figure }</mark> } else { { figure } }</li>
-                }) }</ul>
-                { paragraph("decoy") }
-                <h3>{ text!("The tempting fix") }</h3>
-                { paragraph("tempting") }
-                if let Some(prevention) = paragraph("prevention") {
-                    <h3>{ text!("Prevention") }</h3>{ prevention }
+                if shows(ReviewPage::Evidence) {
+                    { section(text!("The evidence when you took over"), html! {
+                        <>{ paragraph("evidence") }<ul class="incident-items">{ for figures }</ul>{ paragraph("decoy") }</>
+                    }) }
                 }
-                if let Some(difference) = paragraph("cassandra") {
-                    <h3>{ text!("In a real store") }</h3>{ difference }
+                if shows(ReviewPage::Charts) {
+                    { section(text!("What you did"), html! {
+                        <>{ items(steps) }{ for remarks.iter().map(|remark| html! { <p class="incident-verdict">{ remark }</p> }) }</>
+                    }) }
+                    { told(text!("The tempting fix"), "tempting") }
+                    { section(text!("Score of the whole run"), html! { <p>{ grading.score.clone() }{ ". " }{ best }</p> }) }
                 }
-                <h3>{ text!("Score of the whole run") }</h3>
-                <p>{ grading.score.clone() }{ ". " }{ best }</p>
-                if let Some(address) = &diagnosis.report {
-                    <h3>{ text!("It has happened") }</h3>
-                    <a href={address.clone()} target="_blank" rel="noopener noreferrer">
-                        { text!("A public report, on {site}", site = address.split('/').nth(2).unwrap_or_default()) }
-                    </a>
+                if shows(ReviewPage::Lesson) {
+                    { told(text!("What happened"), "review") }
+                    { section(text!("Still open"), items(still_open)) }
+                    { told(text!("Prevention"), "prevention") }
+                    { told(text!("In a real store"), "cassandra") }
+                    { report.map(|link| section(text!("It has happened"), link)) }
                 }
             </div>
-            <div class="incident-buttons">
+            <div class="incident-buttons" hidden={!shows(ReviewPage::Lesson)}>
                 <button type="button" class={is_solved.then_some("primary")} onclick={runtime.send_callback(open_next)}>{ next }</button>
                 <button type="button" class={(!is_solved).then_some("primary")} onclick={runtime.send_callback(LessonMessage::Open(lesson.name.clone()))}>{ text!("Try again") }</button>
                 <button type="button" onclick={runtime.send_callback(LessonMessage::Incident(IncidentMessage::ReplayOnRing))}>{ text!("Replay on the ring") }</button>

@@ -31,7 +31,8 @@ pub(crate) fn node_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     html! {
         <Panel name="node" title={text!("Node {node}", node = card.node)}>
             <NodeActions snapshot={model.snapshot.clone()} />
-            <p class="sentence">{ format::capitalised(&card.facts.join(" \u{b7} ")) }</p>
+            if let Some(note) = card.note { <p class="sentence">{ note }</p> }
+            <p class="node-facts">{ format::capitalised(&card.facts.join(" \u{b7} ")) }</p>
             <table class="contents" aria-label={text!("Keys")}>
                 <tbody>
                     { for disk.hints.iter().map(|(replica, contents)| row(contents, Some(text!("hint for {replica}")))) }
@@ -79,7 +80,9 @@ fn NodeActions(NodeActionsProps { snapshot }: &NodeActionsProps) -> Html {
     };
     html! {
         <>
-            <div class="actions">{ for actions.iter().map(button) }</div>
+            for group in actions.chunk_by(|one, other| one.group == other.group) {
+                <div class="actions has-name"><small>{ group[0].group }</small>{ for group.iter().map(&button) }</div>
+            }
             if let Some(NodeAction { label, control: NodeControl::List(choices), .. }) =
                 actions.iter().find(|action| *open_list == Some(action.label))
             {

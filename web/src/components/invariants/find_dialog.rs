@@ -6,7 +6,7 @@ use ringside_viewer::features::find::{FindMessage, FindPhase, FindState, MAX_SEE
 use ringside_viewer::{LayoutMessage, format};
 use yew::prelude::*;
 
-use crate::components::widgets::{Choice, Picture, Select, Switch, icon, use_modal};
+use crate::components::widgets::{Choice, Modal, Select, Switch};
 use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `FindDialog`.
@@ -23,26 +23,17 @@ pub(crate) struct FindDialogProps {
 #[component]
 pub(crate) fn FindDialog(props: &FindDialogProps) -> Html {
     let runtime = use_runtime();
-    let dialog = use_modal(props.state.is_some());
-    let on_close = runtime.send_callback::<()>(LayoutMessage::ShowDialog(None));
-    let on_cancel = on_close.reform(|event: Event| event.prevent_default());
+    let on_close = runtime.send_callback(LayoutMessage::ShowDialog(None));
     html! {
-        <dialog ref={dialog} class="ask find-dialog" aria-labelledby="find-heading" oncancel={on_cancel}>
+        <Modal name="find-dialog" title={text!("Find a run")} is_open={props.state.is_some()} {on_close}>
             if let Some(state) = &props.state {
-                <div class="export-head">
-                    <h2 id="find-heading">{ text!("Find a run") }</h2>
-                    <button type="button" class="icon-button" aria-label={text!("Close")} title={text!("Close")}
-                        onclick={on_close.reform(|_: MouseEvent| ())}>
-                        { icon(Picture::Close) }
-                    </button>
-                </div>
                 <p>
                     { text!("Ringside tries this scenario and your actions with one seed after another. \
                          It opens the first matching run at the time of the event.") }
                 </p>
                 { form(&runtime, state, &props.selected) }
             }
-        </dialog>
+        </Modal>
     }
 }
 
@@ -76,10 +67,12 @@ fn form(runtime: &Runtime, state: &FindState, selected: &str) -> Html {
                     </div>
                 }
             </fieldset>
-            { progress(state) }
-            <button type="button" class={if is_searching { "" } else { "primary" }} onclick={on_click}>
-                { if is_searching { text!("Cancel") } else { text!("Find") } }
-            </button>
+            <div class="modal-buttons">
+                <button type="button" class={if is_searching { "" } else { "primary" }} onclick={on_click}>
+                    { if is_searching { text!("Cancel") } else { text!("Find") } }
+                </button>
+                { progress(state) }
+            </div>
         </>
     }
 }

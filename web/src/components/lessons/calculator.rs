@@ -14,7 +14,7 @@ use crate::runtime::use_runtime;
 #[component]
 pub(crate) fn ClockCalculator() -> Html {
     let runtime = use_runtime();
-    let typed = use_state(|| ["A:2,B:7".to_owned(), "A:1,B:8".to_owned()]);
+    let typed = use_state(|| ["[A:2, B:7]".to_owned(), "[A:1, B:8]".to_owned()]);
     let clocks = Clocks::parse(&typed[0], &typed[1]);
     let field = |index, label| field(&typed, index, label);
     let answer = match &clocks {
@@ -26,7 +26,7 @@ pub(crate) fn ClockCalculator() -> Html {
                 <>
                     if let Some(warning) = clocks.warning() { <p>{ warning }</p> }
                     <p>{ clocks.describe() }</p>
-                    <p>{ text!("Merged: {clock}", clock = merged.join(", ")) }</p>
+                    <p>{ text!("Merged: {clock}", clock = format!("[{}]", merged.join(", "))) }</p>
                 </>
             }
         }
@@ -37,14 +37,14 @@ pub(crate) fn ClockCalculator() -> Html {
         })
     });
     html! {
-        <fieldset class="calculator">
-            <legend>{ text!("Clock calculator") }</legend>
+        <div class="calculator" role="group" aria-label={text!("Clock calculator")}>
+            <p>{ text!("Type two vector clocks to see whether one is newer.") }</p>
             <div class="calculator-fields">{ field(0, text!("First clock")) }{ field(1, text!("Second clock")) }</div>
             <div role="status">{ answer }</div>
             <button type="button" disabled={on_run.is_none()} onclick={on_run}>
                 { text!("Show a run with these clocks") }
             </button>
-        </fieldset>
+        </div>
     }
 }
 

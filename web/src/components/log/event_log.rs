@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::RequestId;
-use ringside_lab::frame::LogLine;
+use ringside_lab::frame::{LogFilter, LogLine};
 use ringside_language::{count, text};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -18,6 +18,8 @@ use crate::keys::{KeyScope, ScopedAction};
 pub(crate) struct EventLogProps {
     /// The most recent lines, oldest first.
     pub(crate) lines: Rc<Vec<LogLine>>,
+    /// The filter that they have passed.
+    pub(crate) filter: LogFilter,
     /// The selected operation.
     pub(crate) selected: Option<RequestId>,
     /// Called with a line's operation when the user asks for an explanation of its outcome.
@@ -36,6 +38,11 @@ const NEAR_BOTTOM_PX: i32 = 24;
 #[component]
 pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     let frozen_lines = use_state(|| None::<Rc<Vec<LogLine>>>);
+    use_effect_with(props.filter.clone(), {
+        let frozen_lines = frozen_lines.clone();
+        move |_| frozen_lines.set(None)
+    });
+    let is_filtered = props.filter != LogFilter::default();
     let lines = (*frozen_lines).clone().unwrap_or_else(|| props.lines.clone());
     let on_scroll = {
         let frozen_lines = frozen_lines.clone();
@@ -69,8 +76,10 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
             }
         })
     };
-    let unseen_count =
-        frozen_lines.as_ref().map_or(0, |frozen_lines| count_unseen(frozen_lines, &props.lines));
+    let unseen_count = frozen_lines
+        .as_ref()
+        .filter(|_| !is_filtered)
+        .map_or(0, |frozen_lines| count_unseen(frozen_lines, &props.lines));
     // The Tab key stops at only one line, the newest line about an operation. The arrow keys reach the others.
     let tab_stop_index = lines.iter().rposition(|line| line.request.is_some());
     let yew_keys = use_yew_keys(&lines);
@@ -86,7 +95,7 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
             <div ref={list} class="log-scroll" role="log" aria-label={text!("Event log")} aria-live="off"
                 tabindex="0" onscroll={on_scroll} onkeydown={Callback::from(|event: KeyboardEvent| move_focus_between_lines(&event))}>
                 if lines.is_empty() {
-                    <p class="empty">{ text!("Nothing has happened yet.") }</p>
+                    <p class="empty">{ if is_filtered { text!("No recent event matches.") } else { text!("Nothing has happened yet.") } }</p>
                 }
                 <ol>{ for lines.iter().enumerate().map(render_row) }</ol>
             </div>

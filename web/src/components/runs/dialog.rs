@@ -4,12 +4,12 @@ use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Simplified, simplified};
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::features::find::FindMessage;
-use web_sys::{HtmlDialogElement, HtmlInputElement};
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::card::{Card, sections};
 use crate::components::lessons::{ClockCalculator, add_styles};
-use crate::components::widgets::{Picture, icon, manual_link, read_more};
+use crate::components::widgets::{Modal, fold, manual_link, read_more};
 use crate::runtime::use_runtime;
 
 /// The Runs dialog. It is in the document only while it is open.
@@ -17,14 +17,9 @@ use crate::runtime::use_runtime;
 pub(crate) fn RunsDialog() -> Html {
     add_styles();
     let runtime = use_runtime();
-    let dialog = use_node_ref();
     let sections = use_memo((), |()| sections());
 
     let search = use_state(String::new);
-    use_effect_with(dialog.clone(), |dialog| {
-        // This fails only for a dialog that is not in the document.
-        let _ = dialog.cast::<HtmlDialogElement>().map(|dialog| dialog.show_modal());
-    });
     let oninput = search
         .setter()
         .to_callback()
@@ -44,18 +39,12 @@ pub(crate) fn RunsDialog() -> Html {
         }
     };
     let is_empty = !sections.iter().flat_map(|section| &section.1).any(|card| card.has(&search));
-    let shown = dialog.clone();
+    let aside = html! {
+        <input type="text" role="searchbox" autofocus=true aria-label={text!("Search the runs")} {oninput}
+            placeholder={text!("Search: cart, repair, clock \u{2026}")} />
+    };
     html! {
-        <dialog ref={dialog} class="gallery" aria-labelledby="runs-heading" onclose={runtime.send_callback(LayoutMessage::ShowDialog(None))}>
-            <div class="dialog-header">
-                <h2 id="runs-heading" class="visually-hidden">{ text!("Runs") }</h2>
-                <input type="text" role="searchbox" autofocus=true aria-label={text!("Search the runs")} {oninput}
-                    placeholder={text!("Search: cart, repair, clock \u{2026}")} />
-                <button type="button" class="icon-button" aria-label={text!("Close")}
-                    onclick={move |_| shown.cast::<HtmlDialogElement>().iter().for_each(HtmlDialogElement::close)}>
-                    { icon(Picture::Close) }
-                </button>
-            </div>
+        <Modal name="gallery" title={text!("Runs")} {aside} is_open=true on_close={runtime.send_callback(LayoutMessage::ShowDialog(None))}>
             <p class="gallery-about">
                 <span role="status">if is_empty { { text!("No run matches these words. The lessons are under \u{201c}Learn\u{201d}.") }{ " " } }</span>
                 if is_empty {
@@ -65,7 +54,7 @@ pub(crate) fn RunsDialog() -> Html {
             </p>
             { for sections.iter().map(section) }
             <Appendix />
-        </dialog>
+        </Modal>
     }
 }
 
@@ -75,11 +64,8 @@ fn Appendix() -> Html {
     let rows = simplified().unwrap_or_default();
     html! {
         <>
-            <details class="lessons-simplified">
-                <summary>{ text!("Compare your own clocks") }</summary>
-                <div class="lessons-tools"><ClockCalculator /></div>
-            </details>
-            <details class="lessons-simplified">
+            { fold(text!("Clock calculator"), html! { <ClockCalculator /> }) }
+            <details class="folded lessons-simplified">
                 <summary>{ text!("What is simplified here") }</summary>
                 <table>
                     <thead>

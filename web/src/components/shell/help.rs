@@ -10,7 +10,7 @@ use ringside_viewer::state::view::ViewKind;
 use yew::prelude::*;
 
 use crate::browser::build::version;
-use crate::components::widgets::{Picture, icon, use_modal};
+use crate::components::widgets::{Modal, read_more};
 use crate::keys::{Group, Row, rows};
 use crate::lazy::file_url;
 use crate::runtime::use_runtime;
@@ -30,23 +30,17 @@ const LICENCES: &str = "licences.txt";
 #[component]
 pub(crate) fn Help(props: &HelpProps) -> Html {
     let runtime = use_runtime();
-    let dialog = use_modal(props.is_open);
-    let on_close = runtime.send_callback::<()>(LayoutMessage::ShowDialog(None));
+    let on_close = runtime.send_callback(LayoutMessage::ShowDialog(None));
     let KeySettings { on, remote } = props.keys;
     let set =
         |shortcuts: KeySettings| runtime.send_callback(LayoutMessage::SetKeySettings(shortcuts));
+    // The keys of a focused control are the usual ones, so only the manual lists them.
+    let groups = Group::ALL.into_iter().filter(|key_group| *key_group != Group::Scoped);
+    let aside = read_more("shortcuts.html").unwrap_or_default();
     html! {
-            <dialog ref={dialog} id="help" class="help" oncancel={on_close.reform(|event: Event| event.prevent_default())}
-             aria-labelledby="help-heading">
-                <div class="dialog-header">
-                    <h2 id="help-heading" tabindex="-1" autofocus=true>{ text!("Shortcuts" in "keyboard") }</h2>
-                    <button type="button" class="icon-button" aria-label={text!("Close the shortcuts")}
-                        onclick={on_close.reform(|_| ())}>
-                        { icon(Picture::Close) }
-                    </button>
-                </div>
+            <Modal name="help" title={text!("Shortcuts" in "keyboard")} {aside} is_open={props.is_open} {on_close}>
                 <div class="help-groups">
-                    { for Group::ALL.into_iter().map(|key_group| group(key_group, on)) }
+                    { for groups.map(|key_group| group(key_group, on)) }
                 </div>
                 <div class="help-switches">
                     <label class="check">
@@ -62,13 +56,13 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                             onchange={set(KeySettings { on, remote: !remote })} />
                         { text!("PgUp and PgDn step instead of scrolling") }
                     </label>
-                    <a class="check" target="_blank"
+                    <a class="manual-link" target="_blank"
                         href={file_url(LICENCES).unwrap_or_else(|| LICENCES.to_owned())}>
                         { text!("Licences of the libraries in this app") }
                     </a>
                 </div>
                 <p class="empty">{ format!("Ringside {}. {}", version(), formats(lesson::FORMAT, sweep::SHARD_FORMAT, example::FORMAT)) }</p>
-            </dialog>
+            </Modal>
     }
 }
 
@@ -97,11 +91,7 @@ fn row_of(row: &Row, on: bool) -> Html {
 }
 
 fn view_row(view: ViewKind, on: bool) -> Html {
-    line(
-        vec![view.shortcut_key().to_string()],
-        format!("{}: {}", view.title(), view.tooltip()),
-        !on,
-    )
+    line(vec![view.shortcut_key().to_string()], view.title().to_owned(), !on)
 }
 
 fn line(keys: Vec<String>, does: String, off: bool) -> Html {

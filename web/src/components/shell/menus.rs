@@ -21,7 +21,7 @@ use crate::runtime::Runtime;
 /// The element ids of the menus.
 pub(crate) const MAIN_MENU: &str = "main-menu";
 pub(super) const MORE_MENU: &str = "more-menu";
-const SHARE_MENU: &str = "share-menu";
+pub(crate) const SHARE_MENU: &str = "share-menu";
 
 /// Renders a menu.
 fn menu(id: &'static str, name: &'static str, entries: Html) -> Html {
@@ -35,34 +35,24 @@ fn entry(menu: &'static str, label: &'static str, onclick: Callback<MouseEvent>)
 
 /// Renders the further views, and the panels that inspect and change the cluster.
 pub(super) fn more(runtime: &Runtime) -> Html {
-    use SidePanel::{Guarantees, Log, Settings};
-    let view_entry = |view: &ViewKind| {
-        entry(MORE_MENU, view.title(), runtime.send_callback(LayoutMessage::ShowView(*view)))
+    let described = |title: &'static str, description: &'static str, message: LayoutMessage| {
+        html! {
+            <button type="button" aria-label={title} aria-description={description} popovertarget={MORE_MENU} popovertargetaction="hide"
+                onclick={runtime.send_callback(message)}>{ title }{ " " }<small>{ description }</small></button>
+        }
     };
-    let panel = |panel: SidePanel| {
-        entry(
-            MORE_MENU,
-            panel.title(),
-            runtime.send_callback(LayoutMessage::ShowPanel(Some(panel))),
-        )
-    };
-    let entries = html! {
-        <>
-            <div>
-                <small>{ text!("Views") }</small>
-                { for ViewKind::ALL[ViewKind::TAB_COUNT..].iter().map(view_entry) }
-            </div>
-            <div>
-                <small>{ text!("Inspect") }</small>
-                { for [Guarantees, Log].map(panel) }
-            </div>
-            <div>
-                <small>{ text!("Change") }</small>
-                { panel(Settings) }
-            </div>
-        </>
-    };
-    menu(MORE_MENU, text!("More"), entries)
+    let views = ViewKind::ALL[ViewKind::TAB_COUNT..]
+        .iter()
+        .map(|view| described(view.title(), view.tooltip(), LayoutMessage::ShowView(*view)));
+    let panels = [
+        (SidePanel::Guarantees, text!("What holds with these settings")),
+        (SidePanel::Log, text!("Each event of this run")),
+        (SidePanel::Settings, text!("Cluster, network, traffic and SLOs")),
+    ];
+    let panels = panels.map(|(panel, description)| {
+        described(panel.title(), description, LayoutMessage::ShowPanel(Some(panel)))
+    });
+    menu(MORE_MENU, text!("More"), html! { <div>{ for views.chain(panels) }</div> })
 }
 
 /// Renders the button "Share", which puts the link on the clipboard, and its menu with the other ways to share.
@@ -93,7 +83,7 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
     let entries = html! {
         <div>
             if shows_run {
-                { entry(text!("Save, open, export \u{2026}"), LayoutMessage::ShowPanel(Some(SidePanel::Run)).into()) }
+                { entry(text!("Edit or open a scenario"), LayoutMessage::ShowDialog(Some(Dialog::Editor)).into()) }
             }
             { entry(text!("Play the first run again"), RunMessage::ReplayOpening.into()) }
             if shows_run {

@@ -1,4 +1,4 @@
-//! The panel "This run": what it is about, its seed, its schedule, and its files.
+//! The panel "This run": what it is about, its schedule, and its seed.
 
 use std::rc::Rc;
 
@@ -7,36 +7,31 @@ use ringside_language::{text, translated};
 use ringside_viewer::Snapshot;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::notice::Notice;
-use ringside_viewer::state::view::ViewKind;
 use yew::prelude::*;
 
 use super::plans::plans;
-use crate::components::editor::{ScenarioEditor, SeedField};
-use crate::components::export::{ExportDialog, scenario_buttons};
+use crate::components::editor::SeedField;
 use crate::components::story::TellButton;
 use crate::components::widgets::Panel;
 use crate::runtime::use_runtime;
 
-/// The run, and the view of it.
+/// The run.
 #[derive(PartialEq, Properties)]
 pub(crate) struct RunPanelProps {
     pub(crate) scenario: Rc<Scenario>,
     pub(crate) snapshot: Rc<Snapshot>,
-    /// The open view.
-    pub(crate) view: ViewKind,
 }
 
-/// The description of the scenario, and the ways to tell, change and save it.
+/// The description of the scenario, with its story, its schedule and its seed.
 #[component]
 pub(crate) fn RunPanel(props: &RunPanelProps) -> Html {
     let runtime = use_runtime();
-    let &RunPanelProps { ref scenario, ref snapshot, view } = props;
+    let RunPanelProps { scenario, snapshot } = props;
     // With new callbacks, each snapshot would render the seed's field again, and so undo the user's typing.
     let on_set = use_callback((), {
         let runtime = runtime.clone();
         move |seed: u64, ()| runtime.send(RunMessage::SetSeed(seed))
     });
-    let file_buttons = scenario_buttons(&runtime, scenario);
     let plans = plans(&runtime, &snapshot.frame);
     let on_refuse = use_callback((), move |typed: String, ()| {
         let most = u64::MAX;
@@ -46,14 +41,9 @@ pub(crate) fn RunPanel(props: &RunPanelProps) -> Html {
     });
     html! {
         <Panel name="this-run" title={translated(&scenario.title).to_owned()}>
-            <div class="run-buttons">
-                <TellButton scenario={scenario.clone()} />
-                <ScenarioEditor />
-                { file_buttons }
-                <ExportDialog scenario={scenario.clone()} {view} />
-            </div>
-            { plans }
             <p class="description">{ translated(&scenario.description) }</p>
+            <TellButton scenario={scenario.clone()} />
+            { plans }
             <SeedField seed={scenario.seed} {on_set} {on_refuse} />
         </Panel>
     }

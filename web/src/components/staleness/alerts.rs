@@ -55,7 +55,7 @@ pub(super) fn Alerts(props: &AlertsProps) -> Html {
             }
             if lasting.is_empty() && ended.is_empty() {
                 <p class="empty">
-                    { text!("None yet. Partition the network or crash a node while the workload runs. \
+                    { text!("None yet. Partition the network or crash a node while traffic runs. \
                          Violated SLOs then appear here, with what to check.") }
                 </p>
             }

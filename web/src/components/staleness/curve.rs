@@ -14,7 +14,7 @@ use super::caveats::Caveats;
 use super::chart::data_table;
 use super::picture::{ChartData, ChartPicture};
 use crate::components::widgets::glossary::Term;
-use crate::components::widgets::{DetentSlider, TIME_AFTER_WRITE, label_text};
+use crate::components::widgets::{DetentSlider, TIME_AFTER_WRITE, fold, label_text};
 
 use crate::runtime::use_runtime;
 
@@ -87,9 +87,9 @@ pub(super) fn CurveDetails(props: &CurveDetailsProps) -> Html {
             <p class="curve-sentence">{ freshness.describe_at(*read_out_ms) }</p>
             if !freshness.is_empty() {
                 <DetentSlider label={text!("Show the values at")} scale={&TIME_AFTER_WRITE} value={*read_out_ms} {on_set} />
-                { data_table(title, &freshness.table()) }
             }
             { facts(&freshness) }
+            if !freshness.is_empty() { { fold(text!("The chart as a table"), data_table(title, &freshness.table())) } }
             <Caveats model_parameters={details.model_parameters.as_ref().ok().map(|parameters| Rc::new(parameters.clone()))}
                 broken={!exceptions.is_empty()} />
         </section>

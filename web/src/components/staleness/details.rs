@@ -12,9 +12,8 @@ use yew::prelude::*;
 use super::chart::{data_table, max_rows};
 use super::curve::CurveDetails;
 use super::runbook::runbook;
-use crate::components::controls::repair_rates;
 use crate::components::picture::{Tool, buttons};
-use crate::components::widgets::{Panel, text_table};
+use crate::components::widgets::{Panel, fold, text_table};
 use crate::runtime::Runtime;
 
 /// Renders the details of the open chart.
@@ -26,19 +25,21 @@ pub(crate) fn measurements_panel(runtime: &Runtime, model: &ViewModel) -> Html {
         StalenessChart::OverTime => over_time(runtime, model),
         StalenessChart::AfterWrite => html! {
             <>
-                <p>{ buttons(runtime, fast_forward(model)) }</p>
                 <CurveDetails readings={snapshot.staleness_readings.clone()} predictions={snapshot.predictions.clone()}
                     read_out_ms={model.layout.selected_curve_time_ms} choice={QuorumChoice::of(&snapshot.frame)} />
+                <p>{ buttons(runtime, fast_forward(model)) }</p>
             </>
         },
         StalenessChart::Slos => runbook(runtime, model),
-        StalenessChart::Nodes => repair_rates(runtime, &snapshot.frame),
+        StalenessChart::Nodes => Html::default(),
     };
     html! {
         <Panel name="measurements" title={SidePanel::Measurements.title()}>
             { details }
             if let ViewFrame::Strips(strips) = &snapshot.view_frame {
-                if strips.time.unit == Unit::Moment { { data_table(shown.title(), &strips.table(max_rows(model.playing))) } }
+                if strips.time.unit == Unit::Moment {
+                    { fold(text!("The chart as a table"), data_table(shown.title(), &strips.table(max_rows(model.playing)))) }
+                }
             }
         </Panel>
     }
@@ -80,18 +81,22 @@ fn over_time(runtime: &Runtime, model: &ViewModel) -> Html {
             "# writes were skipped, because their clients were still writing those keys. They are no failures."
         )
     });
+    let [latencies, counts] = match &model.snapshot.view_frame {
+        ViewFrame::Strips(strips) if !strips.phases.is_empty() => phase_tables(&strips.phases),
+        _ => Default::default(),
+    };
     html! {
         <>
+            { latencies }
             <div class="view-tools">{ buttons(runtime, vec![span(text!("Last minute"), ChartSpan::LastMinute), span(text!("Whole run"), ChartSpan::WholeRun)]) }</div>
             <p>{ buttons(runtime, fast_forward(model)) }</p>
-            <p class="sentence">{ totals }{ " " }{ skipped }</p>
-            if let ViewFrame::Strips(strips) = &model.snapshot.view_frame { { phase_tables(&strips.phases) } }
+            { fold(text!("Counts and repairs"), html! { <><p class="sentence">{ totals }{ " " }{ skipped }</p>{ counts }</> }) }
         </>
     }
 }
 
-/// Renders the figures of all phases, the latest first. One table would be too wide for the panel.
-fn phase_tables(phases: &[NamedPhase]) -> Option<Html> {
+/// Renders the figures of all phases, the latest first: the latencies, of which the chart has only one percentile, and the counts.
+fn phase_tables(phases: &[NamedPhase]) -> [Html; 2] {
     let rows = |cells: &dyn Fn(&NamedPhase) -> Vec<String>| {
         let row = |phase: &NamedPhase| {
             let changes: Vec<&str> =
@@ -113,12 +118,17 @@ fn phase_tables(phases: &[NamedPhase]) -> Option<Html> {
     let writes = rows(&|phase| phase.write_ms.map(time).into());
     let backlogs = rows(&|phase| vec![phase.backlog.to_string(), time(phase.convergence_ms)]);
     let percentiles = [text!("Phase"), text!("median"), "p99"];
-    (!phases.is_empty()).then(|| html! {
+    let latencies = html! {
         <>
-            { text_table(text!("Phases"), &[text!("Phase"), text!("Stale reads"), text!("Failed requests")], counts) }
             { text_table(text!("Read latency"), &percentiles, reads) }
             { text_table(text!("Write latency"), &percentiles, writes) }
-            { text_table(text!("Repairs"), &[text!("Phase"), text!("Stale copies"), text!("Convergence")], backlogs) }
         </>
-    })
+    };
+    let counts = html! {
+        <>
+            { text_table(text!("Phases"), &[text!("Phase"), text!("Stale reads"), text!("Failed requests")], counts) }
+            { text_table(text!("Repairs"), &[text!("Phase"), text!("Stale replicas"), text!("Convergence")], backlogs) }
+        </>
+    };
+    [latencies, counts]
 }

@@ -12,7 +12,7 @@ use yew::prelude::*;
 use super::alerts::Alerts;
 
 use crate::components::widgets::glossary::Term;
-use crate::components::widgets::{Switch, text_table};
+use crate::components::widgets::{Switch, fold, text_table};
 use crate::runtime::Runtime;
 
 /// Renders the alerts with what to check, and the rules.
@@ -38,9 +38,8 @@ pub(super) fn runbook(runtime: &Runtime, model: &ViewModel) -> Html {
         vec![capitalised(&indicator_name(slo.indicator)), warning, page]
     };
     let heads = ["SLO", severity_name(Severity::Warning), severity_name(Severity::Page)];
-    html! {
+    let rules = html! {
         <>
-            <Alerts snapshot={snapshot.clone()} />
             { window_switch }
             <p id="window-words" class="sentence">
                 { describe_window(slo_status.window_ms, slo_status.compression, model.speed.fixed_speed()) }
@@ -48,7 +47,8 @@ pub(super) fn runbook(runtime: &Runtime, model: &ViewModel) -> Html {
             <p class="sentence" data-term={Term::ErrorBudget.english_name()}>{ text!("Each bar is the error budget that is left in this window.") }</p>
             { text_table(text!("Alert rules"), &heads, slo_status.objectives.iter().map(row).collect()) }
         </>
-    }
+    };
+    html! { <><Alerts snapshot={snapshot.clone()} />{ fold(text!("When an alert fires"), rules) }</> }
 }
 
 /// Describes the window in force, and how long it takes to pass at the current speed.

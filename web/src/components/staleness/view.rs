@@ -23,7 +23,8 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
         _ => live_chart(&model.snapshot.view_frame, &model.layout, is_free),
     };
     let tools = chart_choice(runtime, &StalenessChart::ALL, model.layout.staleness_chart);
-    view_frame(runtime, model, tools, Some(SidePanel::Measurements), chart)
+    let has_details = model.layout.staleness_chart != StalenessChart::Nodes;
+    view_frame(runtime, model, tools, has_details.then_some(SidePanel::Measurements), chart)
 }
 
 /// Renders the buttons that choose among some charts.

@@ -32,7 +32,7 @@ pub(super) fn version_list(versions: &[VersionFrame]) -> Html {
 fn note(version: &VersionFrame) -> String {
     let VersionFrame { dot, past, .. } = version;
     match past.as_str() {
-        "{}" => text!("The writer of {dot} had read no version, so it replaces none."),
+        "[]" => text!("The writer of {dot} had read no version, so it replaces none."),
         past => text!("The writer of {dot} had read {past}, which it replaces."),
     }
 }

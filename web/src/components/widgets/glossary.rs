@@ -66,7 +66,7 @@ const ENTRIES: [(Term, Label); 29] = [
     (Term::W, label!("W")),
     (Term::Overlap, label!("R + W \u{2212} N")),
     (Term::Sloppy, label!("Sloppy quorum")),
-    (Term::Workload, label!("Workload")),
+    (Term::Workload, label!("Traffic")),
     (Term::WorkingSet, label!("Working set")),
     (Term::Popularity, label!("Popularity")),
     (Term::Latency, label!("Latency")),

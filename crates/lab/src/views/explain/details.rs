@@ -15,7 +15,7 @@ use crate::analysis::delivery::{
 use crate::analysis::{AcknowledgedWrite, Unconfirmed};
 use crate::format::{
     capitalised, client_name, client_text, joined, measured_duration, moment, operation_name,
-    read_result,
+    read_result, stamp,
 };
 use crate::observers::describe_anomalies;
 use crate::views::frame::Vote;
@@ -142,7 +142,7 @@ impl Explainer<'_> {
                 "{who} began the write of {name} at {at}, and its clock is {clock}.",
                 who = capitalised(&client_name(write.client())),
                 at = moment(write.invoked.at),
-                clock = version.past
+                clock = stamp(version, self.lab.cluster().settings(), &|_| true)
             ));
             if let Some((earlier, earlier_name)) = previous.replace((write, name))
                 && let Some((node, arrival)) = arrival_before_sibling(self.lab, earlier, write)

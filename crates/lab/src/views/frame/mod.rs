@@ -20,7 +20,7 @@ pub use build::planned_event_indices;
 pub use build::planned_request_numbers;
 pub use build::ring_report;
 pub use groups::NodeGroup;
-pub use log::{LogLine, Tone, describe_entry, log};
+pub use log::{LogFilter, LogLine, Tone, describe_entry, log};
 pub(crate) use operation::{operation_frame, version_frames};
 pub use reader::ClientReads;
 pub use reader::can_be_informed;
@@ -214,7 +214,7 @@ pub struct ReplicaFrame {
 pub struct VersionFrame {
     /// The dot of the write. For example, `A3` is the third write to the key that A coordinated.
     pub dot: String,
-    /// The version's causal past: the writes that it replaces, as a vector clock such as `{A:2, C:1}`.
+    /// The version's causal past: the writes that it replaces, as a vector clock such as `[A:2, C:1]`.
     pub past: String,
     /// The value, or `None` for a tombstone.
     pub value: Option<String>,

@@ -17,7 +17,7 @@ use super::{
     CountedVote, HintFrame, HintStage, OperationFrame, OutcomeFrame, ReadRepairFrame,
     ReplicaProgress, ReplicaRequest, VersionFrame, Vote,
 };
-use crate::format::{failed_write_rule, hint_refusal_reason, loss_reason};
+use crate::format::{bracketed, failed_write_rule, hint_refusal_reason, loss_reason};
 
 /// Returns the initial progress of a replica whose vote the coordinator is waiting for.
 const fn waiting_replica(
@@ -466,7 +466,7 @@ fn describe_response_at_level(level: Level, response: &Response) -> String {
 pub(crate) fn version_frames(siblings: &Siblings) -> Vec<VersionFrame> {
     let to_frame = |version: &std::sync::Arc<ringside_store::version::Version>| VersionFrame {
         dot: version.dot.to_string(),
-        past: version.past.to_string(),
+        past: bracketed(&version.past),
         value: version.value.as_ref().map(|value| value.as_str().to_owned()),
     };
     siblings.iter().map(to_frame).collect()

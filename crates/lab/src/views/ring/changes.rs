@@ -102,7 +102,10 @@ fn single_change_caption(
             }
         }
         Intervention::Slow { node, by } if *by > Duration::ZERO => Caption::new(
-            text!("{node} takes {time} longer for each message.", time = configured_duration(*by)),
+            text!(
+                "{node} is overloaded: messages queue, and each takes {time} more.",
+                time = configured_duration(*by)
+            ),
             lab.describe_overload()
                 .unwrap_or_else(|| describe_slowness(lab, frame, replica_versions)),
         ),

@@ -48,7 +48,7 @@ impl NodeFigures {
         let NodeTotals { hints_expired, hints_refused, .. } = self.totals;
         let NodeGauges { hints_waiting, keys_to_fetch, .. } = self.gauges;
         let mut facts = vec![
-            count!(self.stale_copies, "# stale copy", "# stale copies"),
+            count!(self.stale_copies, "# stale replica", "# stale replicas"),
             match hints_waiting {
                 0 => text!("no hints waiting").to_owned(),
                 _ => count!(hints_waiting, "# hint waiting", "# hints waiting"),

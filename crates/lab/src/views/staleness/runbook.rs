@@ -180,15 +180,15 @@ fn anti_entropy_backlog(frame: &Frame, measured: &Measured) -> String {
     if !anti_entropy.on {
         return count!(
             stale_pairs,
-            "# stale copy, and anti-entropy is off",
-            "# stale copies, and anti-entropy is off"
+            "# stale replica, and anti-entropy is off",
+            "# stale replicas, and anti-entropy is off"
         );
     }
     let counters = &frame.mechanisms.anti_entropy;
     count!(
         stale_pairs,
-        "# stale copy; an exchange every {period}, {completed} of {begun} completed",
-        "# stale copies; an exchange every {period}, {completed} of {begun} completed",
+        "# stale replica; an exchange every {period}, {completed} of {begun} completed",
+        "# stale replicas; an exchange every {period}, {completed} of {begun} completed",
         period = configured_duration(anti_entropy.period),
         completed = counters.completed,
         begun = counters.begun
@@ -298,7 +298,7 @@ fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
         count!(postponed_key_count, "# key was postponed", "# keys were postponed");
     // `accrual_per_s` is the rate at which stale pairs appear, and `payoff_per_s` the rate at which they are repaired.
     let stale_pair_rates_text = text!(
-        "each second, {accrual} stale copies are added and {payoff} are repaired",
+        "each second, {accrual} stale replicas are added and {payoff} are repaired",
         accrual = fixed(measured.debt.accrual_per_s, 1),
         payoff = fixed(measured.debt.payoff_per_s, 1)
     );
@@ -403,9 +403,9 @@ mod tests {
         let hints = "12 hints held (4.1 KB), the oldest for 61.00 s; hinted handoff is off";
         assert_eq!(line(&lab, RunbookEntry::HintQueues, &measured), hints);
         let backlog = line(&lab, RunbookEntry::AntiEntropyBacklog, &measured);
-        assert!(backlog.starts_with("1 stale copy, and anti-entropy is off"), "{backlog}");
+        assert!(backlog.starts_with("1 stale replica, and anti-entropy is off"), "{backlog}");
         let throttle = line(&lab, RunbookEntry::RepairThrottle, &measured);
-        assert!(throttle.contains("each second, 2.5 stale copies are added"), "{throttle}");
+        assert!(throttle.contains("each second, 2.5 stale replicas are added"), "{throttle}");
         let writes = line(&lab, RunbookEntry::WriteLoad, &measured);
         assert!(writes.ends_with("W = 2; 2 writes missed their quorum"), "{writes}");
     }

@@ -31,11 +31,15 @@ pub struct NodeCard {
     pub contents: NodeContents,
     /// Its actions, always in the same order. A challenge leaves out those that it forbids.
     pub actions: Vec<NodeAction>,
+    /// How Slow and Overload differ, if it has both.
+    pub note: Option<&'static str>,
 }
 
 /// Something that can be done to a node.
 #[derive(Debug)]
 pub struct NodeAction {
+    /// The heading of its row.
+    pub group: &'static str,
     /// The name.
     pub label: &'static str,
     /// The effect, for a tooltip.
@@ -58,12 +62,17 @@ pub enum NodeControl {
 }
 
 impl NodeAction {
+    const fn new(label: &'static str, effect: &'static str, control: NodeControl) -> Self {
+        Self { group: "", label, effect, control, is_enabled: true }
+    }
+
     fn button(label: &'static str, effect: &'static str, message: impl Into<Message>) -> Self {
-        Self { label, effect, control: NodeControl::Button(message.into()), is_enabled: true }
+        Self::new(label, effect, NodeControl::Button(message.into()))
     }
 
     fn list(label: &'static str, effect: &'static str, choices: Vec<(String, Message)>) -> Self {
-        Self { label, effect, is_enabled: !choices.is_empty(), control: NodeControl::List(choices) }
+        let is_enabled = !choices.is_empty();
+        Self::new(label, effect, NodeControl::List(choices)).only_if(is_enabled)
     }
 
     fn only_if(self, is_enabled: bool) -> Self {
@@ -79,27 +88,34 @@ impl NodeCard {
         let peers: Vec<NodeId> =
             snapshot.members.iter().copied().filter(|peer| *peer != id && is_member).collect();
         let is_coordinator = session.request_form().chosen_coordinator == Some(id);
-        let mut actions = Vec::from(running_actions(node));
-        actions.extend(speed_actions(node, session.run.scenario.cluster.request_timeout));
-        actions.extend(link_actions(frame, id, &peers));
-        actions.extend([
-            NodeAction::button(
-                text!("Wipe"),
-                text!("Stops the node and erases its disk"),
-                Command::Wipe(id),
+        let [crash, pause] = running_actions(node);
+        let wipe = NodeAction::button(
+            text!("Wipe"),
+            text!("Stops the node and erases its disk"),
+            Command::Wipe(id),
+        );
+        let [slow, overload] = speed_actions(node, session.run.scenario.cluster.request_timeout);
+        let speed_labels = [slow.label, overload.label];
+        let membership =
+            membership_action(node, is_member).only_if(!is_member || !peers.is_empty());
+        let coordinate = NodeAction::new(
+            text!("Coordinate"),
+            text!("Write and Read go through this node until you click again"),
+            NodeControl::Toggle(
+                FormMessage::SetCoordinator((!is_coordinator).then_some(id)).into(),
+                is_coordinator,
             ),
-            membership_action(node, is_member).only_if(!is_member || !peers.is_empty()),
-            clock_action(id),
-            NodeAction {
-                label: text!("Coordinate"),
-                effect: text!("Write and Read go through this node until you click again"),
-                control: NodeControl::Toggle(
-                    FormMessage::SetCoordinator((!is_coordinator).then_some(id)).into(),
-                    is_coordinator,
-                ),
-                is_enabled: is_member,
-            },
-        ]);
+        );
+        let groups = [
+            (text!("Outage"), vec![crash, pause, wipe]),
+            (text!("Network"), link_actions(frame, id, &peers).into()),
+            (text!("Role"), vec![coordinate.only_if(is_member), membership]),
+            (text!("Time"), vec![slow, overload, clock_action(id)]),
+        ];
+        let mut actions = Vec::new();
+        for (group, members) in groups {
+            actions.extend(members.into_iter().map(|action| NodeAction { group, ..action }));
+        }
         actions.retain(|action| match &action.control {
             NodeControl::Button(message) => session.guide.allows(message),
             NodeControl::List(choices) => {
@@ -111,7 +127,11 @@ impl NodeCard {
         });
         let contents =
             node_contents(session.lab(), id, session.selection.shown_key().unwrap_or_default())?;
+        let offers = |label: &str| actions.iter().any(|action| action.label == label);
         Some(Self {
+            note: speed_labels.into_iter().all(offers).then(|| {
+                text!("Slow delays each message. Overload makes them queue, so the wait grows.")
+            }),
             node: id,
             facts: facts(snapshot, node, &present_node_figures(session.lab())[id.index()]),
             contents,
@@ -176,7 +196,7 @@ fn speed_actions(node: &NodeFrame, request_timeout: Duration) -> [NodeAction; 2]
         if node.slow_by == Duration::ZERO {
             NodeAction::button(
                 text!("Overload"),
-                text!("The node takes 200 ms longer for each message"),
+                text!("The node needs 200 ms more for each message, so messages queue"),
                 Command::Slow { node: id, by: SLOWNESS },
             )
         } else {
@@ -274,7 +294,7 @@ fn facts(snapshot: &Snapshot, node: &NodeFrame, figures: &NodeFigures) -> Vec<St
         (!snapshot.members.contains(&node.id)).then(|| text!("not in the ring").to_owned()),
         format::node_state(node).map(str::to_owned),
         Some(count!(node.key_count, "# key", "# keys")),
-        (stale_count > 0).then(|| count!(stale_count, "# stale copy", "# stale copies")),
+        (stale_count > 0).then(|| count!(stale_count, "# stale replica", "# stale replicas")),
         (waiting > 0).then(|| count!(waiting, "# hint waits for it", "# hints wait for it")),
         (expired > 0)
             .then(|| count!(expired, "# hint for it has expired", "# hints for it have expired")),

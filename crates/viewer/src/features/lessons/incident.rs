@@ -13,7 +13,7 @@ use crate::features::navigation::open_lab;
 use crate::message::{IncidentMessage, TimeMessage};
 use crate::session::{Playback, Session};
 use crate::state::history::Origin;
-use crate::state::layout::StalenessChart;
+use crate::state::layout::{ReviewPage, StalenessChart};
 use crate::state::lesson::Section;
 use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
@@ -31,7 +31,7 @@ pub(crate) struct IncidentRecord {
     pub(crate) guesses: Vec<(Instant, Guess)>,
     /// The run at the moment at which she took over.
     pub(crate) at_takeover: Option<Rc<Lab>>,
-    /// For the review, the harm so far at each second: in her run, had she done nothing, and with the tempting fix.
+    /// For the review, the harm so far at each second: in her run, had she done nothing, with the tempting fix, and with the sound one.
     pub(crate) harm: Option<Rc<[Vec<Harm>]>>,
 }
 
@@ -57,9 +57,9 @@ impl IncidentReplays {
             self.harm.clear();
         } else if self.record.harm.is_none() && self.harm.is_empty() {
             self.harm.push(HarmReplay::new(lab.at_start(), challenge));
-            // An invalid fix gets no line. `lesson check` tells its author.
-            let fixes: [&[Event]; 2] = [&[], &diagnosis.tempting];
-            self.harm.extend(fixes.iter().flat_map(|fix| HarmReplay::of_fix(challenge, fix)));
+            // An invalid fix gets no line, and so the later ones do not. `lesson check` tells its author.
+            let fixes: [&[Event]; 3] = [&[], &diagnosis.tempting, &challenge.solution];
+            self.harm.extend(fixes.iter().map_while(|fix| HarmReplay::of_fix(challenge, fix).ok()));
         }
     }
 
@@ -129,6 +129,7 @@ impl Lessons {
                 let place = position.guess().map(Guess::encode).unwrap_or_default() + REVIEW_SUFFIX;
                 session.guide.set_lesson(Some(position.at(Section::Incident(place.into()))));
                 session.layout.staleness_chart = StalenessChart::OverTime;
+                session.layout.review_page = ReviewPage::Evidence;
             }
             IncidentMessage::ReplayOnRing if self.grade.is_some() => {
                 let lab = session.lab().clone();

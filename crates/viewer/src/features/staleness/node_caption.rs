@@ -32,7 +32,7 @@ pub(super) fn node_finding(lab: &Lab, frame: &Frame, members: &[NodeFigures]) ->
             let keys: u32 = lagging.iter().map(|figures| figures.gauges.keys_to_fetch).sum();
             (NodeColumn::Keys, count!(keys, "# key to fetch", "# keys to fetch"))
         }
-        stale => (NodeColumn::Stale, count!(stale, "# stale copy", "# stale copies")),
+        stale => (NodeColumn::Stale, count!(stale, "# stale replica", "# stale replicas")),
     };
     let names = if nodes.len() > 3 { first_few(&nodes, 3) } else { list(&nodes) };
     let headline = count!(

@@ -94,8 +94,8 @@ impl NodeColumn {
         match self {
             Self::Load => [text!("Load" in "column"), text!("requests/s")],
             Self::Failed => [text!("Failed requests" in "column"), text!("as coordinator")],
-            Self::Latency => [text!("Answers within"), "p99"],
-            Self::Stale => [text!("Stale copies"), text!("repair backlog")],
+            Self::Latency => [text!("Latency"), "p99"],
+            Self::Stale => [text!("Stale replicas"), text!("to repair")],
             Self::Hints => [text!("Hints"), text!("waiting for it")],
             Self::Keys => [text!("Keys"), text!("on its disk")],
         }

@@ -94,7 +94,7 @@ fn own_marks(lab: &Lab) -> Vec<Mark> {
     own_changes(lab).chunk_by(|one, other| one.at == other.at).map(mark).collect()
 }
 
-/// Sets each kind of harm in a run beside that of doing nothing and of the tempting fix, under the fault, the alert and
+/// Sets each kind of harm in a run beside that of doing nothing and of two fixes, under the fault, the alert and
 /// the student's actions. The figures count from her takeover.
 pub(crate) fn harm_chart(
     lab: &Lab,
@@ -120,7 +120,8 @@ pub(crate) fn harm_chart(
         kinds.push((text!("Harm"), Harm::total));
     }
     let strip = |(title, count): (&str, HarmKind)| {
-        let names = [text!("your run"), text!("doing nothing"), text!("tempting fix")];
+        let names =
+            [text!("your run"), text!("doing nothing"), text!("tempting fix"), text!("sound fix")];
         let line = |(index, run): (usize, &Vec<Harm>)| {
             let after = run.last().map_or(0, |last| count(*last).saturating_sub(count(before)));
             Series {

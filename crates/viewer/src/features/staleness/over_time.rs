@@ -106,10 +106,10 @@ pub(super) fn strips(
         is_subject: quoted.is_some(),
         percentile: Some(percentile),
         note: Some(if percentile == Percentile::P99 { "p99" } else { text!("median") }.to_owned()),
-        ..Strip::new(text!("Waiting" in "latency"), Unit::Ms, 10.0, waits)
+        ..Strip::new(text!("Latency"), Unit::Ms, 10.0, waits)
     };
 
-    let mut backlog = strip(text!("Stale copies"), Quantity::Backlog, Unit::Count, 20.0);
+    let mut backlog = strip(text!("Stale replicas"), Quantity::Backlog, Unit::Count, 20.0);
     backlog.note = phases()
         .find(|phase| phase.span.to_ms >= chart.time.from)
         .and_then(|first| list_repairs(repairs_since(lab, &first.counts), &|_| false))

@@ -35,7 +35,7 @@ impl Quantity {
             Self::Wait(OperationKind::Write, Percentile::Median) => text!("the median write"),
             Self::Wait(OperationKind::Read, Percentile::P99) => text!("the p99 of reads"),
             Self::Wait(OperationKind::Write, Percentile::P99) => text!("the p99 of writes"),
-            Self::Backlog => text!("stale copies" in "rose or fell"),
+            Self::Backlog => text!("stale replicas" in "rose or fell"),
             Self::Conflicts => text!("conflicts" in "rose or fell"),
         }
     }

@@ -9,7 +9,7 @@
 use std::rc::Rc;
 
 use ringside_lab::crdt::{DataType, State};
-use ringside_lab::format::counter_totals;
+use ringside_lab::format::{bracketed, counter_totals};
 use ringside_lab::ring::Caption;
 use ringside_lab::sorted::SortedSet;
 use ringside_lab::versions::{HeldState, Merge, Relation};
@@ -134,7 +134,7 @@ impl StatesFrame {
                 .chain(adds_by_member().map(|adds| set_cell(held, adds)))
                 .collect(),
             value: held.state.value().as_str().to_owned(),
-            clock: (merge.data_type == DataType::Set).then(|| held.clock.to_string()),
+            clock: (merge.data_type == DataType::Set).then(|| bracketed(&held.clock)),
         };
         let are_inputs_historical = merge.relation != Relation::WillMerge;
         let input_row = |held: &HeldState| {

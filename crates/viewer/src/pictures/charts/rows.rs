@@ -85,7 +85,7 @@ impl Chart {
             self.grid(&field);
         }
         let has_dots = row.across.unit == Unit::Count;
-        let strokes = [Stroke::Solid, Stroke::Dashed, Stroke::Grey];
+        let strokes = [Stroke::Solid, Stroke::Dashed, Stroke::Grey, Stroke::Thin];
         for (index, (line, stroke)) in strip.lines.iter().zip(strokes).enumerate().rev() {
             let y = row.top + style.figure_offset(strip, index);
             let ink = if line.is_harm { Ink::Bad } else { Ink::Data };

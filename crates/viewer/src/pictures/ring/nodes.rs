@@ -143,7 +143,7 @@ impl RingPicture<'_> {
         let count = match (hints, stale_copies) {
             _ if !self.frame.workload.on && !model.scenario.workload.on => None,
             (1.., _) => Some(count!(hints, "# hint", "# hints")),
-            (_, 1..) => Some(count!(stale_copies, "# stale copy", "# stale copies")),
+            (_, 1..) => Some(count!(stale_copies, "# stale replica", "# stale replicas")),
             _ => None,
         };
         match (word, count) {

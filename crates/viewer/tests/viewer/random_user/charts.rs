@@ -179,7 +179,7 @@ fn label_is_true(lab: &Lab, mark: &Mark) {
 fn named_line<'chart>(chart: &'chart Strips, name: &str) -> Option<&'chart Series> {
     let strip =
         chart.strips.iter().filter(|strip| strip.is_subject).find(|strip| match &strip.note {
-            Some(percentile) if strip.title == "Waiting" => name.contains(percentile),
+            Some(percentile) if strip.title == "Latency" => name.contains(percentile),
             _ => strip.title.eq_ignore_ascii_case(name),
         })?;
     strip.lines.get(usize::from(name.contains("write")))

@@ -122,7 +122,9 @@ impl Claims<'_> {
             self.node(node).slow_by == Duration::ZERO
         } else if let Some([node]) = parts(text, "* is no longer slow.") {
             self.node(node).send_delay == Duration::ZERO
-        } else if let Some([node]) = parts(text, "* takes 200 ms longer for each message.") {
+        } else if let Some([node]) =
+            parts(text, "* is overloaded: messages queue, and each takes 200 ms more.")
+        {
             self.node(node).slow_by == Duration::from_ms(200)
         } else if let Some([nodes, _]) =
             parts(text, "* is overloaded: *").or(parts(text, "* are overloaded: *"))

@@ -1,6 +1,9 @@
 //! The event log, which describes journal entries in plain language.
 
 mod events;
+mod filter;
+
+pub use filter::LogFilter;
 
 use std::sync::Arc;
 
@@ -10,8 +13,8 @@ use ringside_store::version::Siblings;
 use ringside_store::{Instant, Operation, RequestId, Response, UnavailableReason};
 
 use crate::format::{
-    capitalised, client_name, describe_update_command, endpoint_name, kind_name, loss_reason,
-    read_result,
+    bracketed, capitalised, client_name, describe_update_command, endpoint_name, kind_name,
+    loss_reason, read_result,
 };
 use crate::format::{describe_intervention, operation_name};
 use crate::lab::Lab;
@@ -56,7 +59,7 @@ pub enum Tone {
 
 /// Returns the last `count` lines of the event log, oldest first.
 pub fn log(lab: &Lab, count: usize) -> Vec<LogLine> {
-    log_with_anomalies(lab, count, |_| None)
+    log_with_anomalies(lab, count, &LogFilter::default(), |_| None)
 }
 
 /// Like [`log`], but `extra_anomaly_of` can supply an anomaly that the run's own checker does not know of, such as a
@@ -64,9 +67,10 @@ pub fn log(lab: &Lab, count: usize) -> Vec<LogLine> {
 pub(crate) fn log_with_anomalies(
     lab: &Lab,
     count: usize,
+    filter: &LogFilter,
     extra_anomaly_of: impl Fn(RequestId) -> Option<Anomaly>,
 ) -> Vec<LogLine> {
-    let entries = lab.journal(0..u64::MAX).rev();
+    let entries = filter.newest_entries(lab);
     let lines = entries.filter_map(|entry| line_with_anomalies(lab, entry, &extra_anomaly_of));
     let mut lines: Vec<LogLine> = lines.take(count).collect();
     lines.reverse();
@@ -202,7 +206,7 @@ fn describe_outcome(client: ClientId, outcome: &Outcome) -> (Tone, String) {
     match outcome {
         Outcome::Answered(Response::Stored { version }) => {
             let dot = version.dot;
-            let clock = Siblings::of(Arc::clone(version)).clock();
+            let clock = bracketed(&Siblings::of(Arc::clone(version)).clock());
             (Tone::Success, text!("{who}: ok, stored as {dot} with the clock {clock}"))
         }
         Outcome::Answered(Response::Found { siblings, .. }) => {

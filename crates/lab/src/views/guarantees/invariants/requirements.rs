@@ -59,10 +59,10 @@ impl Requirement {
                 "Clocks are truncated to # entries, so the store forgets what a writer had seen."
             ),
             Self::Contexts if setup.has_blind_writes => {
-                text!("Some of the workload’s writes do not say what their writer had seen.")
+                text!("Some of the traffic’s writes do not say what their writer had seen.")
             }
             Self::Contexts if setup.has_read_modify_writes => text!(
-                "A workload client runs several read-modify-writes at once, so it can overwrite its own \
+                "A client of the traffic runs several read-modify-writes at once, so it can overwrite its own \
                  write with an older value."
             ),
             Self::SafeDeletes if setup.quorum.w() == n => return None,
