@@ -9,7 +9,11 @@ pub(crate) fn version() -> String {
 
 /// Returns the address of a page of the manual, or `None` if this build has no manual.
 pub(crate) fn manual_address(page: &str) -> Option<String> {
-    Some(format!("{}/{page}", meta("manual")?))
+    thread_local! {
+        // Every snapshot draws links to the manual.
+        static FOLDER: Option<String> = meta("manual");
+    }
+    FOLDER.with(|folder| Some(format!("{}/{page}", folder.as_ref()?)))
 }
 
 /// Returns the address of the app as a single file, or `None` if this site has none.

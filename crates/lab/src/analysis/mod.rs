@@ -282,7 +282,7 @@ pub(crate) fn entries_of(lab: &Lab, request: RequestId) -> Vec<&Entry> {
     if let Some(entries) = lab.observers.user_operations.get(request) {
         return entries.iter().collect();
     }
-    let first = lab.observers.operation_log.get(request).map_or(0, |record| record.invoked.number);
+    let first = lab.first_entry_of(request);
     lab.journal(first..u64::MAX).filter(|entry| entry.kind.request() == Some(request)).collect()
 }
 

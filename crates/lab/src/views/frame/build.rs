@@ -198,7 +198,7 @@ fn build_operation_frame(lab: &Lab, request: Option<RequestId>) -> Option<Operat
     let mut frame = if let Some(entries) = lab.observers.user_operations.get(request) {
         operation_frame(entries)
     } else {
-        let entries = lab.journal(0..u64::MAX);
+        let entries = lab.journal(lab.first_entry_of(request)..u64::MAX);
         operation_frame(entries.filter(|entry| entry.kind.request() == Some(request)))
     }?;
     frame.neighbours = neighbours(lab, request);
@@ -227,14 +227,15 @@ fn neighbours(lab: &Lab, request: RequestId) -> [Option<RequestId>; 2] {
     if lab.observers.user_operations.get(request).is_some() {
         return lab.observers.user_operations.neighbours(request);
     }
-    let invoked_requests = || {
-        lab.journal(0..u64::MAX).filter_map(|entry| match &entry.kind {
+    let invoked_requests = |first| {
+        lab.journal(first..u64::MAX).filter_map(|entry| match &entry.kind {
             EntryKind::Invoked { request, .. } => Some(*request),
             _ => None,
         })
     };
-    let after = invoked_requests().skip_while(|other| *other != request).nth(1);
-    let before = invoked_requests().rev().skip_while(|other| *other != request).nth(1);
+    let later = invoked_requests(lab.first_entry_of(request));
+    let after = later.skip_while(|other| *other != request).nth(1);
+    let before = invoked_requests(0).rev().skip_while(|other| *other != request).nth(1);
     [before, after]
 }
 
