@@ -43,7 +43,7 @@ test('the listed keys reach the app, and none does when switched off', async ({ 
   await page.keyboard.press('?');
   await expect(map(page)).toBeVisible();
   const groups = map(page).getByRole('region');
-  await expect(groups).toHaveCount(5);
+  await expect(groups).toHaveCount(4);
   const byGroup = [];
   for (const name of ['Time', 'Views', 'Actions']) {
     byGroup.push(await groups.and(page.getByLabel(name)).locator('kbd').allInnerTexts());

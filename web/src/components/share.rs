@@ -3,16 +3,16 @@
 use std::rc::Rc;
 
 use ringside_language::text;
+use ringside_viewer::ViewModel;
 use ringside_viewer::features::share::{QrPicture, ShareFrame, ShareMessage};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::Dialog;
-use ringside_viewer::{LayoutMessage, ViewModel};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::export::{has_picture, save_view_as_png};
-use super::shell::SHARE_MENU;
+use super::shell::{SHARE_MENU, dialog_entry};
 use crate::browser::styles;
 use crate::components::widgets::{Modal, read_more};
 use crate::runtime::Runtime;
@@ -22,12 +22,9 @@ const STYLES: &str = include_str!("../../../static/styles/share.css");
 /// Renders the contents of the menu.
 pub(crate) fn share_menu(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
-    let export = html! {
-        if !model.guide.is_in_puzzle() {
-            <button type="button" aria-haspopup="dialog" popovertarget={SHARE_MENU} popovertargetaction="hide"
-                onclick={runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Export)))}>{ text!("Export a report or a file") }</button>
-        }
-    };
+    let export = (!model.guide.is_in_puzzle()).then(|| {
+        dialog_entry(runtime, SHARE_MENU, text!("Export a report or a file"), Dialog::Export)
+    });
     let Some(frame) = &model.snapshot.share else {
         return html! { <div class="share"><p class="share-warning">{ text!("This run is too long for a link.") }</p>{ export }</div> };
     };

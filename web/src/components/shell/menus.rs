@@ -15,7 +15,7 @@ use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::browser::offline;
-use crate::components::widgets::manual_link;
+use crate::components::widgets::{focus, manual_link};
 use crate::runtime::Runtime;
 
 /// The element ids of the menus.
@@ -31,6 +31,21 @@ fn menu(id: &'static str, name: &'static str, entries: Html) -> Html {
 /// Renders an entry, which also closes its menu.
 fn entry(menu: &'static str, label: &'static str, onclick: Callback<MouseEvent>) -> Html {
     html! { <button type="button" popovertarget={menu} popovertargetaction="hide" {onclick}>{ label }</button> }
+}
+
+/// Renders an entry that opens a dialog. It first gives the focus to its menu's button, to which the dialog returns it.
+pub(crate) fn dialog_entry(
+    runtime: &Runtime,
+    menu: &'static str,
+    label: &'static str,
+    dialog: Dialog,
+) -> Html {
+    let open = runtime.send_callback(LayoutMessage::ShowDialog(Some(dialog)));
+    let onclick = open.reform(move |_| {
+        let opener = gloo::utils::document().query_selector(&format!("[popovertarget={menu}]"));
+        focus(opener.ok().flatten());
+    });
+    entry(menu, label, onclick)
 }
 
 /// Renders the further views, and the panels that inspect and change the cluster.
@@ -83,7 +98,7 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
     let entries = html! {
         <div>
             if shows_run {
-                { entry(text!("Edit or open a scenario"), LayoutMessage::ShowDialog(Some(Dialog::Editor)).into()) }
+                { dialog_entry(runtime, MAIN_MENU, text!("Edit or open a scenario"), Dialog::Editor) }
             }
             { entry(text!("Play the first run again"), RunMessage::ReplayOpening.into()) }
             if shows_run {
@@ -99,7 +114,7 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
                     { language.own_name() }
                 </button>
             }) }
-            { entry(text!("Shortcuts" in "keyboard"), LayoutMessage::ShowDialog(Some(Dialog::Help)).into()) }
+            { dialog_entry(runtime, MAIN_MENU, text!("Shortcuts" in "keyboard"), Dialog::Help) }
             { entry(text!("Teach"), RunMessage::OpenPuzzle(puzzle_address::TEACH.to_owned()).into()) }
             { manual_link("index.html", text!("Manual" in "with its language")) }
             { manual_link("about.html", text!("About Ringside")) }

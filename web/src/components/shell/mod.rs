@@ -12,7 +12,9 @@ mod view_tabs;
 
 pub(crate) use bar::{bar, teach_and_manual};
 pub(crate) use help::Help;
-pub(crate) use menus::{MAIN_MENU, SHARE_MENU, keep_offline, main_menu, share_button};
+pub(crate) use menus::{
+    MAIN_MENU, SHARE_MENU, dialog_entry, keep_offline, main_menu, share_button,
+};
 pub(crate) use notice_bar::notices;
 pub(crate) use run_panel::RunPanel;
 pub(crate) use sentence::{CHOICES, caption_content, sentence, sentence_with};
