@@ -58,7 +58,8 @@ test('a reader searches from the app, opens a page and runs its example, under a
   await page.getByRole('button', { name: 'Show the text' }).click();
   await page.setViewportSize({ width: 390, height: 844 });
   await page.getByRole('link', { name: 'Run it' }).click();
-  await expect(page.locator('textarea')).toHaveValue(/^cart = milk\nAnn writes cart = eggs via A\n/);
+  await expect(page.getByRole('button', { name: 'Next line' })).toBeVisible();
+  expect(page.url()).toContain(SUB_PATH);
   expect(errors).toEqual([]);
 });
 

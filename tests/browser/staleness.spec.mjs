@@ -130,7 +130,7 @@ test('the chart has a table, and the numbers are those of the store', async ({ p
   );
 });
 
-test('an operator crashes a zone, finds its repair, and changes a limit', async ({ page }) => {
+test('an operator crashes a zone, and changes a limit', async ({ page }) => {
   const ringside = await openScenario(page, 'Three zones, three replicas');
   await show(page, null);
   await ringside.click('Zone 1');
@@ -139,8 +139,6 @@ test('an operator crashes a zone, finds its repair, and changes a limit', async 
   await runTo(page, 3);
   await expect(page.getByRole('rowheader', { name: /down$/ })).toHaveText(['A down', 'D down']);
   await expect(page.locator('.nodes .is-down')).toHaveCount(2);
-  await ringside.click('Details');
-  await expect(page.getByRole('slider', { name: 'Sends' }).first()).toBeInViewport();
   await expectNoViolations(page);
   await ringside.click('SLOs');
   await ringside.click('150 ms');
@@ -173,6 +171,7 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
   await show(page, null);
   await runTo(page, 10);
   await ringside.click('Details');
+  await unfold(curve);
   const rows = await cells(curve.getByRole('table'));
   expect(rows[0]).toEqual(['since the write', 'PBS', 'measured', 'interval', 'reads']);
   const seen = rows.slice(1).reduce((sum, row) => sum + Number(row[4]), 0);

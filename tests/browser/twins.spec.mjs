@@ -1,6 +1,6 @@
 // Two runs side by side that differ in one setting, and their first difference.
 import { expect, runUntilText, test } from './clock.mjs';
-import { Ringside } from './ringside.mjs';
+import { Ringside, unfold } from './ringside.mjs';
 
 test('R = 1 beside R = 2: the details have the figures of both, and lead to the first difference', async ({ page }) => {
   test.slow();
@@ -11,7 +11,8 @@ test('R = 1 beside R = 2: the details have the figures of both, and lead to the 
   await page.getByRole('combobox', { name: 'Differs in' }).selectOption({ label: 'R' });
   await page.getByRole('combobox', { name: 'In the twin' }).selectOption({ label: '2' });
   await expect(ringside.picture).toHaveAccessibleName(/^R 1: [^]*R 2: /);
-  const latencies = page.getByRole('row', { name: /^Read latency, p50/ }).getByRole('cell');
+  await unfold(ringside.details);
+  const latencies = page.getByRole('table', { name: 'Figures that differ' }).getByRole('row', { name: /^Read latency, median/ }).getByRole('cell');
   const reads = page.getByRole('row', { name: /^Reads that met their quorum/ }).getByRole('cell').first();
   await ringside.playUntil(() => runUntilText(reads, /\d\d/, { timeout: 60_000 }), { faster: 4 });
 

@@ -87,7 +87,7 @@ fn describe_chaos(frame: &Frame) -> String {
         "It crashes, pauses and slows nodes, cuts and clogs links, and loses and duplicates messages"
     );
     match frame.mean_fault_interval {
-        None => text!("Chaos is off. {what}. Setting it back to zero ends its faults."),
+        None => text!("Above zero, chaos causes random faults. {what}. Zero ends its faults."),
         Some(gap) => text!(
             "A fault strikes about every {gap}, and ends by itself. Active now: {faults}. {what}.",
             gap = format::configured_duration(gap),

@@ -34,7 +34,10 @@ pub(crate) fn pair_select(runtime: &Runtime, frame: &MerkleFrame) -> Html {
 
 /// Renders the selector for an anti-entropy exchange, and the details of the selected exchange.
 pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
-    let automatic_label = text!("The latest of the two nodes");
+    if frame.recent_exchanges.is_empty() && frame.exchange_frame.is_none() {
+        return html! { <p class="sentence">{ text!("Once nodes have compared their trees, their exchanges are listed here.") }</p> };
+    }
+    let automatic_label = text!("The latest between the two shown nodes");
     let mut exchange_options =
         vec![(automatic_label.to_owned(), MerkleMessage::ChooseExchange(None).into())];
     exchange_options.extend(frame.recent_exchanges.iter().map(|summary| {

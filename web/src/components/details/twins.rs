@@ -21,13 +21,13 @@ type TwinMetric = (Label, fn(&RunSnapshot) -> String);
 const OPERATION_METRICS: [TwinMetric; 16] = [
     (label!("Reads that met their quorum"), |run| format::thousands(run.answered_in_both.reads.ok)),
     (label!("Failed reads"), |run| format::thousands(run.answered_in_both.reads.failed)),
-    (label!("Read latency, p50"), |run| format_ms(run.answered_in_both.reads.p50_ms)),
+    (label!("Read latency, median"), |run| format_ms(run.answered_in_both.reads.p50_ms)),
     (label!("Read latency, p99"), |run| format_ms(run.answered_in_both.reads.p99_ms)),
     (label!("Writes that met their quorum"), |run| {
         format::thousands(run.answered_in_both.writes.ok)
     }),
     (label!("Failed writes"), |run| format::thousands(run.answered_in_both.writes.failed)),
-    (label!("Write latency, p50"), |run| format_ms(run.answered_in_both.writes.p50_ms)),
+    (label!("Write latency, median"), |run| format_ms(run.answered_in_both.writes.p50_ms)),
     (label!("Write latency, p99"), |run| format_ms(run.answered_in_both.writes.p99_ms)),
     (label!("Stale reads"), |run| format::thousands(run.answered_in_both.staleness.stale)),
     (label!("Share of stale reads"), |run| stale_share(run)),
@@ -48,7 +48,7 @@ const OPERATION_METRICS: [TwinMetric; 16] = [
 /// The metrics of the nodes, from the start of the run to the current time. `debt.pairs` is the repair backlog: the
 /// number of pairs of a key and a replica that need a repair.
 const NODE_METRICS: [TwinMetric; 10] = [
-    (label!("Convergence, p50"), |run| format_ms(run.measured.convergence_ms.p50)),
+    (label!("Convergence, median"), |run| format_ms(run.measured.convergence_ms.p50)),
     (label!("Convergence, p99"), |run| format_ms(run.measured.convergence_ms.p99)),
     (label!("Writes not converged"), |run| format::thousands(run.measured.convergence_ms.pending)),
     (label!("Acknowledged writes lost"), |run| format::thousands(run.measured.convergence_ms.lost)),
@@ -93,7 +93,7 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame) -> Html {
     html! {
         <>
             { difference.map(|difference| difference_paragraph(runtime, twins, difference)) }
-            { table(text!("Figures that differ"), &differing).filter(|_| !differing.is_empty()) }
+            { table(text!("Figures that differ, over the whole run"), &differing).filter(|_| !differing.is_empty()) }
             <p class="sentence">{ describe_comparison(twins) }{ describe_unpaired(twins.unpaired, &twin_name) }</p>
             { fold(text!("All figures"), all) }
         </>

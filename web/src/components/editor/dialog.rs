@@ -66,7 +66,7 @@ pub(crate) fn ScenarioEditor(&ScenarioEditorProps { is_open }: &ScenarioEditorPr
             <ScenarioText {text} error={(*error).clone()} {on_edit} />
             <div class="modal-buttons">
                 <button type="button" class="primary" onclick={on_open}>{ text!("Open") }</button>
-                <button type="button" disabled={draft.is_none()} onclick={on_discard}>{ text!("Discard changes") }</button>
+                <button type="button" onclick={on_discard}>{ text!("Discard changes") }</button>
                 { open_file_button(&runtime, text!("Open a scenario file")) }
             </div>
         </Modal>

@@ -68,6 +68,7 @@ fn body(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
                 <b>{ &screen.caption.headline }</b>{ " " }{ &screen.caption.detail }
             </p>
             if let Some(shown) = page {
+                <h2 class="visually-hidden">{ &frame.title }</h2>
                 <div class="view-tools review-pages">{ buttons(runtime, ReviewPage::ALL.map(|page| {
                     Tool::choice(page.title(), LayoutMessage::ShowReviewPage(page).into(), page == shown)
                 }).into()) }</div>

@@ -28,8 +28,8 @@ pub(crate) fn FindDialog(props: &FindDialogProps) -> Html {
         <Modal name="find-dialog" title={text!("Find a run")} is_open={props.state.is_some()} {on_close}>
             if let Some(state) = &props.state {
                 <p>
-                    { text!("Ringside tries this scenario and your actions with one seed after another. \
-                         It opens the first matching run at the time of the event.") }
+                    { text!("If a few operations can cause it, you get the shortest example, on a small cluster with your settings. \
+                         Otherwise Ringside tries your run with one seed after another.") }
                 </p>
                 { form(&runtime, state, &props.selected) }
             }

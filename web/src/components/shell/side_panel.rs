@@ -1,12 +1,12 @@
 //! The frame of the panel beside the picture.
 
 use ringside_language::text;
-use ringside_viewer::LayoutMessage;
 use ringside_viewer::state::layout::{Layout, SidePanel, StalenessChart};
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{LayoutMessage, Part};
 use yew::prelude::*;
 
-use crate::components::widgets::{Picture, icon, read_more, use_focus_inside};
+use crate::components::widgets::{Picture, icon, read_more, reveal, use_focus_inside};
 use crate::runtime::use_runtime;
 
 /// The panel that is open, and its contents.
@@ -24,12 +24,17 @@ pub(crate) fn PanelFrame(PanelFrameProps { panel, children }: &PanelFrameProps) 
     let node = runtime.model().selection.inspected.map_or(0, |node| u64::from(node.0));
     let close = runtime.send_callback(LayoutMessage::ShowPanel(None));
     let (frame, onkeydown) = use_focus_inside(node << 8 | *panel as u64, close.clone());
+    // On a phone, the panel lies below the picture. Their heights are known only once their code has loaded.
+    let model = runtime.model();
+    let are_ready =
+        [Part::Panel(*panel), Part::View(model.layout.view)].map(|part| model.is_ready(part));
+    use_effect_with((frame.clone(), *panel, node, are_ready), |(frame, ..)| reveal(frame.cast()));
     html! {
         <div ref={frame} class="card side-panel" role="group" aria-label={panel.title()} tabindex="-1" {onkeydown}>
             <button type="button" class="icon-button panel-close" aria-label={text!("Close the panel")}
                 title={text!("Close")} onclick={close.reform(|_| ())}>{ icon(Picture::Close) }</button>
             { children.clone() }
-            { manual_page(*panel, &runtime.model().layout).and_then(read_more) }
+            { manual_page(*panel, &model.layout).and_then(read_more) }
         </div>
     }
 }

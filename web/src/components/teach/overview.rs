@@ -95,7 +95,7 @@ fn cards(runtime: &Runtime) -> Html {
     let lecture_links = html! {
         <>
             { manual_link("teaching/index.html#class-plans", text!("Class plans")) }
-            { button("link", text!("Your own example"), runtime.send_callback(ExampleMessage::Open)) }
+            { button("link", text!("My example"), runtime.send_callback(ExampleMessage::Open)) }
         </>
     };
     let with_offline_button = |link: Html| {

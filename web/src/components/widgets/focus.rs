@@ -2,7 +2,7 @@
 
 use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
+use web_sys::{Element, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
 use crate::keys::{self, KeyScope, ScopedAction};
@@ -59,6 +59,13 @@ pub(crate) fn focus(element: Option<Element>) {
         // This fails only for an element that is no longer in the document.
         let _ = element.focus();
     }
+}
+
+/// Scrolls as little as is needed to show an element, if there is one.
+pub(crate) fn reveal(element: Option<Element>) {
+    let options = ScrollIntoViewOptions::new();
+    options.set_block(ScrollLogicalPosition::Nearest);
+    element.inspect(|element| element.scroll_into_view_with_scroll_into_view_options(&options));
 }
 
 #[derive(PartialEq, Properties)]

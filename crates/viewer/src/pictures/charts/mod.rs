@@ -176,7 +176,8 @@ impl Chart {
             _ if points.len() == 1 => Form::Dots(radius),
             Stroke::Solid | Stroke::Grey => Form::Line(2.5),
             Stroke::Thin => Form::Line(1.0),
-            Stroke::Dashed | Stroke::Dotted => Form::Dashed(2.0),
+            Stroke::Dashed => Form::Dashed(2.0),
+            Stroke::Dotted => Form::Dots(2.5),
         };
         let opacity = if stroke == Stroke::Grey { 0.35 } else { 1.0 };
         self.traces.push(Trace { ink, opacity, form, points });

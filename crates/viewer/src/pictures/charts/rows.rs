@@ -85,7 +85,7 @@ impl Chart {
             self.grid(&field);
         }
         let has_dots = row.across.unit == Unit::Count;
-        let strokes = [Stroke::Solid, Stroke::Dashed, Stroke::Grey, Stroke::Thin];
+        let strokes = [Stroke::Solid, Stroke::Dashed, Stroke::Grey, Stroke::Dotted];
         for (index, (line, stroke)) in strip.lines.iter().zip(strokes).enumerate().rev() {
             let y = row.top + style.figure_offset(strip, index);
             let ink = if line.is_harm { Ink::Bad } else { Ink::Data };
@@ -98,7 +98,11 @@ impl Chart {
                     ink,
                     stroke,
                     5.0,
-                    if has_dots { vec![start.moved(GAP, 0.0)] } else { vec![start, end] },
+                    if has_dots {
+                        vec![start.moved(GAP, 0.0)]
+                    } else {
+                        vec![start, start.moved(SAMPLE / 2.0, 0.0), end]
+                    },
                 );
             }
             if has_plot && strip.lines.len() == 1 {
