@@ -69,14 +69,17 @@ fn tree(keys: &[(u32, &str)], depth: u32, marked: &[u32]) -> Option<String> {
     let mut shapes = String::new();
     for hash in (1..2 * leaf_count).rev() {
         let [x, y] = place(hash);
-        let [parent_x, parent_y] = place((hash / 2).max(1));
-        shapes += &format!("<path d=\"M{x} {y}L{parent_x} {parent_y}\" stroke=\"black\"/>");
+        shapes += &line([x, y], place((hash / 2).max(1)));
         shapes += &circle([x, y], 6.0, if marked.contains(&hash) { "black" } else { "white" });
         if let Some(leaf) = hash.checked_sub(leaf_count) {
             shapes += &label([x, y + 17.0], keys[leaf as usize].1, "middle");
         }
     }
     Some(svg(text!("The Merkle tree, with the marked hashes in black"), 38 + 34 * depth, &shapes))
+}
+
+fn line([from_x, from_y]: [f64; 2], [to_x, to_y]: [f64; 2]) -> String {
+    format!("<path d=\"M{from_x} {from_y}L{to_x} {to_y}\" stroke=\"black\"/>")
 }
 
 fn circle([x, y]: [f64; 2], radius: f64, fill: &str) -> String {

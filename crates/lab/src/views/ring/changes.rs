@@ -101,14 +101,9 @@ fn single_change_caption(
                 ..caption
             }
         }
-        Intervention::Slow { node, by } if *by > Duration::ZERO => Caption::new(
-            text!(
-                "{node} is overloaded: messages queue, and each takes {time} more.",
-                time = configured_duration(*by)
-            ),
-            lab.describe_overload()
-                .unwrap_or_else(|| describe_slowness(lab, frame, replica_versions)),
-        ),
+        Intervention::Slow { node, by } if *by > Duration::ZERO => {
+            overload_caption(lab, frame, replica_versions, *node, *by)
+        }
         _ if matches!(transition, Some(Transition::Begin(Fault::Slow(_)))) => {
             Caption::new(summary(), describe_slowness(lab, frame, replica_versions))
         }
@@ -129,6 +124,22 @@ fn single_change_caption(
             lab.describe_overload().unwrap_or_else(|| replica_versions.describe_agreement(lab)),
         ),
     }
+}
+
+fn overload_caption(
+    lab: &Lab,
+    frame: &Frame,
+    replica_versions: &ReplicaVersions,
+    node: NodeId,
+    added: Duration,
+) -> Caption {
+    Caption::new(
+        text!(
+            "{node} is overloaded: messages queue, and each takes {time} more.",
+            time = configured_duration(added)
+        ),
+        lab.describe_overload().unwrap_or_else(|| describe_slowness(lab, frame, replica_versions)),
+    )
 }
 
 fn quorum_caption(frame: &Frame, replica_versions: &ReplicaVersions) -> Caption {

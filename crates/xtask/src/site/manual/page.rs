@@ -55,7 +55,7 @@ impl Page {
                     output.push(raw(link(label, &dest_url, links)));
                 }
                 Event::Code(code) if is_in_examples => {
-                    output.push(raw(examples::inline(&code, links)))
+                    output.push(raw(examples::inline(&code, links)));
                 }
                 Event::Html(html) if html.trim() == examples::TABLE_MARK => is_in_examples = true,
                 Event::Html(html) | Event::InlineHtml(html) => {
