@@ -70,7 +70,7 @@ proptest! {
                 let owners = rows.iter().flat_map(|row| &row.files).filter(|file| file.trim_start_matches("all/") == path);
                 prop_assert_eq!(owners.count(), 1, "{} in {:?}", path, layout);
             }
-            let is_settled = |doubt: &String| doubt.contains("whole class") || doubt.contains("has the account of");
+            let is_settled = |doubt: &String| doubt.contains("whole class");
             prop_assert!(layout == Layout::Auto || rows.iter().flat_map(|row| &row.doubt).all(is_settled));
         }
     }
@@ -98,6 +98,9 @@ fn what_can_be_read_in_two_ways_is_marked_and_a_layout_settles_it() {
     assert_eq!(students(&list, Layout::Auto), "monday?");
     assert_eq!(students(&list, Layout::Row), "Mia, Tom");
     assert_eq!(students(&[("a.csv", "Name,Link\nMia,LINK\nTom,")], Layout::Auto), "Mia, Tom");
+    let shared = [("a.csv", "Name,Email,Link\nMia,m@example.org,LINK\nTom,m@example.org,LINK")];
+    assert_eq!(students(&shared, Layout::Auto), "Mia?");
+    assert_eq!(students(&shared, Layout::Row), "Mia");
 }
 
 #[test]

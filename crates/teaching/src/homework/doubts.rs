@@ -65,7 +65,8 @@ fn are_told_apart(one: &Submission, other: &Submission) -> bool {
     }
 }
 
-/// Marks a row that may hold the whole class, although the teacher has said what one student is.
+/// Settles every doubt, because the teacher has said what one student is. Only a row that may hold the whole class
+/// stays in doubt.
 pub(super) fn mark_swallowed_class(rows: &mut [Submission]) {
     let all_links: usize = rows.iter().map(|row| row.link_count).sum();
     let folders = rows.iter().filter(|row| row.source == Source::Folder).count();
@@ -76,11 +77,9 @@ pub(super) fn mark_swallowed_class(rows: &mut [Submission]) {
         let has_no_peer = folders == usize::from(row.source == Source::Folder);
         let outweighs_others = row.link_count == all_links || row.link_count > other_rows.max(2);
         let is_large = row.link_count >= MIN_CLASS_SIZE && 2 * row.link_count > all_links;
-        if has_parts && (is_large || (has_no_peer && outweighs_others)) {
-            row.doubt = Some(text!(
-                "{name} is read as one student, but may hold the whole class",
-                name = row.name
-            ));
-        }
+        let may_hold_class = has_parts && (is_large || (has_no_peer && outweighs_others));
+        row.doubt = may_hold_class.then(|| {
+            text!("{name} is read as one student, but may hold the whole class", name = row.name)
+        });
     }
 }
