@@ -101,8 +101,8 @@ pub struct Session {
     pub(crate) guide: Guide,
     /// The lessons that were opened from files, until Teach lists them. Its code may not be loaded yet.
     pub(crate) unlisted_lessons: Vec<Arc<Lesson>>,
-    /// The address of the player's solutions, while a solved level is shown. A shared link then has them.
-    pub(crate) shown_solutions: Option<String>,
+    /// Whether a solved level is shown. A shared link then has the player's solutions.
+    pub(crate) shows_solved_level: bool,
     /// The list of things to try, with those that the user has done.
     pub(crate) checklist: Checklist,
     /// The notice that is shown to the user, with its cause. The notice is removed once that cause no longer applies.
@@ -149,7 +149,7 @@ impl Session {
             compare_with: None,
             guide: Guide::default(),
             unlisted_lessons: Vec::new(),
-            shown_solutions: None,
+            shows_solved_level: false,
             checklist: storage.get(StorageKey::Checklist).map(Checklist::read).unwrap_or_default(),
             notice: None,
             url_state: UrlState::new(&environment, Origin::Own),

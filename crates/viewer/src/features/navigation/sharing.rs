@@ -8,6 +8,7 @@ use crate::effect::Effect;
 use crate::features::url::{puzzle_fragment, replace_url};
 use crate::session::Session;
 use crate::state::notice::Notice;
+use crate::state::storage::StorageKey;
 use crate::state::view_params::ViewParams;
 
 pub(super) fn copy_link(session: &mut Session) {
@@ -46,7 +47,12 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
 /// Returns the fragment of the run up to the present moment, or of the open puzzle.
 pub(crate) fn shared_fragment(session: &mut Session) -> Result<String, LinkError> {
     if let Some(address) = session.guide.puzzle_address() {
-        return puzzle_fragment(session, session.shown_solutions.as_deref().unwrap_or(address));
+        return match session.environment.storage.get(StorageKey::Puzzles) {
+            Some(solutions) if session.shows_solved_level => {
+                puzzle_fragment(session, &format!("{SOLVED_PREFIX}{solutions}"))
+            }
+            _ => puzzle_fragment(session, address),
+        };
     }
     let view_params = session.view_params();
     if let Some(end) = session.guide.time_limit()

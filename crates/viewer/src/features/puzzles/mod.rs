@@ -395,9 +395,8 @@ impl Feature for Puzzles {
 
     fn update(&mut self, session: &mut Session) {
         self.follow_guide(session);
-        let is_solved = self.screen.level().is_some() && self.screen.solution().is_some();
-        session.shown_solutions =
-            is_solved.then(|| format!("{SOLVED_PREFIX}{}", self.progress(session).encode()));
+        session.shows_solved_level =
+            self.screen.level().is_some() && self.screen.solution().is_some();
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
