@@ -524,6 +524,52 @@ impl Event {
             | Self::TombstoneCollected { .. } => None,
         }
     }
+
+    /// Returns the key that the event names. Most steps of a request name only the request.
+    pub const fn key(&self) -> Option<&Key> {
+        match self {
+            Self::Coordinating { key, .. }
+            | Self::Stored { key, .. }
+            | Self::Truncated { key, .. }
+            | Self::Repairing { key, .. }
+            | Self::Repaired { key, .. }
+            | Self::Hinting { key, .. }
+            | Self::HintKept { key, .. }
+            | Self::HintRefused { key, .. }
+            | Self::HandingOff { key, .. }
+            | Self::AcceptedHandoff { key, .. }
+            | Self::HandedOff { key, .. }
+            | Self::Exchanged { key, .. }
+            | Self::Expired { key, .. }
+            | Self::TombstoneCollected { key, .. } => Some(key),
+            Self::Acknowledged { .. }
+            | Self::Answered { .. }
+            | Self::Ignored { .. }
+            | Self::QuorumMet { .. }
+            | Self::QuorumFailed { .. }
+            | Self::Overloaded { .. }
+            | Self::DigestAnswered { .. }
+            | Self::DigestMismatch { .. }
+            | Self::Speculating { .. }
+            | Self::SpeculationWon { .. }
+            | Self::Ranked { .. }
+            | Self::WritingBack { .. }
+            | Self::WroteBack { .. }
+            | Self::ExchangeBegan { .. }
+            | Self::HashesCompared { .. }
+            | Self::KeysCompared { .. }
+            | Self::ExchangeThrottled { .. }
+            | Self::ExchangeEnded { .. }
+            | Self::StreamBegan { .. }
+            | Self::Streamed { .. }
+            | Self::StreamEnded { .. }
+            | Self::HintsExpired { .. }
+            | Self::Suspected { .. }
+            | Self::Recovered { .. }
+            | Self::Refuting { .. }
+            | Self::MemberChanged { .. } => None,
+        }
+    }
 }
 
 /// Tells serde to skip a `counts` field that is `true`. Without consistency levels the field is always `true`, so it is

@@ -50,6 +50,23 @@ fn the_log_shows_one_key_or_only_failures() {
 }
 
 #[test]
+fn the_log_of_one_key_leaves_out_the_other_keys_of_an_exchange() {
+    let mut tab = Tab::scenario("anti-entropy");
+    tab.open_panel(SidePanel::Log);
+    tab.play_for_ms(14_000);
+    let mut repairs = 0;
+    for key in (0..1_000).map(|number| format!("k{number}")) {
+        let own = format!(" received {key} from ");
+        tab.send(SelectionMessage::FilterLog(LogFilter { key, ..LogFilter::default() }));
+        for line in tab.log().lines().filter(|line| line.ends_with("by anti-entropy")) {
+            assert_says(line, &own);
+            repairs += 1;
+        }
+    }
+    assert!(repairs > 5, "{repairs}");
+}
+
+#[test]
 fn the_actions_of_a_node_keep_their_places() {
     let mut tab = free_play();
     tab.send(SelectionMessage::InspectNode(B));

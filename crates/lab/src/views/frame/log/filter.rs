@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ringside_sim::{Entry, EntryKind};
-use ringside_store::{Event, Key};
+use ringside_store::Key;
 
 use crate::lab::Lab;
 use crate::observers::Anomaly;
@@ -29,8 +29,10 @@ impl LogFilter {
             entries.filter_map(|entry| entry.kind.request()).collect()
         });
         let is_about_key = move |entry: &Entry| {
-            requests.as_ref().is_none_or(|requests| {
-                names_key(entry) || entry.kind.request().is_some_and(|id| requests.contains(&id))
+            // One exchange of Merkle trees repairs several keys.
+            requests.as_ref().is_none_or(|requests| match key_of(entry) {
+                Some(key) => key.name() == self.key,
+                None => entry.kind.request().is_some_and(|id| requests.contains(&id)),
             })
         };
         lab.journal(0..u64::MAX).rev().filter(move |entry| {
@@ -44,22 +46,10 @@ fn is_failure(lab: &Lab, entry: &Entry) -> bool {
         if !outcome.is_ok() || lab.anomalies(*request).iter().any(Anomaly::is_stale))
 }
 
-/// Returns the key of a request or of a repair. The later steps of a request name only the request.
 const fn key_of(entry: &Entry) -> Option<&Key> {
     match &entry.kind {
-        EntryKind::Invoked { key, .. }
-        | EntryKind::Node {
-            event:
-                Event::Coordinating { key, .. }
-                | Event::Repaired { key, .. }
-                | Event::HandingOff { key, .. }
-                | Event::AcceptedHandoff { key, .. }
-                | Event::HandedOff { key, .. }
-                | Event::Exchanged { key, .. }
-                | Event::Expired { key }
-                | Event::TombstoneCollected { key, .. },
-            ..
-        } => Some(key),
+        EntryKind::Invoked { key, .. } => Some(key),
+        EntryKind::Node { event, .. } => event.key(),
         _ => None,
     }
 }
