@@ -3,12 +3,12 @@
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::Lesson;
 use ringside_viewer::features::lessons::{IncidentMessage, LessonFrame, LessonMessage};
-use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::pictures::postmortem::Postmortem;
 use ringside_viewer::state::layout::ReviewPage;
 use yew::prelude::*;
 
 use super::goal;
+use crate::components::lessons::copy_solution;
 use crate::runtime::Runtime;
 
 /// Renders the review in the order of a debrief, or only one `page` of it.
@@ -75,9 +75,7 @@ pub(super) fn review(
                 <button type="button" class={is_solved.then_some("primary")} onclick={runtime.send_callback(open_next)}>{ next }</button>
                 <button type="button" class={(!is_solved).then_some("primary")} onclick={runtime.send_callback(LessonMessage::Open(lesson.name.clone()))}>{ text!("Try again") }</button>
                 <button type="button" onclick={runtime.send_callback(LessonMessage::Incident(IncidentMessage::ReplayOnRing))}>{ text!("Replay on the ring") }</button>
-                if let Some(fragment) = frame.best_solution.clone() {
-                    <button type="button" onclick={runtime.send_callback(RunMessage::CopySolution(fragment))}>{ text!("Copy my solution") }</button>
-                }
+                { copy_solution(runtime, frame) }
             </div>
         </>
     })

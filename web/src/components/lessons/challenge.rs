@@ -84,10 +84,17 @@ fn buttons(runtime: &Runtime, frame: &LessonFrame, is_solved: bool) -> Html {
             }
             <button type="button" class={classes!((frame.grade.is_some() && !is_solved).then_some("primary"))} onclick={again}>{ text!("Try again") }</button>
             <button type="button" class="link" onclick={runtime.send_callback(LessonMessage::GradeAndShare)}>{ text!("Check and copy the link") }</button>
-            if let Some(fragment) = frame.best_solution.clone() {
-                <button type="button" class="link" onclick={runtime.send_callback(RunMessage::CopySolution(fragment))}>{ text!("Copy my solution") }</button>
-            }
+            { copy_solution(runtime, frame) }
         </div>
+    }
+}
+
+/// Renders "Copy my solution", if the student has a solution.
+pub(crate) fn copy_solution(runtime: &Runtime, frame: &LessonFrame) -> Html {
+    html! {
+        if let Some(fragment) = frame.best_solution.clone() {
+            <button type="button" class="link" onclick={runtime.send_callback(RunMessage::CopySolution(fragment))}>{ text!("Copy my solution") }</button>
+        }
     }
 }
 

@@ -13,5 +13,6 @@ mod styles;
 
 pub(crate) use calculator::ClockCalculator;
 pub(crate) use caption::lesson_caption;
+pub(crate) use challenge::copy_solution;
 pub(crate) use panel::lesson_panel;
 pub(crate) use styles::add_styles;

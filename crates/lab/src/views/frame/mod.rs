@@ -28,11 +28,13 @@ pub use reader::client_reads;
 pub use reader::is_writing;
 
 use ringside_sim::{ClientId, CoordinatorChoice, Endpoint, LinkImpairment, Loss, Regions};
+use ringside_store::version::Context;
 use ringside_store::{
     Clock, Duration, Instant, Level, Levels, NodeId, Operation, Placement, Quorum, RequestId,
     Settings, Status,
 };
 
+use crate::format::bracketed;
 use crate::observers::Anomaly;
 use crate::scenario::{LatencyModel, Legs, Service, Workload};
 use crate::views::guarantees::{CentresGuarantee, ReadGuarantee};
@@ -218,6 +220,13 @@ pub struct VersionFrame {
     pub past: String,
     /// The value, or `None` for a tombstone.
     pub value: Option<String>,
+}
+
+impl VersionFrame {
+    /// Whether the writer had read any version, which this one then replaces.
+    pub fn has_past(&self) -> bool {
+        self.past != bracketed(&Context::default())
+    }
 }
 
 /// The progress of one operation, from the request to the outcome.
