@@ -114,7 +114,7 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
                     { language.own_name() }
                 </button>
             }) }
-            { dialog_entry(runtime, MAIN_MENU, text!("Shortcuts" in "keyboard"), Dialog::Help) }
+            <span class="keyboard-entry">{ dialog_entry(runtime, MAIN_MENU, text!("Shortcuts" in "keyboard"), Dialog::Help) }</span>
             { entry(text!("Teach"), RunMessage::OpenPuzzle(puzzle_address::TEACH.to_owned()).into()) }
             { manual_link("index.html", text!("Manual" in "with its language")) }
             { manual_link("about.html", text!("About Ringside")) }
