@@ -40,7 +40,7 @@ test('a student sees a stale value without a click, prevents it, and goes throug
   await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('R + W ≤ N 1 + 2 ≤ 3');
   await ringside.click('R 1 → 2');
   await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('R + W > N 2 + 2 > 3');
-  await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('Reads see every successful write.');
+  await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('Reads see every acknowledged write.');
   await runUntilText(ringside.sentence, 'The read gets green.', SLOWLY);
   await expect(page.getByText('your reads since N3 R2 W2: 0 of 1 stale').filter({ visible: true })).toHaveCount(1);
 

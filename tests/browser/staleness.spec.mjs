@@ -71,7 +71,7 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
     'true',
   );
   await expect(panel).toContainText('1 min of the run represents 1 h (60×)');
-  await expect(panel).toContainText('None yet');
+  await expect(panel).toContainText('No alert yet');
   await runTo(page, 8);
   await expect(picture).toHaveAccessibleName(/the budget is spent/);
   await ringside.look('Ring');

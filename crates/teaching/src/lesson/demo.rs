@@ -55,7 +55,7 @@ pub const DEMOS: [Demo; 12] = [
     },
     Demo {
         lesson: "clocks",
-        title: label!("Last write wins"),
+        title: label!("Last write wins, or siblings"),
         run: 0,
         step: 2,
         view: View::Versions,

@@ -3,13 +3,14 @@
 use std::rc::Rc;
 
 use ringside_lab::format::{
-    describe_alert_end, describe_runbook_entry, indicator_name, indicator_value, severity_name,
+    describe_alert_end, describe_runbook_entry, indicator_value, severity_name,
 };
 use ringside_lab::frame::Frame;
 use ringside_lab::slo::{AlertOf, Lasting, RunbookEntry, Severity, Sli, TargetStatusOf};
 use ringside_lab::staleness::runbook::Runbook;
 use ringside_language::text;
 use ringside_viewer::Snapshot;
+use ringside_viewer::features::staleness::describe_slo;
 use ringside_viewer::format::{capitalised, measured_duration_ms, moment_ms};
 use yew::prelude::*;
 
@@ -55,7 +56,7 @@ pub(super) fn Alerts(props: &AlertsProps) -> Html {
             }
             if lasting.is_empty() && ended.is_empty() {
                 <p class="empty">
-                    { text!("None yet. Partition the network or crash a node while traffic runs. \
+                    { text!("No alert yet. Partition the network or crash a node while traffic runs. \
                          Violated SLOs then appear here, with what to check.") }
                 </p>
             }
@@ -89,7 +90,7 @@ fn in_force(
         <li key={key(alert)} class={classes!("alert", class(alert.severity))}>
             <p class="alert-head">
                 { badge(alert.severity) }
-                <b>{ capitalised(&indicator_name(indicator)) }</b>
+                <b>{ "SLO: " }{ describe_slo(&status.objective) }</b>
             </p>
             <p>
                 { text!(
@@ -135,7 +136,7 @@ fn over(alert: &AlertOf<Sli>, status: &TargetStatusOf<Sli>) -> Html {
         <li key={key(alert)} class="alert is-over">
             <p class="alert-head">
                 { badge(alert.severity) }
-                <b>{ capitalised(&indicator_name(indicator)) }</b>
+                <b>{ "SLO: " }{ describe_slo(&status.objective) }</b>
                 <span class="alert-over">{ text!("ended at {time}", time = moment_ms(until_ms)) }</span>
             </p>
             <p>

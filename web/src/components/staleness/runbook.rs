@@ -1,10 +1,11 @@
 //! The runbook: the alerts, the rules that raise them, and the switch for the window that their rules use.
 
-use ringside_lab::format::{indicator_name, indicator_value, severity_name};
+use ringside_lab::format::{indicator_value, severity_name};
 use ringside_lab::slo::{AlertRule, Lasting, Severity, Sli, SloTargetOf, TargetStatusOf};
 use ringside_lab::staleness::Timescale;
 use ringside_language::text;
-use ringside_viewer::format::{capitalised, configured_duration_ms};
+use ringside_viewer::features::staleness::describe_slo;
+use ringside_viewer::format::configured_duration_ms;
 use ringside_viewer::state::speed::Speed;
 use ringside_viewer::{LayoutMessage, ViewModel};
 use yew::prelude::*;
@@ -35,7 +36,7 @@ pub(super) fn runbook(runtime: &Runtime, model: &ViewModel) -> Html {
         let slo = &status.objective;
         let [warning, page] =
             [slo.warning, slo.page].map(|rule| describe_rule(slo, rule, slo_status.compression));
-        vec![capitalised(&indicator_name(slo.indicator)), warning, page]
+        vec![describe_slo(slo), warning, page]
     };
     let heads = ["SLO", severity_name(Severity::Warning), severity_name(Severity::Page)];
     let rules = html! {

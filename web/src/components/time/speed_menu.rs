@@ -49,7 +49,7 @@ pub(super) fn speed_menu(runtime: &Runtime, model: &ViewModel) -> Html {
                 }
                 <p>
                     { button(text!("Step back"), Shortcut::Step { forward: false }) }
-                    { button(text!("Step forward"), Shortcut::Step { forward: true }) }
+                    { button(text!("Step"), Shortcut::Step { forward: true }) }
                 </p>
             </div>
         </>

@@ -102,7 +102,7 @@ impl ReadGuarantee {
                 text!("A read can miss the last write for now.")
             }
             Strength::Absent | Strength::Broken => text!("A read can miss the last write."),
-            Strength::Kept => text!("Reads see every successful write."),
+            Strength::Kept => text!("Reads see every acknowledged write."),
         }
     }
 

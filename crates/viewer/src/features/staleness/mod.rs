@@ -38,6 +38,7 @@ pub(crate) use on_call::{chart_on_call, harm_chart, own_changes, page, table_on_
 use phase_caption::Trends;
 use predictions::WorkerRequests;
 pub use predictions::{ForecastResult, Predictions, SELECTABLE_TIMES_MS, curve_times_ms};
+pub use slos::describe_slo;
 pub(crate) use slos::explain_page;
 
 use crate::features::{Feature, Snapshot, ViewFrame};

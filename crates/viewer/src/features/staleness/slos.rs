@@ -9,7 +9,9 @@ use ringside_lab::format::{
 };
 use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
-use ringside_lab::slo::{Indicator, Severity, Sli, SloStatusOf, Standing, TargetStatusOf};
+use ringside_lab::slo::{
+    Indicator, Severity, Sli, SloStatusOf, SloTargetOf, Standing, TargetStatusOf,
+};
 use ringside_lab::staleness::{Window, calm_seconds, indicator_in, lagging_nodes};
 use ringside_lab::{EntryKind, Intervention, Lab, Levels, NodeId};
 use ringside_language::{count, text};
@@ -134,6 +136,11 @@ fn describe_period(slos: &SloStatusOf<Sli>) -> String {
 /// Explains the word "page".
 pub(crate) fn explain_page() -> &'static str {
     text!("A page is an alert that wakes the engineer on call.")
+}
+
+/// Words an SLO as its row does: "At most 0.1% of reads are stale".
+pub fn describe_slo(slo: &SloTargetOf<Sli>) -> String {
+    words_around_limit(slo.indicator).join(&indicator_value(slo.indicator, slo.target))
 }
 
 /// Words an SLO, and leaves a gap for its limit, which is a button.

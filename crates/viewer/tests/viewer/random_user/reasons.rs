@@ -311,7 +311,7 @@ impl Claims<'_> {
             {
                 returned.len() > 1
                     && returned.iter().all(|version| {
-                        version.past != "{}" && version.value.as_deref() != Some(parent)
+                        version.has_past() && version.value.as_deref() != Some(parent)
                     })
             } else if let Some([values]) =
                 parts(text, "Its writer had not seen *, so they are siblings.")
@@ -399,7 +399,7 @@ impl Claims<'_> {
             "A read can miss the last write for now." => {
                 overlaps && !frame.read_guarantee.exceptions.is_empty()
             }
-            "Reads see every successful write." => overlaps && !frame.read_guarantee.is_sloppy,
+            "Reads see every acknowledged write." => overlaps && !frame.read_guarantee.is_sloppy,
             "Its heartbeats have stopped, so the others suspect it." => is_suspected(subject().id),
             "Not all nodes have noticed that yet."
             | "Time skips ahead until the nodes suspect each other."
