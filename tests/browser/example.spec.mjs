@@ -46,6 +46,17 @@ test('an example is typed, corrected and presented by keyboard', async ({ page }
   await expect(area(page)).toHaveValue(TEXT);
 });
 
+test('a click on a line puts the caret there, and the help leaves the text in sight', async ({ page }) => {
+  await openEditor(page);
+  await area(page).fill(TEXT);
+  await page.getByText('What can I type?').click();
+  await expect(lines(page).nth(3)).toBeInViewport({ ratio: 1 });
+  const line = await lines(page).nth(1).boundingBox();
+  await page.mouse.click(line.x + 150, line.y + line.height / 2);
+  await page.keyboard.type('er');
+  await expect(area(page)).toHaveValue(TEXT.replace('old', 'older'));
+});
+
 test('the draft survives a reload, its link carries it, and its picture is an SVG', async ({ page, browser }) => {
   const ringside = await openEditor(page);
   const text = TEXT.replace(' ?', '');
