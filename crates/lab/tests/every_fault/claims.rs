@@ -473,8 +473,10 @@ const FAULTS: &[Claim] = &[
         !facts.lab.is_fault_unnoticed()
     }),
     ("A partition: Ann reaches * of 3 replicas, and Ben *", |facts, parts| {
-        let count =
-            |side: &[NodeId]| side.iter().filter(|node| facts.replicas().contains(node)).count();
+        let is_reached = |node: &&NodeId| {
+            facts.replicas().contains(node) && facts.node(**node).up && !facts.node(**node).paused
+        };
+        let count = |side: &[NodeId]| side.iter().filter(is_reached).count();
         facts.lab.sides().iter().zip(parts).all(|(side, digits)| is(digits, count(side)))
     }),
     ("The link from * to * is cut", |facts, parts| {

@@ -149,6 +149,14 @@ fn the_side_with_two_replicas_can_write_and_the_other_cannot() {
     }
 }
 
+#[test]
+fn nobody_reaches_a_crashed_replica_on_their_side() {
+    for mut tab in after_reset() {
+        crash(&mut tab);
+        partition(&mut tab).assert_read(&["Ann reaches 1 of 3 replicas, and Ben 1."]);
+    }
+}
+
 /// Makes a conflict and merges it.
 fn make_and_merge_a_conflict(tab: &mut Tab) {
     let seen = partition(tab);

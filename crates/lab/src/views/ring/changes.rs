@@ -319,6 +319,10 @@ fn partition_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Option<Ca
     let count_replicas_on = |side: &[NodeId]| {
         replica_versions.replicas.iter().filter(|(replica, _)| side.contains(replica)).count()
     };
+    let count_reached_on = |side: &[NodeId]| {
+        let is_running = |node: &NodeId| lab.faults().stop_of(*node).is_none();
+        count_replicas_on(&side.iter().copied().filter(is_running).collect::<Vec<_>>())
+    };
     let replica_count = replica_versions.replicas.len();
     // By default the user plays two people: Ann on the first side of a partition, and Ben on the second. A scenario
     // that names its own people can put them on either side, so the caption then names nobody.
@@ -332,8 +336,8 @@ fn partition_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Option<Ca
     } else if lab.scenario().names.people.is_empty() {
         text!(
             "A partition: Ann reaches {first} of {all} replicas, and Ben {second}.",
-            first = count_replicas_on(first_side),
-            second = count_replicas_on(second_side),
+            first = count_reached_on(first_side),
+            second = count_reached_on(second_side),
             all = replica_count
         )
     } else {

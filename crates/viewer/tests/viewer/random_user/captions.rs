@@ -223,7 +223,12 @@ impl Claims<'_> {
         let Some(key) = &frame.key else { return (text == "No key is selected.").then_some(true) };
         let quorum = frame.quorum;
         let on_side = |side: usize| {
-            key.replicas.iter().filter(|replica| self.sides[side].contains(&replica.node)).count()
+            // A replica that is down or paused is on its side, but nobody reaches it.
+            let replicas = key.replicas.iter().map(|replica| &frame.nodes[replica.node.index()]);
+            replicas
+                .filter(|node| self.sides[side].contains(&node.id))
+                .filter(|node| !text.contains("reaches") || (node.up && !node.paused))
+                .count()
         };
         let number = |digits: &str| digits.parse::<usize>().expect("a number");
         Some(if let Some(is_true) = self.of_placement(text, key) {
