@@ -34,7 +34,9 @@ fn the_log_shows_one_key_or_only_failures() {
     let (lines, _) = filtered("tea", false);
     assert!(lines.contains("write tea = green") && lines.contains("quorum met"), "{lines}");
     assert!(!lines.contains("milk") && !lines.contains("failed"), "{lines}");
-    assert_eq!(filtered("milk", true).1, [Tone::Failure]);
+    let (lines, tones) = filtered("milk", true);
+    assert_eq!(tones, [Tone::Failure]);
+    assert_says(lines, "(write milk)");
     assert_eq!(filtered("tea", true).1, []);
 
     let mut tab = Tab::first_visit();

@@ -71,7 +71,18 @@ pub(crate) fn log_with_anomalies(
     extra_anomaly_of: impl Fn(RequestId) -> Option<Anomaly>,
 ) -> Vec<LogLine> {
     let entries = filter.newest_entries(lab);
-    let lines = entries.filter_map(|entry| line_with_anomalies(lab, entry, &extra_anomaly_of));
+    let lines = entries.filter_map(|entry| {
+        let mut line = line_with_anomalies(lab, entry, &extra_anomaly_of)?;
+        // This filter leaves out the line on which a request began.
+        if filter.has_only_failures
+            && let Some(record) =
+                entry.kind.request().and_then(|id| lab.observers.operation_log.get(id))
+        {
+            line.text =
+                format!("{} ({} {})", line.text, operation_name(record.operation), record.key);
+        }
+        Some(line)
+    });
     let mut lines: Vec<LogLine> = lines.take(count).collect();
     lines.reverse();
     lines
