@@ -17,7 +17,7 @@ use super::rare_faults::RareFaults;
 use crate::browser::{files, styles};
 use crate::components::export::file_button;
 use crate::components::widgets::glossary::Term;
-use crate::components::widgets::{Choice, Panel, Select, label_text};
+use crate::components::widgets::{Choice, Panel, Select, label_text, use_reveal_on_opening};
 use crate::runtime::{Runtime, use_runtime};
 
 pub(crate) fn settings_panel(runtime: &Runtime, model: &ViewModel) -> Html {
@@ -34,7 +34,7 @@ fn group(runtime: &Runtime, model: &ViewModel, frame: &GroupFrame) -> Html {
     let is_open = model.layout.settings_group == Some(kind);
     let onclick = runtime.send_callback(LayoutMessage::ShowSettings((!is_open).then_some(kind)));
     html! {
-        <div key={kind as u8} class="settings-group" role={is_open.then_some("region")} aria-label={is_open.then(|| kind.title())}>
+        <Section key={kind as u8} title={kind.title()} {is_open}>
             <div class="settings-head">
                 <h3><button type="button" class="mechanism-name" aria-expanded={is_open.to_string()} {onclick}>{ kind.title() }</button></h3>
                 <small>{ &frame.summary }</small>
@@ -48,6 +48,24 @@ fn group(runtime: &Runtime, model: &ViewModel, frame: &GroupFrame) -> Html {
                     <MechanismsPanel snapshot={model.snapshot.clone()} disclosures={model.layout.disclosures} />
                 }
             }
+        </Section>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct SectionProps {
+    title: &'static str,
+    is_open: bool,
+    children: Html,
+}
+
+/// The frame of a group, which scrolls into sight when the group opens.
+#[component]
+fn Section(SectionProps { title, is_open, children }: &SectionProps) -> Html {
+    let section = use_reveal_on_opening(*is_open);
+    html! {
+        <div ref={section} class="settings-group" role={is_open.then_some("region")} aria-label={is_open.then_some(*title)}>
+            { children.clone() }
         </div>
     }
 }

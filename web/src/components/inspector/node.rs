@@ -51,7 +51,7 @@ struct NodeActionsProps {
     snapshot: Rc<Snapshot>,
 }
 
-/// A button for each action. An action with a list shows its choices below the buttons.
+/// A button for each action. An action with a list shows its choices below its row.
 #[component]
 fn NodeActions(NodeActionsProps { snapshot }: &NodeActionsProps) -> Html {
     let runtime = use_runtime();
@@ -82,15 +82,15 @@ fn NodeActions(NodeActionsProps { snapshot }: &NodeActionsProps) -> Html {
         <>
             for group in actions.chunk_by(|one, other| one.group == other.group) {
                 <div class="actions has-name"><small>{ group[0].group }</small>{ for group.iter().map(&button) }</div>
-            }
-            if let Some(NodeAction { label, control: NodeControl::List(choices), .. }) =
-                actions.iter().find(|action| *open_list == Some(action.label))
-            {
-                <div class="actions is-list" role="group" aria-label={*label}>
-                    { for choices.iter().map(|(name, message)| html! {
-                        <button type="button" onclick={runtime.send_callback(message.clone())}>{ format::capitalised(name) }</button>
-                    }) }
-                </div>
+                if let Some(NodeAction { label, control: NodeControl::List(choices), .. }) =
+                    group.iter().find(|action| *open_list == Some(action.label))
+                {
+                    <div class="actions is-list" role="group" aria-label={*label}>
+                        { for choices.iter().map(|(name, message)| html! {
+                            <button type="button" onclick={runtime.send_callback(message.clone())}>{ format::capitalised(name) }</button>
+                        }) }
+                    </div>
+                }
             }
         </>
     }

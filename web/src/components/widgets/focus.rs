@@ -30,6 +30,8 @@ pub(crate) fn use_focus_inside(
     });
     use_effect_with((element.clone(), subject), |(element, _)| {
         element.cast::<Element>().inspect(|element| element.set_scroll_top(0));
+        // The focus alone would scroll to the middle of a tall element.
+        reveal(element.cast());
         focus(element.cast());
     });
     let on_key = Callback::from(move |event: KeyboardEvent| {
@@ -66,6 +68,19 @@ pub(crate) fn reveal(element: Option<Element>) {
     let options = ScrollIntoViewOptions::new();
     options.set_block(ScrollLogicalPosition::Nearest);
     element.inspect(|element| element.scroll_into_view_with_scroll_into_view_options(&options));
+}
+
+/// Returns the reference for a section that is revealed each time that it opens.
+#[hook]
+pub(crate) fn use_reveal_on_opening(is_open: bool) -> NodeRef {
+    let section = use_node_ref();
+    let was_open = use_mut_ref(|| is_open);
+    use_effect_with((section.clone(), is_open), move |(section, is_open)| {
+        if !was_open.replace(*is_open) && *is_open {
+            reveal(section.cast());
+        }
+    });
+    section
 }
 
 #[derive(PartialEq, Properties)]

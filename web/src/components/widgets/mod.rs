@@ -26,7 +26,7 @@ pub(crate) use choice::Choice;
 pub(crate) use client_text::client_text;
 pub(crate) use detent_slider::DetentSlider;
 pub(crate) use explainer::Explainer;
-pub(crate) use focus::{StartAtTop, focus, reveal, use_focus_inside};
+pub(crate) use focus::{StartAtTop, focus, reveal, use_focus_inside, use_reveal_on_opening};
 pub(crate) use fold::fold;
 pub(crate) use icon::{Picture, icon};
 pub(crate) use manual_link::{manual_link, read_more};

@@ -11,7 +11,7 @@ use crate::runtime::Runtime;
 
 const STYLES: &str = include_str!("../../../../static/styles/picker.css");
 
-/// Renders a button that opens a card with choices.
+/// Renders a button that opens a card with choices. The choice that is in force, `label`, is disabled.
 pub(crate) fn picker(
     runtime: &Runtime,
     id: &str,
@@ -19,8 +19,9 @@ pub(crate) fn picker(
     prompt: &str,
     choices: Vec<(String, Message)>,
 ) -> Html {
-    let buttons =
-        choices.into_iter().map(|(text, message)| choice(runtime, id, &text, message, true));
+    let buttons = choices
+        .into_iter()
+        .map(|(text, message)| choice(runtime, id, &text, message, text != label));
     let content = html! { <><p>{ prompt }</p>{ for buttons }</> };
     html! {
         <>

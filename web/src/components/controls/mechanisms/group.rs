@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::catalog::spec_of;
 use super::handle::SettingsHandle;
 use super::spec::Spec;
-use crate::components::widgets::Switch;
+use crate::components::widgets::{Switch, use_reveal_on_opening};
 
 /// The group, and its state.
 #[derive(PartialEq, Properties)]
@@ -29,6 +29,7 @@ pub(super) fn MechanismSection(props: &MechanismSectionProps) -> Html {
     let group = *group;
     let open = *open;
     let spec = spec_of(group);
+    let section = use_reveal_on_opening(open);
     let on_toggle = {
         let runtime = handle.runtime.clone();
         runtime.send_callback(LayoutMessage::ToggleDisclosure(Disclosure::Group(group)))
@@ -38,7 +39,7 @@ pub(super) fn MechanismSection(props: &MechanismSectionProps) -> Html {
     // The sentence describes the switch to screen readers, also while the group is closed.
     let sentence = if open { "sentence" } else { "visually-hidden" };
     html! {
-        <section class={classes!("mechanism", open.then_some("is-open"))} aria-labelledby={id("name")}>
+        <section ref={section} class={classes!("mechanism", open.then_some("is-open"))} aria-labelledby={id("name")}>
             <div class="mechanism-head">
                 <header>
                     <h4 id={id("name")}>
