@@ -54,6 +54,15 @@ impl Session {
         self.notify_while(notice, Cause::Event);
     }
 
+    /// Shows the result of work in the background. Good news does not replace an error that has appeared meanwhile.
+    pub(crate) fn notify_late(&mut self, notice: Notice) {
+        let shows_error =
+            self.notice.as_ref().is_some_and(|(shown, _)| shown.tone != NoticeTone::Info);
+        if notice.tone != NoticeTone::Info || !shows_error {
+            self.notify(notice);
+        }
+    }
+
     /// Tells the user why an action was refused.
     pub(crate) fn refuse(&mut self, reason: impl Into<String>) {
         self.notify_while(Notice::refused(reason), Cause::Refusal);

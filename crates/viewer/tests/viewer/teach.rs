@@ -189,6 +189,16 @@ fn one_answer_settles_the_doubts_of_a_class() {
 }
 
 #[test]
+fn the_check_of_one_lesson_does_not_hide_the_error_of_the_next() {
+    let (name, file) = lesson("replicas").editable_file();
+    let mut tab = Tab::first_visit();
+    tab.drop_file(&name, &file);
+    tab.drop_file("broken.json", &file[..file.len() / 2]);
+    assert!(tab.run_worker(WorkerKind::LessonChecker));
+    assert_says(tab.notice(), "broken.json was not opened");
+}
+
+#[test]
 fn her_own_lesson_opens_and_is_then_checked() {
     let mut unsolvable = lesson("replicas");
     unsolvable.challenge.as_mut().expect("a challenge").solution.clear();

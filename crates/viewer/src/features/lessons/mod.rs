@@ -424,7 +424,7 @@ impl Feature for Lessons {
     }
 
     fn on_worker_answer(&mut self, session: &mut Session, answer: &[u8]) {
-        session.notify(own_check::describe_check(answer));
+        session.notify_late(own_check::describe_check(answer));
     }
 
     fn on_change(&mut self, session: &mut Session, change: Change) {
