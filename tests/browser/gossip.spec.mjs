@@ -26,16 +26,16 @@ test('a partition makes the others suspect a running node, and phi crosses the t
   const viewsOfA = matrix.getByRole('row', { name: /^A / }).getByRole('cell');
   await expect(viewsOfA.nth(1)).toHaveText('up');
   await expect(viewsOfA.nth(4)).toContainText('(wrong)');
-  const chart = page.getByRole('figure', { name: 'Phi of E at A', exact: true });
+  const chart = page.getByRole('figure', { name: 'How strongly A suspects E (phi)', exact: true });
   const caption = await chart.getByText(/^Silent for/).innerText();
   expect(Number(caption.match(/Phi is ([\d.]+)/)[1])).toBeGreaterThan(8);
-  await chart.getByRole('button', { name: 'Table of Phi of E at A' }).click();
+  await chart.getByRole('button', { name: 'Table of How strongly A suspects E (phi)' }).click();
   await expect(chart.getByRole('cell').first()).toBeVisible();
   const values = (await chart.getByRole('cell').allInnerTexts()).map(Number).filter(Number.isFinite);
   expect(Math.max(...values)).toBeGreaterThan(8);
 
   await page.getByRole('combobox', { name: 'Subject' }).selectOption({ label: 'D' });
-  await expect(page.getByRole('figure', { name: 'Phi of D at A', exact: true })).toBeVisible();
+  await expect(page.getByRole('figure', { name: 'How strongly A suspects D (phi)', exact: true })).toBeVisible();
   await page.keyboard.press('Escape');
   await ringside.click('Heal');
   await playUntil('No node suspects E.');

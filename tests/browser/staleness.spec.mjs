@@ -72,6 +72,8 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   );
   await expect(panel).toContainText('1 min of the run represents 1 h (60×)');
   await expect(panel).toContainText('No alert yet');
+  await runTo(page, 4);
+  await expect(panel.getByRole('region', { name: 'Runbook' })).toContainText(/^Runbook\s*The network is partitioned: /);
   await runTo(page, 8);
   await expect(picture).toHaveAccessibleName(/the budget is spent/);
   await ringside.look('Ring');
@@ -79,10 +81,10 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   const alert = page
     .getByRole('list', { name: 'Active alerts' })
     .getByRole('listitem')
-    .filter({ hasText: 'Convergence' })
+    .filter({ hasText: 'of writes reach all replicas' })
     .first();
   await expect(alert).toContainText(/warning|page/);
-  await expect(alert).toContainText('Check');
+  await expect(alert).toContainText('What to check');
   await expect(alert).toContainText('Cut links');
   await expect(new Ringside(page).sentence).toContainText(/Page: /);
 
@@ -151,7 +153,7 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
   await openDetails(ringside, 'After a write');
   const curve = curveDetails(page);
   const says = curve.locator('.curve-sentence');
-  await expect(says).toContainText(/PBS predicts|according to PBS/);
+  await expect(says).toContainText(/the prediction \(PBS\)/);
   // The worker first answers with a rough estimate, which is shown only until the full prediction replaces it.
   await expect(curve).toContainText(/trials\s*1\s000\s000/);
   const before = await says.innerText();
@@ -159,7 +161,7 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
   await ringside.click('Increase R');
   await expect(says).not.toHaveText(before);
   await ringside.click('Increase R');
-  await expect(says).toContainText('100%');
+  await expect(says).toContainText('misses it in 0% of the cases');
 
   await ringside.click('Decrease R');
   await ringside.click('Decrease R');
@@ -215,7 +217,7 @@ test('PBS predicts below a path as well, and with a preset of the paper', async 
   await ringside.look('Staleness');
   await ringside.click('After a write');
   const curve = figure(page, 'After a write').getByRole('img');
-  await expect(curve).toHaveAccessibleName(/PBS predicts|according to PBS/);
+  await expect(curve).toHaveAccessibleName(/the prediction \(PBS\)/);
   await ringside.click('Decrease W');
   await show(page, 'Network');
   const latency = page.getByRole('combobox', { name: 'Delay, one way' });

@@ -15,7 +15,7 @@ use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{
     AnswerMeasurements, Companion, Difference, TwinSetting, Twins as TwinRuns, UnpairedCounts,
 };
-use ringside_lab::{Duration, Instant, ScenarioError};
+use ringside_lab::{Duration, Instant, Operation, ScenarioError};
 use ringside_language::{count, text};
 use thiserror::Error;
 
@@ -51,6 +51,13 @@ pub struct RunSnapshot {
     pub answered_in_both: AnswerMeasurements,
     /// The replicas of the selected key, with the selected operation.
     pub ring: RingFrame,
+}
+
+impl RunSnapshot {
+    fn shows_fresh_read(&self) -> bool {
+        self.frame.operation.as_ref().is_some_and(|shown| shown.operation == Operation::Get)
+            && self.ring.answer.as_ref().is_some_and(|answer| !answer.is_warning)
+    }
 }
 
 /// The data that the Twins view draws: two runs at one moment. `PartialEq` compares only `number`, because the contents
@@ -356,8 +363,6 @@ fn caption(frame: &TwinsFrame) -> Caption {
         return Caption::new(text!("Two runs at the same time."), progress_text);
     };
     let setting_name = twin_setting.display_name();
-    let same_inputs_text =
-        text!("Both runs have the same clients, times and delays, but not always the same keys.");
     // Collect the values that the selected operation returned in each run.
     let answers = frame.runs.iter().flatten().filter_map(|run| run.ring.answer.as_ref());
     let answers: Vec<_> =
@@ -369,7 +374,12 @@ fn caption(frame: &TwinsFrame) -> Caption {
         ),
         [one, other] if one != other => Caption::new(
             text!("Only {setting} differs, and so does this answer.", setting = setting_name),
-            same_inputs_text,
+            if frame.runs.iter().flatten().all(RunSnapshot::shows_fresh_read) {
+                text!("Neither read is stale, because neither has missed an acknowledged write.")
+                    .to_owned()
+            } else {
+                progress_text
+            },
         ),
         _ => Caption::new(
             text!("Two runs that differ only in {setting}.", setting = setting_name),

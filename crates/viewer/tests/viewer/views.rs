@@ -112,6 +112,16 @@ fn the_next_difference_shows_two_different_answers() {
 }
 
 #[test]
+fn twins_say_why_an_older_answer_is_not_stale() {
+    let mut tab = Tab::scenario("healthy");
+    tab.look(ViewKind::Twins);
+    tab.send(TwinsMessage::ToNextDifference);
+    tab.wait_until(|model| model.snapshot.caption.headline.ends_with("so does this answer."));
+    assert_says(tab.caption(), "Neither read is stale");
+    assert!(twins(&tab).runs.iter().flatten().all(|run| run.frame.totals.stale_reads == 0));
+}
+
+#[test]
 fn gossip_leads_from_a_crash_to_a_suspicion_that_all_share() {
     let mut tab = Tab::first_visit();
     tab.look(ViewKind::Gossip);

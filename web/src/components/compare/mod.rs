@@ -31,7 +31,7 @@ pub(crate) fn compare_view(runtime: &Runtime, model: &ViewModel) -> Html {
         <>
             { buttons(runtime, tools) }
             if is_measured {
-                <small class="measured-hint">{ text!("Tick what you must survive. Click a cell to watch it.") }</small>
+                <small class="measured-hint">{ text!("Tick what you must survive.") }<span>{ " " }{ text!("Click a cell to watch it.") }</span></small>
             }
         </>
     };

@@ -104,9 +104,9 @@ fn PhiChart(PhiChartProps { trace, theme, playing }: &PhiChartProps) -> Html {
     let PhiTrace { observer, subject, .. } = trace;
     let is_phi = matches!(trace.detection, Detection::PhiAccrual { .. });
     let title = if is_phi {
-        text!("Phi of {subject} at {observer}")
+        text!("How strongly {observer} suspects {subject} (phi)")
     } else {
-        text!("Silence of {subject} at {observer}")
+        text!("How long {observer} has not heard from {subject}")
     };
     let shows_table = *is_table;
     html! {

@@ -14,7 +14,7 @@ use ringside_viewer::format;
 use yew::prelude::*;
 
 use super::select;
-use crate::components::widgets::text_table;
+use crate::components::widgets::{fold, text_table};
 use crate::runtime::Runtime;
 
 /// The number of ranges, counted from the first, that the range selector always lists. A later range is listed only if
@@ -37,7 +37,11 @@ pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
     if frame.recent_exchanges.is_empty() && frame.exchange_frame.is_none() {
         return html! { <p class="sentence">{ text!("Once nodes have compared their trees, their exchanges are listed here.") }</p> };
     }
-    let automatic_label = text!("The latest between the two shown nodes");
+    let automatic_label = if frame.exchange().is_some() {
+        text!("The latest between the two shown nodes")
+    } else {
+        text!("None: the trees as they are now")
+    };
     let mut exchange_options =
         vec![(automatic_label.to_owned(), MerkleMessage::ChooseExchange(None).into())];
     exchange_options.extend(frame.recent_exchanges.iter().map(|summary| {
@@ -69,9 +73,6 @@ fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
     let range_options = (0..frame.ranges.len())
         .filter(is_listed)
         .map(|index| (range_label(index), MerkleMessage::ChooseRange(index).into()));
-    // `frame.ends` holds the two nodes of the exchange.
-    let [first_heading, second_heading] = frame.ends.map(|node| text!("{node} held"));
-    let key_headings = [text!("Key"), &first_heading, &second_heading, text!("Afterwards")];
     let message_headings =
         [text!("Link" in "the network"), text!("Content"), text!("Bytes"), text!("Arrived")];
     html! {
@@ -80,17 +81,27 @@ fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
                 { select(runtime, text!("Range"), range_options.collect(), &range_label(selected_range_index)) }
             }
             if !frame.differing_keys.is_empty() {
-                { text_table(text!("Keys that differ"), &key_headings, frame.differing_keys.iter().map(key_row).collect()) }
+                { key_table(frame) }
             }
             if frame.deferred_key_count > 0 {
                 <p>{ text!("Sent later because of the rate limit: {keys}.", keys = count!(frame.deferred_key_count, "# key", "# keys")) }</p>
             }
             if frame.summary.is_some() {
                 { text_table(text!("Messages of the exchange"), &message_headings, frame.messages.iter().map(message_row).collect()) }
-                <p>{ how_bytes_are_counted(frame) }</p>
+                { fold(text!("How bytes are counted"), html! { <p>{ how_bytes_are_counted(frame) }</p> }) }
             }
         </>
     }
+}
+
+/// Renders the keys that differ. Only an exchange has a column for what it delivered.
+fn key_table(frame: &ExchangeFrame) -> Html {
+    let [first, second] = frame.ends.map(|node| text!("On {node}"));
+    let mut headings = vec![text!("Key"), &first, &second];
+    headings.extend(frame.summary.is_some().then(|| text!("Afterwards")));
+    let row = |key| key_row(key).into_iter().take(headings.len()).collect();
+    let rows = frame.differing_keys.iter().map(row).collect();
+    text_table(text!("Keys that differ, in all ranges"), &headings, rows)
 }
 
 /// Returns the table row of a key that differs: its name, each node's versions, and where versions were delivered.
@@ -160,7 +171,7 @@ fn describe_content(message: &ExchangeMessage) -> String {
     }
 }
 
-/// Returns the label of a range in the selector, such as "3 of 12: equal, 40 keys".
+/// Returns the label of a range in the selector, such as "3 of 12 (40 keys): equal".
 fn format_range_label(index: usize, range: &RangeSummary, range_count: usize) -> String {
     let result = match range.roots_differ {
         None => text!("not compared yet").to_owned(),
@@ -169,7 +180,7 @@ fn format_range_label(index: usize, range: &RangeSummary, range_count: usize) ->
         Some(true) => count!(range.differing_key_count, "# key differs", "# keys differ"),
     };
     let keys = count!(range.key_counts[0].max(range.key_counts[1]), "# key", "# keys");
-    text!("{place} of {all}: {result}, {keys}", place = index + 1, all = range_count)
+    text!("{place} of {all} ({keys}): {result}", place = index + 1, all = range_count)
 }
 
 /// Returns the label of an exchange in the selector.

@@ -193,7 +193,8 @@ fn describe_comparison(twins: &TwinsFrame) -> String {
         ),
         Some(CompareWith::Setting(setting)) => text!(
             "The twin has {knob} = {value} from its start. Both runs have the same seed, traffic, \
-             faults and commands, except commands on single messages.{lack}",
+             faults and commands, except commands on single messages. A write may go to another key if \
+             its own is busy.{lack}",
             knob = setting.display_name(),
             value = setting.display_value(),
             lack = describe_unmet_dependency(twins, setting)

@@ -163,9 +163,7 @@ fn describe_lost_writes(lineage: &Lineage) -> String {
         };
         let labels: Vec<String> = dropped
             .iter()
-            .map(|write| {
-                format!("{} ({}:{})", value_label(&write.value), write.dot.actor, write.dot.counter)
-            })
+            .map(|write| format!("{} ({})", value_label(&write.value), write.dot))
             .collect();
         format::first_few(&labels, 12)
     };

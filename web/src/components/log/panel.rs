@@ -60,7 +60,7 @@ pub(crate) fn LogPanel(props: &LogPanelProps) -> Html {
             <EventLog filter={filter.clone()} lines={snapshot.log.clone()} {selected} {on_why} {on_select} fetch_lines_up_to={on_more} />
             // An output element is a live region by default, and this one changes with every event.
             <p class="digest">
-                <span aria-hidden="true"><Explained of={Term::RunDigest}>{ text!("Equal runs have the same digest:") }</Explained></span>
+                <span aria-hidden="true"><Explained of={Term::RunDigest}>{ text!("Digest") }</Explained></span>
                 { " " }<output aria-label={text!("Digest")} aria-live="off">{ &snapshot.frame.digest }</output>
             </p>
         </Panel>

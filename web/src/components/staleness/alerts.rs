@@ -15,7 +15,7 @@ use ringside_viewer::format::{capitalised, measured_duration_ms, moment_ms};
 use yew::prelude::*;
 
 use crate::components::widgets::glossary::Term;
-use crate::components::widgets::{Picture, icon};
+use crate::components::widgets::{Picture, fold, icon};
 
 /// The props of `Alerts`.
 #[derive(PartialEq, Properties)]
@@ -51,8 +51,8 @@ pub(super) fn Alerts(props: &AlertsProps) -> Html {
     html! {
         <section class="alerts" aria-labelledby="alerts-heading">
             <h3 id="alerts-heading" data-term={Term::Slo.english_name()}>{ text!("Runbook") }</h3>
-            if let Some(runbook) = runbook.filter(|runbook| !runbook.lagging.is_empty()) {
-                <p class="look-figures">{ runbook.figures(RunbookEntry::LaggingReplicas) }</p>
+            if let Some(faults) = runbook.and_then(Runbook::faults) {
+                <p>{ capitalised(&faults) }{ "." }</p>
             }
             if lasting.is_empty() && ended.is_empty() {
                 <p class="empty">
@@ -63,6 +63,9 @@ pub(super) fn Alerts(props: &AlertsProps) -> Html {
             <ul class="alert-list" aria-label={text!("Active alerts")}>{ for lasting }</ul>
             if !ended.is_empty() {
                 <ul class="alert-list" aria-label={text!("Alerts that ended")}>{ for ended }</ul>
+            }
+            if let Some(runbook) = runbook.filter(|runbook| !runbook.lagging.is_empty()) {
+                <ul class="runbook">{ runbook_line(runbook, RunbookEntry::LaggingReplicas) }</ul>
             }
         </section>
     }
@@ -94,7 +97,8 @@ fn in_force(
             </p>
             <p>
                 { text!(
-                    "{value} against a limit of {limit}, for {time} (since {since}); {worst} at worst.",
+                    "{value} against the alert\u{2019}s threshold of {limit}, for {time} (since {since}); \
+                     {worst} at worst.",
                     limit = indicator_value(indicator, alert.limit),
                     time = measured_duration_ms(lasts_ms),
                     since = moment_ms(alert.since_ms),
@@ -108,19 +112,16 @@ fn in_force(
 
 /// Renders the runbook of an SLO, with the current figures in each entry.
 fn runbook_list(status: &TargetStatusOf<Sli>, runbook: &Runbook) -> Html {
-    let line = |look: &RunbookEntry| {
-        html! {
-            <li key={*look as u8}>
-                <span class="look-at">{ capitalised(describe_runbook_entry(*look)) }</span>
-                <span class="look-figures">{ runbook.figures(*look) }</span>
-            </li>
-        }
-    };
+    let lines = status.objective.look_at.iter().map(|entry| runbook_line(runbook, *entry));
+    fold(text!("What to check"), html! { <ul class="runbook">{ for lines }</ul> })
+}
+
+fn runbook_line(runbook: &Runbook, entry: RunbookEntry) -> Html {
     html! {
-        <>
-            <h4>{ text!("Check") }</h4>
-            <ul class="runbook">{ for status.objective.look_at.iter().map(line) }</ul>
-        </>
+        <li key={entry as u8}>
+            <b>{ capitalised(describe_runbook_entry(entry)) }</b>
+            { runbook.figures(entry) }
+        </li>
     }
 }
 

@@ -88,8 +88,9 @@ pub(super) fn CurveDetails(props: &CurveDetailsProps) -> Html {
             if !freshness.is_empty() {
                 <DetentSlider label={text!("Show the values at")} scale={&TIME_AFTER_WRITE} value={*read_out_ms} {on_set} />
             }
-            { facts(&freshness) }
-            if !freshness.is_empty() { { fold(text!("The chart as a table"), data_table(title, &freshness.table())) } }
+            if !freshness.is_empty() {
+                { fold(text!("The chart in numbers"), html! { <>{ facts(&freshness) }{ data_table(title, &freshness.table()) }</> }) }
+            }
             <Caveats model_parameters={details.model_parameters.as_ref().ok().map(|parameters| Rc::new(parameters.clone()))}
                 broken={!exceptions.is_empty()} />
         </section>

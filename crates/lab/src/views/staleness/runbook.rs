@@ -14,7 +14,8 @@ use ringside_store::{Duration, NodeId};
 
 use super::{NodeFigures, RepairCounts, Window, lagging_nodes, present_node_figures};
 use crate::format::{
-    bytes, configured_duration, duration, fixed, list, measured_duration, percent, rounded,
+    bytes, configured_duration, duration, first_few, fixed, list, measured_duration, percent,
+    rounded,
 };
 use crate::lab::Lab;
 use crate::views::frame::{Focus, Frame, NodeFrame};
@@ -30,6 +31,8 @@ const RATE_SECONDS: usize = 10;
 pub struct Runbook {
     frame: Frame,
     measured: Measured,
+    /// The sides of a partition, if the cut links make one.
+    sides: Vec<Vec<NodeId>>,
     /// The figures of the members.
     nodes: Vec<NodeFigures>,
     /// The figures of the [`lagging_nodes`].
@@ -54,7 +57,14 @@ impl Runbook {
         };
         measured.debt.accrual_per_s = rate(|second| second.accrued);
         measured.debt.payoff_per_s = rate(|second| second.paid);
-        Self { frame: lab.frame(&Focus::default()), measured, nodes, lagging }
+        Self { frame: lab.frame(&Focus::default()), measured, sides: lab.sides(), nodes, lagging }
+    }
+
+    /// Describes the cut links and the nodes that are down, paused or slow, if there are any.
+    pub fn faults(&self) -> Option<String> {
+        let cuts = (!self.frame.cuts.is_empty()).then(|| self.describe_cuts());
+        let slow = slow_nodes(&self.frame);
+        joined(cuts.into_iter().chain(stopped_nodes(&self.frame)).chain(slow))
     }
 
     /// Returns the live figures for a runbook entry as text, such as `C and D are down`.
@@ -66,12 +76,14 @@ impl Runbook {
             RunbookEntry::LaggingReplicas => {
                 self.describe_lagging().unwrap_or_else(|| text!("no replica lags").to_owned())
             }
-            RunbookEntry::Network => network(frame),
+            RunbookEntry::Network => format!("{}, {}", network(frame), self.describe_cuts()),
             RunbookEntry::AntiEntropyBacklog => {
                 format!("{}; {}", anti_entropy_backlog(frame, measured), self.describe_repairs())
             }
             RunbookEntry::Load => load(frame),
-            RunbookEntry::NodesDown => nodes_down(frame),
+            RunbookEntry::NodesDown => {
+                stopped_nodes(frame).unwrap_or_else(|| text!("no node is down").to_owned())
+            }
             RunbookEntry::WriteLoad => write_load(frame, measured),
             RunbookEntry::HintQueues => self
                 .describe_lagging()
@@ -81,16 +93,17 @@ impl Runbook {
                 .join("; "),
             RunbookEntry::MerkleDifferences => merkle_differences(frame, measured),
             RunbookEntry::RepairThrottle => repair_throttle(frame, measured),
-            RunbookEntry::Partitions => partitions(frame),
+            RunbookEntry::Partitions => self.describe_cuts(),
             RunbookEntry::StuckReplica => {
-                let findings =
-                    [impaired_nodes(frame), self.describe_lagging(), self.describe_coordinators()];
-                let findings: Vec<String> = findings.into_iter().flatten().collect();
-                if findings.is_empty() {
-                    text!("every node works normally").to_owned()
-                } else {
-                    findings.join("; ")
-                }
+                let findings = [
+                    stopped_nodes(frame),
+                    slow_nodes(frame),
+                    cut_off_nodes(frame),
+                    self.describe_lagging(),
+                    self.describe_coordinators(),
+                ];
+                joined(findings.into_iter().flatten())
+                    .unwrap_or_else(|| text!("every node works normally").to_owned())
             }
             RunbookEntry::LostDisks => {
                 let lost_write_count = measured.convergence_ms.lost;
@@ -103,6 +116,15 @@ impl Runbook {
             }
             RunbookEntry::Clocks => clocks(frame),
         }
+    }
+
+    fn describe_cuts(&self) -> String {
+        if self.sides.len() < 2 {
+            return cut_links(&self.frame);
+        }
+        let sides: Vec<String> =
+            self.sides.iter().map(|side| first_few(side, MAX_LISTED)).collect();
+        text!("the network is partitioned: {sides}", sides = sides.join(" | "))
     }
 
     fn describe_lagging(&self) -> Option<String> {
@@ -139,7 +161,11 @@ fn first_findings(mut findings: Vec<String>) -> Option<String> {
     let more = findings.len().saturating_sub(MAX_LISTED);
     findings.truncate(MAX_LISTED);
     findings.extend((more > 0).then(|| text!("+{more} more")));
-    (!findings.is_empty()).then(|| findings.join("; "))
+    joined(findings)
+}
+
+fn joined(findings: impl IntoIterator<Item = String>) -> Option<String> {
+    findings.into_iter().reduce(|earlier, finding| format!("{earlier}; {finding}"))
 }
 
 /// Describes how far apart the nodes' wall clocks are.
@@ -170,7 +196,7 @@ fn network(frame: &Frame) -> String {
     // A clogged link holds its messages back until it is unclogged.
     let clog_count = frame.clogs.len() as u64;
     let clogged = (clog_count > 0).then(|| count!(clog_count, "# link clogged", "# links clogged"));
-    let parts = [delay, loss_text, partitions(frame)];
+    let parts = [delay, loss_text];
     parts.into_iter().chain(clogged).collect::<Vec<_>>().join(", ")
 }
 
@@ -216,15 +242,14 @@ fn load(frame: &Frame) -> String {
     }
 }
 
-fn nodes_down(frame: &Frame) -> String {
+fn stopped_nodes(frame: &Frame) -> Option<String> {
     let is_down = |node: &&NodeFrame| !node.up && !node.status.is_gone();
     let is_paused = |node: &&NodeFrame| node.up && node.paused;
     let down = count_and_name(frame.nodes.iter().filter(is_down))
         .map(|(node_count, nodes)| count!(node_count, "{nodes} is down", "{nodes} are down"));
     let paused = count_and_name(frame.nodes.iter().filter(is_paused))
         .map(|(node_count, nodes)| count!(node_count, "{nodes} is paused", "{nodes} are paused"));
-    let parts: Vec<String> = down.into_iter().chain(paused).collect();
-    if parts.is_empty() { text!("no node is down").to_owned() } else { parts.join("; ") }
+    joined(down.into_iter().chain(paused))
 }
 
 fn write_load(frame: &Frame, measured: &Measured) -> String {
@@ -296,16 +321,16 @@ fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
     let postponed_key_count = frame.mechanisms.anti_entropy.throttled;
     let throttled_text =
         count!(postponed_key_count, "# key was postponed", "# keys were postponed");
-    // `accrual_per_s` is the rate at which stale pairs appear, and `payoff_per_s` the rate at which they are repaired.
+    // A stale replica also catches up when a later write reaches it, which is no repair.
     let stale_pair_rates_text = text!(
-        "each second, {accrual} stale replicas are added and {payoff} are repaired",
+        "each second, {accrual} stale replicas are added and {payoff} catch up",
         accrual = fixed(measured.debt.accrual_per_s, 1),
         payoff = fixed(measured.debt.payoff_per_s, 1)
     );
     format!("{anti_entropy_text}, {handoff_text}, {throttled_text}; {stale_pair_rates_text}")
 }
 
-fn partitions(frame: &Frame) -> String {
+fn cut_links(frame: &Frame) -> String {
     let cuts = &frame.cuts;
     if cuts.is_empty() {
         return text!("no link is cut").to_owned();
@@ -316,14 +341,17 @@ fn partitions(frame: &Frame) -> String {
     count!(cuts.len() as u64, "# link is cut ({links})", "# links are cut ({links})")
 }
 
-/// Names the nodes that are down, paused, slow or cut off.
-fn impaired_nodes(frame: &Frame) -> Option<String> {
-    let impaired_nodes = frame.nodes.iter().filter(|node| {
-        !node.status.is_gone()
-            && (!node.up || node.paused || node.is_slow() || is_cut_off(frame, node))
-    });
-    let (node_count, nodes) = count_and_name(impaired_nodes)?;
-    Some(count!(node_count, "{nodes} is not working normally", "{nodes} are not working normally"))
+fn slow_nodes(frame: &Frame) -> Option<String> {
+    let slow = frame.nodes.iter().filter(|node| !node.status.is_gone() && node.is_slow());
+    let (node_count, nodes) = count_and_name(slow)?;
+    Some(count!(node_count, "{nodes} is slow", "{nodes} are slow"))
+}
+
+fn cut_off_nodes(frame: &Frame) -> Option<String> {
+    let cut_off =
+        frame.nodes.iter().filter(|node| !node.status.is_gone() && is_cut_off(frame, node));
+    let (node_count, nodes) = count_and_name(cut_off)?;
+    Some(count!(node_count, "{nodes} is cut off", "{nodes} are cut off"))
 }
 
 /// Whether more than half of a node's links are cut. Each direction counts as one link, so a node has two links for
@@ -371,6 +399,7 @@ mod tests {
         assert_eq!(line(&lab, RunbookEntry::Clocks, &measured), "all clocks agree");
         assert_eq!(line(&lab, RunbookEntry::StuckReplica, &measured), "every node works normally");
         assert_eq!(line(&lab, RunbookEntry::LaggingReplicas, &measured), "no replica lags");
+        assert_eq!(Runbook::of(&lab).faults(), None);
     }
 
     #[test]
@@ -379,15 +408,14 @@ mod tests {
         let measured = Measured::default();
         let nodes = |numbers: &[u16]| numbers.iter().copied().map(NodeId).collect::<Vec<_>>();
         lab.command(Command::Partition(nodes(&[0]))).expect("a cut");
-        assert!(
-            line(&lab, RunbookEntry::Partitions, &measured)
-                .starts_with("8 links are cut (A \u{2192} B, ")
-        );
-        assert_eq!(line(&lab, RunbookEntry::StuckReplica, &measured), "A is not working normally");
+        let partition = "the network is partitioned: B, C, D, E | A";
+        assert_eq!(line(&lab, RunbookEntry::Partitions, &measured), partition);
+        assert_eq!(line(&lab, RunbookEntry::StuckReplica, &measured), "A is cut off");
         for node in [2, 3] {
             lab.command(Command::Crash(NodeId(node))).expect("a crash");
         }
         assert_eq!(line(&lab, RunbookEntry::NodesDown, &measured), "C and D are down");
+        assert_eq!(Runbook::of(&lab).faults(), Some(format!("{partition}; C and D are down")));
     }
 
     #[test]

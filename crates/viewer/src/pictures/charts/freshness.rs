@@ -67,7 +67,7 @@ impl Freshness<'_> {
         (reads > 0.0).then(|| (weighted_squares / reads).sqrt())
     }
 
-    /// Returns a sentence with the measured and predicted chance of a fresh read `ms` after a write.
+    /// Returns a sentence with the measured and predicted chance of a stale read `ms` after a write.
     pub fn describe_at(&self, ms: f64) -> String {
         let start = if ms > 0.0 {
             text!(
@@ -77,16 +77,16 @@ impl Freshness<'_> {
         } else {
             text!("A read that starts as soon as a write is acknowledged").to_owned()
         };
-        let predicted = self.predicted_at(ms).map(format_chance);
-        match (self.measured_at(ms).map(describe_fresh_reads), predicted) {
+        let predicted = self.predicted_at(ms).map(|fresh| format_chance(1.0 - fresh));
+        match (self.measured_at(ms).map(describe_stale_reads), predicted) {
             (Some(cases), Some(predicted)) => {
-                text!("{start} saw it in {cases}; PBS predicts {predicted}.")
+                text!("{start} missed it in {cases}; the prediction (PBS) is {predicted}.")
             }
-            (Some(cases), None) => text!("{start} saw it in {cases}."),
+            (Some(cases), None) => text!("{start} missed it in {cases}."),
             (None, Some(predicted)) => {
                 text!(
-                    "{start} sees it in {predicted} of the cases, according to PBS. No such read was \
-                     measured yet."
+                    "{start} misses it in {predicted} of the cases, by the prediction (PBS). No such read \
+                     was measured yet."
                 )
             }
             (None, None) => text!("{start}: nothing is predicted or measured yet."),
@@ -298,15 +298,16 @@ fn format_chance(share: f64) -> String {
     format::percent((share * 1e3).round() / 1e3)
 }
 
-/// Describes how many reads of a measured point were fresh: "97.5% of 200 cases", or "3 of 4 cases" if there are too
+/// Describes how many reads of a measured point were stale: "2.5% of 200 cases", or "1 of 4 cases" if there are too
 /// few reads for a percentage.
-fn describe_fresh_reads(point: &CurvePoint) -> String {
+fn describe_stale_reads(point: &CurvePoint) -> String {
     let reads = point.reads;
+    let share = 1.0 - point.fresh.value;
     if reads < MIN_RELIABLE_READS {
-        let fresh = (point.fresh.value * reads as f64).round();
-        return count!(reads, "{fresh} of # case", "{fresh} of # cases");
+        let stale = (share * reads as f64).round();
+        return count!(reads, "{stale} of # case", "{stale} of # cases");
     }
-    text!("{share} of {reads} cases", share = format_chance(point.fresh.value))
+    text!("{share} of {reads} cases", share = format_chance(share))
 }
 
 #[cfg(test)]
@@ -356,15 +357,15 @@ mod tests {
             |predicted, measured, ms| Freshness { forecast: predicted, measured }.describe_at(ms);
         assert_eq!(
             sentence(Some(&forecast), &measured, 5.0),
-            "A read that starts 5 ms after a write is acknowledged saw it in 70% of 40 cases; PBS \
-             predicts 69.7%."
+            "A read that starts 5 ms after a write is acknowledged missed it in 30% of 40 cases; the \
+             prediction (PBS) is 30.3%."
         );
         let few = [CurvePoint { reads: 4, fresh: share(0.75), ..measured[0] }];
-        assert!(sentence(None, &few, 5.0).ends_with("saw it in 3 of 4 cases."));
+        assert!(sentence(None, &few, 5.0).ends_with("missed it in 1 of 4 cases."));
         assert!(
             sentence(Some(&forecast), &measured, 100.0).ends_with("No such read was measured yet.")
         );
-        assert!(sentence(None, &measured, 5.0).ends_with("saw it in 70% of 40 cases."));
+        assert!(sentence(None, &measured, 5.0).ends_with("missed it in 30% of 40 cases."));
         assert!(sentence(None, &[], 0.0).starts_with("A read that starts as soon as"));
     }
 

@@ -39,7 +39,8 @@ pub fn phi_plot(phi_trace: &PhiTrace) -> Plot {
     let lines = vec![Line::new(name, Stroke::Solid, times_ms.iter().copied().zip(drawn))];
     let from_ms = times_ms.first().copied().unwrap_or(from_ms);
     let across = Axis::virtual_time(from_ms, now_ms.max(from_ms + 1.0));
-    let thresholds = vec![Threshold { name: text!("suspected from {limit}"), value: threshold }];
+    let thresholds =
+        vec![Threshold { name: text!("suspicion begins at {limit}"), value: threshold }];
     Plot { thresholds, ..Plot::of_lines(across, up, lines) }
 }
 
@@ -78,8 +79,8 @@ pub fn phi_summary(phi_trace: &PhiTrace) -> String {
     };
     let threshold = written(phi_trace.threshold(), format::configured_duration_ms);
     match phi_trace.latest().map(|value| written(value, format::measured_duration_ms)) {
-        Some(now) => text!("{now} now, suspected from {threshold}"),
-        None => text!("nothing now, suspected from {threshold}"),
+        Some(now) => text!("{now} now, suspicion begins at {threshold}"),
+        None => text!("nothing now, suspicion begins at {threshold}"),
     }
 }
 
@@ -113,7 +114,7 @@ mod tests {
                 "{silent}: {}",
                 plot.y_axis.to
             );
-            assert!(plot.thresholds[0].name.contains("from 8"));
+            assert!(plot.thresholds[0].name.contains("begins at 8"));
             let highest = plot.lines[0].measured_points().map(|point| point.1).fold(0.0, f64::max);
             assert!(highest <= plot.y_axis.to + 1e-9);
             assert!(plot.lines[0].values.iter().all(|(at, _)| *at >= plot.x_axis.from - 1e-9));
@@ -129,7 +130,7 @@ mod tests {
         assert!(phi_summary(&phi_trace(detection, 700)).starts_with("a silence of 700 ms now"));
         let second = Detection::Timeout { after: Duration::from_ms(1_000) };
         let summary = phi_summary(&phi_trace(second, 700));
-        assert!(summary.ends_with("suspected from a silence of 1 s"), "{summary}");
+        assert!(summary.ends_with("suspicion begins at a silence of 1 s"), "{summary}");
     }
 
     #[test]

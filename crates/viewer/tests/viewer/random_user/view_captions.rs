@@ -359,6 +359,9 @@ fn of_twins(text: &str, frame: &TwinsFrame) -> Option<bool> {
     } else if text.ends_with("and so does this answer.") {
         let [one, other] = frame.runs.as_ref()?.each_ref().map(|run| run.ring.answer.as_ref());
         one?.values != other?.values
+    } else if text.starts_with("Neither read is stale") {
+        let [one, other] = frame.runs.as_ref()?.each_ref().map(|run| run.ring.answer.as_ref());
+        [one?, other?].iter().all(|answer| answer.values.is_some() && answer.missed.is_empty())
     } else {
         let [different, compared, _] = parts(text, "So far, * of * answer*")?;
         let number = |digits: &str| digits.replace('\u{202f}', "").parse().ok();

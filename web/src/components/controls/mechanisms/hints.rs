@@ -48,6 +48,8 @@ fn summary(in_force: &InForce) -> String {
     let holder = name_of(HOLDERS, hints.holder);
     if hints.count && in_force.settings.quorum.sloppy {
         text!("kept by {holder}, counts towards W")
+    } else if hints.count {
+        text!("kept by {holder}, counts only with a sloppy quorum")
     } else {
         text!("kept by {holder}, does not count")
     }

@@ -24,7 +24,7 @@ pub(super) const SPEC: Spec = Spec {
 fn summary(in_force: &InForce) -> String {
     let service = &in_force.service;
     match &service.time {
-        None => text!("messages take no time").to_owned(),
+        None => text!("nodes handle each message at once").to_owned(),
         Some(time) => text!(
             "{time} per message, mailboxes of {size}",
             time = SERVICE_TIME.written(mean_ms(time)),

@@ -74,7 +74,9 @@ impl Requirement {
                 "With truncated clocks and dropped tombstones, replicas can delete a value and bring it back forever."
             ),
             Self::Repairs if !anti_entropy.on => {
-                text!("Anti-entropy is off, so only reads and hints repair a replica.")
+                text!(
+                    "Anti-entropy is off, so nothing looks for replicas that reads and hints do not repair."
+                )
             }
             Self::Repairs if setup.is_sloppy() && !hints.on => text!(
                 "Fallback nodes keep writes, but never deliver them while hinted handoff is off."
