@@ -77,6 +77,15 @@ use sides::DraggedPartitionLine;
 /// failed node.
 const MAX_SKIP: Duration = Duration::from_ms(60_000);
 
+/// What a link has that is shared from the puzzles.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum PuzzleLink {
+    /// The address of the open screen.
+    Screen,
+    /// The player's solutions, because a solved level is shown.
+    Solutions,
+}
+
 /// The state that the viewer shares with its features. Each piece of the app's state is stored once, either here or in
 /// a feature.
 pub struct Session {
@@ -101,8 +110,7 @@ pub struct Session {
     pub(crate) guide: Guide,
     /// The lessons that were opened from files, until Teach lists them. Its code may not be loaded yet.
     pub(crate) unlisted_lessons: Vec<Arc<Lesson>>,
-    /// Whether a solved level is shown. A shared link then has the player's solutions.
-    pub(crate) shows_solved_level: bool,
+    pub(crate) puzzle_link: PuzzleLink,
     /// The list of things to try, with those that the user has done.
     pub(crate) checklist: Checklist,
     /// The notice that is shown to the user, with its cause. The notice is removed once that cause no longer applies.
@@ -149,7 +157,7 @@ impl Session {
             compare_with: None,
             guide: Guide::default(),
             unlisted_lessons: Vec::new(),
-            shows_solved_level: false,
+            puzzle_link: PuzzleLink::Screen,
             checklist: storage.get(StorageKey::Checklist).map(Checklist::read).unwrap_or_default(),
             notice: None,
             url_state: UrlState::new(&environment, Origin::Own),

@@ -6,7 +6,7 @@ use ringside_teaching::puzzle::SOLVED_PREFIX;
 
 use crate::effect::Effect;
 use crate::features::url::{puzzle_fragment, replace_url};
-use crate::session::Session;
+use crate::session::{PuzzleLink, Session};
 use crate::state::notice::Notice;
 use crate::state::storage::StorageKey;
 use crate::state::view_params::ViewParams;
@@ -48,7 +48,7 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
 pub(crate) fn shared_fragment(session: &mut Session) -> Result<String, LinkError> {
     if let Some(address) = session.guide.puzzle_address() {
         return match session.environment.storage.get(StorageKey::Puzzles) {
-            Some(solutions) if session.shows_solved_level => {
+            Some(solutions) if session.puzzle_link == PuzzleLink::Solutions => {
                 puzzle_fragment(session, &format!("{SOLVED_PREFIX}{solutions}"))
             }
             _ => puzzle_fragment(session, address),

@@ -37,7 +37,7 @@ use crate::effect::Timer;
 use crate::environment::Deadline;
 use crate::features::navigation::sharing::copy_fragment;
 use crate::message::{ExampleMessage, LessonMessage, Message, RunMessage};
-use crate::session::{Change, Session};
+use crate::session::{Change, PuzzleLink, Session};
 use crate::state::notice::Notice;
 use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
@@ -395,8 +395,8 @@ impl Feature for Puzzles {
 
     fn update(&mut self, session: &mut Session) {
         self.follow_guide(session);
-        session.shows_solved_level =
-            self.screen.level().is_some() && self.screen.solution().is_some();
+        let is_solved = self.screen.level().is_some() && self.screen.solution().is_some();
+        session.puzzle_link = if is_solved { PuzzleLink::Solutions } else { PuzzleLink::Screen };
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
