@@ -380,6 +380,7 @@ mod tests {
     use super::*;
     use crate::scenario::BuiltIn;
     use crate::scenario::Command;
+    use crate::scenario::DirectedLink;
 
     fn lab() -> Lab {
         let built_in = BuiltIn::find("healthy").expect("a built-in scenario");
@@ -400,6 +401,17 @@ mod tests {
         assert_eq!(line(&lab, RunbookEntry::StuckReplica, &measured), "every node works normally");
         assert_eq!(line(&lab, RunbookEntry::LaggingReplicas, &measured), "no replica lags");
         assert_eq!(Runbook::of(&lab).faults(), None);
+    }
+
+    #[test]
+    fn cut_links_that_make_no_partition_are_listed() {
+        let mut lab = lab();
+        let links = [1, 2].map(|to| DirectedLink { from: NodeId(0), to: NodeId(to) });
+        lab.command(Command::Cut(links.to_vec())).expect("a cut");
+        assert_eq!(
+            line(&lab, RunbookEntry::Partitions, &Measured::default()),
+            "2 links are cut (A \u{2192} B, A \u{2192} C)"
+        );
     }
 
     #[test]
