@@ -43,10 +43,6 @@ async function* screens(ringside) {
   await page.getByRole('button', { name: /^Message from/ }).first().click();
   await expect(page.getByRole('group', { name: /^Message from/ })).toBeFocused();
   yield 'a message';
-  await ringside.click('Learn');
-  await ringside.click('Things to try');
-  await expect(page.getByRole('region', { name: 'Things to try' })).toBeVisible();
-  yield 'Things to try';
   if (await ringside.button('All controls').isVisible()) await ringside.click('All controls');
   await page.getByRole('button', { name: /^Speed/ }).click();
   yield 'Speed';

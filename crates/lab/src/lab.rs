@@ -3,17 +3,14 @@
 use std::ops::Range;
 
 use ringside_sim::{Cluster, Digest, Entry, EntryKind, InFlight, Observation, ObservationKind};
-use ringside_sorted::SortedSet;
 use ringside_store::{Instant, Key, RequestId, Token};
 
 use crate::faults::ActiveFaults;
-use crate::observers::checklist::Task;
 use crate::observers::hazards::Hazards;
 use crate::observers::metrics::{KEPT_SECONDS, Summary};
 use crate::observers::ring::Shares;
 use crate::observers::{Anomaly, Interest, Mark, Observers, RunChecker};
-use crate::run::{CommandError, LinkError};
-use crate::run::{Refusal, Run, UserCommand};
+use crate::run::{CommandError, LinkError, Refusal, Run};
 use crate::scenario::Command;
 use crate::scenario::ScenarioError;
 use crate::scenario::{LatencyModel, Legs, Scenario, Service, Workload};
@@ -201,11 +198,6 @@ impl Lab {
         self.run.cluster.journal().digest()
     }
 
-    /// Returns the tasks that the user has completed in this run, from the app's checklist of things to try.
-    pub const fn tasks_done(&self) -> &SortedSet<Task> {
-        self.observers.checklist.done()
-    }
-
     /// Returns the summary statistics of the run so far.
     pub const fn summary(&self) -> &Summary {
         &self.checker.summary
@@ -302,8 +294,6 @@ impl Lab {
         self.scenario().check_type(&command)?;
         self.review_hazards(true);
         let request = self.run.execute(&command)?;
-        // The command may complete a task on the checklist.
-        self.observers.checklist.note(&command, request);
         self.run.add_command(command);
         self.observe(&mut |_| {});
         self.review_hazards(true);
@@ -390,9 +380,7 @@ impl Lab {
     /// Executes the next command that is scheduled or waiting to be replayed.
     fn execute_next_command(&mut self, sink: &mut dyn FnMut(&Entry)) {
         self.review_hazards(true);
-        if let Some(UserCommand { command, request }) = self.run.execute_next() {
-            self.observers.checklist.note(&command, request);
-        }
+        self.run.execute_next();
         self.observe(sink);
         self.review_hazards(true);
     }

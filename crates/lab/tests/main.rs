@@ -3,7 +3,6 @@
 mod anomalies;
 mod answered;
 mod built_in;
-mod checklist;
 mod commands;
 mod companion;
 mod convergence;

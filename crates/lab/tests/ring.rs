@@ -91,7 +91,6 @@ fn the_opening_reads_the_old_value_within_twenty_seconds_and_a_second_answer_cur
     assert_eq!(marked(&cured, HolderFrame::is_in_both_quorums).len(), 1, "C was late again");
     play(&mut lab, &mut opening, u64::MAX);
     assert_eq!((lab.summary().report().reads.ok, lab.measured().staleness.stale), (30, 1));
-    assert!(lab.tasks_done().is_empty(), "the user has not read");
 }
 
 #[test]

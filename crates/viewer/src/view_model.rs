@@ -16,7 +16,6 @@ use crate::guide::{Guide, Mode, ShownCaption};
 use crate::message::Message;
 use crate::part::{Loading, Part, Parts};
 use crate::session::Session;
-use crate::state::checklist::Checklist;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
@@ -72,8 +71,6 @@ pub struct ViewModel {
     pub guide: Guide,
     /// The mode that the buttons of a presenter's remote control step through, if any.
     pub leading_mode: Option<Mode>,
-    /// The list of things to try, with those that the user has done.
-    pub checklist: Checklist,
     /// The notice, if there is one.
     pub notice: Option<Notice>,
     /// The download state of each part.
@@ -138,7 +135,6 @@ impl ViewModel {
             can_undo: session.can_undo(),
             guide: session.guide.clone(),
             leading_mode: session.leading_mode(),
-            checklist: session.checklist.clone(),
             notice: session.notice().cloned(),
             parts: session.parts.clone(),
         }

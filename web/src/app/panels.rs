@@ -7,7 +7,6 @@ use ringside_viewer::state::layout::DisplayMode;
 use yew::prelude::*;
 
 use crate::browser::styles;
-use crate::components::checklist::ChecklistPanel;
 use crate::components::controls::RequestOptions;
 use crate::components::invariants::{self, InvariantsPanel};
 use crate::components::lessons::lesson_panel;
@@ -47,11 +46,6 @@ pub(super) fn log(_: &Runtime, model: &ViewModel) -> Html {
 pub(super) fn run(_: &Runtime, model: &ViewModel) -> Html {
     styles::add(include_str!("../../../static/styles/editor.css"));
     html! { <RunPanel scenario={model.scenario.clone()} snapshot={model.snapshot.clone()} /> }
-}
-
-pub(super) fn checklist(_: &Runtime, model: &ViewModel) -> Html {
-    styles::add(include_str!("../../../static/styles/checklist.css"));
-    html! { <ChecklistPanel checklist={model.checklist.clone()} snapshot={model.snapshot.clone()} /> }
 }
 
 pub(super) fn lesson(runtime: &Runtime, model: &ViewModel) -> Html {

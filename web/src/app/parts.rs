@@ -95,7 +95,6 @@ fn load_panel(panel: SidePanel) -> Loading<PartCode> {
         SidePanel::Node => lazy!(operation: PartCode = components(node_panel)),
         SidePanel::Settings => lazy!(panels: PartCode = both::<Settings>(settings_panel)),
         SidePanel::Run => lazy!(run: PartCode = components(panels::run)),
-        SidePanel::Checklist => lazy!(panels: PartCode = components(panels::checklist)),
     }
 }
 

@@ -1,6 +1,5 @@
 //! The components of the app: one folder per feature, one component per file, one stylesheet per folder.
 
-pub(crate) mod checklist;
 pub(crate) mod compare;
 pub(crate) mod controls;
 pub(crate) mod details;

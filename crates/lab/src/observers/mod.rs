@@ -4,7 +4,6 @@
 //! that a single server would have answered differently. [`Observers`] lists the others.
 
 mod anomalies;
-pub(crate) mod checklist;
 pub(crate) mod gossip;
 pub(crate) mod hazards;
 mod interest;
@@ -41,7 +40,6 @@ pub(crate) use run_checker::RunChecker;
 
 use ringside_sim::{Cluster, Entry, Observation};
 
-use checklist::Progress;
 use gossip::PhiRecorder;
 use interventions::Interventions;
 use line::TimelineColumns;
@@ -108,7 +106,6 @@ macro_rules! observers {
 }
 
 observers! {
-    checklist: Progress,
     exchanges: Exchanges,
     histories: Histories,
     interventions: Interventions,

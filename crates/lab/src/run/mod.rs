@@ -27,7 +27,7 @@ pub use schedule::Refusal;
 
 use ringside_sim::{Cluster, Regions};
 use ringside_sorted::SortedMap;
-use ringside_store::{Instant, Operation, Quorum, RequestId};
+use ringside_store::{Instant, Operation, Quorum};
 
 use crate::format::{Person, Reason};
 use crate::scenario::ScenarioError;
@@ -66,13 +66,6 @@ pub(crate) struct Run {
     pub(crate) own_quorum: Option<(Operation, u16)>,
     /// For each person (a named client, such as Ann), the command that repeats that person's last request.
     last_requests: SortedMap<Person, Command>,
-}
-
-/// A command of the user that a run has executed.
-pub(crate) struct UserCommand {
-    pub(crate) command: Command,
-    /// The request ID, if the command is a put, get or delete.
-    pub(crate) request: Option<RequestId>,
 }
 
 impl Run {
@@ -236,9 +229,8 @@ impl Run {
         scheduled_at.into_iter().chain(user_at).min()
     }
 
-    /// Executes the next command, and returns that command if it came from the user and was not refused. At the same
-    /// instant, scheduled commands come before the user's commands.
-    pub(crate) fn execute_next(&mut self) -> Option<UserCommand> {
+    /// Executes the next command. At the same instant, scheduled commands come before the user's commands.
+    pub(crate) fn execute_next(&mut self) {
         let (scheduled_at, user_at) = self.next_due_times();
         let is_scheduled =
             scheduled_at.is_some_and(|at| user_at.is_none_or(|user_at| at <= user_at));
@@ -248,13 +240,10 @@ impl Run {
             self.executed_count += 1;
             self.all_commands.get(self.executed_count - 1).map(|(_, command)| command.clone())
         };
-        let command = command?;
-        match self.execute(&command) {
-            Ok(request) => (!is_scheduled).then_some(UserCommand { command, request }),
-            Err(error) => {
-                self.record_refusal(&command, &error);
-                None
-            }
+        if let Some(command) = command
+            && let Err(error) = self.execute(&command)
+        {
+            self.record_refusal(&command, &error);
         }
     }
 

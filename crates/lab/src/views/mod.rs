@@ -1,6 +1,5 @@
 //! The data behind the views: the observers' records, as plain data and sentences for display.
 
-pub mod checklist;
 pub mod explain;
 mod faults;
 pub mod frame;

@@ -354,9 +354,6 @@ impl Session {
             }
             self.set_playback(Playback::playing_if(replay.then_play));
         }
-        // The checklist lists things for the user to try. Tasks that were done in the replay do not count, because the
-        // link's author did them.
-        self.checklist.exclude_tasks(self.run.timeline.lab().tasks_done());
     }
 
     /// Completes a seek or the replay of a run, so that all its settings are in force.

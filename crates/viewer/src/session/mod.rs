@@ -57,7 +57,6 @@ use crate::message::{
     SelectionMessage, UrlMessage,
 };
 use crate::part::{Loading, Part, Parts};
-use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::layout::{Dialog, Layout, SidePanel};
@@ -111,8 +110,6 @@ pub struct Session {
     /// The lessons that were opened from files, until Teach lists them. Its code may not be loaded yet.
     pub(crate) unlisted_lessons: Vec<Arc<Lesson>>,
     pub(crate) puzzle_link: PuzzleLink,
-    /// The list of things to try, with those that the user has done.
-    pub(crate) checklist: Checklist,
     /// The notice that is shown to the user, with its cause. The notice is removed once that cause no longer applies.
     notice: Option<(Notice, Cause)>,
     pub(crate) url_state: UrlState,
@@ -158,7 +155,6 @@ impl Session {
             guide: Guide::default(),
             unlisted_lessons: Vec::new(),
             puzzle_link: PuzzleLink::Screen,
-            checklist: storage.get(StorageKey::Checklist).map(Checklist::read).unwrap_or_default(),
             notice: None,
             url_state: UrlState::new(&environment, Origin::Own),
             last_shown: LastShown::default(),
@@ -192,7 +188,7 @@ impl Session {
         if session.embedding() == Some(Embedding::SecondWindow) {
             session.set_playing(false);
         }
-        // Initialise the state that is derived from the run, such as the checklist.
+        // Initialise the state that is derived from the run.
         session.observe_run();
         session.load_required_parts();
         session

@@ -148,9 +148,6 @@ impl Session {
         self.selection.reset(node_count);
         self.form.chosen_coordinator = None;
         self.compare_with.take_if(|comparison| !comparison.exists_in_every_run());
-        // The user has a checklist of things to try. Do not credit the user with tasks that the new run already
-        // contains.
-        self.checklist.exclude_tasks(self.run.timeline.lab().tasks_done());
         self.last_shown.forget_run(self.run.timeline.lab());
 
         if previous.origin != self.run.origin {

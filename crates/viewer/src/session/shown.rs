@@ -23,7 +23,6 @@ use crate::effect::Timer;
 use crate::guide::Pacer;
 use crate::state::layout::{DisplayMode, SidePanel};
 use crate::state::pace::{Pace, SkippedTime};
-use crate::state::storage::StorageKey;
 use crate::state::timeline_position::TimelinePosition;
 use crate::state::view::ViewKind;
 
@@ -55,19 +54,12 @@ impl Session {
 
     /// Reacts to the events since the last snapshot:
     ///
-    /// - records the finished tasks in the checklist of things to try;
     /// - reports a scheduled command that was refused;
     /// - closes the card of a message, or the panel of a node, that is gone;
     /// - gives up a chosen coordinator that is gone;
     /// - updates whether messages are too fast to draw.
     pub(crate) fn observe_run(&mut self) {
-        let lab = self.run.timeline.lab();
-        let previous_done_count = self.checklist.count();
-        self.checklist.record_done(lab.tasks_done());
-        let refusal = lab.refusals().last().cloned();
-        if self.checklist.count() != previous_done_count {
-            self.save_in_browser(StorageKey::Checklist, &self.checklist.encode());
-        }
+        let refusal = self.lab().refusals().last().cloned();
         if let Some(refusal) = &refusal
             && self.last_shown.refusal.as_ref() != Some(refusal)
         {

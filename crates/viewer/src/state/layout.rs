@@ -286,8 +286,6 @@ pub enum SidePanel {
     Settings,
     /// The description of the scenario, its schedule and its seed.
     Run,
-    /// The checklist of things to try.
-    Checklist,
 }
 
 impl SidePanel {
@@ -302,7 +300,6 @@ impl SidePanel {
             Self::Node => text!("Node"),
             Self::Settings => text!("Settings"),
             Self::Run => text!("This run"),
-            Self::Checklist => text!("Things to try"),
         }
     }
 }

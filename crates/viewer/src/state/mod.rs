@@ -1,6 +1,5 @@
 //! Plain data that the session owns and the view shows. These types know nothing of the session.
 
-pub mod checklist;
 pub mod disclosures;
 pub mod embedding;
 pub mod family;

@@ -17,8 +17,6 @@ pub enum StorageKey {
     KeySettings,
     /// The language.
     Language,
-    /// The tasks that are done in this visit.
-    Checklist,
     /// The run as it was when the tab was left or reloaded.
     Run,
     /// The text of the example that the user has typed last.
@@ -31,14 +29,13 @@ pub enum StorageKey {
 
 impl StorageKey {
     /// All keys.
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 10] = [
         Self::View,
         Self::Disclosures,
         Self::Speed,
         Self::Theme,
         Self::KeySettings,
         Self::Language,
-        Self::Checklist,
         Self::Run,
         Self::Example,
         Self::Puzzles,
@@ -54,7 +51,6 @@ impl StorageKey {
             Self::Theme => "ringside.theme",
             Self::KeySettings => "ringside.keys",
             Self::Language => "ringside.language",
-            Self::Checklist => "ringside.checklist",
             Self::Example => "ringside.example",
             Self::Puzzles => "ringside.puzzles",
             Self::Course => "ringside.course",
@@ -64,7 +60,7 @@ impl StorageKey {
 
     /// Whether the text belongs to one tab, and is deleted when that tab is closed.
     pub const fn is_per_tab(self) -> bool {
-        matches!(self, Self::Checklist | Self::Run)
+        matches!(self, Self::Run)
     }
 }
 

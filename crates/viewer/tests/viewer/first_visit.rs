@@ -1,6 +1,5 @@
 //! The first visit: the opening, and what follows it.
 
-use ringside_lab::checklist::{Task, actions};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::guide::Mode;
@@ -86,29 +85,4 @@ fn a_measurement_takes_a_thousand_reads_and_restores_the_workload() {
     let reads = tab.cluster().totals.reads.ok;
     assert!((1_000..=1_001).contains(&reads) && stale < reads, "{stale} of {reads}");
     assert!(!tab.cluster().workload.on);
-}
-
-#[test]
-fn the_steps_of_each_task_tick_it_and_the_ticks_outlive_a_reload() {
-    for task in Task::ALL {
-        let mut tab = at_first_answer();
-        for act in actions(task, &tab.cluster()).expect("the task is possible") {
-            assert!(!tab.model().checklist.has(task), "{task:?} before {}", act.label);
-            for command in act.commands {
-                tab.send(command);
-            }
-            // The opening stops by itself after a round with a new quorum.
-            let end = tab.now() + ringside_lab::Duration::from_ms(1_500);
-            tab.play_until(|model| model.snapshot.frame.now >= end || !model.playing);
-        }
-        assert!(tab.model().checklist.has(task), "{task:?}");
-        tab.reload();
-        assert!(tab.model().checklist.has(task), "{task:?} after a reload");
-        let link = tab.share();
-        assert_eq!(
-            Browser::default().open(&link).model().checklist.count(),
-            0,
-            "the link's author did it"
-        );
-    }
 }

@@ -1,10 +1,7 @@
 //! The course: its chapters of lessons and puzzles, with what is done.
 
 use ringside_language::text;
-use ringside_viewer::LayoutMessage;
-use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::puzzles::{ChapterFrame, CourseFrame, PuzzleMessage, UnitCard};
-use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 
 use super::chapter_picture::chapter_picture;
@@ -70,14 +67,9 @@ pub(super) fn course(runtime: &Runtime, frame: &CourseFrame) -> Html {
 }
 
 fn footer(runtime: &Runtime, frame: &CourseFrame) -> Html {
-    let on_try = runtime.callback(|runtime| {
-        runtime.send(RunMessage::ReplayOpening);
-        runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Checklist)));
-    });
     html! {
         <div class="course-more">
             <p>{ text!("A star marks a shortest solution without hints.") }{ " " }{ text!("Your progress stays in this browser.") }</p>
-            <button type="button" onclick={on_try}>{ SidePanel::Checklist.title() }</button>
             if frame.has_begun {
                 <button type="button" onclick={runtime.send_callback(PuzzleMessage::CopySolutions)}>{ text!("Copy a link with my progress") }</button>
                 <details>
