@@ -52,11 +52,12 @@ pub(crate) fn check_against_records(
 ) -> Vec<String> {
     if recorded::is_blessing() {
         let found = || tried.iter().filter_map(|(name, found)| Some((name, found.as_ref().ok()?)));
-        recorded::replace(
-            EXPECTED,
-            found().map(|(name, found)| (name.clone(), found.must.clone())),
+        recorded::add_expected(
+            found().map(|(name, found)| (name.clone(), found.must.clone())).collect(),
         );
-        recorded::replace(RESULTS, found().map(|(name, found)| (name.clone(), found.may.clone())));
+        recorded::replace_results(
+            found().map(|(name, found)| (name.clone(), found.may.clone())).collect(),
+        );
     }
     let expected = recorded::rows(EXPECTED);
     let results = recorded::rows(RESULTS);

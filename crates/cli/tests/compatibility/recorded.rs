@@ -31,16 +31,49 @@ pub(crate) fn rows(file: &str) -> Rows {
     read(&file)
 }
 
-/// Replaces all recorded rows of the kinds that occur in `new`.
-pub(crate) fn replace(file: &str, new: impl Iterator<Item = (String, Value)>) {
-    let new: Rows = new.collect();
+/// Adds the rows and the fields that [`EXPECTED`] lacks.
+pub(crate) fn add_expected(new: Rows) {
+    update(EXPECTED, |rows| add_rows(rows, new));
+}
+
+/// Replaces all rows of [`RESULTS`] of the kinds that occur in `new`.
+pub(crate) fn replace_results(new: Rows) {
+    update(RESULTS, |rows| {
+        let kinds = kinds(new.keys().map(String::as_str));
+        rows.retain(|name, _| !kinds.contains(kind(name)));
+        add_rows(rows, new);
+    });
+}
+
+fn add_rows(rows: &mut Rows, new: Rows) {
+    for (name, row) in new.into_iter().filter(|(_, row)| !row.is_null()) {
+        add_fields(rows.entry(name).or_insert_with(|| row.clone()), &row);
+    }
+}
+
+/// Adds the fields that only `new` has, at any depth. Every value that `recorded` has stays.
+fn add_fields(recorded: &mut Value, new: &Value) {
+    match (recorded, new) {
+        (Value::Object(recorded), Value::Object(new)) => {
+            for (name, value) in new {
+                add_fields(recorded.entry(name).or_insert_with(|| value.clone()), value);
+            }
+        }
+        (Value::Array(recorded), Value::Array(new)) if recorded.len() == new.len() => {
+            for (recorded, new) in recorded.iter_mut().zip(new) {
+                add_fields(recorded, new);
+            }
+        }
+        _ => {}
+    }
+}
+
+fn update(file: &str, change: impl FnOnce(&mut Rows)) {
     // Tests run at the same time, each with its own kinds of guarantees.
     let mut file = open(file, File::options().read(true).write(true));
     file.lock().expect("the file can be locked");
     let mut rows = read(&file);
-    let kinds = kinds(new.keys().map(String::as_str));
-    rows.retain(|name, _| !kinds.contains(kind(name)));
-    rows.extend(new.into_iter().filter(|(_, row)| !row.is_null()));
+    change(&mut rows);
     let lines: Vec<String> =
         rows.iter().map(|(name, row)| format!("{}: {row}", Value::from(name.as_str()))).collect();
     file.rewind().and_then(|()| file.set_len(0)).expect("the file can be written");
@@ -74,4 +107,18 @@ fn kinds<'a>(names: impl Iterator<Item = &'a str>) -> BTreeSet<&'a str> {
 /// Returns the first word of a guarantee's name.
 fn kind(name: &str) -> &str {
     name.split([' ', ',']).next().unwrap_or(name)
+}
+
+#[test]
+fn blessing_adds_rows_and_fields_but_changes_and_drops_none() {
+    let rows = |text: &str| -> Rows { serde_json::from_str(text).expect("JSON") };
+    let mut recorded = rows(
+        r#"{"link a": {"seed": 1, "gone": null, "steps": [{"at": 1}], "rules": ["x"]}, "link b": {"seed": 2}}"#,
+    );
+    let found = r#"{"link a": {"seed": 9, "new": 3, "steps": [{"at": 9, "new": 4}], "rules": []},
+        "link c": {"seed": 5}, "link d": null}"#;
+    add_rows(&mut recorded, rows(found));
+    let expected = r#"{"link a": {"seed": 1, "gone": null, "new": 3, "steps": [{"at": 1, "new": 4}], "rules": ["x"]},
+        "link b": {"seed": 2}, "link c": {"seed": 5}}"#;
+    assert_eq!(recorded, rows(expected));
 }
