@@ -305,6 +305,11 @@ impl Lab {
         self.run.cluster.journal().range(numbers)
     }
 
+    /// Returns the number of the entry from which to look for those of a request. Most of the journal is older.
+    pub(crate) fn first_entry_of(&self, request: RequestId) -> u64 {
+        self.observers.operation_log.get(request).map_or(0, |record| record.invoked.number)
+    }
+
     /// Lists the journal entries of the latest 20,000 interventions, oldest first. An intervention is a change to the
     /// cluster from outside, such as a crash or a new setting.
     pub fn interventions(&self) -> impl DoubleEndedIterator<Item = &Entry> {

@@ -15,7 +15,7 @@ use crate::features::ViewFrame;
 use crate::features::staleness::{chart_on_call, explain_page, page};
 use crate::format;
 use crate::state::layout::{ReviewPage, StalenessChart};
-use crate::viewer::Viewer;
+use crate::view_model::ViewModel;
 
 /// The number of keys that a node's panel lists.
 const LISTED_KEYS: usize = 5;
@@ -60,8 +60,7 @@ pub struct Login {
 
 impl IncidentScreen {
     /// Builds the screen, or returns `None` unless an incident is loaded and its run stands still.
-    pub fn of(viewer: &Viewer) -> Option<Self> {
-        let model = viewer.model();
+    pub fn of(model: &ViewModel, lab: &Lab) -> Option<Self> {
         let snapshot = &model.snapshot;
         let shown = snapshot
             .lesson
@@ -69,7 +68,6 @@ impl IncidentScreen {
             .filter(|shown| !shown.is_grading && snapshot.replay_progress.is_none())?;
         let lesson = shown.lesson.as_ref()?;
         let (challenge, diagnosis) = lesson.incident()?;
-        let lab = viewer.lab();
         let seconds =
             challenge.ends_at.as_us().saturating_sub(lab.now().as_us()).div_ceil(1_000_000);
         let is_named = shown.position.guess().is_some_and(|guess| diagnosis.confirms(guess));

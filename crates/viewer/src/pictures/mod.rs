@@ -56,9 +56,7 @@ pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
         ViewFrame::Ranges(frame) => ring::ranges::draw(frame, &model, size),
         ViewFrame::Gossip(frame) => gossip::draw(frame, snapshot, lab, size),
         ViewFrame::Twins(frame) => twins::draw(frame, &model, size),
-        ViewFrame::Nothing if model.layout.view == ViewKind::Ring => {
-            return ring::scene(viewer, size);
-        }
+        ViewFrame::Nothing if model.layout.view == ViewKind::Ring => ring::draw(&model, size),
         ViewFrame::Nothing | ViewFrame::Strips(_) | ViewFrame::Nodes(_) | ViewFrame::Compare(_) => {
             return None;
         }
@@ -69,6 +67,17 @@ pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
 pub fn moving_layer_of(viewer: &Viewer, scene: &Scene) -> MovingLayer {
     match &viewer.model().snapshot.view_frame {
         ViewFrame::Gossip(frame) => gossip::moving_layer(frame, viewer.lab(), scene),
-        _ => ring::moving_layer(viewer, scene),
+        _ => moving_layer_of_ring(viewer, scene),
     }
+}
+
+/// Lays out the Ring view without "Ranges". Unlike [`scene_of`], it is a part of the first download.
+pub fn scene_of_ring(viewer: &Viewer, size: Size) -> Option<Scene> {
+    Some(ring::draw(&viewer.model(), size))
+}
+
+/// Returns the messages on the ring of a scene at the present moment.
+pub fn moving_layer_of_ring(viewer: &Viewer, scene: &Scene) -> MovingLayer {
+    let ring = scene.ring.as_ref();
+    ring.map(|ring| ring.place_messages(&viewer.moving_messages())).unwrap_or_default()
 }

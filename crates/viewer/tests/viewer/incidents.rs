@@ -18,7 +18,7 @@ const FAULT_WORDS: [&str; 8] =
 
 fn screen(tab: &mut Tab) -> IncidentScreen {
     tab.wait_ms(1_000);
-    IncidentScreen::of(&tab.viewer).expect("an incident")
+    IncidentScreen::of(&tab.model(), tab.viewer.lab()).expect("an incident")
 }
 
 fn diagnose(tab: &mut Tab, cause: Cause, node: NodeId) -> (bool, String) {
@@ -31,7 +31,7 @@ pub(crate) fn the_cause_is_hidden(tab: &Tab) {
     let model = tab.model();
     assert!(model.guide.is_in_incident(), "{:?}", model.guide.lesson());
     assert!(model.snapshot.log.is_empty() && model.layout.dialog.is_none() && !model.playing);
-    let Some(screen) = IncidentScreen::of(&tab.viewer) else { return };
+    let Some(screen) = IncidentScreen::of(&tab.model(), tab.viewer.lab()) else { return };
     let shown = format!("{screen:?} {}", model.title);
     assert!(
         FAULT_WORDS.iter().all(|word| !shown.contains(word)) && !shown.contains("is_marked: true"),

@@ -53,7 +53,7 @@ pub(crate) fn incident_screen(runtime: &Runtime, model: &ViewModel) -> Html {
 }
 
 fn body(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
-    let screen = runtime.read(IncidentScreen::of)?;
+    let screen = runtime.read(|viewer| IncidentScreen::of(&viewer.model(), viewer.lab()))?;
     let frame = model.snapshot.lesson.as_ref()?;
     let lesson = frame.lesson.as_ref()?;
     let page = model.review_page().filter(|_| screen.review.is_some());

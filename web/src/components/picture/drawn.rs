@@ -4,7 +4,9 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use ringside_viewer::pictures::scene::{MovingLayer, Rect, Scene, Size, TextStyle};
-use ringside_viewer::pictures::{moving_layer_of, ring, scene_of, svg_number};
+use ringside_viewer::pictures::{
+    moving_layer_of, moving_layer_of_ring, scene_of, scene_of_ring, svg_number,
+};
 use ringside_viewer::{Part, Snapshot, Viewer};
 use web_sys::Element;
 use yew::prelude::*;
@@ -31,7 +33,7 @@ pub(crate) struct SceneSource {
 
 impl SceneSource {
     pub(crate) const RING: Self =
-        Self { name: "ring", scene: ring::scene, moving_layer: ring::moving_layer };
+        Self { name: "ring", scene: scene_of_ring, moving_layer: moving_layer_of_ring };
     pub(crate) const ANY_VIEW: Self =
         Self { name: "any view", scene: scene_of, moving_layer: moving_layer_of };
 }

@@ -5,7 +5,7 @@
 //! votes counted towards the quorum.
 
 mod details;
-pub(crate) mod names;
+mod names;
 mod reads;
 pub(crate) mod sentences;
 mod writes;

@@ -7,6 +7,7 @@ use ringside_store::{Key, Operation, Value};
 
 use crate::format::{Person, short_value};
 use crate::observers::OperationRecord;
+use crate::views::explain::sentences::payload_name;
 
 pub(super) fn value_name(value: &Value) -> String {
     short_value(value.as_str())
@@ -23,15 +24,6 @@ pub(super) fn operation_title(record: &OperationRecord) -> String {
         (None, Operation::Put) => text!("the write").to_owned(),
         (None, Operation::Delete) => text!("the delete").to_owned(),
         (None, _) => text!("the update").to_owned(),
-    }
-}
-
-/// Names what a write brings to the replicas: its value, `the delete` or `the update`.
-pub(crate) fn payload_name(write: &OperationRecord) -> String {
-    match &write.value {
-        _ if write.operation.is_update() => text!("the update").to_owned(),
-        Some(value) => value_name(value),
-        None => text!("the delete").to_owned(),
     }
 }
 

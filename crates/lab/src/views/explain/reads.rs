@@ -4,11 +4,10 @@ use ringside_language::{count, text};
 use ringside_store::settings::Order;
 use ringside_store::version::Siblings;
 
-use super::names::{
-    operation_title, payload_name, result_name, value_name, version_name, write_name,
-};
+use super::Explainer;
+use super::names::{operation_title, result_name, value_name, version_name, write_name};
+use super::sentences::{self, payload_name};
 use super::writes::{describe_arrivals, describe_write_quorum};
-use super::{Explainer, sentences};
 use crate::analysis::delivery::{Arrival, DeliveryState, arrival_before_sibling};
 use crate::analysis::{AcknowledgedWrite, SeenWrite, entries_of};
 use crate::format::{capitalised, client_name};

@@ -7,9 +7,18 @@ use ringside_store::version::Siblings;
 
 use crate::analysis::votes::{CoordinatorFault, MissingVote, has_pending_replicas};
 use crate::analysis::{Disagreement, DroppedWrite, Tiebreak, Unconfirmed};
-use crate::format::capitalised;
+use crate::format::{capitalised, short_value};
 use crate::lab::Lab;
 use crate::observers::OperationRecord;
+
+/// Names what a write brings to the replicas: its value, `the delete` or `the update`.
+pub(crate) fn payload_name(write: &OperationRecord) -> String {
+    match &write.value {
+        _ if write.operation.is_update() => text!("the update").to_owned(),
+        Some(value) => short_value(value.as_str()),
+        None => text!("the delete").to_owned(),
+    }
+}
 
 /// Says that a read returned the version of a write without an acknowledgement. `write_name` names that write.
 pub(crate) fn unconfirmed_write(write_name: &str, why: Unconfirmed) -> String {

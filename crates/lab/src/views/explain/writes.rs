@@ -8,8 +8,9 @@ use ringside_sim::{ClientId, Endpoint, EntryKind, Loss, Outcome};
 use ringside_store::settings::Order;
 use ringside_store::{NodeId, Operation, Response, UnavailableReason};
 
-use super::names::{operation_title, payload_name, write_name};
-use super::{Explainer, Explanation, sentences};
+use super::names::{operation_title, write_name};
+use super::sentences::{self, payload_name};
+use super::{Explainer, Explanation};
 use crate::analysis::delivery::{Arrival, Delivery, DeliveryState, arrivals};
 use crate::analysis::votes::{
     CoordinatorFault, MissingVote, has_pending_replicas, missing_votes, until_decided,

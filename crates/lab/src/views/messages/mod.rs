@@ -158,9 +158,4 @@ impl Lab {
         let later = self.journal(self.first_entry_of(request)..u64::MAX);
         later.filter(|entry| entry.kind.request() == Some(request)).cloned().collect()
     }
-
-    /// Returns the number of the entry from which to look for those of a request. Most of the journal is older.
-    pub(crate) fn first_entry_of(&self, request: RequestId) -> u64 {
-        self.observers.operation_log.get(request).map_or(0, |record| record.invoked.number)
-    }
 }

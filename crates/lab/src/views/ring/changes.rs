@@ -16,7 +16,7 @@ use super::settings::settings_caption;
 use crate::faults::{Aspect, Fault, Transition};
 use crate::format::{Person, capitalised, configured_duration, summarise_intervention};
 use crate::lab::Lab;
-use crate::views::explain::names::payload_name;
+use crate::views::explain::sentences::payload_name;
 use crate::views::frame::Frame;
 
 /// Whether a change gets a caption of its own. `entry` is the change's journal entry.

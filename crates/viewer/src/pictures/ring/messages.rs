@@ -10,9 +10,8 @@ use ringside_language::{count, text};
 use super::space::areas_around;
 use super::{PlacedNode, PlacedPerson, RingLayout};
 use crate::format;
-use crate::pictures::scene::{Dots, MovingLayer, Paint, Rect, Scene, Shape, TextStyle, arrow_head};
+use crate::pictures::scene::{Dots, MovingLayer, Paint, Rect, Shape, TextStyle, arrow_head};
 use crate::pictures::{Curve, Point, svg_point};
-use crate::viewer::Viewer;
 
 const HEIGHT: f64 = 24.0;
 /// The width of a value's mark in a message.
@@ -35,15 +34,6 @@ pub struct PlacedMessage {
     pub values: Vec<String>,
     /// The area that it takes.
     pub area: Rect,
-}
-
-/// Returns the messages on the ring of a scene at the present moment.
-pub fn moving_layer(viewer: &Viewer, scene: &Scene) -> MovingLayer {
-    scene
-        .ring
-        .as_ref()
-        .map(|ring| ring.place_messages(&viewer.moving_messages()))
-        .unwrap_or_default()
 }
 
 impl RingLayout {

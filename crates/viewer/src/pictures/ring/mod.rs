@@ -35,7 +35,7 @@ pub use geometry::Circle;
 pub use keys::KeyDot;
 pub(super) use layout::LayoutInput;
 pub use layout::{PlacedNode, RingLayout};
-pub use messages::{PlacedMessage, moving_layer};
+pub use messages::PlacedMessage;
 pub use people::{PERSON_OUTLINE, PlacedPerson};
 
 use super::Point;
@@ -43,7 +43,6 @@ use super::scene::{Rect, Scene, Size, Text};
 use super::values::ValueMarks;
 use crate::state::layout::DisplayMode;
 use crate::view_model::ViewModel;
-use crate::viewer::Viewer;
 use cards::Rooms;
 
 /// A ring that is being drawn into a scene.
@@ -57,19 +56,18 @@ pub(super) struct RingPicture<'view> {
     pub(super) holders: &'view [HolderFrame],
 }
 
-/// Lays out the Ring view without "Ranges". Unlike [`scene_of`](super::scene_of), it is a part of the first download.
-pub fn scene(viewer: &Viewer, size: Size) -> Option<Scene> {
-    let model = viewer.model();
+/// Lays out the Ring view without "Ranges".
+pub(crate) fn draw(model: &ViewModel, size: Size) -> Scene {
     let mut scene = Scene::new(size);
     let rooms = Rooms::new(size);
-    let mut picture = RingPicture::of_model(&mut scene, &model, rooms.ring, None);
+    let mut picture = RingPicture::of_model(&mut scene, model, rooms.ring, None);
     picture.draw_track_and_walk();
-    picture.draw_cluster(&model, None);
-    picture.draw_cards(&rooms, &model);
-    picture.draw_notes(&model);
+    picture.draw_cluster(model, None);
+    picture.draw_cards(&rooms, model);
+    picture.draw_notes(model);
     picture.label_keys();
     picture.finish();
-    Some(scene)
+    scene
 }
 
 impl<'view> RingPicture<'view> {
