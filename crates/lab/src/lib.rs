@@ -4,7 +4,7 @@
 //! time and takes [`Command`]s: requests to the store, faults, and changes of settings. A [`timeline::Timeline`] seeks
 //! to any time in a run, and a link reproduces the run elsewhere. Observers of the journal answer questions about the
 //! run: what each node holds ([`frame`]), which messages were sent ([`messages`]), why an operation ended as it did
-//! ([`explain`]), how versions relate ([`versions`]), whether the histories are linearizable ([`verdict`]), and how
+//! ([`why`]), how versions relate ([`versions`]), whether the histories are linearizable ([`verdict`]), and how
 //! stale the reads are ([`staleness`]).
 //!
 //! A run depends only on its scenario, its seed and its commands. The crate reads no clock, entropy, file or network,
@@ -38,21 +38,29 @@ pub mod escape;
 pub mod export;
 pub mod faults;
 pub mod format;
+pub mod frame;
+pub mod guarantees;
 mod lab;
 pub mod model_checking;
 mod observers;
+mod panels;
 pub mod plot;
+pub mod present;
 mod run;
 pub mod scenario;
+mod sentences;
 pub mod story;
 pub mod timeline;
 pub mod twins;
+pub mod verdict;
 mod views;
 
 pub use analysis::fault_history;
 pub use format::Person;
+pub use frame::Focus;
 pub use lab::Lab;
 pub use observers::{Anomaly, Interest};
+pub use panels::*;
 pub use ringside_checker as checker;
 pub use ringside_sim::{
     ClientId, Contents, CoordinatorChoice, Digest, Endpoint, Entry, EntryKind, InFlight,
@@ -73,5 +81,4 @@ pub use scenario::{
     BUILT_IN, BuiltIn, Command, DirectedLink, Planned, Scenario, ScenarioError, UserRequest,
 };
 pub use story::pace;
-pub use views::frame::Focus;
 pub use views::*;

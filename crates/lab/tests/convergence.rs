@@ -1,6 +1,6 @@
 //! The good thing happens: writes succeed and repairs finish, also where a dial or a second fault is in the way.
 
-use ringside_lab::hash_ring::lagging_copy_counts;
+use ringside_lab::ring::ranges::lagging_copy_counts;
 use ringside_lab::{Command, Duration, Focus, Instant, Lab, NodeId, Scenario};
 use serde_json::{Value, json};
 

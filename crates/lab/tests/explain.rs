@@ -2,11 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use ringside_lab::explain;
-use ringside_lab::explain::Explanation;
 use ringside_lab::scenario::LatencyModel;
+use ringside_lab::why::Explanation;
 use ringside_lab::{
-    BUILT_IN, BuiltIn, Command, Duration, EntryKind, Instant, Lab, NodeId, RequestId,
+    BUILT_IN, BuiltIn, Command, Duration, EntryKind, Instant, Lab, NodeId, RequestId, why,
 };
 
 /// Opens three nodes that replicate every key, with R = W = 1 and delays of 10 ms.
@@ -43,7 +42,7 @@ fn get(lab: &mut Lab, through: NodeId) -> RequestId {
 }
 
 fn explain(lab: &Lab, request: RequestId) -> Explanation {
-    explain::explain(lab, request).expect("the journal reaches back to it")
+    why::explain(lab, request).expect("the journal reaches back to it")
 }
 
 /// Asserts the heading, followed by the reasons.
@@ -304,7 +303,7 @@ fn every_card_of_the_built_in_scenarios_is_short() {
             });
             // A workload repeats itself, so the latest operations of each step are enough.
             for request in requests.into_iter().rev().take(6) {
-                let Some(explanation) = explain::explain(&lab, request) else { continue };
+                let Some(explanation) = why::explain(&lab, request) else { continue };
                 assert_is_short(&explanation, built_in.name);
                 let card = format!("{} {}", explanation.heading, explanation.reasons.join(" "));
                 kinds.extend(KINDS.into_iter().filter(|kind| card.contains(kind)));

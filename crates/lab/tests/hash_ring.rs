@@ -3,10 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
-use ringside_lab::hash_ring;
-use ringside_lab::hash_ring::hash_ring_data;
-use ringside_lab::hash_ring::last_member_change;
-use ringside_lab::hash_ring::{Agreement, HashRingData};
+use ringside_lab::ring::ranges;
+use ringside_lab::ring::ranges::{Agreement, HashRingData, hash_ring_data, last_member_change};
 use ringside_lab::settings::Order;
 use ringside_lab::{BuiltIn, Command, Duration, Focus, Instant, Lab, NodeId};
 use ringside_sim::{Entry, EntryKind};
@@ -136,7 +134,7 @@ proptest! {
         prop_assert_eq!(some.keys.len(), most.min(all.keys.len()));
         prop_assert_eq!(some.key_count, all.key_count);
         prop_assert!(all.keys.iter().all(|point| !point.stands_out || point.agreement != Agreement::Full));
-        let worth = |point: &hash_ring::KeyPoint| (point.stands_out, point.request_count);
+        let worth = |point: &ranges::KeyPoint| (point.stands_out, point.request_count);
         let least = some.keys.iter().map(worth).min();
         let left: Vec<_> = all.keys.iter().filter(|point| !some.keys.contains(point)).collect();
         prop_assert_eq!(left.len() + some.keys.len(), all.keys.len());
@@ -223,8 +221,7 @@ fn a_handover_lists_exactly_the_keys_that_get_another_owner() {
             assert!(lab.step(), "a node joins in {name}");
         }
         let after = lab.cluster().ring();
-        let handover =
-            hash_ring::handover(&lab, last_member_change(&lab).expect("a node has joined"));
+        let handover = ranges::handover(&lab, last_member_change(&lab).expect("a node has joined"));
         let nodes = before.nodes().len() as u64;
         let mut moved_by_modulo = 0;
         for number in 0..5_000 {

@@ -2,9 +2,9 @@
 //! commands of a schedule.
 
 use proptest::prelude::*;
-use ringside_lab::explain::explain;
 use ringside_lab::frame::log;
 use ringside_lab::timeline::Timeline;
+use ringside_lab::why::explain;
 use ringside_lab::{
     BUILT_IN, Command, Duration, Endpoint, Focus, InFlight, Instant, Lab, NodeId, Planned, Scenario,
 };

@@ -1,8 +1,8 @@
 //! Stepping by messages of an operation and by operations, compared with the whole journal.
 
 use proptest::prelude::*;
-use ringside_lab::explain::explain;
 use ringside_lab::timeline::{Landmark, SearchBack, SearchForward, Timeline};
+use ringside_lab::why::explain;
 use ringside_lab::{BuiltIn, Duration, Instant, Lab, MessageKind, RequestId};
 use ringside_sim::EntryKind;
 

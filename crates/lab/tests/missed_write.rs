@@ -2,11 +2,11 @@
 
 use proptest::prelude::*;
 use ringside_lab::answers::{Answer, Recorder};
-use ringside_lab::explain::explain;
 use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_lab::messages::related_operations;
 use ringside_lab::ring::{Narration, ring_frame};
 use ringside_lab::timeline::Timeline;
+use ringside_lab::why::explain;
 use ringside_lab::{Anomaly, Focus, Instant, Lab, RequestId, Scenario};
 use serde_json::{Value as Json, json};
 

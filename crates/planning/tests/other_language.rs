@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ringside_lab::explain::explain;
 use ringside_lab::frame::log;
 use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::guarantees::invariants_of_all_keys;
 use ringside_lab::twins::Twins;
+use ringside_lab::why::explain;
 use ringside_lab::{BUILT_IN, Command, Duration, Focus, Instant, Lab, NodeId, Planned, Scenario};
 use ringside_language::{Language, choose, in_english};
 use ringside_planning::report::{ReportFormat, Subject, report};

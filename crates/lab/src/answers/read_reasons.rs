@@ -17,7 +17,7 @@ use super::{describe_values, values_of};
 use crate::analysis::{OperationAnalysis, Tiebreak};
 use crate::format::{capitalised, client_name, client_text, describe_value, first_few, list};
 use crate::observers::{Anomaly, OperationRecord, describe_anomalies};
-use crate::views::explain::sentences::{self, payload_name};
+use crate::sentences::{self, payload_name};
 
 /// The maximum number of nodes that a sentence lists by name.
 const MAX_NAMED_NODES: usize = 5;

@@ -7,7 +7,7 @@ use ringside_store::{Response, UnavailableReason};
 use super::record::RecordedRequest;
 use crate::analysis::votes;
 use crate::format::{capitalised, client_name, list};
-use crate::views::explain::sentences::{missing_votes, sloppy_quorum};
+use crate::sentences::{missing_votes, sloppy_quorum};
 
 /// Explains how a request ended. An ordinary success needs no sentence.
 pub(super) fn of_outcome(request: &RecordedRequest) -> Vec<String> {

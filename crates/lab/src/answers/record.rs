@@ -5,8 +5,8 @@ use ringside_sim::{Entry, Outcome};
 
 use super::Status;
 use crate::format::{client_name, client_text, describe_update_command, describe_value};
+use crate::frame::{OperationFrame, operation_frame};
 use crate::observers::OperationRecord;
-use crate::views::frame::{OperationFrame, operation_frame};
 
 /// A request with its journal entries.
 #[derive(Debug)]

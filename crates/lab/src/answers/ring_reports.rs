@@ -6,10 +6,10 @@ use ringside_store::{NodeId, Position, Range, Ring};
 
 use super::{Report, ReportSubject};
 use crate::format::{client_text, first_few, percent};
+use crate::frame::FULL_TURN;
 use crate::lab::Lab;
 use crate::scenario::{Command, Scenario};
-use crate::views::frame::FULL_TURN;
-use crate::views::hash_ring::transfers;
+use crate::views::ring::ranges::transfers;
 
 /// The maximum number of ranges, tokens or keys that a sentence lists.
 pub(super) const MAX_LISTED: usize = 8;

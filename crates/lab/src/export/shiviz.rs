@@ -13,7 +13,7 @@ use ringside_sorted::SortedMap;
 use ringside_store::Names;
 
 use crate::format::{self, Person};
-use crate::views::frame::log;
+use crate::frame::log;
 
 /// A vector clock: the number of known events of each host.
 type VectorClock = SortedMap<Endpoint, u64>;

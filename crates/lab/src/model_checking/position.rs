@@ -7,7 +7,7 @@ use ringside_store::{Instant, NodeId};
 
 use super::replay::BegunOperation;
 use super::{Puzzle, Replay, SentMessage};
-use crate::views::frame::operation_frame;
+use crate::frame::operation_frame;
 use crate::views::messages::build::messages_data;
 use crate::views::messages::{MessageEnding, MessagesData};
 use crate::views::versions::{LineageVersion, lineage};

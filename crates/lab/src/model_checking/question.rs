@@ -6,10 +6,10 @@ use strum::IntoStaticStr;
 
 use super::Script;
 use crate::format::Person;
+use crate::guarantees::Invariant;
 use crate::lab::Lab;
 use crate::observers::{Anomaly, FirstAnomaly};
 use crate::story::{OperationFilter, Trigger};
-use crate::views::guarantees::Invariant;
 
 /// Something that may happen in some order of messages.
 #[derive(

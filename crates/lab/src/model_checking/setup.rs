@@ -7,10 +7,10 @@ use ringside_store::{Duration, NodeId, Quorum, Settings};
 use serde::{Deserialize, Serialize};
 
 use super::{ModelCheckError, Question, Script};
+use crate::frame::{Focus, Frame};
 use crate::lab::Lab;
 use crate::scenario::check::checked_quorum;
 use crate::scenario::{Clock, Cluster, Command, Event, Scenario, Service, Skew, Tokens};
-use crate::views::frame::{Focus, Frame};
 
 /// The maximum number of replicas that model checking supports.
 pub const MAX_REPLICAS: u16 = 5;

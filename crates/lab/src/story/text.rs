@@ -7,7 +7,7 @@ use ringside_language::text;
 use ringside_store::Operation;
 
 use super::{ClusterChange, NodeFilter, OperationFilter, Trigger};
-use crate::views::guarantees::Invariant;
+use crate::guarantees::Invariant;
 
 impl Trigger {
     /// Returns this trigger restricted to one key, or `None` if the trigger is not about operations.

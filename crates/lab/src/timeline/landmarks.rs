@@ -10,8 +10,8 @@ use ringside_store::{Event, Instant, NodeId, RequestId};
 
 use super::{EntrySeek, Timeline};
 use crate::lab::{JOURNAL_CAPACITY, Lab};
-use crate::views::explain;
-use crate::views::explain::Explanation;
+use crate::panels::why;
+use crate::panels::why::Explanation;
 
 /// A kind of journal entry that the user can jump to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -216,7 +216,7 @@ impl Timeline {
             oldest_entry == 0 || entries_written - oldest_entry >= JOURNAL_CAPACITY;
         let replayed = (!has_full_journal).then(|| self.with_full_journal());
         let lab = replayed.as_ref().unwrap_or(&self.lab);
-        let mut explanation = explain::explain(lab, request)?;
+        let mut explanation = why::explain(lab, request)?;
         self.add_linearizability_note(&mut explanation, lab.checker.anomalies.for_request(request));
         Some(explanation)
     }

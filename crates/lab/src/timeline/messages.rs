@@ -5,7 +5,7 @@ use ringside_store::{Duration, Event, RequestId};
 
 use super::Timeline;
 use crate::lab::Lab;
-use crate::views::inspect::MessageContents;
+use crate::panels::inspector::MessageContents;
 use crate::views::messages::{Arrow, MessagesData, Page, PagePosition, build, page_of};
 
 /// The maximum number of journal entries that a copy of the run writes while it looks for the end of the operations.

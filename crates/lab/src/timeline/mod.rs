@@ -24,7 +24,7 @@ use ringside_store::{Instant, RequestId};
 use crate::lab::Lab;
 use crate::run::{CommandError, LinkError};
 use crate::scenario::Command;
-use crate::views::verdict::ViolatingAnswer;
+use crate::verdict::ViolatingAnswer;
 use checkpoints::Checkpoints;
 
 /// The number of journal entries that one slice of a seek replays. This is a few milliseconds of work.

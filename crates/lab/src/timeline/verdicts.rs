@@ -6,11 +6,11 @@ use ringside_language::text;
 use ringside_store::RequestId;
 
 use super::{Mark, MarkKind, Timeline};
+use crate::frame::log::log_with_anomalies;
+use crate::frame::{Focus, Frame, LogFilter, LogLine};
 use crate::observers::Anomaly;
-use crate::views::explain::Explanation;
-use crate::views::frame::log::log_with_anomalies;
-use crate::views::frame::{Focus, Frame, LogFilter, LogLine};
-use crate::views::verdict::{Verdict, ViolatingAnswer};
+use crate::panels::why::Explanation;
+use crate::verdict::{Verdict, ViolatingAnswer};
 
 impl Timeline {
     /// Checks the history of a key so far, as [`Lab::verdict`](crate::Lab::verdict) does. The answer that made the

@@ -7,8 +7,8 @@ use ringside_language::{count, text};
 use ringside_sorted::sort_by_key;
 use ringside_store::{Node, NodeId, Status};
 
-use super::hash_ring::last_member_change;
 use super::ring::list_nodes;
+use super::ring::ranges::last_member_change;
 use crate::analysis::fault_history::former_quorums;
 use crate::faults::{Fault, clean_sides};
 use crate::lab::Lab;

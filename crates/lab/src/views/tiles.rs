@@ -9,11 +9,11 @@ use ringside_store::merkle::Tree;
 use ringside_store::version::{Siblings, Version};
 use ringside_store::{NodeId, Value};
 
-use super::frame::{Frame, Vote};
 use super::merkle::{keys_that_differ, replicas_that_differ};
 use super::ring::{RingFrame, list_nodes};
 use crate::analysis::entries_of;
 use crate::format::{describe_value_within, rough_share_of, short_value, thousands};
+use crate::frame::{Frame, Vote};
 use crate::lab::Lab;
 use crate::observers::Phase;
 use crate::views::merkle::SMALL_TREE_DEPTH;

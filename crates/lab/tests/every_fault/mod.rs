@@ -6,10 +6,10 @@ mod facts;
 
 use std::collections::BTreeSet;
 
-use ringside_lab::explain::explain;
 use ringside_lab::ring::{Narration, ring_frame};
 use ringside_lab::scenario::{Clock, LatencyModel, Skew, Tokens};
 use ringside_lab::settings::Holder;
+use ringside_lab::why::explain;
 use ringside_lab::{
     Command, DirectedLink, Duration, Focus, Lab, NodeId, Operation, Person, RequestId, Scenario,
 };

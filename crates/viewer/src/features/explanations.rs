@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use ringside_lab::RequestId;
-use ringside_lab::explain::Explanation;
 use ringside_lab::frame::OperationFrame;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
+use ringside_lab::why::Explanation;
 
 use super::{Feature, Snapshot};
 use crate::session::{Change, Session};

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use ringside_lab::answers::{KeyHoldings, holdings_of};
 use ringside_lab::frame::OperationFrame;
-use ringside_lab::inspect::MessageContents;
+use ringside_lab::inspector::MessageContents;
 use ringside_lab::messages::{
     MessagesData, Page, PagePosition, Step, StepKind, related_operations,
 };

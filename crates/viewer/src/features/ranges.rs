@@ -8,12 +8,10 @@ pub use crate::message::RangesMessage;
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::hash_ring;
-use ringside_lab::hash_ring::hash_ring_data;
-use ringside_lab::hash_ring::last_member_change;
-use ringside_lab::hash_ring::{Handover, HashRingData, LargestShare, MemberChange};
-use ringside_lab::ring::join_progress;
-use ringside_lab::ring::{Caption, Join, RingToken, Topic};
+use ringside_lab::ring::ranges::{
+    Handover, HashRingData, LargestShare, MemberChange, hash_ring_data, last_member_change,
+};
+use ringside_lab::ring::{Caption, Join, RingToken, Topic, join_progress, ranges};
 use ringside_lab::scenario::PlacedTokens;
 use ringside_lab::sorted::sort_by_key;
 use ringside_lab::{Lab, NodeId, Token};
@@ -114,7 +112,7 @@ impl Ranges {
             cached_members != members || handover.change != change
         });
         let (_, handover) = self.cached_handover.get_or_insert_with(|| {
-            (members.to_vec(), Rc::new(hash_ring::handover(session.lab(), change)))
+            (members.to_vec(), Rc::new(ranges::handover(session.lab(), change)))
         });
         Some(handover.clone())
     }

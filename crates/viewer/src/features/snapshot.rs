@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
 use ringside_lab::guarantees::InvariantStatus;
-use ringside_lab::hash_ring::{KeyPoint, key_sample, lagging_copy_counts};
+use ringside_lab::ring::ranges::{KeyPoint, key_sample, lagging_copy_counts};
 use ringside_lab::ring::{AnswerFrame, Caption, RingFrame, Topic};
 use ringside_lab::slo::{Sli, SloStatusOf};
 use ringside_lab::story::opening::OpeningStage;

@@ -2,7 +2,7 @@
 
 use ringside_lab::format::rough_share_of;
 use ringside_lab::frame::{Frame, NodeFrame};
-use ringside_lab::inspect::{KeyContents, node_contents};
+use ringside_lab::inspector::{KeyContents, node_contents};
 use ringside_lab::ring::Caption;
 use ringside_lab::staleness::present_node_figures;
 

@@ -1,7 +1,7 @@
 //! The details of "Ranges": the shares of the nodes, the ranges that are being fetched, and the keys.
 
 use ringside_lab::frame::{Frame, NodeFrame};
-use ringside_lab::hash_ring::{Agreement, FetchFrame, HashRingData, HashRingNode, KeyPoint};
+use ringside_lab::ring::ranges::{Agreement, FetchFrame, HashRingData, HashRingNode, KeyPoint};
 use ringside_lab::sorted::sort_by_key;
 use ringside_language::{count, text};
 use ringside_viewer::format;

@@ -21,9 +21,9 @@ use ringside_store::merkle::Tree;
 use ringside_store::version::Siblings;
 use ringside_store::{BucketSize, Instant, NodeId, PayloadSize, Range, RequestId};
 
+use crate::frame::{FULL_TURN, VersionFrame, version_frames};
 use crate::lab::Lab;
 use crate::observers::merkle::{ExchangeRecord, SentMessage};
-use crate::views::frame::{FULL_TURN, VersionFrame, version_frames};
 use present::held_at;
 
 /// A summary of an exchange, for a list.

@@ -13,8 +13,8 @@ use super::{
     DifferingKeyFrame, ExchangeFrame, RangeSummary, TreesFrame, bytes_frame, range_summary,
     select_range, winner,
 };
+use crate::frame::{VersionFrame, version_frames};
 use crate::lab::Lab;
-use crate::views::frame::{VersionFrame, version_frames};
 
 /// The maximum number of differing keys that are listed.
 const MAX_KEYS: usize = 128;

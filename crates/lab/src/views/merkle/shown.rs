@@ -7,8 +7,8 @@ use ringside_store::{Key, NodeId, RequestId};
 use super::present::{held_at, node_view, trees_at};
 use super::{Difference, ExchangeFrame, SMALL_TREE_DEPTH};
 use crate::format::stamp;
+use crate::frame::VersionFrame;
 use crate::lab::Lab;
-use crate::views::frame::VersionFrame;
 
 /// The present trees of one range at two nodes. Each pair of values is in the order of `ends`.
 #[derive(Clone, Debug, PartialEq)]

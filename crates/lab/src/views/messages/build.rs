@@ -7,9 +7,9 @@ use ringside_store::{Event, NodeId, Operation, Response};
 
 use super::{Arrow, MessageEnding, MessagesData, MissedWrite, Step, StepKind};
 use crate::analysis::OperationAnalysis;
+use crate::frame::operation_frame;
 use crate::lab::Lab;
 use crate::observers::Anomaly;
-use crate::views::frame::operation_frame;
 
 /// Builds the view's data, without faults and anomalies, from one list of entries for each task. No list may be empty.
 pub(crate) fn messages_data(lab: &Lab, tasks: &[Vec<Entry>]) -> MessagesData {

@@ -11,8 +11,8 @@ mod related;
 use ringside_sim::{Contents, Endpoint, Entry, Loss, MessageId, MessageKind};
 use ringside_store::{Duration, Instant, NodeId, RequestId};
 
+use crate::frame::OperationFrame;
 use crate::lab::Lab;
-use crate::views::frame::OperationFrame;
 pub use faults::FaultMark;
 pub(crate) use page::page_of;
 pub use page::{Page, PagePosition};

@@ -4,9 +4,9 @@ use ringside_sim::EntryKind;
 use ringside_store::{Instant, RequestId};
 
 use crate::analysis::{OperationAnalysis, entries_of};
+use crate::frame::OperationFrame;
 use crate::lab::Lab;
 use crate::observers::Anomaly;
-use crate::views::frame::OperationFrame;
 
 /// The maximum number of operations that are shown together.
 const MAX_OPERATIONS: usize = 3;

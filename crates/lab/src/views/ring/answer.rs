@@ -8,9 +8,9 @@ use ringside_store::{Duration, Level, NodeId, Operation, RequestId};
 use super::requests::OperationContext;
 use super::wait::Wait;
 use crate::format::Person;
+use crate::frame::{OperationFrame, ReplicaProgress, ReplicaRequest, Vote};
 use crate::lab::Lab;
 use crate::observers::OperationRecord;
-use crate::views::frame::{OperationFrame, ReplicaProgress, ReplicaRequest, Vote};
 
 /// An operation as its client sees it.
 #[derive(Clone, Debug, PartialEq)]

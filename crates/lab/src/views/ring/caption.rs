@@ -18,8 +18,8 @@ use super::repairs::Repair;
 use super::repairs::last_repair;
 use super::repairs::repairs_under_way;
 use crate::format::{client_text, first_few, list, short_value, shortened};
+use crate::frame::{Frame, OperationFrame};
 use crate::lab::Lab;
-use crate::views::frame::{Frame, OperationFrame};
 
 /// The maximum number of nodes or values that a caption lists by name.
 const MAX_LISTED: usize = 3;

@@ -15,9 +15,9 @@ use super::join::{larger_n_caption, smaller_n_caption};
 use super::settings::settings_caption;
 use crate::faults::{Aspect, Fault, Transition};
 use crate::format::{Person, capitalised, configured_duration, summarise_intervention};
+use crate::frame::Frame;
 use crate::lab::Lab;
-use crate::views::explain::sentences::payload_name;
-use crate::views::frame::Frame;
+use crate::sentences::payload_name;
 
 /// Whether a change gets a caption of its own. `entry` is the change's journal entry.
 pub(super) fn has_caption(lab: &Lab, entry: &Entry, change: &Intervention) -> bool {

@@ -8,8 +8,8 @@ use super::caption::Caption;
 use super::changes::quorum_warning;
 use super::holdings::ReplicaVersions;
 use crate::format::capitalised;
+use crate::frame::{Frame, NodeGroup};
 use crate::lab::Lab;
-use crate::views::frame::{Frame, NodeGroup};
 
 /// Returns the caption for a crash or a restart at the time `at`, if it completes the crash or the restart of a group.
 pub(super) fn group_caption(

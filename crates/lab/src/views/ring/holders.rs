@@ -5,8 +5,8 @@ use ringside_store::version::{Siblings, Version};
 use ringside_store::{Key, NodeId, Status};
 
 use crate::format::stamp;
+use crate::frame::OperationFrame;
 use crate::lab::Lab;
-use crate::views::frame::OperationFrame;
 
 /// A node that holds the key, or is asked for it.
 #[derive(Clone, Debug, PartialEq)]

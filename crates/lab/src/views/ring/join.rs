@@ -7,8 +7,8 @@ use ringside_store::{Key, NodeId, Status};
 
 use super::caption::{Caption, list_nodes};
 use crate::analysis::fault_history::previous_quorum;
+use crate::frame::Frame;
 use crate::lab::Lab;
-use crate::views::frame::Frame;
 
 /// The progress of a join.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

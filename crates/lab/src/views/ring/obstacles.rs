@@ -8,8 +8,8 @@ use super::holders::Divergence;
 use super::holdings::{ReplicaVersions, replica_versions};
 use super::repairs::can_arrive;
 use crate::analysis::fault_history::settings_at;
+use crate::frame::{OperationFrame, Vote};
 use crate::lab::Lab;
-use crate::views::frame::{OperationFrame, Vote};
 
 /// Says why no repair reaches a stale replica of a key, if hinted handoff or anti-entropy is on.
 pub(crate) fn repair_obstacle(lab: &Lab, key: &Key) -> Option<String> {

@@ -12,8 +12,8 @@ use super::caption::{Caption, list_nodes, list_sibling_values};
 use super::holdings::ReplicaVersions;
 use super::holdings::replica_versions;
 use crate::analysis::entries_of;
+use crate::frame::{OperationFrame, operation_frame};
 use crate::lab::Lab;
-use crate::views::frame::{OperationFrame, operation_frame};
 
 /// One step in delivering a key to a replica that lacks it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

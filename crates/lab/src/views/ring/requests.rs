@@ -21,10 +21,10 @@ use crate::analysis::{AcknowledgedWrite, OperationAnalysis, Unconfirmed};
 use crate::format::{
     Person, capitalised, failed_write_rule, short_value, timestamp, update_clause, wait,
 };
+use crate::frame::{OperationFrame, Vote};
 use crate::lab::Lab;
 use crate::observers::{Anomaly, describe_anomalies};
-use crate::views::explain::sentences::{coordinator_fault, raised_quorum, sloppy_quorum};
-use crate::views::frame::{OperationFrame, Vote};
+use crate::sentences::{coordinator_fault, raised_quorum, sloppy_quorum};
 
 /// An operation, with the context needed to write its caption.
 pub(super) struct OperationContext<'run> {

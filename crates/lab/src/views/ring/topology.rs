@@ -6,8 +6,8 @@ use ringside_sorted::sort_by_key;
 use ringside_store::{Key, NodeId, Position, Token};
 
 use crate::format::Person;
+use crate::frame::{FULL_TURN, Frame, NodeGroup};
 use crate::lab::Lab;
-use crate::views::frame::{FULL_TURN, Frame, NodeGroup};
 
 /// The maximum number of tokens that are listed. More could not be told apart in a picture.
 const MAX_LISTED_TOKENS: usize = 1_024;

@@ -8,9 +8,9 @@ use super::caption::list_nodes;
 use super::requests::OperationContext;
 use crate::analysis::fault_history::faults_before;
 use crate::faults::Fault;
+use crate::frame::Vote;
 use crate::lab::Lab;
 use crate::observers::OperationRecord;
-use crate::views::frame::Vote;
 
 /// The time from a request to its answer, or to the present.
 #[derive(Clone, Debug, PartialEq)]

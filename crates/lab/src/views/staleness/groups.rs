@@ -6,8 +6,8 @@ use ringside_store::NodeId;
 use super::changes::{ClusterChange, Subject};
 use crate::analysis::fault_history::faults_at;
 use crate::faults::Fault;
+use crate::frame::NodeGroup;
 use crate::lab::Lab;
-use crate::views::frame::NodeGroup;
 
 /// Finds the changes of one moment that together stop or restart a group. The last gets the group's name, and the others
 /// become its side effects.

@@ -13,7 +13,7 @@ use serde::Serialize;
 use super::{Phase, RepairCounts};
 use crate::lab::Lab;
 use crate::observers::metrics::{NodeTotals, SECOND_US};
-use crate::views::hash_ring::lagging_copy_counts;
+use crate::views::ring::ranges::lagging_copy_counts;
 
 /// The number of whole seconds whose requests the present figures cover, besides the current second.
 pub const RECENT_SECONDS: u64 = 10;

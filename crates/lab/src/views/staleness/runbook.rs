@@ -17,8 +17,8 @@ use crate::format::{
     bytes, configured_duration, duration, first_few, fixed, list, measured_duration, percent,
     rounded,
 };
+use crate::frame::{Focus, Frame, NodeFrame};
 use crate::lab::Lab;
-use crate::views::frame::{Focus, Frame, NodeFrame};
 
 /// The maximum number of nodes or links that an entry lists by name.
 const MAX_LISTED: usize = 4;

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use ringside_lab::explain::Explanation;
 use ringside_lab::frame::{Frame, OperationFrame, OutcomeFrame};
 use ringside_lab::scenario::Workload;
+use ringside_lab::why::Explanation;
 use ringside_lab::{BuiltIn, Command, Instant, NodeId, Settings};
 use ringside_viewer::features::explanations::Why;
 use ringside_viewer::features::files::FileMessage;

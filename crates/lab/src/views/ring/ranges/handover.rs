@@ -4,8 +4,8 @@ use ringside_sim::{EntryKind, Intervention};
 use ringside_sorted::sort_by;
 use ringside_store::{Instant, NodeId, Position, Ring, Token};
 
+use crate::frame::FULL_TURN;
 use crate::lab::Lab;
-use crate::views::frame::FULL_TURN;
 
 /// The request that a node join the ring or leave it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

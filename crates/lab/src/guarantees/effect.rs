@@ -44,7 +44,7 @@ impl ReadGuarantee {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::views::guarantees::Exception;
+    use crate::guarantees::Exception;
 
     fn effect((n, r, w): (u16, u16, u16), exceptions: Vec<Exception>) -> String {
         let quorum = Quorum::new(n, r, w).expect("possible sizes");

@@ -7,7 +7,7 @@ use ringside_store::{Key, Operation, Value};
 
 use crate::format::{Person, short_value};
 use crate::observers::OperationRecord;
-use crate::views::explain::sentences::payload_name;
+use crate::sentences::payload_name;
 
 pub(super) fn value_name(value: &Value) -> String {
     short_value(value.as_str())

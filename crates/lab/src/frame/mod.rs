@@ -35,9 +35,9 @@ use ringside_store::{
 };
 
 use crate::format::bracketed;
+use crate::guarantees::{CentresGuarantee, ReadGuarantee};
 use crate::observers::Anomaly;
 use crate::scenario::{LatencyModel, Legs, Service, Workload};
-use crate::views::guarantees::{CentresGuarantee, ReadGuarantee};
 
 /// The state of a run at one moment, apart from the messages in flight.
 #[derive(Clone, Debug, PartialEq)]

@@ -6,13 +6,13 @@ use ringside_store::version::Siblings;
 
 use super::Explainer;
 use super::names::{operation_title, result_name, value_name, version_name, write_name};
-use super::sentences::{self, payload_name};
 use super::writes::{describe_arrivals, describe_write_quorum};
 use crate::analysis::delivery::{Arrival, DeliveryState, arrival_before_sibling};
 use crate::analysis::{AcknowledgedWrite, SeenWrite, entries_of};
 use crate::format::{capitalised, client_name};
+use crate::frame::operation_frame;
 use crate::observers::{Anomaly, OperationRecord};
-use crate::views::frame::operation_frame;
+use crate::sentences::{self, payload_name};
 use crate::views::ring::list_nodes;
 
 impl Explainer<'_> {

@@ -9,16 +9,16 @@ use ringside_store::settings::Order;
 use ringside_store::{NodeId, Operation, Response, UnavailableReason};
 
 use super::names::{operation_title, write_name};
-use super::sentences::{self, payload_name};
 use super::{Explainer, Explanation};
 use crate::analysis::delivery::{Arrival, Delivery, DeliveryState, arrivals};
 use crate::analysis::votes::{
     CoordinatorFault, MissingVote, has_pending_replicas, missing_votes, until_decided,
 };
 use crate::format::{capitalised, client_name};
+use crate::frame::OperationFrame;
 use crate::lab::Lab;
 use crate::observers::{Anomaly, OperationRecord};
-use crate::views::frame::OperationFrame;
+use crate::sentences::{self, payload_name};
 use crate::views::ring::list_nodes;
 
 /// A journal entry number that lies after every entry so far.

@@ -20,7 +20,7 @@ pub(super) use table::{KeyKind, tolerates};
 use super::exceptions::hazards_of_invariants;
 use crate::format::{client_text, moment};
 use crate::lab::Lab;
-use crate::views::verdict::Verdict;
+use crate::verdict::Verdict;
 use findings::finding;
 use table::why_not_guaranteed;
 

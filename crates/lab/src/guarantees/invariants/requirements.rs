@@ -4,8 +4,8 @@ use ringside_language::{count, text};
 use ringside_store::settings::{Order, Settings};
 
 use crate::format::configured_duration;
+use crate::guarantees::Exception;
 use crate::observers::hazards::Setup;
-use crate::views::guarantees::Exception;
 
 /// A property of the settings. [`Self::why_unmet`] says what each is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -13,11 +13,10 @@ use super::{
     Frame, HintFrame, HintStage, KeyFrame, NodeFrame, NodeGroup, OperationDeadline, OperationFrame,
     PlannedCommandFrame, ReplicaFrame, operation_frame, version_frames,
 };
+use crate::guarantees::{centres_guarantee, read_guarantee};
 use crate::lab::Lab;
 use crate::observers::metrics::RingReport;
 use crate::run::PlannedCommand;
-use crate::views::guarantees::centres_guarantee;
-use crate::views::guarantees::read_guarantee;
 
 /// The number of positions on the ring: 2^64.
 pub(crate) const FULL_TURN: f64 = 18_446_744_073_709_551_616.0;

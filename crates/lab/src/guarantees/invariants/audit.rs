@@ -4,9 +4,9 @@ use ringside_store::Instant;
 
 use super::table::{KeyKind, why_not_guaranteed};
 use super::{Invariant, Violation, why_key_lacks};
+use crate::guarantees::Exception;
 use crate::lab::Lab;
 use crate::observers::hazards::Moment;
-use crate::views::guarantees::Exception;
 
 /// Whether a guarantee covered a violation.
 #[derive(Clone, Debug, PartialEq, Eq)]

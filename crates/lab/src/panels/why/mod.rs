@@ -7,7 +7,6 @@
 mod details;
 mod names;
 mod reads;
-pub(crate) mod sentences;
 mod writes;
 
 use ringside_language::text;
@@ -17,9 +16,9 @@ use serde::Serialize;
 
 use crate::analysis::{OperationAnalysis, entries_of};
 use crate::format::client_name;
+use crate::frame::{OperationFrame, operation_frame};
 use crate::lab::Lab;
 use crate::observers::Anomaly;
-use crate::views::frame::{OperationFrame, operation_frame};
 use crate::views::ring::{repair_obstacle, sloppy_obstacle};
 use names::{operation_title, result_name};
 

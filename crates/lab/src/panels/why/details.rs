@@ -17,8 +17,8 @@ use crate::format::{
     capitalised, client_name, client_text, joined, measured_duration, moment, operation_name,
     read_result, stamp,
 };
+use crate::frame::Vote;
 use crate::observers::describe_anomalies;
-use crate::views::frame::Vote;
 
 impl Explainer<'_> {
     /// Lists the details, the earliest cause first.

@@ -4,9 +4,9 @@
 
 use super::Invariant;
 use super::requirements::Requirement;
+use crate::guarantees::Exception;
 use crate::lab::Lab;
 use crate::observers::hazards::{Hazard, Setup};
-use crate::views::guarantees::Exception;
 
 /// A kind of key. Keys of one kind have the same guarantees.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -10,9 +10,9 @@ pub use ringside_staleness::oracle::Agreement;
 use ringside_staleness::oracle::KeyStatus;
 use ringside_store::{Fetch, Instant, Node, NodeId, Status};
 
+use crate::frame::FULL_TURN;
 use crate::lab::Lab;
 use crate::observers::metrics::RingsideStore;
-use crate::views::frame::FULL_TURN;
 use crate::views::ring::key_count;
 use ringside_sorted::sort_by_key;
 

@@ -8,7 +8,7 @@ use super::{Finding, Invariant, Violation};
 use crate::format::Person;
 use crate::lab::Lab;
 use crate::observers::{Anomaly, FirstAnomaly};
-use crate::views::verdict::{Verdict, ViolatingAnswer};
+use crate::verdict::{Verdict, ViolatingAnswer};
 
 /// Returns whether an invariant has held so far. `verdict` is the verdict on the selected key.
 pub(super) fn finding(lab: &Lab, invariant: Invariant, verdict: Option<&Verdict>) -> Finding {
