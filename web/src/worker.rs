@@ -1,13 +1,13 @@
 //! The program as a web worker: it loads one of the viewer's workers and runs it.
 
 use gloo::worker::Registrable;
-use ringside_viewer::workers::comparer::Comparer;
-use ringside_viewer::workers::finder::Finder;
-use ringside_viewer::workers::latency_reader::LatencyReader;
-use ringside_viewer::workers::lesson_checker::LessonChecker;
-use ringside_viewer::workers::predictor::Predictor;
-use ringside_viewer::workers::prover::Prover;
-use ringside_viewer::workers::{Worker, WorkerKind};
+use ringside_viewer::modes::lesson::worker::LessonChecker;
+use ringside_viewer::panels::find::worker::Finder;
+use ringside_viewer::panels::guarantees::worker::Prover;
+use ringside_viewer::panels::settings::worker::LatencyReader;
+use ringside_viewer::views::compare::worker::Comparer;
+use ringside_viewer::views::staleness::worker::Predictor;
+use ringside_viewer::worker::{Worker, WorkerKind};
 
 use crate::browser::workers::{self, Host, Postcard};
 use crate::lazy::{Loading, lazy};

@@ -4,7 +4,7 @@ use crate::part::Part;
 use crate::state::history::HistoryEntry;
 use crate::state::notice::Notice;
 use crate::state::storage::StorageKey;
-use crate::workers::WorkerKind;
+use crate::worker::WorkerKind;
 
 /// Something that the browser has to do for the viewer.
 #[derive(Clone, Debug, PartialEq)]

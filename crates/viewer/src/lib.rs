@@ -27,31 +27,33 @@
 //!
 //! Anything that the first screen does not need is a [`Feature`], which is installed when its code has loaded.
 
-mod drawing;
+pub mod drawing;
 mod effect;
 mod environment;
-pub mod features;
 pub mod format;
 pub mod guide;
 mod message;
+mod model;
+pub mod modes;
+pub mod panels;
 mod part;
 pub mod pictures;
+pub mod runs;
 mod session;
 mod snapshot_rate;
 pub mod state;
-mod view_model;
 mod viewer;
-pub mod workers;
+pub mod views;
+pub mod worker;
 
 pub use effect::{Effect, HistoryEffect, Timer};
 pub use environment::{Clock, Deadline, Environment};
-pub use features::{Feature, LoadedFeature, Snapshot, ViewFrame};
 pub use message::{
     BrowserMessage, FeatureMessage, FormMessage, LayoutMessage, Message, SelectionMessage,
     Shortcut, TimeMessage, WindowMessage,
 };
+pub use model::{Feature, FoldedControls, LoadedFeature, Snapshot, ViewFrame, ViewModel};
 pub use part::Part;
 pub use session::{Change, Session};
 pub use state::mechanism::Mechanism;
-pub use view_model::{FoldedControls, ViewModel};
 pub use viewer::Viewer;

@@ -16,15 +16,14 @@ use ringside_lab::twins::Companion;
 
 use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Environment};
-use crate::features::readings;
-use crate::features::twins::Twins;
-use crate::features::{Feature, LoadedFeature, Snapshot};
 use crate::message::{BrowserMessage, Message, RunMessage};
+use crate::model::{Feature, LoadedFeature, Snapshot, ViewModel};
+use crate::panels::readings;
 use crate::part::{Loading, Part};
 use crate::session::{Cause, Playback, Session};
 use crate::snapshot_rate::SnapshotRate;
 use crate::state::notice::Notice;
-use crate::view_model::ViewModel;
+use crate::views::twins::Twins;
 
 /// The real time that background work may use each time its timer expires, in milliseconds.
 const WORK_BUDGET_MS: f64 = 24.0;

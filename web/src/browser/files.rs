@@ -2,7 +2,7 @@
 
 use js_sys::Uint8Array;
 use ringside_lab::Scenario;
-use ringside_viewer::features::files::ReadFileError;
+use ringside_viewer::runs::files::ReadFileError;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, File, HtmlAnchorElement, Url};

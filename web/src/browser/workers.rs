@@ -7,7 +7,7 @@ use std::cell::Cell;
 use gloo::timers::callback::Timeout;
 use gloo::worker::{Codec, HandlerId, Spawnable, WorkerBridge, WorkerScope};
 use js_sys::{JsString, Reflect, Uint8Array};
-use ringside_viewer::workers::{Worker, WorkerKind};
+use ringside_viewer::worker::{Worker, WorkerKind};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::prelude::*;
 

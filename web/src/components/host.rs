@@ -6,7 +6,7 @@ use std::rc::Rc;
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::Timeout;
 use js_sys::{Array, Date};
-use ringside_viewer::features::host::HostMessage;
+use ringside_viewer::runs::host::HostMessage;
 use ringside_viewer::{Shortcut, ViewModel};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use ringside_lab::model_checking::{ModelCheckResult, Question, Scope};
 use ringside_language::text;
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::puzzles::PuzzleMessage;
+use ringside_viewer::modes::puzzle::PuzzleMessage;
+use ringside_viewer::runs::navigation::RunMessage;
 use yew::prelude::*;
 
 use crate::runtime::use_runtime;

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_language::text;
 use ringside_viewer::ViewModel;
-use ringside_viewer::features::share::{QrPicture, ShareFrame, ShareMessage};
+use ringside_viewer::runs::share::{QrPicture, ShareFrame, ShareMessage};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::Dialog;
 use wasm_bindgen_futures::spawn_local;

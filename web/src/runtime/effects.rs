@@ -1,7 +1,7 @@
 //! Carrying out the viewer's effects in the browser.
 
 use gloo::timers::callback::Timeout;
-use ringside_viewer::workers::WorkerKind;
+use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{BrowserMessage, Effect, Message, Part, WindowMessage};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;

@@ -9,7 +9,7 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::{Rc, Weak};
 
 use gloo::timers::callback::Timeout;
-use ringside_viewer::workers::WorkerKind;
+use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{LoadedFeature, Message, Part, Timer, ViewModel, Viewer};
 use wasm_bindgen::closure::Closure;
 use web_sys::Performance;

@@ -4,8 +4,8 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
 use gloo::events::EventListener;
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::url::UrlMessage;
+use ringside_viewer::runs::navigation::RunMessage;
+use ringside_viewer::runs::url::UrlMessage;
 use ringside_viewer::state::language::Language;
 use ringside_viewer::state::storage::{Storage, StorageKey};
 use ringside_viewer::{BrowserMessage, Environment, Message, Part, Viewer};

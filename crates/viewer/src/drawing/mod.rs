@@ -1,8 +1,9 @@
-//! The building blocks of pictures, which the session and the features also use. `pictures` exports them.
+//! The building blocks of pictures, as plain data: geometry, shapes, and colours by name.
 
 mod curve;
+pub(crate) mod lanes;
 mod point;
-pub mod strips;
+pub mod scene;
 pub mod values;
 
 pub use curve::Curve;

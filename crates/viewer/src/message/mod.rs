@@ -54,7 +54,7 @@ use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::theme::Theme;
 use crate::state::view::ViewKind;
-use crate::workers::WorkerKind;
+use crate::worker::WorkerKind;
 
 /// An input to the viewer.
 #[derive(Clone, Debug)]

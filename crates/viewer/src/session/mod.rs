@@ -66,7 +66,7 @@ use crate::state::selection::Selection;
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
-use crate::workers::WorkerKind;
+use crate::worker::WorkerKind;
 use advance::Pacing;
 use commands::Form;
 use shown::LastShown;

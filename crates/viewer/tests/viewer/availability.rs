@@ -2,7 +2,7 @@
 
 use ringside_lab::{Command, Duration, Focus, Lab, NodeId};
 use ringside_test_size::{large_size, one_in};
-use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::{Mechanism, Message};
 use serde_json::{Value, json};
 

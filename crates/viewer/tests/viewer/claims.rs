@@ -4,12 +4,12 @@
 
 use ringside_lab::Command;
 use ringside_viewer::Mechanism::{AntiEntropy, HintedHandoff, ReadRepair, SloppyQuorum};
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::pictures::charts::Chart;
-use ringside_viewer::pictures::scene::Size;
+use ringside_viewer::drawing::scene::Size;
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::staleness::picture::Chart;
 use ringside_viewer::{Mechanism, Message};
 
 use self::Step::{

@@ -2,9 +2,9 @@
 
 use ringside_lab::story::Percentile;
 use ringside_lab::{Command, DirectedLink, Duration, Status};
-use ringside_viewer::pictures::strips::Mark;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::staleness::strips::Mark;
 use ringside_viewer::{LayoutMessage, Mechanism, Message};
 
 use crate::harness::{A, B, Browser, C, D, E, Tab, assert_says};

@@ -6,11 +6,11 @@ use ringside_lab::present::present_scenario;
 use ringside_lab::staleness::{OperationKind, phase_latencies};
 use ringside_lab::{BUILT_IN, Command};
 use ringside_planning::compare::{Place, Situation, Survival};
-use ringside_viewer::features::compare::{CompareFrame, CompareMessage};
-use ringside_viewer::features::settings::{Control, SettingsMessage};
+use ringside_viewer::panels::settings::{Control, SettingsMessage};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::workers::WorkerKind;
+use ringside_viewer::views::compare::{CompareFrame, CompareMessage};
+use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{LayoutMessage, ViewFrame};
 
 use crate::harness::{A, Browser, Tab, assert_says};

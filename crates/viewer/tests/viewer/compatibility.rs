@@ -321,6 +321,6 @@ fn a_link_to_the_opening_with_virtual_nodes_keeps_its_tokens_and_its_digest() {
     let link = include_str!("../../../../tests/compatibility/opening.txt");
     let mut tab = open(link.trim());
     assert_eq!(tab.cluster().digest, "c1de8506843c9d1ab06a3b7c2b0fc3b5");
-    tab.send(ringside_viewer::features::navigation::RunMessage::Reset);
+    tab.send(ringside_viewer::runs::navigation::RunMessage::Reset);
     assert!(tab.caption().ends_with("C, E and A."), "{}", tab.caption());
 }

@@ -3,10 +3,10 @@
 use std::rc::Rc;
 
 use ringside_viewer::Message;
-use ringside_viewer::features::lessons::{LessonMessage, QuestionStage};
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::puzzles::{CourseFrame, PuzzleFrame, PuzzleMessage};
 use ringside_viewer::guide::StoryState;
+use ringside_viewer::modes::lesson::{LessonMessage, QuestionStage};
+use ringside_viewer::modes::puzzle::{CourseFrame, PuzzleFrame, PuzzleMessage};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::offer::Offer;
 

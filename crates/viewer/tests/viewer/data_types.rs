@@ -5,10 +5,10 @@ use std::rc::Rc;
 use ringside_lab::guarantees::invariants_of_all_keys;
 use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::{Command, Instant, Lab, NodeId, Person};
-use ringside_viewer::features::versions::{Cell, StatesFrame};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::versions::{Cell, StatesFrame};
 use ringside_viewer::{Message, ViewFrame};
 
 use crate::harness::{Browser, Tab, assert_says};

@@ -3,7 +3,7 @@
 use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::ring::{Topic, Votes};
 use ringside_lab::{Command, Contents, Endpoint, NodeId, Person};
-use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;

@@ -6,7 +6,7 @@ use ringside_teaching::example::STARTERS;
 use ringside_teaching::ordering::Consistency;
 use ringside_viewer::Shortcut;
 use ringside_viewer::ViewFrame;
-use ringside_viewer::features::example::{ExampleFrame, ExampleMessage, OpenQuestions};
+use ringside_viewer::modes::example::{ExampleFrame, ExampleMessage, OpenQuestions};
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::view::ViewKind;
 

@@ -1,8 +1,8 @@
 //! The first visit: the opening, and what follows it.
 
 use ringside_lab::story::opening::OpeningStage;
-use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::guide::Mode;
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Effect, Message, Shortcut, TimeMessage};

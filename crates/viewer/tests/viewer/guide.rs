@@ -1,9 +1,9 @@
 //! The guide: the caption that the browser draws in each mode, and the change from one mode to another.
 
-use ringside_viewer::features::example::ExampleMessage;
-use ringside_viewer::features::lessons::LessonMessage;
-use ringside_viewer::features::navigation::StoryMessage;
 use ringside_viewer::guide::{Mode, ShownCaption};
+use ringside_viewer::modes::example::ExampleMessage;
+use ringside_viewer::modes::lesson::LessonMessage;
+use ringside_viewer::runs::navigation::StoryMessage;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Shortcut};
 

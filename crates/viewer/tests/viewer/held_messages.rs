@@ -6,8 +6,8 @@ use ringside_lab::model_checking::{Inquiry, Limits, ModelCheckResult, ModelSetup
 use ringside_lab::ring::ShownMessage;
 use ringside_lab::scenario::Tokens;
 use ringside_lab::{Command, Duration, Endpoint, InFlight, Instant, MessageKind, NodeId};
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::pictures::scene::{Rect, Scene};
+use ringside_viewer::drawing::scene::{Rect, Scene};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::selection::MenuSubject;

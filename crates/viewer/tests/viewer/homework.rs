@@ -9,10 +9,10 @@ use ringside_teaching::homework::{
 use ringside_teaching::lesson::{INCIDENTS, LESSONS, Lesson, built_in, handout};
 use ringside_test_size::one_in;
 use ringside_viewer::Message;
-use ringside_viewer::features::lessons::{IncidentMessage, LessonMessage};
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::share::ShareMessage;
-use ringside_viewer::features::teach::TeachMessage;
+use ringside_viewer::modes::lesson::{IncidentMessage, LessonMessage};
+use ringside_viewer::modes::teach::TeachMessage;
+use ringside_viewer::runs::navigation::RunMessage;
+use ringside_viewer::runs::share::ShareMessage;
 
 use crate::course::learn;
 use crate::harness::{Browser, PAGE, Tab, assert_says};

@@ -3,9 +3,9 @@
 use ringside_lab::{Command, NodeId};
 use ringside_teaching::lesson::{Cause, Guess, INCIDENTS, built_in};
 use ringside_test_size::one_in;
-use ringside_viewer::features::lessons::{IncidentMessage, LessonMessage};
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::pictures::incident::IncidentScreen;
+use ringside_viewer::modes::incident::screen::IncidentScreen;
+use ringside_viewer::modes::lesson::{IncidentMessage, LessonMessage};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::{ReviewPage, StalenessChart};
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, SelectionMessage, Shortcut, ViewFrame};

@@ -2,11 +2,11 @@
 
 use ringside_lab::settings::Order;
 use ringside_lab::{Command, Person};
-use ringside_viewer::features::merkle::MerkleMessage;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::merkle::MerkleMessage;
 use ringside_viewer::{LayoutMessage, Message};
 
 use crate::harness::{A, B, C, E, Tab, assert_says};

@@ -2,7 +2,7 @@
 
 use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::{Command, NodeId, Person};
-use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;

@@ -2,9 +2,9 @@
 
 use ringside_lab::{Command, NodeId};
 use ringside_teaching::lesson::{DEMOS, LESSONS, Question, built_in};
-use ringside_viewer::features::lessons::{LessonMessage, QuestionStage};
 use ringside_viewer::guide::StoryState;
-use ringside_viewer::pictures::demos::demo_miniatures;
+use ringside_viewer::modes::lesson::picture::demos::demo_miniatures;
+use ringside_viewer::modes::lesson::{LessonMessage, QuestionStage};
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;

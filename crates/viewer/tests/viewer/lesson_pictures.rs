@@ -2,8 +2,8 @@
 
 use ringside_teaching::lesson::{Condition, LESSONS, Question};
 use ringside_viewer::ViewModel;
-use ringside_viewer::features::lessons::QuestionStage;
 use ringside_viewer::guide::StoryState;
+use ringside_viewer::modes::lesson::QuestionStage;
 use ringside_viewer::state::lesson::Section;
 
 use crate::harness::{Browser, Tab, shown_view};

@@ -1,12 +1,12 @@
 //! Parts that are loaded when they are first needed.
 
-use ringside_viewer::features::lessons::LessonMessage;
-use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::modes::lesson::LessonMessage;
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::history::Origin;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::workers::WorkerKind;
+use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{BrowserMessage, Effect, Part, ViewFrame};
 
 use crate::harness::{Browser, C, Tab, assert_says};

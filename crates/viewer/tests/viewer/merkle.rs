@@ -5,12 +5,12 @@ use std::rc::Rc;
 use proptest::prelude::RngExt;
 use proptest::test_runner::{RngAlgorithm, TestRng};
 use ringside_lab::{Command, Instant, Person};
-use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
-use ringside_viewer::pictures::scene::TextStyle;
+use ringside_viewer::drawing::scene::TextStyle;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::merkle::{MerkleFrame, MerkleMessage};
 use ringside_viewer::{Mechanism, Message, ViewFrame};
 
 use crate::harness::{A, B, Browser, C, Tab, assert_says, at_ms};

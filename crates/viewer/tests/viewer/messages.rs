@@ -9,13 +9,13 @@ use proptest::test_runner::TestRunner;
 use ringside_lab::{BUILT_IN, MessageKind};
 use ringside_teaching::example::{STARTERS, Script};
 use ringside_test_size::{one_in, size};
-use ringside_viewer::features::example::ExampleMessage;
-use ringside_viewer::features::messages::{AllMessagesMessage, MessagesFrame, Paging};
+use ringside_viewer::drawing::scene::{Paint, Rect, Scene, Shape, Size, TextColour};
 use ringside_viewer::guide::StoryState;
-use ringside_viewer::pictures::scene::{Paint, Rect, Scene, Shape, Size, TextColour};
+use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::pictures::scene_of;
 use ringside_viewer::state::family::Family;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::messages::{AllMessagesMessage, MessagesFrame, Paging};
 use ringside_viewer::{Message, Shortcut, ViewFrame};
 
 use crate::harness::{Browser, Tab, assert_says, at_ms};

@@ -1,8 +1,8 @@
 //! A lecture with the teacher's own values and histories, in place of the app's colours.
 
 use ringside_lab::{Command, Endpoint, Instant, NodeId, Person};
+use ringside_viewer::drawing::scene::{Rect, Size};
 use ringside_viewer::guide::ShownCaption;
-use ringside_viewer::pictures::scene::{Rect, Size};
 use ringside_viewer::pictures::scene_of;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;

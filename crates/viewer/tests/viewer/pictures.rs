@@ -2,8 +2,8 @@
 
 use ringside_lab::{BUILT_IN, Command, NodeId};
 use ringside_test_size::one_in;
+use ringside_viewer::drawing::scene::{Scene, Size};
 use ringside_viewer::guide::StoryState;
-use ringside_viewer::pictures::scene::{Scene, Size};
 use ringside_viewer::pictures::scene_of;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Shortcut, ViewFrame};

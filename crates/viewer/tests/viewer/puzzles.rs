@@ -3,11 +3,11 @@
 use ringside_lab::model_checking::{Question, RunStep};
 use ringside_teaching::course::Unit;
 use ringside_teaching::puzzle::{Design, LEVELS, Level, Progress, Task};
-use ringside_viewer::features::example::ExampleMessage;
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::puzzles::{Action, PuzzleFrame, PuzzleMessage, Table, Tap};
-use ringside_viewer::pictures::board::BoardLayout;
-use ringside_viewer::pictures::scene::{Rect, Size};
+use ringside_viewer::drawing::scene::{Rect, Size};
+use ringside_viewer::modes::example::ExampleMessage;
+use ringside_viewer::modes::puzzle::picture::BoardLayout;
+use ringside_viewer::modes::puzzle::{Action, PuzzleFrame, PuzzleMessage, Table, Tap};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::storage::StorageKey;
 use ringside_viewer::{Message, Shortcut};

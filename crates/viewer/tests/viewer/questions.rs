@@ -2,7 +2,7 @@
 
 use ringside_lab::settings::Order;
 use ringside_lab::{Command, MessageKind, Person};
-use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;

@@ -1,7 +1,7 @@
 //! Writes and reads, and the form that makes them.
 
 use ringside_lab::{Command, Duration, NodeId};
-use ringside_viewer::features::lessons::LessonMessage;
+use ringside_viewer::modes::lesson::LessonMessage;
 use ringside_viewer::state::notice::NoticeTone;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::{Effect, FormMessage, Message, Shortcut, TimeMessage};

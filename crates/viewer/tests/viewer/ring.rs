@@ -3,9 +3,9 @@
 use ringside_lab::scenario::Tokens;
 use ringside_lab::settings::Order;
 use ringside_lab::{Command, DirectedLink, NodeId, Person};
-use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::drawing::scene::{Paint, Shape};
 use ringside_viewer::pictures::moving_layer_of;
-use ringside_viewer::pictures::scene::{Paint, Shape};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::ViewKind;

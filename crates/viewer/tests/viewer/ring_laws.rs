@@ -13,13 +13,14 @@ use ringside_lab::story::opening;
 use ringside_lab::{BUILT_IN, Command, Lab, Names, NodeId, Operation, Person, Regions, Scenario};
 use ringside_lab::{Duration, Placement, settings::Order};
 use ringside_test_size::one_in;
-use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::drawing::Point;
+use ringside_viewer::drawing::scene::{Scene, Shape, Size, Text, TextColour};
 use ringside_viewer::guide::StoryState;
-use ringside_viewer::pictures::ring::{PlacedNode, RingLayout};
-use ringside_viewer::pictures::scene::{Scene, Shape, Size, Text, TextColour};
-use ringside_viewer::pictures::{Point, moving_layer_of, scene_of};
+use ringside_viewer::pictures::{moving_layer_of, scene_of};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::group_action::GroupAction;
 use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::views::ring::picture::{PlacedNode, RingLayout};
 use ringside_viewer::{LayoutMessage, Mechanism, Message, Shortcut, ViewModel};
 
 use crate::harness::{Browser, Tab};

@@ -7,10 +7,10 @@ use ringside_lab::{
 };
 use ringside_planning::latencies::Setting;
 use ringside_test_size::{large_size, one_in};
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::settings::{Control, Row, SettingsMessage};
+use ringside_viewer::panels::settings::{Control, Row, SettingsMessage};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::{SettingsGroup, SidePanel};
-use ringside_viewer::workers::WorkerKind;
+use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{Mechanism, Message};
 
 use crate::harness::{A, Browser, Tab, assert_says, at_ms};

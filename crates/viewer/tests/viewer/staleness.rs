@@ -8,10 +8,10 @@ use ringside_lab::settings::ReadRepair;
 use ringside_lab::slo::Severity;
 use ringside_lab::story::opening;
 use ringside_lab::{Anomaly, Command, Duration, EntryKind, Focus, Outcome, Response, Settings};
-use ringside_viewer::pictures::strips::{Mark, Strip, Strips};
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::staleness::strips::{Mark, Strip, Strips};
 use ringside_viewer::{LayoutMessage, Mechanism, Message, ViewFrame};
 
 use crate::harness::{Browser, C, Tab, assert_says, at_ms};

@@ -1,8 +1,8 @@
 //! Stories: playing by themselves, stepped through, and left by the user.
 
 use ringside_lab::{BUILT_IN, Lab};
-use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::guide::{Phase, StoryPosition, StoryState};
+use ringside_viewer::runs::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Shortcut, ViewModel};
 

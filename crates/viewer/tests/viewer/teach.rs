@@ -3,9 +3,9 @@
 use ringside_lab::Instant;
 use ringside_teaching::homework::Layout;
 use ringside_teaching::lesson::{Lesson, built_in};
-use ringside_viewer::features::lessons::LessonMessage;
-use ringside_viewer::features::teach::{ClassFrame, TeachMessage, TeachPage};
-use ringside_viewer::workers::WorkerKind;
+use ringside_viewer::modes::lesson::LessonMessage;
+use ringside_viewer::modes::teach::{ClassFrame, TeachMessage, TeachPage};
+use ringside_viewer::worker::WorkerKind;
 
 use crate::harness::{Browser, PAGE, Tab, assert_says};
 

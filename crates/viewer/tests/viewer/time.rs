@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Command, Instant};
-use ringside_viewer::features::readings::KeyVerdict;
+use ringside_viewer::panels::readings::KeyVerdict;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::{Shortcut, TimeMessage};
 

@@ -1,8 +1,8 @@
 //! The ten-minute tour, and the offers that a presenter's remote takes.
 
 use ringside_lab::Command;
-use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::guide::TourPosition;
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::{Message, Shortcut};
 

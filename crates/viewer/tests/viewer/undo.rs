@@ -1,8 +1,8 @@
 //! Undo and Reset, and the notices that must disappear when they are no longer true.
 
 use ringside_lab::{Command, Person};
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::pictures::Point;
+use ringside_viewer::drawing::Point;
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::{FormMessage, Mechanism, Message, TimeMessage};

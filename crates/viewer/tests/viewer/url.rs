@@ -4,15 +4,15 @@ use std::rc::Rc;
 
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, Instant, Scenario};
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::share::ShareMessage;
-use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
-use ringside_viewer::features::url::UrlMessage;
 use ringside_viewer::guide::Mode;
+use ringside_viewer::runs::navigation::RunMessage;
+use ringside_viewer::runs::share::ShareMessage;
+use ringside_viewer::runs::url::UrlMessage;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::history::Origin;
 use ringside_viewer::state::language::Language;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::{
     BrowserMessage, Effect, FormMessage, HistoryEffect, Shortcut, TimeMessage, ViewFrame,
 };

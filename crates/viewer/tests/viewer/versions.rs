@@ -3,12 +3,12 @@
 use ringside_lab::settings::Order;
 use ringside_lab::versions::Lineage;
 use ringside_lab::{Command, Person};
-use ringside_viewer::features::versions::VersionsMessage;
-use ringside_viewer::pictures::Point;
-use ringside_viewer::pictures::scene::{Paint, Scene, Shape};
+use ringside_viewer::drawing::Point;
+use ringside_viewer::drawing::scene::{Paint, Scene, Shape};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::versions::VersionsMessage;
 use ringside_viewer::{Message, Shortcut};
 
 use crate::harness::{A, C, E, Tab, assert_says};

@@ -4,15 +4,15 @@ use std::rc::Rc;
 
 use ringside_lab::gossip::suspicion_level;
 use ringside_lab::twins::TwinSetting;
-use ringside_viewer::features::gossip::{GossipFrame, GossipViewMessage};
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::ranges::RangesMessage;
-use ringside_viewer::features::twins::{CompareWith, TwinsFrame, TwinsMessage};
-use ringside_viewer::pictures::scene::{Paint, Shape};
+use ringside_viewer::drawing::scene::{Paint, Shape};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::gossip::{GossipFrame, GossipViewMessage};
+use ringside_viewer::views::ring::ranges::RangesMessage;
+use ringside_viewer::views::twins::{CompareWith, TwinsFrame, TwinsMessage};
 use ringside_viewer::{Mechanism, Message, TimeMessage, ViewFrame, ViewModel};
 
 use crate::harness::{A, B, C, E, Tab, assert_says, at_ms};

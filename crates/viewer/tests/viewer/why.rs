@@ -1,7 +1,7 @@
 //! "Why?": where it opens, what its card explains, and where closing it leads.
 
 use ringside_lab::timeline::MarkKind;
-use ringside_viewer::features::lessons::{LessonMessage, QuestionStage};
+use ringside_viewer::modes::lesson::{LessonMessage, QuestionStage};
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Message, Shortcut, TimeMessage};

@@ -6,11 +6,11 @@ use ringside_lab::Instant;
 use ringside_lab::guarantees::Invariant;
 use ringside_lab::model_checking::{ModelCheckResult, Question};
 use ringside_planning::compare::QuorumChoice;
-use ringside_viewer::features::find::{FindMessage, FindPhase};
-use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::panels::find::{FindMessage, FindPhase};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::workers::WorkerKind;
+use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{LayoutMessage, Message, ViewModel};
 
 use crate::harness::{Tab, assert_says};

@@ -2,8 +2,8 @@
 
 use ringside_lab::{Command, NodeId};
 use ringside_planning::compare::Situation;
-use ringside_viewer::features::settings::{Control, SettingsMessage};
 use ringside_viewer::guide::Phase;
+use ringside_viewer::panels::settings::{Control, SettingsMessage};
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Mechanism, Message, TimeMessage};

@@ -6,8 +6,8 @@ use ringside_lab::Levels;
 use ringside_language::text;
 use ringside_planning::compare::{Cell, Column, Place, QuorumChoice, Situation, Verdict};
 use ringside_viewer::LayoutMessage;
-use ringside_viewer::features::compare::{CompareFrame, CompareMessage};
 use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::views::compare::{CompareFrame, CompareMessage};
 use yew::prelude::*;
 
 use crate::runtime::{Runtime, use_runtime};

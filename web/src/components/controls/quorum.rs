@@ -8,7 +8,7 @@ use ringside_lab::{Command, Level, Levels, MAX_NODES, Quorum};
 use ringside_language::text;
 use ringside_planning::compare::level_name;
 use ringside_viewer::LayoutMessage;
-use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use ringside_language::text;
-use ringside_viewer::features::files::FileMessage;
-use ringside_viewer::features::settings::{Control, GroupFrame, Row, SettingsMessage};
+use ringside_viewer::panels::settings::{Control, GroupFrame, Row, SettingsMessage};
+use ringside_viewer::runs::files::FileMessage;
 use ringside_viewer::state::disclosures::Disclosure;
 use ringside_viewer::state::layout::{SettingsGroup, SidePanel};
 use ringside_viewer::{LayoutMessage, ViewModel};

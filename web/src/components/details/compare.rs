@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_language::text;
 use ringside_planning::compare::{Survival, Table};
 use ringside_planning::report::choices_report;
-use ringside_viewer::features::compare::CompareFrame;
+use ringside_viewer::views::compare::CompareFrame;
 use yew::prelude::*;
 
 use crate::browser::{files, url};

@@ -6,9 +6,9 @@ use ringside_lab::gossip::{PeerViews, PhiTrace};
 use ringside_lab::plot::Table;
 use ringside_lab::{Detection, NodeId};
 use ringside_language::{count, number, text};
-use ringside_viewer::features::gossip::{GossipFrame, GossipViewMessage, Opinion};
-use ringside_viewer::pictures::charts::{phi_plot, phi_summary, phi_table};
 use ringside_viewer::state::theme::Theme;
+use ringside_viewer::views::gossip::picture::{phi_plot, phi_summary, phi_table};
+use ringside_viewer::views::gossip::{GossipFrame, GossipViewMessage, Opinion};
 use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
 

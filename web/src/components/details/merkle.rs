@@ -9,8 +9,8 @@ use ringside_lab::merkle::{
 };
 use ringside_lab::{MessageKind, NodeId};
 use ringside_language::{count, text};
-use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
 use ringside_viewer::format;
+use ringside_viewer::views::merkle::{MerkleFrame, MerkleMessage};
 use yew::prelude::*;
 
 use super::select;

@@ -5,8 +5,8 @@
 use ringside_lab::guarantees::{DependentSetting, unmet_dependencies};
 use ringside_lab::twins::{Difference, TwinSetting, UnpairedCounts};
 use ringside_language::{Label, count, label, text};
-use ringside_viewer::features::twins::{CompareWith, RunSnapshot, TwinsFrame, TwinsMessage};
 use ringside_viewer::state::timeline_position::TimelinePosition;
+use ringside_viewer::views::twins::{CompareWith, RunSnapshot, TwinsFrame, TwinsMessage};
 use ringside_viewer::{Message, TimeMessage, format};
 use yew::prelude::*;
 

@@ -5,10 +5,10 @@
 use ringside_lab::settings::Order;
 use ringside_lab::versions::{Dropped, Lineage, WriteOutcome};
 use ringside_language::{count, text};
-use ringside_viewer::features::versions::{
+use ringside_viewer::format;
+use ringside_viewer::views::versions::{
     StatesFrame, StatesRow, VersionsFrame, VersionsMessage, value_name,
 };
-use ringside_viewer::format;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;

@@ -6,7 +6,7 @@ use ringside_lab::Scenario;
 use ringside_lab::present::present_scenario_with_schedule;
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
-use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::runs::navigation::RunMessage;
 use yew::prelude::*;
 
 use super::located_error::LocatedError;

@@ -4,8 +4,8 @@ use ringside_language::text;
 use ringside_teaching::example::{
     ExampleError, STARTERS, Suggestion, statement_of, statement_without_answer,
 };
-use ringside_viewer::features::example::{ExampleFrame, ExampleMessage};
-use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::modes::example::{ExampleFrame, ExampleMessage};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::puzzle_address;
 use ringside_viewer::{Message, ViewModel, format};
 use yew::prelude::*;

@@ -1,7 +1,7 @@
 //! The button that saves the example's picture, and its question about hidden answers.
 
 use ringside_language::text;
-use ringside_viewer::features::example::{ExampleMessage, OpenQuestions};
+use ringside_viewer::modes::example::{ExampleMessage, OpenQuestions};
 use yew::prelude::*;
 
 use crate::components::export::save_view;

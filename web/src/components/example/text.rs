@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use ringside_language::text;
 use ringside_teaching::example::{MAX_LINES, statement_without_answer};
-use ringside_viewer::features::example::{ExampleFrame, ExampleMessage, LineAnswer, Subject};
+use ringside_viewer::modes::example::{ExampleFrame, ExampleMessage, LineAnswer, Subject};
 use web_sys::{Element, HtmlTextAreaElement};
 use yew::prelude::*;
 

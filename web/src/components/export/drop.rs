@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions};
 use ringside_language::text;
-use ringside_viewer::features::files::FileMessage;
+use ringside_viewer::runs::files::FileMessage;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{DataTransfer, DragEvent, Event, File};

@@ -5,9 +5,9 @@ mod task;
 mod tools;
 
 use ringside_language::text;
-use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::guide::Guide;
-use ringside_viewer::pictures::incident::IncidentScreen;
+use ringside_viewer::modes::incident::screen::IncidentScreen;
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::ReviewPage;
 use ringside_viewer::state::puzzle_address;
 use ringside_viewer::{LayoutMessage, ViewModel, WindowMessage};

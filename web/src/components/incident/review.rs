@@ -2,8 +2,8 @@
 
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::Lesson;
-use ringside_viewer::features::lessons::{IncidentMessage, LessonFrame, LessonMessage};
-use ringside_viewer::pictures::postmortem::Postmortem;
+use ringside_viewer::modes::incident::postmortem::Postmortem;
+use ringside_viewer::modes::lesson::{IncidentMessage, LessonFrame, LessonMessage};
 use ringside_viewer::state::layout::ReviewPage;
 use yew::prelude::*;
 

@@ -2,8 +2,8 @@
 
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Cause, Guess, Lesson};
-use ringside_viewer::features::lessons::{IncidentMessage, LessonMessage};
-use ringside_viewer::pictures::incident::IncidentScreen;
+use ringside_viewer::modes::incident::screen::IncidentScreen;
+use ringside_viewer::modes::lesson::{IncidentMessage, LessonMessage};
 use ringside_viewer::{SelectionMessage, ViewModel};
 use yew::prelude::*;
 

@@ -4,7 +4,7 @@ use ringside_lab::Command;
 use ringside_lab::frame::Frame;
 use ringside_lab::inspector::KeyContents;
 use ringside_language::text;
-use ringside_viewer::pictures::incident::Login;
+use ringside_viewer::modes::incident::screen::Login;
 use ringside_viewer::{Mechanism, SelectionMessage, format};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

@@ -2,7 +2,7 @@
 
 use ringside_lab::story::Trigger;
 use ringside_language::{count, text};
-use ringside_viewer::features::find::{FindMessage, FindPhase, FindState, MAX_SEEDS};
+use ringside_viewer::panels::find::{FindMessage, FindPhase, FindState, MAX_SEEDS};
 use ringside_viewer::{LayoutMessage, format};
 use yew::prelude::*;
 

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_language::text;
 use ringside_teaching::clocks::Clocks;
-use ringside_viewer::features::lessons::LessonMessage;
+use ringside_viewer::modes::lesson::LessonMessage;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -4,8 +4,8 @@ use ringside_language::{text, translated};
 use ringside_teaching::course::{Term, split_at_terms};
 use ringside_teaching::lesson::Goal;
 use ringside_viewer::ViewModel;
-use ringside_viewer::features::lessons::{LessonFrame, LessonMessage};
-use ringside_viewer::features::navigation::StoryMessage;
+use ringside_viewer::modes::lesson::{LessonFrame, LessonMessage};
+use ringside_viewer::runs::navigation::StoryMessage;
 use ringside_viewer::state::lesson::Section;
 use yew::prelude::*;
 

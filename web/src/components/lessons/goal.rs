@@ -5,7 +5,7 @@ use std::sync::Arc;
 use ringside_language::{count, text, translated};
 use ringside_teaching::lesson::Lesson;
 use ringside_viewer::WindowMessage;
-use ringside_viewer::features::lessons::LessonMessage;
+use ringside_viewer::modes::lesson::LessonMessage;
 use yew::prelude::*;
 
 use super::panel::NEXT_ID;

@@ -4,7 +4,7 @@ use ringside_lab::BuiltIn;
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Choice, Question, Text};
 use ringside_viewer::Message;
-use ringside_viewer::features::lessons::{LessonFrame, LessonMessage};
+use ringside_viewer::modes::lesson::{LessonFrame, LessonMessage};
 use ringside_viewer::state::view_params::ViewParams;
 use yew::prelude::*;
 

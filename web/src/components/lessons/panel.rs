@@ -3,9 +3,9 @@
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Challenge, Lesson};
 use ringside_viewer::ViewModel;
-use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, Progress, QuestionStage};
-use ringside_viewer::features::navigation::StoryMessage;
 use ringside_viewer::guide::StoryState;
+use ringside_viewer::modes::lesson::{LessonFrame, LessonMessage, Progress, QuestionStage};
+use ringside_viewer::runs::navigation::StoryMessage;
 use ringside_viewer::state::lesson::Section;
 use yew::prelude::*;
 

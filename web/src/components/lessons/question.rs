@@ -2,8 +2,8 @@
 
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Question, Text};
-use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, Progress, QuestionStage};
-use ringside_viewer::features::navigation::StoryMessage;
+use ringside_viewer::modes::lesson::{LessonFrame, LessonMessage, Progress, QuestionStage};
+use ringside_viewer::runs::navigation::StoryMessage;
 use web_sys::{HtmlInputElement, SubmitEvent};
 use yew::prelude::*;
 

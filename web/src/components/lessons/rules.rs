@@ -2,7 +2,7 @@
 
 use ringside_language::{count, text, translated};
 use ringside_teaching::lesson::{Challenge, Lesson};
-use ringside_viewer::features::lessons::{LessonFrame, LessonMessage};
+use ringside_viewer::modes::lesson::{LessonFrame, LessonMessage};
 use yew::prelude::*;
 
 use super::caption::with_terms;

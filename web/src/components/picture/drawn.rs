@@ -3,10 +3,9 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use ringside_viewer::pictures::scene::{MovingLayer, Rect, Scene, Size, TextStyle};
-use ringside_viewer::pictures::{
-    moving_layer_of, moving_layer_of_ring, scene_of, scene_of_ring, svg_number,
-};
+use ringside_viewer::drawing::scene::{MovingLayer, Rect, Scene, Size, TextStyle};
+use ringside_viewer::drawing::svg_number;
+use ringside_viewer::pictures::{moving_layer_of, moving_layer_of_ring, scene_of, scene_of_ring};
 use ringside_viewer::{Part, Snapshot, Viewer};
 use web_sys::Element;
 use yew::prelude::*;

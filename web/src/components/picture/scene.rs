@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use ringside_language::{text, translated};
-use ringside_viewer::features::example::ExampleMessage;
-use ringside_viewer::features::lessons::{LessonFrame, LessonMessage};
-use ringside_viewer::pictures::scene::{ArrowButton, EventButton, Rect};
+use ringside_viewer::drawing::scene::{ArrowButton, EventButton, Rect};
+use ringside_viewer::modes::example::ExampleMessage;
+use ringside_viewer::modes::lesson::{LessonFrame, LessonMessage};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::selection::MenuSubject;
 use ringside_viewer::{SelectionMessage, Snapshot};

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use ringside_viewer::pictures::scene::{Align, Scene, Shape, Text, TextColour, TextStyle};
-use ringside_viewer::pictures::{Point, svg_number, svg_point};
+use ringside_viewer::drawing::scene::{Align, Scene, Shape, Text, TextColour, TextStyle};
+use ringside_viewer::drawing::{Point, svg_number, svg_point};
 use yew::prelude::*;
 
 use crate::components::widgets::Picture;

@@ -6,13 +6,13 @@ use ringside_lab::settings::Order;
 use ringside_lab::{Command, Settings};
 use ringside_language::{count, text};
 use ringside_teaching::ordering::Consistency;
-use ringside_viewer::features::example::{ExampleMessage, Subject};
-use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
-use ringside_viewer::features::messages::{AllMessagesMessage, MessagesFrame, Paging};
-use ringside_viewer::features::twins::TwinsMessage;
+use ringside_viewer::modes::example::{ExampleMessage, Subject};
 use ringside_viewer::state::family::Family;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::merkle::{MerkleFrame, MerkleMessage};
+use ringside_viewer::views::messages::{AllMessagesMessage, MessagesFrame, Paging};
+use ringside_viewer::views::twins::TwinsMessage;
 use ringside_viewer::{SelectionMessage, ViewFrame, ViewModel};
 use yew::prelude::*;
 

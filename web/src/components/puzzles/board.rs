@@ -6,13 +6,11 @@ use ringside_lab::Contents;
 use ringside_lab::model_checking::RequestState;
 use ringside_language::text;
 use ringside_viewer::Snapshot;
-use ringside_viewer::features::puzzles::{
-    Board, BoardMessage, BoardNode, BoardRequest, Table, Tap,
-};
-use ringside_viewer::pictures::board::BoardLayout;
-use ringside_viewer::pictures::ring::PERSON_OUTLINE;
-use ringside_viewer::pictures::scene::{Rect, Size};
-use ringside_viewer::pictures::svg_point;
+use ringside_viewer::drawing::scene::{Rect, Size};
+use ringside_viewer::drawing::svg_point;
+use ringside_viewer::modes::puzzle::picture::BoardLayout;
+use ringside_viewer::modes::puzzle::{Board, BoardMessage, BoardNode, BoardRequest, Table, Tap};
+use ringside_viewer::views::ring::picture::PERSON_OUTLINE;
 use web_sys::Element;
 use yew::prelude::*;
 

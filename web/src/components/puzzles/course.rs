@@ -1,7 +1,7 @@
 //! The course: its chapters of lessons and puzzles, with what is done.
 
 use ringside_language::text;
-use ringside_viewer::features::puzzles::{ChapterFrame, CourseFrame, PuzzleMessage, UnitCard};
+use ringside_viewer::modes::puzzle::{ChapterFrame, CourseFrame, PuzzleMessage, UnitCard};
 use yew::prelude::*;
 
 use super::chapter_picture::chapter_picture;

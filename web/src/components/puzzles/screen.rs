@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use ringside_language::text;
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::puzzles::{PuzzleFrame, PuzzleMessage, Table};
+use ringside_viewer::modes::puzzle::{PuzzleFrame, PuzzleMessage, Table};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::Dialog;
 use ringside_viewer::state::puzzle_address;
 use ringside_viewer::{LayoutMessage, Snapshot, ViewModel};

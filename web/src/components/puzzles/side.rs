@@ -4,7 +4,7 @@ use ringside_lab::NodeId;
 use ringside_lab::model_checking::Standing;
 use ringside_language::text;
 use ringside_teaching::puzzle::{Brief, Design};
-use ringside_viewer::features::puzzles::{Action, PuzzleMessage, Table};
+use ringside_viewer::modes::puzzle::{Action, PuzzleMessage, Table};
 use yew::prelude::*;
 
 use crate::components::model_checking::scope_details;

@@ -1,6 +1,6 @@
 //! The canvas of the background traffic. Unlike a change of SVG, a change of a canvas needs no layout of the document.
 
-use ringside_viewer::pictures::scene::{Dots, Rect};
+use ringside_viewer::drawing::scene::{Dots, Rect};
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, Path2d};
 

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use ringside_viewer::pictures::ring::{KeyDot, RingLayout};
-use ringside_viewer::pictures::{Point, svg_point};
+use ringside_viewer::drawing::{Point, svg_point};
+use ringside_viewer::views::ring::picture::{KeyDot, RingLayout};
 use ringside_viewer::{Message, SelectionMessage, format};
 use web_sys::Element;
 use yew::prelude::*;

@@ -4,9 +4,9 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use ringside_language::text;
-use ringside_viewer::pictures::ring::PlacedMessage;
-use ringside_viewer::pictures::scene::{MovingLayer, Shape};
+use ringside_viewer::drawing::scene::{MovingLayer, Shape};
 use ringside_viewer::state::selection::MenuSubject;
+use ringside_viewer::views::ring::picture::PlacedMessage;
 use ringside_viewer::{SelectionMessage, Snapshot, Viewer, format};
 use web_sys::{Element, HtmlCanvasElement};
 use yew::prelude::*;

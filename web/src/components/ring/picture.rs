@@ -5,12 +5,12 @@ use std::rc::Rc;
 use ringside_lab::story::RingDetail;
 use ringside_lab::{MAX_NODES, NodeId, Scenario};
 use ringside_language::text;
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::ranges::RangesMessage;
-use ringside_viewer::pictures::ring::{PlacedNode, RingLayout};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::tokens::TokenChoice;
+use ringside_viewer::views::ring::picture::{PlacedNode, RingLayout};
+use ringside_viewer::views::ring::ranges::RangesMessage;
 use ringside_viewer::{
     LayoutMessage, Message, Part, SelectionMessage, Snapshot, ViewFrame, ViewModel,
 };

@@ -6,11 +6,11 @@ use ringside_teaching::gallery::{FOR_OPERATORS, themes};
 use ringside_teaching::keywords::Keywords;
 use ringside_teaching::lesson::{self, DEMOS, Demo};
 use ringside_viewer::LayoutMessage;
-use ringside_viewer::features::example::ExampleMessage;
-use ringside_viewer::features::lessons::LessonMessage;
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::pictures::demos::demo_miniatures;
-use ringside_viewer::pictures::scene::Scene;
+use ringside_viewer::drawing::scene::Scene;
+use ringside_viewer::modes::example::ExampleMessage;
+use ringside_viewer::modes::lesson::LessonMessage;
+use ringside_viewer::modes::lesson::picture::demos::demo_miniatures;
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::lesson::{LessonPosition, Section};
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Simplified, simplified};
 use ringside_viewer::LayoutMessage;
-use ringside_viewer::features::find::FindMessage;
+use ringside_viewer::panels::find::FindMessage;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

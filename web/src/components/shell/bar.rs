@@ -1,8 +1,8 @@
 //! The bar at the top: the run's title, Undo and Reset, and the ways to other runs.
 
 use ringside_language::text;
-use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::guide::Phase;
+use ringside_viewer::runs::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::puzzle_address;
 use ringside_viewer::{LayoutMessage, Message, ViewModel};

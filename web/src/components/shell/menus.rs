@@ -1,9 +1,9 @@
 //! The menus of the bar, and the one behind "More". The browser opens and closes them.
 
 use ringside_language::text;
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::share::ShareMessage;
-use ringside_viewer::features::url::UrlMessage;
+use ringside_viewer::runs::navigation::RunMessage;
+use ringside_viewer::runs::share::ShareMessage;
+use ringside_viewer::runs::url::UrlMessage;
 use ringside_viewer::state::language::Language;
 use ringside_viewer::state::layout::{Dialog, SidePanel, TabStyle};
 use ringside_viewer::state::notice::Notice;

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::Scenario;
 use ringside_language::{text, translated};
 use ringside_viewer::Snapshot;
-use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::notice::Notice;
 use yew::prelude::*;
 

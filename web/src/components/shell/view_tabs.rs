@@ -7,9 +7,9 @@ use gloo::timers::callback::Timeout;
 use ringside_lab::tiles::Tile;
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
-use ringside_viewer::pictures::tiles;
-use ringside_viewer::pictures::values::ValueMarks;
+use ringside_viewer::drawing::values::ValueMarks;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::tiles;
 use yew::prelude::*;
 
 use super::menus::{MORE_MENU, more};

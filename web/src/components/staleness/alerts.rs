@@ -10,8 +10,8 @@ use ringside_lab::slo::{AlertOf, Lasting, RunbookEntry, Severity, Sli, TargetSta
 use ringside_lab::staleness::runbook::Runbook;
 use ringside_language::text;
 use ringside_viewer::Snapshot;
-use ringside_viewer::features::staleness::describe_slo;
 use ringside_viewer::format::{capitalised, measured_duration_ms, moment_ms};
+use ringside_viewer::views::staleness::describe_slo;
 use yew::prelude::*;
 
 use crate::components::widgets::glossary::Term;

@@ -5,8 +5,8 @@ use std::rc::Rc;
 use ringside_lab::guarantees::Exception;
 use ringside_language::text;
 use ringside_planning::compare::QuorumChoice;
-use ringside_viewer::features::staleness::{Predictions, ReadingDetails, StalenessReadings};
-use ringside_viewer::pictures::charts::Freshness;
+use ringside_viewer::views::staleness::picture::Freshness;
+use ringside_viewer::views::staleness::{Predictions, ReadingDetails, StalenessReadings};
 use ringside_viewer::{LayoutMessage, ViewModel, format};
 use yew::prelude::*;
 

@@ -3,9 +3,9 @@
 use ringside_lab::axis::Unit;
 use ringside_language::{count, text};
 use ringside_planning::compare::QuorumChoice;
-use ringside_viewer::pictures::strips::NamedPhase;
 use ringside_viewer::state::layout::{ChartSpan, SidePanel, StalenessChart};
 use ringside_viewer::state::offer::Offer;
+use ringside_viewer::views::staleness::strips::NamedPhase;
 use ringside_viewer::{LayoutMessage, TimeMessage, ViewFrame, ViewModel, format};
 use yew::prelude::*;
 

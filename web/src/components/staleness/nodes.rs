@@ -6,7 +6,7 @@ use std::rc::Rc;
 use ringside_lab::frame::NodeGroup;
 use ringside_language::text;
 use ringside_viewer::SelectionMessage;
-use ringside_viewer::features::staleness::{NodeCell, NodeColumn, NodeRow, NodeTable};
+use ringside_viewer::views::staleness::{NodeCell, NodeColumn, NodeRow, NodeTable};
 use yew::prelude::*;
 
 use crate::components::widgets::{Choice, Select, group_button};

@@ -7,11 +7,11 @@ use ringside_lab::plot::Plot;
 use ringside_lab::story::Percentile;
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::pictures::charts::Chart;
-use ringside_viewer::pictures::scene::{Size, TextStyle};
-use ringside_viewer::pictures::strips::Strips;
+use ringside_viewer::drawing::scene::{Size, TextStyle};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::theme::Theme;
+use ringside_viewer::views::staleness::picture::Chart;
+use ringside_viewer::views::staleness::strips::Strips;
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -4,9 +4,9 @@ use ringside_lab::format::{indicator_value, severity_name};
 use ringside_lab::slo::{AlertRule, Lasting, Severity, Sli, SloTargetOf, TargetStatusOf};
 use ringside_lab::staleness::Timescale;
 use ringside_language::text;
-use ringside_viewer::features::staleness::describe_slo;
 use ringside_viewer::format::configured_duration_ms;
 use ringside_viewer::state::speed::Speed;
+use ringside_viewer::views::staleness::describe_slo;
 use ringside_viewer::{LayoutMessage, ViewModel};
 use yew::prelude::*;
 

@@ -1,8 +1,8 @@
 //! Story navigation: arrows on both sides of the caption, and the link back to the story.
 
 use ringside_language::text;
-use ringside_viewer::features::navigation::StoryMessage;
 use ringside_viewer::guide::{Phase, StoryPosition, StoryState};
+use ringside_viewer::runs::navigation::StoryMessage;
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};

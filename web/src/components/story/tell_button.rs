@@ -5,8 +5,8 @@ use std::rc::Rc;
 use ringside_lab::Scenario;
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
-use ringside_viewer::features::navigation::StoryMessage;
 use ringside_viewer::guide::story_of;
+use ringside_viewer::runs::navigation::StoryMessage;
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};

@@ -2,7 +2,7 @@
 
 use ringside_language::{text, translated};
 use ringside_teaching::homework::{Layout, PUZZLES};
-use ringside_viewer::features::teach::{Catalogue, ClassFrame, GradeRow, TeachMessage};
+use ringside_viewer::modes::teach::{Catalogue, ClassFrame, GradeRow, TeachMessage};
 use yew::prelude::*;
 
 use super::intake::{FileButtons, Paste};

@@ -7,8 +7,8 @@ use ringside_language::text;
 use ringside_teaching::homework::{
     ArchiveError, MAX_FILE_BYTES, MAX_FILES, MAX_UNPACKED_BYTES, is_archive, is_ignored,
 };
-use ringside_viewer::features::files::ReadFileError;
-use ringside_viewer::features::teach::TeachMessage;
+use ringside_viewer::modes::teach::TeachMessage;
+use ringside_viewer::runs::files::ReadFileError;
 use ringside_viewer::state::notice::Notice;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;

@@ -8,8 +8,8 @@ use std::rc::Rc;
 
 use ringside_language::text;
 use ringside_teaching::lesson::HANDOUT_STYLES;
-use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::teach::{TeachMessage, TeachPage};
+use ringside_viewer::modes::teach::{TeachMessage, TeachPage};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::Dialog;
 use ringside_viewer::state::puzzle_address;
 use ringside_viewer::{LayoutMessage, ViewModel};

@@ -2,7 +2,7 @@
 
 use ringside_lab::frame::Frame;
 use ringside_language::{number, text};
-use ringside_viewer::features::lessons::LessonMessage;
+use ringside_viewer::modes::lesson::LessonMessage;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::timeline_position::{RunName, TimelinePosition};
 use ringside_viewer::{LayoutMessage, TimeMessage, ViewModel, format};

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::timeline::Mark;
 use ringside_language::text;
-use ringside_viewer::features::explanations::Why;
+use ringside_viewer::panels::why::Why;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::{Snapshot, TimeMessage, format};
 use yew::prelude::*;

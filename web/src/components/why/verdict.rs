@@ -4,7 +4,7 @@
 
 use ringside_lab::verdict::{Verdict, WitnessFrame, WitnessOperation};
 use ringside_language::{count, text, translated};
-use ringside_viewer::features::readings::KeyVerdict;
+use ringside_viewer::panels::readings::KeyVerdict;
 use ringside_viewer::{Message, TimeMessage, format};
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! The scales of the app's sliders. A scale lists the values that a slider can take. All times are in milliseconds.
 
 use ringside_language::label;
-use ringside_viewer::features::staleness::SELECTABLE_TIMES_MS;
+use ringside_viewer::views::staleness::SELECTABLE_TIMES_MS;
 
 use super::scale::{Scale, Unit};
 

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use ringside_viewer::pictures::values::{ValueMark, ValueMarks};
+use ringside_viewer::drawing::values::{ValueMark, ValueMarks};
 use yew::prelude::*;
 
 use super::client_text::client_text;

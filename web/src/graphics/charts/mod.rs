@@ -7,7 +7,7 @@ use plotters::prelude::{
     Circle, Color, DashedLineSeries, DrawingArea, IntoDrawingArea, PathElement, Polygon,
 };
 use plotters_canvas::CanvasBackend;
-use ringside_viewer::pictures::charts::{Chart, Form, Trace};
+use ringside_viewer::views::staleness::picture::{Chart, Form, Trace};
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 

@@ -1,7 +1,7 @@
 //! The colours of charts, read from the stylesheet.
 
 use plotters::style::RGBColor;
-use ringside_viewer::pictures::charts::Ink;
+use ringside_viewer::views::staleness::picture::Ink;
 use web_sys::Element;
 
 use crate::graphics::css_number;

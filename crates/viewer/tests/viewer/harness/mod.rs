@@ -6,24 +6,24 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use ringside_viewer::features::navigation::{Navigation, RunMessage};
-use ringside_viewer::features::url::{UrlMessage, UrlWriter};
-use ringside_viewer::features::{
-    compare, example, explanations, files, find, gossip, host, inspector, lessons, merkle,
-    messages, proofs, puzzles, ranges, readings, settings, share, staleness, teach, twins,
-    versions,
-};
+use ringside_viewer::modes::lesson::worker::LessonChecker;
+use ringside_viewer::modes::{example, lesson, puzzle, teach};
+use ringside_viewer::panels::find::worker::Finder;
+use ringside_viewer::panels::guarantees::worker::Prover;
+use ringside_viewer::panels::settings::worker::LatencyReader;
+use ringside_viewer::panels::{find, guarantees, inspector, readings, settings, why};
+use ringside_viewer::runs::navigation::{Navigation, RunMessage};
+use ringside_viewer::runs::url::{UrlMessage, UrlWriter};
+use ringside_viewer::runs::{files, host, share};
 use ringside_viewer::state::history::HistoryEntry;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::storage::Storage;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::workers::comparer::Comparer;
-use ringside_viewer::workers::finder::Finder;
-use ringside_viewer::workers::latency_reader::LatencyReader;
-use ringside_viewer::workers::lesson_checker::LessonChecker;
-use ringside_viewer::workers::predictor::Predictor;
-use ringside_viewer::workers::prover::Prover;
-use ringside_viewer::workers::{Worker, WorkerKind};
+use ringside_viewer::views::compare::worker::Comparer;
+use ringside_viewer::views::ring::ranges;
+use ringside_viewer::views::staleness::worker::Predictor;
+use ringside_viewer::views::{compare, gossip, merkle, messages, staleness, twins, versions};
+use ringside_viewer::worker::{Worker, WorkerKind};
 use ringside_viewer::{
     BrowserMessage, Effect, Environment, HistoryEffect, LoadedFeature, Message, Part, Timer,
     ViewModel, Viewer,
@@ -324,19 +324,19 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::Url => LoadedFeature::new::<UrlWriter>(),
         Part::Navigation => LoadedFeature::new::<Navigation>(),
         Part::Readings => LoadedFeature::new::<readings::Readings>(),
-        Part::ModelCheckingResults => LoadedFeature::new::<proofs::Proofs>(),
+        Part::ModelCheckingResults => LoadedFeature::new::<guarantees::Proofs>(),
         Part::Staleness => LoadedFeature::new::<staleness::Staleness>(),
-        Part::Lessons => LoadedFeature::new::<lessons::Lessons>(),
+        Part::Lessons => LoadedFeature::new::<lesson::Lessons>(),
         Part::View(ViewKind::Compare) => LoadedFeature::new::<compare::Compare>(),
         Part::Example => LoadedFeature::new::<example::Editor>(),
         Part::Teach => LoadedFeature::new::<teach::Teach>(),
-        Part::Puzzles => LoadedFeature::new::<puzzles::Puzzles>(),
+        Part::Puzzles => LoadedFeature::new::<puzzle::Puzzles>(),
         Part::Share => LoadedFeature::new::<share::Share>(),
         Part::Host => LoadedFeature::new::<host::Host>(),
         Part::Files => LoadedFeature::new::<files::Files>(),
         Part::Inspector => LoadedFeature::new::<inspector::Inspector>(),
         Part::Dialog(Dialog::Find) => LoadedFeature::new::<find::Find>(),
-        Part::Panel(SidePanel::Why) => LoadedFeature::new::<explanations::Explanations>(),
+        Part::Panel(SidePanel::Why) => LoadedFeature::new::<why::Explanations>(),
         Part::View(ViewKind::Messages) => LoadedFeature::new::<messages::Messages>(),
         Part::View(ViewKind::Versions) => LoadedFeature::new::<versions::Versions>(),
         Part::View(ViewKind::Merkle) => LoadedFeature::new::<merkle::Merkle>(),

@@ -7,15 +7,11 @@ use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, Duration, Instant, NodeId, Person, Planned};
 use ringside_teaching::lesson::LESSONS;
 use ringside_viewer::WindowMessage;
-use ringside_viewer::features::find::FindMessage;
-use ringside_viewer::features::gossip::GossipViewMessage;
-use ringside_viewer::features::lessons::LessonMessage;
-use ringside_viewer::features::merkle::MerkleMessage;
-use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
-use ringside_viewer::features::settings::{Control, SettingsMessage};
-use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
-use ringside_viewer::features::versions::VersionsMessage;
 use ringside_viewer::guide::StoryPosition;
+use ringside_viewer::modes::lesson::LessonMessage;
+use ringside_viewer::panels::find::FindMessage;
+use ringside_viewer::panels::settings::{Control, SettingsMessage};
+use ringside_viewer::runs::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::state::group_action::GroupAction;
 use ringside_viewer::state::layout::{ChartSpan, SidePanel, StalenessChart};
 use ringside_viewer::state::offer::Offer;
@@ -23,7 +19,11 @@ use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
 use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::workers::WorkerKind;
+use ringside_viewer::views::gossip::GossipViewMessage;
+use ringside_viewer::views::merkle::MerkleMessage;
+use ringside_viewer::views::twins::{CompareWith, TwinsMessage};
+use ringside_viewer::views::versions::VersionsMessage;
+use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{
     BrowserMessage, FormMessage, LayoutMessage, Mechanism, Message, SelectionMessage, Shortcut,
     TimeMessage, Timer,

@@ -6,10 +6,10 @@ use ringside_lab::format::{capitalised, rough_share_of};
 use ringside_lab::slo::Severity;
 use ringside_lab::staleness::{Phase, resulting_state};
 use ringside_lab::{EntryKind, Instant, Intervention, Lab};
-use ringside_viewer::features::staleness::{NodeColumn, NodeTable};
-use ringside_viewer::pictures::charts::Chart;
-use ringside_viewer::pictures::scene::Size;
-use ringside_viewer::pictures::strips::{Figure, Mark, NamedPhase, Series, Strip, Strips};
+use ringside_viewer::drawing::scene::Size;
+use ringside_viewer::views::staleness::picture::Chart;
+use ringside_viewer::views::staleness::strips::{Figure, Mark, NamedPhase, Series, Strip, Strips};
+use ringside_viewer::views::staleness::{NodeColumn, NodeTable};
 use ringside_viewer::{Snapshot, ViewFrame};
 
 use super::captions::parts;

@@ -6,8 +6,8 @@ use ringside_lab::frame::Frame;
 use ringside_lab::ring::Topic;
 use ringside_lab::versions::{WriteOutcome, lineage};
 use ringside_lab::{EntryKind, Focus, Instant, Lab, Operation};
-use ringside_viewer::features::lessons::QuestionStage;
 use ringside_viewer::guide::ShownCaption;
+use ringside_viewer::modes::lesson::QuestionStage;
 use ringside_viewer::{ViewFrame, ViewModel};
 
 use super::captions::{names_nodes, parts};

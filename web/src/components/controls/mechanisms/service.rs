@@ -4,7 +4,7 @@ use ringside_lab::Command;
 use ringside_lab::frame::Frame;
 use ringside_lab::scenario::{LatencyModel, Service};
 use ringside_language::{label, text};
-use ringside_viewer::features::settings::{mean_ms, scaled_to};
+use ringside_viewer::panels::settings::{mean_ms, scaled_to};
 use yew::prelude::*;
 
 use super::controls::described_slider;

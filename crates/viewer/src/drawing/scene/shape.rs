@@ -1,0 +1,201 @@
+//! The shapes of a scene.
+
+use super::{Size, Text};
+use crate::drawing::Point;
+use crate::drawing::values::ValueMark;
+
+/// One element of a scene.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Shape {
+    /// An SVG path.
+    Path(Paint, String),
+    /// An SVG path in other units, with its origin and the length of its unit.
+    ScaledPath(Paint, String, Point, f64),
+    /// A rectangle with the radius of its corners. A circle is a rounded square.
+    Box(Paint, Rect, f64),
+    /// A line of text.
+    Text(Text),
+    /// The mark of a value, or `None` for a delete.
+    Value(Option<ValueMark>, Rect),
+}
+
+/// The stroke and the fill of a shape. The stylesheet has their colours.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Paint {
+    /// A pale line that only guides the eye.
+    Rule,
+    /// A thin line.
+    Line,
+    /// A line in ink.
+    Strong,
+    /// A thin dashed line.
+    Dashed,
+    /// A red line.
+    Bad,
+    /// A dashed red line: a partition, or the lane of a node that is down.
+    Broken,
+    /// The mark beside a replica that has the write.
+    Written,
+    /// The mark beside a replica that has answered the read.
+    Read,
+    /// The wide pale band of tokens or ranges.
+    Band,
+    /// A range of that band in ink.
+    MarkedBand,
+    /// Dots at the points of a path.
+    Dots,
+    /// A line in the colour of the ground.
+    Gap,
+    /// Paper with an outline in ink.
+    Card,
+    /// Paper with a thin outline in ink.
+    Sign,
+    /// Paper with a pale outline.
+    Plain,
+    /// A dashed outline of something that is absent.
+    Absent,
+    /// Paper with a red outline.
+    Warning,
+    /// A pale fill.
+    Shade,
+    /// A fill in ink.
+    Ink,
+    /// The pale line of the ring.
+    Track,
+    /// The dark arc from a key over its replicas.
+    Walk,
+    /// The dashed arc from there on to a fallback.
+    WalkOn,
+    /// The pale arc behind the nodes of a zone or a data centre.
+    Group,
+    /// The same arc in pale red, if all these nodes are down.
+    DownGroup,
+    /// A thin dotted line.
+    Dotted,
+    /// Large dots in ink at the points of a path.
+    InkDots,
+    /// The colour of the ground, which hides what is behind it.
+    Paper,
+    /// Paper with a faint outline.
+    Sheet,
+    /// Paper with a thick outline in ink.
+    Selected,
+    /// Paper with a dashed outline in ink.
+    Fallback,
+    /// The dashed red outline of a node that does not answer.
+    Down,
+    /// A red fill.
+    BadInk,
+}
+
+impl Paint {
+    /// The name that the stylesheet uses.
+    pub const fn class(self) -> &'static str {
+        match self {
+            Self::Rule => "as-rule",
+            Self::Line => "as-line",
+            Self::Strong => "as-strong",
+            Self::Dashed => "as-dashed",
+            Self::Bad => "as-bad",
+            Self::Broken => "as-broken",
+            Self::Written => "as-written",
+            Self::Read => "as-read",
+            Self::Band => "as-band",
+            Self::MarkedBand => "as-marked-band",
+            Self::Dots => "as-dots",
+            Self::Gap => "as-gap",
+            Self::Card => "as-card",
+            Self::Sign => "as-sign",
+            Self::Plain => "as-plain",
+            Self::Absent => "as-absent",
+            Self::Warning => "as-warning",
+            Self::Shade => "as-shade",
+            Self::Ink => "as-ink",
+            Self::Track => "as-track",
+            Self::Walk => "as-walk",
+            Self::WalkOn => "as-walk-on",
+            Self::Group => "as-group",
+            Self::DownGroup => "as-down-group",
+            Self::Dotted => "as-dotted",
+            Self::InkDots => "as-ink-dots",
+            Self::Paper => "as-paper",
+            Self::Sheet => "as-sheet",
+            Self::Selected => "as-selected",
+            Self::Fallback => "as-fallback",
+            Self::Down => "as-down",
+            Self::BadInk => "as-bad-ink",
+        }
+    }
+}
+
+/// An upright rectangle.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Rect {
+    /// Its centre.
+    pub centre: Point,
+    /// Its width.
+    pub width: f64,
+    /// Its height.
+    pub height: f64,
+}
+
+impl Rect {
+    pub(crate) const fn new(centre: Point, width: f64, height: f64) -> Self {
+        Self { centre, width, height }
+    }
+
+    pub(crate) const fn square(centre: Point, side: f64) -> Self {
+        Self::new(centre, side, side)
+    }
+
+    /// Returns the rectangle that begins at the middle of its left edge.
+    pub(crate) fn from_left(left: Point, width: f64, height: f64) -> Self {
+        Self::new(left.moved(width / 2.0, 0.0), width, height)
+    }
+
+    pub(crate) fn moved(self, by: Point) -> Self {
+        Self { centre: self.centre.moved(by.x, by.y), ..self }
+    }
+
+    /// Returns the rectangle with each edge moved outwards.
+    pub(crate) fn grown(self, by: f64) -> Self {
+        Self::new(self.centre, self.width + 2.0 * by, self.height + 2.0 * by)
+    }
+
+    /// Returns the smallest rectangle that contains both.
+    pub(crate) fn union(self, other: Self) -> Self {
+        let [one, two] = [self, other].map(Self::corner);
+        let corner = Point::new(one.x.min(two.x), one.y.min(two.y));
+        let width = (one.x + self.width).max(two.x + other.width) - corner.x;
+        let height = (one.y + self.height).max(two.y + other.height) - corner.y;
+        Self::new(corner.moved(width / 2.0, height / 2.0), width, height)
+    }
+
+    pub(crate) fn contains(self, other: Self) -> bool {
+        2.0 * (self.centre.x - other.centre.x).abs() + other.width <= self.width
+            && 2.0 * (self.centre.y - other.centre.y).abs() + other.height <= self.height
+    }
+
+    /// Returns the point of the rectangle that is nearest to `point`.
+    pub(crate) fn nearest_to(self, point: Point) -> Point {
+        let Point { x, y } = self.corner();
+        Point::new(point.x.max(x).min(x + self.width), point.y.max(y).min(y + self.height))
+    }
+
+    /// Returns the top left corner.
+    pub fn corner(self) -> Point {
+        self.centre.moved(-self.width / 2.0, -self.height / 2.0)
+    }
+
+    /// Whether it shares an area with another rectangle.
+    pub fn overlaps(self, other: Self) -> bool {
+        2.0 * (self.centre.x - other.centre.x).abs() < self.width + other.width
+            && 2.0 * (self.centre.y - other.centre.y).abs() < self.height + other.height
+    }
+
+    /// Whether it lies within a scene of this size.
+    pub fn is_within(self, size: Size) -> bool {
+        let Point { x, y } = self.corner();
+        x >= 0.0 && y >= 0.0 && x + self.width <= size.width && y + self.height <= size.height
+    }
+}

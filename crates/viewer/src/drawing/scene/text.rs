@@ -1,0 +1,155 @@
+//! The texts of a scene, and the room that they take.
+
+use ringside_lab::format::{client_text, shortened};
+
+use super::Rect;
+use crate::drawing::Point;
+
+/// One line of text.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Text {
+    /// The point that it is aligned with, at half its height.
+    pub at: Point,
+    /// The text.
+    pub content: String,
+    /// Its size and weight.
+    pub style: TextStyle,
+    /// Its colour.
+    pub tone: TextColour,
+    /// The part of it that stands at the point.
+    pub align: Align,
+}
+
+/// The size and the weight of a text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TextStyle {
+    /// Small and pale.
+    Note,
+    /// Small and bold.
+    StrongNote,
+    /// Small, with digits of one width.
+    Hash,
+    /// The usual size, bold.
+    Word,
+    /// Large.
+    Big,
+    /// The size of a figure for the back row.
+    Huge,
+}
+
+/// The colour of a text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TextColour {
+    /// Ink.
+    Plain,
+    /// The colour of paper, for a text on ink.
+    Inverse,
+    /// Grey.
+    Muted,
+    /// Red.
+    Bad,
+    /// Amber.
+    Warning,
+}
+
+/// The part of a text that stands at its point.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Align {
+    /// Its beginning.
+    Start,
+    /// Its middle.
+    Middle,
+    /// Its end.
+    End,
+}
+
+impl TextStyle {
+    /// The height of the letters.
+    pub const fn size(self) -> f64 {
+        match self {
+            Self::Note | Self::StrongNote | Self::Hash => 15.0,
+            Self::Word => 17.0,
+            Self::Big => 23.0,
+            Self::Huge => 35.0,
+        }
+    }
+
+    /// Estimates the width of a text. The estimate is generous, because the font is the reader's.
+    pub(crate) fn width(self, content: &str) -> f64 {
+        let ems = content.chars().map(|letter| match letter {
+            _ if self == Self::Hash => 0.61,
+            ' ' | ',' | '.' | ':' | 'i' | 'l' | 'j' => 0.3,
+            'f' | 'r' | 't' | '[' | ']' => 0.4,
+            'm' | 'w' | 'M' | 'W' | '%' | '\u{2026}' | '\u{2500}'.. => 1.0,
+            'A'..='Z' => 0.74,
+            _ => 0.6,
+        });
+        ems.sum::<f64>() * self.size()
+    }
+
+    /// Shortens a user's text until it fits into a width.
+    pub(crate) fn fit(self, users_text: &str, width: f64) -> String {
+        let whole = shortened(&client_text(users_text), 40);
+        let lengths = (2..=whole.chars().count()).rev();
+        let mut candidates = lengths.map(|length| shortened(&whole, length));
+        candidates
+            .find(|candidate| self.width(candidate) <= width)
+            .unwrap_or_else(|| shortened(&whole, 2))
+    }
+
+    /// Splits a value after the last word that fits into a width. If none fits, the first part is the whole value.
+    pub(crate) fn split_to_fit(self, value: &str, width: f64) -> (&str, &str) {
+        let ends = value.rmatch_indices([' ', '+', ',']).map(|(index, _)| index + 1);
+        let end = std::iter::once(value.len())
+            .chain(ends)
+            .find(|end| self.width(&value[..*end]) <= width);
+        let (start, rest) = value.split_at(end.unwrap_or(value.len()));
+        (start, rest.trim_start())
+    }
+}
+
+impl Text {
+    pub(crate) fn new(style: TextStyle, at: Point, content: impl Into<String>) -> Self {
+        Self { at, content: content.into(), style, tone: TextColour::Plain, align: Align::Middle }
+    }
+
+    pub(crate) fn note(at: Point, content: impl Into<String>) -> Self {
+        Self::new(TextStyle::Note, at, content)
+    }
+
+    pub(crate) fn word(at: Point, content: impl Into<String>) -> Self {
+        Self::new(TextStyle::Word, at, content)
+    }
+
+    pub(crate) fn big(at: Point, content: impl Into<String>) -> Self {
+        Self::new(TextStyle::Big, at, content)
+    }
+
+    /// Makes a note bold.
+    pub(crate) fn strong(self) -> Self {
+        Self { style: TextStyle::StrongNote, ..self }
+    }
+
+    pub(crate) fn aligned(self, align: Align) -> Self {
+        Self { align, ..self }
+    }
+
+    pub(crate) fn inverse_if(self, is_on_ink: bool) -> Self {
+        Self { tone: if is_on_ink { TextColour::Inverse } else { self.tone }, ..self }
+    }
+
+    pub(crate) fn bad_if(self, is_bad: bool) -> Self {
+        Self { tone: if is_bad { TextColour::Bad } else { self.tone }, ..self }
+    }
+
+    /// Returns the area that the text takes.
+    pub(crate) fn area(&self) -> Rect {
+        let width = self.style.width(&self.content);
+        let to_centre = match self.align {
+            Align::Start => width / 2.0,
+            Align::Middle => 0.0,
+            Align::End => -width / 2.0,
+        };
+        Rect::new(self.at.moved(to_centre, 0.0), width, self.style.size())
+    }
+}

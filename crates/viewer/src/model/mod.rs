@@ -1,0 +1,9 @@
+//! What the app draws: the snapshot of the run, the features that add their data to it, and the view model.
+
+mod feature;
+mod snapshot;
+mod view_model;
+
+pub use feature::{Feature, LoadedFeature};
+pub use snapshot::{Snapshot, ViewFrame};
+pub use view_model::{FoldedControls, ViewModel};

@@ -1,0 +1,322 @@
+//! The snapshot: the run at one moment. The session creates the snapshot, and the features add their data to it.
+//!
+//! A type whose name ends in `Frame` holds data to draw for one moment of the run.
+
+use std::rc::Rc;
+
+use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
+use ringside_lab::guarantees::InvariantStatus;
+use ringside_lab::ring::ranges::{KeyPoint, key_sample, lagging_copy_counts};
+use ringside_lab::ring::{AnswerFrame, Caption, RingFrame, Topic};
+use ringside_lab::slo::{Sli, SloStatusOf};
+use ringside_lab::story::opening::OpeningStage;
+use ringside_lab::tiles::Tile;
+use ringside_lab::{Command, Instant, NodeId};
+
+use crate::drawing::Point;
+use crate::drawing::values::ValueMarks;
+use crate::modes::example::{DiagramFrame, ExampleFrame, HistoryFrame};
+use crate::modes::lesson::LessonFrame;
+use crate::modes::puzzle::PuzzleFrame;
+use crate::modes::teach::TeachFrame;
+use crate::panels::find::FindState;
+use crate::panels::guarantees::ModelCheckResults;
+use crate::panels::inspector::{MessageCard, NodeCard};
+use crate::panels::readings::KeyVerdict;
+use crate::panels::settings::GroupFrame;
+use crate::panels::why::Why;
+use crate::runs::share::ShareFrame;
+use crate::session::{Remark, Session, shown_values};
+use crate::state::layout::SidePanel;
+use crate::state::offer::Offer;
+use crate::state::pace::{Pace, SkippedTime};
+use crate::state::selection::MenuSubject;
+use crate::state::timeline_position::TimelinePosition;
+use crate::state::view::ViewKind;
+use crate::views::compare::CompareFrame;
+use crate::views::gossip::GossipFrame;
+use crate::views::merkle::MerkleFrame;
+use crate::views::messages::MessagesFrame;
+use crate::views::ring::ranges::RangesFrame;
+use crate::views::staleness::strips::Strips;
+use crate::views::staleness::{NodeTable, Predictions, StalenessReadings};
+use crate::views::twins::TwinsFrame;
+use crate::views::versions::{StatesFrame, VersionsFrame};
+
+/// The maximum number of keys that are drawn on the ring.
+const MAX_KEY_DOTS: usize = 24;
+
+/// The run at one moment. The session fills the fields up to `replay_progress`. The fields from `log` on are filled by
+/// features, and stay empty until those features are loaded.
+#[derive(Debug)]
+pub struct Snapshot {
+    /// The cluster, the selected key and the selected operation.
+    pub frame: Frame,
+    /// The nodes that hold the selected key, and the caption, as the Ring view shows them.
+    pub ring: Rc<RingFrame>,
+    /// The tiles of the five main views, in the order of their tabs. There are none if they could give an answer away.
+    pub tiles: Vec<Rc<Tile>>,
+    /// The keys that the ring draws as dots, while the Ring view is open.
+    pub key_sample: Vec<KeyPoint>,
+    /// The number of stale copies of each node that lags, and zero for the others.
+    pub lagging_copy_counts: Vec<u32>,
+    /// The members of the ring, sorted by node id.
+    pub members: Vec<NodeId>,
+    /// The nodes on each side of the partition. The client Ann reaches the first side, and Ben the second. The list is
+    /// empty unless the cut links divide the nodes into separate groups.
+    pub sides: Vec<Vec<NodeId>>,
+    /// Two points on the dividing line, if the user created the partition by drawing a line.
+    pub dragged_partition_line: Option<[Point; 2]>,
+    /// The command that the Partition button executes, or `None` if one side would be empty.
+    pub partition_command: Option<Command>,
+    /// The actions that the caption offers, the likeliest first.
+    pub offers: Vec<Offer>,
+    /// The shapes and colours of the values of the selected key.
+    pub value_marks: Rc<ValueMarks>,
+    /// The stage of the scripted write and read that a first visit shows, or `None` once the user has taken over.
+    pub opening: Option<OpeningStage>,
+    /// The words of the link to the SLOs, while an alert fires under traffic.
+    pub alert: Option<String>,
+    /// The reads of the selected key by the person chosen in the request form, while that form is open.
+    pub client_reads: Option<ClientReads>,
+    /// Whether the run keeps up with the chosen speed.
+    pub pace: Pace,
+    /// Whether the run is too fast to watch. Changes then appear at once, because they would never finish easing in.
+    pub is_too_fast: bool,
+    /// The idle time that playback is skipping, or has skipped a moment ago, if the speed is set to automatic.
+    pub skipped_time: Option<SkippedTime>,
+    /// The position of the run on its timeline.
+    pub position: TimelinePosition,
+    /// The moment from which the run is skipping ahead, if it is.
+    pub skip_from: Option<Instant>,
+    /// The progress of a skip or of the replay of a run, from 0 to 1.
+    pub replay_progress: Option<f64>,
+    /// The last lines of the event log, oldest first.
+    pub log: Rc<Vec<LogLine>>,
+    /// The SLOs and their states.
+    pub slo_status: Rc<SloStatusOf<Sli>>,
+    /// The checkers' verdict on the selected key.
+    pub verdict: KeyVerdict,
+    /// The node whose panel is open.
+    pub node: Option<Rc<NodeCard>>,
+    /// The message whose card is open.
+    pub message: Option<Rc<MessageCard>>,
+    /// The explanation of the selected operation, while the card "Why?" is open.
+    pub why: Option<Rc<Why>>,
+    /// The status of each invariant in this run, while the panel "Guarantees", which lists them, is open.
+    pub invariant_statuses: Option<Rc<Vec<InvariantStatus>>>,
+    /// The detailed measurements of staleness.
+    pub staleness_readings: Rc<StalenessReadings>,
+    /// The staleness that the PBS model (probabilistically bounded staleness) predicts.
+    pub predictions: Rc<Predictions>,
+    /// The results of model checking for the current settings.
+    pub model_check_results: Rc<ModelCheckResults>,
+    /// The data of the open view.
+    pub view_frame: ViewFrame,
+    /// The open view's own caption, or else the ring's caption. The caption that the user sees is built from it.
+    pub caption: Caption,
+    /// The caption of a typed example's line, which takes the place of all others.
+    pub(crate) line_caption: Option<Caption>,
+    /// The time of the action whose outcome leads the caption. A view clears it if it has later news.
+    pub(crate) action_at: Option<Instant>,
+    /// Whether that outcome is still news in the open view.
+    is_outcome_news: bool,
+    remark: Option<Remark>,
+    first_view_offer: Option<Offer>,
+    /// The editor in which the user types an example script, while it is open.
+    pub example: Option<Rc<ExampleFrame>>,
+    /// The open lesson.
+    pub lesson: Option<Rc<LessonFrame>>,
+    /// The open puzzle, or the list of levels.
+    pub puzzle: Option<Rc<PuzzleFrame>>,
+    /// The open page of Teach.
+    pub teach: Option<Rc<TeachFrame>>,
+    /// The state of the Find dialog, which searches for a run, while it is open.
+    pub find_dialog: Option<FindState>,
+    /// The groups of Settings, while it is open.
+    pub settings: Rc<Vec<GroupFrame>>,
+    /// The link that "Share" has copied last.
+    pub share: Option<Rc<ShareFrame>>,
+    /// Whether a second window shows the run.
+    pub has_second_window: bool,
+}
+
+/// A snapshot equals only itself. Components compare their properties on every render, and a snapshot is too large to
+/// compare field by field.
+impl PartialEq for Snapshot {
+    fn eq(&self, other: &Self) -> bool {
+        std::ptr::eq(self, other)
+    }
+}
+
+/// The data of the open view.
+#[derive(Clone, Debug)]
+pub enum ViewFrame {
+    /// The view needs nothing beyond the rest of the snapshot, or it is not loaded yet.
+    Nothing,
+    /// The messages of the selected operation.
+    Messages(Rc<MessagesFrame>),
+    /// A history of operations that the user has typed in. It is shown instead of the messages.
+    History(Rc<HistoryFrame>),
+    /// A diagram of events that was typed into the editor.
+    Diagram(Rc<DiagramFrame>),
+    /// The versions of the selected key.
+    Versions(Rc<VersionsFrame>),
+    /// The states of a counter or a set, which are shown instead of the versions.
+    States(Rc<StatesFrame>),
+    /// The Merkle trees of two replicas.
+    Merkle(Rc<MerkleFrame>),
+    /// What each node's failure detector concludes about one chosen node.
+    Gossip(Rc<GossipFrame>),
+    /// Two runs side by side.
+    Twins(Rc<TwinsFrame>),
+    /// The ranges of the ring.
+    Ranges(Rc<RangesFrame>),
+    /// A live chart of the Staleness view, which has one horizontal strip for each quantity.
+    Strips(Rc<Strips>),
+    /// The table of the nodes in the Staleness view.
+    Nodes(Rc<NodeTable>),
+    /// The measured table of Compare.
+    Compare(Rc<CompareFrame>),
+}
+
+impl Snapshot {
+    /// Returns a snapshot of the run at the current moment, without the data that features add.
+    pub(crate) fn new(session: &mut Session) -> Self {
+        let (frame, ring) = session.build_and_record_frames();
+        let tiles = session.tiles(&frame, &ring);
+        let is_outcome_news = session.is_outcome_news(&ring);
+        let lab = session.lab();
+        let client_reads = match session.selection.shown_key() {
+            Some(key) if session.layout.panel == Some(SidePanel::Request) => {
+                Some(frame::client_reads(lab, key, session.request_form().person.client()))
+            }
+            _ => None,
+        };
+        let sides = lab.sides();
+        let replay = session.playback.replay();
+        Self {
+            offers: session.offers(&frame, &ring),
+            caption: ring.caption.clone(),
+            line_caption: None,
+            is_outcome_news,
+            action_at: ring.action_at.filter(|_| session.guide.example().is_none()),
+            remark: session.remark().cloned(),
+            first_view_offer: None,
+            tiles,
+            partition_command: session.partition_command(&frame, &ring.topology),
+            ring: Rc::new(ring),
+            value_marks: session.value_marks.clone(),
+            key_sample: if session.layout.view == ViewKind::Ring {
+                key_sample(lab, MAX_KEY_DOTS)
+            } else {
+                Vec::new()
+            },
+            lagging_copy_counts: lagging_copy_counts(lab),
+            members: lab.members(),
+            dragged_partition_line: session.dragged_partition_line(&sides),
+            sides,
+            frame,
+            opening: session.guide.opening_stage(&session.run.timeline),
+            alert: session.alert(),
+            client_reads,
+            pace: session.pace(),
+            is_too_fast: session.is_too_fast_to_watch(),
+            skipped_time: session.skipped_time(),
+            position: session.timeline_position(),
+            skip_from: replay.and_then(|replay| replay.skip_from),
+            replay_progress: replay.map(|replay| replay.progress(lab.now())),
+            // The remaining fields are placeholders, which the features fill in.
+            log: Rc::default(),
+            slo_status: Rc::default(),
+            verdict: KeyVerdict::unchecked(session.selection.shown_key()),
+            node: None,
+            message: None,
+            why: None,
+            invariant_statuses: None,
+            staleness_readings: Rc::default(),
+            predictions: Rc::default(),
+            model_check_results: Rc::default(),
+            view_frame: ViewFrame::Nothing,
+            example: None,
+            lesson: None,
+            puzzle: None,
+            teach: None,
+            find_dialog: None,
+            settings: Rc::default(),
+            share: None,
+            has_second_window: session.has_second_window,
+        }
+    }
+
+    /// Assigns a shape and a colour to each of `values`, which are the selected key's values in the open view.
+    pub(crate) fn assign_value_marks(&mut self, values: &[&str]) {
+        let mut all_values = shown_values(&self.frame, &self.ring);
+        all_values.extend(values);
+        ValueMarks::assign_shared(&mut self.value_marks, &all_values);
+    }
+
+    /// Adds the open view's offers to the caption, unless the caption already has an offer, such as a step of the tour.
+    pub(crate) fn add_offers(&mut self, session: &Session, offers: Vec<Offer>) {
+        if session.may_offer() && self.offers.is_empty() && !session.run.timeline.is_in_the_past() {
+            self.first_view_offer = offers.first().copied();
+            self.offers = offers;
+        }
+    }
+
+    /// Puts these offers in place of all others.
+    pub(crate) fn replace_offers(&mut self, session: &Session, offers: Vec<Offer>) {
+        if !session.is_read_only() {
+            self.first_view_offer = offers.first().copied();
+            self.offers = offers;
+        }
+    }
+
+    /// Tells the session what the features have shown.
+    pub(crate) fn report_to(&self, session: &mut Session) {
+        session.first_view_offer = self.first_view_offer;
+        session.value_marks = self.value_marks.clone();
+        session
+            .selection
+            .menu
+            .take_if(|menu| matches!(menu, MenuSubject::Arrow(_)) && self.message.is_none());
+    }
+
+    /// Whether the open view teaches an idea that outranks the outcome of an action. A failed request still leads, and so
+    /// does a repair that changes the Merkle trees.
+    fn does_finding_lead(&self) -> bool {
+        match self.view_frame {
+            _ if self.ring.answer.as_ref().is_some_and(AnswerFrame::has_failed) => false,
+            ViewFrame::Merkle(_) => !matches!(self.ring.topic, Topic::Repair(_)),
+            ViewFrame::Versions(_) | ViewFrame::States(_) | ViewFrame::Gossip(_) => true,
+            _ => false,
+        }
+    }
+
+    /// Returns the caption: the open view's finding, with the outcome of the user's last action while that is news.
+    pub(crate) fn shown_caption(&self) -> Caption {
+        if let Some(caption) = &self.line_caption {
+            return caption.clone();
+        }
+        let mut caption = self.caption.clone();
+        let is_of_ring = caption == self.ring.caption;
+        if self.is_outcome_news && self.action_at.is_some() && !is_of_ring {
+            let outcome = &self.ring.caption.headline;
+            caption = if self.does_finding_lead() {
+                Caption::new(caption.headline, format!("{} {outcome}", caption.detail).trim_start())
+            } else {
+                Caption::new(outcome, format!("{} {}", caption.headline, caption.detail))
+            };
+        }
+        match &self.remark {
+            Some(Remark::Result(result)) => result.clone(),
+            Some(Remark::SideEffects(effects)) if self.is_outcome_news || is_of_ring => {
+                Caption { detail: format!("{} {effects}", caption.detail), ..caption }
+            }
+            Some(Remark::Choice(choice)) => {
+                Caption { detail: format!("{} {choice}", caption.detail), ..caption }
+            }
+            _ => caption,
+        }
+    }
+}

@@ -1,0 +1,207 @@
+//! The view model: everything that the app draws, as plain data.
+//!
+//! The user makes each request as Ann, Ben or Cy. A *part* is a piece of the app's code that is
+//! downloaded on demand. A *seek* moves the run to another point of its timeline.
+
+use std::rc::Rc;
+
+use ringside_lab::scenario::Shape;
+use ringside_lab::story::opening::{OWN_TITLE, is_opening_scenario};
+use ringside_lab::timeline::Mark;
+use ringside_lab::{Instant, Scenario};
+use ringside_language::{text, translated};
+
+use crate::guide::{Guide, Mode, ShownCaption};
+use crate::message::Message;
+use crate::model::Snapshot;
+use crate::part::{Loading, Part, Parts};
+use crate::session::Session;
+use crate::state::disclosures::Disclosure;
+use crate::state::embedding::Embedding;
+use crate::state::history::Origin;
+use crate::state::language::Language;
+use crate::state::layout::{DisplayMode, Layout, ReviewPage, TabStyle};
+use crate::state::notice::Notice;
+use crate::state::request_form::RequestForm;
+use crate::state::selection::Selection;
+use crate::state::speed::SpeedChoice;
+use crate::state::view::ViewKind;
+
+/// Everything that the app shows. It is derived from the viewer's state, and the viewer's state never depends on it.
+#[derive(Debug)]
+pub struct ViewModel {
+    /// The run at the current moment. During a seek, it shows the last moment before the seek.
+    pub snapshot: Rc<Snapshot>,
+    /// The caption above the picture.
+    pub caption: ShownCaption,
+    /// The title in the bar. During a lesson it is the lesson's, because the title of a run can give an answer away.
+    pub title: String,
+    /// The student whose homework is shown.
+    pub student: Option<String>,
+    /// The run's scenario.
+    pub scenario: Rc<Scenario>,
+    /// Where the run came from.
+    pub origin: Origin,
+    /// Whether time is running.
+    pub playing: bool,
+    /// The chosen speed.
+    pub speed: SpeedChoice,
+    /// The moment that a seek is passing through, while a seek is under way.
+    pub seeking: Option<Instant>,
+    /// The mark that the user has just jumped to, if any.
+    pub reached_mark: Option<Mark>,
+    /// The selected key, operation and nodes.
+    pub selection: Selection,
+    /// Whether the selection automatically moves to the run's latest operations, or `None` while a story controls the
+    /// selection.
+    pub follows_latest: Option<bool>,
+    /// The form for the next request.
+    pub form: RequestForm,
+    /// The open view, panel and dialog, and the display preferences.
+    pub layout: Layout,
+    /// The kind of display that the app is laid out for.
+    pub presentation: DisplayMode,
+    /// How the app is embedded in another page, or `None` if it is not embedded.
+    pub embedding: Option<Embedding>,
+    /// The language of the texts.
+    pub language: Language,
+    /// Whether there is an action to undo, or a previous run to return to.
+    pub can_undo: bool,
+    /// The open mode, such as a story or a lesson.
+    pub guide: Guide,
+    /// The mode that the buttons of a presenter's remote control step through, if any.
+    pub leading_mode: Option<Mode>,
+    /// The notice, if there is one.
+    pub notice: Option<Notice>,
+    /// The download state of each part.
+    pub(crate) parts: Parts,
+}
+
+/// The controls that a phone folds away.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FoldedControls {
+    /// The switches of the mechanisms.
+    Switches,
+    /// On the first screen, everything but Write, Read, N, R, W and the two faults.
+    AllButBasics,
+}
+
+impl ViewModel {
+    /// Returns the one page of a review that Stage or the second window shows. Elsewhere, the review is whole.
+    pub fn review_page(&self) -> Option<ReviewPage> {
+        (self.presentation == DisplayMode::Stage || self.snapshot.has_second_window)
+            .then_some(self.layout.review_page)
+    }
+
+    /// Whether the open story or typed example has a next step (`is_forward`) or a previous step.
+    pub fn has_step(&self, is_forward: bool) -> bool {
+        if let Some(example) = &self.snapshot.example {
+            return example.has_steps[usize::from(is_forward)];
+        }
+        self.guide.story().is_some_and(|story| {
+            story.neighbour(is_forward).is_some() || (is_forward && self.guide.is_preparing())
+        })
+    }
+
+    pub(crate) fn new(session: &Session, snapshot: Rc<Snapshot>) -> Self {
+        let title = match &snapshot.lesson {
+            Some(frame) => frame.title.clone(),
+            None if session.guide.teach_page().is_some() => text!("Teach").to_owned(),
+            None if session.run.scenario.title == OWN_TITLE.english() => {
+                let shape =
+                    Shape { nodes: snapshot.members.len() as u16, ..session.run.scenario.shape() };
+                format!("{}: {}", OWN_TITLE.text(), shape.describe())
+            }
+            None => translated(&session.run.scenario.title).to_owned(),
+        };
+        Self {
+            caption: session.guide.caption(snapshot.shown_caption(), &title),
+            title,
+            student: session.run.student.clone(),
+            snapshot,
+            scenario: session.run.scenario.clone(),
+            origin: session.run.origin,
+            playing: session.is_playing(),
+            speed: session.speed,
+            seeking: session.is_seeking().then(|| session.lab().now()),
+            reached_mark: session.reached_mark,
+            selection: session.selection.clone(),
+            follows_latest: session.following(),
+            form: session.request_form(),
+            layout: session.layout,
+            presentation: session.presentation(),
+            embedding: session.embedding(),
+            language: session.environment.language,
+            can_undo: session.can_undo(),
+            guide: session.guide.clone(),
+            leading_mode: session.leading_mode(),
+            notice: session.notice().cloned(),
+            parts: session.parts.clone(),
+        }
+    }
+
+    /// Whether the tabs are tiles, if the window has room.
+    pub fn has_tiles(&self) -> bool {
+        self.layout.tabs == TabStyle::Tiles && !self.snapshot.tiles.is_empty()
+    }
+
+    /// Returns the line of the Staleness tile, which stands in the footer where there are no tiles. That view has its own counts.
+    pub fn stale_count(&self) -> Option<&str> {
+        let place = ViewKind::ALL.iter().position(|view| *view == ViewKind::Staleness)?;
+        let tile =
+            self.snapshot.tiles.get(place).filter(|_| self.layout.view != ViewKind::Staleness)?;
+        Some(&tile.line)
+    }
+
+    /// Returns the controls that a phone leaves out until the user asks for them.
+    pub fn folded_controls(&self) -> Option<FoldedControls> {
+        if self.guide.lesson().is_some() || self.layout.disclosures.is_open(Disclosure::Controls) {
+            None
+        } else if is_opening_scenario(&self.scenario) && self.layout.view == ViewKind::Ring {
+            Some(FoldedControls::AllButBasics)
+        } else {
+            Some(FoldedControls::Switches)
+        }
+    }
+
+    /// Whether traffic is on, or `None` if the user cannot switch it.
+    pub fn traffic(&self) -> Option<bool> {
+        let is_free =
+            self.embedding.is_none() && !self.is_lesson_shown() && self.snapshot.example.is_none();
+        (is_free && self.guide.allows(&Message::SwitchTraffic(true)))
+            .then_some(self.snapshot.frame.workload.on)
+    }
+
+    /// Whether the user is free to change the cluster. A lesson and a typed example are tied to theirs.
+    pub fn offers_settings(&self) -> bool {
+        self.guide.lesson().is_none() && self.snapshot.example.is_none()
+    }
+
+    /// Whether a lesson fills the side column.
+    pub fn is_lesson_shown(&self) -> bool {
+        self.guide.is_lesson_shown()
+    }
+
+    /// Whether the picture of the run is shown. An arithmetic question has its own picture instead.
+    pub fn has_picture(&self) -> bool {
+        self.snapshot.lesson.as_ref().is_none_or(|lesson| lesson.illustration.is_none())
+    }
+
+    /// Whether the buttons of a presenter's remote control work even inside a text field or in a document that scrolls.
+    pub fn captures_presenter_keys(&self) -> bool {
+        self.leading_mode.is_some() || self.presentation == DisplayMode::Stage
+    }
+
+    /// Whether `part` and all parts that it depends on are installed.
+    pub fn is_ready(&self, part: Part) -> bool {
+        part.dependencies().iter().chain([&part]).all(|part| self.parts.is_installed(*part))
+    }
+
+    /// Whether the download of `part`, or of a part that it depends on, has failed.
+    pub fn has_download_failed(&self, part: Part) -> bool {
+        part.dependencies()
+            .iter()
+            .chain([&part])
+            .any(|part| self.parts.state(*part) == Some(Loading::Failed))
+    }
+}

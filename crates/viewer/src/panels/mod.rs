@@ -1,0 +1,8 @@
+//! TODO
+
+pub mod find;
+pub mod guarantees;
+pub mod inspector;
+pub mod readings;
+pub mod settings;
+pub mod why;

@@ -1,0 +1,66 @@
+//! Chooses the picture of the open view. A picture is plain data, which `web` paints.
+
+use crate::drawing::scene::{MovingLayer, Scene, Size};
+use crate::model::ViewFrame;
+use crate::modes::example::picture::{diagram, history};
+use crate::modes::lesson::picture::illustration;
+use crate::state::view::ViewKind;
+use crate::viewer::Viewer;
+use crate::views::{gossip, merkle, messages, ring, twins, versions};
+
+/// Lays out the picture of the open view at the present moment, or returns `None` if that view has no scene.
+pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
+    let model = viewer.model();
+    let snapshot = &model.snapshot;
+    if let Some(table) = snapshot.puzzle.as_ref().and_then(|frame| frame.table()) {
+        return Some(messages::picture::draw(
+            &table.diagram,
+            table.diagram.frozen_at?,
+            &table.value_marks,
+            size,
+        ));
+    }
+    if let Some(shown) = snapshot.lesson.as_ref().and_then(|frame| frame.illustration.as_ref()) {
+        return Some(illustration::draw(shown, size));
+    }
+    let marks = &snapshot.value_marks;
+    let lab = viewer.lab();
+    Some(match &snapshot.view_frame {
+        ViewFrame::Messages(frame) => {
+            messages::picture::draw(frame, frame.frozen_at.unwrap_or(lab.now()), marks, size)
+        }
+        ViewFrame::History(frame) => history::draw(frame, size),
+        ViewFrame::Diagram(frame) => diagram::draw(frame, size),
+        ViewFrame::Versions(frame) => versions::picture::draw(frame, marks, size),
+        ViewFrame::States(frame) => versions::picture::states::draw(frame, marks, size),
+        ViewFrame::Merkle(frame) => merkle::picture::draw(frame, lab, marks, size),
+        ViewFrame::Ranges(frame) => ring::picture::ranges::draw(frame, &model, size),
+        ViewFrame::Gossip(frame) => gossip::picture::draw(frame, snapshot, lab, size),
+        ViewFrame::Twins(frame) => twins::picture::draw(frame, &model, size),
+        ViewFrame::Nothing if model.layout.view == ViewKind::Ring => {
+            ring::picture::draw(&model, size)
+        }
+        ViewFrame::Nothing | ViewFrame::Strips(_) | ViewFrame::Nodes(_) | ViewFrame::Compare(_) => {
+            return None;
+        }
+    })
+}
+
+/// Returns what moves on top of the open view's scene at the present moment.
+pub fn moving_layer_of(viewer: &Viewer, scene: &Scene) -> MovingLayer {
+    match &viewer.model().snapshot.view_frame {
+        ViewFrame::Gossip(frame) => gossip::picture::moving_layer(frame, viewer.lab(), scene),
+        _ => moving_layer_of_ring(viewer, scene),
+    }
+}
+
+/// Lays out the Ring view without "Ranges". Unlike [`scene_of`], it is a part of the first download.
+pub fn scene_of_ring(viewer: &Viewer, size: Size) -> Option<Scene> {
+    Some(ring::picture::draw(&viewer.model(), size))
+}
+
+/// Returns the messages on the ring of a scene at the present moment.
+pub fn moving_layer_of_ring(viewer: &Viewer, scene: &Scene) -> MovingLayer {
+    let ring = scene.ring.as_ref();
+    ring.map(|ring| ring.place_messages(&viewer.moving_messages())).unwrap_or_default()
+}

@@ -1,0 +1,7 @@
+//! Opening, saving and sharing runs: the URL, links, files, and the web page around an embedded app.
+
+pub mod files;
+pub mod host;
+pub mod navigation;
+pub mod share;
+pub mod url;

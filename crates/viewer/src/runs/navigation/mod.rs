@@ -1,0 +1,379 @@
+//! Navigation: opening other runs, sharing the current run, and telling stories.
+//!
+//! A *story* plays a scenario step by step, with captions. The *opening* (module `opening`) is the scripted write and
+//! read that the app plays on a first visit. The guided tour uses the same scenario as the opening. Each run gets its
+//! own entry in the browser's history.
+
+mod links;
+pub(crate) mod other_cluster;
+pub(crate) mod sharing;
+pub(crate) mod stories;
+
+pub use crate::message::{RunMessage, StoryMessage};
+
+use ringside_lab::model_checking::{Question, ShortestRun};
+use ringside_lab::story::opening;
+use ringside_lab::{BuiltIn, Lab, LinkError, Scenario, ScenarioError};
+use ringside_language::{text, translated};
+use ringside_teaching::gallery::FOR_OPERATORS;
+
+use super::url::{fragment, save_url, try_reserve_url_write};
+use crate::effect::{Effect, HistoryEffect};
+use crate::environment::Deadline;
+use crate::format;
+use crate::guide::TourPosition;
+use crate::message::{FeatureMessage, Message};
+use crate::model::Feature;
+use crate::session::{Playback, PreviousRun, Replay, Run, Session};
+use crate::state::history::{HistoryEntry, Origin};
+use crate::state::notice::Notice;
+use crate::state::puzzle_address;
+use crate::state::view::ViewKind;
+use links::{follow_url, start};
+use other_cluster::{ClusterSetting, restart_with};
+use sharing::{copy_fragment, copy_link};
+use stories::{continue_preparing_story, handle_story, tell_story};
+
+/// The feature that opens runs.
+#[derive(Debug, Default)]
+pub struct Navigation;
+
+/// A message for [`Navigation`], which both opens runs and tells their stories.
+#[derive(Debug)]
+pub enum NavigationMessage {
+    /// Opens another run.
+    Run(RunMessage),
+    /// Moves through a story.
+    Story(StoryMessage),
+}
+
+impl FeatureMessage for NavigationMessage {
+    fn from_message(message: Message) -> Option<Self> {
+        match message {
+            Message::Run(message) => Some(Self::Run(message)),
+            Message::Story(message) => Some(Self::Story(message)),
+            _ => None,
+        }
+    }
+}
+
+impl Feature for Navigation {
+    type Message = NavigationMessage;
+
+    fn handle(&mut self, session: &mut Session, message: NavigationMessage) {
+        match message {
+            NavigationMessage::Run(message) => handle_run_message(session, message),
+            NavigationMessage::Story(message) => handle_story(session, message),
+        }
+    }
+
+    fn work(&mut self, session: &mut Session, deadline: &Deadline) {
+        continue_preparing_story(session, deadline);
+    }
+}
+
+/// Returns the empty scenario that stands behind the course and the built-in puzzles.
+fn puzzles_scenario() -> Scenario {
+    Scenario { title: "Learn".to_owned(), ..Scenario::default() }
+}
+
+fn handle_run_message(session: &mut Session, message: RunMessage) {
+    let is_playing = session.is_playing();
+    let origin = session.run.origin;
+    match message {
+        RunMessage::Start(fragment) => start(session, &fragment),
+        RunMessage::UrlChanged { fragment, entry } => follow_url(session, fragment, entry),
+        RunMessage::AnchorFollowed => {
+            session.tag_history_entry();
+            session.url_state.mark_outdated();
+        }
+        RunMessage::OpenBuiltIn(built_in) => open_built_in(session, built_in),
+        RunMessage::OpenScenario(scenario) => {
+            open_with_undo(session, (*scenario).clone(), Origin::Own, is_playing);
+        }
+        RunMessage::SetSeed(seed) => {
+            let scenario = Scenario { seed, ..(*session.run.scenario).clone() };
+            open_with_undo(session, scenario, origin, is_playing);
+        }
+        RunMessage::SetVirtualNodes(choice) => {
+            change_cluster(session, ClusterSetting::Tokens(choice));
+        }
+        RunMessage::SetNodeCount(count) => change_cluster(session, ClusterSetting::Nodes(count)),
+        RunMessage::SetReplicas(count) => change_cluster(session, ClusterSetting::Replicas(count)),
+        RunMessage::SetSloLimit(index, limit) => {
+            if let Err(error) = set_slo_limit(session, index, limit) {
+                session.refuse(error.to_string());
+            }
+        }
+        RunMessage::ReplayOpening => {
+            if open_with_undo(session, opening::scenario(), Origin::Own, false) {
+                session.show_view(ViewKind::Ring);
+                session.reset_form();
+                session.begin_opening();
+            }
+        }
+        RunMessage::OpenTour(part) => open_tour(session, part),
+        RunMessage::OpenShortestRun(question, run) => show_shortest_run(session, question, &run),
+        RunMessage::OpenPuzzle(address) => open_puzzle(session, address),
+        RunMessage::Reset => reset_run_and_form(session),
+        RunMessage::Undo => return_to_previous_run(session),
+        RunMessage::CopyLink => copy_link(session),
+        RunMessage::CopySolution(fragment) => copy_fragment(session, Ok(fragment)),
+    }
+}
+
+fn change_cluster(session: &mut Session, setting: ClusterSetting) {
+    if let Err(error) = restart_with(session, setting) {
+        session.refuse(error.to_string());
+    }
+}
+
+/// Replays the run up to the present moment, measured against another limit.
+pub(crate) fn set_slo_limit(
+    session: &mut Session,
+    index: usize,
+    limit: f64,
+) -> Result<(), ScenarioError> {
+    session.complete_seek();
+    let mut scenario = (*session.run.scenario).clone();
+    scenario.set_slo_limit(index, limit);
+    let lab = session.lab().restart_with_scenario(scenario)?;
+    let replay = match session.playback {
+        Playback::Replaying(replay) => Replay { skip_from: None, ..replay },
+        _ => Replay {
+            until: session.run.timeline.furthest(),
+            position: Some(session.run.position()),
+            then_play: session.is_playing(),
+            skip_from: None,
+        },
+    };
+    let layout = session.layout;
+    let key = session.selection.key.clone();
+    open_lab(session, lab, Origin::Own);
+    session.layout = layout;
+    session.selection.key = key;
+    session.set_playback(Playback::Replaying(replay));
+    Ok(())
+}
+
+/// Resets the run and the form. If the run is the opening or a lesson's challenge, it then stays paused until the
+/// user acts. Any other run keeps playing if it was playing.
+fn reset_run_and_form(session: &mut Session) {
+    let is_playing = session.is_playing();
+    reopen_scenario(session, text!("The run was reset."));
+    session.reset_form();
+    if opening::is_opening_scenario(&session.run.scenario) {
+        session.advance_past_initial_write();
+    } else if session.guide.challenge_start().is_some() {
+        session.go_to_challenge_start();
+    } else {
+        session.set_playing(is_playing);
+    }
+}
+
+/// Opens the part of the tour with this index. Undo is offered on entering the tour, but not between its parts.
+fn open_tour(session: &mut Session, part: usize) {
+    session.layout.dialog = None;
+    let was_opened = if session.guide.tour().is_some() {
+        open_scenario(session, opening::scenario(), Origin::Own)
+    } else {
+        open_with_undo(session, opening::scenario(), Origin::Own, false)
+    };
+    if was_opened {
+        begin_tour(session, part);
+    }
+}
+
+/// Begins a part of the tour. The caller must have just opened `opening::scenario()`.
+fn begin_tour(session: &mut Session, part: usize) {
+    session.show_panel(None);
+    session.speed = session.speed.with_automatic(true);
+    session.reset_form();
+    session.advance_past_initial_write();
+    session.guide.begin_tour(part);
+    session.show_view(session.guide.tour().map_or(ViewKind::Ring, TourPosition::view));
+}
+
+/// Opens the puzzles in a new entry of the browser's history. The current run carries the text of a user's own
+/// puzzle.
+fn open_puzzle(session: &mut Session, address: String) {
+    session.layout.dialog = None;
+    let scenario = if address == puzzle_address::OWN {
+        (*session.run.scenario).clone()
+    } else {
+        puzzles_scenario()
+    };
+    if open_scenario(session, scenario, Origin::Own) {
+        session.guide.set_lesson(None);
+        session.guide.begin_puzzle(Some(address));
+        save_url(session);
+    }
+}
+
+fn open_built_in(session: &mut Session, built_in: BuiltIn) {
+    session.layout.dialog = None;
+    match built_in.scenario() {
+        Ok(scenario) => {
+            if open_with_undo(session, scenario, Origin::BuiltIn(built_in.name), false) {
+                session.reset_form();
+                tell_story_or_play(session);
+            }
+        }
+        Err(error) => session.refuse(error.to_string()),
+    }
+}
+
+/// Begins a built-in scenario that was just opened, either by telling its story or by playing the run. The story is
+/// told if the user has chosen the automatic pace.
+fn tell_story_or_play(session: &mut Session) {
+    if session.guide.chosen_speed(session.speed).is_automatic && session.guide.lesson().is_none() {
+        tell_story(session);
+    } else {
+        if let Origin::BuiltIn(name) = session.run.origin
+            && FOR_OPERATORS.contains(&name)
+            && let Some(view) =
+                BuiltIn::find(name).and_then(|built_in| built_in.story().ok()?.steps[0].look.view)
+        {
+            session.set_story_view(view);
+        }
+        session.set_playing(!session.environment.reduced_motion);
+    }
+}
+
+/// Opens the shortest run in which model checking found the anomaly `question`, and tells that run's story.
+pub(crate) fn show_shortest_run(session: &mut Session, question: Question, run: &ShortestRun) {
+    let scenario = if session.guide.is_in_challenge() {
+        let way_back = text!("Your settings allow this. Undo takes you back to your challenge.");
+        run.scenario_ending_in(format!("{}. {way_back}", question.describe()), way_back)
+    } else {
+        run.scenario(question)
+    };
+    open_and_tell(session, scenario);
+}
+
+/// Opens a scenario in the Ring view, and tells its story.
+pub(crate) fn open_and_tell(session: &mut Session, scenario: Result<Scenario, LinkError>) {
+    match scenario {
+        Ok(scenario) => {
+            session.show_panel(None);
+            session.show_view(ViewKind::Ring);
+            if open_with_undo(session, scenario, Origin::Own, false) {
+                tell_story(session);
+            }
+        }
+        Err(error) => session.refuse(error.to_string()),
+    }
+}
+
+/// Reopens the run's scenario, and shows `notice_text` with an Undo button. It does nothing if the run has not
+/// begun.
+fn reopen_scenario(session: &mut Session, notice_text: &str) {
+    session.complete_seek();
+    if session.run.has_begun() {
+        let Ok(lab) = Lab::open((*session.run.scenario).clone()) else {
+            unreachable!("the scenario has been opened before");
+        };
+        open_lab(session, lab, session.run.origin);
+        session.notify(Notice::undoable(notice_text));
+    }
+}
+
+/// Opens a scenario, and returns whether that succeeded. If the user loses any progress in the previous run, a
+/// notice offers Undo.
+pub(crate) fn open_with_undo(
+    session: &mut Session,
+    scenario: Scenario,
+    origin: Origin,
+    should_play: bool,
+) -> bool {
+    session.complete_seek();
+    let notice = (session.run.has_begun() && !session.is_untouched_demo()).then(|| {
+        let title = translated(&session.run.scenario.title);
+        let at = format::moment(session.run.timeline.now());
+        Notice::undoable(text!("You left \u{201c}{title}\u{201d} at {at}."))
+    });
+    if !open_scenario(session, scenario, origin) {
+        return false;
+    }
+    session.set_playing(should_play);
+    if let Some(notice) = notice {
+        session.notify(notice);
+    }
+    true
+}
+
+/// Opens a scenario, paused, and returns whether that succeeded. If the scenario is invalid, a notice says why and
+/// the current run stays.
+pub(crate) fn open_scenario(session: &mut Session, scenario: Scenario, origin: Origin) -> bool {
+    match Lab::open(scenario) {
+        Ok(lab) => {
+            open_lab(session, lab, origin);
+            true
+        }
+        Err(error) => {
+            session.refuse(error.to_string());
+            false
+        }
+    }
+}
+
+/// Opens a run, paused, in a new entry of the browser's history.
+pub(crate) fn open_lab(session: &mut Session, lab: Lab, origin: Origin) {
+    session.complete_seek();
+    // Save the current run first, so that its history entry is up to date.
+    save_url(session);
+    let entry = session.next_history_entry(origin);
+    switch_run(session, Run::new(lab, origin), None, entry);
+    if let Some(previous) = &mut session.url_state.previous {
+        previous.is_undoable = true;
+    }
+    match fragment(session) {
+        // Browsers limit how often the URL may change, so `try_reserve_url_write` can refuse.
+        Ok(fragment) if try_reserve_url_write(session) => {
+            session.url_state.fragment = Some(fragment.clone());
+            session.emit(Effect::History(HistoryEffect::Push(entry, fragment)));
+        }
+        _ => session.url_state.on_write_refused(),
+    }
+}
+
+/// Shows the run of another history entry, and remembers the previous run.
+fn switch_run(session: &mut Session, run: Run, replay: Option<Replay>, entry: HistoryEntry) {
+    session.complete_seek();
+    let view_params = session.view_params();
+    let (previous_run, previous_replay) = session.replace_run(run, replay);
+    let previous_entry = std::mem::replace(&mut session.url_state.entry, entry);
+    session.url_state.previous = Some(Box::new(PreviousRun {
+        entry: previous_entry,
+        run: previous_run,
+        replay: previous_replay,
+        view_params,
+        is_reachable_by_back: true,
+        is_undoable: false,
+    }));
+    session.url_state.has_warned_of_length = false;
+}
+
+/// Returns to the run that was open before the current run. If the browser's Back button leads there, this goes
+/// back, so that the history stays consistent. Otherwise it restores the previous run directly.
+fn return_to_previous_run(session: &mut Session) {
+    if !session.url_state.previous.as_ref().is_some_and(|previous| previous.is_undoable) {
+        return;
+    }
+    match session.url_state.previous.take_if(|previous| !previous.is_reachable_by_back) {
+        Some(previous) => restore_previous_run(session, *previous, session.url_state.entry),
+        None if session.url_state.previous.is_some() => {
+            session.emit(Effect::History(HistoryEffect::Back));
+        }
+        None => {}
+    }
+}
+
+/// Shows a previous run in the state in which the user left it.
+fn restore_previous_run(session: &mut Session, previous: PreviousRun, entry: HistoryEntry) {
+    switch_run(session, previous.run, previous.replay, entry);
+    session.apply_view_params(previous.view_params);
+    // The URL is not updated while time runs, so it may hold an older state than the restored run. Save it now, or
+    // a reload would lose the difference.
+    save_url(session);
+}

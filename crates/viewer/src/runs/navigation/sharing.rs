@@ -1,0 +1,85 @@
+//! The link to the run or the puzzle that is shown.
+
+use ringside_lab::{BuiltIn, LinkError};
+use ringside_language::text;
+use ringside_teaching::puzzle::SOLVED_PREFIX;
+
+use crate::effect::Effect;
+use crate::runs::url::{puzzle_fragment, replace_url};
+use crate::session::{PuzzleLink, Session};
+use crate::state::notice::Notice;
+use crate::state::storage::StorageKey;
+use crate::state::view_params::ViewParams;
+
+pub(super) fn copy_link(session: &mut Session) {
+    session.complete_seek();
+    let fragment = shared_fragment(session);
+    copy_fragment(session, fragment);
+}
+
+/// Puts a link with this fragment into the address bar and on the clipboard.
+pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, LinkError>) {
+    let fragment = match fragment {
+        Ok(fragment) => fragment,
+        Err(error) => return session.refuse(text!("No link was copied: {error}.")),
+    };
+    replace_url(session, fragment.clone());
+    let done = match ViewParams::parse(&fragment).puzzle {
+        Some(address) if address.starts_with(SOLVED_PREFIX) => {
+            text!("Link copied. It has the solutions of the puzzles.")
+        }
+        Some(_) => text!("Link copied. It holds no solution."),
+        None => text!("Link copied. It is in the address bar, too."),
+    };
+    session.emit(Effect::CopyToClipboard {
+        text: format!(
+            "{}{}#{fragment}",
+            session.environment.app_url, session.environment.parameters
+        ),
+        done: Notice::info(done),
+        refused: Notice::info(text!(
+            "The link is in the address bar: copy it from there. The browser denies access to the \
+             clipboard."
+        )),
+    });
+}
+
+/// Returns the fragment of the run up to the present moment, or of the open puzzle.
+pub(crate) fn shared_fragment(session: &mut Session) -> Result<String, LinkError> {
+    if let Some(address) = session.guide.puzzle_address() {
+        return match session.environment.storage.get(StorageKey::Puzzles) {
+            Some(solutions) if session.puzzle_link == PuzzleLink::Solutions => {
+                puzzle_fragment(session, &format!("{SOLVED_PREFIX}{solutions}"))
+            }
+            _ => puzzle_fragment(session, address),
+        };
+    }
+    let view_params = session.view_params();
+    if let Some(end) = session.guide.time_limit()
+        && !session.is_time_up()
+        && !session.lab().commands().is_empty()
+        && !session.run.timeline.is_in_the_past()
+    {
+        // A student may hand this link in. It opens at the present moment, but its run lasts as long as grading needs.
+        let view_params = ViewParams { position: Some(session.run.position()), ..view_params };
+        return Ok(view_params.append_to(&session.lab().whole_link(end)?));
+    }
+    Ok(match built_in_of_story(session) {
+        Some(built_in) => {
+            let scenario = Some(built_in.name.to_owned());
+            ViewParams { scenario, language: view_params.language, ..ViewParams::default() }
+                .append_to("")
+        }
+        None => view_params.append_to(&session.run.timeline.link()?),
+    })
+}
+
+/// Returns the built-in scenario whose story leads the view, if the user has changed nothing.
+fn built_in_of_story(session: &Session) -> Option<BuiltIn> {
+    let story = session.guide.standalone_story()?;
+    if story.has_original_run() && story.is_in_control() {
+        BuiltIn::of(&session.run.scenario)
+    } else {
+        None
+    }
+}

@@ -1,0 +1,182 @@
+//! The measured table of Compare. A worker fills it while it is open, and starts again when a setting changes.
+
+pub mod worker;
+
+pub use crate::message::CompareMessage;
+
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use ringside_lab::present::scenario_under_traffic;
+use ringside_lab::ring::{Caption, Topic};
+use ringside_lab::{Lab, Scenario};
+use ringside_language::text;
+use ringside_planning::compare::{Answer, QuorumChoice, Survival, Table};
+
+use crate::effect::Effect;
+use crate::model::{Feature, Snapshot, ViewFrame};
+use crate::runs::navigation::open_scenario;
+use crate::session::Session;
+use crate::state::history::Origin;
+use crate::state::layout::{ChartSpan, StalenessChart};
+use crate::state::offer::Offer;
+use crate::state::view::ViewKind;
+use crate::worker::{WorkerKind, decode, encode};
+use worker::{Report, Request};
+
+/// The table as far as it is measured, with its answer.
+#[derive(Debug, PartialEq)]
+pub struct CompareFrame {
+    /// The table.
+    pub table: Table,
+    /// The ticked columns.
+    pub survival: Survival,
+    /// The answer, once the ticked columns are complete.
+    pub answer: Option<Answer>,
+    /// The share of the work that is done in percent, or `None` once all cells are measured.
+    pub percent: Option<u8>,
+}
+
+/// The feature that keeps the table.
+#[derive(Debug, Default)]
+pub struct Compare {
+    /// The number and the settings of the table that the worker was last asked for.
+    number: u32,
+    settings: Option<Scenario>,
+    /// The choice in force as the worker knows it, or `None` while the worker is paused.
+    present: Option<QuorumChoice>,
+    report: Option<Report>,
+    /// The frame of that report, unless it is outdated.
+    frame: Option<Rc<CompareFrame>>,
+    /// The id of the run that a click on a cell has opened.
+    watched_run: Option<u64>,
+}
+
+impl Compare {
+    /// Tells the worker what has changed.
+    fn follow(&mut self, lab: &Lab, effects: &mut VecDeque<Effect>) {
+        let settings = scenario_under_traffic(lab);
+        let present = QuorumChoice::in_force(lab);
+        if !self.settings.as_ref().is_some_and(|known| Table::has_same_cells(known, &settings)) {
+            self.number += 1;
+            self.report = None;
+            send(effects, &Request::Begin(self.number, Box::new(settings.clone())));
+            self.settings = Some(settings);
+        } else if self.present == Some(present) {
+            return;
+        } else {
+            send(effects, &Request::Continue(present));
+        }
+        self.present = Some(present);
+        self.frame = None;
+    }
+
+    fn frame(&mut self, survival: Survival) -> Option<Rc<CompareFrame>> {
+        if self.frame.as_ref().is_none_or(|frame| frame.survival != survival) {
+            let report = self.report.as_ref()?;
+            let mut table = report.table.clone().ok()?;
+            table.set_present(self.present?);
+            let answer = table.answer(survival);
+            let percent = (!table.unmeasured().is_empty()).then_some(report.percent.min(99));
+            self.frame = Some(Rc::new(CompareFrame { table, survival, answer, percent }));
+        }
+        self.frame.clone()
+    }
+
+    fn show_table(&mut self, session: &Session, snapshot: &mut Snapshot) {
+        // The table leaves out what happens in the present run, so its caption reports only the user's own request.
+        if snapshot.ring.topic != Topic::Operation || snapshot.opening.is_some() {
+            snapshot.action_at = None;
+        }
+        snapshot.caption = match &self.report {
+            Some(Report { table: Err(error), .. }) => {
+                Caption::new(text!("No run can start with these settings."), error.to_string())
+            }
+            _ => Caption::new(
+                text!("Which R and W meet your SLOs?"),
+                text!("The store is running each choice, healthy and under faults."),
+            ),
+        };
+        let mut offers = Vec::new();
+        if let Some(frame) = self.frame(session.layout.survival) {
+            if let Some(answer) = &frame.answer {
+                snapshot.caption = answer.caption.clone();
+                offers.extend(answer.recommended.map(|choice| {
+                    if choice == frame.table.present() {
+                        Offer::WatchLive
+                    } else {
+                        Offer::Use(choice)
+                    }
+                }));
+            }
+            snapshot.view_frame = ViewFrame::Compare(frame);
+        }
+        offers.extend(session.embedding().is_none().then_some(Offer::ChangeSlos));
+        snapshot.replace_offers(session, offers);
+    }
+}
+
+impl Feature for Compare {
+    type Message = CompareMessage;
+
+    fn handle(&mut self, session: &mut Session, CompareMessage::Watch(place): CompareMessage) {
+        // The settings may have changed since the cell was drawn.
+        let frame = self
+            .frame(session.layout.survival)
+            .filter(|frame| frame.table.cell(place.choice, place.situation).is_some());
+        let Some(frame) = frame.filter(|_| !session.is_read_only()) else { return };
+        // From one cell's run to the next, the way back still leads to the user's own run.
+        let is_watching = self.watched_run == Some(session.url_state.entry.run_id);
+        let own_run =
+            session.url_state.previous.take_if(|previous| is_watching && previous.is_undoable);
+        if open_scenario(session, frame.table.scenario_of(place), Origin::Own) {
+            self.watched_run = Some(session.url_state.entry.run_id);
+            session.layout.staleness_chart = StalenessChart::OverTime;
+            session.layout.chart_span = ChartSpan::LastMinute;
+            session.set_view(ViewKind::Staleness);
+            session.speed = session.speed.with_automatic(true);
+            session.set_playing(true);
+        }
+        if let Some(mut own_run) = own_run {
+            own_run.is_reachable_by_back = false;
+            session.url_state.previous = Some(own_run);
+        }
+    }
+
+    fn on_worker_answer(&mut self, _session: &mut Session, answer: &[u8]) {
+        let report: Report = decode(answer);
+        if report.number == self.number {
+            self.report = Some(report);
+            self.frame = None;
+        }
+    }
+
+    fn update(&mut self, session: &mut Session) {
+        if session.shows_measured_table() {
+            // A replay passes through settings that the user has left behind.
+            if session.playback.replay().is_none() {
+                self.follow(session.run.timeline.lab(), &mut session.effects);
+                return;
+            }
+            self.frame = None;
+        }
+        if self.present.take().is_some() {
+            send(&mut session.effects, &Request::Pause);
+        }
+    }
+
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
+        if session.shows_measured_table() {
+            self.show_table(session, snapshot);
+        }
+        if self.watched_run == Some(session.url_state.entry.run_id)
+            && session.url_state.previous.as_ref().is_some_and(|previous| previous.is_undoable)
+        {
+            snapshot.replace_offers(session, vec![Offer::BackToOwnRun]);
+        }
+    }
+}
+
+fn send(effects: &mut VecDeque<Effect>, request: &Request) {
+    effects.push_back(Effect::SendToWorker(WorkerKind::Comparer, encode(request)));
+}

@@ -1,0 +1,436 @@
+//! The Merkle trees view: the present trees of two replicas, with the marks of a write or of an exchange.
+//!
+//! An *exchange* is one round of anti-entropy, in which two replicas compare their Merkle trees. They have one pair of
+//! trees for each range of the ring that they share. Levels count from 0 at the root. The playback can *follow*
+//! an exchange, which keeps that exchange in the view while it runs.
+
+mod caption;
+mod lost_write;
+pub(crate) mod picture;
+mod ripple;
+
+pub use crate::message::MerkleMessage;
+
+use std::rc::Rc;
+
+use ringside_lab::frame::KeyFrame;
+use ringside_lab::merkle::{
+    self, Difference, ExchangeFrame, ExchangeSummary, ShownTrees, WriteProgress,
+    current_merkle_trees, exchanges, write_progress,
+};
+use ringside_lab::ring::{Topic, can_arrive};
+use ringside_lab::story::Trigger;
+use ringside_lab::timeline::Landmark;
+use ringside_lab::{
+    ClientId, Command, Duration, EntryKind, Instant, Intervention, Lab, MessageKind, NodeId,
+    RequestId,
+};
+
+use crate::model::{Feature, Snapshot, ViewFrame};
+use crate::session::{Arrival, Change, Goal, Session};
+use crate::state::offer::Offer;
+use crate::state::view::ViewKind;
+use ripple::Ripples;
+
+/// How far ahead to search for the next step of an exchange, in virtual time.
+const SEARCH_AHEAD: Duration = Duration::from_ms(10_000);
+
+/// The data that the Merkle trees view draws.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MerkleFrame {
+    /// The exchange or the current trees, or `None` if no two nodes hold the same keys.
+    pub exchange_frame: Option<ExchangeFrame>,
+    /// The trees as they are drawn. While a change ripples up, the hashes above it are still the earlier ones.
+    pub trees: Option<ShownTrees>,
+    /// For each tree, the level that a change has reached on its way up. It is 0 once the root has changed.
+    pub ripple_levels: [u8; 2],
+    /// For each tree, the numbers and earlier hashes of the nodes that the view has last seen change.
+    pub earlier_hashes: [Vec<(u32, u64)>; 2],
+    /// The user's write, while no exchange is shown.
+    pub write: Option<ShownWrite>,
+    /// The selected key.
+    pub selected_key: String,
+    /// The pairs of that key's replicas.
+    pub pairs: Vec<[NodeId; 2]>,
+    /// The exchange that the user has chosen in the details panel.
+    pub chosen_exchange: Option<RequestId>,
+    /// The latest exchanges, newest first.
+    pub recent_exchanges: Vec<ExchangeSummary>,
+}
+
+/// A write of the selected key.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ShownWrite {
+    /// Its value, or `None` for a delete.
+    pub value: Option<String>,
+    /// How far it has come towards each tree.
+    pub progress: [WriteProgress; 2],
+}
+
+impl ShownWrite {
+    /// Whether the write is still on its way, or is all that the two trees differ in.
+    fn explains(&self, difference: &Difference) -> bool {
+        let missed = self.progress.map(|progress| progress == WriteProgress::Missed);
+        self.progress.contains(&WriteProgress::Coming)
+            || (difference.key_count <= 1 && difference.lacks == missed)
+    }
+}
+
+impl MerkleFrame {
+    /// Whether the two root hashes in the picture differ.
+    pub fn do_roots_differ(&self) -> bool {
+        self.trees.as_ref().is_some_and(|trees| trees.root().differs())
+    }
+
+    /// Whether the shown exchange has compared the roots.
+    pub fn is_compared(&self) -> bool {
+        self.trees.as_ref().is_some_and(|trees| trees.root().differed.is_some())
+    }
+
+    /// Returns the exchange that is shown.
+    pub fn exchange(&self) -> Option<&ExchangeSummary> {
+        self.exchange_frame.as_ref()?.summary.as_ref()
+    }
+}
+
+/// The feature that builds the Merkle trees view.
+#[derive(Debug, Default)]
+pub struct Merkle {
+    chosen_exchange: Option<RequestId>,
+    chosen_range_index: Option<usize>,
+    /// The pair that the user has chosen. Any other pair is given up when the view closes, so that the tile can show a difference.
+    chosen_pair: Option<[NodeId; 2]>,
+    /// The journal entry of the last `sync` command whose two nodes were made the pair.
+    last_sync: Option<u64>,
+    ripples: Ripples,
+}
+
+impl Merkle {
+    /// Keeps the pair while both nodes are replicas of the key, unless the user or a guide turns to an exchange of other nodes,
+    /// or the repair has to take a detour.
+    fn update_pair(&mut self, session: &mut Session) {
+        let lab = session.lab();
+        let mut pair = session.selection.pair;
+        if let Some(entry) = lab.interventions().next_back()
+            && let EntryKind::Intervention(Intervention::Sync(one, other)) = entry.kind
+            && self.last_sync.replace(entry.number) != Some(entry.number)
+        {
+            pair = Some([one, other]);
+        }
+        if let Some(followed) = session.followed_exchange() {
+            pair = exchanges(lab)
+                .iter()
+                .find(|summary| summary.id == followed)
+                .map(|summary| summary.ends)
+                .or(pair);
+        }
+        let pair = pair.map(|[one, other]| [one.min(other), one.max(other)]);
+        session.selection.pair = match lab.frame(&session.selection.focus()).key {
+            Some(key) => key
+                .pair_to_compare(pair)
+                .map(|pair| self.detour(session, &key, pair).unwrap_or(pair)),
+            None => lab.cluster().preference_list(&lab.key("")).first_chunk().copied(),
+        };
+    }
+
+    /// If `pair` differs in the key but cannot compare its trees, returns one of its nodes and a third replica that
+    /// anti-entropy can bring into agreement.
+    fn detour(&self, session: &Session, key: &KeyFrame, pair: [NodeId; 2]) -> Option<[NodeId; 2]> {
+        let lab = session.lab();
+        let versions = |node| {
+            key.replicas
+                .iter()
+                .find(|replica| replica.node == node)
+                .map(|replica| &replica.versions)
+        };
+        let differs = |[one, other]: [NodeId; 2]| versions(one) != versions(other);
+        let is_picked = self.chosen_pair == Some(pair) || session.followed_exchange().is_some();
+        let needs_detour =
+            lab.cluster().settings().anti_entropy.on && differs(pair) && !can_compare(lab, pair);
+        // A write that is still on its way makes replicas differ that need no repair.
+        let is_writing =
+            lab.workload().on || lab.in_flight().any(|flight| flight.kind == MessageKind::Write);
+        if is_picked || is_writing || !needs_detour {
+            return None;
+        }
+        replica_pairs(key).into_iter().find(|other| {
+            other.iter().any(|node| pair.contains(node))
+                && differs(*other)
+                && can_compare(lab, *other)
+        })
+    }
+
+    /// Chooses what the trees are marked with: the exchange that the user or the story has picked, or else a current exchange
+    /// of the pair, or else nothing.
+    fn choose_frame(
+        &self,
+        session: &Session,
+        snapshot: &Snapshot,
+        recent: &[ExchangeSummary],
+    ) -> Option<ExchangeFrame> {
+        let lab = session.lab();
+        let key_range = |shown: &ExchangeFrame| {
+            let position = snapshot.frame.key.as_ref()?.position;
+            shown.ranges.iter().position(|range| range.contains(position))
+        };
+        let exchange = |id: RequestId, range: Option<usize>| {
+            merkle::exchange(lab, id, range)
+                .filter(|shown| shown.depth == snapshot.frame.settings.anti_entropy.depth)
+        };
+        let mut picked = self.chosen_exchange.into_iter().chain(exchanges_of_story(session));
+        if let Some((id, shown)) = picked.find_map(|id| Some((id, exchange(id, None)?))) {
+            let is_quiet = shown.ranges.iter().all(|range| range.roots_differ != Some(true));
+            let range = key_range(&shown)
+                .filter(|index| is_quiet || shown.ranges[*index].roots_differ == Some(true));
+            return exchange(id, self.chosen_range_index.or(range));
+        }
+        let pair = session.selection.pair?;
+        let current =
+            session.followed_exchange().or_else(|| current_exchange(session, pair, recent));
+        let marked = current.and_then(|id| {
+            exchange(id, Some(self.chosen_range_index.or(key_range(&exchange(id, None)?))?))
+        });
+        marked.or_else(|| {
+            let shown = current_merkle_trees(lab, pair, self.chosen_range_index)?;
+            let range = self.chosen_range_index.or(key_range(&shown));
+            if shown.trees.as_ref().map(|trees| trees.index) == range {
+                Some(shown)
+            } else {
+                current_merkle_trees(lab, pair, range)
+            }
+        })
+    }
+}
+
+/// Returns the pair's exchange since the last action, preferring one that repaired something. Traffic soon outdates an exchange.
+fn current_exchange(
+    session: &Session,
+    pair: [NodeId; 2],
+    recent: &[ExchangeSummary],
+) -> Option<RequestId> {
+    let lab = session.lab();
+    let last_change = lab.interventions().next_back().map(|entry| entry.at);
+    let last_request = session.selected_operation().map(|operation| operation.invoked);
+    let last_action = lab.commands().last().map(|(at, _)| *at).max(last_change).max(last_request);
+    let is_current = |summary: &&ExchangeSummary| {
+        // An exchange that is not slowed down would only flash.
+        if lab.is_under_way(summary.id) {
+            return !session.is_playing()
+                || !session.speed.is_automatic
+                || session.guide.is_in_control()
+                || session.guide.example().is_some();
+        }
+        Some(summary.began_at) >= last_action && !lab.workload().on
+    };
+    let of_pair =
+        recent.iter().filter(|summary| pair.iter().all(|node| summary.ends.contains(node)));
+    of_pair.filter(is_current).min_by_key(|summary| !summary.has_repaired).map(|summary| summary.id)
+}
+
+/// Begins an exchange between the two shown nodes, and plays it.
+fn compare(session: &mut Session, [one, other]: [NodeId; 2]) {
+    // In the tour, this is the step that the teacher has just taken.
+    let tour = session.guide.tour().map(|_| session.guide.bookmark());
+    if session.execute_user_command(Command::Sync(one, other)).is_ok()
+        && let Some(begun) =
+            exchanges(session.lab()).iter().find(|summary| summary.ends == [one, other])
+    {
+        session.follow_exchange(begun.id);
+        if let Some(place) = tour {
+            session.guide.go_to(place);
+        }
+        session.set_playing(true);
+    }
+}
+
+fn shown_write(lab: &Lab, snapshot: &Snapshot, trees: &ShownTrees) -> Option<ShownWrite> {
+    let write =
+        snapshot.frame.operation.as_ref().filter(|write| {
+            ClientId::of(write.request).is_user() && trees.selected_leaf.is_some()
+        })?;
+    let [one, other] = trees.ends.map(|end| write_progress(lab, write.request, end));
+    Some(ShownWrite { value: write.value.clone(), progress: [one?, other?] })
+}
+
+/// Whether two nodes run, and reach each other in both directions.
+fn can_compare(lab: &Lab, [one, other]: [NodeId; 2]) -> bool {
+    can_arrive(lab, one, other) && can_arrive(lab, other, one)
+}
+
+fn replica_pairs(key: &KeyFrame) -> Vec<[NodeId; 2]> {
+    let replicas = key.replicas.iter().map(|replica| replica.node);
+    let pairs = replicas.clone().flat_map(|one| replicas.clone().map(move |other| [one, other]));
+    pairs.filter(|[one, other]| one < other).collect()
+}
+
+impl Feature for Merkle {
+    type Message = MerkleMessage;
+
+    fn handle(&mut self, session: &mut Session, message: MerkleMessage) {
+        session.complete_seek();
+        let (exchange, goal) = match message {
+            MerkleMessage::ChooseExchange(exchange) => {
+                self.chosen_range_index = None;
+                return self.chosen_exchange = exchange;
+            }
+            MerkleMessage::ChooseRange(range) => return self.chosen_range_index = Some(range),
+            MerkleMessage::ChoosePair(pair) => {
+                *self =
+                    Self { chosen_pair: Some(pair), last_sync: self.last_sync, ..Self::default() };
+                session.selection.pair = Some(pair);
+                return session.unfollow_exchange();
+            }
+            MerkleMessage::Compare
+            | MerkleMessage::LoseWrite
+            | MerkleMessage::AddKeysAndLoseWrite => {
+                self.chosen_exchange = None;
+                self.update_pair(session);
+                return match (message, session.selection.pair) {
+                    (_, None) => {}
+                    (MerkleMessage::Compare, Some(pair)) => compare(session, pair),
+                    (_, Some(pair)) => lost_write::lose_write(
+                        session,
+                        pair,
+                        matches!(message, MerkleMessage::AddKeysAndLoseWrite),
+                    ),
+                };
+            }
+            MerkleMessage::StepForward(exchange) => (
+                exchange,
+                Goal::NextLandmark(
+                    Landmark::ExchangeStep(exchange),
+                    session.lab().now() + SEARCH_AHEAD,
+                ),
+            ),
+            MerkleMessage::StepBack(exchange) => (
+                exchange,
+                Goal::LandmarkBefore(
+                    Landmark::ExchangeStep(exchange),
+                    session.run.timeline.first_present_entry(),
+                ),
+            ),
+            MerkleMessage::WatchAgain(exchange, began) => (exchange, Goal::Moment(began)),
+        };
+        let after_seek = Arrival::DoNothing;
+        session.seek_for_user(goal, after_seek);
+        session.complete_seek();
+        session.follow_exchange(exchange);
+        session.set_playing(matches!(message, MerkleMessage::WatchAgain(..)));
+    }
+
+    fn on_change(&mut self, _session: &mut Session, change: Change) {
+        self.ripples = Ripples::default();
+        if change != Change::Seek {
+            *self = Self { chosen_pair: self.chosen_pair, ..Self::default() };
+        }
+    }
+
+    fn update(&mut self, session: &mut Session) {
+        if !session.shows_details() {
+            self.chosen_exchange = None;
+            self.chosen_range_index = None;
+        }
+        if session.layout.view == ViewKind::Merkle {
+            self.update_pair(session);
+        } else {
+            session.selection.pair.take_if(|pair| Some(*pair) != self.chosen_pair);
+            self.ripples = Ripples::default();
+        }
+        // Stop following an exchange that has ended. The exception is when this view is open and the speed is
+        // automatic: the playback then shows the exchange's result first, and stops following it afterwards.
+        let is_open_at_automatic_speed =
+            session.layout.view == ViewKind::Merkle && session.speed.is_automatic;
+        let is_over = session
+            .followed_exchange()
+            .is_some_and(|exchange| !session.lab().is_under_way(exchange));
+        if is_over && !is_open_at_automatic_speed && session.is_playing() {
+            session.unfollow_exchange();
+        }
+    }
+
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
+        if session.layout.view != ViewKind::Merkle {
+            return;
+        }
+        let lab = session.lab();
+        let recent_exchanges = exchanges(lab);
+        let exchange_frame = self.choose_frame(session, snapshot, &recent_exchanges);
+        let selected_key = session.selection.key.clone();
+        let mut frame = MerkleFrame {
+            trees: exchange_frame
+                .as_ref()
+                .and_then(|shown| ShownTrees::new(lab, shown, &selected_key)),
+            ripple_levels: [0; 2],
+            earlier_hashes: Default::default(),
+            write: None,
+            selected_key,
+            pairs: snapshot.frame.key.as_ref().map(replica_pairs).unwrap_or_default(),
+            chosen_exchange: self.chosen_exchange,
+            exchange_frame,
+            recent_exchanges,
+        };
+        if let Some(exchange) = frame.exchange() {
+            let is_news =
+                |at: &mut Instant| exchange.began_at >= *at || self.chosen_exchange.is_some();
+            snapshot.action_at.take_if(is_news);
+        } else if matches!(snapshot.ring.topic, Topic::Repair(_)) {
+            // Another node or mechanism changes the trees, and the ring's caption says which.
+            snapshot.action_at = Some(lab.now());
+        } else {
+            frame.write = frame.trees.as_ref().and_then(|trees| shown_write(lab, snapshot, trees));
+        }
+        self.ripples.apply(session, &mut frame);
+        if frame.ripple_levels == [0; 2]
+            && let Some(trees) = &frame.trees
+        {
+            frame.write.take_if(|write| !write.explains(&trees.difference));
+        }
+        snapshot.caption = caption::caption(&frame, lab);
+        snapshot.add_offers(session, offers(&frame, session.lab()));
+        snapshot.view_frame = ViewFrame::Merkle(Rc::new(frame));
+    }
+}
+
+/// Lists the exchanges that the story's steps are about, latest first. It includes the steps so far and the next step.
+fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
+    let story = session.guide.story().filter(|story| story.is_in_control());
+    let steps = story.and_then(|story| {
+        let steps = &story.prepared()?.timed_story.steps;
+        // `+ 2` includes the shown step and the next.
+        Some(&steps[..steps.len().min(story.step_index()? + 2)])
+    });
+    let steps = steps.into_iter().flatten().rev();
+    let exchange_steps = steps.filter(|step| {
+        matches!(step.definition.when, Trigger::Difference(_) | Trigger::Exchanged(_))
+    });
+    exchange_steps.filter_map(|step| step.request)
+}
+
+fn end_that_is_down(exchange: &ExchangeFrame, lab: &Lab) -> Option<NodeId> {
+    exchange.ends.into_iter().find(|end| lab.cluster().node(*end).is_some_and(|view| !view.up))
+}
+
+/// Lists the actions that the caption suggests. It suggests none while an exchange or a write is on its way.
+fn offers(frame: &MerkleFrame, lab: &Lab) -> Vec<Offer> {
+    let Some(shown) = &frame.exchange_frame else { return Vec::new() };
+    let is_writing =
+        frame.write.as_ref().is_some_and(|write| write.progress.contains(&WriteProgress::Coming));
+    let lose_write =
+        if lost_write::lacks_keys(lab) { Offer::AddKeysAndLoseWrite } else { Offer::LoseWrite };
+    let is_cut = !lab.cluster().cuts().is_empty();
+    match frame.exchange() {
+        Some(exchange) if lab.is_under_way(exchange.id) => Vec::new(),
+        _ if is_writing => Vec::new(),
+        _ if let Some(node) = end_that_is_down(shown, lab) => vec![Offer::Restart(node)],
+        Some(_) if is_cut => vec![Offer::Heal],
+        None if is_cut => vec![Offer::CompareTrees, Offer::Heal],
+        _ if frame.do_roots_differ() && frame.write.is_some() => vec![Offer::CompareTrees],
+        _ if frame.do_roots_differ() => vec![Offer::CompareTrees, lose_write],
+        Some(exchange) if exchange.has_repaired => vec![lose_write, Offer::CompareTrees],
+        _ => {
+            let mut offers = vec![Offer::LoseWrite, lose_write, Offer::CompareTrees];
+            offers.dedup();
+            offers
+        }
+    }
+}

@@ -1,0 +1,471 @@
+//! The picture of Merkle trees: two trees with their hashes, the keys that differ, and the bytes that were sent.
+//!
+//! An *exchange* is one round of anti-entropy between two replicas, called its `ends`. `side` is 0 for the left
+//! tree, and 1 for the right. "Node" means a node of a tree. `ValueMarks` gives each stored value a colour
+//! and a shape. The `try_*` methods of `Scene` draw only if there is room.
+
+mod layout;
+
+use ringside_lab::frame::VersionFrame;
+use ringside_lab::merkle::{
+    DifferingKeyFrame, ExchangeFrame, Fate, SMALL_TREE_DEPTH, ShownNode, ShownTrees, WriteProgress,
+};
+use ringside_lab::{Lab, MessageKind, NodeId};
+use ringside_language::{count, text};
+
+use crate::drawing::scene::{Align, Paint, Rect, Scene, Size, Text, TextStyle};
+use crate::drawing::values::ValueMarks;
+use crate::drawing::{Curve, Point, svg_point};
+use crate::format;
+use crate::views::merkle::MerkleFrame;
+use layout::{BOX_HEIGHT, BOX_WIDTH, Placed};
+
+/// The distance from the top of the scene to the roots.
+const TOP_MARGIN: f64 = 30.0;
+/// The height below the leaves: for their keys, the way of a repair, and the costs.
+const BOTTOM_MARGIN: f64 = 168.0;
+/// The distance from a leaf to the name of its key, and between the lines below it.
+const KEY_OFFSET: f64 = 25.0;
+const LINE_HEIGHT: f64 = 18.0;
+
+/// The layout of the two replicas' trees for one range of the ring.
+struct Picture<'frame> {
+    frame: &'frame MerkleFrame,
+    exchange: &'frame ExchangeFrame,
+    trees: &'frame ShownTrees,
+    marks: &'frame ValueMarks,
+    /// The positions of the two roots.
+    roots: [Point; 2],
+    /// The nodes to draw, with positions relative to the root. Both trees use the same layout.
+    nodes: Vec<Placed<'frame>>,
+    /// The room for each leaf.
+    leaf_width: f64,
+}
+
+pub(crate) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Size) -> Scene {
+    let mut scene = Scene::new(size);
+    let (Some(exchange), Some(trees)) = (&frame.exchange_frame, &frame.trees) else {
+        scene.path(Paint::Absent, triangle(size.centre().moved(0.0, -110.0), 300.0, 220.0));
+        scene.describe(text!("No two nodes hold the same keys."));
+        return scene;
+    };
+    let width = size.width / 2.0 - if size.is_narrow() { 12.0 } else { 24.0 };
+    let height = size.height - TOP_MARGIN - BOTTOM_MARGIN;
+    let picture = Picture {
+        frame,
+        exchange,
+        trees,
+        marks,
+        roots: [0.25, 0.75].map(|share| Point::new(share * size.width, TOP_MARGIN)),
+        nodes: layout::place_nodes(trees, exchange.summary.is_some(), width, height),
+        leaf_width: if trees.depth <= SMALL_TREE_DEPTH {
+            width / f64::from(1_u32 << trees.depth)
+        } else {
+            2.0 * BOX_WIDTH
+        },
+    };
+    picture.describe(&mut scene);
+    let [one, other] = trees.ends;
+    if [(one, other), (other, one)].iter().any(|link| lab.cluster().cuts().contains(link)) {
+        let top = Point::new(size.width / 2.0, TOP_MARGIN + 22.0);
+        scene.line(Paint::Broken, top, top.moved(0.0, height + 30.0));
+    }
+    picture.draw_summary(&mut scene);
+    for side in [0, 1] {
+        let is_down = lab.cluster().node(trees.ends[side]).is_some_and(|view| !view.up);
+        picture.draw_tree(&mut scene, side, is_down);
+    }
+    let differs = trees.root().differs();
+    scene.try_text(
+        Text::new(TextStyle::Huge, Point::new(size.width / 2.0, TOP_MARGIN), sign(differs))
+            .bad_if(differs),
+    );
+    if let Some(summary) = &exchange.summary {
+        picture.draw_repairs(&mut scene);
+        let flight = lab.in_flight().find(|flight| flight.request == summary.id);
+        picture.draw_message(&mut scene, flight.map(|flight| flight.progress(lab.now())));
+        scene.is_animated = lab.is_under_way(summary.id);
+    }
+    picture.draw_clocks(&mut scene);
+    scene
+}
+
+impl Picture<'_> {
+    fn position(&self, side: usize, placed: &Placed<'_>) -> Point {
+        self.roots[side].moved(placed.at.x, placed.at.y)
+    }
+
+    fn side_of(&self, node: NodeId) -> usize {
+        usize::from(node == self.trees.ends[1])
+    }
+
+    /// Whether the leaves have room for only two digits. Their keys then take turns on two lines.
+    fn has_slim_leaves(&self) -> bool {
+        self.leaf_width < 33.0
+    }
+
+    /// Whether the user's write has changed this hash.
+    fn is_written(&self, side: usize, node: &ShownNode) -> bool {
+        self.frame.write.as_ref().is_some_and(|write| write.progress[side] == WriteProgress::Stored)
+            && self.trees.selected_leaf.is_some_and(|leaf| node.leads_to(leaf))
+            && node.level() >= self.frame.ripple_levels[side]
+    }
+
+    /// Whether the exchange leaves a node out, because a hash above it was equal.
+    fn is_skipped(&self, placed: &Placed<'_>) -> bool {
+        placed
+            .parent
+            .map(|parent| &self.nodes[parent])
+            .is_some_and(|parent| parent.node.differed == Some(false) || self.is_skipped(parent))
+    }
+
+    fn draw_tree(&self, scene: &mut Scene, side: usize, is_down: bool) {
+        let name = self.trees.ends[side].to_string();
+        let beside_root = self.roots[side].moved(-BOX_WIDTH / 2.0 - 12.0, 0.0);
+        scene.text(Text::big(beside_root, name).aligned(Align::End).bad_if(is_down));
+        for placed in &self.nodes {
+            let Some(parent) = placed.parent.map(|parent| &self.nodes[parent]) else { continue };
+            let is_on_trail = match self.exchange.summary {
+                Some(_) => placed.node.differed == Some(true),
+                None => placed.node.differs() || self.is_written(side, placed.node),
+            };
+            let paint = if placed.node.level() > parent.node.level() + 1 {
+                Paint::Dashed
+            } else if is_on_trail {
+                Paint::Strong
+            } else {
+                Paint::Rule
+            };
+            scene.line(
+                paint,
+                self.position(side, parent).moved(0.0, BOX_HEIGHT / 2.0),
+                self.position(side, placed).moved(0.0, -BOX_HEIGHT / 2.0),
+            );
+        }
+        for placed in &self.nodes {
+            self.draw_hash(scene, side, placed);
+        }
+        // The selected key comes first, so that its name has room.
+        let (selected, others): (Vec<_>, Vec<_>) = self
+            .nodes
+            .iter()
+            .enumerate()
+            .partition(|(_, placed)| Some(placed.node.number) == self.trees.selected_leaf);
+        for (index, placed) in selected.into_iter().chain(others) {
+            if placed.node.level() == self.trees.depth {
+                self.draw_keys(scene, side, placed);
+            } else if self.nodes.iter().all(|other| other.parent != Some(index)) {
+                self.draw_closed_subtree(scene, side, placed);
+            } else if self.is_written(side, placed.node)
+                && placed.node.level() < 2
+                && !scene.size.is_narrow()
+                && let Some((_, hash)) = self.frame.earlier_hashes[side]
+                    .iter()
+                    .find(|(number, _)| *number == placed.node.number)
+            {
+                let at = self.position(side, placed).moved(BOX_WIDTH / 2.0 + 10.0, 0.0);
+                scene.try_text_over_lines(
+                    Text::note(at, text!("was {hash}", hash = short_hash(*hash, 3)))
+                        .aligned(Align::Start),
+                );
+            }
+        }
+    }
+
+    fn draw_hash(&self, scene: &mut Scene, side: usize, placed: &Placed<'_>) {
+        let node = placed.node;
+        let at = self.position(side, placed);
+        let is_leaf = node.level() == self.trees.depth;
+        let width = if is_leaf { BOX_WIDTH.min(self.leaf_width - 2.0) } else { BOX_WIDTH };
+        let write = self.frame.write.as_ref().filter(|_| self.is_written(side, node));
+        let paint = match node.differed {
+            Some(_) if node.differs() => Paint::Ink,
+            Some(true) => Paint::Selected,
+            _ if write.is_some() => Paint::Selected,
+            _ if self.is_skipped(placed) => Paint::Shade,
+            _ => Paint::Sign,
+        };
+        scene.rect(paint, Rect::new(at, width, BOX_HEIGHT), 7.0);
+        scene.hashes.extend(
+            (side == 0).then(|| (node.number, Rect::new(at, width, BOX_HEIGHT).grown(5.0))),
+        );
+        let hash =
+            short_hash(node.hashes[side], if is_leaf && self.has_slim_leaves() { 2 } else { 3 });
+        scene.text(Text::new(TextStyle::Hash, at, hash).inverse_if(paint == Paint::Ink));
+        // The mark stands at the corner that faces away from the parent.
+        let corner = at.moved(
+            if node.number.is_multiple_of(2) { -0.3 } else { 0.3 } * width,
+            -BOX_HEIGHT / 2.0 - 8.0,
+        );
+        if let Some(write) = write {
+            scene.value(self.marks, write.value.as_deref(), corner.moved(0.0, 2.0), 16.0);
+        } else if node.differed.is_some()
+            || (is_leaf && node.differs() && self.exchange.summary.is_none())
+        {
+            scene
+                .try_text(Text::note(corner, sign(node.differs())).strong().bad_if(node.differs()));
+        }
+    }
+
+    fn draw_closed_subtree(&self, scene: &mut Scene, side: usize, placed: &Placed<'_>) {
+        let key_count = placed.node.key_counts[side];
+        if key_count == 0 {
+            return;
+        }
+        let top = self.position(side, placed).moved(0.0, BOX_HEIGHT / 2.0);
+        let is_dark = placed.node.differed.is_some() && placed.node.differs();
+        scene.path(if is_dark { Paint::Ink } else { Paint::Shade }, triangle(top, BOX_WIDTH, 8.0));
+        let label = if scene.size.is_narrow() {
+            key_count.to_string()
+        } else {
+            count!(key_count, "# key", "# keys")
+        };
+        scene.try_text_over_lines(Text::note(top.moved(0.0, 16.5), label));
+    }
+
+    /// Names one key of a leaf, and counts the others. The selected key and a key that differs also show their values.
+    fn draw_keys(&self, scene: &mut Scene, side: usize, leaf: &Placed<'_>) {
+        let Some(key) = &leaf.node.key else { return };
+        let is_selected = key.name == self.frame.selected_key;
+        let is_held = !key.versions[side].is_empty();
+        let is_slim = self.has_slim_leaves();
+        let line = if is_slim { f64::from(leaf.node.number % 2) } else { 0.0 };
+        let at = self.position(side, leaf).moved(0.0, KEY_OFFSET + line * LINE_HEIGHT);
+        if is_held {
+            let room = if is_slim { 2.0 } else { 1.0 } * self.leaf_width
+                + if is_selected { 12.0 } else { 0.0 };
+            let name = Text::note(at, TextStyle::Note.fit(&key.name, room));
+            scene.try_text(if is_selected { name.strong() } else { name });
+        }
+        let others = leaf.node.key_counts[side].saturating_sub(is_held.into());
+        if others > 0 {
+            scene.try_text(Text::note(at.moved(0.0, LINE_HEIGHT), format!("+{others}")));
+        }
+        if is_held
+            && (is_selected
+                || self.exchange.differing_keys.iter().any(|other| other.key == key.name))
+        {
+            scene.values(
+                self.marks,
+                &values_of(&key.versions[side]),
+                self.value_position(side, leaf),
+                24.0,
+            );
+        }
+    }
+
+    /// Draws the two clocks of one key: a key that differs, or else the key just written. Equal values have different
+    /// hashes if their clocks differ.
+    fn draw_clocks(&self, scene: &mut Scene) {
+        let written = self.nodes.iter().filter(|leaf| {
+            Some(leaf.node.number) == self.trees.selected_leaf
+                && (self.frame.write.is_some() || leaf.node.differs())
+        });
+        let leaves = written.chain(self.differing_leaves().map(|(leaf, _)| leaf));
+        let keys = leaves.filter_map(|leaf| Some((leaf, leaf.node.key.as_ref()?)));
+        let first = keys.min_by_key(|(_, key)| {
+            (key.stamps[0] == key.stamps[1], key.name != self.frame.selected_key)
+        });
+        let Some((leaf, key)) = first else { return };
+        let room = scene.size.width / 2.0 - 12.0;
+        for (side, stamp) in key.stamps.iter().enumerate().filter(|(_, stamp)| !stamp.is_empty()) {
+            let label = TextStyle::Note.fit(stamp, room);
+            let leeway = (room - TextStyle::Note.width(&label)).max(0.0) / 2.0;
+            let middle = self.roots[side].x;
+            let mut at = self.value_position(side, leaf).moved(0.0, 26.0);
+            at.x = at.x.clamp(middle - leeway, middle + leeway);
+            // The clocks of siblings do not fit on one line.
+            if key.versions[side].len() == 1 {
+                scene.try_text_over_lines(Text::note(at, label));
+            }
+            scene.describe(&format!(
+                "{}: {} {stamp}.",
+                self.trees.ends[side],
+                format::short_key(&key.name)
+            ));
+        }
+    }
+
+    fn value_position(&self, side: usize, leaf: &Placed<'_>) -> Point {
+        let has_two_lines =
+            self.has_slim_leaves() || leaf.node.key_counts.iter().any(|count| *count > 1);
+        self.position(side, leaf)
+            .moved(0.0, KEY_OFFSET + 22.0 + if has_two_lines { LINE_HEIGHT } else { 0.0 })
+    }
+
+    /// Returns the way of a leaf's key from one tree to the other, below the keys of the other leaves.
+    fn repair_path(&self, leaf: &Placed<'_>, from_side: usize) -> Curve {
+        let [from, to] =
+            [from_side, 1 - from_side].map(|side| self.value_position(side, leaf).moved(0.0, 12.0));
+        let inset = 16.0_f64.copysign(to.x - from.x);
+        Curve([
+            from.moved(inset, 0.0),
+            from.towards(to, 0.5).moved(0.0, 40.0),
+            to.moved(-inset, 0.0),
+        ])
+    }
+
+    /// Lists the drawn leaves whose key was found to differ.
+    fn differing_leaves(&self) -> impl Iterator<Item = (&Placed<'_>, &DifferingKeyFrame)> {
+        self.nodes.iter().filter_map(|leaf| {
+            let name = &leaf.node.key.as_ref()?.name;
+            Some((leaf, self.exchange.differing_keys.iter().find(|key| key.key == *name)?))
+        })
+    }
+
+    /// Draws an arrow for each key that the exchange has repaired.
+    fn draw_repairs(&self, scene: &mut Scene) {
+        for (leaf, key) in self.differing_leaves() {
+            for (receiver, ..) in key.deliveries.iter().filter(|(.., changed)| *changed) {
+                let path @ Curve([_, bend, to]) =
+                    self.repair_path(leaf, 1 - self.side_of(*receiver));
+                scene.path(Paint::Line, path.path());
+                scene.arrow_head(Paint::Strong, bend, to);
+            }
+        }
+    }
+
+    /// Draws the exchange's last message, if it is lost or has come this share of its way.
+    fn draw_message(&self, scene: &mut Scene, progress: Option<f64>) {
+        let Some(message) = self.exchange.messages.last() else { return };
+        let is_lost = matches!(message.fate, Fate::Lost(..));
+        let Some(progress) = progress.or(is_lost.then_some(0.5)) else { return };
+        let from_side = self.side_of(message.from);
+        let label = match message.kind {
+            _ if is_lost => text!("lost").to_owned(),
+            MessageKind::TreeHashes if message.payload.hashes == 0 => text!("equal").to_owned(),
+            MessageKind::TreeHashes => text!("hashes").to_owned(),
+            MessageKind::TreeKeys => text!("keys").to_owned(),
+            _ => {
+                for (leaf, key) in self.differing_leaves() {
+                    let sent = &key.held_now[usize::from(message.from == self.exchange.ends[1])];
+                    let path = self.repair_path(leaf, from_side);
+                    scene.path(Paint::Dotted, path.path());
+                    scene.values(self.marks, &values_of(sent), path.at(progress), 24.0);
+                }
+                return;
+            }
+        };
+        let label =
+            if from_side == 0 { format!("{label} \u{2192}") } else { format!("\u{2190} {label}") };
+        // The message stays in the gap between the trees, so that it covers no hash.
+        let reach = if scene.size.is_narrow() {
+            0.0
+        } else {
+            0.1 * (self.roots[1 - from_side].x - self.roots[from_side].x)
+        };
+        let at = Point::new(scene.size.width / 2.0 + (progress - 0.5) * reach, TOP_MARGIN + 36.0);
+        let text = Text::note(at, label).strong().bad_if(is_lost);
+        if scene.is_free(text.area()) {
+            scene.rect(
+                if is_lost { Paint::Warning } else { Paint::Sign },
+                text.area().grown(5.0),
+                12.0,
+            );
+            scene.text(text);
+        }
+    }
+
+    /// Says below the trees what an exchange has cost, or else which keys the trees have.
+    fn draw_summary(&self, scene: &mut Scene) {
+        let mut at = Point::new(scene.size.width / 2.0, scene.size.height - 12.0);
+        let [one, other] = self.trees.root().key_counts;
+        let summary = if self.exchange.summary.is_some() {
+            draw_bytes(scene, self.exchange);
+            at.y -= 44.0;
+            let compared =
+                self.trees.nodes.iter().filter(|node| node.differed.is_some()).count() as u32;
+            let drawn =
+                self.nodes.iter().filter(|placed| placed.node.differed.is_some()).count() as u32;
+            let elsewhere = self.exchange.compared_hash_count().saturating_sub(compared);
+            let mut parts = vec![count!(compared, "# hash compared", "# hashes compared")];
+            parts.extend((drawn < compared).then(|| text!("({drawn} drawn)")));
+            parts.extend((elsewhere > 0).then(|| text!("+ {elsewhere} in other ranges")));
+            parts.join(" ")
+        } else if self.trees.selected_leaf.is_some() && !self.frame.selected_key.is_empty() {
+            let key = TextStyle::Note.fit(&self.frame.selected_key, 110.0);
+            count!(
+                one.max(other),
+                "# key in the range of \u{201c}{key}\u{201d}",
+                "# keys in the range of \u{201c}{key}\u{201d}"
+            )
+        } else {
+            count!(one.max(other), "# key", "# keys")
+        };
+        scene.describe(&format!("{summary}."));
+        scene.try_text(Text::note(at, summary));
+    }
+
+    /// Describes the roots and the marked nodes for screen readers.
+    fn describe(&self, scene: &mut Scene) {
+        let [a, b] = self.trees.ends;
+        let range = self.exchange.trees.as_ref().map_or(0, |trees| trees.index) + 1;
+        scene.describe(&text!(
+            "The Merkle trees of {a} and {b}, range {range} of {ranges}.",
+            ranges = self.exchange.ranges.len()
+        ));
+        let nodes = self.nodes.iter().map(|placed| placed.node);
+        for node in
+            nodes.filter(|node| node.number == 1 || node.differed.is_some() || node.differs())
+        {
+            let [one, other] = node.hashes.map(|hash| short_hash(hash, 3));
+            let level = node.level();
+            scene.describe(&if node.differs() {
+                text!("Level {level}: {one} and {other} differ.")
+            } else {
+                text!("Level {level}: both have {one}.")
+            });
+            if let Some(key) =
+                node.key.as_ref().filter(|_| node.differs() || node.differed == Some(true))
+            {
+                scene.describe(&text!(
+                    "This leaf has the key {key}.",
+                    key = format::short_key(&key.name)
+                ));
+            }
+        }
+    }
+}
+
+/// Draws two bars: the bytes that the exchange has sent, and the bytes that sending all keys would take.
+fn draw_bytes(scene: &mut Scene, exchange: &ExchangeFrame) {
+    let Size { width, height } = scene.size;
+    let max_length = (width - 380.0).clamp(60.0, 380.0);
+    let left = (width - max_length) / 2.0;
+    let max_bytes = exchange.bytes.sent.max(exchange.bytes.all_versions_bytes).max(1) as f64;
+    let bars = [
+        (text!("sent" in "bytes").to_owned(), exchange.bytes.sent, Paint::Ink, height - 34.0),
+        (
+            count!(exchange.bytes.key_count, "the # shared key", "all # shared keys"),
+            exchange.bytes.all_versions_bytes,
+            Paint::Shade,
+            height - 12.0,
+        ),
+    ];
+    for (name, bytes, paint, y) in bars {
+        let figures = format::bytes(bytes);
+        let length = (bytes as f64 / max_bytes * max_length).max(3.0);
+        let start = Point::new(left, y);
+        scene.text(Text::note(start.moved(-12.0, 0.0), &name).aligned(Align::End));
+        scene.rect(paint, Rect::from_left(start, length, 14.0), 3.0);
+        scene.text(Text::note(start.moved(length + 10.0, 0.0), &figures).aligned(Align::Start));
+        scene.describe(&format!("{}: {figures}.", format::capitalised(&name)));
+    }
+}
+
+fn values_of(versions: &[VersionFrame]) -> Vec<Option<&str>> {
+    versions.iter().map(|version| version.value.as_deref()).collect()
+}
+
+fn triangle(top: Point, width: f64, height: f64) -> String {
+    format!("M{}l{:.1} {height:.1}h{:.1}z", svg_point(top), width / 2.0, -width)
+}
+
+const fn sign(differs: bool) -> &'static str {
+    if differs { "\u{2260}" } else { "=" }
+}
+
+/// Returns the first hexadecimal digits of a hash, or a dash for an empty subtree.
+fn short_hash(hash: u64, digits: usize) -> String {
+    if hash == 0 { "\u{2013}".to_owned() } else { format!("{hash:016x}")[..digits].to_owned() }
+}

@@ -1,0 +1,4 @@
+//! The Ring view. Its data and its caption come from [`ringside_lab::ring`], so only its ranges need a feature.
+
+pub mod picture;
+pub mod ranges;

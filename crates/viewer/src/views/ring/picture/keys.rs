@@ -1,0 +1,103 @@
+//! The selected key with its label, and the dots of other keys.
+
+use ringside_lab::ring::ranges::KeyPoint;
+use ringside_language::text;
+
+use super::layout::KEY_RADIUS;
+use super::track::WALK_OFFSET;
+use super::{Circle, RingPicture};
+use crate::drawing::scene::{Paint, Rect, Text, TextStyle};
+use crate::drawing::{Point, svg_point};
+
+const DOT_RADIUS: f64 = 4.0;
+/// With more dots than this, none has its name beside it.
+const MAX_NAMED_KEYS: usize = 16;
+/// The distance by which the key's label may move before it tries the inside of the ring.
+const NEAR: f64 = 70.0;
+const LABEL_HEIGHT: f64 = 24.0;
+
+/// The dot of a key that is not selected.
+#[derive(Clone, Debug, PartialEq)]
+pub struct KeyDot {
+    /// The key.
+    pub key: String,
+    /// The centre of the dot.
+    pub at: Point,
+}
+
+impl RingPicture<'_> {
+    fn key_circle(&self) -> Circle {
+        self.layout.ring.grown(if self.layout.has_band { WALK_OFFSET } else { 0.0 })
+    }
+
+    /// Draws the keys. A dot is filled and red if the key's replicas disagree.
+    pub(super) fn draw_keys(&mut self, sample: &[KeyPoint], key_number: Option<i64>) {
+        let circle = self.key_circle();
+        let selected = self.frame.key.as_ref();
+        self.begin_layer("other keys");
+        let mut agreeing = String::new();
+        let mut disagreeing = String::new();
+        for point in sample.iter().filter(|point| selected.is_none_or(|key| key.key != point.key)) {
+            let at = circle.at(point.position);
+            if self.layout.space.covers_nothing(Rect::square(at, DOT_RADIUS)) {
+                let path = if point.stands_out { &mut disagreeing } else { &mut agreeing };
+                path.extend(["M", &svg_point(at), "m-4 0a4 4 0 0 0 8 0a4 4 0 0 0-8 0"]);
+                self.layout.key_dots.push(KeyDot { key: point.key.clone(), at });
+            }
+        }
+        self.scene.path(Paint::Plain, agreeing);
+        self.scene.path(Paint::BadInk, disagreeing);
+        self.begin_layer("key");
+        if let Some(key) = selected {
+            self.draw_selected_key(&key.key, key.position, key_number);
+        }
+    }
+
+    fn draw_selected_key(&mut self, key: &str, turn: f64, number: Option<i64>) {
+        let circle = self.key_circle();
+        let dot = Circle::new(circle.at(turn), KEY_RADIUS);
+        self.scene.circle(Paint::Ink, dot.centre, dot.radius);
+        self.layout.space.take_disc(dot);
+        let [long, short] = [130.0, 60.0].map(|width| {
+            let name = TextStyle::StrongNote.fit(key, width);
+            number.map_or_else(|| name.clone(), |number| format!("{name}: {number}"))
+        });
+        let whole = text!("key {key}", key = long);
+        let anywhere = self.layout.space.room().width;
+        // The label stands outside the ring if there is room nearby.
+        for (words, reach) in
+            [(&whole, NEAR), (&whole, 2.0 * NEAR), (&long, 2.0 * NEAR), (&short, anywhere)]
+        {
+            let width = TextStyle::StrongNote.width(words) + 14.0;
+            let ideal = Rect::new(circle.grown(24.0).at(turn), width, LABEL_HEIGHT);
+            let is_wanted = |area| reach > NEAR || !circle.contains(area);
+            if let Some(area) = self.layout.space.nearest(ideal, reach, &is_wanted) {
+                self.scene.line(
+                    Paint::Sign,
+                    dot.centre,
+                    area.grown(-LABEL_HEIGHT / 2.0).nearest_to(dot.centre),
+                );
+                self.scene.rect(Paint::Ink, area, LABEL_HEIGHT / 2.0);
+                self.scene.text(Text::note(area.centre, words).strong().inverse_if(true));
+                return self.layout.space.take(area);
+            }
+        }
+    }
+
+    /// Names the other keys, if they are few and no request needs the room.
+    pub(super) fn label_keys(&mut self) {
+        let most_named = if self.layout.has_band { MAX_NAMED_KEYS / 4 } else { MAX_NAMED_KEYS };
+        if self.ring.answer.is_some() || self.layout.key_dots.len() > most_named {
+            return;
+        }
+        let dots = self.layout.key_dots.clone();
+        // A name among dots that stand close together would not tell which dot it means.
+        let stands_alone = |dot: &&KeyDot| {
+            dots.iter().filter(|other| other.at.distance(dot.at) < LABEL_HEIGHT).count() == 1
+        };
+        for dot in dots.iter().filter(stands_alone) {
+            let at = dot.at.stepped(self.layout.ring.centre, 22.0);
+            self.label_near(Text::note(at, TextStyle::Note.fit(&dot.key, 70.0)), 24.0);
+        }
+    }
+}

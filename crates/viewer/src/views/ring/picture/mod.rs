@@ -1,0 +1,182 @@
+//! The ring of the Dynamo paper: the nodes, the walk from the selected key to its replicas, the people who make
+//! requests, and a card for each holder of the key.
+//!
+//! With one token each, the nodes stand at their tokens. With virtual nodes, the tokens form a *band*,
+//! and the nodes stand inside it. Angles are *turns*: fractions of the full circle, clockwise.
+//!
+//! [`RingLayout`] decides where the nodes and the people stand. Labels then take the space that is left.
+
+mod boundary;
+mod card;
+mod cards;
+pub mod cuts;
+mod faults;
+mod geometry;
+mod groups;
+mod keys;
+mod layout;
+mod messages;
+mod nodes;
+mod people;
+pub(crate) mod ranges;
+mod space;
+mod track;
+mod votes;
+
+use std::rc::Rc;
+
+use ringside_lab::frame::Frame;
+use ringside_lab::ring::{HolderFrame, RingFrame};
+use ringside_lab::story::RingDetail;
+use ringside_lab::{NodeId, Person};
+use ringside_language::text;
+
+pub use boundary::Boundary;
+pub use geometry::Circle;
+pub use keys::KeyDot;
+pub(crate) use layout::LayoutInput;
+pub use layout::{PlacedNode, RingLayout};
+pub use messages::PlacedMessage;
+pub use people::{PERSON_OUTLINE, PlacedPerson};
+
+use crate::drawing::Point;
+use crate::drawing::scene::{Rect, Scene, Size, Text};
+use crate::drawing::values::ValueMarks;
+use crate::model::ViewModel;
+use crate::state::layout::DisplayMode;
+use cards::Rooms;
+
+/// A ring that is being drawn into a scene.
+pub(crate) struct RingPicture<'view> {
+    pub(crate) scene: &'view mut Scene,
+    pub(crate) layout: RingLayout,
+    pub(crate) frame: &'view Frame,
+    pub(crate) ring: &'view RingFrame,
+    pub(crate) marks: &'view ValueMarks,
+    /// The holders of the key that are drawn as such.
+    pub(crate) holders: &'view [HolderFrame],
+}
+
+/// Lays out the Ring view without "Ranges".
+pub(crate) fn draw(model: &ViewModel, size: Size) -> Scene {
+    let mut scene = Scene::new(size);
+    let rooms = Rooms::new(size);
+    let mut picture = RingPicture::of_model(&mut scene, model, rooms.ring, None);
+    picture.draw_track_and_walk();
+    picture.draw_cluster(model, None);
+    picture.draw_cards(&rooms, model);
+    picture.draw_notes(model);
+    picture.label_keys();
+    picture.finish();
+    scene
+}
+
+impl<'view> RingPicture<'view> {
+    /// Lays out the ring of the main picture in `room`. If a node is given as the `subject`, that node is drawn large, and
+    /// the key's holders are not marked.
+    fn of_model(
+        scene: &'view mut Scene,
+        model: &'view ViewModel,
+        room: Rect,
+        subject: Option<NodeId>,
+    ) -> Self {
+        let snapshot = &model.snapshot;
+        let ring = &*snapshot.ring;
+        let hides_holders = subject.is_some() || model.selection.hidden.contains(&RingDetail::Walk);
+        let holders = if hides_holders { &[] } else { &ring.holders[..] };
+        let large_nodes: Vec<NodeId> =
+            holders.iter().map(|holder| holder.node).chain(subject).collect();
+        let coordinator = ring.answer.as_ref().and_then(|answer| answer.coordinator);
+        let mut named_nodes = Vec::from_iter(coordinator);
+        named_nodes.extend(model.selection.nodes.iter().chain(&*model.selection.highlighted));
+        named_nodes.extend(model.selection.inspected);
+        named_nodes.extend(model.form.chosen_coordinator);
+        let layout = RingLayout::new(&LayoutInput {
+            named_nodes: &named_nodes,
+            key_turn: snapshot.frame.key.as_ref().map(|key| key.position),
+            shows_tokens: true,
+            has_large_names: model.presentation == DisplayMode::Stage || snapshot.has_second_window,
+            dragged_line: snapshot.dragged_partition_line,
+            person: subject.is_none().then_some(model.form.person),
+            caption: Some(&model.caption),
+            ..LayoutInput::new(&model.scenario, ring, room, &large_nodes)
+        });
+        scene.describe(&text!("A ring of {nodes} nodes.", nodes = layout.nodes.len()));
+        Self { scene, layout, frame: &snapshot.frame, ring, marks: &snapshot.value_marks, holders }
+    }
+
+    /// Draws a small ring with its nodes and people, but without tokens and cards.
+    pub(crate) fn draw_small(
+        scene: &'view mut Scene,
+        room: Rect,
+        frame: &'view Frame,
+        ring: &'view RingFrame,
+        model: &'view ViewModel,
+    ) {
+        let marks = &model.snapshot.value_marks;
+        let large_nodes: Vec<NodeId> = ring.holders.iter().map(|holder| holder.node).collect();
+        let layout = RingLayout::new(&LayoutInput {
+            person: Some(Person::FIRST),
+            ..LayoutInput::new(&model.scenario, ring, room, &large_nodes)
+        });
+        let mut picture = Self { scene, layout, frame, ring, marks, holders: &ring.holders };
+        picture.draw_track();
+        picture.draw_faults();
+        picture.draw_nodes(&[]);
+        picture.draw_people();
+        picture.describe_holders(&[RingDetail::Clocks]);
+        picture.begin_layer("figures");
+    }
+
+    /// Draws the faults, the nodes, the people and the keys. `key_number` is shown beside the selected key.
+    fn draw_cluster(&mut self, model: &ViewModel, key_number: Option<i64>) {
+        let selection = &model.selection;
+        self.draw_faults();
+        self.draw_nodes(
+            &[&selection.nodes[..], &selection.highlighted[..], selection.inspected.as_slice()]
+                .concat(),
+        );
+        self.draw_people();
+        self.draw_keys(&model.snapshot.key_sample, key_number);
+        self.label_groups(model);
+    }
+
+    /// Draws the labels that are left out if there is no room.
+    fn draw_notes(&mut self, model: &ViewModel) {
+        self.begin_layer("notes");
+        self.label_faults();
+        self.label_nodes(model);
+        self.label_chosen_coordinator(model);
+    }
+
+    /// Hands the layout to the scene, so that the app can put buttons and messages on it.
+    pub(crate) fn finish(self) {
+        self.scene.ring = Some(Rc::new(self.layout));
+    }
+
+    /// Begins a group of shapes with the scene's own origin. The app redraws only the groups that have changed.
+    pub(crate) fn begin_layer(&mut self, name: &str) {
+        self.begin_group(name, Point::default());
+    }
+
+    fn begin_group(&mut self, name: &str, origin: Point) {
+        // Twins has two rings in one scene.
+        let key = format!("{name} at {}", self.layout.ring.centre.x as u32);
+        self.scene.begin_group(key, origin, false);
+    }
+
+    /// Adds a text, and keeps later labels and the messages off it.
+    fn label(&mut self, text: Text) {
+        self.layout.space.take(text.area());
+        self.scene.text(text);
+    }
+
+    /// Adds a text at the nearest free place within `reach` of its own place. Returns whether there was room.
+    fn label_near(&mut self, text: Text, reach: f64) -> bool {
+        let Some(area) = self.layout.space.nearest(text.area().grown(2.0), reach, &|_| true) else {
+            return false;
+        };
+        self.label(Text { at: area.centre, ..text });
+        true
+    }
+}

@@ -1,0 +1,228 @@
+//! The ring itself: its tokens, and the walk from the selected key to its replicas.
+
+use ringside_lab::NodeId;
+use ringside_lab::ring::{RingToken, StepKind, WalkStep};
+use ringside_language::text;
+
+use super::geometry::{Span, spread};
+use super::layout::{BAND_REACH, KEY_RADIUS};
+use super::{Circle, RingPicture};
+use crate::drawing::scene::{Paint, Rect, Text, TextStyle};
+use crate::drawing::{Curve, svg_point};
+use crate::format;
+
+/// The distance of the walk and the keys from the middle of the band.
+pub(super) const WALK_OFFSET: f64 = BAND_REACH + 7.0;
+/// A longer walk is drawn without the tokens that it skips.
+const MAX_STEPS_WITH_SKIPS: usize = 10;
+/// The height of a token's label on the band.
+const TOKEN_HEIGHT: f64 = 21.0;
+/// The greatest width of the name in a token's label.
+const MAX_TOKEN_WIDTH: f64 = 46.0;
+
+impl RingPicture<'_> {
+    /// Draws the ring without its tokens.
+    pub(crate) fn draw_track(&mut self) {
+        self.begin_layer("track");
+        self.draw_group_arcs();
+        self.scene.path(Paint::Track, self.layout.ring.arc(0.0, 1.0));
+    }
+
+    pub(super) fn draw_track_and_walk(&mut self) {
+        self.draw_track();
+        let ring = self.layout.ring;
+        if !self.layout.has_band {
+            self.draw_walk();
+            return self.draw_moved_tokens();
+        }
+        let tokens = &self.ring.topology.tokens;
+        let is_busy = self.frame.workload.on
+            || self.ring.answer.as_ref().is_some_and(|answer| answer.is_waiting);
+        let has_letters = !is_busy
+            && !tokens.is_empty()
+            && ring.turns(TOKEN_HEIGHT + 2.0) * (tokens.len() + 2) as f64 <= 1.0
+            && self.layout.nodes.iter().all(|node| node.node.to_string().chars().count() == 1);
+        if has_letters {
+            self.scene.path(Paint::Band, ring.arc(0.0, 1.0));
+        } else {
+            self.scene.path(
+                Paint::Line,
+                tokens.iter().map(|token| ring.tick(token.turn, 4.0, 4.0)).collect(),
+            );
+        }
+        let drawn_steps = self.draw_walk();
+        if has_letters {
+            self.draw_other_tokens(&drawn_steps);
+            if self.ring.answer.is_none() && self.ring.topology.sides.is_empty() {
+                self.join_tokens_to_nodes(&drawn_steps);
+            }
+        }
+    }
+
+    /// Draws the walk. On a band, returns its steps with the turns at which they are drawn.
+    pub(super) fn draw_walk(&mut self) -> Vec<WalkStep> {
+        self.begin_layer("walk");
+        let Some(key) = self.frame.key.as_ref().filter(|_| !self.holders.is_empty()) else {
+            return Vec::new();
+        };
+        let replicas = self.ring.walk.iter().filter(|step| step.kind == StepKind::Replica);
+        let replicas: Vec<NodeId> = replicas.map(|step| step.token.node).collect();
+        self.scene.describe(&text!(
+            "The key {name} is {place} of the way around the ring. Its replicas are {nodes}.",
+            name = format::short_key(&key.key),
+            place = format::whole_percent(key.position),
+            nodes = format::first_few(&replicas, 7)
+        ));
+        if self.layout.has_band {
+            return self.draw_walk_on_band(key.position);
+        }
+        let ring = self.layout.ring;
+        let place_of = |node: &NodeId| self.layout.node(*node).copied();
+        let (Some(first), Some(last)) =
+            (replicas.first().and_then(place_of), replicas.last().and_then(place_of))
+        else {
+            return Vec::new();
+        };
+        if let Some(end) = self.ring.walk.last().and_then(|step| place_of(&step.token.node))
+            && end.turn > last.turn
+        {
+            self.scene.path(Paint::WalkOn, ring.arc(last.turn, end.turn));
+        }
+        self.scene.path(Paint::Walk, ring.arc(key.position, last.turn));
+        // Only the first step has an arrow, because arrows from node to node would look like chain replication.
+        self.draw_arrow(ring, key.position, first.turn - ring.turns(first.outline().radius), 10.0);
+        Vec::new()
+    }
+
+    /// Draws an arrow along a circle, unless it would be too short for its head.
+    fn draw_arrow(&mut self, circle: Circle, start: f64, tip: f64, half_width: f64) {
+        let base = tip - circle.turns(1.7 * half_width);
+        if base > start + circle.turns(KEY_RADIUS) {
+            self.scene.path(Paint::Written, circle.arc(start, base));
+            let head = format!(
+                "{}L{}z",
+                circle.tick(base, half_width, half_width),
+                svg_point(circle.at(tip))
+            );
+            self.scene.path(Paint::Ink, head);
+        }
+    }
+
+    /// Marks the true position of each token whose disc had to make room.
+    pub(super) fn draw_moved_tokens(&mut self) {
+        let layout = &self.layout;
+        let ring = layout.ring;
+        let mut ticks = String::new();
+        for node in layout.nodes.iter().filter(|node| node.has_disc()) {
+            if (node.turn - node.ideal_turn).abs() > ring.turns(4.0) {
+                // The tick must reach out from under any disc that stands on it.
+                let spot = Rect::square(ring.at(node.ideal_turn), 1.0);
+                let covering = layout
+                    .nodes
+                    .iter()
+                    .map(super::PlacedNode::outline)
+                    .find(|disc| disc.overlaps(spot));
+                ticks += &ring.tick(
+                    node.ideal_turn,
+                    covering.map_or(10.0, |disc| disc.radius + 6.0),
+                    10.0,
+                );
+            }
+        }
+        self.scene.path(Paint::Line, ticks);
+    }
+
+    /// Draws the tokens of the walk, spread apart so that each can be read, and an arrow over them.
+    fn draw_walk_on_band(&mut self, start: f64) -> Vec<WalkStep> {
+        let ring = self.layout.ring;
+        let mut steps = self.ring.walk.clone();
+        if steps.len() > MAX_STEPS_WITH_SKIPS {
+            steps.retain(|step| step.kind != StepKind::Skipped);
+        }
+        let name = |step: &WalkStep| {
+            TextStyle::StrongNote.fit(&step.token.node.to_string(), MAX_TOKEN_WIDTH)
+        };
+        let widths = steps.iter().map(|step| TextStyle::StrongNote.width(&name(step)) + 6.0);
+        let width = widths.fold(TOKEN_HEIGHT, f64::max);
+        let length = ring.turns(width + 3.0);
+        steps.truncate((0.95 / length) as usize);
+        let spans: Vec<Span> =
+            steps.iter().map(|step| Span { middle: step.token.turn, length }).collect();
+        for (step, turn) in steps.iter_mut().zip(spread(&spans, start, start + 0.95)) {
+            step.token.turn = turn;
+            // A wide label moves outwards until it is clear of the nodes.
+            let mut areas = (0..8).map(|shift| {
+                Rect::new(ring.grown(f64::from(2 * shift)).at(turn), width, TOKEN_HEIGHT)
+            });
+            let Some(area) = areas.find(|area| self.layout.space.covers_nothing(area.grown(-3.0)))
+            else {
+                continue;
+            };
+            let label = Text::note(area.centre, name(step));
+            let (paint, label) = match step.kind {
+                StepKind::Replica => (Paint::Ink, label.strong().inverse_if(true)),
+                StepKind::Fallback => (Paint::Fallback, label.strong()),
+                StepKind::Skipped => (Paint::Sheet, label),
+            };
+            self.scene.rect(paint, area, TOKEN_HEIGHT / 2.0);
+            self.label(label);
+        }
+        let outside = ring.grown(WALK_OFFSET);
+        let last_replica = steps.iter().rfind(|step| step.kind == StepKind::Replica);
+        if let Some((last_replica, last)) = last_replica.zip(steps.last()) {
+            let tip = last_replica.token.turn + outside.turns(8.0);
+            self.draw_arrow(outside, start, tip, 7.0);
+            // Other keys stay off the arrow, where the tokens are not at their true positions.
+            for step in 0..((last.token.turn - start) / outside.turns(12.0)) as u32 + 2 {
+                self.layout.space.take_disc(Circle::new(
+                    outside.at(start + outside.turns(12.0 * f64::from(step))),
+                    5.0,
+                ));
+            }
+            if last.token.turn > tip {
+                self.scene.path(Paint::Read, outside.arc(tip, last.token.turn));
+            }
+        }
+        steps
+    }
+
+    /// Writes the node of each token that the walk does not reach on the band.
+    fn draw_other_tokens(&mut self, drawn_steps: &[WalkStep]) {
+        let ring = self.layout.ring;
+        let start = self.frame.key.as_ref().map_or(0.0, |key| key.position);
+        let tokens = &self.ring.topology.tokens;
+        let (before, after) = tokens.split_at(tokens.partition_point(|token| token.turn < start));
+        let walked = if drawn_steps.is_empty() { 0 } else { self.ring.walk.len() };
+        let others: Vec<&RingToken> = after.iter().chain(before).skip(walked).collect();
+        let length = ring.turns(TOKEN_HEIGHT - 1.0);
+        let span = |token: &&RingToken| Span {
+            middle: start + (token.turn - start).rem_euclid(1.0),
+            length,
+        };
+        let spans: Vec<Span> = others.iter().map(span).collect();
+        let from = drawn_steps.last().map_or(start, |step| step.token.turn + length * 0.6);
+        for (token, turn) in others.iter().zip(spread(&spans, from, start + 1.0)) {
+            self.label_on_band(Text::note(ring.at(turn), token.node.to_string()));
+        }
+    }
+
+    /// Adds a text on the band, unless it would cover something.
+    pub(super) fn label_on_band(&mut self, text: Text) {
+        if self.layout.space.covers_nothing(text.area()) {
+            self.label(text);
+        }
+    }
+
+    /// Draws a dotted line from each replica's token to its node.
+    fn join_tokens_to_nodes(&mut self, steps: &[WalkStep]) {
+        let ring = self.layout.ring;
+        let line = |step: &WalkStep| {
+            let node =
+                self.layout.node(step.token.node).filter(|_| step.kind != StepKind::Skipped)?;
+            let [start, bend] =
+                [-BAND_REACH, -0.35 * ring.radius].map(|by| ring.grown(by).at(step.token.turn));
+            Some(self.layout.clear_curve(Curve([start, bend, node.disc.centre])).path())
+        };
+        self.scene.path(Paint::Dotted, steps.iter().filter_map(line).collect());
+    }
+}

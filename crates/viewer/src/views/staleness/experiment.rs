@@ -1,0 +1,383 @@
+//! What a control is meant to show: the quantities that it trades, and the reason.
+//!
+//! The control and the state in which it was used choose the quantities. The reason also follows the measurements since.
+//! Where several changes or faults could be the cause, there is no reason.
+
+use ringside_lab::fault_history::{former_quorums, settings_at};
+use ringside_lab::faults::{Aspect, Fault, Impact};
+use ringside_lab::format::{configured_duration, configured_duration_ms, first_few};
+use ringside_lab::frame::Frame;
+use ringside_lab::settings::Ask;
+use ringside_lab::staleness::{
+    ClusterChange, OperationKind, Phase, RepairCounts, Subject, present_node_figures, repairs_since,
+};
+use ringside_lab::story::Percentile;
+use ringside_lab::timeline::ChangeKind;
+use ringside_lab::{Lab, Settings};
+use ringside_language::{count, text};
+
+use super::quantity::Quantity;
+use super::quantity::Quantity::{Backlog, Conflicts, Failed, Stale, Wait};
+use crate::state::mechanism::Mechanism;
+use crate::state::offer::Offer;
+use crate::views::staleness::strips::{MAX_NAMED_CHANGES, NamedPhase, main_changes};
+
+/// The point of a change.
+pub(super) struct Claim {
+    /// The main effect or the gain, and then the price.
+    pub(super) quantities: Vec<Quantity>,
+    /// Whether the first quantity leads the caption even if it has not moved.
+    pub(super) teaches_no_change: bool,
+    pub(super) reason: Option<String>,
+    /// The step that shows an effect, if the change has none by itself.
+    pub(super) next_step: Option<Offer>,
+}
+
+impl Claim {
+    fn new(quantities: [Quantity; 2], reason: Option<String>) -> Self {
+        Self { quantities: quantities.into(), teaches_no_change: false, reason, next_step: None }
+    }
+
+    /// Gives all latencies the chosen percentile, or else that of the first, because they share a row. Returns it.
+    pub(super) fn use_one_percentile(&mut self, mut chosen: Option<Percentile>) -> Percentile {
+        for quantity in &mut self.quantities {
+            if let Wait(_, percentile) = quantity {
+                *percentile = *chosen.get_or_insert(*percentile);
+            }
+        }
+        chosen.unwrap_or(Percentile::Median)
+    }
+}
+
+/// The last changes, with the phases on their two sides.
+pub(super) struct Experiment<'run> {
+    pub(super) lab: &'run Lab,
+    pub(super) frame: &'run Frame,
+    pub(super) before: Option<&'run NamedPhase>,
+    pub(super) present: &'run NamedPhase,
+}
+
+impl Experiment<'_> {
+    pub(super) fn claim(&self) -> Claim {
+        let Some(before) = self.before else {
+            return Claim::new([Stale, Failed], self.describe_outage());
+        };
+        match &main_changes(&self.present.changes)[..] {
+            [only] => self.of_change(only, &before.counts),
+            several => {
+                let mut claim = Claim::new([Failed, Stale], None);
+                for change in several.iter().rev().take(MAX_NAMED_CHANGES) {
+                    claim.quantities.extend(self.of_change(change, &before.counts).quantities);
+                }
+                claim
+            }
+        }
+    }
+
+    fn of_change(&self, change: &ClusterChange, before: &Phase) -> Claim {
+        let of_harm = |quantities| Claim::new(quantities, self.describe_outage());
+        let former_harm = if before.own_failed_reads + before.own_failed_writes > before.stale {
+            Failed
+        } else {
+            Stale
+        };
+        let quorum = self.frame.quorum;
+        match (&change.subject, change.kind) {
+            (Subject::Quorum, _) => self.of_quorum(before),
+            (Subject::Setting(_), _) => self.of_settings(settings_at(self.lab, before.from)),
+            (_, ChangeKind::Cut) if before.faults > 0 => {
+                let trade = blame_earlier_writes(self.lab, &self.present.counts).map(|_| {
+                    text!("With R + W > N, only writes from before can still be missed.").to_owned()
+                });
+                Claim::new([Stale, Failed], trade.or_else(|| self.describe_outage()))
+            }
+            (_, ChangeKind::Cut) if quorum.r().max(quorum.w()) > 1 => of_harm([Failed, Stale]),
+            // A write that needs all replicas leaves none stale. If it fails, it leaves a sibling.
+            (_, ChangeKind::NodeDown) => match quorum.n() {
+                1 => of_harm([Failed, Stale]),
+                n if n == quorum.w() => of_harm([Failed, Conflicts]),
+                _ => Claim { teaches_no_change: before.faults == 0, ..of_harm([Failed, Backlog]) },
+            },
+            (Subject::Node(_), ChangeKind::Recovery) => {
+                let settings = &self.frame.settings;
+                let repairs = Mechanism::ReadRepair.is_on(settings)
+                    || settings.hints.on
+                    || settings.anti_entropy.on;
+                Claim {
+                    teaches_no_change: !repairs,
+                    ..Claim::new([Backlog, former_harm], self.describe_repair())
+                }
+            }
+            (_, ChangeKind::Recovery) => Claim::new([former_harm, Backlog], self.describe_repair()),
+            (Subject::Fault(Fault::Slow(_)), _) => self.of_slow_node(),
+            (
+                Subject::Fault(Fault::Overloaded(_))
+                | Subject::Other(Aspect::Workload | Aspect::Service),
+                _,
+            ) => of_harm([Quantity::READ_P99, Failed]),
+            (Subject::Other(Aspect::Latency | Aspect::Legs | Aspect::Regions), _) => {
+                of_harm([median(OperationKind::Write), Stale])
+            }
+            _ => of_harm([Stale, Failed]),
+        }
+    }
+
+    fn of_quorum(&self, before: &Phase) -> Claim {
+        let new = self.frame.quorum;
+        let replaced = former_quorums(self.lab).into_iter().find(|(at, _)| *at > before.from);
+        let old = replaced.map_or(new, |(_, old)| old);
+        let kind = if old.r() == new.r() { OperationKind::Write } else { OperationKind::Read };
+        let outage = self.describe_outage();
+        let slowness = self.describe_slowness(kind).filter(|_| old.n() == new.n());
+        let waits_in_tail = self.frame.settings.quorum.ask != Ask::All
+            && !self.lab.faults().nodes_with(Impact::Slows).is_empty();
+        let cost = match kind {
+            _ if self.has_outage() => Failed,
+            OperationKind::Read if waits_in_tail => Quantity::READ_P99,
+            _ => median(kind),
+        };
+        let is_weaker = new.r() + new.w() < old.r() + old.w();
+        let quantities =
+            if is_weaker || slowness.is_some() { [cost, Stale] } else { [Stale, cost] };
+        let replicas = (old.n() < new.n() && self.lab.faults().is_empty()).then(|| {
+            text!("More replicas survive more crashes, but a write takes longer to reach them all.").to_owned()
+        });
+        let blame = blame_earlier_writes(self.lab, &self.present.counts);
+        // Those writes stay on their side for as long as the partition lasts.
+        let next_step =
+            (blame.is_some() && !self.lab.sides().is_empty()).then_some(Offer::PartitionAgain);
+        Claim { next_step, ..Claim::new(quantities, slowness.or(blame).or(outage).or(replicas)) }
+    }
+
+    fn of_slow_node(&self) -> Claim {
+        // A read that asks only R replicas has no spare answer, so the tail is its point.
+        if self.frame.settings.quorum.ask != Ask::All {
+            return Claim::new([Quantity::READ_P99, Failed], None);
+        }
+        let mut kinds = [OperationKind::Write, OperationKind::Read];
+        if self.frame.quorum.r() > self.frame.quorum.w() {
+            kinds.reverse();
+        }
+        let reason = self.describe_slowness(kinds[0]);
+        Claim { teaches_no_change: reason.is_some(), ..Claim::new(kinds.map(median), reason) }
+    }
+
+    fn of_settings(&self, old: &Settings) -> Claim {
+        let new = &self.frame.settings;
+        let phase = &self.present.counts;
+        let is_healthy = self.lab.faults().is_empty();
+        let timeout = self.lab.scenario().cluster.request_timeout;
+        let had_backlog = phase.oldest_pending_before.is_some_and(|at| at + timeout < phase.from);
+        let without_effect = |quantities, reason: &str| Claim {
+            teaches_no_change: true,
+            next_step: Some(Offer::Partition),
+            ..Claim::new(quantities, Some(reason.to_owned()))
+        };
+        if old.quorum.sloppy != new.quorum.sloppy {
+            let quorum = self.frame.quorum;
+            if is_healthy {
+                without_effect([Failed, Stale], text!("Without a fault, no fallback is needed."))
+            } else if new.quorum.sloppy {
+                let reason = text!("Fallbacks vote, so a read can be stale although R + W > N.");
+                Claim::new(
+                    [Failed, Stale],
+                    (self.has_outage() && quorum.r() + quorum.w() > quorum.n())
+                        .then(|| reason.to_owned()),
+                )
+            } else {
+                Claim::new([Stale, Failed], self.describe_outage())
+            }
+        } else if old.quorum.speculation != new.quorum.speculation
+            || old.quorum.ask != new.quorum.ask
+        {
+            Claim::new([Quantity::READ_P99, Failed], None)
+        } else if old.versions != new.versions {
+            Claim::new([Conflicts, Stale], None)
+        } else if old.read_repair == new.read_repair
+            && old.hints == new.hints
+            && old.anti_entropy == new.anti_entropy
+        {
+            Claim::new([Stale, Failed], self.describe_outage())
+        } else if is_healthy && !had_backlog {
+            without_effect(
+                [Stale, Backlog],
+                text!("Without a fault, every write reaches all replicas anyway."),
+            )
+        } else if self.is_a_replica_out_of_reach() {
+            // The outage goes on making stale copies, which must not be put down to the repair.
+            Claim {
+                teaches_no_change: true,
+                ..Claim::new([Stale, Backlog], self.describe_repair())
+            }
+        } else {
+            let has_other_rate = old.hints.period != new.hints.period
+                || old.hints.keys_per_second != new.hints.keys_per_second
+                || old.anti_entropy.period != new.anti_entropy.period
+                || old.anti_entropy.keys_per_second != new.anti_entropy.keys_per_second;
+            let price = if has_other_rate { Quantity::READ_P99 } else { Stale };
+            Claim::new([Backlog, price], self.describe_repair())
+        }
+    }
+
+    /// Whether a node or a link is out of service.
+    fn has_outage(&self) -> bool {
+        self.lab
+            .faults()
+            .list()
+            .iter()
+            .any(|fault| matches!(fault.impact(), Impact::Stops(_) | Impact::Blocks))
+    }
+
+    fn is_a_replica_out_of_reach(&self) -> bool {
+        !self.lab.sides().is_empty() || !self.lab.faults().nodes_with(Impact::Stops).is_empty()
+    }
+
+    /// Says who waits for a slow node, if that is the only fault.
+    fn describe_slowness(&self, kind: OperationKind) -> Option<String> {
+        let [node] = self.lab.faults().nodes_with(Impact::Slows)[..] else { return None };
+        if self.lab.faults().list().len() > 1 || self.frame.settings.quorum.ask != Ask::All {
+            return None;
+        }
+        let quorum = self.frame.quorum;
+        let (letter, size) = match kind {
+            OperationKind::Read => ('R', quorum.r()),
+            OperationKind::Write => ('W', quorum.w()),
+        };
+        Some(if size == quorum.n() {
+            text!("{letter} = N waits for the slow replica.")
+        } else if present_node_figures(self.lab)[node.index()].requests > 0 {
+            text!(
+                "A quorum need not wait for {node}. The slow tail belongs to the clients of {node}."
+            )
+        } else {
+            text!("A quorum need not wait for {node}.")
+        })
+    }
+
+    /// Says what a partition or a stopped node costs, if that is the only kind of fault.
+    fn describe_outage(&self) -> Option<String> {
+        let now = &self.present.counts;
+        let mut faults = self.lab.faults().list();
+        let has_passed = |harm: Quantity| harm.zero_after_ms(self.present).is_some();
+        if has_passed(Failed) {
+            return None;
+        }
+        if faults == [Fault::Cuts] && !self.lab.sides().is_empty() && !has_passed(Stale) {
+            let sentence = match (now.stale > 0, now.failed > 0) {
+                (true, true) => text!("This partition costs both consistency and availability."),
+                (true, false) => {
+                    text!("In this partition the store stays available, and gives up consistency.")
+                }
+                (false, true) => {
+                    text!(
+                        "In this partition the store stays consistent, and gives up availability."
+                    )
+                }
+                (false, false) => text!("Every request reaches its quorum despite the partition."),
+            };
+            return Some(sentence.to_owned());
+        }
+        faults.retain(|fault| !matches!(fault.impact(), Impact::Stops(_) | Impact::Misdates));
+        let stopped = self.lab.faults().nodes_with(Impact::Stops);
+        let quorum = self.frame.quorum;
+        let spare_replicas = usize::from(quorum.n() - quorum.r().max(quorum.w()));
+        // Where the quorum may lack replicas, its failures may not have timed out yet, or fallbacks may vote.
+        let can_spare = stopped.len() <= spare_replicas
+            || (spare_replicas > 0
+                && !self.present.is_brief()
+                && !self.frame.settings.quorum.sloppy);
+        let nodes = first_few(&stopped, 4);
+        Some(match (now.own_failed_reads, now.own_failed_writes) {
+            _ if stopped.is_empty() || !faults.is_empty() => return None,
+            (0, 0) if !can_spare => return None,
+            (0, 0) if now.failed == 0 => text!("The other replicas make a quorum without {nodes}."),
+            (0, 0) => count!(
+                now.failed,
+                "Only # request failed, which was already under way.",
+                "Only # requests failed, which were already under way."
+            ),
+            (0, _) if now.requests == now.reads + now.failed => {
+                text!("Without {nodes}, all writes fail, but new reads do not.")
+            }
+            (0, _) => text!("Without {nodes}, some writes fail, but new reads do not."),
+            _ if self.frame.quorum.n() == 1 => text!("The keys of {nodes} have no other replica."),
+            _ => text!("Without {nodes}, some requests get too few answers."),
+        })
+    }
+
+    /// Says what repairs the stale copies, and how soon they were gone.
+    fn describe_repair(&self) -> Option<String> {
+        let settings = &self.frame.settings;
+        let repairs = repairs_since(self.lab, &self.present.counts);
+        if self.is_a_replica_out_of_reach() {
+            Some(text!("No repair reaches a replica while it is stopped or cut off.").to_owned())
+        } else if let Some(ms) = self.present.convergence_ms {
+            Some(describe_convergence(settings, repairs, ms))
+        } else if settings.hints.on || settings.anti_entropy.on || repairs.streaming > 0 {
+            list_repairs(repairs, &|mechanism| mechanism.is_on(settings))
+                .map(|counts| text!("Repaired since then: {counts}."))
+        } else if Mechanism::ReadRepair.is_on(settings) {
+            Some(text!("Read repair fixes only the keys that are read.").to_owned())
+        } else {
+            Some(
+                text!("No repair is on, so a key stays stale until it is written again.")
+                    .to_owned(),
+            )
+        }
+    }
+}
+
+const fn median(kind: OperationKind) -> Quantity {
+    Wait(kind, Percentile::Median)
+}
+
+/// Explains stale reads under overlapping quorums, if each has missed a write from before the quorums overlapped.
+fn blame_earlier_writes(lab: &Lab, now: &Phase) -> Option<String> {
+    let quorum = lab.cluster().quorum();
+    if now.stale == 0
+        || quorum.r() + quorum.w() <= quorum.n()
+        || lab.cluster().settings().quorum.sloppy
+    {
+        return None;
+    }
+    let (until, old) =
+        former_quorums(lab).into_iter().rfind(|(_, old)| old.w() + quorum.r() <= quorum.n())?;
+    (now.stale_since <= until + lab.scenario().cluster.request_timeout).then(|| {
+        text!("The stale reads missed earlier writes, for which W = {w} was enough.", w = old.w())
+    })
+}
+
+/// Counts the repairs of each mechanism that has repaired something, or is expected to.
+pub(super) fn list_repairs(
+    repairs: RepairCounts,
+    is_expected: &dyn Fn(Mechanism) -> bool,
+) -> Option<String> {
+    let RepairCounts { hints, reads, anti_entropy, streaming } = repairs;
+    let parts = [
+        (anti_entropy > 0 || is_expected(Mechanism::AntiEntropy))
+            .then(|| text!("{anti_entropy} by anti-entropy")),
+        (hints > 0 || is_expected(Mechanism::HintedHandoff)).then(|| text!("{hints} by hints")),
+        (reads > 0 || is_expected(Mechanism::ReadRepair)).then(|| text!("{reads} by reads")),
+        (streaming > 0).then(|| text!("{streaming} by streaming")),
+    ];
+    let parts: Vec<String> = parts.into_iter().flatten().collect();
+    (!parts.is_empty()).then(|| parts.join(", "))
+}
+
+/// Says how soon a phase has converged, with the setting of the background repair that has done most of the work.
+fn describe_convergence(settings: &Settings, repairs: RepairCounts, ms: f64) -> String {
+    let time = configured_duration_ms(ms);
+    if repairs.anti_entropy > repairs.hints {
+        text!(
+            "Converged within {time}, with anti-entropy every {period}.",
+            period = configured_duration(settings.anti_entropy.period)
+        )
+    } else if repairs.hints > 0 {
+        text!(
+            "Converged within {time}, with hints at {rate} keys/s.",
+            rate = settings.hints.keys_per_second
+        )
+    } else {
+        text!("Converged within {time}.")
+    }
+}

@@ -1,0 +1,192 @@
+//! The contents of the card of a quantity: its title, a figure for each phase, and its plot.
+
+use ringside_lab::axis::Unit;
+use ringside_lab::plot::Stroke;
+
+use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING, Trace, abridge, margin_for};
+use crate::drawing::Point;
+use crate::drawing::scene::{Align, Rect, Size, Text, TextColour, TextStyle};
+use crate::views::staleness::strips::{Series, Strip};
+
+/// The length of the piece of line beside a line's name.
+const SAMPLE: f64 = 18.0;
+
+/// The form that all rows of a chart have.
+#[derive(Clone, Copy)]
+pub(super) struct RowStyle {
+    /// The left edge of the plots.
+    pub(super) left: f64,
+    /// Whether the titles stand above the plots, and not beside them.
+    is_stacked: bool,
+    has_large_figures: bool,
+}
+
+impl RowStyle {
+    pub(super) fn new(strips: &[Strip], size: Size) -> Self {
+        let widest =
+            |width: &dyn Fn(&Strip) -> f64| PADDING + strips.iter().map(width).fold(0.0, f64::max);
+        let beside =
+            widest(&|strip| TextStyle::Word.width(&strip.title) + GAP + names_width(strip));
+        let is_upright = size.width < 560.0 && size.height >= 330.0;
+        let is_stacked = is_upright || beside > (size.width / 2.0).min(260.0);
+        let left = if is_stacked {
+            widest(&|strip| names_width(strip).max(ticks_width(strip)))
+        } else {
+            // A wide chart has room for longer remarks.
+            beside.max(0.24 * size.width)
+        };
+        Self { left, is_stacked, has_large_figures: !is_stacked && size.height >= 380.0 }
+    }
+
+    fn figure_style(self, strip: &Strip) -> TextStyle {
+        if self.is_stacked {
+            TextStyle::StrongNote
+        } else if self.has_large_figures && strip.lines.len() == 1 {
+            TextStyle::Big
+        } else {
+            TextStyle::Word
+        }
+    }
+
+    /// Returns the distance from the top of a card to the middle of the figures of one of its lines.
+    fn figure_offset(self, strip: &Strip, index: usize) -> f64 {
+        let title = if self.is_stacked { LINE } else { 0.0 };
+        3.0 + title + (index as f64 + 0.5) * (self.figure_style(strip).size() + 2.0)
+    }
+
+    /// Returns the height of a card without its plot.
+    pub(super) fn head_height(self, strip: &Strip) -> f64 {
+        self.figure_offset(strip, strip.lines.len() - 1)
+            + self.figure_style(strip).size() / 2.0
+            + 3.0
+    }
+}
+
+fn names_width(strip: &Strip) -> f64 {
+    match &strip.lines[..] {
+        [_] => 0.0,
+        lines => margin_for(lines.iter().map(|line| &line.name)) + SAMPLE + GAP,
+    }
+}
+
+fn ticks_width(strip: &Strip) -> f64 {
+    margin_for(strip.axis.ticks.iter().map(|tick| &tick.text))
+}
+
+impl Chart {
+    pub(super) fn row(&mut self, row: &Field<'_>, strip: &Strip, style: RowStyle) {
+        let field = Field {
+            top: row.top + style.head_height(strip) + 5.0,
+            bottom: row.bottom - 9.0,
+            ..*row
+        };
+        let has_plot = field.bottom - field.top >= 8.0;
+        if has_plot {
+            self.grid(&field);
+        }
+        let has_dots = row.across.unit == Unit::Count;
+        let strokes = [Stroke::Solid, Stroke::Dashed, Stroke::Grey, Stroke::Dotted];
+        for (index, (line, stroke)) in strip.lines.iter().zip(strokes).enumerate().rev() {
+            let y = row.top + style.figure_offset(strip, index);
+            let ink = if line.is_harm { Ink::Bad } else { Ink::Data };
+            self.figures(row, line, y, style.figure_style(strip));
+            if strip.lines.len() > 1 {
+                let end = Point::new(row.left - GAP, y);
+                let start = end.moved(-SAMPLE, 0.0);
+                self.scene.text(Text::note(start.moved(-GAP, 0.0), &line.name).aligned(Align::End));
+                self.stroke(
+                    ink,
+                    stroke,
+                    5.0,
+                    if has_dots {
+                        vec![start.moved(GAP, 0.0)]
+                    } else {
+                        vec![start, start.moved(SAMPLE / 2.0, 0.0), end]
+                    },
+                );
+            }
+            if has_plot && strip.lines.len() == 1 {
+                self.area(&field, &line.values, ink);
+            } else if has_plot {
+                self.line(&field, &line.values, ink, stroke, if has_dots { 13.0 } else { 3.0 });
+            }
+        }
+        self.title(row, strip, style);
+    }
+
+    /// Writes the title, and as much of the remark as fits.
+    fn title(&mut self, row: &Field<'_>, strip: &Strip, style: RowStyle) {
+        let offset = if style.is_stacked { 12.0 } else { style.figure_offset(strip, 0) };
+        let at = Point::new(PADDING, row.top + offset);
+        self.scene.text(Text::word(at, &strip.title).aligned(Align::Start));
+        let Some(note) = &strip.note else { return };
+        let (start, right, max_lines) = if style.is_stacked {
+            (
+                at.moved(TextStyle::Word.width(&strip.title) + PADDING, 0.0),
+                self.scene.size.width - PADDING,
+                1,
+            )
+        } else {
+            let right = row.left - ticks_width(strip).max(names_width(strip));
+            (at.moved(0.0, LINE + 1.0), right, ((row.bottom - at.y - 10.0) / LINE) as usize)
+        };
+        if strip.percentile.is_some() {
+            let width = TextStyle::Note.width(note) + 2.0 * PADDING;
+            self.percentile_button = Some(Rect::from_left(start, width, LINE + GAP));
+            self.scene.text(Text::note(start, note).aligned(Align::Start));
+        } else if max_lines > 0 {
+            self.try_lines(
+                &Text::note(start, "").aligned(Align::Start),
+                &abridge(note, right - start.x, max_lines),
+            );
+        }
+    }
+
+    /// Writes the present figure of a line, and that of each earlier phase that has a name and enough room.
+    fn figures(&mut self, row: &Field<'_>, line: &Series, y: f64, style: TextStyle) {
+        for (age, figure) in line.figures.iter().rev().enumerate() {
+            let left = row.x(figure.span.from_ms);
+            let right = if age == 0 { self.scene.size.width } else { row.x(figure.span.to_ms) };
+            let is_named =
+                self.marks.iter().any(|placed| (row.x(placed.mark.at_ms) - left).abs() < 0.01);
+            let mut styles = [style, TextStyle::Word, TextStyle::StrongNote].into_iter();
+            let fitting = styles.find(|style| style.width(&figure.text) + GAP <= right - left);
+            if let Some(style) = fitting.filter(|_| age == 0 || is_named) {
+                let tone = match (figure.value > 0.0, line.is_harm) {
+                    (false, _) => TextColour::Muted,
+                    (true, true) => TextColour::Bad,
+                    (true, false) => TextColour::Plain,
+                };
+                let text = Text::new(style, Point::new(left + GAP - 1.0, y), &figure.text);
+                self.scene.text(Text { tone, ..text.aligned(Align::Start) });
+            }
+        }
+    }
+
+    /// Adds a line with the area below it. A share holds for its whole second, and so is a step. Zero is grey.
+    fn area(&mut self, field: &Field<'_>, values: &[(f64, Option<f64>)], ink: Ink) {
+        let half_ms =
+            if let [first, second, ..] = values { (second.0 - first.0) / 2.0 } else { 500.0 };
+        let is_share = field.up.unit == Unit::Share;
+        let is_zero = |value: Option<f64>| value.map(|value| is_share && value == 0.0);
+        for piece in values.chunk_by(|one, next| is_zero(one.1) == is_zero(next.1)) {
+            let mut points = Vec::new();
+            for (at_ms, value) in piece.iter().filter_map(|(at_ms, value)| Some((at_ms, (*value)?)))
+            {
+                if is_share || points.is_empty() {
+                    points.push(field.point(at_ms - half_ms, value));
+                }
+                points.push(field.point(at_ms + half_ms, value));
+            }
+            let [first, .., last] = points[..] else { continue };
+            if is_zero(piece[0].1) == Some(true) {
+                self.trace(Ink::Muted, Form::Line(1.5), vec![first, last]);
+            } else {
+                let floor = [last, first].map(|end| Point::new(end.x, field.bottom));
+                let outline = [&points[..], &floor].concat();
+                self.traces.push(Trace { ink, opacity: 0.18, form: Form::Area, points: outline });
+                self.trace(ink, Form::Line(2.5), points);
+            }
+        }
+    }
+}

@@ -1,0 +1,226 @@
+//! The PBS predictions, which a web worker computes from many random trials.
+//!
+//! There are two kinds. The *curve* is the chance of a fresh read against the time since a write, for the run's own N,
+//! R and W. The *rows* fill the table of the Compare view, which has one row for each choice of N, R and W. `Wars` is
+//! the input of PBS: N, R and W, and the delays of the four message legs (write, acknowledgement, read and answer).
+//! A [`Forecast`] is the worker's result for the curve or for one row.
+
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use ringside_lab::fault_history::previous_quorum;
+use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
+use ringside_lab::sorted::sort_by;
+use ringside_lab::staleness::{ModelError, ModelParameters, model_level};
+use ringside_lab::{Lab, Quorum};
+use ringside_planning::compare::QuorumChoice;
+
+use super::compared_choices;
+use crate::effect::Effect;
+use crate::views::staleness::WordedError;
+use crate::views::staleness::forecast::{Answer, Forecast, Job, PredictorRequest, Purpose};
+use crate::worker::{WorkerKind, encode};
+
+/// The number of trials for the curve. It makes the curve accurate to about a tenth of a percentage point.
+const CURVE_TRIALS: u32 = 1_000_000;
+
+/// The number of trials for one row. It makes the row accurate to about a third of a percentage point.
+const ROW_TRIALS: u32 = 100_000;
+
+/// The seed of all predictions. All predictions therefore use the same random draws, so any difference
+/// between two curves is caused by the settings.
+const SEED: u64 = 1;
+
+/// The times after a write for which the user can display the curve's exact value, in milliseconds. They are zero, and
+/// then 1, 2 and 5 times each power of ten, from 0.01 ms to 10 s.
+pub static SELECTABLE_TIMES_MS: [f64; 20] = [
+    0.0, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0,
+    1e3, 2e3, 5e3, 1e4,
+];
+
+/// Returns the times after a write at which the curve is predicted, in milliseconds, ascending. They are close enough
+/// together to interpolate between them.
+pub fn curve_times_ms() -> Vec<f64> {
+    // 24 points per power of ten, from 0.01 ms to 10 s.
+    let log_spaced_times = (-48..=96).map(|step| libm::pow(10.0, f64::from(step) / 24.0));
+    let mut times: Vec<f64> = log_spaced_times.chain(SELECTABLE_TIMES_MS).collect();
+    sort_by(&mut times, f64::total_cmp);
+    times.dedup();
+    times
+}
+
+/// A forecast, or the error that prevented it.
+pub type ForecastResult = Result<Rc<Forecast>, WordedError>;
+
+/// The predictions received so far.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Predictions {
+    /// The curve, or `None` until the worker has answered for the first time.
+    pub curve: Option<ForecastResult>,
+    /// The N, R and W of the curve, once the curve has arrived.
+    curve_choice: Option<QuorumChoice>,
+    /// The curve for the N, R and W from before their latest change in the run, for comparison.
+    pub previous_curve: Option<(Quorum, Rc<Forecast>)>,
+    /// The forecast for each row of the Compare table.
+    rows: Vec<(QuorumChoice, ForecastResult)>,
+}
+
+impl Predictions {
+    /// Returns the forecast of the curve, or `None` if there is none.
+    pub fn curve(&self) -> Option<&Forecast> {
+        self.curve.as_ref()?.as_deref().ok()
+    }
+
+    /// Returns the N, R and W of the curve, or `None` if there is no curve.
+    pub fn curve_quorum(&self) -> Option<Quorum> {
+        self.curve_choice.map(|choice| choice.quorum)
+    }
+
+    /// Returns the forecast for an N, R and W, or `None` if there is none. The curve's forecast is preferred, because
+    /// it has more trials.
+    pub fn row(&self, choice: QuorumChoice) -> Option<&Forecast> {
+        if self.curve_choice == Some(choice) {
+            return self.curve();
+        }
+        let (_, forecast) = self.rows.iter().find(|(other, _)| *other == choice)?;
+        forecast.as_deref().ok()
+    }
+}
+
+/// The latest request for the curve and the latest request for the rows, with their inputs. Each request has a number,
+/// so that answers to older requests can be dropped.
+#[derive(Debug, Default)]
+pub(super) struct WorkerRequests {
+    curve_request_number: u32,
+    curve_inputs: Option<Wars>,
+    /// The choice that was in force at that request.
+    curve_choice: Option<QuorumChoice>,
+    previous_quorum: Option<Quorum>,
+    rows_request_number: u32,
+    rows_inputs: Option<RowsInputs>,
+}
+
+/// The inputs that the rows of the Compare table depend on.
+#[derive(Debug, PartialEq)]
+struct RowsInputs {
+    choices: Vec<QuorumChoice>,
+    legs: Legs,
+    reads_to: ReadsTo,
+    coordinator: Coordinator,
+}
+
+impl WorkerRequests {
+    /// Requests the predictions for the run's model, unless they have already been requested.
+    pub(super) fn request_predictions(
+        &mut self,
+        lab: &Lab,
+        effects: &mut VecDeque<Effect>,
+        model: &Result<ModelParameters, ModelError>,
+        predictions: &mut Rc<Predictions>,
+    ) {
+        let wars = match model {
+            Ok(model) => &model.wars,
+            Err(error) => {
+                self.curve_inputs = None;
+                let predictions = Rc::make_mut(predictions);
+                predictions.curve_choice = None;
+                predictions.previous_curve = None;
+                predictions.curve = Some(Err(WordedError::new(error)));
+                return;
+            }
+        };
+        let model_quorum = [wars.n(), wars.r(), wars.w()];
+        let previous_quorum = previous_quorum(lab);
+        if self.curve_inputs.as_ref() != Some(wars) || self.previous_quorum != previous_quorum {
+            self.curve_request_number += 1;
+            self.curve_inputs = Some(wars.clone());
+            self.curve_choice = Some(QuorumChoice::in_force(lab));
+            self.previous_quorum = previous_quorum;
+            let job = prediction_job(wars, model_quorum, curve_times_ms(), CURVE_TRIALS);
+            send(effects, &PredictorRequest::Curve(self.curve_request_number, Box::new(job)));
+            self.request_previous_curve(effects, wars, Rc::make_mut(predictions));
+        }
+        let rows_inputs = RowsInputs {
+            choices: compared_choices(lab),
+            legs: wars.legs().clone(),
+            reads_to: wars.reads_to(),
+            coordinator: wars.coordinator(),
+        };
+        if self.rows_inputs.as_ref() != Some(&rows_inputs) {
+            let row_job = |QuorumChoice { quorum, levels }: &QuorumChoice| Job {
+                levels: Levels { read: model_level(levels.read), write: model_level(levels.write) },
+                ..prediction_job(wars, [quorum.n(), quorum.r(), quorum.w()], vec![0.0], ROW_TRIALS)
+            };
+            let jobs = rows_inputs.choices.iter().map(row_job).collect();
+            self.rows_request_number += 1;
+            self.rows_inputs = Some(rows_inputs);
+            send(effects, &PredictorRequest::Rows(self.rows_request_number, jobs));
+        }
+    }
+
+    /// Requests the curve for the previous N, R and W. If that curve is on the screen, it is shown until the answer
+    /// arrives.
+    fn request_previous_curve(
+        &self,
+        effects: &mut VecDeque<Effect>,
+        wars: &Wars,
+        predictions: &mut Predictions,
+    ) {
+        predictions.previous_curve = None;
+        let Some(quorum) = self.previous_quorum else { return };
+        if predictions.curve_quorum() == Some(quorum)
+            && let Some(Ok(forecast)) = &predictions.curve
+        {
+            predictions.previous_curve = Some((quorum, forecast.clone()));
+        }
+        let sizes = [quorum.n(), quorum.r(), quorum.w()];
+        let job = prediction_job(wars, sizes, curve_times_ms(), CURVE_TRIALS);
+        send(effects, &PredictorRequest::PreviousCurve(self.curve_request_number, Box::new(job)));
+    }
+
+    /// Stores an answer to one of the latest requests, and drops any other answer.
+    pub(super) fn store_answer(&self, answer: Answer, predictions: &mut Predictions) {
+        let forecast = answer.outcome.map(Rc::new);
+        match (answer.purpose, &self.curve_inputs, &self.rows_inputs) {
+            (Purpose::Curve, Some(_), _) if answer.request_number == self.curve_request_number => {
+                predictions.curve_choice = self.curve_choice;
+                predictions.curve = Some(forecast);
+            }
+            (Purpose::PreviousCurve, Some(_), _)
+                if answer.request_number == self.curve_request_number =>
+            {
+                predictions.previous_curve = self.previous_quorum.zip(forecast.ok());
+            }
+            (Purpose::Row(index), _, Some(rows_inputs))
+                if answer.request_number == self.rows_request_number =>
+            {
+                let choice = rows_inputs.choices[index as usize];
+                predictions.rows.retain(|(other, _)| *other != choice);
+                predictions.rows.push((choice, forecast));
+            }
+            _ => {}
+        }
+    }
+}
+
+fn send(effects: &mut VecDeque<Effect>, request: &PredictorRequest) {
+    effects.push_back(Effect::SendToWorker(WorkerKind::Predictor, encode(request)));
+}
+
+/// Returns the job that predicts the given N, R and W with the delays in `wars`. The consistency levels in `wars` are
+/// used only if N, R and W equal those in `wars`.
+fn prediction_job(wars: &Wars, [n, r, w]: [u16; 3], times_ms: Vec<f64>, trials: u32) -> Job {
+    let is_model_quorum = (n, r, w) == (wars.n(), wars.r(), wars.w());
+    Job {
+        levels: if is_model_quorum { wars.levels() } else { Levels::default() },
+        n,
+        r,
+        w,
+        reads_to: wars.reads_to(),
+        coordinator: wars.coordinator(),
+        legs: wars.legs().clone(),
+        times_ms,
+        trials,
+        seed: SEED,
+    }
+}

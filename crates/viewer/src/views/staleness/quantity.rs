@@ -1,0 +1,95 @@
+//! The quantities of "Over time". The chart and its caption take their figures from here.
+
+use ringside_lab::format::{measured_duration_ms, percent, rough_share_of};
+use ringside_lab::staleness::{OperationKind, Phase, Window};
+use ringside_lab::story::Percentile;
+use ringside_language::text;
+
+use super::live::share;
+use crate::views::staleness::strips::{Figure, NamedPhase};
+
+/// A share has fallen to zero once it has had no case for this many milliseconds.
+const CALM_MS: f64 = 2_000.0;
+/// At the phase's own share, that time must also have been enough for this many cases, so that it is not luck.
+const EXPECTED_CASES: f64 = 8.0;
+
+/// What one line measures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Quantity {
+    Stale,
+    Failed,
+    Wait(OperationKind, Percentile),
+    Backlog,
+    Conflicts,
+}
+
+impl Quantity {
+    pub(super) const READ_P99: Self = Self::Wait(OperationKind::Read, Percentile::P99);
+
+    /// Returns the name within a sentence.
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::Stale => text!("stale reads" in "rose or fell"),
+            Self::Failed => text!("failed requests" in "rose or fell"),
+            Self::Wait(OperationKind::Read, Percentile::Median) => text!("the median read"),
+            Self::Wait(OperationKind::Write, Percentile::Median) => text!("the median write"),
+            Self::Wait(OperationKind::Read, Percentile::P99) => text!("the p99 of reads"),
+            Self::Wait(OperationKind::Write, Percentile::P99) => text!("the p99 of writes"),
+            Self::Backlog => text!("stale replicas" in "rose or fell"),
+            Self::Conflicts => text!("conflicts" in "rose or fell"),
+        }
+    }
+
+    /// Returns the part and the whole, if the quantity is a share.
+    pub(super) const fn counts(self, phase: &Phase) -> Option<[u64; 2]> {
+        match self {
+            Self::Stale => Some([phase.stale, phase.reads]),
+            Self::Failed => Some([phase.failed, phase.requests]),
+            Self::Conflicts => Some([phase.conflicts, phase.reads]),
+            Self::Wait(..) | Self::Backlog => None,
+        }
+    }
+
+    /// If a share has fallen to zero within a phase, returns how long that took, in milliseconds of whole seconds.
+    pub(super) fn zero_after_ms(self, phase: &NamedPhase) -> Option<f64> {
+        let last = match self {
+            Self::Stale => phase.counts.last_stale,
+            Self::Failed => phase.counts.last_failed,
+            Self::Conflicts => phase.counts.last_conflict,
+            Self::Wait(..) | Self::Backlog => return None,
+        };
+        let [part, whole] = self.counts(&phase.counts)?;
+        let expected = share(part, whole)? * (whole - last.whole) as f64;
+        let is_calm = phase.span.to_ms - last.at.as_ms() >= CALM_MS && expected >= EXPECTED_CASES;
+        is_calm.then(|| ((last.at.as_ms() - phase.span.from_ms) / 1e3).ceil() * 1e3)
+    }
+
+    pub(super) fn in_phase(self, phase: &NamedPhase) -> Option<Figure> {
+        let time = |ms| (ms, measured_duration_ms(ms));
+        let (value, text) = match self {
+            Self::Wait(OperationKind::Read, rank) => time(phase.read_ms[rank as usize]?),
+            Self::Wait(OperationKind::Write, rank) => time(phase.write_ms[rank as usize]?),
+            Self::Backlog => (phase.backlog as f64, phase.backlog.to_string()),
+            Self::Stale | Self::Failed | Self::Conflicts => {
+                let [part, whole] = self.counts(&phase.counts)?;
+                let text = rough_share_of(part, whole);
+                match self.zero_after_ms(phase) {
+                    Some(_) => (0.0, format!("{text} \u{2192} {}", percent(0.0))),
+                    None => (share(part, whole)?, text),
+                }
+            }
+        };
+        Some(Figure { span: phase.span, value, text })
+    }
+
+    pub(super) fn in_second(self, second: &Window) -> Option<f64> {
+        match self {
+            Self::Stale => share(second.stale, second.reads),
+            Self::Failed => share(second.failed, second.reads + second.writes + second.failed),
+            Self::Wait(OperationKind::Read, rank) => second.read_ms[rank as usize],
+            Self::Wait(OperationKind::Write, rank) => second.write_ms[rank as usize],
+            Self::Backlog => Some(second.debt as f64),
+            Self::Conflicts => share(second.conflicts, second.reads),
+        }
+    }
+}

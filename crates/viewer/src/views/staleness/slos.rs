@@ -1,0 +1,332 @@
+//! The chart "SLOs" and its caption.
+//!
+//! An *SLO* (service level objective, `objective` in field names) consists of an *indicator*, which is a measured quantity,
+//! and a *target*, which is the limit for that quantity. A `TargetStatus` is the status of one SLO.
+
+use ringside_lab::axis::{Tick, Unit};
+use ringside_lab::format::{
+    capitalised, first_few, indicator_name, indicator_value, list, severity_name, standing_name,
+};
+use ringside_lab::ring::Caption;
+use ringside_lab::settings::Order;
+use ringside_lab::slo::{
+    Indicator, Severity, Sli, SloStatusOf, SloTargetOf, Standing, TargetStatusOf,
+};
+use ringside_lab::staleness::{Window, calm_seconds, indicator_in, lagging_nodes};
+use ringside_lab::{EntryKind, Intervention, Lab, Levels, NodeId};
+use ringside_language::{count, text};
+
+use super::Finding;
+use super::live::{empty_chart, points};
+use crate::format::{configured_duration_ms, percent};
+use crate::state::layout::ChartSpan;
+use crate::state::offer::Offer;
+use crate::views::staleness::strips::{Figure, Series, SloRow, Strip, Strips, TimeSpan};
+
+/// The maximum number of SLOs that get a strip in the chart.
+const MAX_STRIPS: usize = 6;
+/// The time without a bad second after which the caption expects the alerts to end, in milliseconds.
+const CALM_MS: f64 = 10_000.0;
+
+/// The limits that the user can choose for a share, and for a time in milliseconds.
+const SHARE_LIMITS: [f64; 8] = [0.000_1, 0.001, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25];
+const TIME_LIMITS_MS: [f64; 12] =
+    [10.0, 25.0, 50.0, 100.0, 250.0, 500.0, 1e3, 2e3, 5e3, 1e4, 3e4, 6e4];
+
+/// Builds one strip for each SLO. The line is measured second by second, and the figure over the SLO's whole window.
+/// A story or a lesson about staleness leaves out the strips for requests while these are fine.
+pub(super) fn chart(
+    lab: &Lab,
+    slos: &SloStatusOf<Sli>,
+    shows_requests: bool,
+    span: ChartSpan,
+) -> (Strips, Finding) {
+    let (chart, seconds) = empty_chart(lab, span);
+    let (of_staleness, of_requests): (Vec<usize>, Vec<usize>) = (0..slos.objectives.len())
+        .partition(|index| {
+            matches!(slos.objectives[*index].objective.indicator, Sli::Staleness(_))
+        });
+    let is_shown = |index: &usize| {
+        let status = &slos.objectives[*index];
+        shows_requests || status.state != Severity::Fine || is_met(status) == Some(false)
+    };
+    let shown = of_requests.into_iter().filter(is_shown).chain(of_staleness);
+    let strips = shown.filter_map(|index| strip(lab, slos, index, &seconds));
+    let chart = Strips { strips: strips.take(MAX_STRIPS).collect(), ..chart };
+    let finding = finding(lab, slos, &chart, &seconds);
+    (chart, finding)
+}
+
+/// Whether an SLO is met, or `None` if too little was measured. An alert can fire before a target is missed.
+fn is_met(status: &TargetStatusOf<Sli>) -> Option<bool> {
+    status.value.filter(|_| !status.has_few_events()).map(|value| value <= status.objective.target)
+}
+
+/// Returns the strip of an SLO, or `None` for lost writes while these are no concern.
+fn strip(lab: &Lab, slos: &SloStatusOf<Sli>, index: usize, seconds: &[Window]) -> Option<Strip> {
+    let status = &slos.objectives[index];
+    let indicator = status.objective.indicator;
+    let target = status.objective.target;
+    let has_timestamps = lab.cluster().settings().order() == Order::LastWriteWins;
+    if indicator == Indicator::LostWrites.into()
+        && status.bad == 0
+        && status.state == Severity::Fine
+        && !has_timestamps
+    {
+        return None;
+    }
+    let tick = |value: f64| Tick { value, text: indicator_value(indicator, value) };
+    let (unit, limits) = if indicator.quantile().is_none() {
+        (Unit::Share, &SHARE_LIMITS[..])
+    } else {
+        (Unit::Ms, &TIME_LIMITS_MS[..])
+    };
+    let line = Series {
+        values: points(seconds, &|second| indicator_in(lab, indicator, second)),
+        figures: Vec::from_iter(status.value.map(|value| Figure::at(0.0, value, tick(value).text))),
+        ..Series::default()
+    };
+    let title = match indicator {
+        Sli::Staleness(Indicator::Convergence { .. }) => {
+            text!("oldest unconverged write").to_owned()
+        }
+        _ => indicator_name(indicator),
+    };
+    let alerts = slos.alerts.iter().filter(|alert| alert.objective == index).map(|alert| {
+        (
+            alert.severity,
+            TimeSpan {
+                from_ms: alert.since_ms,
+                to_ms: alert.until_ms.unwrap_or(lab.now().as_ms()),
+            },
+        )
+    });
+    let slo = SloRow {
+        index,
+        words: words_around_limit(indicator),
+        limit: tick(target),
+        period: describe_period(slos),
+        is_missed: is_met(status) == Some(false),
+        choices: limits.iter().copied().map(tick).collect(),
+        verdict: match is_met(status) {
+            _ if status.state != Severity::Fine => severity_name(status.state),
+            Some(true) => text!("met" in "SLO"),
+            Some(false) => text!("missed" in "SLO"),
+            None if status.events + status.unjudged == 0 => standing_name(Standing::NoData),
+            None => standing_name(Standing::Measuring),
+        },
+        severity: status.state,
+        alerts: alerts.collect(),
+        budget: status
+            .budget_left
+            .filter(|_| !status.has_few_events())
+            .map(|left| left.clamp(0.0, 1.0)),
+    };
+    Some(Strip {
+        is_subject: slo.is_missed || slo.severity != Severity::Fine,
+        slo: Some(slo),
+        ..Strip::new(&title, unit, 2.0 * target.max(1e-4), vec![line])
+    })
+}
+
+fn describe_period(slos: &SloStatusOf<Sli>) -> String {
+    text!("last {window}", window = configured_duration_ms(slos.window_ms))
+}
+
+/// Explains the word "page".
+pub(crate) fn explain_page() -> &'static str {
+    text!("A page is an alert that wakes the engineer on call.")
+}
+
+/// Words an SLO as its row does: "At most 0.1% of reads are stale".
+pub fn describe_slo(slo: &SloTargetOf<Sli>) -> String {
+    words_around_limit(slo.indicator).join(&indicator_value(slo.indicator, slo.target))
+}
+
+/// Words an SLO, and leaves a gap for its limit, which is a button.
+fn words_around_limit(indicator: Sli) -> [String; 2] {
+    let limit = '\n';
+    let share = percent(indicator.quantile().unwrap_or_default());
+    let statement = match indicator {
+        Sli::FailedRequests => text!("At most {limit} of requests fail"),
+        Sli::ReadLatency { .. } => text!("{share} of reads take at most {limit}"),
+        Sli::Staleness(Indicator::StaleReadRate) => text!("At most {limit} of reads are stale"),
+        Sli::Staleness(Indicator::StalenessAge { .. }) => {
+            text!("{share} of reads are at most {limit} out of date")
+        }
+        Sli::Staleness(Indicator::Convergence { .. }) => {
+            text!("{share} of writes reach all replicas within {limit}")
+        }
+        Sli::Staleness(Indicator::LostWrites) => text!("At most {limit} of writes are lost"),
+    };
+    let (before, after) =
+        statement.split_once(limit).expect("a translation keeps its placeholders");
+    [before.to_owned(), after.to_owned()]
+}
+
+fn finding(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips, seconds: &[Window]) -> Finding {
+    let firing: Vec<&TargetStatusOf<Sli>> =
+        slos.objectives.iter().filter(|status| status.state != Severity::Fine).collect();
+    let missed =
+        slos.objectives.iter().filter(|status| is_met(status) == Some(false)).count() as u64;
+    let lagging: Vec<NodeId> = lagging_nodes(lab).iter().map(|figures| figures.node).collect();
+    let worst = firing.iter().map(|status| (status, calm_seconds(lab, status))).max_by_key(
+        |(status, calm)| {
+            (calm.is_none(), status.state, status.objective.indicator == Sli::FailedRequests)
+        },
+    );
+    let headline = match worst {
+        Some((status, Some(seconds))) => describe_calm(status.objective.indicator, seconds),
+        Some((status, None)) => format!(
+            "{}: {} ({}).",
+            capitalised(severity_name(status.state)),
+            describe_symptom(lab, status),
+            describe_period(slos)
+        ),
+        None if slos.objectives.iter().all(|status| is_met(status) == Some(true)) => {
+            text!("All SLOs are met, and no alert is firing.").to_owned()
+        }
+        None if missed > 0 => count!(
+            missed,
+            "# SLO is missed, but no alert is firing.",
+            "# SLOs are missed, but no alert is firing."
+        ),
+        None => text!("No alert is firing.").to_owned(),
+    };
+    let quorum = lab.cluster().quorum();
+    let (mut detail, offer) = if !firing.is_empty() && !lagging.is_empty() {
+        let nodes = if lagging.len() > 4 { first_few(&lagging, 4) } else { list(&lagging) };
+        (
+            count!(lagging.len() as u64, "{nodes} is behind.", "{nodes} are behind."),
+            Some(Offer::ShowNodes),
+        )
+    } else if lagging.is_empty() && are_quorums_to_blame(lab, slos, chart) {
+        (
+            text!("Nothing is broken: with R + W \u{2264} N, a read can miss the last write.")
+                .to_owned(),
+            Some(Offer::ChangeR(quorum.r(), quorum.n() - quorum.w() + 1)),
+        )
+    } else {
+        (describe_window(lab, slos, &firing, seconds), None)
+    };
+    if firing.iter().any(|status| status.state == Severity::Page) {
+        detail = format!("{detail} {}", explain_page());
+    }
+    Finding { caption: Caption::new(headline, detail), offer }
+}
+
+/// Says for how long the harm behind an alert has been over.
+fn describe_calm(indicator: Sli, seconds: u64) -> String {
+    match indicator {
+        Sli::FailedRequests => text!("No request has failed for {seconds} s."),
+        Sli::ReadLatency { .. } => text!("Reads have been quick enough for {seconds} s."),
+        Sli::Staleness(Indicator::StaleReadRate) => {
+            text!("No read has been stale for {seconds} s.")
+        }
+        Sli::Staleness(Indicator::StalenessAge { .. }) => {
+            text!("Reads have been fresh enough for {seconds} s.")
+        }
+        Sli::Staleness(_) => text!("Writes have converged in time for {seconds} s."),
+    }
+}
+
+/// Says in a clause what an SLO with an alert has measured over its window.
+fn describe_symptom(lab: &Lab, status: &TargetStatusOf<Sli>) -> String {
+    let indicator = status.objective.indicator;
+    // A rule about bad stretches can fire while the figure of the whole window is fine.
+    let Some(value) = status.value.filter(|value| *value > status.objective.warning.above) else {
+        return text!("{name} was too high for too long", name = indicator_name(indicator));
+    };
+    let value = indicator_value(indicator, value);
+    match indicator {
+        Sli::FailedRequests => text!("{value} of requests have failed"),
+        Sli::ReadLatency { .. } => text!("some reads have taken {value}"),
+        Sli::Staleness(Indicator::StaleReadRate) => text!("{value} of reads were stale"),
+        Sli::Staleness(Indicator::StalenessAge { .. }) => {
+            text!("some reads were {value} out of date")
+        }
+        Sli::Staleness(Indicator::Convergence { .. }) => {
+            text!("some writes have not reached all replicas for {value}")
+        }
+        Sli::Staleness(Indicator::LostWrites) if can_lose_only_deletes(lab) => {
+            count!(status.bad, "# delete was undone", "# deletes were undone")
+        }
+        Sli::Staleness(Indicator::LostWrites) => {
+            count!(status.bad, "# write was lost", "# writes were lost")
+        }
+    }
+}
+
+/// Whether the only way in which the run can have lost a write is that a tombstone was dropped too early.
+pub(super) fn can_lose_only_deletes(lab: &Lab) -> bool {
+    let settings = lab.cluster().settings();
+    let has_removal = lab
+        .interventions()
+        .any(|entry| matches!(entry.kind, EntryKind::Intervention(Intervention::Remove { .. })));
+    settings.deletes.grace.is_some()
+        && [settings.order(), lab.scenario().store.order()] == [Order::Dotted; 2]
+        && lab.wiped_writes() == 0
+        && !has_removal
+}
+
+/// Whether reads are too stale although the chart has no fault, because their quorum need not overlap that of a write.
+fn are_quorums_to_blame(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips) -> bool {
+    let cluster = lab.cluster();
+    let quorum = cluster.quorum();
+    let is_too_stale = |status: &TargetStatusOf<Sli>| {
+        matches!(
+            status.objective.indicator,
+            Sli::Staleness(Indicator::StaleReadRate | Indicator::StalenessAge { .. })
+        ) && (status.state != Severity::Fine || is_met(status) == Some(false))
+    };
+    quorum.r() + quorum.w() <= quorum.n()
+        && cluster.levels() == Levels::default()
+        && slos.objectives.iter().any(is_too_stale)
+        && chart.faults.is_empty()
+}
+
+/// Says how the window of the SLOs explains what the chart shows.
+fn describe_window(
+    lab: &Lab,
+    slos: &SloStatusOf<Sli>,
+    firing: &[&TargetStatusOf<Sli>],
+    seconds: &[Window],
+) -> String {
+    let window = configured_duration_ms(slos.window_ms);
+    let is_bad = |second: &&Window| {
+        firing.iter().any(|status| {
+            indicator_in(lab, status.objective.indicator, second)
+                > Some(status.objective.warning.above)
+        })
+    };
+    let are_all = |indicator| firing.iter().all(|status| status.objective.indicator == indicator);
+    match seconds.iter().rfind(is_bad) {
+        _ if firing.is_empty() => {
+            text!("An SLO is measured over the last {window}. Each line shows single seconds.")
+        }
+        _ if firing
+            .iter()
+            .any(|status| status.objective.indicator == Sli::Staleness(Indicator::LostWrites)) =>
+        {
+            text!("Acknowledged writes were lost in the last {window}.")
+        }
+        None if are_all(Sli::Staleness(Indicator::StaleReadRate)) => {
+            text!("It counts stale reads from before this chart. Enough fresh reads will clear it.")
+                .to_owned()
+        }
+        Some(last) if lab.now().as_ms() - last.to_ms >= CALM_MS => text!(
+            "The lines are low again. If they stay so, no alert is left by about {time} s.",
+            time = ((last.to_ms + slos.window_ms) / 1e3).round() + 1.0
+        ),
+        Some(last) if lab.faults().is_empty() && seconds.last() != Some(last) => {
+            text!("An alert looks back over {window}, so it outlasts its cause.")
+        }
+        _ if firing.iter().all(|status| is_met(status) != Some(false)) => {
+            text!("An alert can fire before its target is missed over the last {window}.")
+        }
+        _ if !lab.sides().is_empty() => {
+            text!("Writes cannot reach the replicas beyond the partition.").to_owned()
+        }
+        _ => text!("An SLO is measured over the last {window}. Each line shows single seconds."),
+    }
+}

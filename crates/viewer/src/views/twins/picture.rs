@@ -1,0 +1,81 @@
+//! The picture of the Twins view, which compares two runs side by side. For each run, it draws the ring with the
+//! selected operation, the number of stale reads, and their price: the waits and the failures.
+
+use ringside_lab::format::duration;
+use ringside_lab::twins::AnswerMeasurements;
+use ringside_language::text;
+
+use crate::drawing::Point;
+use crate::drawing::scene::{Paint, Rect, Scene, Size, Text, TextStyle};
+use crate::format;
+use crate::model::ViewModel;
+use crate::views::ring::picture::RingPicture;
+use crate::views::twins::TwinsFrame;
+
+/// The height reserved above each ring, for the run's name.
+const NAME_HEIGHT: f64 = 30.0;
+/// The height reserved below each ring, for the figures.
+const COUNT_HEIGHT: f64 = 122.0;
+/// The height of each line of the price.
+const LINE_HEIGHT: f64 = 20.0;
+
+pub(crate) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
+    let mut scene = Scene::new(size);
+    let Some(runs) = &frame.runs else {
+        // The other run is not ready yet, so draw two placeholders.
+        for x_fraction in [0.25, 0.75] {
+            scene.circle(
+                Paint::Absent,
+                Point::new(x_fraction * size.width, size.height / 2.0),
+                size.width / 7.0,
+            );
+        }
+        scene.describe(text!("The other run is being opened."));
+        return scene;
+    };
+    let outer_radius =
+        (size.width / 4.0 - 2.0).min((size.height - NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
+    for ((run, name), x_fraction) in runs.iter().zip(frame.names()).zip([0.25, 0.75]) {
+        let centre =
+            Point::new(x_fraction * size.width, (size.height + NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
+        let name_style = if size.is_narrow() { TextStyle::Word } else { TextStyle::Big };
+        scene.describe(&format!("{name}:"));
+        let name = name_style.fit(&name, size.width / 2.0 - 10.0);
+        scene.text(Text::new(name_style, centre.moved(0.0, -outer_radius - 16.0), name));
+        let room = Rect::new(centre, size.width / 2.0 - 4.0, 2.0 * outer_radius);
+        RingPicture::draw_small(&mut scene, room, &run.frame, &run.ring, model);
+        // Count only the reads that were answered in both runs.
+        let staleness = &run.answered_in_both.staleness;
+        let [stale, reads] = [staleness.stale, staleness.reads].map(format::thousands);
+        let stale_text = text!("{part} of {cases}", part = stale, cases = reads);
+        scene.describe(&format!("{stale_text} {}.", text!("reads were stale")));
+        let count_style = if size.is_narrow() { TextStyle::Big } else { TextStyle::Huge };
+        scene.text(
+            Text::new(count_style, centre.moved(0.0, outer_radius + 20.0), stale_text)
+                .bad_if(staleness.stale > 0),
+        );
+        scene.text(Text::note(centre.moved(0.0, outer_radius + 50.0), text!("reads were stale")));
+        for (line, number) in price(&run.answered_in_both).into_iter().zip(1..) {
+            scene.describe(&format!("{line}."));
+            let place = centre.moved(0.0, outer_radius + 52.0 + LINE_HEIGHT * f64::from(number));
+            scene.text(Text::new(
+                TextStyle::Word,
+                place,
+                TextStyle::Word.fit(&line, size.width / 2.0 - 10.0),
+            ));
+        }
+    }
+    scene
+}
+
+/// Lists the median waits, and any failures.
+fn price(AnswerMeasurements { reads, writes, .. }: &AnswerMeasurements) -> Vec<String> {
+    let wait = |ms| format::wait(duration(ms));
+    let failed = reads.failed + writes.failed;
+    let lines = [
+        reads.p50_ms.map(|ms| text!("median read {time}", time = wait(ms))),
+        writes.p50_ms.map(|ms| text!("median write {time}", time = wait(ms))),
+        (failed > 0).then(|| text!("{count} failed", count = format::thousands(failed))),
+    ];
+    lines.into_iter().flatten().collect()
+}

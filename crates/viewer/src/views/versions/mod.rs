@@ -1,0 +1,321 @@
+//! The Versions view: the versions of the selected key, and the merge of siblings.
+//!
+//! The user acts as one of two people: Ann (`Person::FIRST`, `ClientId::USER`) and Ben (`Person::SECOND`). A merge
+//! consists of an ordinary read and an ordinary write by Ann. A write replaces exactly the versions that its writer has
+//! seen, so Ann writes only once she has seen every sibling.
+//!
+//! A `Lineage` holds all known versions of a key, and says which version replaces which.
+
+mod caption;
+mod frame;
+pub(crate) mod picture;
+mod states;
+
+pub use crate::message::VersionsMessage;
+
+use std::rc::Rc;
+
+use ringside_lab::ring::Caption;
+use ringside_lab::settings::Order;
+use ringside_lab::versions;
+use ringside_lab::versions::Lineage;
+use ringside_lab::versions::unseen;
+use ringside_lab::{ClientId, Command, Dot, Duration, NodeId, Operation, Person, RequestId};
+use ringside_language::text;
+
+pub(crate) use frame::MAX_SIDE_BY_SIDE;
+pub use frame::{VersionsFrame, value_name};
+pub use states::{Cell, StatesFrame, StatesRow};
+
+use crate::model::{Feature, Snapshot, ViewFrame};
+use crate::session::{Change, Session};
+use crate::state::offer::Offer;
+use crate::state::proposals::merge_values;
+use crate::state::request_form::{RequestForm, Verb};
+use crate::state::view::ViewKind;
+
+/// A merge that is in progress, or that has stopped before it succeeded.
+#[derive(Clone, Debug)]
+struct Merge {
+    key: String,
+    /// The value to write, or `None` for a delete.
+    value: Option<String>,
+    /// The siblings that are to be replaced.
+    siblings: Vec<Dot>,
+    stage: MergeStage,
+    /// The number of commands in the run just after the merge's latest request. The caption reports a stopped merge
+    /// until the run has a different number of commands.
+    command_count: usize,
+}
+
+/// A stage of a merge.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum MergeStage {
+    /// This read is under way.
+    Reading(RequestId),
+    /// The read has not returned these siblings, so a write would not replace them.
+    Unseen(Vec<Dot>),
+    /// This write is under way.
+    Writing(RequestId),
+    /// The read or the write has failed.
+    Failed,
+}
+
+impl Merge {
+    /// Lists the siblings that Ann has not seen, and that her write would therefore not replace.
+    fn unseen_siblings(&self, session: &Session) -> Vec<Dot> {
+        unseen(session.lab(), &self.key, ClientId::USER, &self.siblings)
+    }
+
+    /// Sends the write if Ann has seen all siblings, and otherwise sends a read. Returns `None` if the request is
+    /// refused.
+    fn send_request(mut self, session: &mut Session) -> Option<Self> {
+        let needs_read = !self.unseen_siblings(session).is_empty();
+        let operation = match self.value {
+            _ if needs_read => Operation::Get,
+            Some(_) => Operation::Put,
+            None => Operation::Delete,
+        };
+        // Ann must make the request. So ignore the coordinator that the request form names if that node is on Ben's
+        // side of a partition.
+        let chosen_coordinator = session.request_form().chosen_coordinator;
+        let coordinator = chosen_coordinator.filter(|_| {
+            session.person_and_coordinator(&self.key, Person::FIRST, chosen_coordinator).0
+                == Person::FIRST
+        });
+        let value = self.value.clone().filter(|_| !needs_read);
+        let command = request_command(Person::FIRST, operation, &self.key, value, coordinator);
+        // The first `?` is for a refused command, and the second for a command that made no request.
+        let request = session.execute_user_command(command).ok()??;
+        self.stage =
+            if needs_read { MergeStage::Reading(request) } else { MergeStage::Writing(request) };
+        self.command_count = session.lab().commands().len();
+        Some(self)
+    }
+
+    /// Moves to the next stage if the current request has ended. Returns `None` once there is nothing left to do or to
+    /// report.
+    fn proceed(self, session: &mut Session) -> Option<Self> {
+        // A stopped merge is kept, for its caption, until the user gives the next command.
+        let (MergeStage::Reading(request) | MergeStage::Writing(request)) = self.stage else {
+            return (session.lab().commands().len() == self.command_count).then_some(self);
+        };
+        let Some(outcome) = session.run.operation(request)?.outcome else { return Some(self) };
+        if !outcome.ok {
+            return Some(Self { stage: MergeStage::Failed, ..self });
+        }
+        if matches!(self.stage, MergeStage::Writing(_)) {
+            return None;
+        }
+        let unseen_siblings = self.unseen_siblings(session);
+        if unseen_siblings.is_empty() {
+            self.send_request(session)
+        } else {
+            Some(Self { stage: MergeStage::Unseen(unseen_siblings), ..self })
+        }
+    }
+
+    const fn is_under_way(&self) -> bool {
+        matches!(self.stage, MergeStage::Reading(_) | MergeStage::Writing(_))
+    }
+}
+
+/// The feature that builds the Versions view and merges siblings.
+#[derive(Debug, Default)]
+pub struct Versions {
+    merge: Option<Merge>,
+}
+
+impl Versions {
+    /// Starts a merge of the selected key's siblings. `choose_value` returns the value to write, or `None` for a
+    /// delete.
+    fn start_merge(
+        &mut self,
+        session: &mut Session,
+        choose_value: impl FnOnce(&Lineage) -> Option<String>,
+    ) {
+        session.complete_seek();
+        let lineage = selected_lineage(session);
+        let merge = Merge {
+            siblings: lineage.current.iter().map(|index| lineage.versions[*index].dot).collect(),
+            value: choose_value(&lineage),
+            key: lineage.key,
+            // `send_request` overwrites these two placeholders.
+            stage: MergeStage::Failed,
+            command_count: 0,
+        };
+        self.merge = if merge.siblings.is_empty() { None } else { merge.send_request(session) };
+    }
+
+    /// Returns the caption and the suggested actions for a merge of the selected key. Returns `None` unless such a
+    /// merge is in progress or has stopped without success.
+    fn merge_caption_and_offers(
+        &self,
+        lineage: &Lineage,
+        snapshot: &Snapshot,
+    ) -> Option<(Caption, Vec<Offer>)> {
+        let merge = self.merge.as_ref().filter(|merge| merge.key == lineage.key)?;
+        let quorum = snapshot.frame.quorum;
+        let remedy = if merge.is_under_way() {
+            None
+        } else if !snapshot.frame.cuts.is_empty() {
+            Some(Offer::Heal)
+        } else {
+            let can_raise_r =
+                matches!(merge.stage, MergeStage::Unseen(_)) && quorum.r() < quorum.n();
+            can_raise_r.then_some(Offer::ChangeR(quorum.r(), quorum.n()))
+        };
+        Some((caption::of_merge(&merge.stage, lineage), Vec::from_iter(remedy)))
+    }
+}
+
+impl Feature for Versions {
+    type Message = VersionsMessage;
+
+    fn handle(&mut self, session: &mut Session, message: VersionsMessage) {
+        match message {
+            VersionsMessage::Merge => {
+                let typed = session.typed_value();
+                self.start_merge(session, |lineage| {
+                    let siblings = lineage.current.iter().map(|index| &lineage.versions[*index]);
+                    let values: Vec<&str> =
+                        siblings.filter_map(|sibling| sibling.value.as_deref()).collect();
+                    typed.or_else(|| (!values.is_empty()).then(|| merge_values(&values)))
+                });
+            }
+            VersionsMessage::Replace(value) => {
+                self.start_merge(session, |_| value);
+            }
+            VersionsMessage::MakeConflict => make_conflict(session),
+        }
+    }
+
+    fn on_change(&mut self, _session: &mut Session, _change: Change) {
+        self.merge = None;
+    }
+
+    fn update(&mut self, session: &mut Session) {
+        self.merge = self.merge.take().and_then(|merge| merge.proceed(session));
+    }
+
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
+        if session.layout.view != ViewKind::Versions {
+            return;
+        }
+        // A counter or a set has states instead of siblings, and gets its own picture.
+        if let Some(crdt_states) =
+            versions::crdt_states(session.lab(), session.selection.shown_key().unwrap_or_default())
+        {
+            return states::show(session, snapshot, &crdt_states);
+        }
+        let mut frame = VersionsFrame::new(selected_lineage(session));
+        let can_user_act = !session.is_read_only()
+            && !session.guide.is_in_control()
+            && !session.guide.is_lesson_shown();
+        let is_merging = self.merge.as_ref().is_some_and(Merge::is_under_way);
+        frame.can_merge = frame.lineage.current.len() > 1 && can_user_act && !is_merging;
+        // Comparing the clocks could give away the answer to a question.
+        frame.compares_clocks = !session.guide.hides_answers();
+        frame.read = snapshot.frame.operation.clone().filter(|_| snapshot.ring.answer.is_some());
+        let drawn_versions = frame
+            .history
+            .iter()
+            .chain(&frame.generations)
+            .flatten()
+            .map(|index| &frame.lineage.versions[*index]);
+        let values: Vec<&str> =
+            drawn_versions.filter_map(|version| version.value.as_deref()).collect();
+        // Give each value in the picture its own colour and shape.
+        snapshot.assign_value_marks(&values);
+
+        let merge_caption_and_offers = self.merge_caption_and_offers(&frame.lineage, snapshot);
+        let (view_caption, offers) = merge_caption_and_offers
+            .unwrap_or_else(|| (caption::of_versions(&frame), default_offers(&frame, snapshot)));
+        snapshot.caption = view_caption;
+        // The caption of a version already states this rule.
+        if !frame.newest.is_empty()
+            && snapshot.ring.caption.headline == text!("The last write wins.")
+        {
+            snapshot.action_at = None;
+        }
+        snapshot.add_offers(session, offers);
+        snapshot.view_frame = ViewFrame::Versions(Rc::new(frame));
+    }
+}
+
+fn default_offers(frame: &VersionsFrame, snapshot: &Snapshot) -> Vec<Offer> {
+    let operation = snapshot.frame.operation.as_ref();
+    let is_waiting = operation
+        .is_some_and(|operation| operation.client.is_user() && operation.outcome.is_none());
+    match frame.lineage.current.len() {
+        _ if is_waiting || snapshot.frame.key.is_none() => Vec::new(),
+        0 => vec![Offer::Write, Offer::MakeConflict],
+        1 => vec![Offer::MakeConflict],
+        _ if snapshot.frame.cuts.is_empty() => vec![Offer::Merge],
+        _ => vec![Offer::Heal],
+    }
+}
+
+/// Creates siblings: Ann and Ben both learn the current value, and then write at the same moment through different
+/// coordinators.
+fn make_conflict(session: &mut Session) {
+    session.process_due_events();
+    // Keep the selected key, so that the selection does not move on to other operations.
+    session.selection.stop_following();
+    let lineage = selected_lineage(session);
+    let key = &lineage.key;
+    let ann_value = session.offered_form(None).value;
+    let ben_value = session.offered_form(Some(&ann_value)).value;
+    // A node has a `rank` if it is on the key's preference list.
+    let replicas = lineage.holders.iter().filter(|holder| holder.rank.is_some() && holder.up);
+    let replicas: Vec<NodeId> = replicas.map(|holder| holder.node).collect();
+    let is_unpartitioned = session.lab().sides().is_empty();
+    let choose_coordinator = |session: &Session, person, replica: Option<&NodeId>| {
+        if is_unpartitioned {
+            replica.copied()
+        } else {
+            session.person_and_coordinator(key, person, None).1
+        }
+    };
+    // `InformPeople` gives Ann and Ben the causal context of the key's current value.
+    if session.execute_user_command(Command::InformPeople { key: key.clone() }).is_err() {
+        return;
+    }
+    for (person, value, replica) in
+        [(Person::FIRST, ann_value, replicas.first()), (Person::SECOND, ben_value, replicas.last())]
+    {
+        let coordinator = choose_coordinator(session, person, replica);
+        let form = RequestForm {
+            key: key.clone(),
+            value,
+            person,
+            through: coordinator,
+            ttl: None,
+            ..session.request_form()
+        };
+        if let Some(Err(error)) = form.command(Verb::Put).map(|write| session.execute(write)) {
+            return session.refuse(error.to_string());
+        }
+        if session.lab().cluster().settings().order() == Order::LastWriteWins {
+            // Equal timestamps would show only the tie-break.
+            session.run.timeline.advance_to(session.lab().now() + Duration::from_ms(1));
+        }
+    }
+    session.select_own_operation();
+    session.set_playing(true);
+}
+
+fn request_command(
+    person: Person,
+    operation: Operation,
+    key: &str,
+    value: Option<String>,
+    coordinator: Option<NodeId>,
+) -> Command {
+    Command::Ask { person, operation, key: key.to_owned(), value, through: coordinator, ttl: None }
+}
+
+/// Returns the lineage of the selected key. The lineage is empty if no key is selected.
+fn selected_lineage(session: &Session) -> Lineage {
+    versions::lineage(session.lab(), session.selection.shown_key().unwrap_or_default())
+}

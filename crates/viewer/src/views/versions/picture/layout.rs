@@ -1,0 +1,274 @@
+//! Which versions fit into the picture, and where their cards stand.
+
+use ringside_lab::settings::Order;
+use ringside_lab::versions::ClockEntry;
+
+use crate::drawing::Point;
+use crate::drawing::scene::{Size, TextStyle};
+use crate::views::versions::{MAX_SIDE_BY_SIDE, VersionsFrame, value_name};
+
+/// The height of a card that has its clock beside its value.
+pub(super) const CARD_HEIGHT: f64 = 74.0;
+pub(super) const CLOCK_HEIGHT: f64 = 54.0;
+pub(super) const BUTTON_WIDTH: f64 = 210.0;
+const TIMESTAMP_WIDTH: f64 = 150.0;
+/// The maximum number of clock entries that are drawn.
+const MAX_ENTRIES: usize = 4;
+/// The minimum gap between two generations.
+const GAP: f64 = 36.0;
+/// The width to which a long value may be wrapped, to make room for another generation.
+const WRAPPED_WIDTH: f64 = 148.0;
+/// The maximum number of rows in a narrow picture. Each card takes one row, and so does the merge button.
+const MAX_ROWS: usize = 4;
+/// The number of words on the cards from which older generations are left out.
+const MAX_WORDS: usize = 32;
+
+/// The versions that fit into the picture, with their positions.
+pub(super) struct Cards<'frame> {
+    pub(super) frame: &'frame VersionsFrame,
+    pub(super) generations: &'frame [Vec<usize>],
+    /// Whether each clock stands below its value, which leaves room for more generations.
+    pub(super) is_upright: bool,
+    /// The clock entries that are drawn, as indices into `Lineage::actors`.
+    pub(super) entry_indices: Vec<usize>,
+    /// The width of the part of a card that shows the value.
+    pub(super) value_width: f64,
+    /// The width of the part of a card that shows the clock.
+    pub(super) clock_width: f64,
+    /// The gap between two columns.
+    pub(super) gap: f64,
+    /// The index of each version in the lineage, and the centre of its card.
+    pub(super) positions: Vec<(usize, Point)>,
+    /// The centre of the button that merges siblings, if it is shown.
+    pub(super) button: Option<Point>,
+}
+
+impl<'frame> Cards<'frame> {
+    /// Lays out the longest history that fits and has the versions that matter most, or else only those versions.
+    pub(super) fn new(frame: &'frame VersionsFrame, size: Size) -> Self {
+        if size.is_narrow() {
+            let mut cards = Self::unplaced(frame, &frame.generations, false);
+            cards.place_in_rows(size);
+            return cards;
+        }
+        let endings = |all: &'frame [Vec<usize>], needed: Vec<usize>| {
+            (0..all.len()).map(move |first| &all[first..]).take_while(move |ending| {
+                let versions = ending.concat();
+                needed.iter().all(|version| versions.contains(version))
+            })
+        };
+        let mut cards = endings(&frame.history, frame.generations.concat())
+            .chain(endings(&frame.generations, frame.newest.clone()))
+            .chain([&frame.newest_generations[..], std::slice::from_ref(&frame.newest)])
+            .flat_map(|generations| {
+                [false, true].map(|is_upright| Self::unplaced(frame, generations, is_upright))
+            })
+            .find(|cards| cards.generations.len() == 1 || cards.fit_in_columns(size))
+            .expect("the last candidate has one generation");
+        cards.place_in_columns(size);
+        cards
+    }
+
+    fn unplaced(
+        frame: &'frame VersionsFrame,
+        generations: &'frame [Vec<usize>],
+        is_upright: bool,
+    ) -> Self {
+        let lineage = &frame.lineage;
+        let entry_indices = choose_entries(frame, generations);
+        let mut clock_width = entry_indices.len() as f64 * if is_upright { 46.0 } else { 58.0 };
+        let mut value_width: f64 = 100.0;
+        for index in generations.iter().flatten() {
+            value_width =
+                value_width.max(TextStyle::Word.width(&value_name(lineage, *index)) + 24.0);
+            if let Some([_, seen]) = super::lines_of_gap(&lineage.versions[*index]) {
+                clock_width = clock_width.max((TextStyle::Note.width(seen) + 16.0).min(200.0));
+            }
+        }
+        if lineage.order == Order::LastWriteWins {
+            clock_width = TIMESTAMP_WIDTH;
+        }
+        Self {
+            frame,
+            generations,
+            is_upright,
+            entry_indices,
+            // An upright card must also be as wide as the list of nodes above it.
+            value_width: value_width.min(200.0).max(if is_upright {
+                clock_width.max(120.0) + 10.0
+            } else {
+                0.0
+            }),
+            clock_width,
+            gap: GAP,
+            positions: Vec::new(),
+            button: None,
+        }
+    }
+
+    pub(super) fn width(&self) -> f64 {
+        self.value_width + if self.is_upright { 0.0 } else { self.clock_width + 10.0 }
+    }
+
+    pub(super) fn height(&self) -> f64 {
+        CARD_HEIGHT + if self.is_upright { CLOCK_HEIGHT + 4.0 } else { 0.0 }
+    }
+
+    /// Returns the centre of a card's value, measured from the centre of the card.
+    pub(super) fn value_centre(&self) -> Point {
+        Point::new((self.value_width - self.width()) / 2.0, (CARD_HEIGHT - self.height()) / 2.0)
+    }
+
+    /// Returns the centre of a card's clock, measured from the centre of the card.
+    pub(super) fn clock_centre(&self) -> Point {
+        if self.is_upright {
+            Point::new(0.0, (self.height() - CLOCK_HEIGHT) / 2.0 - 8.0)
+        } else {
+            Point::new((self.width() - self.clock_width) / 2.0 - 10.0, 0.0)
+        }
+    }
+
+    pub(super) fn entry_width(&self) -> f64 {
+        self.clock_width / self.entry_indices.len() as f64
+    }
+
+    /// Returns the centre of the clock entry in `column`, measured from the centre of the card.
+    pub(super) fn entry_centre(&self, column: usize) -> Point {
+        self.clock_centre()
+            .moved((column as f64 + 0.5) * self.entry_width() - self.clock_width / 2.0, 0.0)
+    }
+
+    /// Whether the button moves below the parent, because it would push the parent out of the picture.
+    fn is_button_below(&self, size: Size) -> bool {
+        matches!(self.generations, [parents, _] if parents.len() == 1)
+            && !self.is_upright
+            && 2.0 * (self.width() + GAP) + BUTTON_WIDTH > size.width - 16.0
+    }
+
+    /// Returns the width that each column could gain. It is negative if the cards must shrink.
+    fn spare_width(&self, size: Size) -> f64 {
+        let is_button_beside = self.frame.can_merge && !self.is_button_below(size);
+        // Each column is counted with one gap after it, which the last column needs only before a button.
+        let room = size.width - 16.0 + if is_button_beside { -BUTTON_WIDTH } else { GAP };
+        room / self.generations.len() as f64 - GAP - self.width()
+    }
+
+    fn fit_in_columns(&self, size: Size) -> bool {
+        let lineage = &self.frame.lineage;
+        let word_count = |index: &usize| {
+            let of_clock = if lineage.versions[*index].has_gap() { 3 } else { 1 };
+            value_name(lineage, *index).split(' ').count() + of_clock
+        };
+        let least_width =
+            WRAPPED_WIDTH.max(if self.is_upright { self.clock_width + 10.0 } else { 0.0 });
+        let max_rows = if self.is_upright { 2 } else { MAX_SIDE_BY_SIDE };
+        self.spare_width(size) >= (least_width - self.value_width).min(0.0)
+            && self.generations.iter().all(|versions| versions.len() <= max_rows)
+            && self.generations.iter().flatten().map(word_count).sum::<usize>() <= MAX_WORDS
+    }
+
+    /// Places each generation in a column, oldest on the left.
+    fn place_in_columns(&mut self, size: Size) {
+        let is_button_beside = self.frame.can_merge && !self.is_button_below(size);
+        let column_count = self.generations.len() as f64;
+        let spare = self.spare_width(size);
+        self.value_width += spare.min(0.0);
+        self.gap += (spare * column_count / (column_count + 1.0)).clamp(0.0, 58.0);
+        let column_pitch = self.width() + self.gap;
+        let whole_width =
+            column_count * column_pitch + if is_button_beside { BUTTON_WIDTH } else { -self.gap };
+        let left = (size.width - whole_width) / 2.0;
+        let middle = size.height / 2.0;
+        for (column, versions) in self.generations.iter().enumerate().rev() {
+            let x = left + column as f64 * column_pitch + self.width() / 2.0;
+            let max_offset = if versions.len() == 2 { 115.0 } else { 180.0 };
+            let max_offset = f64::min(max_offset, middle - self.height() / 2.0 - 29.0);
+            for (row, version) in versions.iter().enumerate().rev() {
+                let y = match versions.len() - 1 {
+                    // A version stays on its branch, so that the edge of another branch can pass it.
+                    0 => self.mean_height_of_children(*version).unwrap_or(middle),
+                    last => middle + (2.0 * row as f64 / last as f64 - 1.0) * max_offset,
+                };
+                self.positions.insert(0, (*version, Point::new(x, y)));
+            }
+        }
+        let button = if is_button_beside {
+            Point::new(left + column_count * column_pitch + BUTTON_WIDTH / 2.0, middle)
+        } else {
+            let is_parent_low = self.positions[0].1.y > middle + 1.0;
+            Point::new(
+                left + BUTTON_WIDTH / 2.0,
+                middle + if is_parent_low { -130.0 } else { 130.0 },
+            )
+        };
+        self.button = self.frame.can_merge.then_some(button);
+    }
+
+    /// Lists the placed descendants of a version, except those that descend from it through another placed version.
+    pub(super) fn children(&self, parent: usize) -> impl Iterator<Item = &(usize, Point)> {
+        let lineage = &self.frame.lineage;
+        let descendants =
+            self.positions.iter().filter(move |(version, _)| lineage.descends(*version, parent));
+        descendants.clone().filter(move |(version, _)| {
+            !descendants.clone().any(|(between, _)| lineage.descends(*version, *between))
+        })
+    }
+
+    fn mean_height_of_children(&self, parent: usize) -> Option<f64> {
+        let heights: Vec<f64> = self.children(parent).map(|(_, centre)| centre.y).collect();
+        (!heights.is_empty()).then(|| heights.iter().sum::<f64>() / heights.len() as f64)
+    }
+
+    /// Places each card in its own row, oldest at the top.
+    fn place_in_rows(&mut self, size: Size) {
+        self.value_width = self.value_width.min(size.width - 90.0 - self.clock_width);
+        let mut versions: Vec<usize> = self.generations.concat();
+        // Siblings need room for their comparison, so older versions give way to them.
+        let pitch = if self.frame.newest.len() > 1 { 125.0 } else { 100.0 };
+        let max_rows = (((size.height - 105.0) / pitch) as usize + 1).min(MAX_ROWS);
+        while versions.len() + usize::from(self.frame.can_merge) > max_rows
+            && let Some(oldest) =
+                versions.iter().position(|version| !self.frame.newest.contains(version))
+        {
+            versions.remove(oldest);
+        }
+        let row_count = (versions.len() + usize::from(self.frame.can_merge)) as f64;
+        let row_pitch = ((size.height - 105.0) / (row_count - 1.0).max(1.0)).min(150.0);
+        let centre = |row: usize| {
+            size.centre().moved(10.0, 12.0 + (row as f64 - (row_count - 1.0) / 2.0) * row_pitch)
+        };
+        self.positions =
+            versions.iter().enumerate().map(|(row, version)| (*version, centre(row))).collect();
+        self.button = self.frame.can_merge.then(|| centre(versions.len()));
+    }
+
+    pub(super) fn centre(&self, version: usize) -> Option<Point> {
+        self.positions.iter().find(|(other, _)| *other == version).map(|(_, centre)| *centre)
+    }
+}
+
+/// Chooses the clock entries to draw. If there are too many, prefers the entries of the actors that wrote the newest
+/// versions, and then the entries that differ between versions.
+fn choose_entries(frame: &VersionsFrame, generations: &[Vec<usize>]) -> Vec<usize> {
+    let lineage = &frame.lineage;
+    let drawn_versions = || generations.iter().flatten().map(|version| &lineage.versions[*version]);
+    let is_used = |entry: &usize| {
+        drawn_versions().any(|version| version.clock_entries[*entry] != ClockEntry::default())
+    };
+    let mut entry_indices: Vec<usize> = (0..lineage.actors.len()).filter(is_used).collect();
+    let priority = |entry: &usize| {
+        let mut newest = frame.newest.iter().map(|version| &lineage.versions[*version]);
+        let wrote_newest_version =
+            newest.any(|version| version.dot.actor.to_string() == lineage.actors[*entry]);
+        let differs = drawn_versions()
+            .zip(drawn_versions().skip(1))
+            .any(|(one, next)| one.clock_entries[*entry] != next.clock_entries[*entry]);
+        (wrote_newest_version, differs)
+    };
+    while entry_indices.len() > MAX_ENTRIES {
+        // Drop the entry with the lowest priority. `rev` makes that the last entry if several tie.
+        let least_important = entry_indices.iter().copied().rev().min_by_key(priority);
+        entry_indices.retain(|entry| Some(*entry) != least_important);
+    }
+    entry_indices
+}
