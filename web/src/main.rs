@@ -7,7 +7,9 @@
 //!
 //! - [`app`]: the layout of the app, and the parts that are loaded later. [`worker`]: the program as a web worker.
 //! - [`shortcuts`]: the handler of the keys that work anywhere.
-//! - [`components`]: what the app draws.
+//! - [`modes`], [`views`], [`panels`] and [`runs`]: a folder for each subject, named as in the viewer.
+//! - [`shell`]: the bar, the controls, the caption and the timeline around every view.
+//! - [`widgets`]: the small components that the others share.
 //! - [`runtime`]: the viewer's connection to the browser.
 //! - [`keys`]: the table of key bindings. [`browser`]: address, files, storage and channels. [`graphics`]: painters.
 //! - [`translations`]: the texts of another language.
@@ -15,15 +17,20 @@
 
 mod app;
 mod browser;
-mod components;
 mod graphics;
 mod keys;
 mod lazy;
 #[cfg(test)]
 mod manual;
+mod modes;
+mod panels;
+mod runs;
 mod runtime;
+mod shell;
 mod shortcuts;
 mod translations;
+mod views;
+mod widgets;
 mod worker;
 
 use wasm_bindgen_futures::spawn_local;

@@ -10,15 +10,15 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 use yew::{hook, use_effect_with};
 
-use crate::components::shell::focus_view;
 use crate::keys;
 use crate::runtime::Runtime;
+use crate::shell::focus_view;
 
 /// Sends the shortcut of each key: of single keys unless they are switched off, and of letters with Alt.
 #[hook]
 pub(crate) fn use_shortcuts(runtime: &Runtime) {
     use_effect_with(runtime.clone(), |runtime| {
-        // In an embedded run, the keys belong to the surrounding web page, except for those of `components::host`.
+        // In an embedded run, the keys belong to the surrounding web page, except for those of `runs::host`.
         let listeners =
             (runtime.model().presentation != DisplayMode::Embedded).then(|| listen(runtime));
         move || drop(listeners)

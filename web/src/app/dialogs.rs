@@ -5,14 +5,15 @@ use ringside_viewer::state::layout::Dialog;
 use yew::prelude::*;
 
 use crate::browser::styles;
-use crate::components::editor::ScenarioEditor;
-use crate::components::export::DropTarget;
-use crate::components::invariants::{self, FindDialog};
-use crate::components::runs::RunsDialog;
-use crate::components::shell::Help;
-use crate::components::time::StepAnnouncer;
-use crate::components::widgets::Explainer;
+use crate::modes::gallery::RunsDialog;
+use crate::panels::find::FindDialog;
+use crate::panels::guarantees;
+use crate::runs::editor::ScenarioEditor;
+use crate::runs::export::DropTarget;
 use crate::runtime::Runtime;
+use crate::shell::Help;
+use crate::shell::time::StepAnnouncer;
+use crate::widgets::Explainer;
 
 pub(super) fn overlays(_: &Runtime, model: &ViewModel) -> Html {
     // The target for dropped files shares its styles with the dialog of exports.
@@ -34,7 +35,7 @@ pub(super) fn runs(_: &Runtime, _: &ViewModel) -> Html {
 }
 
 pub(super) fn find(_: &Runtime, model: &ViewModel) -> Html {
-    invariants::add_styles();
+    guarantees::add_styles();
     html! { <FindDialog state={model.snapshot.find_dialog.clone()} selected={model.selection.key.clone()} /> }
 }
 

@@ -7,14 +7,14 @@ use ringside_viewer::state::layout::DisplayMode;
 use yew::prelude::*;
 
 use crate::browser::styles;
-use crate::components::controls::RequestOptions;
-use crate::components::invariants::{self, InvariantsPanel};
-use crate::components::lessons::lesson_panel;
-use crate::components::log::LogPanel;
-use crate::components::model_checking::Proof;
-use crate::components::shell::RunPanel;
+use crate::modes::lesson::lesson_panel;
+use crate::panels::guarantees::model_checking::Proof;
+use crate::panels::guarantees::{self, InvariantsPanel};
+use crate::panels::log::LogPanel;
+use crate::panels::run::RunPanel;
+use crate::shell::controls::RequestOptions;
 
-use crate::components::why::WhyCard;
+use crate::panels::why::WhyCard;
 use crate::runtime::Runtime;
 
 pub(super) fn request(_: &Runtime, model: &ViewModel) -> Html {
@@ -30,7 +30,7 @@ pub(super) fn why(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 pub(super) fn guarantees(_: &Runtime, model: &ViewModel) -> Html {
-    invariants::add_styles();
+    guarantees::add_styles();
     let snapshot = &model.snapshot;
     html! {
         <InvariantsPanel list={snapshot.invariant_statuses.clone()} selected={model.selection.key.clone()}

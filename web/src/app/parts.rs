@@ -28,25 +28,24 @@ use ringside_viewer::views::versions::Versions;
 use ringside_viewer::{Feature, LoadedFeature, Part};
 
 use super::{dialogs, panels};
-use crate::components::compare::compare_view;
-use crate::components::controls::settings_panel;
-use crate::components::details::details_panel;
-use crate::components::example::example_panel;
-use crate::components::export::export_dialog;
-use crate::components::host::host_listeners;
-use crate::components::incident::incident_screen;
-use crate::components::inspector::{message_card, node_panel};
-use crate::components::lessons::lesson_caption;
-use crate::components::picture::{illustration, scene_view};
-use crate::components::puzzles::puzzles_screen;
-use crate::components::ring::ring_with_ranges;
-use crate::components::second_window::second_window;
-use crate::components::share::share_menu;
-use crate::components::staleness::{measurements_panel, staleness_view};
-use crate::components::teach::teach_screen;
-use crate::components::widgets::group_pickers;
 use crate::lazy::{Loading, lazy};
+use crate::modes::example::example_panel;
+use crate::modes::incident::incident_screen;
+use crate::modes::lesson::{illustration, lesson_caption};
+use crate::modes::puzzle::puzzles_screen;
+use crate::modes::teach::teach_screen;
+use crate::panels::inspector::{message_card, node_panel};
+use crate::panels::settings::settings_panel;
+use crate::runs::export::export_dialog;
+use crate::runs::host::host_listeners;
+use crate::runs::second_window::second_window;
+use crate::runs::share::share_menu;
 use crate::runtime::{PartCode, Render};
+use crate::views::compare::compare_view;
+use crate::views::ring::ring_with_ranges;
+use crate::views::staleness::{measurements_panel, staleness_view};
+use crate::views::{details_panel, scene_view};
+use crate::widgets::group_pickers;
 
 /// Loads the code of a part.
 pub(crate) fn load(part: Part) -> Loading<PartCode> {

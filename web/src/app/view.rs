@@ -14,15 +14,15 @@ use yew::prelude::*;
 
 use super::part;
 use crate::browser::url;
-use crate::components::controls::{
+use crate::runtime::Runtime;
+use crate::shell::controls::{
     QuorumPanel, fault_buttons, requests, settings_button, switches, unfold_button,
 };
-use crate::components::ring::ring;
-use crate::components::shell::{PanelFrame, VIEW_BODY, ViewTabs, bar, notices, sentence};
-use crate::components::story::story_bar;
-use crate::components::time::time_line;
-use crate::components::widgets::set_marks;
-use crate::runtime::Runtime;
+use crate::shell::story::story_bar;
+use crate::shell::time::time_line;
+use crate::shell::{PanelFrame, VIEW_BODY, ViewTabs, bar, notices, sentence};
+use crate::views::ring::ring;
+use crate::widgets::set_marks;
 
 pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     set_marks(&model.snapshot.value_marks);

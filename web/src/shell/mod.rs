@@ -1,0 +1,22 @@
+//! The frame of the app: bar, sentence, row of views, panel, menus, notices and help.
+
+mod bar;
+pub(crate) mod controls;
+mod help;
+mod menus;
+mod notice_bar;
+mod sentence;
+mod side_panel;
+pub(crate) mod story;
+pub(crate) mod time;
+mod view_tabs;
+
+pub(crate) use bar::{bar, teach_and_manual};
+pub(crate) use help::Help;
+pub(crate) use menus::{
+    MAIN_MENU, SHARE_MENU, dialog_entry, keep_offline, main_menu, share_button,
+};
+pub(crate) use notice_bar::notices;
+pub(crate) use sentence::{CHOICES, caption_content, sentence, sentence_with};
+pub(crate) use side_panel::PanelFrame;
+pub(crate) use view_tabs::{VIEW_BODY, ViewTabs, back_to_ring, focus_view};

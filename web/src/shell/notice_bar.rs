@@ -1,0 +1,67 @@
+//! Notices to the user.
+
+use ringside_language::text;
+use ringside_viewer::state::notice::{Notice, NoticeTone};
+use ringside_viewer::{BrowserMessage, Message, TimeMessage, ViewModel};
+use yew::prelude::*;
+
+use crate::runtime::Runtime;
+use crate::widgets::{Picture, icon};
+
+/// Renders whose homework is shown, and the notice. A screen reader announces that politely, unless a link could not be opened.
+pub(crate) fn notices(runtime: &Runtime, model: &ViewModel) -> Html {
+    let (alarm, polite) = match &model.notice {
+        Some(notice) if notice.tone == NoticeTone::Damaged => (Some(notice), None),
+        notice => (None, notice.as_ref()),
+    };
+    html! {
+        <>
+            if let Some(name) = &model.student {
+                <b class="bar-student">{ text!("Handed in by {name}") }</b>
+            }
+            <div class="notices">
+                if let Some(notice) = alarm {
+                    <div role="alert">{ shown(runtime, notice) }</div>
+                }
+                // A live region must be in the document before its text changes, or screen readers miss the change.
+                <div role="status" aria-live="polite">
+                    if let Some(share) = model.snapshot.replay_progress {
+                        <p class="notice">
+                            <span>{ if model.snapshot.skip_from.is_some() { text!("Skipping ten minutes\u{2026}") } else { text!("Replaying the run\u{2026}") } }</span>
+                            <progress max="1" value={format!("{share:.2}")} aria-label={text!("Progress")} />
+                            if model.snapshot.skip_from.is_some() {
+                                <button type="button" onclick={runtime.send_callback(TimeMessage::StopSkipping)}>{ text!("Stop") }</button>
+                            }
+                        </p>
+                    }
+                    if let Some(notice) = polite {
+                        { shown(runtime, notice) }
+                    }
+                </div>
+            </div>
+        </>
+    }
+}
+
+fn shown(runtime: &Runtime, notice: &Notice) -> Html {
+    let class = match notice.tone {
+        NoticeTone::Info => "notice is-done",
+        NoticeTone::Refused => "notice is-refused",
+        NoticeTone::Damaged => "notice is-damaged",
+    };
+    html! {
+        <p {class}>
+            <span>{ &notice.text }</span>
+            if notice.offers_reload {
+                <button type="button" onclick={runtime.send_callback(BrowserMessage::Reload)}>{ text!("Reload") }</button>
+            }
+            if notice.can_undo {
+                <button type="button" onclick={runtime.send_callback(Message::Undo)}>{ text!("Undo") }</button>
+            }
+            <button type="button" class="icon-button" aria-label={text!("Dismiss")}
+                onclick={runtime.send_callback(Message::DismissNotice)}>
+                { icon(Picture::Close) }
+            </button>
+        </p>
+    }
+}

@@ -1,0 +1,162 @@
+//! The caption above the picture, and the actions that it offers.
+
+use ringside_language::text;
+use ringside_viewer::guide::ShownCaption;
+use ringside_viewer::state::layout::{SidePanel, StalenessChart};
+
+use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{LayoutMessage, Message, ViewModel, format};
+use yew::prelude::*;
+
+use crate::runtime::Runtime;
+use crate::widgets::{Picture, icon};
+
+/// The element id of the place under a question, into which a lesson renders its choices.
+pub(crate) const CHOICES: &str = "caption-choices";
+
+/// A longer second line gets smaller letters, and may wrap.
+const MAX_DETAIL_LETTERS: usize = 72;
+
+/// Renders the sentence, with the actions that it offers. `story_bar` is the way through a story, if one is told.
+pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) -> Html {
+    sentence_with(runtime, model, caption_content(model, |text| text.into()), story_bar)
+}
+
+/// Renders a caption's content, with `below` and the offered actions under it.
+pub(crate) fn sentence_with(
+    runtime: &Runtime,
+    model: &ViewModel,
+    content: Html,
+    below: Html,
+) -> Html {
+    // A load would talk over everything else.
+    let is_busy = model.playing
+        && model.guide.story().is_none()
+        && model.follows_latest == Some(true)
+        && model.snapshot.frame.workload.on;
+    let longest = model.guide.longest_caption();
+    html! {
+        <div class="caption">
+            <div class="caption-room" aria-hidden="true" data-longest={longest.map(str::to_owned)} />
+            <div class="caption-text" role="status" aria-label={text!("What happens")}
+                aria-live={if is_busy { "off" } else { "polite" }}>{ content }</div>
+            <div class="caption-acts">
+                { below }
+                <div id={CHOICES} />
+                if matches!(model.embedding, None | Some(Embedding::Interactive)) && model.guide.has_row_of_offers() {
+                    { offers(runtime, model) }
+                }
+            </div>
+        </div>
+    }
+}
+
+/// Renders the words of the caption. `narration` renders a text of a story or a lesson.
+pub(crate) fn caption_content(model: &ViewModel, narration: fn(&str) -> Html) -> Html {
+    let spoken =
+        |label: &str| html! { <span class="visually-hidden">{ format!("{label}: ") }</span> };
+    match &model.caption {
+        ShownCaption::Picture(caption) => {
+            // The second line is not bold, and so a sixth narrower.
+            let detail_letters = caption.detail.chars().count();
+            let is_long = detail_letters > MAX_DETAIL_LETTERS;
+            let letters = caption.headline.chars().count().max(if is_long {
+                0
+            } else {
+                detail_letters * 5 / 6
+            });
+            html! {
+                <p class="caption-lines" style={format!("--letters:{letters}")}>
+                    <b>{ &caption.headline }</b>{ " " }<span class={classes!("caption-detail", is_long.then_some("is-long"))}>{ &caption.detail }</span>
+                </p>
+            }
+        }
+        ShownCaption::Title(title) => html! { <p>{ narration(title) }</p> },
+        ShownCaption::Step { label, text } => html! { <p>{ spoken(label) }{ narration(text) }</p> },
+        ShownCaption::Rules { label, rules, suggestion } => html! {
+            <p class="caption-rules">{ spoken(label) }<b>{ rules }</b>{ " " }<small>{ suggestion }</small></p>
+        },
+        ShownCaption::Question { context, question, choices } => html! {
+            <>
+                <p><small>{ context }</small><b>{ question }</b></p>
+                // Only the second window shows this list. The first has the lesson's buttons.
+                if model.snapshot.has_second_window {
+                    { choice_list(choices) }
+                }
+            </>
+        },
+    }
+}
+
+/// Renders the choices of a question for a room, with the hands that were raised for each.
+fn choice_list(choices: &[(String, u32)]) -> Html {
+    let most = choices.iter().map(|(_, hands)| *hands).max().unwrap_or_default();
+    let item = |(choice, hands): &(String, u32)| {
+        html! {
+            <li>
+                { choice }
+                if most > 0 {
+                    <meter min="0" max={most.to_string()} value={hands.to_string()} aria-label={choice.clone()} />
+                    <b>{ hands }</b>
+                }
+            </li>
+        }
+    };
+    html! { <ol class="room-choices">{ for choices.iter().map(item) }</ol> }
+}
+
+/// Renders the actions that the caption offers, with the words that lead to them.
+fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
+    let snapshot = &model.snapshot;
+    let offer = |(offer, index): (&Offer, u8)| {
+        let is_main = index == 0
+            && !matches!(offer, Offer::SkipAhead | Offer::SkipToSuspicion | Offer::Measure);
+        html! {
+            <button type="button" class={if is_main { "primary" } else { "link" }} onclick={runtime.send_callback(*offer)}>
+                { offer.label() }
+            </button>
+        }
+    };
+    // Versions has the button that merges in its picture.
+    let is_in_caption =
+        |offer: &&Offer| **offer != Offer::Merge || model.layout.view != ViewKind::Versions;
+    let tour = model.guide.tour();
+    let reached_mark = model.reached_mark.filter(|_| model.embedding.is_none());
+    html! {
+        <div class="offers" role="group" aria-label={text!("Next")}>
+            if let Some(prompt) = model.guide.prompt(&snapshot.offers) {
+                <span class={classes!(tour.is_some().then_some("tour-part"))}>{ prompt }</span>
+            } else if let Some(mark) = reached_mark {
+                <span role="status">
+                    { text!("{what} at {at}", what = format::capitalised(mark.kind.name()), at = format::moment(mark.at)) }
+                </span>
+                if let Some(request) = mark.request {
+                    <button type="button" class="link" onclick={runtime.send_callback(Message::Explain(request))}>{ text!("Why?") }</button>
+                }
+            }
+            <>{ for snapshot.offers.iter().filter(is_in_caption).zip(0..).map(offer) }</>
+            if let Some(alert) = &snapshot.alert {
+                <button type="button" class="link offer-alert" onclick={runtime.callback(show_runbook)}>{ alert }</button>
+            }
+            if let Some(tour) = tour {
+                if tour.has_user_deviated() {
+                    <button type="button" class="link" onclick={runtime.send_callback(Offer::TourPart(tour.part()))}>
+                        { text!("Back to the tour") }
+                    </button>
+                }
+                <button type="button" class="icon-button" aria-label={text!("Leave the tour")}
+                    title={text!("Leave the tour")} onclick={runtime.send_callback(Message::CloseTour)}>
+                    { icon(Picture::Close) }
+                </button>
+            }
+        </div>
+    }
+}
+
+fn show_runbook(runtime: &Runtime) {
+    runtime.send(LayoutMessage::ShowView(ViewKind::Staleness));
+    runtime.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Measurements)));
+}

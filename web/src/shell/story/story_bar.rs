@@ -1,0 +1,35 @@
+//! Story navigation: arrows on both sides of the caption, and the link back to the story.
+
+use ringside_language::text;
+use ringside_viewer::guide::{Phase, StoryPosition, StoryState};
+use ringside_viewer::runs::navigation::StoryMessage;
+use yew::prelude::*;
+
+use crate::runtime::Runtime;
+use crate::widgets::{Picture, icon};
+
+/// Renders the buttons of a story. There is no Play button here, because the timeline has one.
+pub(crate) fn story_bar(runtime: &Runtime, story: &StoryState) -> Html {
+    let arrow = |forward: bool, name: &'static str, title: &'static str| {
+        html! {
+            <button type="button" class={classes!("story-arrow", forward.then_some("is-next"))} aria-label={name} {title}
+                disabled={story.neighbour(forward).is_none()} onclick={runtime.send_callback(if forward { StoryMessage::Next } else { StoryMessage::Previous })}>
+                { icon(if forward { Picture::Later } else { Picture::Earlier }) }
+            </button>
+        }
+    };
+    let shown = StoryPosition::Step(story.step_index().unwrap_or_default());
+    html! {
+        <>
+            { arrow(false, text!("Previous step"), text!("Previous step (PgUp)")) }
+            { arrow(true, text!("Next step"), text!("Next step (PgDn)")) }
+            if story.phase() == Phase::Suspended {
+                <button type="button" class="link" onclick={runtime.send_callback(StoryMessage::Resume(shown))}>
+                    { text!("Continue the story") }
+                </button>
+            } else if story.phase() == Phase::Summary {
+                <button type="button" class="link" onclick={runtime.send_callback(StoryMessage::Tell)}>{ text!("Play again") }</button>
+            }
+        </>
+    }
+}

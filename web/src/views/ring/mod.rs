@@ -1,0 +1,11 @@
+//! The Ring view: its scene, and the buttons and messages on top of it.
+
+mod dots;
+mod ground;
+mod messages;
+mod node_name;
+mod picture;
+pub(super) mod ranges;
+
+pub(crate) use messages::FlyingMessages;
+pub(crate) use picture::{ring, ring_with_ranges};

@@ -1,0 +1,179 @@
+//! A chart that is laid out for the room that it has on the screen.
+
+use std::rc::Rc;
+
+use ringside_lab::axis::Tick;
+use ringside_lab::plot::Plot;
+use ringside_lab::story::Percentile;
+use ringside_language::text;
+use ringside_viewer::LayoutMessage;
+use ringside_viewer::drawing::scene::{Size, TextStyle};
+use ringside_viewer::runs::navigation::RunMessage;
+use ringside_viewer::state::theme::Theme;
+use ringside_viewer::views::staleness::picture::Chart;
+use ringside_viewer::views::staleness::strips::Strips;
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::browser::resize_observer::ResizeWatcher;
+use crate::graphics::charts::{Palette, paint};
+use crate::runtime::use_runtime;
+use crate::views::picture::DrawnScene;
+use crate::widgets::{picker, shapes};
+
+/// The size from which a chart grows with its room.
+const USUAL: Size = Size { width: 900.0, height: 560.0 };
+
+/// What a chart shows.
+#[derive(PartialEq)]
+pub(crate) enum ChartData {
+    Strips(Rc<Strips>),
+    Plot { plot: Rc<Plot>, legend: Vec<String>, description: String },
+}
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct ChartPictureProps {
+    pub(crate) data: ChartData,
+    pub(crate) theme: Theme,
+    /// Whether a click on the limit of an SLO changes it.
+    #[prop_or_default]
+    pub(crate) can_set_limits: bool,
+}
+
+/// The room of a chart, in CSS pixels, with its style.
+#[derive(Clone, Copy, PartialEq)]
+struct Room {
+    width: f64,
+    height: f64,
+    palette: Palette,
+}
+
+impl Room {
+    /// Measures an element, or returns `None` if it is not displayed.
+    fn of(element: &Element) -> Option<Self> {
+        let room = Self {
+            width: element.client_width().into(),
+            height: element.client_height().into(),
+            palette: Palette::of(element)?,
+        };
+        (room.width.min(room.height) > 50.0).then_some(room)
+    }
+
+    /// Lays out a chart, and returns it with the length of its unit in CSS pixels.
+    fn lay_out(self, data: &ChartData) -> (Chart, f64) {
+        let to_fit = |size: Size| (self.width / size.width).min(self.height / size.height);
+        let mut unit_px = to_fit(USUAL).max(self.palette.letters_px / TextStyle::Note.size());
+        if matches!(data, ChartData::Strips(_)) {
+            unit_px = unit_px.min(to_fit(Chart::LEAST_FOR_STRIPS));
+        }
+        let size =
+            Size { width: (self.width / unit_px).floor(), height: (self.height / unit_px).floor() };
+        let chart = match data {
+            ChartData::Strips(strips) => Chart::of_strips(strips, size),
+            ChartData::Plot { plot, legend, description } => {
+                Chart::of_plot(plot, legend, description, size)
+            }
+        };
+        (chart, unit_px)
+    }
+}
+
+/// A canvas with the traces of a chart, under its texts.
+#[component]
+pub(crate) fn ChartPicture(props: &ChartPictureProps) -> Html {
+    let frame = use_node_ref();
+    let canvas = use_node_ref();
+    let room = use_state_eq(|| None);
+    let setter = room.setter();
+    // A new watcher reports at once, and so reads the colours of a new theme.
+    use_effect_with((frame.clone(), props.theme), move |(frame, _)| {
+        let element = frame.cast::<Element>();
+        setter.set(element.as_ref().and_then(Room::of));
+        let watcher = ResizeWatcher::watch(element.clone().as_ref(), move || {
+            setter.set(element.as_ref().and_then(Room::of));
+        });
+        move || drop(watcher)
+    });
+    // On a slow machine, Yew would run an effect or a child component a frame later, so the whole chart is drawn here.
+    let texts = room.zip(canvas.cast()).map(|(room, canvas)| {
+        let (chart, unit_px) = room.lay_out(&props.data);
+        paint(&canvas, &chart, unit_px, &room.palette);
+        texts(props, &chart, unit_px)
+    });
+    html! { <div ref={frame} class="scene chart-picture"><canvas ref={canvas} aria-hidden="true" /><>{ texts }</></div> }
+}
+
+fn texts(props: &ChartPictureProps, chart: &Chart, unit_px: f64) -> Html {
+    let drawn = DrawnScene { scene: Rc::new(chart.scene.clone()), unit_px };
+    let strips = match &props.data {
+        ChartData::Strips(strips) => &strips.strips[..],
+        ChartData::Plot { .. } => &[],
+    };
+    let slos = strips.iter().filter_map(|strip| strip.slo.as_ref());
+    let statements = slos.zip(&chart.statements).map(|(slo, area)| {
+        html! {
+            <div key={slo.index} class="over slo-statement" style={format!("{};{}", drawn.style_over(*area), drawn.font_style())}>
+                if props.can_set_limits {
+                    { &slo.words[0] }
+                    <Limit index={slo.index} statement={slo.statement()} limit={slo.limit.text.clone()} choices={slo.choices.clone()} />
+                    { &slo.words[1] }
+                } else {
+                    { slo.statement() }
+                }
+            </div>
+        }
+    });
+
+    html! {
+        <>
+            <svg viewBox={drawn.view_box()} role="img" aria-label={chart.scene.description.clone()}>
+                { for chart.scene.groups.iter().map(|group| shapes(&group.shapes)) }
+            </svg>
+            <>{ for statements }</>
+            if let Some((shown, area)) = strips.iter().find_map(|strip| strip.percentile).zip(chart.percentile_button) {
+                <PercentileButton {shown} style={drawn.style_over(area)} />
+            }
+        </>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct PercentileButtonProps {
+    shown: Percentile,
+    style: String,
+}
+
+/// The button over the name of the percentile of Waiting, which shows the other percentile.
+#[component]
+fn PercentileButton(PercentileButtonProps { shown, style }: &PercentileButtonProps) -> Html {
+    let (other, label) = match shown {
+        Percentile::Median => (Percentile::P99, text!("Show the p99 instead of the median")),
+        Percentile::P99 => (Percentile::Median, text!("Show the median instead of the p99")),
+    };
+    let onclick = use_runtime().send_callback(LayoutMessage::SetPercentile(other));
+    html! { <button type="button" class="over percentile" style={style.clone()} title={label} aria-label={label} {onclick} /> }
+}
+
+#[derive(PartialEq, Properties)]
+struct LimitProps {
+    index: usize,
+    statement: String,
+    limit: String,
+    choices: Vec<Tick>,
+}
+
+/// The limit of an SLO, which opens the other limits.
+#[component]
+fn Limit(LimitProps { index, statement, limit, choices }: &LimitProps) -> Html {
+    let choice =
+        |tick: &Tick| (tick.text.clone(), RunMessage::SetSloLimit(*index, tick.value).into());
+    let runtime = use_runtime();
+    let prompt = text!("{statement}. Replay this run with another limit:");
+    picker(
+        &runtime,
+        &format!("limit-{index}"),
+        limit,
+        &prompt,
+        choices.iter().map(choice).collect(),
+    )
+}

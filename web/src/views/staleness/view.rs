@@ -1,0 +1,53 @@
+//! The Staleness view as a whole.
+
+use ringside_viewer::state::layout::{Layout, SidePanel, StalenessChart};
+use ringside_viewer::{LayoutMessage, ViewFrame, ViewModel};
+use yew::prelude::*;
+
+use super::curve::curve;
+use super::nodes::Nodes;
+use super::picture::{ChartData, ChartPicture};
+use crate::runtime::Runtime;
+use crate::views::picture::{Tool, buttons, view_frame};
+use crate::widgets::group_pickers;
+
+/// Renders the chosen chart under the buttons that choose it.
+pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
+    super::add_styles();
+    let is_free = model.guide.has_row_of_offers() && model.embedding.is_none();
+    let chart = match model.layout.staleness_chart {
+        StalenessChart::AfterWrite => curve(model),
+        StalenessChart::Nodes if is_free => html! {
+            <>{ live_chart(&model.snapshot.view_frame, &model.layout, is_free) }{ group_pickers(runtime, model) }</>
+        },
+        _ => live_chart(&model.snapshot.view_frame, &model.layout, is_free),
+    };
+    let tools = chart_choice(runtime, &StalenessChart::ALL, model.layout.staleness_chart);
+    let has_details = model.layout.staleness_chart != StalenessChart::Nodes;
+    view_frame(runtime, model, tools, has_details.then_some(SidePanel::Measurements), chart)
+}
+
+/// Renders the buttons that choose among some charts.
+pub(crate) fn chart_choice(
+    runtime: &Runtime,
+    charts: &[StalenessChart],
+    shown: StalenessChart,
+) -> Html {
+    let choice = |chart: &StalenessChart| {
+        Tool::choice(chart.title(), LayoutMessage::ShowChart(*chart).into(), *chart == shown)
+    };
+    html! { <div class="chart-choice">{ buttons(runtime, charts.iter().map(choice).collect()) }</div> }
+}
+
+/// Renders strips, or the table of the nodes. If the user `is_free`, she can change limits and crash zones.
+pub(crate) fn live_chart(chart: &ViewFrame, layout: &Layout, is_free: bool) -> Html {
+    match chart {
+        ViewFrame::Strips(strips) => html! {
+            <figure class="live" aria-label={layout.staleness_chart.title()}>
+                <ChartPicture data={ChartData::Strips(strips.clone())} theme={layout.theme} can_set_limits={is_free} />
+            </figure>
+        },
+        ViewFrame::Nodes(table) => html! { <Nodes table={table.clone()} can_crash={is_free} /> },
+        _ => Html::default(),
+    }
+}

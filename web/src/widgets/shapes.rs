@@ -1,0 +1,99 @@
+//! The shapes of a scene as SVG.
+
+use std::rc::Rc;
+
+use ringside_viewer::drawing::scene::{Align, Scene, Shape, Text, TextColour, TextStyle};
+use ringside_viewer::drawing::{Point, svg_number, svg_point};
+use yew::prelude::*;
+
+use crate::widgets::Picture;
+
+/// One group of a scene. The props are equal if the groups are, so a new scene renders only what has changed.
+#[derive(Properties)]
+pub(crate) struct GroupProps {
+    pub(crate) scene: Rc<Scene>,
+    pub(crate) index: usize,
+}
+
+impl PartialEq for GroupProps {
+    fn eq(&self, other: &Self) -> bool {
+        self.scene.groups[self.index] == other.scene.groups[other.index]
+    }
+}
+
+#[component]
+pub(crate) fn Group(GroupProps { scene, index }: &GroupProps) -> Html {
+    let group = &scene.groups[*index];
+    let class =
+        classes!((!group.key.is_empty()).then_some("slides"), group.is_faded.then_some("is-faded"));
+    let style = format!("transform:translate({:.1}px,{:.1}px)", group.origin.x, group.origin.y);
+    html! { <g {class} {style}>{ shapes(&group.shapes) }</g> }
+}
+
+pub(crate) fn shapes(shapes: &[Shape]) -> Html {
+    // Yew matches children without keys from the last one on, so a new shape at the end would change all others.
+    shapes.iter().enumerate().map(|(index, drawn)| shape(index, drawn)).collect()
+}
+
+fn shape(key: usize, shape: &Shape) -> Html {
+    let path = |class: &'static str, d: AttrValue, transform: Option<String>| {
+        html! { <path {key} {class} {d} {transform} /> }
+    };
+    match shape {
+        Shape::Path(paint, d) => path(paint.class(), d.clone().into(), None),
+        Shape::ScaledPath(paint, d, origin, unit) => path(
+            paint.class(),
+            d.clone().into(),
+            Some(format!("translate({}) scale({unit:.3})", svg_point(*origin))),
+        ),
+        Shape::Value(mark, area) => {
+            let (class, d) = match mark {
+                Some(mark) => (mark.hue.class(), mark.outline.path()),
+                None => ("is-deleted", Picture::Tombstone.path()),
+            };
+            let transform =
+                format!("translate({}) scale({:.2})", svg_point(area.corner()), area.width / 16.0);
+            html! { <path {key} class={classes!("shape", class)} {d} {transform} /> }
+        }
+        Shape::Box(paint, area, radius) => {
+            let corner = area.corner();
+            let [x, y, width, height, rx] =
+                [corner.x, corner.y, area.width, area.height, *radius].map(svg_number);
+            html! { <rect {key} class={paint.class()} {x} {y} {width} {height} {rx} /> }
+        }
+        Shape::Text(label) => text(key, label),
+    }
+}
+
+fn text(key: usize, text: &Text) -> Html {
+    let letters = match text.style {
+        TextStyle::Note => "is-note",
+        TextStyle::Hash => "is-hash",
+        TextStyle::StrongNote | TextStyle::Word | TextStyle::Big | TextStyle::Huge => "is-strong",
+    };
+    let tone = match text.tone {
+        TextColour::Plain => None,
+        TextColour::Inverse => Some("is-inverse"),
+        TextColour::Muted => Some("is-zero"),
+        TextColour::Bad => Some("is-bad"),
+        TextColour::Warning => Some("is-amber"),
+    };
+    let anchor = match text.align {
+        Align::Start => "start",
+        Align::Middle => "middle",
+        Align::End => "end",
+    };
+    html! {
+        <text {key} class={classes!(letters, tone)} x={svg_number(text.at.x)} y={svg_number(text.at.y)} text-anchor={anchor}
+            font-size={svg_number(text.style.size())}>{ &text.content }</text>
+    }
+}
+
+/// Renders the miniature of a tile.
+pub(crate) fn miniature(scene: &Scene) -> Html {
+    html! {
+        <svg class="miniature" viewBox={format!("0 0 {}", svg_point(Point::new(scene.size.width, scene.size.height)))} aria-hidden="true">
+            { shapes(&scene.groups[0].shapes) }
+        </svg>
+    }
+}
