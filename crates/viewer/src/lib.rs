@@ -50,7 +50,7 @@ pub use effect::{Effect, HistoryEffect, Timer};
 pub use environment::{Clock, Deadline, Environment};
 pub use message::{
     BrowserMessage, FeatureMessage, FormMessage, LayoutMessage, Message, SelectionMessage,
-    Shortcut, TimeMessage, WindowMessage,
+    Shortcut, TimeMessage, ViewMessage, WindowMessage,
 };
 pub use model::{Feature, FoldedControls, LoadedFeature, Snapshot, ViewFrame, ViewModel};
 pub use part::Part;

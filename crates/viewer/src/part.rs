@@ -2,6 +2,7 @@
 
 use crate::state::layout::{Dialog, SidePanel};
 use crate::state::view::ViewKind;
+use crate::worker::WorkerKind;
 
 /// A part of the app that is loaded when it is first needed. It brings a [`Feature`](crate::Feature), components, or
 /// both.
@@ -56,12 +57,24 @@ pub enum Part {
 }
 
 impl Part {
+    /// Returns the part whose feature sends jobs to a worker.
+    pub(crate) const fn that_asks(worker: WorkerKind) -> Self {
+        match worker {
+            WorkerKind::Finder => Self::Dialog(Dialog::Find),
+            WorkerKind::Comparer => Self::View(ViewKind::Compare),
+            WorkerKind::LatencyReader => Self::Panel(SidePanel::Settings),
+            WorkerKind::Predictor => Self::Staleness,
+            WorkerKind::LessonChecker => Self::Lessons,
+            WorkerKind::Prover => Self::ModelCheckingResults,
+        }
+    }
+
     /// Returns the parts whose data this part shows.
     pub(crate) const fn dependencies(self) -> &'static [Self] {
         match self {
             Self::Incident => &[Self::Lessons],
             Self::Panel(SidePanel::Node) | Self::GroupPickers => &[Self::Inspector],
-            Self::View(ViewKind::Staleness | ViewKind::Compare) => &[Self::Staleness],
+            Self::View(view) if view.spec().needs_predictions => &[Self::Staleness],
             Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],
             Self::Panel(SidePanel::Guarantees) => &[Self::Readings, Self::ModelCheckingResults],
             Self::Panel(_) | Self::Overlays => &[Self::Readings],

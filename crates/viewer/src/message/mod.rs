@@ -22,10 +22,7 @@ pub use runs::{
 };
 pub use settings::{Control, SettingsMessage};
 pub use teach::{ChosenFile, TeachMessage};
-pub use views::{
-    AllMessagesMessage, CompareMessage, CompareWith, GossipViewMessage, MerkleMessage,
-    RangesMessage, TwinsMessage, VersionsMessage,
-};
+pub use views::ViewMessage;
 
 use std::convert::Infallible;
 
@@ -127,8 +124,6 @@ pub enum Message {
     File(FileMessage),
     /// Controls the dialog that searches for a run with a given outcome.
     Find(FindMessage),
-    /// Controls the measured table of Compare.
-    Compare(CompareMessage),
     /// Changes a setting.
     Settings(SettingsMessage),
     /// Controls the second window.
@@ -137,18 +132,8 @@ pub enum Message {
     Share(ShareMessage),
     /// Reports what the web page around an embedded app does.
     Host(HostMessage),
-    /// Controls the "All messages" mode of the Messages view.
-    AllMessages(AllMessagesMessage),
-    /// Controls the Versions view.
-    Versions(VersionsMessage),
-    /// Controls the Merkle trees view.
-    Merkle(MerkleMessage),
-    /// Controls the Gossip view.
-    Gossip(GossipViewMessage),
-    /// Controls the Twins view, which compares two runs side by side.
-    Twins(TwinsMessage),
-    /// Controls the ranges of the ring.
-    Ranges(RangesMessage),
+    /// Controls a view.
+    View(ViewMessage),
 }
 
 /// Implements `From<Type> for Message` for each listed `Variant(Type)`, so that a value of that type can be sent
@@ -183,17 +168,10 @@ impl_from_for_message!(
     Teach(TeachMessage),
     File(FileMessage),
     Find(FindMessage),
-    Compare(CompareMessage),
     Settings(SettingsMessage),
     Window(WindowMessage),
     Share(ShareMessage),
     Host(HostMessage),
-    AllMessages(AllMessagesMessage),
-    Versions(VersionsMessage),
-    Merkle(MerkleMessage),
-    Gossip(GossipViewMessage),
-    Twins(TwinsMessage),
-    Ranges(RangesMessage),
 );
 
 /// The type of one feature's messages.
@@ -231,16 +209,9 @@ impl_feature_message!(
     Teach(TeachMessage),
     File(FileMessage),
     Find(FindMessage),
-    Compare(CompareMessage),
     Settings(SettingsMessage),
     Share(ShareMessage),
     Host(HostMessage),
-    AllMessages(AllMessagesMessage),
-    Versions(VersionsMessage),
-    Merkle(MerkleMessage),
-    Gossip(GossipViewMessage),
-    Twins(TwinsMessage),
-    Ranges(RangesMessage),
 );
 
 /// A [`Command::Leave`] or a [`Command::Remove`], which switches on what it needs.

@@ -1,101 +1,60 @@
-//! The messages of the views.
+//! The messages of the views. Each view defines its own in its `spec.rs`.
 
-use ringside_lab::messages::PagePosition;
-use ringside_lab::twins::TwinSetting;
-use ringside_lab::{Instant, NodeId, RequestId};
-use ringside_planning::compare::Place;
+use super::{FeatureMessage, Message};
+use crate::part::Part;
+use crate::state::view::ViewKind;
+use crate::views::compare::spec::CompareMessage;
+use crate::views::gossip::spec::GossipViewMessage;
+use crate::views::merkle::spec::MerkleMessage;
+use crate::views::messages::spec::AllMessagesMessage;
+use crate::views::ring::spec::RangesMessage;
+use crate::views::twins::spec::TwinsMessage;
+use crate::views::versions::spec::VersionsMessage;
 
-use crate::state::family::Family;
+/// Defines [`ViewMessage`] from a list of `Variant(Type) => part`. A value of each type can be sent directly, and
+/// reaches the feature of that part.
+macro_rules! view_messages {
+    ($($variant:ident($group:ty) => $part:expr),* $(,)?) => {
+        /// A message for one of the views.
+        #[derive(Clone, Debug)]
+        pub enum ViewMessage {
+            $($variant($group)),*
+        }
 
-/// An action in the Versions view.
-#[derive(Clone, Debug)]
-pub enum VersionsMessage {
-    /// Replaces the siblings of the selected key with one value that combines them.
-    Merge,
-    /// Replaces the siblings with this value, or with a delete for `None`.
-    Replace(Option<String>),
-    /// Lets Ann and Ben write the selected key at the same moment.
-    MakeConflict,
+        impl ViewMessage {
+            /// Returns the part whose feature takes this message.
+            pub(crate) const fn part(&self) -> Part {
+                match self {
+                    $(Self::$variant(_) => $part),*
+                }
+            }
+        }
+
+        $(
+            impl From<$group> for Message {
+                fn from(message: $group) -> Self {
+                    Self::View(ViewMessage::$variant(message))
+                }
+            }
+
+            impl FeatureMessage for $group {
+                fn from_message(message: Message) -> Option<Self> {
+                    match message {
+                        Message::View(ViewMessage::$variant(message)) => Some(message),
+                        _ => None,
+                    }
+                }
+            }
+        )*
+    };
 }
 
-/// An action in the Merkle trees view.
-#[derive(Clone, Copy, Debug)]
-pub enum MerkleMessage {
-    /// Shows this exchange while the details panel is open. `None` lets the view choose an exchange itself.
-    ChooseExchange(Option<RequestId>),
-    /// Shows the trees of the range with this index while the details panel is open.
-    ChooseRange(usize),
-    /// Goes to the next step of this exchange.
-    StepForward(RequestId),
-    /// Goes to the previous step of this exchange.
-    StepBack(RequestId),
-    /// Replays this exchange. The `Instant` is the time at which it began.
-    WatchAgain(RequestId, Instant),
-    /// Shows the trees of these two replicas.
-    ChoosePair([NodeId; 2]),
-    /// Begins one exchange between the two nodes that are shown.
-    Compare,
-    /// Drops one write on its way to one of these nodes.
-    LoseWrite,
-    /// Adds many keys, deepens the trees, and then loses a write.
-    AddKeysAndLoseWrite,
-}
-
-/// A choice in the details panel of the Gossip view. The choice lasts until the panel is closed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum GossipViewMessage {
-    /// Chooses the node that the picture is about.
-    SetSubject(NodeId),
-    /// Chooses the node whose suspicion is charted.
-    SetObserver(NodeId),
-}
-
-/// An action on the ring while it shows its ranges.
-#[derive(Clone, Copy, Debug)]
-pub enum RangesMessage {
-    /// Shows the handover of the last join or leave (`true`), or the walk from the selected key (`false`).
-    ShowHandover(bool),
-}
-
-/// An action in the measured table of Compare.
-#[derive(Clone, Copy, Debug)]
-pub enum CompareMessage {
-    /// Plays the first run of a cell.
-    Watch(Place),
-}
-
-/// An action in the Twins view.
-#[derive(Clone, Debug)]
-pub enum TwinsMessage {
-    /// Chooses the run to compare with.
-    Compare(CompareWith),
-    /// Goes to the next operation whose answers differ, or to the first such operation if there is no later one.
-    ToNextDifference,
-}
-
-/// The run to compare with.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum CompareWith {
-    /// A twin with one setting changed.
-    Setting(TwinSetting),
-    /// The run or branch with this number.
-    Run(u32),
-}
-
-impl CompareWith {
-    /// Whether this choice stays valid when the user opens another run.
-    pub(crate) const fn exists_in_every_run(self) -> bool {
-        matches!(self, Self::Setting(_))
-    }
-}
-
-/// An action in "All messages".
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum AllMessagesMessage {
-    /// Shows the latest page of all messages (`true`), or returns to the selected operation.
-    Show(bool),
-    /// Shows another page.
-    TurnTo(PagePosition),
-    /// Shows or hides a family of messages.
-    ToggleFamily(Family),
-}
+view_messages!(
+    Ranges(RangesMessage) => Part::Ranges,
+    AllMessages(AllMessagesMessage) => Part::View(ViewKind::Messages),
+    Versions(VersionsMessage) => Part::View(ViewKind::Versions),
+    Merkle(MerkleMessage) => Part::View(ViewKind::Merkle),
+    Compare(CompareMessage) => Part::View(ViewKind::Compare),
+    Gossip(GossipViewMessage) => Part::View(ViewKind::Gossip),
+    Twins(TwinsMessage) => Part::View(ViewKind::Twins),
+);

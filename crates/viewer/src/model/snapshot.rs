@@ -7,7 +7,7 @@ use std::rc::Rc;
 use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
 use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::ring::ranges::{KeyPoint, key_sample, lagging_copy_counts};
-use ringside_lab::ring::{AnswerFrame, Caption, RingFrame, Topic};
+use ringside_lab::ring::{AnswerFrame, Caption, RingFrame};
 use ringside_lab::slo::{Sli, SloStatusOf};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::tiles::Tile;
@@ -119,6 +119,8 @@ pub struct Snapshot {
     pub(crate) line_caption: Option<Caption>,
     /// The time of the action whose outcome leads the caption. A view clears it if it has later news.
     pub(crate) action_at: Option<Instant>,
+    /// Whether the open view teaches an idea that outranks that outcome. A failed request still leads.
+    pub(crate) does_finding_lead: bool,
     /// Whether that outcome is still news in the open view.
     is_outcome_news: bool,
     remark: Option<Remark>,
@@ -199,6 +201,7 @@ impl Snapshot {
             offers: session.offers(&frame, &ring),
             caption: ring.caption.clone(),
             line_caption: None,
+            does_finding_lead: false,
             is_outcome_news,
             action_at: ring.action_at.filter(|_| session.guide.example().is_none()),
             remark: session.remark().cloned(),
@@ -282,17 +285,6 @@ impl Snapshot {
             .take_if(|menu| matches!(menu, MenuSubject::Arrow(_)) && self.message.is_none());
     }
 
-    /// Whether the open view teaches an idea that outranks the outcome of an action. A failed request still leads, and so
-    /// does a repair that changes the Merkle trees.
-    fn does_finding_lead(&self) -> bool {
-        match self.view_frame {
-            _ if self.ring.answer.as_ref().is_some_and(AnswerFrame::has_failed) => false,
-            ViewFrame::Merkle(_) => !matches!(self.ring.topic, Topic::Repair(_)),
-            ViewFrame::Versions(_) | ViewFrame::States(_) | ViewFrame::Gossip(_) => true,
-            _ => false,
-        }
-    }
-
     /// Returns the caption: the open view's finding, with the outcome of the user's last action while that is news.
     pub(crate) fn shown_caption(&self) -> Caption {
         if let Some(caption) = &self.line_caption {
@@ -302,7 +294,8 @@ impl Snapshot {
         let is_of_ring = caption == self.ring.caption;
         if self.is_outcome_news && self.action_at.is_some() && !is_of_ring {
             let outcome = &self.ring.caption.headline;
-            caption = if self.does_finding_lead() {
+            let has_failed = self.ring.answer.as_ref().is_some_and(AnswerFrame::has_failed);
+            caption = if self.does_finding_lead && !has_failed {
                 Caption::new(caption.headline, format!("{} {outcome}", caption.detail).trim_start())
             } else {
                 Caption::new(outcome, format!("{} {}", caption.headline, caption.detail))

@@ -25,7 +25,7 @@ use super::{Playback, Session};
 use crate::environment::Deadline;
 use crate::guide::{Event, Pacer};
 use crate::state::speed::Speed;
-use crate::state::view::ViewKind;
+use crate::state::view::{ViewKind, ViewPace};
 use crate::state::view_params::Position;
 
 /// The factor by which a frame's budget of real time grows in a replay or a measurement, which animate nothing.
@@ -144,7 +144,7 @@ impl Session {
                 .fixed
                 .record_progress(self.run.timeline.now().since(start).as_us(), speed.ratio());
             self.follow_latest(now_ms);
-        } else if self.layout.view == ViewKind::Merkle {
+        } else if self.view_pace() == ViewPace::Exchanges {
             self.play_exchange_stretches(tempo_scaled_ms, deadline);
         } else if self.gossip_stretch().is_some() {
             let mut remaining_ms = tempo_scaled_ms;
@@ -192,10 +192,7 @@ impl Session {
     /// single key, and the run is not rewound.
     pub(super) fn can_skip_idle_time(&self) -> bool {
         self.speed.is_automatic
-            && matches!(
-                self.layout.view,
-                ViewKind::Ring | ViewKind::Messages | ViewKind::Versions | ViewKind::Twins
-            )
+            && self.view_pace() == ViewPace::Key
             && !self.lab().has_own_activity()
             && !self.run.timeline.is_in_the_past()
     }
@@ -433,16 +430,19 @@ impl Session {
         self.is_too_fast_to_watch() && matches!(self.layout.view, ViewKind::Ring)
     }
 
-    /// Whether the automatic pace simply means real time in the open view. Charts, and the slowly growing suspicion in
-    /// the Gossip view, are easiest to read at that speed.
+    const fn view_pace(&self) -> ViewPace {
+        self.layout.view.spec().pace
+    }
+
+    /// Whether the automatic pace simply means real time in the open view.
     fn has_real_time_pace(&self) -> bool {
-        matches!(self.layout.view, ViewKind::Staleness | ViewKind::Gossip)
+        matches!(self.view_pace(), ViewPace::RealTime | ViewPace::JoinNews)
             && self.gossip_stretch().is_none()
     }
 
-    /// Returns the slow motion of the Gossip view, while the news of a join spreads.
+    /// Returns the slow motion while the news of a join spreads, if the open view shows that news.
     fn gossip_stretch(&self) -> Option<Stretch> {
-        if self.layout.view == ViewKind::Gossip { join_news_stretch(self.lab()) } else { None }
+        if self.view_pace() == ViewPace::JoinNews { join_news_stretch(self.lab()) } else { None }
     }
 
     /// Updates `Pacing::is_too_fast`. Messages can be too fast only at a fixed speed or in real time, because the

@@ -71,13 +71,14 @@ impl Headline {
         }
         self.picture.take_if(|first| *first != picture);
         let remaining_ms = self.since_ms + LEAD_MS - now_ms;
-        match layout.view {
-            _ if self.picture.is_none() => Lead::Over,
-            ViewKind::Ring | ViewKind::Messages | ViewKind::Versions | ViewKind::Merkle => {
-                Lead::Lasting
-            }
-            _ if remaining_ms > 0.0 => Lead::ForMs(remaining_ms),
-            _ => Lead::Over,
+        if self.picture.is_none() {
+            Lead::Over
+        } else if layout.view.spec().keeps_outcome {
+            Lead::Lasting
+        } else if remaining_ms > 0.0 {
+            Lead::ForMs(remaining_ms)
+        } else {
+            Lead::Over
         }
     }
 }

@@ -53,7 +53,7 @@ use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Deadline, Environment};
 use crate::guide::Guide;
 use crate::message::{
-    BrowserMessage, CompareWith, LayoutMessage, LessonMessage, Message, PuzzleMessage, RunMessage,
+    BrowserMessage, LayoutMessage, LessonMessage, Message, PuzzleMessage, RunMessage,
     SelectionMessage, UrlMessage,
 };
 use crate::part::{Loading, Part, Parts};
@@ -65,8 +65,7 @@ use crate::state::offer::Offer;
 use crate::state::selection::Selection;
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
-use crate::state::view::ViewKind;
-use crate::worker::WorkerKind;
+use crate::views::twins::spec::CompareWith;
 use advance::Pacing;
 use commands::Form;
 use shown::LastShown;
@@ -246,20 +245,14 @@ impl Session {
             Message::Puzzle(_) => return Some((Part::Puzzles, message)),
             Message::File(_) => return Some((Part::Files, message)),
             Message::Find(_) => return Some((Part::Dialog(Dialog::Find), message)),
-            Message::Compare(_) => return Some((Part::View(ViewKind::Compare), message)),
             Message::Settings(_) => return Some((Part::Panel(SidePanel::Settings), message)),
-            Message::WorkerAnswer(worker, _) => return Some((part_that_asks(worker), message)),
+            Message::WorkerAnswer(worker, _) => return Some((Part::that_asks(worker), message)),
             Message::Share(_) => return Some((Part::Share, message)),
             Message::Host(_) => return Some((Part::Host, message)),
             Message::Depart(_) | Message::ActOnGroup(..) => {
                 return Some((Part::Inspector, message));
             }
-            Message::AllMessages(_) => return Some((Part::View(ViewKind::Messages), message)),
-            Message::Versions(_) => return Some((Part::View(ViewKind::Versions), message)),
-            Message::Merkle(_) => return Some((Part::View(ViewKind::Merkle), message)),
-            Message::Gossip(_) => return Some((Part::View(ViewKind::Gossip), message)),
-            Message::Twins(_) => return Some((Part::View(ViewKind::Twins), message)),
-            Message::Ranges(_) => return Some((Part::Ranges, message)),
+            Message::View(ref view_message) => return Some((view_message.part(), message)),
         }
         None
     }
@@ -356,17 +349,5 @@ impl Session {
             self.parts.set(part, Loading::Requested);
             self.emit(Effect::LoadPart(part));
         }
-    }
-}
-
-/// Returns the part whose feature sends jobs to a worker.
-fn part_that_asks(worker: WorkerKind) -> Part {
-    match worker {
-        WorkerKind::Finder => Part::Dialog(Dialog::Find),
-        WorkerKind::Comparer => Part::View(ViewKind::Compare),
-        WorkerKind::LatencyReader => Part::Panel(SidePanel::Settings),
-        WorkerKind::Predictor => Part::Staleness,
-        WorkerKind::LessonChecker => Part::Lessons,
-        WorkerKind::Prover => Part::ModelCheckingResults,
     }
 }

@@ -15,7 +15,7 @@ use ringside_teaching::lesson::LESSONS;
 use super::advance::has_reads;
 use super::{MAX_SKIP, Session};
 use crate::guide::Situation;
-use crate::message::{LessonMessage, MerkleMessage, PuzzleMessage, RunMessage, VersionsMessage};
+use crate::message::{LessonMessage, PuzzleMessage, RunMessage};
 use crate::state::embedding::Embedding;
 use crate::state::layout::{SettingsGroup, SidePanel, StalenessChart};
 use crate::state::offer::Offer;
@@ -23,6 +23,8 @@ use crate::state::proposals::merge_values;
 use crate::state::request_form::{RequestForm, Verb};
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
+use crate::views::merkle::spec::MerkleMessage;
+use crate::views::versions::spec::VersionsMessage;
 
 /// The time in which the app's traffic reads and writes each of its busy keys several times.
 const BRIEF_HEALING: Duration = Duration::from_secs(2);

@@ -8,7 +8,6 @@ use ringside_lab::{ClientId, Duration, RequestId};
 use super::{Arrival, Goal, Playback, Session};
 use crate::guide::PreparedStory;
 use crate::state::layout::{ChartSpan, StalenessChart};
-use crate::state::view::ViewKind;
 
 /// A selected operation normally stays on screen in later steps of the story. While a workload runs, the operation is
 /// replaced once it is this old, in virtual time.
@@ -82,7 +81,7 @@ impl Session {
 
     /// Opens the view, and the chart, that a story or a lesson names.
     pub(crate) fn set_story_view(&mut self, story_view: View) {
-        self.set_picture(view_kind_of(story_view), story_view == View::Ranges);
+        self.set_picture(story_view.into(), story_view == View::Ranges);
         self.layout.chart_span = if self.run.scenario.duration > LONG_STORY {
             ChartSpan::WholeRun
         } else {
@@ -119,17 +118,5 @@ impl Session {
         }
         let latest = self.run.timeline.latest_ended_operation(step.key.as_deref())?;
         Some((latest, self.run.key_of(latest)?))
-    }
-}
-
-const fn view_kind_of(story_view: View) -> ViewKind {
-    match story_view {
-        View::Ring | View::Ranges => ViewKind::Ring,
-        View::Diagram => ViewKind::Messages,
-        View::Versions => ViewKind::Versions,
-        View::Merkle => ViewKind::Merkle,
-        View::Gossip => ViewKind::Gossip,
-        View::Twins => ViewKind::Twins,
-        View::Staleness | View::OverTime | View::Slos | View::Nodes => ViewKind::Staleness,
     }
 }

@@ -9,13 +9,14 @@ use super::{Replay, Run, Session};
 use crate::effect::{Effect, HistoryEffect, Timer};
 use crate::environment::Environment;
 use crate::guide::ExamplePosition;
-use crate::message::{CompareWith, ExampleMessage};
+use crate::message::ExampleMessage;
 use crate::state::embedding::Embedding;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
 use crate::state::layout::CompareTable;
 use crate::state::view::ViewKind;
 use crate::state::view_params::ViewParams;
+use crate::views::twins::spec::CompareWith;
 
 /// The delay between a change and saving it in the URL, in milliseconds. Changes in quick succession share one write,
 /// because browsers limit how often an app may change its URL.

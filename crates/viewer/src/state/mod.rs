@@ -2,7 +2,6 @@
 
 pub mod disclosures;
 pub mod embedding;
-pub mod family;
 pub mod group_action;
 pub mod history;
 pub mod key_settings;

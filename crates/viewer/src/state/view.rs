@@ -1,6 +1,7 @@
 //! The views of the run that the middle of the app can show.
 
-use ringside_language::text;
+use ringside_lab::story::View;
+use ringside_language::Label;
 
 /// The name in URLs and in storage of the Ring view with "Ranges" switched on.
 pub(crate) const RANGES_NAME: &str = "Ranges";
@@ -8,6 +9,42 @@ pub(crate) const RANGES_NAME: &str = "Ranges";
 /// Whether a name in a URL or in storage stands for the ring with its ranges, which was once the view "Hash ring".
 pub(crate) fn names_ranges(name: &str) -> bool {
     [RANGES_NAME, "hash-ring"].iter().any(|known| known.eq_ignore_ascii_case(name))
+}
+
+/// The policy of a view, which its `spec.rs` states.
+///
+/// The session needs it before the view's code has loaded, so it is only data. A function pointer would pull the view
+/// into the first download.
+pub(crate) struct ViewSpec {
+    /// The name in URLs and in storage, which never changes.
+    pub(crate) name: &'static str,
+    /// The English title with hyphens, if that differs from `name`. URLs accept it too.
+    pub(crate) alias: Option<&'static str>,
+    pub(crate) title: Label,
+    pub(crate) tooltip: Label,
+    /// In upper case.
+    pub(crate) shortcut_key: char,
+    pub(crate) tab_id: &'static str,
+    pub(crate) pace: ViewPace,
+    /// Whether an action's outcome stays in the caption until the next action, and not only for a few seconds.
+    pub(crate) keeps_outcome: bool,
+    /// Whether the view loads the detailed measurements and the predictions of staleness.
+    pub(crate) needs_predictions: bool,
+}
+
+/// What the automatic pace does while a view is open.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ViewPace {
+    /// It slows down for the selected key, and skips idle time.
+    Key,
+    /// It slows down for the exchanges of anti-entropy.
+    Exchanges,
+    /// It slows down while the news of a join spreads. Otherwise it is real time, in which suspicion is seen to grow.
+    JoinNews,
+    /// It is real time, in which charts are easiest to read.
+    RealTime,
+    /// It follows one operation after the other, and skips no idle time.
+    Operations,
 }
 
 /// One of the app's views of a run.
@@ -48,76 +85,40 @@ impl ViewKind {
     /// The number of views at the start of the list that always have a tab. The other views are under "More".
     pub const TAB_COUNT: usize = 6;
 
+    pub(crate) const fn spec(self) -> &'static ViewSpec {
+        match self {
+            Self::Ring => &crate::views::ring::spec::SPEC,
+            Self::Messages => &crate::views::messages::spec::SPEC,
+            Self::Versions => &crate::views::versions::spec::SPEC,
+            Self::Merkle => &crate::views::merkle::spec::SPEC,
+            Self::Gossip => &crate::views::gossip::spec::SPEC,
+            Self::Twins => &crate::views::twins::spec::SPEC,
+            Self::Staleness => &crate::views::staleness::spec::SPEC,
+            Self::Compare => &crate::views::compare::spec::SPEC,
+        }
+    }
+
     /// Returns the view's name in URLs and in storage.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Ring => "Ring",
-            Self::Messages => "Diagram",
-            Self::Versions => "Versions",
-            Self::Merkle => "Merkle",
-            Self::Gossip => "Gossip",
-            Self::Twins => "Twins",
-            Self::Staleness => "Staleness",
-            Self::Compare => "Compare",
-        }
+        self.spec().name
     }
 
     /// Returns the name on the view's tab.
     pub fn title(self) -> &'static str {
-        match self {
-            Self::Ring => text!("Ring"),
-            Self::Messages => text!("Messages"),
-            Self::Versions => text!("Versions"),
-            Self::Merkle => text!("Merkle trees"),
-            Self::Gossip => text!("Gossip"),
-            Self::Twins => text!("Twins"),
-            Self::Staleness => text!("Staleness"),
-            Self::Compare => text!("Compare"),
-        }
+        self.spec().title.text()
     }
 
-    /// Returns the tooltip of the view's tab.
     pub fn tooltip(self) -> &'static str {
-        match self {
-            Self::Ring => text!("Nodes, messages and the selected key"),
-            Self::Messages => text!("The messages of one operation, in space and time"),
-            Self::Versions => text!("The versions of the selected key, with their vector clocks"),
-            Self::Merkle => text!("Anti-entropy: two replicas compare their Merkle trees"),
-            Self::Gossip => {
-                text!("Failure detection: which nodes each node suspects")
-            }
-            Self::Twins => text!("Two runs side by side that differ in one setting"),
-            Self::Staleness => text!("The staleness curve, charts and alerts"),
-            Self::Compare => text!("The benefits and costs of each choice of R and W"),
-        }
+        self.spec().tooltip.text()
     }
 
-    /// Returns the keyboard shortcut that opens the view.
     pub const fn shortcut_key(self) -> char {
-        match self {
-            Self::Ring => 'R',
-            Self::Messages => 'D',
-            Self::Versions => 'V',
-            Self::Merkle => 'H',
-            Self::Gossip => 'G',
-            Self::Twins => 'T',
-            Self::Staleness => 'S',
-            Self::Compare => 'C',
-        }
+        self.spec().shortcut_key
     }
 
     /// Returns the element id of the view's tab.
     pub const fn tab_id(self) -> &'static str {
-        match self {
-            Self::Ring => "tab-ring",
-            Self::Messages => "tab-messages",
-            Self::Versions => "tab-versions",
-            Self::Merkle => "tab-merkle",
-            Self::Gossip => "tab-gossip",
-            Self::Twins => "tab-twins",
-            Self::Staleness => "tab-staleness",
-            Self::Compare => "tab-compare",
-        }
+        self.spec().tab_id
     }
 
     /// Finds the view that a keyboard key opens, in upper or lower case.
@@ -135,16 +136,31 @@ impl ViewKind {
         Self::ALL[(index + step) % Self::ALL.len()]
     }
 
-    /// Finds the view that a URL names, by its stored name or by its English title with hyphens.
+    /// Finds the view that a URL names, by its stored name or by its alias.
     pub(crate) fn from_url_name(name: &str) -> Option<Self> {
-        let aliases = [("messages", Self::Messages), ("merkle-trees", Self::Merkle)];
-        let mut names = Self::ALL.map(|view| (view.name(), view)).into_iter().chain(aliases);
-        names.find(|(candidate, _)| candidate.eq_ignore_ascii_case(name)).map(|(_, view)| view)
+        let is_name = |candidate: &str| candidate.eq_ignore_ascii_case(name);
+        Self::ALL
+            .into_iter()
+            .find(|view| is_name(view.name()) || view.spec().alias.is_some_and(is_name))
     }
 
     /// Finds a view by its stored name.
     pub fn find(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|view| view.name() == name)
+    }
+}
+
+impl From<View> for ViewKind {
+    fn from(story_view: View) -> Self {
+        match story_view {
+            View::Ring | View::Ranges => Self::Ring,
+            View::Diagram => Self::Messages,
+            View::Versions => Self::Versions,
+            View::Merkle => Self::Merkle,
+            View::Gossip => Self::Gossip,
+            View::Twins => Self::Twins,
+            View::Staleness | View::OverTime | View::Slos | View::Nodes => Self::Staleness,
+        }
     }
 }
 

@@ -13,8 +13,8 @@ use ringside_viewer::drawing::scene::{Paint, Rect, Scene, Shape, Size, TextColou
 use ringside_viewer::guide::StoryState;
 use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::pictures::scene_of;
-use ringside_viewer::state::family::Family;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::messages::Family;
 use ringside_viewer::views::messages::{AllMessagesMessage, MessagesFrame, Paging};
 use ringside_viewer::{Message, Shortcut, ViewFrame};
 

@@ -5,7 +5,7 @@ use ringside_language::text;
 use ringside_teaching::ordering::Consistency;
 use ringside_viewer::SelectionMessage;
 use ringside_viewer::modes::example::ExampleMessage;
-use ringside_viewer::state::family::Family;
+use ringside_viewer::views::messages::Family;
 use ringside_viewer::views::messages::{AllMessagesMessage, MessagesFrame, Paging};
 use yew::prelude::*;
 

@@ -1,8 +1,9 @@
 //! The measured table of Compare. A worker fills it while it is open, and starts again when a setting changes.
 
+pub(crate) mod spec;
 pub mod worker;
 
-pub use crate::message::CompareMessage;
+pub use spec::CompareMessage;
 
 use std::collections::VecDeque;
 use std::rc::Rc;

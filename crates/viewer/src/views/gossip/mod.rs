@@ -3,8 +3,9 @@
 //! The view's details panel has a chart of phi, the level of suspicion that one node (the observer) has of the subject.
 
 pub mod picture;
+pub(crate) mod spec;
 
-pub use crate::message::GossipViewMessage;
+pub use spec::GossipViewMessage;
 
 use std::rc::Rc;
 
@@ -267,6 +268,7 @@ impl Feature for Gossip {
         });
         snapshot.caption = news.map_or_else(|| caption(&frame), |news| join_caption(&news));
         snapshot.add_offers(session, Vec::from_iter(offer(&frame, session.lab())));
+        snapshot.does_finding_lead = true;
         snapshot.view_frame = ViewFrame::Gossip(Rc::new(frame));
     }
 }

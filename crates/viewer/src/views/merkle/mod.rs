@@ -8,8 +8,9 @@ mod caption;
 mod lost_write;
 pub(crate) mod picture;
 mod ripple;
+pub(crate) mod spec;
 
-pub use crate::message::MerkleMessage;
+pub use spec::MerkleMessage;
 
 use std::rc::Rc;
 
@@ -387,6 +388,8 @@ impl Feature for Merkle {
         }
         snapshot.caption = caption::caption(&frame, lab);
         snapshot.add_offers(session, offers(&frame, session.lab()));
+        // A repair changes the trees, so it leads.
+        snapshot.does_finding_lead = !matches!(snapshot.ring.topic, Topic::Repair(_));
         snapshot.view_frame = ViewFrame::Merkle(Rc::new(frame));
     }
 }

@@ -2,8 +2,9 @@
 //! typed example (a script with lines such as `Ann reads x`), or one page of all messages of the run.
 
 pub mod picture;
+pub(crate) mod spec;
 
-pub use crate::message::AllMessagesMessage;
+pub use spec::{AllMessagesMessage, Family, FamilySet};
 
 use std::rc::Rc;
 
@@ -24,7 +25,6 @@ use crate::guide::ExamplePosition;
 use crate::model::{Feature, Snapshot, ViewFrame};
 use crate::panels::inspector::MessageCard;
 use crate::session::{Change, Session};
-use crate::state::family::{Family, FamilySet};
 use crate::state::layout::SidePanel;
 use crate::state::offer::Offer;
 use crate::state::selection::MenuSubject;

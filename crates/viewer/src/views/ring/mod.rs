@@ -2,3 +2,4 @@
 
 pub mod picture;
 pub mod ranges;
+pub(crate) mod spec;

@@ -3,7 +3,7 @@
 //!
 //! Positions on the ring are fractions of a full turn, from 0 to 1.
 
-pub use crate::message::RangesMessage;
+pub use super::spec::RangesMessage;
 
 use std::rc::Rc;
 

@@ -16,6 +16,7 @@ pub mod picture;
 mod predictions;
 mod quantity;
 mod slos;
+pub(crate) mod spec;
 pub mod strips;
 mod worded_error;
 pub mod worker;

@@ -4,8 +4,9 @@
 //! A `Companion` holds the other run, and compares the operations of the two.
 
 pub(crate) mod picture;
+pub(crate) mod spec;
 
-pub use crate::message::{CompareWith, TwinsMessage};
+pub use spec::{CompareWith, TwinsMessage};
 
 use std::rc::Rc;
 

@@ -9,9 +9,10 @@
 mod caption;
 mod frame;
 pub(crate) mod picture;
+pub(crate) mod spec;
 mod states;
 
-pub use crate::message::VersionsMessage;
+pub use spec::VersionsMessage;
 
 use std::rc::Rc;
 
@@ -239,6 +240,7 @@ impl Feature for Versions {
             snapshot.action_at = None;
         }
         snapshot.add_offers(session, offers);
+        snapshot.does_finding_lead = true;
         snapshot.view_frame = ViewFrame::Versions(Rc::new(frame));
     }
 }

@@ -100,6 +100,7 @@ pub(super) fn show(session: &Session, snapshot: &mut Snapshot, merge: &Merge) {
         Relation::Merged | Relation::Updated => Some(Offer::UpdateTwice),
     };
     snapshot.add_offers(session, Vec::from_iter(offer));
+    snapshot.does_finding_lead = true;
     snapshot.view_frame = ViewFrame::States(Rc::new(table));
 }
 

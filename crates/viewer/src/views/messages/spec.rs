@@ -1,7 +1,33 @@
-//! The families of messages, which "All messages" shows or hides.
+//! The policy and the messages of the Messages view.
 
 use ringside_lab::MessageKind;
-use ringside_language::text;
+use ringside_lab::messages::PagePosition;
+use ringside_language::{label, text};
+
+use crate::state::view::{ViewPace, ViewSpec};
+
+pub(crate) const SPEC: ViewSpec = ViewSpec {
+    name: "Diagram",
+    alias: Some("messages"),
+    title: label!("Messages"),
+    tooltip: label!("The messages of one operation, in space and time"),
+    shortcut_key: 'D',
+    tab_id: "tab-messages",
+    pace: ViewPace::Key,
+    keeps_outcome: true,
+    needs_predictions: false,
+};
+
+/// An action in "All messages".
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AllMessagesMessage {
+    /// Shows the latest page of all messages (`true`), or returns to the selected operation.
+    Show(bool),
+    /// Shows another page.
+    TurnTo(PagePosition),
+    /// Shows or hides a family of messages.
+    ToggleFamily(Family),
+}
 
 /// A family of messages: the kinds that belong to one conversation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,0 +1,25 @@
+//! The policy and the messages of the Compare view.
+
+use ringside_language::label;
+use ringside_planning::compare::Place;
+
+use crate::state::view::{ViewPace, ViewSpec};
+
+pub(crate) const SPEC: ViewSpec = ViewSpec {
+    name: "Compare",
+    alias: None,
+    title: label!("Compare"),
+    tooltip: label!("The benefits and costs of each choice of R and W"),
+    shortcut_key: 'C',
+    tab_id: "tab-compare",
+    pace: ViewPace::Operations,
+    keeps_outcome: false,
+    needs_predictions: true,
+};
+
+/// An action in the measured table of Compare.
+#[derive(Clone, Copy, Debug)]
+pub enum CompareMessage {
+    /// Plays the first run of a cell.
+    Watch(Place),
+}

@@ -1,0 +1,24 @@
+//! The policy of the Ring view, and the messages of its ranges.
+
+use ringside_language::label;
+
+use crate::state::view::{ViewPace, ViewSpec};
+
+pub(crate) const SPEC: ViewSpec = ViewSpec {
+    name: "Ring",
+    alias: None,
+    title: label!("Ring"),
+    tooltip: label!("Nodes, messages and the selected key"),
+    shortcut_key: 'R',
+    tab_id: "tab-ring",
+    pace: ViewPace::Key,
+    keeps_outcome: true,
+    needs_predictions: false,
+};
+
+/// An action on the ring while it shows its ranges.
+#[derive(Clone, Copy, Debug)]
+pub enum RangesMessage {
+    /// Shows the handover of the last join or leave (`true`), or the walk from the selected key (`false`).
+    ShowHandover(bool),
+}

@@ -1,0 +1,17 @@
+//! The policy of the Staleness view.
+
+use ringside_language::label;
+
+use crate::state::view::{ViewPace, ViewSpec};
+
+pub(crate) const SPEC: ViewSpec = ViewSpec {
+    name: "Staleness",
+    alias: None,
+    title: label!("Staleness"),
+    tooltip: label!("The staleness curve, charts and alerts"),
+    shortcut_key: 'S',
+    tab_id: "tab-staleness",
+    pace: ViewPace::RealTime,
+    keeps_outcome: false,
+    needs_predictions: true,
+};

@@ -1,0 +1,28 @@
+//! The policy and the messages of the Versions view.
+
+use ringside_language::label;
+
+use crate::state::view::{ViewPace, ViewSpec};
+
+pub(crate) const SPEC: ViewSpec = ViewSpec {
+    name: "Versions",
+    alias: None,
+    title: label!("Versions"),
+    tooltip: label!("The versions of the selected key, with their vector clocks"),
+    shortcut_key: 'V',
+    tab_id: "tab-versions",
+    pace: ViewPace::Key,
+    keeps_outcome: true,
+    needs_predictions: false,
+};
+
+/// An action in the Versions view.
+#[derive(Clone, Debug)]
+pub enum VersionsMessage {
+    /// Replaces the siblings of the selected key with one value that combines them.
+    Merge,
+    /// Replaces the siblings with this value, or with a delete for `None`.
+    Replace(Option<String>),
+    /// Lets Ann and Ben write the selected key at the same moment.
+    MakeConflict,
+}
