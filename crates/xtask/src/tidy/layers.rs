@@ -96,8 +96,15 @@ const LAB: LayeredCrate = LayeredCrate {
     exceptions: &[["scenario", "story"]],
 };
 
-/// The path of the module `components::widgets`. Other components may use the widgets, but not the reverse.
-const WIDGETS: [&str; 2] = ["components", "widgets"];
+/// The viewer's modules that may name the types and constants of any layer, but no function. The snapshot holds every
+/// feature's frame, and a scene holds the layout of its ring.
+const HOLDERS_OF_DATA: [&[&str]; 2] = [&["model", "snapshot"], &["drawing", "scene"]];
+
+/// The name of the viewer's modules that lay out pictures.
+const PICTURE: &str = "picture";
+
+/// The viewer's modules that may use a [`PICTURE`] module without being in one.
+const USERS_OF_PICTURES: [&[&str]; 2] = [&["pictures"], &["drawing", "scene"]];
 
 /// Reports each path in `file` that breaks the layering. Files outside the layered crates are ignored.
 pub(super) fn check(file: &TextFile) -> Vec<Finding> {
@@ -142,9 +149,19 @@ impl LayeredCrate {
     }
 
     /// Returns the layer of a module or an item, which is the first segment of its path. An empty path belongs to the
-    /// root file's layer.
+    /// root file's layer. A view's `spec.rs` belongs to `state`, because the session reads it.
     fn layer_of<'path>(&'path self, path: &'path [String]) -> &'path str {
-        path.first().map_or(self.root, String::as_str)
+        match path {
+            [] => self.root,
+            [views, _, spec, ..] if self.is_viewer() && views == "views" && spec == "spec" => {
+                "state"
+            }
+            [first, ..] => first,
+        }
+    }
+
+    fn is_viewer(&self) -> bool {
+        self.folder == VIEWER.folder
     }
 
     /// Returns the index of a layer's row, where 0 is the lowest row, or `None` if `layer` is not in the table.
@@ -159,7 +176,10 @@ impl LayeredCrate {
         let is_layer = self.row_of(first_segment).is_some();
         // If the first segment is not a layer, the path names an item in the root file, such as `crate::Config`.
         let used_layer = if is_layer { first_segment } else { self.root };
-        let is_excepted = self.exceptions.contains(&[own_layer, first_segment]);
+        let is_data = path.last().is_some_and(|name| name.starts_with(char::is_uppercase));
+        let is_one_of = |modules: &[&[&str]]| modules.iter().any(|listed| *listed == module);
+        let is_excepted = self.exceptions.contains(&[own_layer, first_segment])
+            || (self.is_viewer() && is_data && is_one_of(&HOLDERS_OF_DATA));
         if own_layer != used_layer
             && !is_excepted
             && self.row_of(own_layer) <= self.row_of(used_layer)
@@ -171,11 +191,14 @@ impl LayeredCrate {
                  tidy/layers.rs."
             ));
         }
-        let is_in_widgets = |path: &[String]| path.starts_with(&WIDGETS.map(str::to_owned));
-        if is_in_widgets(module) && own_layer == used_layer && !is_in_widgets(path) {
-            let name = path.get(1).map_or("the root of components", String::as_str);
+        let is_in_picture = |path: &[String]| path.iter().any(|segment| segment == PICTURE);
+        if self.is_viewer()
+            && is_in_picture(path)
+            && !is_in_picture(module)
+            && !is_one_of(&USERS_OF_PICTURES)
+        {
             return Some(format!(
-                "widgets may not use {name}: other components use the widgets, and not the reverse."
+                "{own_layer} may not use a picture: a feature puts data into the snapshot, and its picture reads that."
             ));
         }
         None
@@ -218,11 +241,13 @@ fn collect_paths(tokens: TokenStream, module: &[String], paths: &mut Vec<UsedPat
 }
 
 /// Returns the module that `crate`, `self` or `super` means inside `module`, or `None` if `word` is any other word.
+/// A path that begins with [`PICTURE`] counts too, because a view's `mod.rs` reaches its picture without a keyword.
 fn resolve_keyword(word: &Ident, module: &[String]) -> Option<Vec<String>> {
     match word.to_string().as_str() {
         "crate" => Some(Vec::new()),
         "self" => Some(module.to_vec()),
         "super" => Some(parent(module)),
+        PICTURE => Some([module, &[PICTURE.to_owned()]].concat()),
         _ => None,
     }
 }
@@ -341,8 +366,8 @@ mod tests {
 
     #[test]
     fn a_path_up_is_found_on_its_line() {
-        let text = "use crate::lazy;\n\nuse crate::components::Ring;\n";
-        assert_eq!(found("web/src/browser/mod.rs", text), one(3, "browser may not use components"));
+        let text = "use crate::lazy;\n\nuse crate::views::Ring;\n";
+        assert_eq!(found("web/src/browser/mod.rs", text), one(3, "browser may not use views"));
     }
 
     #[test]
@@ -355,14 +380,41 @@ mod tests {
     }
 
     #[test]
-    fn the_session_knows_no_feature_and_a_feature_no_picture() {
-        let text = "use crate::features::twins::Twins;";
-        let expected = one(1, "session may not use features");
-        assert_eq!(found("crates/viewer/src/session/mod.rs", text), expected);
-        assert!(found("crates/viewer/src/pictures/twins.rs", text).is_empty());
-        let text = "use crate::pictures::scene::Scene;";
-        let expected = one(1, "features may not use pictures");
-        assert_eq!(found("crates/viewer/src/features/twins.rs", text), expected);
+    fn the_session_knows_a_view_only_by_its_spec() {
+        let session = "crates/viewer/src/session/mod.rs";
+        let text = "use crate::views::twins::Twins;";
+        assert_eq!(found(session, text), one(1, "session may not use views"));
+        assert!(found(session, "use crate::views::twins::spec::CompareWith;").is_empty());
+        let spec = "crates/viewer/src/views/twins/spec.rs";
+        assert!(found(spec, "use crate::state::view::ViewSpec;").is_empty());
+        assert_eq!(found(spec, "use super::Twins;"), one(1, "state may not use views"));
+    }
+
+    #[test]
+    fn only_pictures_use_a_picture() {
+        let text = "use crate::views::ring::picture::RingPicture;";
+        assert!(found("crates/viewer/src/views/twins/picture.rs", text).is_empty());
+        assert!(found("crates/viewer/src/modes/lesson/picture/demos.rs", text).is_empty());
+        assert!(found("crates/viewer/src/pictures.rs", text).is_empty());
+        for text in [text, "use picture::draw;", "fn a() { ring::picture::draw() }"] {
+            let expected = one(1, "views may not use a picture");
+            assert_eq!(found("crates/viewer/src/views/twins/mod.rs", text), expected);
+        }
+        let text = "fn a(picture: Picture) { picture.draw() }";
+        assert!(found("crates/viewer/src/views/twins/mod.rs", text).is_empty());
+        assert!(found("web/src/views/mod.rs", "use picture::buttons;").is_empty());
+    }
+
+    #[test]
+    fn the_snapshot_names_the_types_of_features_but_not_their_functions() {
+        let snapshot = "crates/viewer/src/model/snapshot.rs";
+        let text = "use crate::views::twins::TwinsFrame;";
+        assert!(found(snapshot, text).is_empty());
+        let expected = one(1, "model may not use views");
+        assert_eq!(found("crates/viewer/src/model/view_model.rs", text), expected);
+        for text in ["use crate::views::twins::compare;", "use crate::views::twins;"] {
+            assert_eq!(found(snapshot, text), expected);
+        }
     }
 
     #[test]
@@ -376,9 +428,8 @@ mod tests {
     #[test]
     fn an_inline_path_is_found_in_code_types_and_macros() {
         let text =
-            "fn a(b: crate::app::App) {\n  html! {\n    <crate::components::ring::Ring />\n  }\n}";
-        let expected =
-            [one(1, "browser may not use app"), one(3, "browser may not use components")];
+            "fn a(b: crate::app::App) {\n  html! {\n    <crate::views::ring::Ring />\n  }\n}";
+        let expected = [one(1, "browser may not use app"), one(3, "browser may not use views")];
         assert_eq!(found("web/src/browser/mod.rs", text), expected.concat());
         let text = "macro_rules! a { () => { $crate::runtime::start() } }";
         assert_eq!(found("web/src/graphics/mod.rs", text), one(1, "graphics may not use runtime"));
@@ -433,13 +484,10 @@ mod tests {
 
     #[test]
     fn widgets_use_no_other_components() {
-        let text = "use super::button::Button;\nuse crate::components::ring::Ring;\nuse crate::runtime::A;";
-        assert_eq!(
-            found("web/src/components/widgets/select.rs", text),
-            one(2, "widgets may not use ring")
-        );
-        let text = "use crate::components::widgets::Select;\nuse super::diagram::Diagram;";
-        assert!(found("web/src/components/ring/mod.rs", text).is_empty());
+        let text = "use super::button::Button;\nuse crate::shell::Bar;\nuse crate::runtime::A;";
+        assert_eq!(found("web/src/widgets/select.rs", text), one(2, "widgets may not use shell"));
+        let text = "use crate::widgets::Select;\nuse super::diagram::Diagram;";
+        assert!(found("web/src/views/ring/mod.rs", text).is_empty());
     }
 
     #[test]
