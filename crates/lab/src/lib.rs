@@ -30,6 +30,8 @@
 //! assert_eq!(again.digest(), lab.digest());
 //! ```
 
+#![allow(missing_docs, reason = "above the core, a comment says only what the name cannot")]
+
 mod analysis;
 pub mod answers;
 pub mod axis;

@@ -27,6 +27,8 @@
 //! - Requests and replies between a client and its coordinator take no time.
 //! - Time does not pass, except that each write is later than the previous write if the store compares timestamps.
 
+#![allow(missing_docs, reason = "above the core, a comment says only what the name cannot")]
+
 mod explorer;
 mod history;
 mod interner;

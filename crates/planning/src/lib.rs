@@ -8,6 +8,8 @@
 //!
 //! The crate reads no file itself, and starts threads only to decode a long log. All numbers come from `ringside_lab`.
 
+#![allow(missing_docs, reason = "above the core, a comment says only what the name cannot")]
+
 pub mod advisor;
 pub mod compare;
 pub mod file;

@@ -1,6 +1,8 @@
 //! Material for lectures and for students: typed examples, puzzles, lessons, the course, graded challenges, the gallery, the search for a
 //! seed, and the clock calculator.
 
+#![allow(missing_docs, reason = "above the core, a comment says only what the name cannot")]
+
 pub mod clocks;
 pub mod course;
 pub mod example;

@@ -27,6 +27,8 @@
 //!
 //! Anything that the first screen does not need is a [`Feature`], which is installed when its code has loaded.
 
+#![allow(missing_docs, reason = "above the core, a comment says only what the name cannot")]
+
 pub mod drawing;
 mod effect;
 mod environment;

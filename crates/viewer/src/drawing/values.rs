@@ -16,7 +16,6 @@ const MAX_MARKS: usize = 128;
 
 /// The colour of a mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "each variant is the name of a colour")]
 pub enum Hue {
     Blue,
     Red,
@@ -30,7 +29,6 @@ pub enum Hue {
 
 /// The shape of a mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "each variant is the name of a shape")]
 pub enum Outline {
     Square,
     Triangle,
