@@ -26,7 +26,7 @@ const CORE: [&str; 8] = [
 ];
 
 /// Packages that only build and check the others.
-const BUILD_TOOLS: [&str; 2] = ["crates/xtask/", "crates/bundler/"];
+const BUILD_TOOLS: [&str; 3] = ["crates/xtask/", "crates/tidy/", "crates/bundler/"];
 
 /// The folder with the translations.
 const TRANSLATIONS: &str = "static/languages/";

@@ -12,13 +12,13 @@ use crate::browser;
 use crate::changes::Changes;
 use crate::context::Context;
 use crate::invocation::Invocation;
+use crate::licences;
 use crate::node;
 use crate::packages::WASM_TARGET;
 use crate::programs::{self, CHROMIUM, FIREFOX, NOTO_SANS, PROMTOOL, Program, WEBKIT};
 use crate::report::Report;
 use crate::site::{self, BackgroundBuild, Profile};
 use crate::swarm;
-use crate::tidy;
 use crate::tools;
 use crate::trunk;
 use crate::wars;
@@ -240,8 +240,10 @@ fn select_checks(names: &[String], suite: Suite) -> Result<Vec<Check>> {
 /// The advice to print when a failed program, such as clippy, has already printed its own errors.
 const SEE_ABOVE: &str = "The places are named above.";
 
-fn check_tidy(context: &Context) -> Result<()> {
-    tidy::tidy(&context.project)
+/// Checks the notices of libraries, and the house rules.
+pub(crate) fn check_tidy(context: &Context) -> Result<()> {
+    licences::check(&context.project)?;
+    Invocation::cargo(&context.project).args(["run", "-p", "ringside-tidy"]).run(SEE_ABOVE)
 }
 
 fn check_format(context: &Context) -> Result<()> {

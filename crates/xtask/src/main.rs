@@ -1,9 +1,8 @@
 //! `cargo xtask`: the build, the checks and the benchmarks of Ringside, in one program that needs only
 //! cargo.
 //!
-//! It does not depend on the store; it starts other programs (cargo, node, browsers), and it
-//! reads the project's files to check the house rules. Every error is one or two sentences that say
-//! what is wrong and what to do, so that no bare `?` passes on an error of the system.
+//! It does not depend on the store; it starts other programs: cargo, node and browsers. Every error is one or two
+//! sentences that say what is wrong and what to do, so that no bare `?` passes on an error of the system.
 
 mod arguments;
 mod bench;
@@ -27,7 +26,6 @@ mod rustc_wrapper;
 mod serve;
 mod site;
 mod swarm;
-mod tidy;
 mod times;
 mod tools;
 mod trunk;
@@ -64,7 +62,7 @@ fn run(arguments: &Arguments) -> Result<bool> {
         Task::Bench(options) => bench::bench(&context, options)?,
         Task::Picture => picture::picture(&context)?,
         Task::Licences => licences::write(&context.project)?,
-        Task::Tidy => tidy::tidy(&context.project)?,
+        Task::Tidy => checks::check_tidy(&context)?,
     }
     Ok(true)
 }

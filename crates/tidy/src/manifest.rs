@@ -3,7 +3,7 @@
 use toml::Table;
 
 use super::Finding;
-use crate::project::TextFile;
+use crate::files::TextFile;
 
 /// Finds a member that does not inherit the workspace's lints.
 pub(super) fn check(file: &TextFile) -> Vec<Finding> {
@@ -32,7 +32,7 @@ pub(super) fn member(file: &TextFile) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tidy::file;
+    use crate::file;
 
     #[test]
     fn a_member_with_the_lints_passes() {

@@ -3,7 +3,7 @@
 //! The length of functions is clippy's: `too-many-lines-threshold` in each clippy.toml.
 
 use super::Finding;
-use crate::project::TextFile;
+use crate::files::TextFile;
 
 /// The most lines that a file may have.
 const LINES_MAX: usize = 600;
@@ -22,7 +22,7 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tidy::file;
+    use crate::file;
 
     #[test]
     fn a_file_may_have_600_lines() {

@@ -3,7 +3,7 @@
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
 use super::TEXT_MACROS;
-use crate::project::TextFile;
+use crate::files::TextFile;
 
 /// The public fields of the core crates that contain a retired word. They are released, and a field cannot have an alias.
 const RELEASED_FIELDS: [&str; 6] =

@@ -1,8 +1,8 @@
 //! Broken links in Markdown files: a missing file, or a missing heading.
 
 use super::Finding;
+use crate::files::TextFile;
 use crate::markdown::{anchor_of, resolve};
-use crate::project::TextFile;
 
 /// Finds the broken relative links. `exists` says whether the project has a file or folder.
 pub(super) fn check(files: &[TextFile], exists: impl Fn(&str) -> bool) -> Vec<Finding> {
@@ -59,7 +59,7 @@ fn has_heading(page: &TextFile, anchor: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tidy::file;
+    use crate::file;
 
     #[test]
     fn missing_files_and_headings_are_found() {

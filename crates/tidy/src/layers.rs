@@ -10,7 +10,7 @@ use std::iter::Peekable;
 use proc_macro2::{Delimiter, Ident, TokenStream, TokenTree, token_stream};
 
 use super::Finding;
-use crate::project::TextFile;
+use crate::files::TextFile;
 
 /// A crate whose top-level modules are ordered into layers.
 struct LayeredCrate {
@@ -118,7 +118,7 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
     };
     let layer = layered_crate.layer_of(&module);
     if layered_crate.row_of(layer).is_none() {
-        let message = format!("{layer} is in no layer: add it to the table in tidy/layers.rs.");
+        let message = format!("{layer} is in no layer: add it to the table in tidy's layers.rs.");
         return vec![Finding::new(file, 1, message)];
     }
     let Ok(tokens) = file.text.parse::<TokenStream>() else {
@@ -187,8 +187,8 @@ impl LayeredCrate {
             let root_item_note =
                 if is_layer { "" } else { &format!(", an item of {}.rs", self.root) };
             return Some(format!(
-                "{own_layer} may not use {first_segment}{root_item_note}: the layers are in docs/code-map.md and in xtask's \
-                 tidy/layers.rs."
+                "{own_layer} may not use {first_segment}{root_item_note}: the layers are in docs/code-map.md and in tidy's \
+                 layers.rs."
             ));
         }
         let is_in_picture = |path: &[String]| path.iter().any(|segment| segment == PICTURE);
@@ -337,7 +337,7 @@ fn is_comma(token: &TokenTree) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tidy::file;
+    use crate::file;
 
     /// The lines and the first words of the findings in a file.
     fn found(path: &str, text: &str) -> Vec<(usize, String)> {

@@ -11,7 +11,7 @@ use proc_macro2::{TokenStream, TokenTree};
 
 use super::Finding;
 use super::links::prose;
-use crate::project::TextFile;
+use crate::files::TextFile;
 
 /// The retired words and phrases, in lower case, and what to write instead.
 const RETIRED: [(&[&str], &str); 17] = [
@@ -155,7 +155,7 @@ fn words(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tidy::file;
+    use crate::file;
 
     fn lines(path: &str, text: &str) -> Vec<usize> {
         check(&file(path, text)).iter().map(|finding| finding.line).collect()

@@ -4,7 +4,7 @@ use toml::{Table, Value};
 
 use super::Finding;
 use super::manifest::member;
-use crate::project::TextFile;
+use crate::files::TextFile;
 
 /// The crates of the project that each crate may depend on. A crate that is not listed may depend on
 /// none.
@@ -50,8 +50,8 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
         |name: &String| !COMMON.contains(&name.as_str()) && !allowed.contains(&name.as_str());
     let finding = |name: String| {
         let message = format!(
-            "{member} may not depend on {name}: the arrows are in ARCHITECTURE.md and in xtask's \
-             tidy/arrows.rs."
+            "{member} may not depend on {name}: the arrows are in ARCHITECTURE.md and in tidy's \
+             arrows.rs."
         );
         Finding::new(file, line_of(&file.text, &name), message)
     };
@@ -85,7 +85,7 @@ fn line_of(text: &str, name: &str) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tidy::file;
+    use crate::file;
 
     #[test]
     fn an_allowed_dependency_passes() {

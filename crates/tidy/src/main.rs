@@ -4,19 +4,24 @@
 
 mod arrows;
 mod colours;
+mod files;
 mod layers;
 mod length;
 mod links;
 mod manifest;
+// The manual is rendered with the same rules for links.
+#[path = "../../xtask/src/markdown.rs"]
+mod markdown;
 mod portable;
 mod words;
 
 use std::fmt;
+use std::path::Path;
+use std::process::ExitCode;
 
 use anyhow::{Result, bail};
 
-use crate::licences;
-use crate::project::{Project, TextFile};
+use files::TextFile;
 
 /// A place that breaks a house rule.
 #[derive(Debug, Eq, Ord, PartialEq, PartialOrd)]
@@ -50,12 +55,21 @@ const RULES: [fn(&TextFile) -> Vec<Finding>; 7] = [
     words::check,
 ];
 
-/// Checks the notices of libraries, and applies every rule to every text file of the project.
-pub(crate) fn tidy(project: &Project) -> Result<()> {
-    licences::check(project)?;
-    let files = project.text_files()?;
+fn main() -> ExitCode {
+    match tidy() {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            eprintln!("{error}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+/// Applies every rule to every text file of the project.
+fn tidy() -> Result<()> {
+    let files = files::text_files()?;
     let mut findings = check(&files);
-    findings.extend(links::check(&files, |path| project.path(path).exists()));
+    findings.extend(links::check(&files, |path| Path::new(path).exists()));
     for finding in &findings {
         println!("{finding}");
     }

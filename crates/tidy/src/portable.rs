@@ -2,7 +2,7 @@
 //! the browser tests.
 
 use super::Finding;
-use crate::project::TextFile;
+use crate::files::TextFile;
 
 /// The beginnings of paths into a user's folders. In halves, so that this file passes.
 const FOLDERS: [&str; 5] = [
@@ -44,7 +44,7 @@ fn has_path(line: &str, folder: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tidy::file;
+    use crate::file;
 
     #[test]
     fn a_path_into_a_users_folder_is_found() {

@@ -3,7 +3,7 @@
 //! `stylelint` has these rules too, but `tidy` runs without node and npm.
 
 use super::Finding;
-use crate::project::TextFile;
+use crate::files::TextFile;
 
 /// The only stylesheet with the values of colours.
 const TOKENS: &str = "static/styles/tokens.css";
@@ -113,7 +113,7 @@ fn without_urls(value: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tidy::file;
+    use crate::file;
 
     fn lines(css: &str) -> Vec<usize> {
         let findings = check(&file("static/styles/ring.css", css));
