@@ -15,10 +15,8 @@ use ringside_teaching::example::looks_like_example;
 use ringside_teaching::homework::{assignment_name, is_archive};
 
 use super::navigation::open_lab;
-use crate::message::{SettingsMessage, TeachMessage};
+use crate::message::{ExampleMessage, LessonMessage, SettingsMessage, TeachMessage};
 use crate::model::Feature;
-use crate::modes::example::ExampleMessage;
-use crate::modes::lesson::LessonMessage;
 use crate::session::Session;
 use crate::state::history::Origin;
 use crate::state::notice::Notice;
