@@ -160,8 +160,9 @@ fn compile(context: &Context, profile: Profile) -> Result<()> {
     // To split the app, the bundler needs its symbol names and relocations. The bundler removes both afterwards.
     let split_arguments = ["--features=split", "--", "-Clink-arg=--emit-relocs", "-Cstrip=none"];
     let app_build = app_build.args(split_arguments.iter().filter(|_| profile.is_split));
+    // With xtask selected too, cargo keeps the features of their common libraries, and does not compile those again.
     let bundler_build = Invocation::cargo(&context.project)
-        .args(["build", "-p", BUNDLER, "--bin", profile.bundler()])
+        .args(["build", "-p", BUNDLER, "-p", "xtask", "--bin", profile.bundler()])
         .args(["--profile", profile.bundler_profile()])
         .args((!profile.is_split).then_some("--no-default-features"));
     let progress = &*context.progress;
