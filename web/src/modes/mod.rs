@@ -1,4 +1,4 @@
-//! TODO
+//! The screens and panels of the modes that teach, and the gallery of runs.
 
 pub(crate) mod example;
 pub(crate) mod gallery;

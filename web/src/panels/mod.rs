@@ -1,4 +1,4 @@
-//! TODO
+//! The panels beside the picture, and the Find dialog.
 
 pub(crate) mod find;
 pub(crate) mod guarantees;

@@ -1,4 +1,4 @@
-//! The frame of the app: bar, sentence, row of views, panel, menus, notices and help.
+//! The frame of the app: bar, sentence, row of views, controls, timeline, panel, menus, notices and help.
 
 mod bar;
 pub(crate) mod controls;

@@ -1,4 +1,5 @@
-//! TODO
+//! The modes that teach: lessons, incidents, typed examples, puzzles, and Teach. `ringside-teaching` has their content
+//! and their rules, and the [`guide`](crate::guide) says which mode is open.
 
 mod course;
 pub mod example;

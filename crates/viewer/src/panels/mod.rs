@@ -1,4 +1,4 @@
-//! TODO
+//! The panels beside the picture, and the Find dialog.
 
 pub mod find;
 pub mod guarantees;

@@ -1,4 +1,4 @@
-//! Controls of the cluster: the request form, N/R/W, workload, network, faults and mechanisms.
+//! Controls of the cluster: the request form, N/R/W, the faults and the switches.
 
 mod fault_buttons;
 mod quorum;
