@@ -49,6 +49,7 @@ const MAX_KEY_DOTS: usize = 24;
 /// The run at one moment. The session fills the fields up to `replay_progress`. The fields from `log` on are filled by
 /// features, and stay empty until those features are loaded.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Snapshot {
     /// The cluster, the selected key and the selected operation.
     pub frame: Frame,
