@@ -112,3 +112,23 @@ fn a_step_ends_although_the_timers_of_hinted_handoff_run_for_ever() {
     tab.step();
     assert_says(tab.notice(), "Nothing is left to happen");
 }
+
+#[test]
+fn a_hint_whose_node_is_gone_is_not_said_to_be_for_its_receiver() {
+    for departure in ["Remove", "Restart"] {
+        let mut tab = crate::versions::after_the_opening_and_a_write();
+        tab.send(Message::SwitchMechanism(Mechanism::HintedHandoff, true));
+        tab.send(Command::Crash(B));
+        tab.click_write();
+        tab.wait_until(|model| model.snapshot.ring.caption.detail.contains("a hint for B"));
+        tab.act_on(B, departure);
+        tab.wait_until(|model| model.snapshot.ring.caption.headline.contains("delivers its hint"));
+        let detail = tab.model().snapshot.ring.caption.detail.clone();
+        if departure == "Remove" {
+            assert!(detail.starts_with("B is gone, so "), "{detail}");
+            assert_says(detail, "passes its hint to the key’s present replicas.");
+        } else {
+            assert_says(detail, "has kept a write that B had not confirmed.");
+        }
+    }
+}

@@ -170,6 +170,27 @@ fn keeps_hint(lab: &Lab, holder: NodeId, target: NodeId, key: &Key) -> bool {
     holder_view.is_some_and(|view| view.disk.hints().of_key(key).any(|(to, ..)| to == target))
 }
 
+/// Returns the node for which `holder` first kept the hint that it now has for `receiver`: that receiver, or a node that is
+/// gone. A node redirects a hint without an event, so this is `None` if the journal no longer tells.
+fn first_target(lab: &Lab, holder: NodeId, receiver: NodeId, key: &Key) -> Option<NodeId> {
+    let mut delivered_to = Vec::new();
+    let mut gone_target = None;
+    for entry in lab.journal(0..u64::MAX).rev() {
+        let EntryKind::Node { node, event } = &entry.kind else { continue };
+        match event {
+            _ if *node != holder || event.key() != Some(key) => {}
+            Event::HandedOff { target, hint: true, .. } => delivered_to.push(*target),
+            Event::HintKept { target, .. } if delivered_to.contains(target) => {}
+            Event::HintKept { target, .. } if *target == receiver => return Some(receiver),
+            Event::HintKept { target, .. } if lab.faults().is_gone(*target) => {
+                gone_target = gone_target.or(Some(*target));
+            }
+            _ => {}
+        }
+    }
+    gone_target
+}
+
 /// Returns the latest completed step in a repair of `key`, among the steps that `is_relevant` accepts. The search
 /// goes backwards through the journal, and stops at the first entry that `is_recent` rejects.
 pub(super) fn last_repair(
@@ -326,6 +347,12 @@ impl Repair {
             RepairKind::ReadRepairSent | RepairKind::ReadRepaired => {
                 text!("A read has reached replicas that differed.").to_owned()
             }
+            RepairKind::HintKept if from == to => {
+                text!("{to} has become a replica of the key, so it will store the write itself.")
+            }
+            RepairKind::HintKept if lab.faults().is_gone(to) => {
+                text!("{to} is gone, so the hint will go to the key\u{2019}s present replicas.")
+            }
             RepairKind::HintSent | RepairKind::HintKept if lab.cluster().holds_hints() => {
                 text!("In this run, hints are delivered only on request.").to_owned()
             }
@@ -335,9 +362,15 @@ impl Repair {
             RepairKind::HandedOff | RepairKind::NeedlessHandoff => {
                 replica_versions.describe_agreement(lab)
             }
-            RepairKind::HandoffSent => {
-                text!("{from} has kept a write that {to} had not confirmed.")
-            }
+            RepairKind::HandoffSent => match first_target(lab, from, to, &replica_versions.key) {
+                Some(target) if target == to => {
+                    text!("{from} has kept a write that {to} had not confirmed.")
+                }
+                Some(target) => text!(
+                    "{target} is gone, so {from} passes its hint to the key\u{2019}s present replicas."
+                ),
+                None => text!("{from} has kept this write as a hint."),
+            },
             RepairKind::TreesCompared => {
                 text!("They exchange only hashes, until they find the keys that differ.").to_owned()
             }

@@ -374,6 +374,15 @@ impl Claims<'_> {
         } else if let Some(nodes) = parts::<2>(text, "* has kept a write that * had not confirmed.")
         {
             self.headline.contains("delivers its hint") && is_in_headline(nodes[1])
+        } else if let Some([holder]) = parts(text, "* has kept this write as a hint.") {
+            self.headline.contains(&format!("{holder} delivers its hint"))
+        } else if let Some([node, _]) = parts(text, "* has become a replica of the key, so *") {
+            self.headline.contains(" hint") && is_in_headline(node)
+        } else if let Some([gone, _]) =
+            parts(text, "* is gone, so * the key\u{2019}s present replicas.")
+        {
+            self.headline.contains(" hint")
+                && self.in_run(|lab| lab.members().iter().all(|node| node.to_string() != gone))
         } else {
             let [_, node] = parts(text, "The trees of * and * showed that this key differed.")?;
             self.headline.starts_with("Anti-entropy") && is_in_headline(node)
