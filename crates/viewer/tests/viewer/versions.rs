@@ -1,5 +1,7 @@
 //! Versions: vector clocks, conflicts and merges.
 
+use std::collections::BTreeMap;
+
 use ringside_lab::settings::Order;
 use ringside_lab::versions::Lineage;
 use ringside_lab::{Command, Person};
@@ -9,7 +11,7 @@ use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::versions::VersionsMessage;
-use ringside_viewer::{Message, Shortcut};
+use ringside_viewer::{Message, Shortcut, ViewFrame};
 
 use crate::harness::{A, C, E, Tab, assert_says};
 use crate::lecture::{after_one_write, click};
@@ -273,4 +275,31 @@ fn a_read_that_finds_a_delete_names_the_sibling_that_it_misses() {
     click(&mut tab, read, "The read gets nothing, and misses its sibling orange.");
     tab.send(Message::Explain(tab.operation().request));
     assert_says(tab.explanation().reasons.join(" "), "The read missed a sibling");
+}
+
+#[test]
+fn a_branch_keeps_its_lane_whichever_side_writes() {
+    let mut tab = written_on_both_sides();
+    tab.look(ViewKind::Versions);
+    // Each person writes through a node of her own side, so the coordinator tells the branch.
+    let lanes = |tab: &Tab| {
+        let ViewFrame::Versions(frame) = &tab.model().snapshot.view_frame else {
+            panic!("Versions is open")
+        };
+        let scene = tab.scene();
+        let lane = |version: &usize| {
+            let dot = frame.lineage.versions[*version].dot;
+            let card = scene.groups.iter().find(|group| group.key.starts_with(&format!("{dot} ")));
+            (dot.actor.node, card.expect("a sibling is drawn").origin.y < scene.size.height / 2.0)
+        };
+        frame.lineage.current.iter().map(lane).collect::<BTreeMap<_, _>>()
+    };
+    let first_lanes = lanes(&tab);
+    assert_eq!(first_lanes.values().filter(|is_on_top| **is_on_top).count(), 1);
+    for person in [Person::FIRST, Person::SECOND, Person::SECOND, Person::FIRST, Person::FIRST] {
+        tab.send(Message::RequestAs(person, Verb::Put));
+        tab.wait_ms(8_000);
+        assert_eq!(lanes(&tab), first_lanes, "after a write by {person:?}");
+        assert_readable(&tab, "a branch that has grown");
+    }
 }

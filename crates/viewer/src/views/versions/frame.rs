@@ -52,7 +52,7 @@ impl VersionsFrame {
         let lost: Vec<usize> = all().filter(is_lost).collect();
         let front: Vec<usize> = lost.iter().chain(&lineage.current).copied().collect();
         let mut newest = latest(&front);
-        ringside_sorted::sort_few(&mut newest);
+        sort_by_lane(&lineage, &mut newest);
 
         let is_parent = |index: &usize| {
             !front.contains(index)
@@ -97,8 +97,18 @@ impl VersionsFrame {
     }
 }
 
+/// Sorts versions from the top lane to the bottom lane. Of two branches, the one that began first stays on top, however
+/// many versions each of them gets.
+fn sort_by_lane(lineage: &Lineage, versions: &mut [usize]) {
+    ringside_sorted::sort_few_by_key(versions, |version| {
+        let is_off_its_branch = |other| other != *version && !lineage.descends(*version, other);
+        (0..lineage.versions.len()).map(is_off_its_branch).collect::<Vec<bool>>()
+    });
+}
+
 /// Groups versions into generations, oldest first. Each version is in the latest generation that precedes all its descendants.
 fn generations(lineage: &Lineage, mut versions: Vec<usize>) -> Vec<Vec<usize>> {
+    sort_by_lane(lineage, &mut versions);
     let mut generations = Vec::new();
     loop {
         let (older, generation): (Vec<usize>, Vec<usize>) = versions.iter().partition(|index| {
