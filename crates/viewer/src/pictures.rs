@@ -48,7 +48,12 @@ pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
 
 /// Returns what moves on top of the open view's scene at the present moment.
 pub fn moving_layer_of(viewer: &Viewer, scene: &Scene) -> MovingLayer {
-    match &viewer.model().snapshot.view_frame {
+    let snapshot = &viewer.model().snapshot;
+    match &snapshot.view_frame {
+        ViewFrame::Merkle(frame) => {
+            merkle::picture::moving_layer(frame, viewer.lab(), &snapshot.value_marks, scene)
+                .unwrap_or_default()
+        }
         ViewFrame::Gossip(frame) => gossip::picture::moving_layer(frame, viewer.lab(), scene),
         _ => moving_layer_of_ring(viewer, scene),
     }

@@ -1,11 +1,13 @@
 //! The Merkle trees: an exchange from the roots down to the key that is repaired.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use proptest::prelude::RngExt;
 use proptest::test_runner::{RngAlgorithm, TestRng};
 use ringside_lab::{Command, Instant, Person};
-use ringside_viewer::drawing::scene::TextStyle;
+use ringside_viewer::drawing::scene::{Shape, Text, TextStyle};
+use ringside_viewer::pictures::moving_layer_of;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
@@ -436,4 +438,107 @@ fn the_clocks_of_siblings_are_not_drawn_under_a_leaf() {
     tab.send(MerkleMessage::Compare);
     watch_repair(&mut tab);
     assert_eq!(clock_count(&tab), 0);
+}
+
+fn moving_texts(tab: &Tab) -> Vec<Text> {
+    let shapes = moving_layer_of(&tab.viewer, &tab.scene()).shapes.into_iter();
+    shapes
+        .filter_map(|shape| if let Shape::Text(text) = shape { Some(text) } else { None })
+        .collect()
+}
+
+#[test]
+fn each_compared_hash_crosses_from_its_tree_to_its_twin() {
+    let mut tab = in_free_play();
+    lose(&mut tab, Offer::LoseWrite);
+    let trees = merkle(&tab).trees.clone().expect("trees");
+    let still = tab.scene();
+    let hashes = still.texts().map(|(text, _)| text).filter(|text| text.style == TextStyle::Hash);
+    let hashes: Vec<&Text> = hashes.collect();
+    tab.take(Offer::CompareTrees);
+    let mut seen = Vec::new();
+    while !tab.caption().contains("had the newer") {
+        seen.extend(moving_texts(&tab));
+        tab.frame();
+    }
+    let compared = merkle(&tab).trees.clone().expect("trees").nodes;
+    for (index, node) in compared.iter().enumerate().filter(|(_, node)| node.differed.is_some()) {
+        // The two nodes take turns, level by level.
+        let side = usize::from(node.level() % 2);
+        let own = hashes[side * trees.nodes.len() + index];
+        let twin = hashes[(1 - side) * trees.nodes.len() + index];
+        let places: Vec<_> =
+            seen.iter().filter(|text| text.content == own.content).map(|text| text.at).collect();
+        let is_seen_at = |x: f64| places.iter().any(|at| (at.x - x).abs() < 30.0);
+        let way = [own.at.x, f64::midpoint(own.at.x, twin.at.x), twin.at.x];
+        assert!(way.into_iter().all(is_seen_at), "{node:?} was seen at {places:?}");
+    }
+    let is_of_a_tree = |text: &&Text| hashes.iter().any(|hash| hash.content == text.content);
+    let crossed = seen.iter().filter(|text| text.style == TextStyle::Hash);
+    let digests: BTreeSet<_> =
+        crossed.filter(|text| !is_of_a_tree(text)).map(|text| &text.content).collect();
+    assert!(digests.len() <= 1, "only the digest of one key is in no tree: {digests:?}");
+    watch_repair(&mut tab);
+    assert_eq!(moving_texts(&tab), []);
+}
+
+#[test]
+fn a_count_stands_for_the_hashes_of_other_ranges() {
+    let mut tab = in_free_play();
+    tab.send(MerkleMessage::ChoosePair([A, B]));
+    tab.send(MerkleMessage::Compare);
+    tab.wait_ms(300);
+    let texts: Vec<String> = moving_texts(&tab).into_iter().map(|text| text.content).collect();
+    let root = merkle(&tab).trees.as_ref().expect("trees").root().hashes[0];
+    assert_eq!(texts, [format!("{:03x}", root >> 52), "+1 hash →".to_owned()]);
+}
+
+#[test]
+fn an_exchange_that_a_fault_cuts_short_stays_with_its_reason() {
+    let faults = [
+        (Command::Crash(A), "A crashed, so the exchange was abandoned."),
+        (Command::Wipe(A), "A crashed, so the exchange was abandoned."),
+        (Command::Crash(C), "C was down, so the exchange was abandoned."),
+        (Command::Isolate(C), "Its message did not get across the partition."),
+    ];
+    for (fault, reason) in faults {
+        let mut tab = in_free_play();
+        lose(&mut tab, Offer::LoseWrite);
+        tab.take(Offer::CompareTrees);
+        tab.wait_until(|model| model.snapshot.caption.headline.contains("to level 1"));
+        tab.send(fault);
+        for _ in 0..100 {
+            assert!(merkle(&tab).is_compared(), "{reason}: {}", tab.caption());
+            every_view_caption_agrees_with_its_picture(&tab.model());
+            tab.wait_ms(200);
+        }
+        assert_says(tab.caption(), reason);
+        assert_says(tab.scene().description, "hashes compared");
+    }
+}
+
+#[test]
+fn a_repair_by_a_read_is_named() {
+    let mut tab = in_free_play();
+    lose(&mut tab, Offer::LoseWrite);
+    let value = tab.values_at(A).remove(0);
+    tab.click_read();
+    tab.wait_ms(15_000);
+    let named = format!("Read repair gave C {value}, so its hashes changed.");
+    assert!(tab.caption().starts_with(&named), "{}", tab.caption());
+    every_view_caption_agrees_with_its_picture(&tab.model());
+}
+
+#[test]
+fn the_range_is_marked_and_its_new_replica_is_named() {
+    let mut tab = in_free_play();
+    crate::ring::assert_shows(&tab, &["range"]);
+    assert_says(tab.scene().description, "The range reaches from 11% to 31% of the way");
+    assert!((0.11..0.31).contains(&tab.cluster().key.expect("a key").position));
+    tab.send(Message::AddNode);
+    tab.wait_until(|model| model.snapshot.caption.headline == "F replaces C for this range.");
+    every_view_caption_agrees_with_its_picture(&tab.model());
+    tab.wait_ms(10_000);
+    tab.act_on(ringside_lab::NodeId(5), "Leave");
+    tab.wait_until(|model| model.snapshot.caption.headline == "C replaces F for this range.");
 }

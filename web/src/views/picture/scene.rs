@@ -43,7 +43,7 @@ pub(crate) fn ScenePicture(
         <div ref={room} class="scene">
             if let Some(drawn) = &drawn {
                 { drawn.svg() }
-                if drawn.scene.ring.is_some() {
+                if drawn.scene.has_moving_layer() {
                     <FlyingMessages {source} drawn={drawn.clone()} playing={*playing} />
                 }
                 if !drawn.scene.arrow_buttons.is_empty() {

@@ -4,12 +4,14 @@
 //! differ. There is one tree for each range of the ring that both nodes replicate. The two nodes are the exchange's
 //! *ends*. A *bucket* is the set of keys under one leaf of a tree. A `*Frame` type is a snapshot that the view draws.
 
+mod crossing;
 mod difference;
 mod present;
 mod shown;
 mod trees;
 
 pub use crate::observers::merkle::{ExchangeEnding, Fate};
+pub use crossing::{Cargo, Crossing, crossing};
 pub use difference::Difference;
 pub(crate) use difference::{keys_that_differ, replicas_that_differ};
 pub use present::current_merkle_trees;

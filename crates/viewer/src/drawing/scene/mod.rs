@@ -19,6 +19,7 @@ pub use text::{Align, Text, TextColour, TextStyle};
 
 use super::values::ValueMarks;
 use super::{Point, svg_point};
+use crate::views::merkle::picture::HashPlaces;
 use crate::views::ring::picture::{PlacedMessage, RingLayout};
 
 /// The size of a scene.
@@ -120,6 +121,8 @@ pub struct Scene {
     pub arrow_buttons: Vec<ArrowButton>,
     /// The hashes of the left Merkle tree, each with its number, for a question that is answered by a tap.
     pub hashes: Vec<(u32, Rect)>,
+    /// The nodes of two Merkle trees, between which the messages of an exchange cross.
+    pub(crate) hash_places: Vec<HashPlaces>,
     /// The ring on which the app animates messages, if the scene has one.
     pub ring: Option<Rc<RingLayout>>,
     /// The bars that fill while a node's suspicion grows, each as that node and the bar's left end.
@@ -140,11 +143,17 @@ impl Scene {
             event_buttons: Vec::new(),
             arrow_buttons: Vec::new(),
             hashes: Vec::new(),
+            hash_places: Vec::new(),
             ring: None,
             suspicion_bars: Vec::new(),
             is_animated: false,
             reserved_areas: Vec::new(),
         }
+    }
+
+    /// Whether messages can move over this scene, in a [`MovingLayer`].
+    pub fn has_moving_layer(&self) -> bool {
+        self.ring.is_some() || !self.hash_places.is_empty()
     }
 
     /// Lists the texts, each with the area that it covers in the scene.

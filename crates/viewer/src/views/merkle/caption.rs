@@ -6,7 +6,9 @@ use ringside_lab::merkle::{
 };
 use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
-use ringside_lab::{ClientId, Endpoint, InFlight, Lab, Loss, MessageKind, NodeId};
+use ringside_lab::{
+    ClientId, Endpoint, EntryKind, InFlight, Intervention, Lab, Loss, MessageKind, NodeId,
+};
 use ringside_language::{count, text};
 
 use super::{MerkleFrame, can_compare, end_that_is_down};
@@ -28,9 +30,13 @@ pub(super) fn caption(frame: &MerkleFrame, lab: &Lab) -> Caption {
         );
     };
     let subject = Subject { lab, frame, shown, trees };
-    match &shown.summary {
-        Some(exchange) => subject.of_exchange(exchange),
-        None => subject.of_write().unwrap_or_else(|| subject.of_trees()),
+    match (&shown.summary, &frame.cause) {
+        (Some(exchange), _) => subject.of_exchange(exchange),
+        (None, Some(cause)) if frame.do_roots_differ() => {
+            Caption::new(subject.of_trees().headline, cause.describe())
+        }
+        (None, Some(cause)) => Caption::new(cause.describe(), subject.describe_equal_roots()),
+        (None, None) => subject.of_write().unwrap_or_else(|| subject.of_trees()),
     }
 }
 
@@ -184,7 +190,12 @@ impl Subject<'_> {
 
     /// Says that an exchange has failed, and why. Returns `None` if it has not.
     fn of_failure(&self, exchange: &ExchangeFrame) -> Option<Caption> {
+        let summary = exchange.summary.as_ref()?;
         let reason = match exchange.lost_message() {
+            _ if let Some(interruption) = self.describe_interruption(summary) => interruption,
+            Some(ExchangeMessage { to, fate: Fate::Lost(_, Loss::Down), .. }) => {
+                text!("{node} was down, so the exchange was abandoned.", node = to)
+            }
             Some(ExchangeMessage { from, to, fate: Fate::Lost(_, Loss::Cut), .. }) => {
                 if self.lab.sides().iter().any(|side| side.contains(from) != side.contains(to)) {
                     text!("Its message did not get across the partition.").to_owned()
@@ -193,7 +204,7 @@ impl Subject<'_> {
                 }
             }
             Some(_) => text!("One of its messages was lost.").to_owned(),
-            None if exchange.summary.as_ref()?.ended?.1 == ExchangeEnding::Complete => return None,
+            None if summary.ended?.1 == ExchangeEnding::Complete => return None,
             None => text!("It was broken off before its end.").to_owned(),
         };
         let [one, other] = exchange.ends;
@@ -203,6 +214,28 @@ impl Subject<'_> {
             b = one.max(other)
         );
         Some(Caption::new(headline, reason))
+    }
+
+    /// Names the crash or the switch that has made the initiator forget an exchange.
+    fn describe_interruption(&self, exchange: &ExchangeSummary) -> Option<String> {
+        let (ended_at, ExchangeEnding::Interrupted) = exchange.ended? else { return None };
+        let mut changes = self.lab.interventions().filter(|entry| entry.at == ended_at);
+        changes.find_map(|entry| match &entry.kind {
+            EntryKind::Intervention(Intervention::Crash(node) | Intervention::Wipe(node))
+                if *node == exchange.ends[0] =>
+            {
+                Some(text!("{node} crashed, so the exchange was abandoned."))
+            }
+            EntryKind::Intervention(Intervention::Settings(settings))
+                if !settings.anti_entropy.on =>
+            {
+                Some(
+                    text!("Anti-entropy was switched off, so the exchange was abandoned.")
+                        .to_owned(),
+                )
+            }
+            _ => None,
+        })
     }
 
     /// Returns the caption for an exchange that has repaired a node which cannot compare its tree with another replica.

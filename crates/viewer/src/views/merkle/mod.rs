@@ -5,6 +5,7 @@
 //! an exchange, which keeps that exchange in the view while it runs.
 
 mod caption;
+mod cause;
 mod lost_write;
 pub(crate) mod picture;
 mod ripple;
@@ -16,8 +17,8 @@ use std::rc::Rc;
 
 use ringside_lab::frame::KeyFrame;
 use ringside_lab::merkle::{
-    self, Difference, ExchangeFrame, ExchangeSummary, ShownTrees, WriteProgress,
-    current_merkle_trees, exchanges, write_progress,
+    self, Difference, ExchangeEnding, ExchangeFrame, ExchangeSummary, Fate, ShownTrees,
+    WriteProgress, current_merkle_trees, exchanges, write_progress,
 };
 use ringside_lab::ring::{Topic, can_arrive};
 use ringside_lab::story::Trigger;
@@ -31,6 +32,7 @@ use crate::model::{Feature, Snapshot, ViewFrame};
 use crate::session::{Arrival, Change, Goal, Session};
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
+pub use cause::Cause;
 use ripple::Ripples;
 
 /// How far ahead to search for the next step of an exchange, in virtual time.
@@ -49,6 +51,8 @@ pub struct MerkleFrame {
     pub earlier_hashes: [Vec<(u32, u64)>; 2],
     /// The user's write, while no exchange is shown.
     pub write: Option<ShownWrite>,
+    /// What else has last changed the trees, or chosen them.
+    pub cause: Option<Cause>,
     /// The selected key.
     pub selected_key: String,
     /// The pairs of that key's replicas.
@@ -203,7 +207,8 @@ impl Merkle {
     }
 }
 
-/// Returns the pair's exchange since the last action, preferring one that repaired something. Traffic soon outdates an exchange.
+/// Returns the pair's exchange since the last action, or the exchange that this action has cut short. It prefers one that
+/// repaired something. Traffic soon outdates an exchange.
 fn current_exchange(
     session: &Session,
     pair: [NodeId; 2],
@@ -214,6 +219,11 @@ fn current_exchange(
     let last_request = session.selected_operation().map(|operation| operation.invoked);
     let last_action = lab.commands().last().map(|(at, _)| *at).max(last_change).max(last_request);
     let is_current = |summary: &&ExchangeSummary| {
+        if last_change == last_action
+            && last_change.is_some_and(|at| is_cut_short(lab, summary, at))
+        {
+            return !lab.workload().on || !session.is_playing();
+        }
         // An exchange that is not slowed down would only flash.
         if lab.is_under_way(summary.id) {
             return !session.is_playing()
@@ -226,6 +236,22 @@ fn current_exchange(
     let of_pair =
         recent.iter().filter(|summary| pair.iter().all(|node| summary.ends.contains(node)));
     of_pair.filter(is_current).min_by_key(|summary| !summary.has_repaired).map(|summary| summary.id)
+}
+
+/// Whether an exchange was running at the time of a change, and has failed or must fail since.
+fn is_cut_short(lab: &Lab, summary: &ExchangeSummary, changed_at: Instant) -> bool {
+    let has_lost_a_message = || {
+        let lost =
+            merkle::exchange(lab, summary.id, None).and_then(|shown| shown.lost_message().copied());
+        lost.is_some_and(|lost| matches!(lost.fate, Fate::Lost(at, _) if at >= changed_at))
+    };
+    match summary.ended {
+        _ if summary.began_at > changed_at => false,
+        Some((at, ExchangeEnding::Interrupted)) => at >= changed_at,
+        Some((at, _)) if at < changed_at => false,
+        _ if lab.is_under_way(summary.id) => !can_compare(lab, summary.ends),
+        _ => has_lost_a_message(),
+    }
 }
 
 /// Begins an exchange between the two shown nodes, and plays it.
@@ -364,6 +390,7 @@ impl Feature for Merkle {
             ripple_levels: [0; 2],
             earlier_hashes: Default::default(),
             write: None,
+            cause: None,
             selected_key,
             pairs: snapshot.frame.key.as_ref().map(replica_pairs).unwrap_or_default(),
             chosen_exchange: self.chosen_exchange,
@@ -377,8 +404,9 @@ impl Feature for Merkle {
         } else if matches!(snapshot.ring.topic, Topic::Repair(_)) {
             // Another node or mechanism changes the trees, and the ring's caption says which.
             snapshot.action_at = Some(lab.now());
-        } else {
-            frame.write = frame.trees.as_ref().and_then(|trees| shown_write(lab, snapshot, trees));
+        } else if let Some(trees) = &frame.trees {
+            frame.cause = Cause::of(lab, snapshot, trees);
+            frame.write = shown_write(lab, snapshot, trees).filter(|_| frame.cause.is_none());
         }
         self.ripples.apply(session, &mut frame);
         if frame.ripple_levels == [0; 2]

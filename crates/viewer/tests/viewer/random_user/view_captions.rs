@@ -282,6 +282,8 @@ fn of_merkle(text: &str, frame: &MerkleFrame, snapshot: &Snapshot) -> Option<boo
             are_ends(ends) && trees.root().differed == Some(false)
         } else if let Some(is_true) = of_receipt(text, frame, snapshot) {
             is_true
+        } else if let Some(is_true) = of_cause(text, trees, snapshot) {
+            is_true
         } else if text.starts_with("One leaf of each tree") {
             trees.ends.iter().all(|node| has_write(&node.to_string()) == Some(true))
         } else if let Some([node]) =
@@ -302,6 +304,31 @@ fn of_merkle(text: &str, frame: &MerkleFrame, snapshot: &Snapshot) -> Option<boo
             return of_exchange(text, shown, trees);
         },
     )
+}
+
+/// Checks a sentence about a read repair of one of the trees, or about other replicas of their range.
+fn of_cause(text: &str, trees: &ShownTrees, snapshot: &Snapshot) -> Option<bool> {
+    let replicas = &snapshot.frame.key.as_ref()?.replicas;
+    let is_replica =
+        |name: &String| replicas.iter().any(|replica| replica.node.to_string() == *name);
+    Some(if let Some([repaired]) = parts(text, "Read repair *, so its hashes changed.") {
+        let read = snapshot.frame.operation.as_ref()?;
+        let mut repairs = read.repairs.iter().filter(|repair| trees.ends.contains(&repair.replica));
+        repairs.any(|repair| {
+            let value = repair.versions.first().and_then(|version| version.value.as_deref());
+            let node = repair.replica;
+            let with_value = format!("gave {node} {}", short_value(value.unwrap_or_default()));
+            repair.changed && (repaired == with_value || repaired == format!("has updated {node}"))
+        })
+    } else if let Some([former]) = parts(text, "This range is no longer on *.") {
+        !items(former).iter().any(is_replica)
+    } else if let Some([new]) = parts(text, "This range is now on * too.") {
+        items(new).iter().all(is_replica)
+    } else {
+        let [new, former] = parts(text, "* replaces * for this range.")
+            .or(parts(text, "* replace * for this range."))?;
+        items(new).iter().all(is_replica) && !items(former).iter().any(is_replica)
+    })
 }
 
 /// Checks a sentence that says which node has repaired which.

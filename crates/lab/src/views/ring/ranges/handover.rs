@@ -45,6 +45,13 @@ pub struct Transfer {
     pub to: NodeId,
 }
 
+/// The replicas that a key has lost and gained.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReplicaChange {
+    pub former: Vec<NodeId>,
+    pub new: Vec<NodeId>,
+}
+
 impl Handover {
     /// Returns the share of the ring that gets another owner, from 0 to 1.
     pub fn share(&self) -> f64 {
@@ -66,16 +73,37 @@ pub fn last_member_change(lab: &Lab) -> Option<MemberChange> {
     })
 }
 
-/// Compares the ring of the present members with the node of a change and without it.
-pub fn handover(lab: &Lab, change: MemberChange) -> Handover {
+/// Returns the ring of the present members before a change and after it.
+fn rings_around(lab: &Lab, change: MemberChange) -> [Ring; 2] {
     let cluster = lab.cluster();
     let mut others = cluster.ring().nodes().to_vec();
     others.retain(|node| *node != change.node);
     let without = cluster.partitioning().ring(others.iter().copied());
     let with = cluster.partitioning().ring(others.iter().copied().chain([change.node]));
-    let (before, after) = if change.joins { (without, with) } else { (with, without) };
+    if change.joins { [without, with] } else { [with, without] }
+}
+
+/// Returns what a change has done to the replicas of a key, or `None` if they are the same or the change is not complete.
+pub fn replica_change(lab: &Lab, change: MemberChange, key: &str) -> Option<ReplicaChange> {
+    let cluster = lab.cluster();
+    let key = lab.key(key);
+    let [before, after] = rings_around(lab, change)
+        .map(|ring| ring.preference_list(key.position(), cluster.quorum().n()));
+    let only_in = |one: &[NodeId], other: &[NodeId]| {
+        one.iter().copied().filter(|node| !other.contains(node)).collect()
+    };
+    let change = ReplicaChange { former: only_in(&before, &after), new: only_in(&after, &before) };
+    let is_change = !(change.former.is_empty() && change.new.is_empty());
+    (is_change && cluster.preference_list(&key) == after).then_some(change)
+}
+
+/// Compares the ring of the present members with the node of a change and without it.
+pub fn handover(lab: &Lab, change: MemberChange) -> Handover {
+    let [before, after] = rings_around(lab, change);
+    let other_count =
+        lab.cluster().ring().nodes().iter().filter(|node| **node != change.node).count();
     // Of n (n + 1) consecutive hashes, only n have the same remainder by n and by n + 1.
-    let modulo_share = others.len() as f64 / (others.len() + 1) as f64;
+    let modulo_share = other_count as f64 / (other_count + 1) as f64;
     Handover {
         change,
         transfers: transfers(&before, &after),

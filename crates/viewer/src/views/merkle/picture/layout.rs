@@ -82,7 +82,8 @@ impl<'trees> Paths<'trees> {
         let children =
             [self.trees.node(2 * parent.number)?, self.trees.node(2 * parent.number + 1)?];
         let is_open = if self.is_exchange {
-            children[0].differed.is_some()
+            // The children are drawn while their hashes are still on the way.
+            parent.differed == Some(true)
         } else {
             self.is_selected(parent)
         };

@@ -4,13 +4,15 @@
 //! tree, and 1 for the right. "Node" means a node of a tree. `ValueMarks` gives each stored value a colour
 //! and a shape. The `try_*` methods of `Scene` draw only if there is room.
 
+mod crossing;
 mod layout;
+mod range;
 
 use ringside_lab::frame::VersionFrame;
 use ringside_lab::merkle::{
-    DifferingKeyFrame, ExchangeFrame, Fate, SMALL_TREE_DEPTH, ShownNode, ShownTrees, WriteProgress,
+    DifferingKeyFrame, ExchangeFrame, SMALL_TREE_DEPTH, ShownNode, ShownTrees, WriteProgress,
 };
-use ringside_lab::{Lab, MessageKind, NodeId};
+use ringside_lab::{Lab, NodeId};
 use ringside_language::{count, text};
 
 use crate::drawing::scene::{Align, Paint, Rect, Scene, Size, Text, TextStyle};
@@ -18,6 +20,8 @@ use crate::drawing::values::ValueMarks;
 use crate::drawing::{Curve, Point, svg_point};
 use crate::format;
 use crate::views::merkle::MerkleFrame;
+use crate::views::ring::picture::top_turn;
+pub(crate) use crossing::{HashPlaces, moving_layer};
 use layout::{BOX_HEIGHT, BOX_WIDTH, Placed};
 
 /// The distance from the top of the scene to the roots.
@@ -80,12 +84,18 @@ pub(crate) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
         Text::new(TextStyle::Huge, Point::new(size.width / 2.0, TOP_MARGIN), sign(differs))
             .bad_if(differs),
     );
-    if let Some(summary) = &exchange.summary {
-        picture.draw_repairs(&mut scene);
-        let flight = lab.in_flight().find(|flight| flight.request == summary.id);
-        picture.draw_message(&mut scene, flight.map(|flight| flight.progress(lab.now())));
-        scene.is_animated = lab.is_under_way(summary.id);
+    picture.draw_repairs(&mut scene);
+    if let Some(lost) = exchange.lost_message() {
+        draw_label(&mut scene, text!("lost"), Paint::Warning, picture.side_of(lost.from), 0.5);
     }
+    if let Some(range) = &exchange.trees {
+        range::draw_range(
+            &mut scene,
+            exchange.ranges[range.index].bounds,
+            top_turn(lab.scenario()),
+        );
+    }
+    scene.hash_places = picture.nodes.iter().map(|placed| picture.places(placed)).collect();
     picture.draw_clocks(&mut scene);
     scene
 }
@@ -93,6 +103,14 @@ pub(crate) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
 impl Picture<'_> {
     fn position(&self, side: usize, placed: &Placed<'_>) -> Point {
         self.roots[side].moved(placed.at.x, placed.at.y)
+    }
+
+    fn places(&self, placed: &Placed<'_>) -> HashPlaces {
+        HashPlaces {
+            number: placed.node.number,
+            hashes: [0, 1].map(|side| self.position(side, placed)),
+            values: [0, 1].map(|side| self.value_position(side, placed)),
+        }
     }
 
     fn side_of(&self, node: NodeId) -> usize {
@@ -185,13 +203,10 @@ impl Picture<'_> {
             _ if self.is_skipped(placed) => Paint::Shade,
             _ => Paint::Sign,
         };
-        scene.rect(paint, Rect::new(at, width, BOX_HEIGHT), 7.0);
-        scene.hashes.extend(
-            (side == 0).then(|| (node.number, Rect::new(at, width, BOX_HEIGHT).grown(5.0))),
-        );
-        let hash =
-            short_hash(node.hashes[side], if is_leaf && self.has_slim_leaves() { 2 } else { 3 });
-        scene.text(Text::new(TextStyle::Hash, at, hash).inverse_if(paint == Paint::Ink));
+        let area = Rect::new(at, width, BOX_HEIGHT);
+        let digits = if is_leaf && self.has_slim_leaves() { 2 } else { 3 };
+        draw_hash_box(scene, paint, area, node.hashes[side], digits);
+        scene.hashes.extend((side == 0).then(|| (node.number, area.grown(5.0))));
         // The mark stands at the corner that faces away from the parent.
         let corner = at.moved(
             if node.number.is_multiple_of(2) { -0.3 } else { 0.3 } * width,
@@ -293,18 +308,6 @@ impl Picture<'_> {
             .moved(0.0, KEY_OFFSET + 22.0 + if has_two_lines { LINE_HEIGHT } else { 0.0 })
     }
 
-    /// Returns the way of a leaf's key from one tree to the other, below the keys of the other leaves.
-    fn repair_path(&self, leaf: &Placed<'_>, from_side: usize) -> Curve {
-        let [from, to] =
-            [from_side, 1 - from_side].map(|side| self.value_position(side, leaf).moved(0.0, 12.0));
-        let inset = 16.0_f64.copysign(to.x - from.x);
-        Curve([
-            from.moved(inset, 0.0),
-            from.towards(to, 0.5).moved(0.0, 40.0),
-            to.moved(-inset, 0.0),
-        ])
-    }
-
     /// Lists the drawn leaves whose key was found to differ.
     fn differing_leaves(&self) -> impl Iterator<Item = (&Placed<'_>, &DifferingKeyFrame)> {
         self.nodes.iter().filter_map(|leaf| {
@@ -318,51 +321,10 @@ impl Picture<'_> {
         for (leaf, key) in self.differing_leaves() {
             for (receiver, ..) in key.deliveries.iter().filter(|(.., changed)| *changed) {
                 let path @ Curve([_, bend, to]) =
-                    self.repair_path(leaf, 1 - self.side_of(*receiver));
+                    repair_path(self.places(leaf).values, 1 - self.side_of(*receiver));
                 scene.path(Paint::Line, path.path());
                 scene.arrow_head(Paint::Strong, bend, to);
             }
-        }
-    }
-
-    /// Draws the exchange's last message, if it is lost or has come this share of its way.
-    fn draw_message(&self, scene: &mut Scene, progress: Option<f64>) {
-        let Some(message) = self.exchange.messages.last() else { return };
-        let is_lost = matches!(message.fate, Fate::Lost(..));
-        let Some(progress) = progress.or(is_lost.then_some(0.5)) else { return };
-        let from_side = self.side_of(message.from);
-        let label = match message.kind {
-            _ if is_lost => text!("lost").to_owned(),
-            MessageKind::TreeHashes if message.payload.hashes == 0 => text!("equal").to_owned(),
-            MessageKind::TreeHashes => text!("hashes").to_owned(),
-            MessageKind::TreeKeys => text!("keys").to_owned(),
-            _ => {
-                for (leaf, key) in self.differing_leaves() {
-                    let sent = &key.held_now[usize::from(message.from == self.exchange.ends[1])];
-                    let path = self.repair_path(leaf, from_side);
-                    scene.path(Paint::Dotted, path.path());
-                    scene.values(self.marks, &values_of(sent), path.at(progress), 24.0);
-                }
-                return;
-            }
-        };
-        let label =
-            if from_side == 0 { format!("{label} \u{2192}") } else { format!("\u{2190} {label}") };
-        // The message stays in the gap between the trees, so that it covers no hash.
-        let reach = if scene.size.is_narrow() {
-            0.0
-        } else {
-            0.1 * (self.roots[1 - from_side].x - self.roots[from_side].x)
-        };
-        let at = Point::new(scene.size.width / 2.0 + (progress - 0.5) * reach, TOP_MARGIN + 36.0);
-        let text = Text::note(at, label).strong().bad_if(is_lost);
-        if scene.is_free(text.area()) {
-            scene.rect(
-                if is_lost { Paint::Warning } else { Paint::Sign },
-                text.area().grown(5.0),
-                12.0,
-            );
-            scene.text(text);
         }
     }
 
@@ -424,6 +386,36 @@ impl Picture<'_> {
                 ));
             }
         }
+    }
+}
+
+fn draw_hash_box(scene: &mut Scene, paint: Paint, area: Rect, hash: u64, digits: usize) {
+    scene.rect(paint, area, 7.0);
+    let text = Text::new(TextStyle::Hash, area.centre, short_hash(hash, digits));
+    scene.text(text.inverse_if(paint == Paint::Ink));
+}
+
+/// Returns the way of a leaf's key from its place in one tree to the other, below the keys of the other leaves.
+fn repair_path(places: [Point; 2], from_side: usize) -> Curve {
+    let [from, to] = [from_side, 1 - from_side].map(|side| places[side].moved(0.0, 12.0));
+    let inset = 16.0_f64.copysign(to.x - from.x);
+    Curve([from.moved(inset, 0.0), from.towards(to, 0.5).moved(0.0, 40.0), to.moved(-inset, 0.0)])
+}
+
+/// Draws the label of a message that has come this share of its way. It stays in the gap between the trees, so that it
+/// covers no hash.
+fn draw_label(scene: &mut Scene, label: &str, paint: Paint, from_side: usize, progress: f64) {
+    let (label, direction) = match from_side {
+        0 => (format!("{label} \u{2192}"), 1.0),
+        _ => (format!("\u{2190} {label}"), -1.0),
+    };
+    let reach = if scene.size.is_narrow() { 0.0 } else { 0.05 * direction * scene.size.width };
+    let at = Point::new(scene.size.width / 2.0 + (progress - 0.5) * reach, TOP_MARGIN + 36.0);
+    let text = Text::note(at, label).strong().bad_if(paint == Paint::Warning);
+    // A hash that crosses may pass under the label of the others, but a label that stays must hide nothing.
+    if paint != Paint::Warning || scene.is_free(text.area()) {
+        scene.rect(paint, text.area().grown(5.0), 12.0);
+        scene.text(text);
     }
 }
 

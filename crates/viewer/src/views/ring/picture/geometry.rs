@@ -13,7 +13,7 @@ pub struct Circle {
     /// Its radius.
     pub radius: f64,
     /// The turn that is drawn at the top.
-    pub(super) top: f64,
+    pub(crate) top: f64,
 }
 
 impl Circle {
@@ -56,7 +56,7 @@ impl Circle {
 
     /// Returns the SVG path of the clockwise arc between two turns. It has two halves, because one SVG arc cannot form a
     /// full circle.
-    pub(super) fn arc(self, start: f64, end: f64) -> String {
+    pub(crate) fn arc(self, start: f64, end: f64) -> String {
         let [from, middle, to] =
             [start, f64::midpoint(start, end), end].map(|turn| svg_point(self.at(turn)));
         let radii = svg_point(Point::new(self.radius, self.radius));

@@ -106,7 +106,7 @@ impl<'view> LayoutInput<'view> {
         Self {
             ring,
             room,
-            top: if opening::is_opening_scenario(scenario) { opening::TOP_OF_RING } else { 0.0 },
+            top: top_turn(scenario),
             large_nodes,
             named_nodes: &[],
             key_turn: None,
@@ -117,6 +117,11 @@ impl<'view> LayoutInput<'view> {
             caption: None,
         }
     }
+}
+
+/// Returns the turn that every ring of a scenario has at its top.
+pub(crate) fn top_turn(scenario: &Scenario) -> f64 {
+    if opening::is_opening_scenario(scenario) { opening::TOP_OF_RING } else { 0.0 }
 }
 
 impl PlacedNode {

@@ -34,7 +34,7 @@ use ringside_language::text;
 pub use boundary::Boundary;
 pub use geometry::Circle;
 pub use keys::KeyDot;
-pub(crate) use layout::LayoutInput;
+pub(crate) use layout::{LayoutInput, top_turn};
 pub use layout::{PlacedNode, RingLayout};
 pub use messages::PlacedMessage;
 pub use people::{PERSON_OUTLINE, PlacedPerson};
