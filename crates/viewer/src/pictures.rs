@@ -6,6 +6,7 @@ use crate::modes::example::picture::{diagram, history};
 use crate::modes::lesson::picture::illustration;
 use crate::state::view::ViewKind;
 use crate::viewer::Viewer;
+use crate::views::ring::picture::walk::with_motion;
 use crate::views::{gossip, merkle, messages, ring, twins, versions};
 
 /// Lays out the picture of the open view at the present moment, or returns `None` if that view has no scene.
@@ -34,11 +35,13 @@ pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
         ViewFrame::Versions(frame) => versions::picture::draw(frame, marks, size),
         ViewFrame::States(frame) => versions::picture::states::draw(frame, marks, size),
         ViewFrame::Merkle(frame) => merkle::picture::draw(frame, lab, marks, size),
-        ViewFrame::Ranges(frame) => ring::picture::ranges::draw(frame, &model, size),
+        ViewFrame::Ranges(frame) => {
+            with_motion(ring::picture::ranges::draw(frame, &model, size), &model)
+        }
         ViewFrame::Gossip(frame) => gossip::picture::draw(frame, snapshot, lab, size),
         ViewFrame::Twins(frame) => twins::picture::draw(frame, &model, size),
         ViewFrame::Nothing if model.layout.view == ViewKind::Ring => {
-            ring::picture::draw(&model, size)
+            return scene_of_moving_ring(viewer, size);
         }
         ViewFrame::Nothing | ViewFrame::Strips(_) | ViewFrame::Nodes(_) | ViewFrame::Compare(_) => {
             return None;
@@ -62,6 +65,11 @@ pub fn moving_layer_of(viewer: &Viewer, scene: &Scene) -> MovingLayer {
 /// Lays out the Ring view without "Ranges". Unlike [`scene_of`], it is a part of the first download.
 pub fn scene_of_ring(viewer: &Viewer, size: Size) -> Option<Scene> {
     Some(ring::picture::draw(&viewer.model(), size))
+}
+
+/// Like [`scene_of_ring`], but with the motion of the walk.
+pub fn scene_of_moving_ring(viewer: &Viewer, size: Size) -> Option<Scene> {
+    scene_of_ring(viewer, size).map(|scene| with_motion(scene, &viewer.model()))
 }
 
 /// Returns the messages on the ring of a scene at the present moment.

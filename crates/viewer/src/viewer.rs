@@ -83,6 +83,9 @@ impl Viewer {
     /// Handles a message, and builds one new view model.
     pub fn handle(&mut self, message: Message) {
         let is_work_due = matches!(message, Message::Browser(BrowserMessage::Timer(Timer::Work)));
+        if message.is_action() {
+            self.session.end_motion();
+        }
         self.session.post(message);
         self.dispatch();
         if is_work_due {
@@ -98,7 +101,12 @@ impl Viewer {
     /// Several times a second, this also builds a new view model. Call it once for each [`Effect::RequestFrame`].
     pub fn tick(&mut self, now_ms: f64, budget_ms: f64) {
         self.animation.is_frame_requested = false;
+        let was_in_motion = self.session.motion().is_some();
+        self.session.advance_motion(now_ms);
         if self.session.playback.is_paused() {
+            if was_in_motion {
+                self.show_motion_in_a_pause();
+            }
             return;
         }
         let entry_count = self.session.lab().entries_written();
@@ -130,6 +138,19 @@ impl Viewer {
             self.paint();
         }
         self.request_frame_or_timer();
+    }
+
+    fn show_motion_in_a_pause(&mut self) {
+        if self.session.is_view_model_outdated {
+            self.rebuild_model();
+        }
+        self.paint();
+        self.request_frame_or_timer();
+    }
+
+    /// Returns how far the snapshot's motion has come, in milliseconds, or `None` if the picture is still.
+    pub fn motion_elapsed_ms(&self) -> Option<f64> {
+        self.session.motion_elapsed_ms()
     }
 
     /// Adds the time spent painting a frame, in milliseconds, to the average work of a frame.
@@ -192,6 +213,7 @@ impl Viewer {
     /// Completes a seek and the background work of all features at once, so that the run can be exported.
     pub fn finish_work(&mut self) {
         self.session.complete_seek();
+        self.session.end_motion();
         self.dispatch();
         while self.is_any_feature_busy() {
             self.run_feature_work(WORK_BUDGET_MS);
@@ -341,13 +363,14 @@ impl Viewer {
         }
     }
 
-    /// Requests an animation frame while the run advances, and otherwise a timer while a feature has work to do.
+    /// Requests an animation frame while the run advances or a motion plays. In a pause, it starts a timer while a feature
+    /// has work to do.
     fn request_frame_or_timer(&mut self) {
-        if self.session.playback.is_paused() {
-            if self.is_any_feature_busy() {
-                self.session.start_timer(Timer::Work, 0);
-            }
-        } else if !self.animation.is_frame_requested {
+        let is_paused = self.session.playback.is_paused();
+        if is_paused && self.is_any_feature_busy() {
+            self.session.start_timer(Timer::Work, 0);
+        }
+        if (!is_paused || self.session.motion().is_some()) && !self.animation.is_frame_requested {
             self.animation.is_frame_requested = true;
             self.session.emit(Effect::RequestFrame);
         }

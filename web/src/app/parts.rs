@@ -42,7 +42,7 @@ use crate::runs::second_window::second_window;
 use crate::runs::share::share_menu;
 use crate::runtime::{PartCode, Render};
 use crate::views::compare::compare_view;
-use crate::views::ring::ring_with_ranges;
+use crate::views::ring::{moving_ring, ring_with_ranges};
 use crate::views::staleness::{measurements_panel, staleness_view};
 use crate::views::{details_panel, scene_view};
 use crate::widgets::group_pickers;
@@ -52,6 +52,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
     match part {
         Part::Url => lazy!(input: PartCode = feature::<UrlWriter>()),
         Part::Overlays => lazy!(input: PartCode = components(dialogs::overlays)),
+        Part::RingMotion => lazy!(input: PartCode = components(moving_ring)),
         Part::Readings => lazy!(input: PartCode = feature::<Readings>()),
         Part::ModelCheckingResults => lazy!(input: PartCode = both::<Proofs>(panels::proof)),
         Part::Navigation => lazy!(navigation: PartCode = feature::<Navigation>()),

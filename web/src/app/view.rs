@@ -114,7 +114,9 @@ fn picture(runtime: &Runtime, model: &ViewModel) -> Html {
         {
             part(runtime, model, Part::Ranges)
         }
-        ViewKind::Ring => ring(runtime, model),
+        ViewKind::Ring => {
+            runtime.render(Part::RingMotion, model).unwrap_or_else(|| ring(runtime, model))
+        }
         view => part(runtime, model, Part::View(view)),
     }
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_viewer::drawing::scene::{Align, Scene, Shape, Text, TextColour, TextStyle};
+use ringside_viewer::drawing::scene::{Align, Pose, Scene, Shape, Text, TextColour, TextStyle};
 use ringside_viewer::drawing::{Point, svg_number, svg_point};
 use yew::prelude::*;
 
@@ -13,21 +13,44 @@ use crate::widgets::Picture;
 pub(crate) struct GroupProps {
     pub(crate) scene: Rc<Scene>,
     pub(crate) index: usize,
+    /// Its pose in this frame, if it takes part in a motion.
+    pub(crate) pose: Option<Pose>,
 }
 
 impl PartialEq for GroupProps {
     fn eq(&self, other: &Self) -> bool {
-        self.scene.groups[self.index] == other.scene.groups[other.index]
+        let is_same_group = Rc::ptr_eq(&self.scene, &other.scene) && self.index == other.index;
+        self.pose == other.pose
+            && (is_same_group || self.scene.groups[self.index] == other.scene.groups[other.index])
     }
 }
 
 #[component]
-pub(crate) fn Group(GroupProps { scene, index }: &GroupProps) -> Html {
+pub(crate) fn Group(GroupProps { scene, index, pose }: &GroupProps) -> Html {
     let group = &scene.groups[*index];
     let class =
         classes!((!group.key.is_empty()).then_some("slides"), group.is_faded.then_some("is-faded"));
     let style = format!("transform:translate({:.1}px,{:.1}px)", group.origin.x, group.origin.y);
-    html! { <g {class} {style}>{ shapes(&group.shapes) }</g> }
+    // The pose has an element of its own, which the transitions of the group leave alone.
+    html! {
+        <g {class} {style}>
+            if let Some(pose) = pose {
+                <g style={pose_style(*pose)}>{ shapes(&group.shapes) }</g>
+            } else {
+                { shapes(&group.shapes) }
+            }
+        </g>
+    }
+}
+
+fn pose_style(Pose { offset, scale, opacity, traced_length }: Pose) -> String {
+    let [x, y] = [offset.x, offset.y].map(svg_number);
+    // One dash of that length, and then a gap that is longer than any line.
+    let dashes =
+        traced_length.map_or("none".to_owned(), |length| format!("{} 9999", svg_number(length)));
+    format!(
+        "transform:translate({x}px,{y}px) scale({scale:.3});opacity:{opacity:.2};stroke-dasharray:{dashes}"
+    )
 }
 
 pub(crate) fn shapes(shapes: &[Shape]) -> Html {

@@ -136,6 +136,21 @@ pub enum Message {
     View(ViewMessage),
 }
 
+impl Message {
+    /// Whether the user has sent it, and not the browser, a worker or another tab.
+    pub(crate) const fn is_action(&self) -> bool {
+        !matches!(
+            self,
+            Self::Browser(_)
+                | Self::WorkerAnswer(..)
+                | Self::Stored(..)
+                | Self::Url(_)
+                | Self::Host(_)
+                | Self::Notify(_)
+        )
+    }
+}
+
 /// Implements `From<Type> for Message` for each listed `Variant(Type)`, so that a value of that type can be sent
 /// directly.
 macro_rules! impl_from_for_message {

@@ -28,6 +28,7 @@ use crate::panels::why::Why;
 use crate::runs::share::ShareFrame;
 use crate::session::{Remark, Session, shown_values};
 use crate::state::layout::SidePanel;
+use crate::state::motion::Motion;
 use crate::state::offer::Offer;
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::selection::MenuSubject;
@@ -80,6 +81,8 @@ pub struct Snapshot {
     pub alert: Option<String>,
     /// The reads of the selected key by the person chosen in the request form, while that form is open.
     pub client_reads: Option<ClientReads>,
+    /// What the picture explains by its motion now.
+    pub motion: Option<Motion>,
     /// Whether the run keeps up with the chosen speed.
     pub pace: Pace,
     /// Whether the run is too fast to watch. Changes then appear at once, because they would never finish easing in.
@@ -224,6 +227,7 @@ impl Snapshot {
             opening: session.guide.opening_stage(&session.run.timeline),
             alert: session.alert(),
             client_reads,
+            motion: session.motion().cloned(),
             pace: session.pace(),
             is_too_fast: session.is_too_fast_to_watch(),
             skipped_time: session.skipped_time(),

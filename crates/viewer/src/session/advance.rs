@@ -111,7 +111,9 @@ impl Session {
             Playback::Seeking(_) => self.continue_seek(&self.deadline(SEEK_BUDGET_MS)),
             Playback::Replaying(_) => self.continue_replay(&deadline),
             Playback::Measuring(_) => self.continue_measuring(&deadline),
-            Playback::Playing => self.play(now_ms, is_feature_busy, &deadline),
+            Playback::Playing => {
+                self.play(now_ms, is_feature_busy || self.does_time_wait_for_motion(), &deadline);
+            }
         }
         if self.is_time_up() && matches!(self.playback, Playback::Playing | Playback::Measuring(_))
         {

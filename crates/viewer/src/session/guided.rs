@@ -66,7 +66,10 @@ impl Session {
                 }
                 // Only a full schedule refuses a plan. The script then goes on without it.
                 Cue::Execute(command) => _ = self.run.timeline.command(command),
-                Cue::Show(index) => return self.show_story_step(index),
+                Cue::Show(index) => {
+                    self.show_story_step(index);
+                    return self.begin_step_motion(index);
+                }
                 Cue::Stop => return self.set_playback(Playback::Paused),
             }
         }

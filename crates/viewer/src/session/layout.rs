@@ -177,7 +177,7 @@ impl Session {
         let layout = &self.layout;
         let cover = if self.guide.teach_page().is_some() { Part::Teach } else { Part::Puzzles };
         let mut parts = Vec::from_iter(self.guide.is_in_puzzle().then_some(cover));
-        if layout.view != ViewKind::Ring {
+        if !layout.shows_ring() {
             parts.push(Part::View(layout.view));
         }
         parts.extend(layout.shows_ranges().then_some(Part::Ranges));
@@ -194,10 +194,15 @@ impl Session {
         }
         // Once the user has moved the pointer or pressed a key, preload the parts that are likely to be needed soon.
         if self.has_user_interacted {
-            parts.extend([Part::Url, Part::Overlays, Part::ModelCheckingResults]);
+            parts.extend([Part::Url, Part::Overlays, Part::ModelCheckingResults, Part::RingMotion]);
         }
         if self.guide.lesson().is_some() {
-            parts.extend([Part::Lessons, Part::LessonCaption, Part::Illustration]);
+            parts.extend([
+                Part::Lessons,
+                Part::LessonCaption,
+                Part::Illustration,
+                Part::RingMotion,
+            ]);
         }
         parts.extend(layout.panel.map(Part::Panel));
         parts.extend(layout.dialog.map(Part::Dialog));

@@ -12,6 +12,7 @@ mod guided;
 mod headline;
 mod held_messages;
 mod layout;
+mod motion;
 mod notices;
 mod offers;
 mod opening;
@@ -94,6 +95,7 @@ pub struct Session {
     pub(crate) playback: Playback,
     pub(crate) speed: SpeedChoice,
     pacing: Pacing,
+    motion: Option<motion::PlayingMotion>,
     /// The timeline's mark (a notable event) that the user has just jumped to, if any.
     pub(crate) reached_mark: Option<Mark>,
 
@@ -145,6 +147,7 @@ impl Session {
             playback: Playback::Paused,
             speed: storage.get(StorageKey::Speed).and_then(SpeedChoice::parse).unwrap_or_default(),
             pacing: Pacing::default(),
+            motion: None,
             reached_mark: None,
             selection: Selection::default(),
             form: Form::default(),

@@ -205,6 +205,7 @@ impl Session {
             self.url_state.mark_outdated();
         }
         self.slow_tiles = None;
+        self.end_motion();
         self.drop_notice_after(change);
         self.changes.push_back(change);
     }

@@ -44,7 +44,12 @@ pub(crate) enum Arrival {
     /// Explain this operation.
     Explain(RequestId),
     /// Show the story's step with this index, and start playback if `should_play` is set.
-    ShowStoryStep { index: usize, should_play: bool },
+    ShowStoryStep {
+        index: usize,
+        should_play: bool,
+        /// Whether the step comes after the one that was shown.
+        is_ahead: bool,
+    },
 }
 
 /// A seek that is under way.
@@ -159,8 +164,11 @@ impl Session {
             }
             Arrival::Select(request) => _ = self.select_operation(request),
             Arrival::Explain(request) => self.post(Message::Explain(request)),
-            Arrival::ShowStoryStep { index, should_play } => {
+            Arrival::ShowStoryStep { index, should_play, is_ahead } => {
                 self.show_story_step(index);
+                if is_ahead {
+                    self.begin_step_motion(index);
+                }
                 self.set_playing(should_play);
             }
         }

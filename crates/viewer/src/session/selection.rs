@@ -7,6 +7,7 @@ use ringside_language::text;
 use super::Session;
 use crate::message::SelectionMessage;
 use crate::state::layout::SidePanel;
+use crate::state::motion::Motion;
 use crate::state::selection::MenuSubject;
 
 impl Session {
@@ -15,11 +16,15 @@ impl Session {
             SelectionMessage::FilterLog(filter) => self.selection.log_filter = filter,
             SelectionMessage::SetKey(key) => {
                 self.remark = None;
-                if key != self.selection.key {
+                let is_other_key = key != self.selection.key;
+                if is_other_key {
                     self.interrupt_guide();
                 }
                 self.selection.stop_following();
                 self.selection.set_key(key);
+                if is_other_key {
+                    self.begin_ring_motion(Motion::NewKey);
+                }
             }
             SelectionMessage::SelectOperation(request) => {
                 if self.select_operation(request).is_none() {

@@ -2,12 +2,13 @@
 
 use std::rc::Rc;
 
-use ringside_lab::story::{TimedStep, View};
+use ringside_lab::story::{RingDetail, TimedStep, View};
 use ringside_lab::{ClientId, Duration, RequestId};
 
 use super::{Arrival, Goal, Playback, Session};
-use crate::guide::PreparedStory;
+use crate::guide::{PreparedStory, StoryState};
 use crate::state::layout::{ChartSpan, StalenessChart};
+use crate::state::motion::Motion;
 
 /// A selected operation normally stays on screen in later steps of the story. While a workload runs, the operation is
 /// replaced once it is this old, in virtual time.
@@ -42,9 +43,10 @@ impl Session {
 
     /// Seeks to a step of the story, and shows the step on arrival.
     pub(crate) fn seek_story_step(&mut self, index: usize, should_play: bool) {
+        let is_ahead = self.guide.story().and_then(StoryState::step_index) < Some(index);
         let Some(at) = self.guide.skip_to_step(index) else { return };
         self.pacing.forget_progress();
-        self.seek(Goal::Moment(at), Arrival::ShowStoryStep { index, should_play });
+        self.seek(Goal::Moment(at), Arrival::ShowStoryStep { index, should_play, is_ahead });
     }
 
     /// Shows a step: its caption, its view, its key and its operation.
@@ -77,6 +79,16 @@ impl Session {
         self.selection.highlighted = Rc::new(timed_step.definition.look.nodes.clone());
         self.selection.hidden.clone_from(&timed_step.definition.look.hide);
         self.is_view_model_outdated = true;
+    }
+
+    /// Plays the motion of the step that is shown, if it has one.
+    pub(super) fn begin_step_motion(&mut self, index: usize) {
+        let prepared_story = self.guide.story().and_then(StoryState::prepared);
+        let steps = prepared_story.map_or(&[][..], |story| &story.timed_story.steps[..=index]);
+        let Some((step, earlier)) = steps.split_last() else { return };
+        if let Some(motion) = motion_of_step(step, earlier.last()) {
+            self.begin_ring_motion(motion);
+        }
     }
 
     /// Opens the view, and the chart, that a story or a lesson names.
@@ -118,5 +130,18 @@ impl Session {
         }
         let latest = self.run.timeline.latest_ended_operation(step.key.as_deref())?;
         Some((latest, self.run.key_of(latest)?))
+    }
+}
+
+/// Returns the motion of a step that turns to another key, or that reveals the walk. The step of a request has none, because
+/// the walk would hide its votes.
+fn motion_of_step(step: &TimedStep, earlier: Option<&TimedStep>) -> Option<Motion> {
+    let hides_walk = |step: &TimedStep| step.definition.look.hide.contains(&RingDetail::Walk);
+    if step.request.is_some() {
+        None
+    } else if step.key.is_some() && earlier.is_none_or(|earlier| earlier.key != step.key) {
+        Some(Motion::NewKey)
+    } else {
+        (earlier.is_some_and(hides_walk) && !hides_walk(step)).then_some(Motion::Walk)
     }
 }

@@ -79,6 +79,11 @@ impl Layout {
             .take_if(|panel| *panel == SidePanel::Measurements && chart == StalenessChart::Nodes);
     }
 
+    /// Whether the ring is open, with or without its ranges.
+    pub(crate) fn shows_ring(&self) -> bool {
+        self.view == ViewKind::Ring
+    }
+
     /// Whether the ring is open, and shows its ranges.
     pub fn shows_ranges(&self) -> bool {
         self.view == ViewKind::Ring && self.is_ranges_on

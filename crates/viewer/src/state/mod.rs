@@ -9,6 +9,7 @@ pub mod language;
 pub mod layout;
 pub mod lesson;
 pub mod mechanism;
+pub mod motion;
 pub mod notice;
 pub mod offer;
 pub mod pace;

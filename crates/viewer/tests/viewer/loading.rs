@@ -29,12 +29,12 @@ fn the_first_minute_loads_no_panel_no_view_and_one_worker() {
     tab.wait_ms(3_000);
     assert_eq!(
         loaded(&tab),
-        [Part::Url, Part::Readings, Part::Overlays, Part::ModelCheckingResults]
+        [Part::Url, Part::Readings, Part::Overlays, Part::ModelCheckingResults, Part::RingMotion]
     );
     let is_for_other_worker = |effect: &Effect| matches!(effect, Effect::SendToWorker(kind, _) if *kind != WorkerKind::Prover);
     assert!(!tab.effects.iter().any(is_for_other_worker));
     tab.open_panel(SidePanel::Settings);
-    assert_eq!(loaded(&tab)[4..], [Part::Panel(SidePanel::Settings)]);
+    assert_eq!(loaded(&tab)[5..], [Part::Panel(SidePanel::Settings)]);
 }
 
 #[test]

@@ -32,6 +32,7 @@ mod loading;
 mod mechanisms;
 mod merkle;
 mod messages;
+mod motion;
 mod own_values;
 mod partitions;
 mod pictures;

@@ -5,15 +5,17 @@ use std::rc::Rc;
 
 use ringside_viewer::drawing::scene::{MovingLayer, Rect, Scene, Size, TextStyle};
 use ringside_viewer::drawing::svg_number;
-use ringside_viewer::pictures::{moving_layer_of, moving_layer_of_ring, scene_of, scene_of_ring};
+use ringside_viewer::pictures::{
+    moving_layer_of, moving_layer_of_ring, scene_of, scene_of_moving_ring, scene_of_ring,
+};
 use ringside_viewer::{Part, Snapshot, Viewer};
 use web_sys::Element;
 use yew::prelude::*;
 
+use super::groups::Groups;
 use crate::browser::resize_observer::ResizeWatcher;
 use crate::graphics::css_number;
 use crate::runtime::{Painter, Runtime, use_runtime};
-use crate::widgets::Group;
 
 /// The size from which a scene grows with its room, and the least size that it is laid out for.
 const USUAL: Size = Size { width: 800.0, height: 470.0 };
@@ -33,6 +35,8 @@ pub(crate) struct SceneSource {
 impl SceneSource {
     pub(crate) const RING: Self =
         Self { name: "ring", scene: scene_of_ring, moving_layer: moving_layer_of_ring };
+    pub(crate) const MOVING_RING: Self =
+        Self { name: "moving ring", scene: scene_of_moving_ring, ..Self::RING };
     pub(crate) const ANY_VIEW: Self =
         Self { name: "any view", scene: scene_of, moving_layer: moving_layer_of };
 }
@@ -60,11 +64,9 @@ impl PartialEq for DrawnScene {
 
 impl DrawnScene {
     pub(crate) fn svg(&self) -> Html {
-        let groups =
-            self.scene.groups.iter().enumerate().filter(|(_, group)| !group.shapes.is_empty());
         html! {
             <svg viewBox={self.view_box()} role="img" aria-label={self.scene.description.clone()}>
-                { for groups.map(|(index, group)| html! { <Group key={group.key.as_str()} scene={self.scene.clone()} {index} /> }) }
+                <Groups drawn={self.clone()} />
             </svg>
         }
     }

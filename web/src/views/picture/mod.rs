@@ -2,6 +2,7 @@
 
 mod drawn;
 mod frame;
+mod groups;
 mod scene;
 
 pub(crate) use drawn::{DrawnScene, SceneSource, use_scene};

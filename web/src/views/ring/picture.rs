@@ -28,6 +28,11 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     ring_view(runtime, model, SceneSource::RING, Html::default())
 }
 
+/// Like [`ring`], but the picture can also play the walk.
+pub(crate) fn moving_ring(runtime: &Runtime, model: &ViewModel) -> Html {
+    ring_view(runtime, model, SceneSource::MOVING_RING, Html::default())
+}
+
 /// Renders the Ring view with its ranges, and with the buttons that belong to them.
 pub(crate) fn ring_with_ranges(runtime: &Runtime, model: &ViewModel) -> Html {
     let mut tools = Vec::new();

@@ -7,6 +7,7 @@
 //! Texts and circles reserve the area that they cover. The `try_*` methods add an optional item only if its area is
 //! free.
 
+mod moves;
 mod shape;
 mod text;
 
@@ -14,6 +15,8 @@ use std::rc::Rc;
 
 use ringside_lab::{Contents, MessageId, NodeId};
 
+pub use moves::Pose;
+pub(crate) use moves::{Beat, Move};
 pub use shape::{Paint, Rect, Shape};
 pub use text::{Align, Text, TextColour, TextStyle};
 
@@ -52,6 +55,9 @@ pub struct ShapeGroup {
     pub origin: Point,
     /// Whether the group is drawn pale, because it belongs to the past.
     pub is_faded: bool,
+    /// Whether the group is seen only during a motion, and is no part of the still picture.
+    pub is_passing: bool,
+    pub(crate) moves: Vec<(Move, Beat)>,
     /// The shapes, from back to front.
     pub shapes: Vec<Shape>,
 }
@@ -156,9 +162,9 @@ impl Scene {
         self.ring.is_some() || !self.hash_places.is_empty()
     }
 
-    /// Lists the texts, each with the area that it covers in the scene.
+    /// Lists the texts of the still picture, each with the area that it covers in the scene.
     pub fn texts(&self) -> impl Iterator<Item = (&Text, Rect)> {
-        self.groups.iter().flat_map(|group| {
+        self.groups.iter().filter(|group| !group.is_passing).flat_map(|group| {
             group.shapes.iter().filter_map(|shape| match shape {
                 Shape::Text(text) => Some((text, text.area().moved(group.origin))),
                 _ => None,
@@ -168,7 +174,13 @@ impl Scene {
 
     /// Begins a group. All later shapes belong to it, and are positioned relative to its origin.
     pub(crate) fn begin_group(&mut self, key: String, origin: Point, is_faded: bool) {
-        self.groups.push(ShapeGroup { key, origin, is_faded, shapes: Vec::new() });
+        self.groups.push(ShapeGroup { key, origin, is_faded, ..ShapeGroup::default() });
+    }
+
+    /// Begins a group that only a motion shows. One of its moves must make it vanish.
+    pub(crate) fn begin_passing_group(&mut self, moves: Vec<(Move, Beat)>) {
+        let key = format!("passing {}", self.groups.len());
+        self.groups.push(ShapeGroup { key, is_passing: true, moves, ..ShapeGroup::default() });
     }
 
     fn current_group(&mut self) -> &mut ShapeGroup {

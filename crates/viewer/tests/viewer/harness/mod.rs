@@ -350,6 +350,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         | Part::Incident
         | Part::GroupPickers
         | Part::Illustration
+        | Part::RingMotion
         | Part::Dialog(_)
         | Part::Panel(_)
         | Part::View(_) => {

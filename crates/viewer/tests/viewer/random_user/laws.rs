@@ -65,6 +65,7 @@ impl Laws {
         super::check_linked_views(tab);
         self.no_notice_outlives_its_cause(action, tab);
         every_scene_can_be_read(tab);
+        crate::motion::assert_motion_is_lawful(tab);
         super::check_chart(tab);
         super::faults::every_fault_in_the_caption_holds(tab);
         no_guarantee_breaks_while_it_is_given(tab);
@@ -171,8 +172,8 @@ fn a_reload_keeps_the_run(before: &Before, action: &Action, tab: &Tab) {
 }
 
 fn a_paused_viewer_asks_for_no_frame(before: &Before, action: &Action, tab: &Tab) {
-    if !is_paused(&tab.model()) {
-        assert!(tab.wants_frame, "the run would never move");
+    if !is_paused(&tab.model()) || tab.model().snapshot.motion.is_some() {
+        assert!(tab.wants_frame, "the run or the motion would never move");
     } else if before.was_paused && matches!(action, Action::Wait(_) | Action::Settle) {
         assert!(!tab.wants_frame, "a frame in a pause");
     } else if before.was_paused && !before.wanted_frame && matches!(action, Action::Send(_)) {

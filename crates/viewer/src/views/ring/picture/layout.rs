@@ -1,7 +1,7 @@
 //! Where the nodes of a ring stand, and how large they are.
 
 use ringside_lab::frame::NodeGroup;
-use ringside_lab::ring::{Member, RingFrame};
+use ringside_lab::ring::{Member, RingFrame, WalkStep};
 use ringside_lab::story::opening;
 use ringside_lab::{NodeId, Person, Scenario};
 
@@ -64,6 +64,8 @@ pub struct RingLayout {
     pub key_dots: Vec<KeyDot>,
     /// The names of zones or data centres that open their faults.
     pub group_buttons: Vec<(NodeGroup, Rect)>,
+    /// The steps of the walk that are drawn on the band, each at its drawn turn and with its label.
+    pub(super) walk_tokens: Vec<(WalkStep, Rect)>,
     /// The circle on which the nodes stand. It is the ring itself unless there is a band.
     pub(super) node_circle: Circle,
     pub(super) has_band: bool,
@@ -156,6 +158,7 @@ impl RingLayout {
             people: Vec::new(),
             key_dots: Vec::new(),
             group_buttons: Vec::new(),
+            walk_tokens: Vec::new(),
             node_circle,
             has_band,
             has_large_names: input.has_large_names,

@@ -22,6 +22,7 @@ pub(crate) mod ranges;
 mod space;
 mod track;
 mod votes;
+pub(crate) mod walk;
 
 use std::rc::Rc;
 

@@ -7,7 +7,7 @@ use ringside_language::text;
 use super::geometry::{Span, spread};
 use super::layout::{BAND_REACH, KEY_RADIUS};
 use super::{Circle, RingPicture};
-use crate::drawing::scene::{Paint, Rect, Text, TextStyle};
+use crate::drawing::scene::{Paint, Rect, Scene, Text, TextStyle};
 use crate::drawing::{Curve, svg_point};
 use crate::format;
 
@@ -61,8 +61,8 @@ impl RingPicture<'_> {
 
     /// Draws the walk. On a band, returns its steps with the turns at which they are drawn.
     pub(super) fn draw_walk(&mut self) -> Vec<WalkStep> {
-        self.begin_layer("walk");
         let Some(key) = self.frame.key.as_ref().filter(|_| !self.holders.is_empty()) else {
+            self.begin_layer("walk");
             return Vec::new();
         };
         let replicas = self.ring.walk.iter().filter(|step| step.kind == StepKind::Replica);
@@ -76,25 +76,31 @@ impl RingPicture<'_> {
         if self.layout.has_band {
             return self.draw_walk_on_band(key.position);
         }
+        self.draw_walk_over_nodes(key.position, &replicas);
+        self.begin_layer("walk");
+        Vec::new()
+    }
+
+    fn draw_walk_over_nodes(&mut self, start: f64, replicas: &[NodeId]) {
         let ring = self.layout.ring;
         let place_of = |node: &NodeId| self.layout.node(*node).copied();
         let (Some(first), Some(last)) =
             (replicas.first().and_then(place_of), replicas.last().and_then(place_of))
         else {
-            return Vec::new();
+            return;
         };
-        if let Some(end) = self.ring.walk.last().and_then(|step| place_of(&step.token.node))
-            && end.turn > last.turn
-        {
+        let end = self.ring.walk.last().and_then(|step| place_of(&step.token.node));
+        self.begin_layer("walk on");
+        if let Some(end) = end.filter(|end| end.turn > last.turn) {
             self.scene.path(Paint::WalkOn, ring.arc(last.turn, end.turn));
         }
-        self.scene.path(Paint::Walk, ring.arc(key.position, last.turn));
+        self.begin_layer("walk arc");
+        self.scene.path(Paint::Walk, ring.arc(start, last.turn));
         // Only the first step has an arrow, because arrows from node to node would look like chain replication.
-        self.draw_arrow(ring, key.position, first.turn - ring.turns(first.outline().radius), 10.0);
-        Vec::new()
+        self.draw_arrow(ring, start, first.turn - ring.turns(first.outline().radius), 10.0);
     }
 
-    /// Draws an arrow along a circle, unless it would be too short for its head.
+    /// Draws an arrow along a circle, unless it would be too short for its head. The head has a layer of its own.
     fn draw_arrow(&mut self, circle: Circle, start: f64, tip: f64, half_width: f64) {
         let base = tip - circle.turns(1.7 * half_width);
         if base > start + circle.turns(KEY_RADIUS) {
@@ -104,6 +110,7 @@ impl RingPicture<'_> {
                 circle.tick(base, half_width, half_width),
                 svg_point(circle.at(tip))
             );
+            self.begin_layer("walk head");
             self.scene.path(Paint::Ink, head);
         }
     }
@@ -139,10 +146,7 @@ impl RingPicture<'_> {
         if steps.len() > MAX_STEPS_WITH_SKIPS {
             steps.retain(|step| step.kind != StepKind::Skipped);
         }
-        let name = |step: &WalkStep| {
-            TextStyle::StrongNote.fit(&step.token.node.to_string(), MAX_TOKEN_WIDTH)
-        };
-        let widths = steps.iter().map(|step| TextStyle::StrongNote.width(&name(step)) + 6.0);
+        let widths = steps.iter().map(|step| TextStyle::StrongNote.width(&token_name(step)) + 6.0);
         let width = widths.fold(TOKEN_HEIGHT, f64::max);
         let length = ring.turns(width + 3.0);
         steps.truncate((0.95 / length) as usize);
@@ -150,37 +154,40 @@ impl RingPicture<'_> {
             steps.iter().map(|step| Span { middle: step.token.turn, length }).collect();
         for (step, turn) in steps.iter_mut().zip(spread(&spans, start, start + 0.95)) {
             step.token.turn = turn;
-            // A wide label moves outwards until it is clear of the nodes.
-            let mut areas = (0..8).map(|shift| {
-                Rect::new(ring.grown(f64::from(2 * shift)).at(turn), width, TOKEN_HEIGHT)
-            });
-            let Some(area) = areas.find(|area| self.layout.space.covers_nothing(area.grown(-3.0)))
-            else {
-                continue;
-            };
-            let label = Text::note(area.centre, name(step));
-            let (paint, label) = match step.kind {
-                StepKind::Replica => (Paint::Ink, label.strong().inverse_if(true)),
-                StepKind::Fallback => (Paint::Fallback, label.strong()),
-                StepKind::Skipped => (Paint::Sheet, label),
-            };
-            self.scene.rect(paint, area, TOKEN_HEIGHT / 2.0);
-            self.label(label);
         }
         let outside = ring.grown(WALK_OFFSET);
         let last_replica = steps.iter().rfind(|step| step.kind == StepKind::Replica);
-        if let Some((last_replica, last)) = last_replica.zip(steps.last()) {
+        let ends = last_replica.zip(steps.last());
+        if let Some((last_replica, last)) = ends {
             let tip = last_replica.token.turn + outside.turns(8.0);
+            self.begin_layer("walk arc");
             self.draw_arrow(outside, start, tip, 7.0);
+            self.begin_layer("walk on");
+            if last.token.turn > tip {
+                self.scene.path(Paint::Read, outside.arc(tip, last.token.turn));
+            }
+        }
+        self.begin_layer("walk");
+        for step in &steps {
+            // A wide label moves outwards until it is clear of the nodes.
+            let mut areas = (0..8).map(|shift| {
+                Rect::new(ring.grown(f64::from(2 * shift)).at(step.token.turn), width, TOKEN_HEIGHT)
+            });
+            if let Some(area) =
+                areas.find(|area| self.layout.space.covers_nothing(area.grown(-3.0)))
+            {
+                let label_area = draw_token(self.scene, step, area);
+                self.layout.space.take(label_area);
+                self.layout.walk_tokens.push((*step, area));
+            }
+        }
+        if let Some((_, last)) = ends {
             // Other keys stay off the arrow, where the tokens are not at their true positions.
             for step in 0..((last.token.turn - start) / outside.turns(12.0)) as u32 + 2 {
                 self.layout.space.take_disc(Circle::new(
                     outside.at(start + outside.turns(12.0 * f64::from(step))),
                     5.0,
                 ));
-            }
-            if last.token.turn > tip {
-                self.scene.path(Paint::Read, outside.arc(tip, last.token.turn));
             }
         }
         steps
@@ -215,6 +222,7 @@ impl RingPicture<'_> {
 
     /// Draws a dotted line from each replica's token to its node.
     fn join_tokens_to_nodes(&mut self, steps: &[WalkStep]) {
+        self.begin_layer("links");
         let ring = self.layout.ring;
         let line = |step: &WalkStep| {
             let node =
@@ -225,4 +233,22 @@ impl RingPicture<'_> {
         };
         self.scene.path(Paint::Dotted, steps.iter().filter_map(line).collect());
     }
+}
+
+fn token_name(step: &WalkStep) -> String {
+    TextStyle::StrongNote.fit(&step.token.node.to_string(), MAX_TOKEN_WIDTH)
+}
+
+/// Draws a token of the walk on the band, and returns the area of its name.
+pub(super) fn draw_token(scene: &mut Scene, step: &WalkStep, area: Rect) -> Rect {
+    let label = Text::note(area.centre, token_name(step));
+    let (paint, label) = match step.kind {
+        StepKind::Replica => (Paint::Ink, label.strong().inverse_if(true)),
+        StepKind::Fallback => (Paint::Fallback, label.strong()),
+        StepKind::Skipped => (Paint::Sheet, label),
+    };
+    let label_area = label.area();
+    scene.rect(paint, area, TOKEN_HEIGHT / 2.0);
+    scene.text(label);
+    label_area
 }

@@ -1,0 +1,254 @@
+//! The motion of consistent hashing: the key flies to its hash, and the walk counts its replicas.
+//!
+//! It only adds moves to a finished picture of the ring, and is not a part of the first download.
+
+use std::f64::consts::TAU;
+
+use ringside_lab::NodeId;
+use ringside_lab::ring::{StepKind, WalkStep};
+use ringside_language::text;
+
+use super::layout::BAND_REACH;
+use super::track::{WALK_OFFSET, draw_token};
+use super::{Circle, RingLayout};
+use crate::drawing::Point;
+use crate::drawing::scene::{Beat, Move, Paint, Rect, Scene, Shape, ShapeGroup, Text, TextStyle};
+use crate::format::whole_percent;
+use crate::model::ViewModel;
+use crate::state::motion::Motion;
+
+/// The key waits before it flies, so that it flies only after a pause in the typing.
+const FLIGHT: Beat = Beat::new(450.0, 650.0);
+const WALK_MS: f64 = 1_400.0;
+/// The time in which something appears or vanishes.
+const FADE_MS: f64 = 200.0;
+/// The size of a replica's disc before the walk has reached it.
+const UNCOUNTED_SCALE: f64 = 0.6;
+/// The free room in which the key's label begins, with its dot on any side.
+const START_WIDTH: f64 = 130.0;
+const START_HEIGHT: f64 = 70.0;
+
+/// A token that the walk passes, at the turn at which it is drawn.
+struct Stop {
+    step: WalkStep,
+    /// Its label, if the ring has a band.
+    label: Option<Rect>,
+}
+
+/// The way of the walk's head, which moves evenly.
+struct Way {
+    circle: Circle,
+    key_turn: f64,
+    /// The turns at which the head begins and ends.
+    turns: [f64; 2],
+    beat: Beat,
+}
+
+impl Way {
+    /// Returns the beat that begins when the head passes a turn.
+    fn at(&self, turn: f64) -> Beat {
+        let [from, to] = self.turns;
+        let share = if (to - from).abs() > 0.0 { (turn - from) / (to - from) } else { 1.0 };
+        Beat::new(self.beat.start_ms + share.clamp(0.0, 1.0) * self.beat.length_ms, FADE_MS)
+    }
+
+    fn length_to(&self, turn: f64) -> f64 {
+        (turn - self.key_turn) * TAU * self.circle.radius
+    }
+}
+
+/// Adds the snapshot's motion to a picture of the ring.
+pub(crate) fn with_motion(mut scene: Scene, model: &ViewModel) -> Scene {
+    let snapshot = &model.snapshot;
+    let (Some(motion), Some(key), Some(layout)) =
+        (&snapshot.motion, &snapshot.frame.key, scene.ring.clone())
+    else {
+        return scene;
+    };
+    let ending = Beat::new(motion.duration_ms() - FADE_MS, FADE_MS);
+    let mut walk_start_ms = FADE_MS / 2.0;
+    if *motion == Motion::NewKey {
+        // With Ranges, the label of a key has its number.
+        let hash = (!model.layout.shows_ranges()).then_some(key.position);
+        fly_key(&mut scene, &layout, hash, ending);
+        walk_start_ms = FLIGHT.end_ms();
+    }
+    // A question may hide the walk.
+    if layer(&mut scene, "walk arc").is_none() {
+        return scene;
+    }
+    let stops = stops(&layout, &snapshot.ring.walk);
+    let last_replica = stops.iter().rfind(|stop| stop.step.kind == StepKind::Replica);
+    let end = last_replica.map_or(key.position, |stop| stop.step.token.turn);
+    let earlier = if let Motion::WalkFrom(replicas) = motion { &replicas[..] } else { &[] };
+    let turn_of = |node: &NodeId| earlier_turn(&layout, model, &stops, *node, key.position);
+    let start = earlier.iter().filter_map(turn_of).fold(key.position, f64::max);
+    let way = Way {
+        circle: layout.ring.grown(if layout.has_band { WALK_OFFSET } else { 0.0 }),
+        key_turn: key.position,
+        turns: [start, end],
+        beat: Beat::new(walk_start_ms, WALK_MS),
+    };
+    if start > end {
+        walk_back(&mut scene, &layout, &way, earlier, &snapshot.ring.walk);
+    } else {
+        walk_on(&mut scene, &layout, &way, &stops, earlier);
+    }
+    count_stops(&mut scene, &layout, &way, &stops, ending);
+    scene
+}
+
+/// Finds a group by the name that the ring's picture has given it.
+fn layer<'scene>(scene: &'scene mut Scene, name: &str) -> Option<&'scene mut ShapeGroup> {
+    let has_name =
+        |group: &&mut ShapeGroup| group.key.rsplit_once(" at ").is_some_and(|(own, _)| own == name);
+    scene.groups.iter_mut().find(has_name)
+}
+
+fn add_move(scene: &mut Scene, name: &str, change: Move, beat: Beat) {
+    if let Some(group) = layer(scene, name) {
+        group.moves.push((change, beat));
+    }
+}
+
+/// Lets the key's label fly from the inside of the ring to its place, and leaves its hash behind.
+fn fly_key(scene: &mut Scene, layout: &RingLayout, hash: Option<f64>, ending: Beat) {
+    let middle = Rect::new(layout.ring.centre, START_WIDTH, START_HEIGHT);
+    let start =
+        layout.space.nearest(middle, layout.ring.radius, &|_| true).unwrap_or(middle).centre;
+    let Some(key) = layer(scene, "key") else { return };
+    let label = key.shapes.iter().rev().find_map(|shape| match shape {
+        Shape::Box(_, area, _) => Some(area.centre),
+        _ => None,
+    });
+    if let Some(label) = label {
+        key.moves.push((Move::SlideFrom(Point::new(start.x - label.x, start.y - label.y)), FLIGHT));
+    }
+    if let Some(hash) = hash {
+        let appearance = Beat::new(FLIGHT.start_ms + FADE_MS, FADE_MS);
+        scene.begin_passing_group(vec![(Move::Appear, appearance), (Move::Vanish, ending)]);
+        let text = Text::word(start, text!("hash: {place}", place = whole_percent(hash)));
+        scene.rect(Paint::Paper, text.area().grown(3.0), 6.0);
+        scene.text(text);
+    }
+}
+
+fn stops(layout: &RingLayout, walk: &[WalkStep]) -> Vec<Stop> {
+    if layout.has_band {
+        let stop = |(step, label): &(WalkStep, Rect)| Stop { step: *step, label: Some(*label) };
+        return layout.walk_tokens.iter().map(stop).collect();
+    }
+    let stop = |step: &WalkStep| {
+        let mut step = *step;
+        step.token.turn = layout.node(step.token.node)?.turn;
+        Some(Stop { step, label: None })
+    };
+    walk.iter().filter_map(stop).collect()
+}
+
+/// Returns the turn at which the walk first meets a node, which need not be a replica any more.
+fn earlier_turn(
+    layout: &RingLayout,
+    model: &ViewModel,
+    stops: &[Stop],
+    node: NodeId,
+    key_turn: f64,
+) -> Option<f64> {
+    if !layout.has_band {
+        return Some(layout.node(node)?.turn);
+    }
+    let drawn = stops.iter().map(|stop| stop.step.token).find(|token| token.node == node);
+    let tokens = model.snapshot.ring.topology.tokens.iter().filter(|token| token.node == node);
+    let turns = tokens.map(|token| key_turn + (token.turn - key_turn).rem_euclid(1.0));
+    drawn.map(|token| token.turn).or(turns.reduce(f64::min))
+}
+
+/// Draws the arc, and makes each node a replica when the arc reaches it.
+fn walk_on(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop], earlier: &[NodeId]) {
+    let end = way.at(way.turns[1]);
+    add_move(scene, "walk arc", Move::Trace(way.turns.map(|turn| way.length_to(turn))), way.beat);
+    add_move(scene, "walk on", Move::Appear, end);
+    if layout.has_band {
+        add_move(scene, "walk head", Move::Appear, end);
+    } else if let Some(first) = stops.first().filter(|_| earlier.is_empty()) {
+        add_move(scene, "walk head", Move::Appear, way.at(first.step.token.turn));
+    }
+    for Stop { step, label } in stops {
+        let node = step.token.node;
+        if step.kind == StepKind::Skipped || earlier.contains(&node) {
+            continue;
+        }
+        let beat = way.at(step.token.turn);
+        add_move(scene, &format!("node {node}"), Move::ScaleFrom(UNCOUNTED_SCALE), beat);
+        add_move(scene, &format!("card {node}"), Move::Appear, beat);
+        if let Some(label) = label {
+            scene.begin_passing_group(vec![(Move::Vanish, beat)]);
+            draw_token(scene, &WalkStep { kind: StepKind::Skipped, ..*step }, *label);
+        }
+    }
+    // What else points at the replicas waits for the end, unless most of it was there before.
+    if earlier.is_empty() {
+        // Even an arc without a length would be drawn as a dot.
+        add_move(scene, "walk arc", Move::Appear, Beat::new(way.beat.start_ms - 50.0, 50.0));
+        let names = ["card ", "leaders ", "links "];
+        let waits = |group: &&mut ShapeGroup| names.iter().any(|name| group.key.starts_with(name));
+        for group in scene.groups.iter_mut().filter(waits).filter(|group| group.moves.is_empty()) {
+            group.moves.push((Move::Appear, end));
+        }
+    }
+}
+
+/// Takes back the end of the arc, and shrinks the nodes that are replicas no more.
+fn walk_back(
+    scene: &mut Scene,
+    layout: &RingLayout,
+    way: &Way,
+    earlier: &[NodeId],
+    walk: &[WalkStep],
+) {
+    let [start, end] = way.turns;
+    let length = way.length_to(start) - way.length_to(end);
+    let beats = vec![(Move::Trace([length, 0.0]), way.beat), (Move::Vanish, way.at(end))];
+    scene.begin_passing_group(beats);
+    let paint = if layout.has_band { Paint::Written } else { Paint::Walk };
+    scene.path(paint, way.circle.arc(end, start));
+    // The arc lies under the nodes, like the rest of the walk.
+    let arc_index = scene.groups.iter().position(|group| group.key.starts_with("walk arc "));
+    scene.groups[arc_index.unwrap_or_default()..].rotate_right(1);
+    let is_replica =
+        |node| walk.iter().any(|step| step.token.node == node && step.kind != StepKind::Skipped);
+    for node in earlier.iter().filter(|node| !is_replica(**node)) {
+        let turn =
+            layout.node(*node).filter(|_| !layout.has_band).map_or(start, |placed| placed.turn);
+        add_move(
+            scene,
+            &format!("node {node}"),
+            Move::ScaleFrom(1.0 / UNCOUNTED_SCALE),
+            way.at(turn),
+        );
+    }
+}
+
+/// Numbers the replicas as the walk reaches them, and crosses out the tokens that it skips.
+fn count_stops(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop], ending: Beat) {
+    let [start, end] = way.turns;
+    let mut count = 0;
+    for Stop { step, label } in stops.iter().filter(|stop| stop.step.token.turn <= end) {
+        let turn = step.token.turn;
+        let (radius, style, inset) = match (label, layout.node(step.token.node)) {
+            (None, Some(node)) => (17.0, TextStyle::Big, node.outline().radius),
+            _ => (11.0, TextStyle::StrongNote, BAND_REACH),
+        };
+        let at = layout.ring.grown(-inset - radius - 3.0).at(turn);
+        let appearance = if turn <= start { Beat::new(0.0, FADE_MS) } else { way.at(turn) };
+        scene.begin_passing_group(vec![(Move::Appear, appearance), (Move::Vanish, ending)]);
+        if step.kind == StepKind::Replica {
+            count += 1;
+            scene.circle(Paint::Ink, at, radius);
+            scene.text(Text::new(style, at, count.to_string()).inverse_if(true));
+        } else {
+            scene.circle(Paint::Warning, at, radius);
+            scene.text(Text::new(style, at, "\u{d7}").bad_if(true));
+        }
+    }
+}
