@@ -22,8 +22,8 @@ const FLIGHT: Beat = Beat::new(450.0, 650.0);
 const WALK_MS: f64 = 1_400.0;
 /// The time in which something appears or vanishes.
 const FADE_MS: f64 = 200.0;
-/// The size of a replica's disc before the walk has reached it.
-const UNCOUNTED_SCALE: f64 = 0.6;
+/// The size of a replica's disc before the walk has reached it. Its name shrinks too, and must stay legible.
+const UNCOUNTED_SCALE: f64 = 0.9;
 /// The free room in which the key's label begins, with its dot on any side.
 const START_WIDTH: f64 = 130.0;
 const START_HEIGHT: f64 = 70.0;
