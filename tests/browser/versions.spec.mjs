@@ -14,10 +14,10 @@ async function openConflict(page) {
   return ringside;
 }
 
-test('siblings are merged by the button in the picture', async ({ page }) => {
+test('siblings are merged by the offer under the caption', async ({ page }) => {
   const ringside = await openConflict(page);
   await expect(ringside.picture).toHaveAccessibleName(/vector clock[^]*vector clock/);
-  const merge = page.getByRole('button', { name: /^Merge them/ });
+  const merge = page.getByRole('button', { name: 'Merge', exact: true });
   await runUntilVisible(merge, SLOWLY);
   await merge.click();
   await runUntilText(ringside.sentence, 'so one version is left', SLOWLY);

@@ -67,7 +67,7 @@ await headless(async (browser, baseURL) => {
   await filmUntil('are concurrent');
   // With R = 1, a read right now would miss a sibling.
   await filmFor(3_000);
-  await click('button', 'Merge them');
+  await click('button', /^Merge$/);
   await filmUntil('so one version is left');
   await click('tab', 'Merkle trees');
   await filmFor(1_000);

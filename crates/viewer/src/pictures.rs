@@ -6,7 +6,7 @@ use crate::modes::example::picture::{diagram, history};
 use crate::modes::lesson::picture::illustration;
 use crate::state::view::ViewKind;
 use crate::viewer::Viewer;
-use crate::views::ring::picture::walk::with_motion;
+use crate::views::ring::picture::{takeover, with_motion};
 use crate::views::{gossip, merkle, messages, ring, twins, versions};
 
 /// Lays out the picture of the open view at the present moment, or returns `None` if that view has no scene.
@@ -32,7 +32,9 @@ pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
         }
         ViewFrame::History(frame) => history::draw(frame, size),
         ViewFrame::Diagram(frame) => diagram::draw(frame, size),
-        ViewFrame::Versions(frame) => versions::picture::draw(frame, marks, size),
+        ViewFrame::Versions(frame) => {
+            versions::picture::draw(frame, &snapshot.motions, marks, size)
+        }
         ViewFrame::States(frame) => versions::picture::states::draw(frame, marks, size),
         ViewFrame::Merkle(frame) => merkle::picture::draw(frame, lab, marks, size),
         ViewFrame::Ranges(frame) => {
@@ -58,7 +60,7 @@ pub fn moving_layer_of(viewer: &Viewer, scene: &Scene) -> MovingLayer {
                 .unwrap_or_default()
         }
         ViewFrame::Gossip(frame) => gossip::picture::moving_layer(frame, viewer.lab(), scene),
-        _ => moving_layer_of_ring(viewer, scene),
+        _ => moving_layer_with_keys(viewer, scene),
     }
 }
 
@@ -67,7 +69,7 @@ pub fn scene_of_ring(viewer: &Viewer, size: Size) -> Option<Scene> {
     Some(ring::picture::draw(&viewer.model(), size))
 }
 
-/// Like [`scene_of_ring`], but with the motion of the walk.
+/// Like [`scene_of_ring`], but with the walk and takeovers.
 pub fn scene_of_moving_ring(viewer: &Viewer, size: Size) -> Option<Scene> {
     scene_of_ring(viewer, size).map(|scene| with_motion(scene, &viewer.model()))
 }
@@ -76,4 +78,13 @@ pub fn scene_of_moving_ring(viewer: &Viewer, size: Size) -> Option<Scene> {
 pub fn moving_layer_of_ring(viewer: &Viewer, scene: &Scene) -> MovingLayer {
     let ring = scene.ring.as_ref();
     ring.map(|ring| ring.place_messages(&viewer.moving_messages())).unwrap_or_default()
+}
+
+/// Like [`moving_layer_of_ring`], but with the dots of streamed keys.
+pub fn moving_layer_with_keys(viewer: &Viewer, scene: &Scene) -> MovingLayer {
+    let mut layer = moving_layer_of_ring(viewer, scene);
+    if let Some(ring) = &scene.ring {
+        takeover::carry_keys(&mut layer, ring, viewer.lab());
+    }
+    layer
 }

@@ -85,6 +85,7 @@ impl Viewer {
         let is_work_due = matches!(message, Message::Browser(BrowserMessage::Timer(Timer::Work)));
         if message.is_action() {
             self.session.end_motion();
+            self.session.set_watched(true);
         }
         self.session.post(message);
         self.dispatch();
@@ -101,7 +102,7 @@ impl Viewer {
     /// Several times a second, this also builds a new view model. Call it once for each [`Effect::RequestFrame`].
     pub fn tick(&mut self, now_ms: f64, budget_ms: f64) {
         self.animation.is_frame_requested = false;
-        let was_in_motion = self.session.motion().is_some();
+        let was_in_motion = self.motion_elapsed_ms().is_some();
         self.session.advance_motion(now_ms);
         if self.session.playback.is_paused() {
             if was_in_motion {
@@ -117,7 +118,7 @@ impl Viewer {
             entry_count,
             self.session.is_too_fast_to_watch(),
             snapshot_needs_own_frame,
-        );
+        ) && self.session.awaited_motion().is_none();
         // Skip advancing if the snapshot needs this frame to itself. The run catches up in the next frame.
         let should_advance = !(is_snapshot_due && snapshot_needs_own_frame);
         if should_advance {
@@ -148,9 +149,9 @@ impl Viewer {
         self.request_frame_or_timer();
     }
 
-    /// Returns how far the snapshot's motion has come, in milliseconds, or `None` if the picture is still.
+    /// Returns how far the snapshot's motions have come, in milliseconds, or `None` if the picture is still.
     pub fn motion_elapsed_ms(&self) -> Option<f64> {
-        self.session.motion_elapsed_ms()
+        self.session.motion.playing.elapsed_ms()
     }
 
     /// Adds the time spent painting a frame, in milliseconds, to the average work of a frame.
@@ -214,6 +215,7 @@ impl Viewer {
     pub fn finish_work(&mut self) {
         self.session.complete_seek();
         self.session.end_motion();
+        self.session.set_watched(false);
         self.dispatch();
         while self.is_any_feature_busy() {
             self.run_feature_work(WORK_BUDGET_MS);
@@ -370,7 +372,8 @@ impl Viewer {
         if is_paused && self.is_any_feature_busy() {
             self.session.start_timer(Timer::Work, 0);
         }
-        if (!is_paused || self.session.motion().is_some()) && !self.animation.is_frame_requested {
+        if (!is_paused || self.motion_elapsed_ms().is_some()) && !self.animation.is_frame_requested
+        {
             self.animation.is_frame_requested = true;
             self.session.emit(Effect::RequestFrame);
         }

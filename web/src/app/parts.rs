@@ -22,6 +22,7 @@ use ringside_viewer::views::gossip::Gossip;
 use ringside_viewer::views::merkle::Merkle;
 use ringside_viewer::views::messages::Messages;
 use ringside_viewer::views::ring::ranges::Ranges;
+use ringside_viewer::views::ring::takeover::Takeovers;
 use ringside_viewer::views::staleness::Staleness;
 use ringside_viewer::views::twins::Twins;
 use ringside_viewer::views::versions::Versions;
@@ -52,7 +53,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
     match part {
         Part::Url => lazy!(input: PartCode = feature::<UrlWriter>()),
         Part::Overlays => lazy!(input: PartCode = components(dialogs::overlays)),
-        Part::RingMotion => lazy!(input: PartCode = components(moving_ring)),
+        Part::RingMotion => lazy!(input: PartCode = both::<Takeovers>(moving_ring)),
         Part::Readings => lazy!(input: PartCode = feature::<Readings>()),
         Part::ModelCheckingResults => lazy!(input: PartCode = both::<Proofs>(panels::proof)),
         Part::Navigation => lazy!(navigation: PartCode = feature::<Navigation>()),

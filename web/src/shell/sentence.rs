@@ -119,9 +119,6 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
             </button>
         }
     };
-    // Versions has the button that merges in its picture.
-    let is_in_caption =
-        |offer: &&Offer| **offer != Offer::Merge || model.layout.view != ViewKind::Versions;
     let tour = model.guide.tour();
     let reached_mark = model.reached_mark.filter(|_| model.embedding.is_none());
     html! {
@@ -136,7 +133,7 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
                     <button type="button" class="link" onclick={runtime.send_callback(Message::Explain(request))}>{ text!("Why?") }</button>
                 }
             }
-            <>{ for snapshot.offers.iter().filter(is_in_caption).zip(0..).map(offer) }</>
+            <>{ for snapshot.offers.iter().zip(0..).map(offer) }</>
             if let Some(alert) = &snapshot.alert {
                 <button type="button" class="link offer-alert" onclick={runtime.callback(show_runbook)}>{ alert }</button>
             }

@@ -28,10 +28,12 @@ impl PartialEq for GroupProps {
 #[component]
 pub(crate) fn Group(GroupProps { scene, index, pose }: &GroupProps) -> Html {
     let group = &scene.groups[*index];
-    let class =
-        classes!((!group.key.is_empty()).then_some("slides"), group.is_faded.then_some("is-faded"));
+    let class = classes!(
+        (!group.key.is_empty() && pose.is_none()).then_some("slides"),
+        group.is_faded.then_some("is-faded")
+    );
     let style = format!("transform:translate({:.1}px,{:.1}px)", group.origin.x, group.origin.y);
-    // The pose has an element of its own, which the transitions of the group leave alone.
+    // The pose has an element of its own, so that no transition begins when the motion ends.
     html! {
         <g {class} {style}>
             if let Some(pose) = pose {

@@ -28,7 +28,7 @@ use crate::panels::why::Why;
 use crate::runs::share::ShareFrame;
 use crate::session::{Remark, Session, shown_values};
 use crate::state::layout::SidePanel;
-use crate::state::motion::Motion;
+use crate::state::motion::Motions;
 use crate::state::offer::Offer;
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::selection::MenuSubject;
@@ -39,6 +39,7 @@ use crate::views::gossip::GossipFrame;
 use crate::views::merkle::MerkleFrame;
 use crate::views::messages::MessagesFrame;
 use crate::views::ring::ranges::RangesFrame;
+use crate::views::ring::takeover::TakeoverFrame;
 use crate::views::staleness::strips::Strips;
 use crate::views::staleness::{NodeTable, Predictions, StalenessReadings};
 use crate::views::twins::TwinsFrame;
@@ -81,8 +82,8 @@ pub struct Snapshot {
     pub alert: Option<String>,
     /// The reads of the selected key by the person chosen in the request form, while that form is open.
     pub client_reads: Option<ClientReads>,
-    /// What the picture explains by its motion now.
-    pub motion: Option<Motion>,
+    /// What the picture explains by its motion now. A view may begin further motions.
+    pub motions: Motions,
     /// Whether the run keeps up with the chosen speed.
     pub pace: Pace,
     /// Whether the run is too fast to watch. Changes then appear at once, because they would never finish easing in.
@@ -115,6 +116,8 @@ pub struct Snapshot {
     pub predictions: Rc<Predictions>,
     /// The results of model checking for the current settings.
     pub model_check_results: Rc<ModelCheckResults>,
+    /// What the latest join, leave or removal moves, while the ring shows that.
+    pub takeover: Option<Rc<TakeoverFrame>>,
     /// The data of the open view.
     pub view_frame: ViewFrame,
     /// The open view's own caption, or else the ring's caption. The caption that the user sees is built from it.
@@ -227,7 +230,7 @@ impl Snapshot {
             opening: session.guide.opening_stage(&session.run.timeline),
             alert: session.alert(),
             client_reads,
-            motion: session.motion().cloned(),
+            motions: session.motion.playing.clone(),
             pace: session.pace(),
             is_too_fast: session.is_too_fast_to_watch(),
             skipped_time: session.skipped_time(),
@@ -245,6 +248,7 @@ impl Snapshot {
             staleness_readings: Rc::default(),
             predictions: Rc::default(),
             model_check_results: Rc::default(),
+            takeover: None,
             view_frame: ViewFrame::Nothing,
             example: None,
             lesson: None,
@@ -284,6 +288,7 @@ impl Snapshot {
     pub(crate) fn report_to(&self, session: &mut Session) {
         session.first_view_offer = self.first_view_offer;
         session.value_marks = self.value_marks.clone();
+        session.motion.playing = self.motions.clone();
         session
             .selection
             .menu

@@ -106,13 +106,16 @@ impl Session {
         let is_animated = matches!(self.playback, Playback::Playing);
         let deadline =
             self.deadline(budget_ms * if is_animated { 1.0 } else { UNANIMATED_BUDGET_FACTOR });
+        self.set_watched(is_animated);
         match self.playback {
             Playback::Paused | Playback::PreparingStory(..) => {}
             Playback::Seeking(_) => self.continue_seek(&self.deadline(SEEK_BUDGET_MS)),
             Playback::Replaying(_) => self.continue_replay(&deadline),
             Playback::Measuring(_) => self.continue_measuring(&deadline),
             Playback::Playing => {
-                self.play(now_ms, is_feature_busy || self.does_time_wait_for_motion(), &deadline);
+                let watched = self.watched_messages();
+                self.play(now_ms, is_feature_busy || self.awaited_motion().is_some(), &deadline);
+                self.is_view_model_outdated |= watched != self.watched_messages();
             }
         }
         if self.is_time_up() && matches!(self.playback, Playback::Playing | Playback::Measuring(_))

@@ -183,7 +183,7 @@ impl Session {
         self.dismiss_action_notice();
         self.prepare_for_command(&mut command);
         let hints_before = hint_count(self.lab());
-        let motion = self.motion_of(&command);
+        let motion = self.walk_of(&command);
         let warning_cause = self.overlap_warning_cause(&command);
         // Only a put makes the form propose a new value. After an add to a set, the value stays in the form, so that
         // the user can remove it again.
@@ -208,7 +208,7 @@ impl Session {
         self.pacing.on_user_action();
         self.guide.handle(Event::UserAction);
         if let Some(motion) = motion {
-            self.begin_ring_motion(motion);
+            self.begin_walk(motion);
         }
         if request_id.is_some() {
             self.select_own_operation();

@@ -3,6 +3,8 @@
 //! A `Part` is a piece of the app's code that is downloaded on demand. A `Disclosure` is a collapsible section. A
 //! *family* is a group of network messages, such as gossip. *Stage* is the display mode for projectors.
 
+use ringside_lab::ring::ranges::last_member_change;
+
 use super::Session;
 use crate::message::LayoutMessage;
 use crate::part::Part;
@@ -183,6 +185,7 @@ impl Session {
         parts.extend(layout.shows_ranges().then_some(Part::Ranges));
         parts.extend(self.selection.menu.map(|_| Part::Inspector));
         parts.extend(self.selection.inspected.map(|_| Part::Panel(SidePanel::Node)));
+        parts.extend(last_member_change(self.lab()).map(|_| Part::RingMotion));
         // An embedded app shows no other panel.
         if self.embedding().is_some() {
             parts.push(Part::Host);

@@ -95,7 +95,7 @@ pub struct Session {
     pub(crate) playback: Playback,
     pub(crate) speed: SpeedChoice,
     pacing: Pacing,
-    motion: Option<motion::PlayingMotion>,
+    pub(crate) motion: motion::MotionState,
     /// The timeline's mark (a notable event) that the user has just jumped to, if any.
     pub(crate) reached_mark: Option<Mark>,
 
@@ -147,7 +147,7 @@ impl Session {
             playback: Playback::Paused,
             speed: storage.get(StorageKey::Speed).and_then(SpeedChoice::parse).unwrap_or_default(),
             pacing: Pacing::default(),
-            motion: None,
+            motion: motion::MotionState::default(),
             reached_mark: None,
             selection: Selection::default(),
             form: Form::default(),
@@ -296,6 +296,7 @@ impl Session {
             BrowserMessage::UrlRefused => self.url_state.on_write_refused(),
             BrowserMessage::ReducedMotion(is_reduced) => {
                 self.environment.reduced_motion = is_reduced;
+                self.end_motion();
             }
         }
     }

@@ -1,72 +1,110 @@
 //! When a [`Motion`] begins and ends. It issues no command, and any action of the user ends it.
 
-use ringside_lab::Command;
+use ringside_lab::ring::AnswerFrame;
+use ringside_lab::story::RingDetail;
+use ringside_lab::{Command, MessageId, NodeId, RequestId};
 
-use super::Session;
+use super::{Playback, Session};
 use crate::part::Part;
-use crate::state::motion::Motion;
+use crate::state::motion::{Motion, Motions};
 
-/// The most time that one frame adds to a motion, in milliseconds. A hidden tab gets no frames.
-const MAX_FRAME_MS: f64 = 100.0;
-
-pub(super) struct PlayingMotion {
-    motion: Motion,
-    elapsed_ms: f64,
-    last_frame_ms: Option<f64>,
+#[derive(Default)]
+pub(crate) struct MotionState {
+    pub(crate) playing: Motions,
+    /// Whether the user has seen the run come to this moment. After a seek or a link, nothing is explained.
+    is_watched: bool,
+    /// The votes of the last snapshot.
+    shown_votes: Vec<(RequestId, NodeId)>,
 }
 
 impl Session {
-    pub(crate) fn motion(&self) -> Option<&Motion> {
-        self.motion.as_ref().map(|playing| &playing.motion)
+    /// Whether a view may explain by a motion what has changed since the last snapshot.
+    pub(crate) fn may_explain(&self) -> bool {
+        self.motion.is_watched
+            && matches!(self.playback, Playback::Paused | Playback::Playing)
+            && self.guide.example().is_none()
+            && self.can_watch_motion()
     }
 
-    /// Returns how far the motion has come, in milliseconds at the default speed.
-    pub(crate) fn motion_elapsed_ms(&self) -> Option<f64> {
-        self.motion.as_ref().map(|playing| playing.elapsed_ms)
+    fn can_watch_motion(&self) -> bool {
+        !self.environment.reduced_motion && !self.is_too_fast_to_watch()
     }
 
-    /// Plays a motion of the ring, unless its end has to appear at once.
-    pub(super) fn begin_ring_motion(&mut self, motion: Motion) {
-        let can_be_watched = self.layout.shows_ring()
+    /// Plays the walk, unless its end has to appear at once.
+    pub(super) fn begin_walk(&mut self, motion: Motion) {
+        self.end_motion();
+        if self.layout.shows_ring()
             && self.selection.shown_key().is_some()
             && self.parts.is_installed(Part::RingMotion)
-            && !self.environment.reduced_motion
-            && !self.is_too_fast_to_watch();
-        self.motion = can_be_watched.then_some(PlayingMotion {
-            motion,
-            elapsed_ms: 0.0,
-            last_frame_ms: None,
-        });
+            && self.can_watch_motion()
+        {
+            self.motion.playing.begin(motion);
+        }
     }
 
-    /// Returns the motion that explains a command which is about to be executed.
-    pub(super) fn motion_of(&self, command: &Command) -> Option<Motion> {
+    /// Returns the walk that explains a command which is about to be executed.
+    pub(super) fn walk_of(&self, command: &Command) -> Option<Motion> {
         let cluster = self.lab().cluster();
         let is_other_n = matches!(command, Command::Quorum { n, .. } if *n != cluster.quorum().n());
         let key = self.selection.shown_key().filter(|_| is_other_n)?;
         Some(Motion::WalkFrom(cluster.preference_list(&self.lab().key(key)).to_vec()))
     }
 
-    pub(crate) fn end_motion(&mut self) {
-        self.is_view_model_outdated |= self.motion.take().is_some();
+    fn may_votes_move(&self) -> bool {
+        self.may_explain()
+            && self.is_playing()
+            && self.layout.shows_ring()
+            && !self.selection.hidden.contains(&RingDetail::Votes)
     }
 
-    /// Advances the motion to the animation frame at `now_ms`.
-    pub(crate) fn advance_motion(&mut self, now_ms: f64) {
-        let tempo = if self.speed.is_automatic { self.speed.tempo.factor() } else { 1.0 };
-        let Some(playing) = &mut self.motion else { return };
-        let last_frame_ms = playing.last_frame_ms.replace(now_ms).unwrap_or(now_ms);
-        playing.elapsed_ms += (now_ms - last_frame_ms).clamp(0.0, MAX_FRAME_MS) * tempo;
-        if playing.elapsed_ms >= playing.motion.duration_ms() || self.environment.reduced_motion {
-            self.end_motion();
+    /// Lets the votes land that have arrived since the last snapshot.
+    pub(super) fn land_new_votes(&mut self, answer: Option<&AnswerFrame>) {
+        let shown_votes = std::mem::take(&mut self.motion.shown_votes);
+        let Some(AnswerFrame { request, votes: Some(votes), is_waiting, .. }) = answer else {
+            return;
+        };
+        let is_news = *is_waiting || shown_votes.iter().any(|(shown, _)| shown == request);
+        let do_move = is_news && self.may_votes_move();
+        for (index, vote) in votes.counted.iter().chain(&votes.surplus).enumerate() {
+            if do_move && !shown_votes.contains(&(*request, vote.node)) {
+                self.motion.playing.begin(Motion::Vote(*request, vote.node));
+                if index + 1 == votes.needed && index < votes.counted.len() {
+                    self.motion.playing.begin(Motion::Quorum(*request));
+                }
+            }
+            self.motion.shown_votes.push((*request, vote.node));
         }
     }
 
-    /// Whether the run's time waits for the motion. It does only in free play without traffic.
-    pub(super) fn does_time_wait_for_motion(&self) -> bool {
-        self.motion.is_some()
-            && !self.lab().workload().on
-            && self.guide.time_limit().is_none()
-            && self.guide.pacer(&self.run.timeline).is_none()
+    /// Lists the messages whose arrival cannot wait for the next regular snapshot, because a vote moves on from there.
+    pub(super) fn watched_messages(&self) -> Vec<MessageId> {
+        let Some(request) = self.shown_operation().filter(|_| self.may_votes_move()) else {
+            return Vec::new();
+        };
+        let flights = self.lab().in_flight().filter(|flight| flight.request == request);
+        let mut ids: Vec<MessageId> = flights.map(|flight| flight.id).collect();
+        ringside_sorted::sort_few(&mut ids);
+        ids
+    }
+
+    pub(crate) fn end_motion(&mut self) {
+        self.is_view_model_outdated |= !std::mem::take(&mut self.motion.playing).is_empty();
+    }
+
+    /// Says whether the user watches what happens next, or the run has just jumped.
+    pub(crate) const fn set_watched(&mut self, is_watched: bool) {
+        self.motion.is_watched = is_watched;
+    }
+
+    /// Advances the motions to the animation frame at `now_ms`.
+    pub(crate) fn advance_motion(&mut self, now_ms: f64) {
+        let tempo = if self.speed.is_automatic { self.speed.tempo.factor() } else { 1.0 };
+        self.is_view_model_outdated |= self.motion.playing.advance(now_ms, tempo);
+    }
+
+    /// Returns the motion for which the run's time waits. It never waits under traffic or under a time limit.
+    pub(crate) fn awaited_motion(&self) -> Option<&Motion> {
+        let may_wait = !self.lab().workload().on && self.guide.time_limit().is_none();
+        self.motion.playing.awaited().filter(|_| may_wait)
     }
 }

@@ -206,6 +206,7 @@ impl Session {
         }
         self.slow_tiles = None;
         self.end_motion();
+        self.set_watched(false);
         self.drop_notice_after(change);
         self.changes.push_back(change);
     }

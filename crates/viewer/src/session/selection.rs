@@ -23,7 +23,7 @@ impl Session {
                 self.selection.stop_following();
                 self.selection.set_key(key);
                 if is_other_key {
-                    self.begin_ring_motion(Motion::NewKey);
+                    self.begin_walk(Motion::NewKey);
                 }
             }
             SelectionMessage::SelectOperation(request) => {

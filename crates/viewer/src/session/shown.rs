@@ -13,7 +13,7 @@ use ringside_lab::slo::Severity;
 use ringside_lab::staleness::calm_seconds;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::timeline::MarkKind;
-use ringside_lab::{ClientId, Lab, Refusal, RequestId};
+use ringside_lab::{ClientId, Lab, MessageKind, Refusal, RequestId};
 use ringside_language::text;
 
 use super::headline::Lead;
@@ -22,6 +22,7 @@ use crate::drawing::values::ValueMarks;
 use crate::effect::Timer;
 use crate::guide::Pacer;
 use crate::state::layout::{DisplayMode, SidePanel};
+use crate::state::motion::Motion;
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::timeline_position::TimelinePosition;
 use crate::state::view::ViewKind;
@@ -85,6 +86,7 @@ impl Session {
         let frame = self.selected_frame();
         let ring = self.ring_frame(&frame);
         self.record_shown(&frame, &ring);
+        self.land_new_votes(ring.answer.as_ref());
         (frame, ring)
     }
 
@@ -222,6 +224,12 @@ impl Session {
     pub(crate) fn messages_to_draw(&self) -> Vec<ShownMessage> {
         let mut messages =
             shown_messages(self.lab(), self.selection.shown_key(), self.last_shown.operation);
+        // The reply leaves once the deciding vote has landed.
+        if let Some(Motion::Quorum(request)) = self.awaited_motion() {
+            messages.retain(|ShownMessage { flight, .. }| {
+                (flight.request, flight.kind) != (*request, MessageKind::Reply)
+            });
+        }
         if self.is_fast_forwarding() && self.lab().workload().on {
             for message in messages.iter_mut().filter(|message| message.flight.held.is_none()) {
                 message.contents = None;

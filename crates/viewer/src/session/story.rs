@@ -43,7 +43,8 @@ impl Session {
 
     /// Seeks to a step of the story, and shows the step on arrival.
     pub(crate) fn seek_story_step(&mut self, index: usize, should_play: bool) {
-        let is_ahead = self.guide.story().and_then(StoryState::step_index) < Some(index);
+        let shown_index = self.guide.story().and_then(StoryState::step_index);
+        let is_ahead = shown_index.map_or(index == 0, |shown| shown < index);
         let Some(at) = self.guide.skip_to_step(index) else { return };
         self.pacing.forget_progress();
         self.seek(Goal::Moment(at), Arrival::ShowStoryStep { index, should_play, is_ahead });
@@ -83,16 +84,20 @@ impl Session {
 
     /// Plays the motion of the step that is shown, if it has one.
     pub(super) fn begin_step_motion(&mut self, index: usize) {
+        self.set_watched(true);
         let prepared_story = self.guide.story().and_then(StoryState::prepared);
         let steps = prepared_story.map_or(&[][..], |story| &story.timed_story.steps[..=index]);
         let Some((step, earlier)) = steps.split_last() else { return };
         if let Some(motion) = motion_of_step(step, earlier.last()) {
-            self.begin_ring_motion(motion);
+            self.begin_walk(motion);
         }
     }
 
     /// Opens the view, and the chart, that a story or a lesson names.
     pub(crate) fn set_story_view(&mut self, story_view: View) {
+        if self.layout.view != story_view.into() {
+            self.end_motion();
+        }
         self.set_picture(story_view.into(), story_view == View::Ranges);
         self.layout.chart_span = if self.run.scenario.duration > LONG_STORY {
             ChartSpan::WholeRun

@@ -39,7 +39,9 @@ pub enum Offer {
     Merge,
     /// Lets Ann and Ben write the key at the same moment.
     MakeConflict,
-    /// Does the same to a counter or a set, which has no conflicts.
+    /// Shows again how the siblings were written. The run does not move.
+    ReplayConflict,
+    /// Does as [`Offer::MakeConflict`] to a counter or a set, which has no conflicts.
     UpdateTwice,
     /// Loses one write on its way to a replica.
     LoseWrite,
@@ -114,6 +116,7 @@ impl Offer {
             Self::BackToOwnRun => text!("Back to my run and the table"),
             Self::Merge => text!("Merge"),
             Self::MakeConflict => text!("Make a conflict"),
+            Self::ReplayConflict => text!("Replay the conflict"),
             Self::UpdateTwice => text!("Add at two replicas at once"),
             Self::LoseWrite => text!("Lose a write"),
             Self::AddKeysAndLoseWrite => text!("Add 200 keys and lose a write"),

@@ -234,19 +234,29 @@ fn a_small_tree_is_drawn_whole_with_its_keys_and_each_node_keeps_its_side() {
 #[test]
 fn a_write_ripples_up_each_tree_when_it_arrives() {
     let mut tab = in_free_play();
-    let before = merkle(&tab).trees.clone().expect("trees");
+    let hashes = |tab: &Tab| {
+        let shapes = crate::motion::visible(tab).into_iter().flat_map(|seen| seen.group.shapes);
+        shapes
+            .filter_map(|shape| match shape {
+                Shape::Text(text) if text.style == TextStyle::Hash => Some(text),
+                _ => None,
+            })
+            .collect::<Vec<_>>()
+    };
+    let before = hashes(&tab);
+    let rows: BTreeSet<u32> = before.iter().map(|hash| hash.at.y as u32).collect();
     tab.request_through(A, Verb::Put);
     let mut changed = Vec::new();
-    for _ in 0..600 {
+    let mut new_hashes = Vec::new();
+    for _ in 0..300 {
         tab.frame();
-        let trees = merkle(&tab).trees.clone().expect("trees");
-        for (node, earlier) in trees.nodes.iter().zip(&before.nodes) {
-            for side in [0, 1] {
-                if node.hashes[side] != earlier.hashes[side]
-                    && !changed.contains(&(side, node.level()))
-                {
-                    changed.push((side, node.level()));
-                }
+        let shown = hashes(&tab);
+        assert_eq!(shown.len(), before.len());
+        for hash in shown {
+            if !before.contains(&hash) && !new_hashes.contains(&hash) {
+                changed
+                    .push((usize::from(hash.at.x > 495.0), rows.range(..hash.at.y as u32).count()));
+                new_hashes.push(hash);
             }
         }
     }
@@ -541,4 +551,13 @@ fn the_range_is_marked_and_its_new_replica_is_named() {
     tab.wait_ms(10_000);
     tab.act_on(ringside_lab::NodeId(5), "Leave");
     tab.wait_until(|model| model.snapshot.caption.headline == "C replaces F for this range.");
+}
+
+#[test]
+fn another_n_names_the_replicas_that_the_range_gains_or_loses() {
+    let mut tab = in_free_play();
+    tab.set_quorum(4, 1, 2);
+    assert_says(tab.caption(), "This range is now on D too.");
+    tab.set_quorum(2, 1, 2);
+    assert_says(tab.caption(), "This range is no longer on C");
 }

@@ -51,14 +51,18 @@ pub(crate) fn assert_ancestry_is_drawn(lineage: &Lineage, scene: &Scene, context
 }
 
 fn line_between(scene: &Scene, start: Point, end: Point) -> Option<Paint> {
-    scene.groups.iter().flat_map(|group| &group.shapes).find_map(|shape| {
-        let Shape::Path(paint, path) = shape else { return None };
-        let numbers: Vec<f64> =
-            path.split(['M', 'C', 'H', ' ', ',']).flat_map(str::parse).collect();
-        let [start_x, start_y, .., end_y, end_x] = numbers[..] else { return None };
-        let errors = [start_x - start.x, start_y - start.y, end_x - end.x, end_y - end.y];
-        errors.iter().all(|error| error.abs() < 1.0).then_some(*paint)
-    })
+    let lasting = scene.groups.iter().filter(|group| !group.is_passing);
+    lasting.flat_map(|group| group.shapes.iter().map(|shape| (group.origin, shape))).find_map(
+        |(origin, shape)| {
+            let [start, end] = [start, end].map(|point| point.moved(-origin.x, -origin.y));
+            let Shape::Path(paint, path) = shape else { return None };
+            let numbers: Vec<f64> =
+                path.split(['M', 'C', 'H', ' ', ',']).flat_map(str::parse).collect();
+            let [start_x, start_y, .., end_y, end_x] = numbers[..] else { return None };
+            let errors = [start_x - start.x, start_y - start.y, end_x - end.x, end_y - end.y];
+            errors.iter().all(|error| error.abs() < 1.0).then_some(*paint)
+        },
+    )
 }
 
 /// Returns a first visit in which Ann has replaced green with violet, and Ben, beyond a partition, with orange.
@@ -97,11 +101,10 @@ fn a_remote_makes_a_conflict_and_merges_it() {
     tab.wait_until(|model| !model.playing);
     assert_says(tab.caption(), "The write of yellow replaces blue.");
     tab.send(Shortcut::RemoteKey { forward: true });
-    tab.wait_until(|model| model.snapshot.offers == [Offer::Merge]);
+    tab.wait_until(|model| model.snapshot.offers == [Offer::Merge, Offer::ReplayConflict]);
     tab.wait_ms(10_000);
     assert_says(tab.caption(), "Each vector clock is ahead somewhere");
     let scene = tab.scene();
-    assert!(scene.merge_button.is_some());
     assert_says(&scene.description, "green and violet: A 3 > 2, C 0 < 1.");
     assert_readable(&tab, "a conflict");
     tab.send(Shortcut::RemoteKey { forward: true });
@@ -165,7 +168,9 @@ fn last_write_wins_shows_timestamps_and_the_lost_write() {
     assert_says(tab.caption(), "Last write wins:");
     let texts = scene_texts(&tab.scene());
     assert_eq!(texts.iter().filter(|word| *word == "timestamp").count(), 2);
-    assert!(texts.contains(&"lost".to_owned()) && tab.scene().merge_button.is_none());
+    assert!(
+        texts.contains(&"lost".to_owned()) && !tab.model().snapshot.offers.contains(&Offer::Merge)
+    );
     assert_readable(&tab, "last write wins");
 }
 

@@ -6,7 +6,8 @@ use std::rc::Rc;
 use ringside_viewer::drawing::scene::{MovingLayer, Rect, Scene, Size, TextStyle};
 use ringside_viewer::drawing::svg_number;
 use ringside_viewer::pictures::{
-    moving_layer_of, moving_layer_of_ring, scene_of, scene_of_moving_ring, scene_of_ring,
+    moving_layer_of, moving_layer_of_ring, moving_layer_with_keys, scene_of, scene_of_moving_ring,
+    scene_of_ring,
 };
 use ringside_viewer::{Part, Snapshot, Viewer};
 use web_sys::Element;
@@ -35,8 +36,11 @@ pub(crate) struct SceneSource {
 impl SceneSource {
     pub(crate) const RING: Self =
         Self { name: "ring", scene: scene_of_ring, moving_layer: moving_layer_of_ring };
-    pub(crate) const MOVING_RING: Self =
-        Self { name: "moving ring", scene: scene_of_moving_ring, ..Self::RING };
+    pub(crate) const MOVING_RING: Self = Self {
+        name: "moving ring",
+        scene: scene_of_moving_ring,
+        moving_layer: moving_layer_with_keys,
+    };
     pub(crate) const ANY_VIEW: Self =
         Self { name: "any view", scene: scene_of, moving_layer: moving_layer_of };
 }

@@ -6,7 +6,6 @@ use ringside_language::{text, translated};
 use ringside_viewer::drawing::scene::{ArrowButton, EventButton, Rect};
 use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::modes::lesson::{LessonFrame, LessonMessage};
-use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::selection::MenuSubject;
 use ringside_viewer::{SelectionMessage, Snapshot};
 use yew::prelude::*;
@@ -50,7 +49,6 @@ pub(crate) fn ScenePicture(
                     { arrow_buttons(&runtime, drawn, menu.as_ref().map(|(subject, _)| *subject)) }
                 }
                 { lesson.as_ref().and_then(|frame| lesson_buttons(&runtime, frame, drawn)) }
-                { drawn.scene.merge_button.map(|bounds| merge_button(&runtime, bounds, drawn)) }
                 <>{ for drawn.scene.event_buttons.iter().map(|button| event_button(&runtime, button, drawn)) }</>
             }
         </div>
@@ -82,15 +80,6 @@ fn event_button(runtime: &Runtime, button: &EventButton, drawn: &DrawnScene) -> 
         <button key={button.event} type="button" class="over event-button" style={drawn.style_over(button.area)}
             aria-label={button.label.clone()} aria-pressed={button.is_selected.to_string()}
             onclick={runtime.send_callback(ExampleMessage::SelectEvent(button.event))} />
-    }
-}
-
-fn merge_button(runtime: &Runtime, bounds: Rect, drawn: &DrawnScene) -> Html {
-    let style = format!("{};{}", drawn.style_over(bounds), drawn.font_style());
-    html! {
-        <button type="button" class="over primary scene-button" {style} onclick={runtime.send_callback(Offer::Merge)}>
-            <b>{ text!("Merge them") }</b>{ " " }{ text!("read them, then write") }
-        </button>
     }
 }
 

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use ringside_language::text;
 use ringside_viewer::drawing::scene::{MovingLayer, Shape};
 use ringside_viewer::state::selection::MenuSubject;
-use ringside_viewer::views::ring::picture::PlacedMessage;
+use ringside_viewer::views::ring::picture::{MessageLook, PlacedMessage};
 use ringside_viewer::{SelectionMessage, Snapshot, Viewer, format};
 use web_sys::{Element, HtmlCanvasElement};
 use yew::prelude::*;
@@ -159,12 +159,20 @@ fn message(
             toggle.emit(());
         }
     };
+    let look = match placed.look {
+        MessageLook::Plain => None,
+        MessageLook::Acknowledgement => Some("is-ack"),
+        MessageLook::Clear => Some("is-clear"),
+    };
     html! {
-        <button key={id.0} type="button" class={classes!("over", "message", is_held.then_some("is-held"))} {style}
+        <button key={id.0} type="button" class={classes!("over", "message", look, is_held.then_some("is-held"))} {style}
             aria-label={name.clone()} title={name} aria-expanded={has_menu.to_string()}
             tabindex={(props.playing && !is_held).then_some("-1")} disabled={props.is_read_only} {onpointerdown}
             {onmousedown} {onclick}>
             { &placed.word }{ for placed.values.iter().map(|value| value_mark(value)) }
+            if placed.look == MessageLook::Acknowledgement {
+                <span aria-hidden="true">{ "\u{2713}" }</span>
+            }
         </button>
     }
 }

@@ -207,7 +207,8 @@ impl Task<'_> {
             EntryKind::Node {
                 node,
                 event: Event::HintKept { request, key: kept_key, target: kept_for, .. },
-            } if (node, kept_key, kept_for) == (holder, key, target)
+            } if (node, kept_key) == (holder, key)
+                && (kept_for == target || self.lab.faults().is_gone(*kept_for))
                 && entry.number < start.number =>
             {
                 Some(*request)

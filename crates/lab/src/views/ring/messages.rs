@@ -1,9 +1,10 @@
 //! The messages between the nodes, with what they carry.
 
-use ringside_sim::{ClientId, Contents, InFlight};
-use ringside_store::RequestId;
+use ringside_sim::{ClientId, Contents, InFlight, MessageId, Payload};
+use ringside_store::{Message, RequestId};
 
 use super::repairs::repair_task;
+use crate::frame::FULL_TURN;
 use crate::lab::Lab;
 
 /// The most messages that are shown with their contents, and the most that are shown without.
@@ -51,4 +52,13 @@ pub fn shown_messages(
     }
     near.append(&mut far);
     near
+}
+
+/// Lists the places on the ring, as turns, of the keys that a message of a stream carries.
+pub fn streamed_keys(lab: &Lab, message: MessageId) -> Vec<f64> {
+    let Some(Payload::Node(Message::StreamPart { items, .. })) = lab.cluster().payload(message)
+    else {
+        return Vec::new();
+    };
+    items.iter().map(|(key, _)| key.position() as f64 / FULL_TURN).collect()
 }

@@ -30,7 +30,7 @@ pub use join::Join;
 pub use join::join_progress;
 pub use join::key_count;
 pub use messages::ShownMessage;
-pub use messages::shown_messages;
+pub use messages::{shown_messages, streamed_keys};
 pub(crate) use obstacles::{repair_obstacle, sloppy_obstacle};
 pub use people::LastUse;
 pub use repairs::can_arrive;

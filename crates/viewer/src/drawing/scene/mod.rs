@@ -48,8 +48,7 @@ impl Size {
 /// Shapes that move and fade together.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ShapeGroup {
-    /// The group's identity across successive scenes. A group with a new key slides in, and a group with a key from the
-    /// previous scene moves to its new origin.
+    /// The group's identity across successive scenes. A group with a key from the previous scene moves to its new origin.
     pub key: String,
     /// The point that the positions of the shapes are relative to.
     pub origin: Point,
@@ -119,8 +118,6 @@ pub struct Scene {
     pub groups: Vec<ShapeGroup>,
     /// A description of the picture, in sentences for a screen reader.
     pub description: String,
-    /// The area of the button that merges siblings, if there is one.
-    pub merge_button: Option<Rect>,
     /// The buttons over the events of a diagram.
     pub event_buttons: Vec<EventButton>,
     /// The buttons over the arrows of Messages.
@@ -145,7 +142,7 @@ impl Scene {
             size,
             groups: vec![ShapeGroup::default()],
             description: String::new(),
-            merge_button: None,
+
             event_buttons: Vec::new(),
             arrow_buttons: Vec::new(),
             hashes: Vec::new(),
@@ -175,12 +172,6 @@ impl Scene {
     /// Begins a group. All later shapes belong to it, and are positioned relative to its origin.
     pub(crate) fn begin_group(&mut self, key: String, origin: Point, is_faded: bool) {
         self.groups.push(ShapeGroup { key, origin, is_faded, ..ShapeGroup::default() });
-    }
-
-    /// Begins a group that only a motion shows. One of its moves must make it vanish.
-    pub(crate) fn begin_passing_group(&mut self, moves: Vec<(Move, Beat)>) {
-        let key = format!("passing {}", self.groups.len());
-        self.groups.push(ShapeGroup { key, is_passing: true, moves, ..ShapeGroup::default() });
     }
 
     fn current_group(&mut self) -> &mut ShapeGroup {
@@ -314,10 +305,12 @@ impl Scene {
         }
     }
 
-    /// Keeps optional items out of an area.
+    /// Keeps optional items out of an area. A passing group reserves nothing, because it must not change the still picture.
     pub(crate) fn reserve(&mut self, area: Rect) {
-        let area = area.moved(self.current_group().origin);
-        self.reserved_areas.push(area);
+        let ShapeGroup { origin, is_passing, .. } = *self.current_group();
+        if !is_passing {
+            self.reserved_areas.push(area.moved(origin));
+        }
     }
 
     /// Whether an area lies within the scene and overlaps no reserved area. It changes nothing, and takes `&mut self`

@@ -41,10 +41,6 @@ pub(super) fn caption(frame: &MerkleFrame, lab: &Lab) -> Caption {
 }
 
 impl Subject<'_> {
-    fn is_rippling(&self) -> bool {
-        self.frame.ripple_levels != [0; 2]
-    }
-
     fn of_write(&self) -> Option<Caption> {
         let progress = self.frame.write.as_ref()?.progress;
         let side = progress.iter().position(|progress| *progress == WriteProgress::Stored)?;
@@ -58,7 +54,7 @@ impl Subject<'_> {
             WriteProgress::Missed => Caption::new(headline, text!("{other} missed the write.")),
             WriteProgress::Stored => Caption::new(
                 text!("One leaf of each tree has changed, and each hash above it."),
-                if self.is_rippling() { String::new() } else { self.describe_equal_roots() },
+                if self.frame.is_rippling() { String::new() } else { self.describe_equal_roots() },
             ),
         })
     }
@@ -83,7 +79,7 @@ impl Subject<'_> {
 
     fn of_trees(&self) -> Caption {
         let [a, b] = self.trees.ends;
-        if self.is_rippling() {
+        if self.frame.is_rippling() {
             return Caption::new(text!("The hashes change from the leaf up."), "");
         }
         if !self.frame.do_roots_differ() {
@@ -374,7 +370,7 @@ impl Subject<'_> {
     }
 
     fn describe_result(&self) -> String {
-        let result = if self.is_rippling() {
+        let result = if self.frame.is_rippling() {
             text!("The hashes change from the leaf up.")
         } else if let Some(others) = self.describe_other_replicas() {
             return others;
@@ -391,7 +387,7 @@ impl Subject<'_> {
     /// Gives the result, and the reason if the trees cost more than they saved.
     fn describe_end(&self, exchange: &ExchangeSummary) -> String {
         let bytes = &self.shown.bytes;
-        let moral = if self.is_rippling() || bytes.sent <= bytes.all_versions_bytes {
+        let moral = if self.frame.is_rippling() || bytes.sent <= bytes.all_versions_bytes {
             return self.describe_result();
         } else if exchange.differing_key_count > 1
             && 4 * u64::from(exchange.differing_key_count) > bytes.key_count

@@ -2,7 +2,7 @@
 
 use ringside_lab::merkle::ShownTrees;
 use ringside_lab::ring::Topic;
-use ringside_lab::ring::ranges::{ReplicaChange, last_member_change, replica_change};
+use ringside_lab::ring::ranges::{ReplicaChange, replica_change};
 use ringside_lab::{Lab, NodeId};
 use ringside_language::{count, text};
 
@@ -13,7 +13,7 @@ use crate::model::Snapshot;
 pub enum Cause {
     /// The selected read has repaired one of the two nodes. It has the value if that was all that the node lacked.
     ReadRepair(NodeId, Option<String>),
-    /// A join, a leave or a removal has given the range other replicas.
+    /// A join, a leave, a removal or another N has given the range other replicas.
     Replicas(ReplicaChange),
 }
 
@@ -30,10 +30,7 @@ impl Cause {
             };
             return Some(Self::ReadRepair(repair.replica, value));
         }
-        let change = last_member_change(lab)?;
-        let is_latest = lab.commands().last().is_none_or(|(at, _)| *at <= change.at);
-        let key = &snapshot.frame.key.as_ref().filter(|_| is_latest)?.key;
-        replica_change(lab, change, key).map(Self::Replicas)
+        replica_change(lab, &snapshot.frame.key.as_ref()?.key).map(Self::Replicas)
     }
 
     pub(super) fn describe(&self) -> String {

@@ -43,10 +43,9 @@ const SEARCH_AHEAD: Duration = Duration::from_ms(10_000);
 pub struct MerkleFrame {
     /// The exchange or the current trees, or `None` if no two nodes hold the same keys.
     pub exchange_frame: Option<ExchangeFrame>,
-    /// The trees as they are drawn. While a change ripples up, the hashes above it are still the earlier ones.
     pub trees: Option<ShownTrees>,
-    /// For each tree, the level that a change has reached on its way up. It is 0 once the root has changed.
-    pub ripple_levels: [u8; 2],
+    /// For each tree, the start of the motion in which a change ripples up to its root.
+    pub ripples_ms: [Option<f64>; 2],
     /// For each tree, the numbers and earlier hashes of the nodes that the view has last seen change.
     pub earlier_hashes: [Vec<(u32, u64)>; 2],
     /// The user's write, while no exchange is shown.
@@ -82,6 +81,10 @@ impl ShownWrite {
 }
 
 impl MerkleFrame {
+    pub fn is_rippling(&self) -> bool {
+        self.ripples_ms.iter().any(Option::is_some)
+    }
+
     /// Whether the two root hashes in the picture differ.
     pub fn do_roots_differ(&self) -> bool {
         self.trees.as_ref().is_some_and(|trees| trees.root().differs())
@@ -387,7 +390,7 @@ impl Feature for Merkle {
             trees: exchange_frame
                 .as_ref()
                 .and_then(|shown| ShownTrees::new(lab, shown, &selected_key)),
-            ripple_levels: [0; 2],
+            ripples_ms: [None; 2],
             earlier_hashes: Default::default(),
             write: None,
             cause: None,
@@ -408,8 +411,8 @@ impl Feature for Merkle {
             frame.cause = Cause::of(lab, snapshot, trees);
             frame.write = shown_write(lab, snapshot, trees).filter(|_| frame.cause.is_none());
         }
-        self.ripples.apply(session, &mut frame);
-        if frame.ripple_levels == [0; 2]
+        self.ripples.apply(session, &mut frame, &mut snapshot.motions);
+        if !frame.is_rippling()
             && let Some(trees) = &frame.trees
         {
             frame.write.take_if(|write| !write.explains(&trees.difference));

@@ -5,9 +5,7 @@ use ringside_lab::merkle::{ShownTrees, WriteProgress};
 
 use super::MerkleFrame;
 use crate::session::Session;
-
-/// The real time from the change of a leaf to the change of the root, in milliseconds.
-const RIPPLE_MS: f64 = 1_200.0;
+use crate::state::motion::{Motion, Motions};
 
 /// The ripples of the two trees.
 #[derive(Debug, Default)]
@@ -23,14 +21,17 @@ struct Ripple {
     repair_count: usize,
     /// The nodes that have changed, with their earlier hashes.
     earlier_hashes: Vec<(u32, u64)>,
-    began_ms: f64,
 }
 
 impl Ripples {
-    /// Begins a ripple where the user's write or the shown exchange has changed a tree, and puts the earlier hashes into the
-    /// levels that a ripple has yet to reach.
-    pub(super) fn apply(&mut self, session: &Session, frame: &mut MerkleFrame) {
-        let (Some(trees), Some(exchange)) = (&mut frame.trees, &frame.exchange_frame) else {
+    /// Begins a ripple where the user's write or the shown exchange has changed a tree.
+    pub(super) fn apply(
+        &mut self,
+        session: &Session,
+        frame: &mut MerkleFrame,
+        motions: &mut Motions,
+    ) {
+        let (Some(trees), Some(exchange)) = (&frame.trees, &frame.exchange_frame) else {
             return;
         };
         let subject = |trees: &ShownTrees| (trees.ends, trees.depth, trees.selected_leaf);
@@ -55,11 +56,7 @@ impl Ripples {
                 .as_ref()
                 .is_some_and(|write| write.progress[side] == WriteProgress::Stored)
                 && versions(last) != versions(trees);
-            let is_rippling = |ripple: &Ripple| {
-                session.is_playing()
-                    && !ripple.earlier_hashes.is_empty()
-                    && session.now_ms() - ripple.began_ms < RIPPLE_MS
-            };
+            let motion = Motion::Ripple(trees.ends[side]);
             if is_written || is_repaired {
                 let earlier = last.nodes.iter().map(|node| (node.number, node.hashes[side]));
                 ripple.earlier_hashes = earlier
@@ -67,25 +64,16 @@ impl Ripples {
                         trees.node(*number).is_some_and(|node| node.hashes[side] != *hash)
                     })
                     .collect();
-                ripple.began_ms = session.now_ms();
+                if session.may_explain() {
+                    motions.begin(motion.clone());
+                }
             } else if last.root().hashes[side] != trees.root().hashes[side]
-                && !(is_rippling(ripple) && session.lab().workload().on)
+                && !(motions.start_of(&motion).is_some() && session.lab().workload().on)
             {
                 ripple.earlier_hashes.clear();
             }
-            if is_rippling(ripple) {
-                let progress = (session.now_ms() - ripple.began_ms) / RIPPLE_MS;
-                frame.ripple_levels[side] = trees.depth - (progress * f64::from(trees.depth)) as u8;
-            }
-            for node in
-                trees.nodes.iter_mut().filter(|node| node.level() < frame.ripple_levels[side])
-            {
-                if let Some((_, hash)) =
-                    ripple.earlier_hashes.iter().find(|(number, _)| *number == node.number)
-                {
-                    node.hashes[side] = *hash;
-                }
-            }
+            frame.ripples_ms[side] =
+                motions.start_of(&motion).filter(|_| !ripple.earlier_hashes.is_empty());
             frame.earlier_hashes[side].clone_from(&ripple.earlier_hashes);
         }
     }

@@ -1,5 +1,7 @@
-//! The Ring view. Its data and its caption come from [`ringside_lab::ring`], so only its ranges need a feature.
+//! The Ring view. Its data and its caption come from [`ringside_lab::ring`], so only its ranges and takeovers need
+//! a feature.
 
 pub mod picture;
 pub mod ranges;
 pub(crate) mod spec;
+pub mod takeover;

@@ -1,8 +1,10 @@
 //! The versions that the picture shows: the current versions, and as many of their ancestors as fit.
 
-use ringside_lab::Person;
+use std::rc::Rc;
+
 use ringside_lab::frame::OperationFrame;
 use ringside_lab::versions::{Lineage, WriteOutcome};
+use ringside_lab::{Dot, NodeId, Person};
 use ringside_language::text;
 
 /// The maximum number of versions of one generation that are drawn.
@@ -28,10 +30,14 @@ pub struct VersionsFrame {
     /// The versions that the store drops or has dropped, although no later writer has seen them. They are drawn among
     /// the newest versions.
     pub lost: Vec<usize>,
-    /// Whether the picture has the button that merges siblings.
+    /// Whether the user can merge the siblings now.
     pub can_merge: bool,
     /// Whether the picture says how siblings are related. It does not while a lesson asks a question.
     pub compares_clocks: bool,
+    /// The nodes on each side of a partition.
+    pub(super) sides: Vec<Vec<NodeId>>,
+    /// The frame from which the cards move, while a version is born.
+    pub(super) earlier: Option<Rc<Self>>,
     /// The shown request. The versions that it has returned are marked.
     pub(super) read: Option<OperationFrame>,
 }
@@ -78,8 +84,14 @@ impl VersionsFrame {
             lost,
             can_merge: false,
             compares_clocks: true,
+            sides: Vec::new(),
+            earlier: None,
             read: None,
         }
+    }
+
+    pub(super) fn dots(&self, versions: &[usize]) -> Vec<Dot> {
+        versions.iter().map(|version| self.lineage.versions[*version].dot).collect()
     }
 
     /// Says that the write of a version has failed, and that the shown read has returned it.

@@ -8,20 +8,22 @@
 
 mod caption;
 mod frame;
+mod motion;
 pub(crate) mod picture;
 pub(crate) mod spec;
 mod states;
 
 pub use spec::VersionsMessage;
 
-use std::rc::Rc;
-
 use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
+use ringside_lab::story::RingDetail;
 use ringside_lab::versions;
 use ringside_lab::versions::Lineage;
 use ringside_lab::versions::unseen;
-use ringside_lab::{ClientId, Command, Dot, Duration, NodeId, Operation, Person, RequestId};
+use ringside_lab::{
+    ClientId, Command, Dot, Duration, MessageKind, NodeId, Operation, Person, RequestId,
+};
 use ringside_language::text;
 
 pub(crate) use frame::MAX_SIDE_BY_SIDE;
@@ -125,6 +127,7 @@ impl Merge {
 #[derive(Debug, Default)]
 pub struct Versions {
     merge: Option<Merge>,
+    shown: motion::Shown,
 }
 
 impl Versions {
@@ -188,11 +191,17 @@ impl Feature for Versions {
                 self.start_merge(session, |_| value);
             }
             VersionsMessage::MakeConflict => make_conflict(session),
+            VersionsMessage::Replay => {
+                self.shown.is_replay_wanted = !session.environment.reduced_motion
+            }
         }
     }
 
-    fn on_change(&mut self, _session: &mut Session, _change: Change) {
+    fn on_change(&mut self, _session: &mut Session, change: Change) {
         self.merge = None;
+        if change != Change::Seek {
+            self.shown = motion::Shown::default();
+        }
     }
 
     fn update(&mut self, session: &mut Session) {
@@ -201,12 +210,14 @@ impl Feature for Versions {
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         if session.layout.view != ViewKind::Versions {
+            self.shown.last = None;
             return;
         }
         // A counter or a set has states instead of siblings, and gets its own picture.
         if let Some(crdt_states) =
             versions::crdt_states(session.lab(), session.selection.shown_key().unwrap_or_default())
         {
+            self.shown.last = None;
             return states::show(session, snapshot, &crdt_states);
         }
         let mut frame = VersionsFrame::new(selected_lineage(session));
@@ -216,7 +227,9 @@ impl Feature for Versions {
         let is_merging = self.merge.as_ref().is_some_and(Merge::is_under_way);
         frame.can_merge = frame.lineage.current.len() > 1 && can_user_act && !is_merging;
         // Comparing the clocks could give away the answer to a question.
-        frame.compares_clocks = !session.guide.hides_answers();
+        frame.compares_clocks = !session.guide.hides_answers()
+            && !session.selection.hidden.contains(&RingDetail::Flags);
+        frame.sides.clone_from(&snapshot.sides);
         frame.read = snapshot.frame.operation.clone().filter(|_| snapshot.ring.answer.is_some());
         let drawn_versions = frame
             .history
@@ -240,8 +253,16 @@ impl Feature for Versions {
             snapshot.action_at = None;
         }
         snapshot.add_offers(session, offers);
+        let is_idle = !snapshot.offers.is_empty() || session.run.timeline.is_in_the_past();
+        if session.may_offer() && is_idle && session.guide.tour().is_none() {
+            let lacks_merge = frame.can_merge && !snapshot.offers.contains(&Offer::Merge);
+            let can_replay = frame.newest.len() > 1 && !session.environment.reduced_motion;
+            snapshot.offers.extend(lacks_merge.then_some(Offer::Merge));
+            snapshot.offers.extend(can_replay.then_some(Offer::ReplayConflict));
+        }
         snapshot.does_finding_lead = true;
-        snapshot.view_frame = ViewFrame::Versions(Rc::new(frame));
+        let frame = self.shown.explain(frame, &mut snapshot.motions, session.may_explain());
+        snapshot.view_frame = ViewFrame::Versions(frame);
     }
 }
 
@@ -302,6 +323,15 @@ fn make_conflict(session: &mut Session) {
             // Equal timestamps would show only the tie-break.
             session.run.timeline.advance_to(session.lab().now() + Duration::from_ms(1));
         }
+    }
+    // The picture does not show the way to the coordinators. Without it, both versions are born together.
+    let requests = session.lab().in_flight().filter(|flight| {
+        flight.kind == MessageKind::Request
+            && flight.held.is_none()
+            && ClientId::of(flight.request).is_user()
+    });
+    if let Some(arrival) = requests.map(|flight| flight.arrives).max() {
+        session.run.timeline.advance_to(arrival);
     }
     session.select_own_operation();
     session.set_playing(true);

@@ -172,7 +172,7 @@ fn a_reload_keeps_the_run(before: &Before, action: &Action, tab: &Tab) {
 }
 
 fn a_paused_viewer_asks_for_no_frame(before: &Before, action: &Action, tab: &Tab) {
-    if !is_paused(&tab.model()) || tab.model().snapshot.motion.is_some() {
+    if !is_paused(&tab.model()) || !tab.model().snapshot.motions.is_empty() {
         assert!(tab.wants_frame, "the run or the motion would never move");
     } else if before.was_paused && matches!(action, Action::Wait(_) | Action::Settle) {
         assert!(!tab.wants_frame, "a frame in a pause");

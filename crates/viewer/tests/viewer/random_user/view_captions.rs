@@ -291,7 +291,7 @@ fn of_merkle(text: &str, frame: &MerkleFrame, snapshot: &Snapshot) -> Option<boo
         {
             has_write(node)?
         } else if text.ends_with("from the leaf up.") {
-            frame.ripple_levels != [0; 2]
+            frame.is_rippling()
         } else if text.starts_with("The roots are equal") || text.contains("have the same root.") {
             !frame.do_roots_differ()
         } else if text.contains("The roots differ ") {

@@ -4,6 +4,7 @@ use ringside_sim::{EntryKind, Intervention};
 use ringside_sorted::sort_by;
 use ringside_store::{Instant, NodeId, Position, Ring, Token};
 
+use crate::analysis::fault_history::previous_quorum;
 use crate::frame::FULL_TURN;
 use crate::lab::Lab;
 
@@ -16,6 +17,8 @@ pub struct MemberChange {
     pub joins: bool,
     /// The time of the request.
     pub at: Instant,
+    /// The number of its entry in the journal.
+    pub entry: u64,
 }
 
 /// What a join or a leave does to the owners of the ring (Dynamo, section 4.2). The owner of a range is the node whose
@@ -45,6 +48,14 @@ pub struct Transfer {
     pub to: NodeId,
 }
 
+/// A stretch of the ring of which a node becomes a replica. Its ends are those of a [`Transfer`].
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Gain {
+    pub start: f64,
+    pub end: f64,
+    pub node: NodeId,
+}
+
 /// The replicas that a key has lost and gained.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplicaChange {
@@ -69,7 +80,7 @@ pub fn last_member_change(lab: &Lab) -> Option<MemberChange> {
             ) => (node, false),
             _ => return None,
         };
-        Some(MemberChange { node, joins, at: entry.at })
+        Some(MemberChange { node, joins, at: entry.at, entry: entry.number })
     })
 }
 
@@ -83,12 +94,27 @@ fn rings_around(lab: &Lab, change: MemberChange) -> [Ring; 2] {
     if change.joins { [without, with] } else { [with, without] }
 }
 
-/// Returns what a change has done to the replicas of a key, or `None` if they are the same or the change is not complete.
-pub fn replica_change(lab: &Lab, change: MemberChange, key: &str) -> Option<ReplicaChange> {
+/// Returns what the user's last action has done to the replicas of a key, if that was a join, a leave, a removal or a change
+/// of N. Returns `None` if they are the same, or if the change is not complete.
+pub fn replica_change(lab: &Lab, key: &str) -> Option<ReplicaChange> {
     let cluster = lab.cluster();
     let key = lab.key(key);
-    let [before, after] = rings_around(lab, change)
-        .map(|ring| ring.preference_list(key.position(), cluster.quorum().n()));
+    let n = cluster.quorum().n();
+    let last = lab.interventions().next_back()?;
+    let (at, [before, after]) =
+        if matches!(last.kind, EntryKind::Intervention(Intervention::Quorum(..))) {
+            let sizes = [previous_quorum(lab)?.n(), n];
+            (last.at, sizes.map(|n| cluster.ring().preference_list(key.position(), n)))
+        } else {
+            let change = last_member_change(lab)?;
+            (
+                change.at,
+                rings_around(lab, change).map(|ring| ring.preference_list(key.position(), n)),
+            )
+        };
+    if lab.commands().last().is_some_and(|(last_action, _)| *last_action > at) {
+        return None;
+    }
     let only_in = |one: &[NodeId], other: &[NodeId]| {
         one.iter().copied().filter(|node| !other.contains(node)).collect()
     };
@@ -112,23 +138,54 @@ pub fn handover(lab: &Lab, change: MemberChange) -> Handover {
     }
 }
 
-/// Lists the ranges whose owner differs between two rings, clockwise.
-pub(crate) fn transfers(before: &Ring, after: &Ring) -> Vec<Transfer> {
-    let tokens = before.tokens().iter().chain(after.tokens());
-    let mut ends: Vec<Position> = tokens.map(|token| token.position).collect();
-    sort_by(&mut ends, Ord::cmp);
-    ends.dedup();
-    let owner = |ring: &Ring, end| ring.preference_list(end, 1).first().copied();
-    let mut transfers = Vec::new();
-    for (index, &end) in ends.iter().enumerate() {
-        let start = ends[(index + ends.len() - 1) % ends.len()];
-        if let (Some(from), Some(to)) = (owner(before, end), owner(after, end))
-            && from != to
+/// Lists the stretches that get a new replica through a change, clockwise. Each is as long as possible.
+pub fn gains(lab: &Lab, change: MemberChange) -> Vec<Gain> {
+    let [before, after] = rings_around(lab, change);
+    let n = lab.cluster().quorum().n();
+    let leads_to = |gain: &Gain, next: &Gain| {
+        gain.node == next.node && (gain.end - next.start + 1e-12).rem_euclid(1.0) < 2e-12
+    };
+    let mut gains: Vec<Gain> = Vec::new();
+    for (token, [start, end]) in common_ranges(&before, &after) {
+        let former = before.preference_list(token, n);
+        for node in
+            after.preference_list(token, n).into_iter().filter(|node| !former.contains(node))
         {
-            let width = end.wrapping_sub(start) as f64 / FULL_TURN;
-            let start = start as f64 / FULL_TURN;
-            transfers.push(Transfer { start, end: start + width, from, to });
+            let gain = Gain { start, end, node };
+            match gains.last_mut().filter(|last| leads_to(last, &gain)) {
+                Some(last) => last.end += end - start,
+                None => gains.push(gain),
+            }
         }
     }
-    transfers
+    if let [first, .., last] = &mut gains[..]
+        && leads_to(last, first)
+    {
+        last.end += first.end - first.start;
+        gains.remove(0);
+    }
+    gains
+}
+
+/// Lists the ranges whose owner differs between two rings, clockwise.
+pub(crate) fn transfers(before: &Ring, after: &Ring) -> Vec<Transfer> {
+    let transfer = |(token, [start, end]): (Position, [f64; 2])| {
+        let from = *before.preference_list(token, 1).first()?;
+        let to = *after.preference_list(token, 1).first()?;
+        (from != to).then_some(Transfer { start, end, from, to })
+    };
+    common_ranges(before, after).into_iter().filter_map(transfer).collect()
+}
+
+/// Cuts the ring at the tokens of two rings. Returns the token that ends each range, and the range's ends as turns.
+fn common_ranges(one: &Ring, other: &Ring) -> Vec<(Position, [f64; 2])> {
+    let mut ends: Vec<Position> =
+        one.tokens().iter().chain(other.tokens()).map(|token| token.position).collect();
+    sort_by(&mut ends, Ord::cmp);
+    ends.dedup();
+    let range = |(start, end): (&Position, &Position)| {
+        let turn = *start as f64 / FULL_TURN;
+        (*end, [turn, turn + end.wrapping_sub(*start) as f64 / FULL_TURN])
+    };
+    ends.last().into_iter().chain(&ends).zip(&ends).map(range).collect()
 }

@@ -11,5 +11,5 @@ pub use frame::{Agreement, FetchFrame, HashRingData, HashRingNode, KeyPoint};
 pub use handover::handover;
 pub use handover::last_member_change;
 pub(crate) use handover::transfers;
-pub use handover::{Handover, MemberChange, ReplicaChange, Transfer, replica_change};
+pub use handover::{Gain, Handover, MemberChange, ReplicaChange, Transfer, gains, replica_change};
 pub use shares::LargestShare;

@@ -7,6 +7,7 @@
 mod crossing;
 mod layout;
 mod range;
+mod ripple;
 
 use ringside_lab::frame::VersionFrame;
 use ringside_lab::merkle::{
@@ -79,11 +80,11 @@ pub(crate) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
         let is_down = lab.cluster().node(trees.ends[side]).is_some_and(|view| !view.up);
         picture.draw_tree(&mut scene, side, is_down);
     }
-    let differs = trees.root().differs();
-    scene.try_text(
-        Text::new(TextStyle::Huge, Point::new(size.width / 2.0, TOP_MARGIN), sign(differs))
-            .bad_if(differs),
-    );
+    picture.draw_rippling(&mut scene, "sign", trees.root(), &|scene, root| {
+        let at = Point::new(size.width / 2.0, TOP_MARGIN);
+        scene.try_text(Text::new(TextStyle::Huge, at, sign(root.differs())).bad_if(root.differs()));
+    });
+    scene.begin_group("notes".to_owned(), Point::default(), false);
     picture.draw_repairs(&mut scene);
     if let Some(lost) = exchange.lost_message() {
         draw_label(&mut scene, text!("lost"), Paint::Warning, picture.side_of(lost.from), 0.5);
@@ -126,7 +127,7 @@ impl Picture<'_> {
     fn is_written(&self, side: usize, node: &ShownNode) -> bool {
         self.frame.write.as_ref().is_some_and(|write| write.progress[side] == WriteProgress::Stored)
             && self.trees.selected_leaf.is_some_and(|leaf| node.leads_to(leaf))
-            && node.level() >= self.frame.ripple_levels[side]
+            && !self.frame.earlier_hashes[side].contains(&(node.number, node.hashes[side]))
     }
 
     /// Whether the exchange leaves a node out, because a hash above it was equal.
@@ -138,6 +139,7 @@ impl Picture<'_> {
     }
 
     fn draw_tree(&self, scene: &mut Scene, side: usize, is_down: bool) {
+        scene.begin_group(format!("tree {side}"), Point::default(), false);
         let name = self.trees.ends[side].to_string();
         let beside_root = self.roots[side].moved(-BOX_WIDTH / 2.0 - 12.0, 0.0);
         scene.text(Text::big(beside_root, name).aligned(Align::End).bad_if(is_down));
@@ -161,8 +163,20 @@ impl Picture<'_> {
             );
         }
         for placed in &self.nodes {
-            self.draw_hash(scene, side, placed);
+            let number = placed.node.number;
+            self.draw_rippling(
+                scene,
+                &format!("hash {side} {number}"),
+                placed.node,
+                &|scene, node| {
+                    self.draw_hash(scene, side, placed, node);
+                },
+            );
+            scene
+                .hashes
+                .extend((side == 0).then(|| (number, self.hash_area(side, placed).grown(5.0))));
         }
+        scene.begin_group(format!("keys {side}"), Point::default(), false);
         // The selected key comes first, so that its name has room.
         let (selected, others): (Vec<_>, Vec<_>) = self
             .nodes
@@ -176,6 +190,7 @@ impl Picture<'_> {
                 self.draw_closed_subtree(scene, side, placed);
             } else if self.is_written(side, placed.node)
                 && placed.node.level() < 2
+                && self.frame.ripples_ms[side].is_none()
                 && !scene.size.is_narrow()
                 && let Some((_, hash)) = self.frame.earlier_hashes[side]
                     .iter()
@@ -190,11 +205,16 @@ impl Picture<'_> {
         }
     }
 
-    fn draw_hash(&self, scene: &mut Scene, side: usize, placed: &Placed<'_>) {
-        let node = placed.node;
-        let at = self.position(side, placed);
-        let is_leaf = node.level() == self.trees.depth;
+    fn hash_area(&self, side: usize, placed: &Placed<'_>) -> Rect {
+        let is_leaf = placed.node.level() == self.trees.depth;
         let width = if is_leaf { BOX_WIDTH.min(self.leaf_width - 2.0) } else { BOX_WIDTH };
+        Rect::new(self.position(side, placed), width, BOX_HEIGHT)
+    }
+
+    /// Draws a place of one tree with the hash that `node` has.
+    fn draw_hash(&self, scene: &mut Scene, side: usize, placed: &Placed<'_>, node: &ShownNode) {
+        let area @ Rect { centre: at, width, .. } = self.hash_area(side, placed);
+        let is_leaf = node.level() == self.trees.depth;
         let write = self.frame.write.as_ref().filter(|_| self.is_written(side, node));
         let paint = match node.differed {
             Some(_) if node.differs() => Paint::Ink,
@@ -203,10 +223,8 @@ impl Picture<'_> {
             _ if self.is_skipped(placed) => Paint::Shade,
             _ => Paint::Sign,
         };
-        let area = Rect::new(at, width, BOX_HEIGHT);
         let digits = if is_leaf && self.has_slim_leaves() { 2 } else { 3 };
         draw_hash_box(scene, paint, area, node.hashes[side], digits);
-        scene.hashes.extend((side == 0).then(|| (node.number, area.grown(5.0))));
         // The mark stands at the corner that faces away from the parent.
         let corner = at.moved(
             if node.number.is_multiple_of(2) { -0.3 } else { 0.3 } * width,

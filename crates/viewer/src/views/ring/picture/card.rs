@@ -100,12 +100,12 @@ pub(super) struct Card<'view> {
     /// The side of the partition that the nodes are on.
     pub(super) side: Option<usize>,
     /// What the node holds, or `None` for a coordinator that is no holder.
-    holder: Option<&'view HolderFrame>,
+    pub(super) holder: Option<&'view HolderFrame>,
     /// The ways to name the node's role, longest first.
     roles: [String; 2],
     flag: Option<&'static str>,
     /// The coordinator and its votes, if it is one of the nodes.
-    votes: Option<(NodeId, &'view Votes)>,
+    pub(super) votes: Option<(NodeId, &'view Votes)>,
 }
 
 /// The part of a row that is still empty.
@@ -356,16 +356,12 @@ impl<'view> RingPicture<'view> {
         if card.holder.is_some() {
             self.draw_holding(card, style);
         }
-        if let Some((coordinator, votes)) = card.votes {
-            if card.holder.is_some() {
-                self.scene.line(
-                    Paint::Line,
-                    Point::new(0.0, votes_top),
-                    Point::new(style.width, votes_top),
-                );
-            }
-            let is_named_above = card.holder.is_some() && card.nodes.len() == 1;
-            self.draw_votes(votes, (!is_named_above).then_some(coordinator), style, votes_top);
+        if card.votes.is_some() && card.holder.is_some() {
+            self.scene.line(
+                Paint::Line,
+                Point::new(0.0, votes_top),
+                Point::new(style.width, votes_top),
+            );
         }
     }
 

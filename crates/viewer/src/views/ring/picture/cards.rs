@@ -10,6 +10,7 @@ use ringside_language::text;
 use super::RingPicture;
 use super::card::{Card, CardStyle, Density, ROW_HEIGHT};
 use super::geometry::{Span, spread};
+use super::votes::Ballot;
 use crate::drawing::Point;
 use crate::drawing::scene::{Paint, Rect, Size, Text};
 use crate::model::ViewModel;
@@ -128,9 +129,22 @@ impl<'view> RingPicture<'view> {
                 hidden_count += cards.remove(least_important.unwrap_or_default()).nodes.len();
             }
         };
+        self.place_cards(&columns, rooms, style, hidden_count, model);
+    }
+
+    fn place_cards(
+        &mut self,
+        columns: &[Vec<Card<'_>>],
+        rooms: &Rooms,
+        style: CardStyle,
+        hidden_count: usize,
+        model: &ViewModel,
+    ) {
+        let room = rooms.cards[0];
         let count_height = if hidden_count > 0 { ROW_HEIGHT } else { 0.0 };
         let mut leaders = Vec::new();
         let mut borders = Vec::new();
+        let mut ballot = None;
         for (column, room) in columns.iter().zip(&rooms.cards) {
             let top = room.corner().y;
             let tops =
@@ -140,10 +154,15 @@ impl<'view> RingPicture<'view> {
             for (card, top) in column.iter().zip(tops) {
                 let corner = Point::new(room.corner().x, top);
                 self.draw_card(card, style, corner);
+                ballot = ballot.or(Ballot::of(card, style, corner, &model.snapshot.motions));
                 leaders.extend(
                     self.leader(card, Rect::from_left(corner.moved(0.0, 16.0), room.width, 0.0)),
                 );
             }
+        }
+        // A vote passes over the other cards on its way.
+        if let Some(ballot) = ballot {
+            self.draw_votes(&ballot);
         }
         self.begin_layer("leaders");
         for start in borders {

@@ -54,13 +54,14 @@ impl Circle {
         length / (TAU * self.radius)
     }
 
-    /// Returns the SVG path of the clockwise arc between two turns. It has two halves, because one SVG arc cannot form a
+    /// Returns the SVG path of the arc from one turn to another. It has two halves, because one SVG arc cannot form a
     /// full circle.
     pub(crate) fn arc(self, start: f64, end: f64) -> String {
         let [from, middle, to] =
             [start, f64::midpoint(start, end), end].map(|turn| svg_point(self.at(turn)));
         let radii = svg_point(Point::new(self.radius, self.radius));
-        format!("M{from}A{radii} 0 0 1 {middle}A{radii} 0 0 1 {to}")
+        let sweep = u8::from(start <= end);
+        format!("M{from}A{radii} 0 0 {sweep} {middle}A{radii} 0 0 {sweep} {to}")
     }
 
     /// Returns the SVG path of a line across the circle, which reaches so far inwards and outwards.

@@ -5,7 +5,7 @@ use ringside_language::text;
 
 use super::layout::KEY_RADIUS;
 use super::track::WALK_OFFSET;
-use super::{Circle, RingPicture};
+use super::{Circle, RingLayout, RingPicture};
 use crate::drawing::scene::{Paint, Rect, Text, TextStyle};
 use crate::drawing::{Point, svg_point};
 
@@ -25,14 +25,16 @@ pub struct KeyDot {
     pub at: Point,
 }
 
-impl RingPicture<'_> {
-    fn key_circle(&self) -> Circle {
-        self.layout.ring.grown(if self.layout.has_band { WALK_OFFSET } else { 0.0 })
+impl RingLayout {
+    pub(super) fn key_circle(&self) -> Circle {
+        self.ring.grown(if self.has_band { WALK_OFFSET } else { 0.0 })
     }
+}
 
+impl RingPicture<'_> {
     /// Draws the keys. A dot is filled and red if the key's replicas disagree.
     pub(super) fn draw_keys(&mut self, sample: &[KeyPoint], key_number: Option<i64>) {
-        let circle = self.key_circle();
+        let circle = self.layout.key_circle();
         let selected = self.frame.key.as_ref();
         self.begin_layer("other keys");
         let mut agreeing = String::new();
@@ -54,7 +56,7 @@ impl RingPicture<'_> {
     }
 
     fn draw_selected_key(&mut self, key: &str, turn: f64, number: Option<i64>) {
-        let circle = self.key_circle();
+        let circle = self.layout.key_circle();
         let dot = Circle::new(circle.at(turn), KEY_RADIUS);
         self.scene.circle(Paint::Ink, dot.centre, dot.radius);
         self.layout.space.take_disc(dot);

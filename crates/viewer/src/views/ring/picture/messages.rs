@@ -34,6 +34,16 @@ pub struct PlacedMessage {
     pub values: Vec<String>,
     /// The area that it takes.
     pub area: Rect,
+    pub look: MessageLook,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MessageLook {
+    Plain,
+    /// In ink and with a tick, like the vote that it becomes.
+    Acknowledgement,
+    /// Only an outline, around shapes of the moving layer.
+    Clear,
 }
 
 impl RingLayout {
@@ -99,7 +109,11 @@ impl RingLayout {
             _ => Vec::new(),
         };
         let word = word(flight.kind, contents);
-        let bare_width = MARK_WIDTH * values.len() as f64 + 12.0;
+        let (look, mark_count) = match contents {
+            Contents::Acknowledgement => (MessageLook::Acknowledgement, 1),
+            _ => (MessageLook::Plain, values.len()),
+        };
+        let bare_width = MARK_WIDTH * mark_count as f64 + 12.0;
         let width = bare_width + TextStyle::Note.width(&word);
         // The message begins and ends beside a node, not on top of it.
         let direction = route.0[0].direction_to(route.0[2]);
@@ -135,15 +149,9 @@ impl RingLayout {
         } else {
             None
         };
-        match free_area {
-            Some(area) => PlacedMessage { flight, word, values, area },
-            None => PlacedMessage {
-                flight,
-                word: String::new(),
-                values,
-                area: Rect::new(at, bare_width.max(HEIGHT), HEIGHT),
-            },
-        }
+        let word = if free_area.is_some() { word } else { String::new() };
+        let area = free_area.unwrap_or(Rect::new(at, bare_width.max(HEIGHT), HEIGHT));
+        PlacedMessage { flight, word, values, area, look }
     }
 
     /// Returns the route of a message, or `None` if it does not lead from one thing in the picture to another.

@@ -20,9 +20,10 @@ mod nodes;
 mod people;
 pub(crate) mod ranges;
 mod space;
+pub(crate) mod takeover;
 mod track;
 mod votes;
-pub(crate) mod walk;
+mod walk;
 
 use std::rc::Rc;
 
@@ -37,11 +38,11 @@ pub use geometry::Circle;
 pub use keys::KeyDot;
 pub(crate) use layout::{LayoutInput, top_turn};
 pub use layout::{PlacedNode, RingLayout};
-pub use messages::PlacedMessage;
+pub use messages::{MessageLook, PlacedMessage};
 pub use people::{PERSON_OUTLINE, PlacedPerson};
 
 use crate::drawing::Point;
-use crate::drawing::scene::{Rect, Scene, Size, Text};
+use crate::drawing::scene::{Beat, Move, Rect, Scene, ShapeGroup, Size, Text};
 use crate::drawing::values::ValueMarks;
 use crate::model::ViewModel;
 use crate::state::layout::DisplayMode;
@@ -70,6 +71,42 @@ pub(crate) fn draw(model: &ViewModel, size: Size) -> Scene {
     picture.label_keys();
     picture.finish();
     scene
+}
+
+/// Adds to a picture of the ring what is not a part of the first download: a takeover, and the motion of the walk.
+pub(crate) fn with_motion(mut scene: Scene, model: &ViewModel) -> Scene {
+    let Some(layout) = scene.ring.as_deref().cloned() else { return scene };
+    let snapshot = &model.snapshot;
+    let mut picture = RingPicture {
+        scene: &mut scene,
+        layout,
+        frame: &snapshot.frame,
+        ring: &snapshot.ring,
+        marks: &snapshot.value_marks,
+        holders: &[],
+    };
+    if let Some(takeover) = &snapshot.takeover {
+        picture.draw_takeover(takeover, model);
+    }
+    walk::add_moves(&mut picture, model);
+    picture.finish();
+    scene
+}
+
+/// Whether a group has the name that [`RingPicture::begin_layer`] was given.
+fn is_layer(group: &ShapeGroup, name: &str) -> bool {
+    group.key.rsplit_once(" at ").is_some_and(|(own, _)| own == name)
+}
+
+fn layer<'scene>(scene: &'scene mut Scene, name: &str) -> Option<&'scene mut ShapeGroup> {
+    scene.groups.iter_mut().find(|group| is_layer(group, name))
+}
+
+/// Adds a move to a layer, if the picture has it.
+fn add_move(scene: &mut Scene, name: &str, change: Move, beat: Beat) {
+    if let Some(group) = layer(scene, name) {
+        group.moves.push((change, beat));
+    }
 }
 
 impl<'view> RingPicture<'view> {

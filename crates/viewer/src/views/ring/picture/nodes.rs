@@ -53,8 +53,17 @@ impl RingPicture<'_> {
         paint: Paint,
         holder: Option<&HolderFrame>,
     ) {
+        self.begin_group(&format!("node {}", node.node), node.disc.centre);
+        self.draw_disc(node, paint, holder);
+    }
+
+    pub(super) fn draw_disc(
+        &mut self,
+        node: &PlacedNode,
+        paint: Paint,
+        holder: Option<&HolderFrame>,
+    ) {
         let name = node.node.to_string();
-        self.begin_group(&format!("node {name}"), node.disc.centre);
         let origin = Point::default();
         let radius = node.disc.radius;
         if node.is_large && !self.layout.has_band {

@@ -71,7 +71,8 @@ impl RingPicture<'_> {
         // A range that is too short to see is still drawn 2 units long.
         let arcs = moved
             .iter()
-            .map(|range| ring.arc(range.start, range.end.max(range.start + ring.turns(2.0))));
+            .map(|range| ring.arc(range.end.max(range.start + ring.turns(2.0)), range.start));
+        self.begin_layer("moved ranges");
         self.scene.path(Paint::MarkedBand, arcs.collect());
         self.draw_walk();
         if !self.layout.has_band {

@@ -1,16 +1,17 @@
 //! The votes on the coordinator's card: a slot for each node that was asked, a line after the quorum, the time of each
 //! vote, and a bar that runs towards the timeout.
 
-use ringside_lab::NodeId;
 use ringside_lab::ring::{AnswerFrame, CastVote, VoteContent, Votes};
+use ringside_lab::{NodeId, RequestId};
 use ringside_language::text;
 
 use super::RingPicture;
-use super::card::{CardStyle, PADDING, Row, describe_values};
+use super::card::{Card, CardStyle, PADDING, Row, describe_values};
 use super::nodes::fit_name;
-use crate::drawing::scene::{Align, Paint, Rect, Text, TextStyle};
+use crate::drawing::scene::{Align, Beat, Move, Paint, Rect, Text, TextStyle};
 use crate::drawing::{Point, svg_point};
 use crate::format;
+use crate::state::motion::{Motion, Motions};
 
 const SLOT_HEIGHT: f64 = 24.0;
 /// The greatest distance from one slot to the next.
@@ -23,6 +24,48 @@ const LINE_ROOM: f64 = 6.0;
 const CONTENT_WIDTH: f64 = 15.0;
 /// The room for the time of a vote.
 const TIME_WIDTH: f64 = 57.0;
+
+/// The way of a vote from the coordinator to its slot.
+const FLIGHT: Beat = Beat::new(0.0, 390.0);
+/// The time in which the quorum is lit, from the arrival of the deciding vote at the coordinator.
+const LIGHT: Beat = Beat::new(FLIGHT.end_ms(), 950.0);
+
+/// The votes, with their place on a card.
+pub(super) struct Ballot<'view> {
+    votes: &'view Votes,
+    coordinator: NodeId,
+    /// Whether the card above the votes names the coordinator.
+    is_named_above: bool,
+    style: CardStyle,
+    /// The top left corner.
+    origin: Point,
+    motions: &'view Motions,
+}
+
+struct FilledSlot<'view> {
+    vote: &'view CastVote,
+    slot: Rect,
+    time: Option<Text>,
+}
+
+impl<'view> Ballot<'view> {
+    pub(super) fn of(
+        card: &Card<'view>,
+        style: CardStyle,
+        corner: Point,
+        motions: &'view Motions,
+    ) -> Option<Self> {
+        let (coordinator, votes) = card.votes?;
+        Some(Self {
+            votes,
+            coordinator,
+            is_named_above: card.holder.is_some() && card.nodes.len() == 1,
+            style,
+            origin: corner.moved(0.0, card.holding_height(style)),
+            motions,
+        })
+    }
+}
 
 impl RingPicture<'_> {
     pub(super) fn describe_votes(&mut self, coordinator: NodeId, votes: &Votes) {
@@ -52,19 +95,65 @@ impl RingPicture<'_> {
         ));
     }
 
-    /// Draws the votes from the height `top` of a card. The `coordinator` is named if one is given.
-    pub(super) fn draw_votes(
-        &mut self,
-        votes: &Votes,
-        coordinator: Option<NodeId>,
-        style: CardStyle,
-        top: f64,
-    ) {
-        let y = top + if style.is_wide() { 15.0 } else { 14.0 };
+    pub(super) fn draw_votes(&mut self, ballot: &Ballot<'_>) {
+        let Ballot { votes, style, origin, .. } = *ballot;
+        let Some(request) = self.ring.answer.as_ref().map(|answer| answer.request) else { return };
+        let light = ballot
+            .motions
+            .start_of(&Motion::Quorum(request))
+            .map(|start_ms| LIGHT.delayed(start_ms));
+        self.begin_group("votes heading", origin);
+        let rest = self.draw_heading(ballot, votes.counted.len() >= votes.needed);
+        if let Some(light) = light {
+            self.scene.add_move(Move::Appear, Beat::at(light.end_ms()));
+        }
+        self.begin_group("votes", origin);
+        self.draw_timeout_bar(style, style.votes_height());
+        let second_row = Row { left: PADDING, right: style.width - PADDING, y: rest.y + 25.0 };
+        let line = self.draw_slots(
+            ballot,
+            request,
+            if style.is_wide() { Row { ..rest } } else { second_row },
+        );
+        let Some(light) = light else { return };
+        self.scene.begin_passing_group(origin, vec![(Move::Vanish, Beat::at(light.start_ms))]);
+        self.draw_heading(ballot, false);
+        self.scene.begin_passing_group(
+            origin,
+            vec![
+                (Move::Appear, Beat::at(light.start_ms)),
+                (Move::Vanish, Beat::at(light.end_ms())),
+            ],
+        );
+        let (width, letters) = if style.is_wide() {
+            (rest.left - 2.0, TextStyle::Word)
+        } else {
+            (style.width, TextStyle::Big)
+        };
+        let banner = Rect::from_left(Point::new(0.0, rest.y - 1.5), width, 26.0);
+        self.scene.rect(Paint::Ink, banner, 6.0);
+        self.scene.text(
+            Text::new(letters, banner.centre, format!("{} \u{2713}", votes.quorum_text))
+                .inverse_if(true),
+        );
+        let height = style.votes_height();
+        self.scene.rect(
+            Paint::Written,
+            Rect::from_left(Point::new(0.0, height / 2.0), style.width, height),
+            6.0,
+        );
+        if let Some(line) = line {
+            self.scene.rect(Paint::Ink, Rect::new(line, 7.0, 32.0), 3.0);
+        }
+    }
+
+    /// Draws who coordinates and what it needs. Returns the rest of that row.
+    fn draw_heading(&mut self, ballot: &Ballot<'_>, has_quorum: bool) -> Row {
+        let Ballot { votes, style, coordinator, .. } = *ballot;
+        let y = if style.is_wide() { 15.0 } else { 14.0 };
         let mut row = Row { left: PADDING, right: style.width - PADDING, y };
-        let second_row = Row { y: y + 25.0, ..row };
         let title = text!("coordinator" in "role");
-        if let Some(coordinator) = coordinator {
+        if !ballot.is_named_above {
             let others = TextStyle::StrongNote.width(title)
                 + TextStyle::Note.width(&votes.quorum_text)
                 + 12.0;
@@ -74,16 +163,17 @@ impl RingPicture<'_> {
         }
         self.scene.text(row.put(Align::Start, TextStyle::StrongNote, title));
         let quorum = &votes.quorum_text;
-        let needs = if votes.counted.len() < votes.needed {
-            text!("needs {quorum}")
-        } else {
-            text!("has {quorum}")
-        };
+        let words = [text!("needs {quorum}"), text!("has {quorum}")];
         let room = row.width() - if style.is_wide() { 280.0 } else { 0.0 };
-        let needs = if TextStyle::Note.width(&needs) <= room { &needs } else { &votes.quorum_text };
-        self.scene.text(row.put(Align::End, TextStyle::Note, needs));
-        self.draw_slots(votes, if style.is_wide() { row } else { second_row }, style);
-        self.draw_timeout_bar(style, top + style.votes_height());
+        let fitting =
+            words.map(
+                |words| if TextStyle::Note.width(&words) <= room { words } else { quorum.clone() },
+            );
+        let [needs, has] = fitting.each_ref().map(|words| TextStyle::Note.width(words));
+        self.scene.text(row.put(Align::End, TextStyle::Note, &fitting[usize::from(has_quorum)]));
+        // The slots keep their places when the words change.
+        row.right -= needs.max(has) - if has_quorum { has } else { needs };
+        row
     }
 
     /// Draws the share of the timeout that has passed, above the height `bottom` of a card.
@@ -101,7 +191,9 @@ impl RingPicture<'_> {
         );
     }
 
-    fn draw_slots(&mut self, votes: &Votes, mut row: Row, style: CardStyle) {
+    /// Draws the slots with their votes. Returns the middle of the line after the quorum, if there is room for slots.
+    fn draw_slots(&mut self, ballot: &Ballot<'_>, request: RequestId, row: Row) -> Option<Point> {
+        let Ballot { votes, style, .. } = *ballot;
         let slot_count = votes.asked.max(votes.needed + votes.surplus.len()).max(1);
         let room = row.width() - LINE_ROOM;
         // Without room for all times, only the deciding vote keeps its time.
@@ -113,23 +205,13 @@ impl RingPicture<'_> {
         let pitch = ((room - (0..slot_count).map(time_room).sum::<f64>()) / slot_count as f64)
             .min(MAX_PITCH);
         if pitch < LEAST_PITCH {
-            let count = text!(
-                "{counted} of {needed}",
-                counted = votes.counted.len(),
-                needed = votes.needed
-            );
-            self.scene.text(row.put(Align::Start, TextStyle::Word, &count));
-            if let Some(vote) = votes.counted.last().filter(|_| style.shows_times) {
-                self.scene.text(row.put(
-                    Align::Start,
-                    TextStyle::StrongNote,
-                    &format::wait(vote.after),
-                ));
-            }
-            return;
+            self.draw_count(votes, row, style);
+            return None;
         }
         let gap = if pitch > 40.0 { 5.0 } else { 2.0 };
         let mut left = row.left;
+        let mut quorum_line = None;
+        let mut filled = Vec::new();
         for index in 0..slot_count {
             let is_needed = index < votes.needed;
             let is_deciding = index + 1 == votes.needed;
@@ -139,12 +221,10 @@ impl RingPicture<'_> {
             } else {
                 votes.surplus.get(index - votes.needed)
             };
-            match vote {
-                Some(vote) => self.draw_vote(vote, slot, is_needed),
-                None if is_needed => self.scene.rect(Paint::Dashed, slot, 6.0),
-                None => self.scene.rect(Paint::Sheet, slot, 6.0),
+            if vote.is_none() {
+                self.scene.rect(if is_needed { Paint::Dashed } else { Paint::Sheet }, slot, 6.0);
             }
-            if let Some(vote) = vote.filter(|_| has_time(index)) {
+            let time = vote.filter(|_| has_time(index)).map(|vote| {
                 let time = format::wait(vote.after);
                 let time = if is_beside {
                     Text::note(Point::new(left + slot.width + 2.0, row.y), time)
@@ -157,14 +237,62 @@ impl RingPicture<'_> {
                         .min(row.right - TIME_WIDTH / 2.0);
                     Text::note(Point::new(x, row.y + 22.5), time)
                 };
-                self.scene.text(if is_deciding { time.strong() } else { time });
-            }
+                if is_deciding { time.strong() } else { time }
+            });
+            filled.extend(vote.map(|vote| FilledSlot { vote, slot, time }));
             left += pitch + time_room(index);
             if is_deciding {
                 let line = Point::new(left + (LINE_ROOM - gap) / 2.0, row.y);
                 self.scene.line(Paint::Strong, line.moved(0.0, -12.0), line.moved(0.0, 12.0));
+                quorum_line = Some(line);
                 left += LINE_ROOM;
             }
+        }
+        for slot in filled {
+            self.land_vote(ballot, request, slot);
+        }
+        quorum_line
+    }
+
+    fn draw_count(&mut self, votes: &Votes, mut row: Row, style: CardStyle) {
+        let count =
+            text!("{counted} of {needed}", counted = votes.counted.len(), needed = votes.needed);
+        self.scene.text(row.put(Align::Start, TextStyle::Word, &count));
+        if let Some(vote) = votes.counted.last().filter(|_| style.shows_times) {
+            self.scene.text(row.put(
+                Align::Start,
+                TextStyle::StrongNote,
+                &format::wait(vote.after),
+            ));
+        }
+    }
+
+    /// Draws a vote in its slot. A vote that has just arrived comes from the coordinator's disc.
+    fn land_vote(&mut self, ballot: &Ballot<'_>, request: RequestId, filled: FilledSlot<'_>) {
+        let FilledSlot { vote, slot, time } = filled;
+        let centre = slot.moved(ballot.origin).centre;
+        let slot = Rect { centre: Point::default(), ..slot };
+        let is_counted = ballot.votes.counted.contains(vote);
+        let flight = ballot
+            .motions
+            .start_of(&Motion::Vote(request, vote.node))
+            .map(|start_ms| FLIGHT.delayed(start_ms));
+        if let Some(flight) = flight {
+            self.scene.begin_passing_group(centre, vec![(Move::Vanish, Beat::at(flight.end_ms()))]);
+            self.scene.rect(if is_counted { Paint::Dashed } else { Paint::Sheet }, slot, 6.0);
+        }
+        self.begin_group(&format!("vote of {}", vote.node), centre);
+        self.draw_vote(vote, slot, is_counted);
+        if let Some((flight, node)) = flight.zip(self.layout.node(ballot.coordinator)) {
+            let start = node.disc.centre.stepped(centre, node.outline().radius);
+            self.scene.add_move(Move::slide(start, centre), flight);
+            self.scene.add_move(Move::ScaleFrom(1.3), flight);
+        }
+        let Some(time) = time else { return };
+        self.begin_group(&format!("vote time of {}", vote.node), ballot.origin);
+        self.scene.text(time);
+        if let Some(flight) = flight {
+            self.scene.add_move(Move::Appear, Beat::at(flight.end_ms()));
         }
     }
 

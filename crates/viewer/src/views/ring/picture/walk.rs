@@ -9,8 +9,8 @@ use ringside_lab::ring::{StepKind, WalkStep};
 use ringside_language::text;
 
 use super::layout::BAND_REACH;
-use super::track::{WALK_OFFSET, draw_token};
-use super::{Circle, RingLayout};
+use super::track::draw_token;
+use super::{Circle, PlacedNode, RingLayout, RingPicture, add_move, is_layer, layer};
 use crate::drawing::Point;
 use crate::drawing::scene::{Beat, Move, Paint, Rect, Scene, Shape, ShapeGroup, Text, TextStyle};
 use crate::format::whole_percent;
@@ -22,8 +22,8 @@ const FLIGHT: Beat = Beat::new(450.0, 650.0);
 const WALK_MS: f64 = 1_400.0;
 /// The time in which something appears or vanishes.
 const FADE_MS: f64 = 200.0;
-/// The size of a replica's disc before the walk has reached it. Its name shrinks too, and must stay legible.
-const UNCOUNTED_SCALE: f64 = 0.9;
+/// The size of a node's disc at the moment at which the walk counts it, or gives it up.
+const COUNTED_SCALE: f64 = 1.25;
 /// The free room in which the key's label begins, with its dot on any side.
 const START_WIDTH: f64 = 130.0;
 const START_HEIGHT: f64 = 70.0;
@@ -57,25 +57,27 @@ impl Way {
     }
 }
 
-/// Adds the snapshot's motion to a picture of the ring.
-pub(crate) fn with_motion(mut scene: Scene, model: &ViewModel) -> Scene {
+/// Adds the walk to a picture of the ring, if it plays. It is always the first of the motions.
+pub(super) fn add_moves(picture: &mut RingPicture<'_>, model: &ViewModel) {
     let snapshot = &model.snapshot;
-    let (Some(motion), Some(key), Some(layout)) =
-        (&snapshot.motion, &snapshot.frame.key, scene.ring.clone())
+    let (Some((motion @ (Motion::NewKey | Motion::Walk | Motion::WalkFrom(_)), _)), Some(key)) =
+        (snapshot.motions.list().first(), &snapshot.frame.key)
     else {
-        return scene;
+        return;
     };
+    let layout = picture.layout.clone();
+    let scene = &mut *picture.scene;
     let ending = Beat::new(motion.duration_ms() - FADE_MS, FADE_MS);
     let mut walk_start_ms = FADE_MS / 2.0;
     if *motion == Motion::NewKey {
         // With Ranges, the label of a key has its number.
         let hash = (!model.layout.shows_ranges()).then_some(key.position);
-        fly_key(&mut scene, &layout, hash, ending);
+        fly_key(scene, &layout, hash, ending);
         walk_start_ms = FLIGHT.end_ms();
     }
     // A question may hide the walk.
-    if layer(&mut scene, "walk arc").is_none() {
-        return scene;
+    if layer(scene, "walk arc").is_none() {
+        return;
     }
     let stops = stops(&layout, &snapshot.ring.walk);
     let last_replica = stops.iter().rfind(|stop| stop.step.kind == StepKind::Replica);
@@ -84,31 +86,42 @@ pub(crate) fn with_motion(mut scene: Scene, model: &ViewModel) -> Scene {
     let turn_of = |node: &NodeId| earlier_turn(&layout, model, &stops, *node, key.position);
     let start = earlier.iter().filter_map(turn_of).fold(key.position, f64::max);
     let way = Way {
-        circle: layout.ring.grown(if layout.has_band { WALK_OFFSET } else { 0.0 }),
+        circle: layout.key_circle(),
         key_turn: key.position,
         turns: [start, end],
         beat: Beat::new(walk_start_ms, WALK_MS),
     };
     if start > end {
-        walk_back(&mut scene, &layout, &way, earlier, &snapshot.ring.walk);
+        walk_back(scene, &layout, &way, earlier, &snapshot.ring.walk);
     } else {
-        walk_on(&mut scene, &layout, &way, &stops, earlier);
+        walk_on(scene, &layout, &way, &stops, earlier);
     }
-    count_stops(&mut scene, &layout, &way, &stops, ending);
-    scene
+    count_stops(scene, &layout, &way, &stops, ending);
+    for Stop { step, .. } in &stops {
+        if step.kind != StepKind::Skipped && !earlier.contains(&step.token.node) {
+            grow_node(picture, step.token.node, way.at(step.token.turn));
+        }
+    }
 }
 
-/// Finds a group by the name that the ring's picture has given it.
-fn layer<'scene>(scene: &'scene mut Scene, name: &str) -> Option<&'scene mut ShapeGroup> {
-    let has_name =
-        |group: &&mut ShapeGroup| group.key.rsplit_once(" at ").is_some_and(|(own, _)| own == name);
-    scene.groups.iter_mut().find(has_name)
-}
-
-fn add_move(scene: &mut Scene, name: &str, change: Move, beat: Beat) {
-    if let Some(group) = layer(scene, name) {
-        group.moves.push((change, beat));
-    }
+/// Draws a node like any other, until the walk makes it a replica.
+fn grow_node(picture: &mut RingPicture<'_>, node: NodeId, beat: Beat) {
+    let Some(placed) = picture.layout.node(node).filter(|placed| placed.is_large) else { return };
+    let other = picture.layout.nodes.iter().find(|other| other.has_disc() && !other.is_large);
+    let radius = other.map_or(0.62 * placed.disc.radius, |other| other.disc.radius);
+    let small = PlacedNode { disc: Circle { radius, ..placed.disc }, is_large: false, ..*placed };
+    let name = format!("node {node}");
+    add_move(picture.scene, &name, Move::Appear, Beat::at(beat.start_ms));
+    add_move(picture.scene, &name, Move::ScaleFrom(COUNTED_SCALE), beat);
+    picture
+        .scene
+        .begin_passing_group(small.disc.centre, vec![(Move::Vanish, Beat::at(beat.start_ms))]);
+    let state = &picture.frame.nodes[node.index()];
+    picture.draw_disc(
+        &small,
+        if state.up && !state.paused { Paint::Plain } else { Paint::Down },
+        None,
+    );
 }
 
 /// Lets the key's label fly from the inside of the ring to its place, and leaves its hash behind.
@@ -122,14 +135,23 @@ fn fly_key(scene: &mut Scene, layout: &RingLayout, hash: Option<f64>, ending: Be
         _ => None,
     });
     if let Some(label) = label {
-        key.moves.push((Move::SlideFrom(Point::new(start.x - label.x, start.y - label.y)), FLIGHT));
+        key.moves.push((Move::slide(start, label), FLIGHT));
     }
     if let Some(hash) = hash {
         let appearance = Beat::new(FLIGHT.start_ms + FADE_MS, FADE_MS);
-        scene.begin_passing_group(vec![(Move::Appear, appearance), (Move::Vanish, ending)]);
+        scene.begin_passing_group(
+            Point::default(),
+            vec![(Move::Appear, appearance), (Move::Vanish, ending)],
+        );
         let text = Text::word(start, text!("hash: {place}", place = whole_percent(hash)));
         scene.rect(Paint::Paper, text.area().grown(3.0), 6.0);
         scene.text(text);
+        // The ring need not begin at its top.
+        scene.path(Paint::Strong, layout.ring.tick(0.0, 9.0, 9.0));
+        let zero = Text::note(layout.ring.grown(24.0).at(0.0), whole_percent(0.0)).strong();
+        if let Some(area) = layout.space.nearest(zero.area(), 50.0, &|_| true) {
+            scene.text(Text { at: area.centre, ..zero });
+        }
     }
 }
 
@@ -179,10 +201,9 @@ fn walk_on(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop], ea
             continue;
         }
         let beat = way.at(step.token.turn);
-        add_move(scene, &format!("node {node}"), Move::ScaleFrom(UNCOUNTED_SCALE), beat);
         add_move(scene, &format!("card {node}"), Move::Appear, beat);
         if let Some(label) = label {
-            scene.begin_passing_group(vec![(Move::Vanish, beat)]);
+            scene.begin_passing_group(Point::default(), vec![(Move::Vanish, beat)]);
             draw_token(scene, &WalkStep { kind: StepKind::Skipped, ..*step }, *label);
         }
     }
@@ -190,7 +211,7 @@ fn walk_on(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop], ea
     if earlier.is_empty() {
         // Even an arc without a length would be drawn as a dot.
         add_move(scene, "walk arc", Move::Appear, Beat::new(way.beat.start_ms - 50.0, 50.0));
-        let names = ["card ", "leaders ", "links "];
+        let names = ["card ", "leaders ", "links ", "vote"];
         let waits = |group: &&mut ShapeGroup| names.iter().any(|name| group.key.starts_with(name));
         for group in scene.groups.iter_mut().filter(waits).filter(|group| group.moves.is_empty()) {
             group.moves.push((Move::Appear, end));
@@ -209,23 +230,17 @@ fn walk_back(
     let [start, end] = way.turns;
     let length = way.length_to(start) - way.length_to(end);
     let beats = vec![(Move::Trace([length, 0.0]), way.beat), (Move::Vanish, way.at(end))];
-    scene.begin_passing_group(beats);
+    scene.begin_passing_group(Point::default(), beats);
     let paint = if layout.has_band { Paint::Written } else { Paint::Walk };
     scene.path(paint, way.circle.arc(end, start));
     // The arc lies under the nodes, like the rest of the walk.
-    let arc_index = scene.groups.iter().position(|group| group.key.starts_with("walk arc "));
-    scene.groups[arc_index.unwrap_or_default()..].rotate_right(1);
+    scene.lower_group(&|group| is_layer(group, "walk arc"));
     let is_replica =
         |node| walk.iter().any(|step| step.token.node == node && step.kind != StepKind::Skipped);
     for node in earlier.iter().filter(|node| !is_replica(**node)) {
         let turn =
             layout.node(*node).filter(|_| !layout.has_band).map_or(start, |placed| placed.turn);
-        add_move(
-            scene,
-            &format!("node {node}"),
-            Move::ScaleFrom(1.0 / UNCOUNTED_SCALE),
-            way.at(turn),
-        );
+        add_move(scene, &format!("node {node}"), Move::ScaleFrom(COUNTED_SCALE), way.at(turn));
     }
 }
 
@@ -241,7 +256,10 @@ fn count_stops(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop]
         };
         let at = layout.ring.grown(-inset - radius - 3.0).at(turn);
         let appearance = if turn <= start { Beat::new(0.0, FADE_MS) } else { way.at(turn) };
-        scene.begin_passing_group(vec![(Move::Appear, appearance), (Move::Vanish, ending)]);
+        scene.begin_passing_group(
+            Point::default(),
+            vec![(Move::Appear, appearance), (Move::Vanish, ending)],
+        );
         if step.kind == StepKind::Replica {
             count += 1;
             scene.circle(Paint::Ink, at, radius);

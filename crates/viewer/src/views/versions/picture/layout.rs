@@ -10,7 +10,8 @@ use crate::views::versions::{MAX_SIDE_BY_SIDE, VersionsFrame, value_name};
 /// The height of a card that has its clock beside its value.
 pub(super) const CARD_HEIGHT: f64 = 74.0;
 pub(super) const CLOCK_HEIGHT: f64 = 54.0;
-pub(super) const BUTTON_WIDTH: f64 = 210.0;
+/// The least height of a picture whose cards are upright from the start. They then keep their form as the history grows.
+const TALL: f64 = 395.0;
 const TIMESTAMP_WIDTH: f64 = 150.0;
 /// The maximum number of clock entries that are drawn.
 const MAX_ENTRIES: usize = 4;
@@ -18,7 +19,7 @@ const MAX_ENTRIES: usize = 4;
 const GAP: f64 = 36.0;
 /// The width to which a long value may be wrapped, to make room for another generation.
 const WRAPPED_WIDTH: f64 = 148.0;
-/// The maximum number of rows in a narrow picture. Each card takes one row, and so does the merge button.
+/// The maximum number of rows in a narrow picture. Each card takes one row.
 const MAX_ROWS: usize = 4;
 /// The number of words on the cards from which older generations are left out.
 const MAX_WORDS: usize = 32;
@@ -39,8 +40,6 @@ pub(super) struct Cards<'frame> {
     pub(super) gap: f64,
     /// The index of each version in the lineage, and the centre of its card.
     pub(super) positions: Vec<(usize, Point)>,
-    /// The centre of the button that merges siblings, if it is shown.
-    pub(super) button: Option<Point>,
 }
 
 impl<'frame> Cards<'frame> {
@@ -61,9 +60,12 @@ impl<'frame> Cards<'frame> {
             .chain(endings(&frame.generations, frame.newest.clone()))
             .chain([&frame.newest_generations[..], std::slice::from_ref(&frame.newest)])
             .flat_map(|generations| {
-                [false, true].map(|is_upright| Self::unplaced(frame, generations, is_upright))
+                [size.height >= TALL, size.height < TALL]
+                    .map(|is_upright| Self::unplaced(frame, generations, is_upright))
             })
-            .find(|cards| cards.generations.len() == 1 || cards.fit_in_columns(size))
+            .find(|cards| {
+                (cards.generations.len() == 1 && !cards.is_upright) || cards.fit_in_columns(size)
+            })
             .expect("the last candidate has one generation");
         cards.place_in_columns(size);
         cards
@@ -102,7 +104,6 @@ impl<'frame> Cards<'frame> {
             clock_width,
             gap: GAP,
             positions: Vec::new(),
-            button: None,
         }
     }
 
@@ -138,18 +139,10 @@ impl<'frame> Cards<'frame> {
             .moved((column as f64 + 0.5) * self.entry_width() - self.clock_width / 2.0, 0.0)
     }
 
-    /// Whether the button moves below the parent, because it would push the parent out of the picture.
-    fn is_button_below(&self, size: Size) -> bool {
-        matches!(self.generations, [parents, _] if parents.len() == 1)
-            && !self.is_upright
-            && 2.0 * (self.width() + GAP) + BUTTON_WIDTH > size.width - 16.0
-    }
-
     /// Returns the width that each column could gain. It is negative if the cards must shrink.
     fn spare_width(&self, size: Size) -> f64 {
-        let is_button_beside = self.frame.can_merge && !self.is_button_below(size);
-        // Each column is counted with one gap after it, which the last column needs only before a button.
-        let room = size.width - 16.0 + if is_button_beside { -BUTTON_WIDTH } else { GAP };
+        // Each column is counted with one gap after it, which the last column does not need.
+        let room = size.width - 16.0 + GAP;
         room / self.generations.len() as f64 - GAP - self.width()
     }
 
@@ -169,14 +162,12 @@ impl<'frame> Cards<'frame> {
 
     /// Places each generation in a column, oldest on the left.
     fn place_in_columns(&mut self, size: Size) {
-        let is_button_beside = self.frame.can_merge && !self.is_button_below(size);
         let column_count = self.generations.len() as f64;
         let spare = self.spare_width(size);
         self.value_width += spare.min(0.0);
         self.gap += (spare * column_count / (column_count + 1.0)).clamp(0.0, 58.0);
         let column_pitch = self.width() + self.gap;
-        let whole_width =
-            column_count * column_pitch + if is_button_beside { BUTTON_WIDTH } else { -self.gap };
+        let whole_width = column_count * column_pitch - self.gap;
         let left = (size.width - whole_width) / 2.0;
         let middle = size.height / 2.0;
         for (column, versions) in self.generations.iter().enumerate().rev() {
@@ -192,16 +183,6 @@ impl<'frame> Cards<'frame> {
                 self.positions.insert(0, (*version, Point::new(x, y)));
             }
         }
-        let button = if is_button_beside {
-            Point::new(left + column_count * column_pitch + BUTTON_WIDTH / 2.0, middle)
-        } else {
-            let is_parent_low = self.positions[0].1.y > middle + 1.0;
-            Point::new(
-                left + BUTTON_WIDTH / 2.0,
-                middle + if is_parent_low { -130.0 } else { 130.0 },
-            )
-        };
-        self.button = self.frame.can_merge.then_some(button);
     }
 
     /// Lists the placed descendants of a version, except those that descend from it through another placed version.
@@ -226,20 +207,19 @@ impl<'frame> Cards<'frame> {
         // Siblings need room for their comparison, so older versions give way to them.
         let pitch = if self.frame.newest.len() > 1 { 125.0 } else { 100.0 };
         let max_rows = (((size.height - 105.0) / pitch) as usize + 1).min(MAX_ROWS);
-        while versions.len() + usize::from(self.frame.can_merge) > max_rows
+        while versions.len() > max_rows
             && let Some(oldest) =
                 versions.iter().position(|version| !self.frame.newest.contains(version))
         {
             versions.remove(oldest);
         }
-        let row_count = (versions.len() + usize::from(self.frame.can_merge)) as f64;
+        let row_count = versions.len() as f64;
         let row_pitch = ((size.height - 105.0) / (row_count - 1.0).max(1.0)).min(150.0);
         let centre = |row: usize| {
             size.centre().moved(10.0, 12.0 + (row as f64 - (row_count - 1.0) / 2.0) * row_pitch)
         };
         self.positions =
             versions.iter().enumerate().map(|(row, version)| (*version, centre(row))).collect();
-        self.button = self.frame.can_merge.then(|| centre(versions.len()));
     }
 
     pub(super) fn centre(&self, version: usize) -> Option<Point> {

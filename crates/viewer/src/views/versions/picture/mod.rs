@@ -10,24 +10,44 @@
 //!
 //! `ValueMarks` gives each value a colour and a shape. Methods named `try_*` draw only if there is room.
 
+mod birth;
+mod comparison;
 mod layout;
 pub(crate) mod states;
 
-use std::cmp::Ordering;
-
-use ringside_lab::format::list;
 use ringside_lab::settings::Order;
 use ringside_lab::versions::{Lineage, LineageVersion, WriteOutcome};
+use ringside_lab::{NodeId, Person};
 use ringside_language::text;
 
-use crate::drawing::scene::{Align, Paint, Rect, Scene, Size, Text, TextStyle};
+use crate::drawing::scene::{Align, Beat, Move, Paint, Rect, Scene, Size, Text, TextStyle};
 use crate::drawing::values::ValueMarks;
 use crate::drawing::{Point, svg_point};
 use crate::format;
+use crate::state::motion::{Motion, Motions};
 use crate::views::versions::{VersionsFrame, value_name};
-use layout::{BUTTON_WIDTH, CARD_HEIGHT, CLOCK_HEIGHT, Cards};
+use layout::{CARD_HEIGHT, CLOCK_HEIGHT, Cards};
 
-pub(crate) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Scene {
+/// The radius of the disc of a node that holds a version, or may get it.
+const DISC_RADIUS: f64 = 11.5;
+
+/// The groups of shapes that belong to a version.
+#[derive(Clone, Copy, Debug)]
+enum Piece {
+    Edges,
+    Card,
+    /// One column of its clock. A timestamp, and a clock with a gap, have only the first.
+    Cell(usize),
+    Holders,
+    Strike,
+}
+
+pub(crate) fn draw(
+    frame: &VersionsFrame,
+    motions: &Motions,
+    marks: &ValueMarks,
+    size: Size,
+) -> Scene {
     let mut scene = Scene::new(size);
     if frame.newest.is_empty() {
         scene.rect(Paint::Absent, Rect::new(size.centre(), 240.0, CARD_HEIGHT), 14.0);
@@ -42,26 +62,76 @@ pub(crate) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Sce
     }
     scene.begin_group("notes".to_owned(), Point::default(), false);
     cards.draw_hidden_counts(&mut scene);
+    cards.draw_partitions(&mut scene);
     // The comparison is hidden while a lesson asks a question.
     if frame.compares_clocks {
-        for pair in cards.generations[cards.generations.len() - 1].windows(2) {
-            cards.draw_comparison(&mut scene, pair[0], pair[1]);
-        }
+        cards.draw_comparisons(&mut scene, motions.start_of(&Motion::Comparison));
     }
-    scene.merge_button = cards.button.map(|centre| Rect::new(centre, BUTTON_WIDTH, CARD_HEIGHT));
+    cards.add_births(&mut scene, motions, marks);
     scene
 }
 
 impl Cards<'_> {
-    /// Draws a curve from each version to its children. A curve is dashed if it skips versions that are not drawn, or
-    /// leads from a newest version to the merge button.
+    fn key(&self, version: usize, piece: Piece) -> String {
+        let lineage = &self.frame.lineage;
+        let card = format!("{} {}", lineage.versions[version].dot, lineage.key);
+        match piece {
+            Piece::Card => card,
+            Piece::Cell(column) if self.has_columns(version) => {
+                format!("{card}: clock {}", lineage.actors[self.entry_indices[column]])
+            }
+            _ => format!("{card}: {piece:?}"),
+        }
+    }
+
+    fn begin_piece(&self, scene: &mut Scene, version: usize, piece: Piece, centre: Point) {
+        let is_faded = !self.frame.newest.contains(&version) && !matches!(piece, Piece::Edges);
+        let origin = if let Piece::Cell(column) = piece {
+            self.cell(version, column).moved(centre).centre
+        } else {
+            centre
+        };
+        scene.begin_group(self.key(version, piece), origin, is_faded);
+    }
+
+    /// Adds moves to a piece of a version, if the picture has it.
+    fn add_moves(&self, scene: &mut Scene, version: usize, piece: Piece, moves: &[(Move, Beat)]) {
+        let key = self.key(version, piece);
+        if let Some(group) = scene.groups.iter_mut().find(|group| group.key == key) {
+            group.moves.extend(moves);
+        }
+    }
+
+    fn has_columns(&self, version: usize) -> bool {
+        self.frame.lineage.order != Order::LastWriteWins
+            && lines_of_gap(&self.frame.lineage.versions[version]).is_none()
+    }
+
+    /// Returns the area of a [`Piece::Cell`], measured from the centre of its card.
+    fn cell(&self, version: usize, column: usize) -> Rect {
+        if self.has_columns(version) {
+            Rect::new(self.entry_centre(column), self.entry_width() - 6.0, CLOCK_HEIGHT)
+        } else {
+            Rect::new(self.clock_centre(), self.clock_width - 6.0, CLOCK_HEIGHT)
+        }
+    }
+
+    /// Lists the drawn versions from which an edge leads to a version.
+    fn parents(&self, version: usize) -> Vec<(usize, Point)> {
+        let is_parent = |(parent, _): &(usize, Point)| {
+            self.children(*parent).any(|(child, _)| *child == version)
+        };
+        self.positions.iter().copied().filter(is_parent).collect()
+    }
+
+    /// Draws a curve to each version from its parents. A curve is dashed if it skips versions that are not drawn.
     fn draw_edges(&self, scene: &mut Scene) {
         let half_width = self.width() / 2.0;
         let is_narrow = scene.size.is_narrow();
-        let curve = |from: Point, to: Point, target_half_width: f64| {
+        let curve = |from: Point, to: Point| {
             let is_stacked = is_narrow || from.x >= to.x;
             let start = from.moved(if is_stacked { -half_width } else { half_width }, 0.0);
-            let end = to.moved(-target_half_width, 0.0);
+            let end = to.moved(-half_width, 0.0);
             // An edge that passes a column changes its height before that column.
             let level = if is_stacked { end } else { Point::new(start.x + self.gap, end.y) };
             let control_x =
@@ -75,17 +145,12 @@ impl Cards<'_> {
                 end.x
             )
         };
-        for (older, from) in &self.positions {
-            for (newer, to) in self.children(*older) {
-                let is_direct = self.frame.lineage.edges.contains(&(*older, *newer));
+        for (newer, to) in &self.positions {
+            self.begin_piece(scene, *newer, Piece::Edges, *to);
+            for (older, from) in self.parents(*newer) {
+                let is_direct = self.frame.lineage.edges.contains(&(older, *newer));
                 let paint = if is_direct { Paint::Line } else { Paint::Dashed };
-                scene.path(paint, curve(*from, *to, half_width));
-            }
-        }
-        if let Some(button) = self.button {
-            let centres = self.frame.newest.iter().filter_map(|version| self.centre(*version));
-            for from in centres.filter(|from| is_narrow || from.x < button.x) {
-                scene.path(Paint::Dashed, curve(from, button, BUTTON_WIDTH / 2.0));
+                scene.path(paint, curve(from.moved(-to.x, -to.y), Point::default()));
             }
         }
     }
@@ -101,24 +166,14 @@ impl Cards<'_> {
         let version = &lineage.versions[version_index];
         let is_newest = self.frame.newest.contains(&version_index);
         let is_lost = lost.contains(&version_index);
-        scene.begin_group(format!("{} {}", version.dot, lineage.key), centre, !is_newest);
+        self.begin_piece(scene, version_index, Piece::Card, centre);
         let origin = Point::default();
         let paint = if is_newest && !is_lost { Paint::Card } else { Paint::Plain };
         scene.rect(paint, Rect::new(origin, self.width(), self.height()), 14.0);
         let name = value_name(lineage, version_index);
-        let coordinator = self.draw_value(scene, marks, version);
-        let clock_description = if lineage.order == Order::LastWriteWins {
-            self.draw_timestamp(scene, version_index)
-        } else {
-            self.draw_clock(scene, version_index)
-        };
-        // Strike out a lost version.
-        if is_lost {
-            let corner = Point::new(self.width() / 2.0 - 8.0, 8.0 - self.height() / 2.0);
-            scene.line(Paint::Bad, Point::new(-corner.x, -corner.y), corner);
-        }
-        // Add a label that says which nodes hold the version. The label goes below the card if the card is in the lower
-        // half of a wide picture, and otherwise above the card.
+        let coordinator = self.draw_value(scene, marks, version, is_newest);
+        let clock_description = self.draw_clock(scene, version_index, centre);
+        // The holders stand below the card if the card is in the lower half of a wide picture, and otherwise above it.
         let holders = holders(lineage, version_index);
         let is_in_lower_half = !scene.size.is_narrow() && centre.y > scene.size.height / 2.0 + 1.0;
         let y = if is_in_lower_half { 1.0 } else { -1.0 } * (self.height() / 2.0 + 15.0);
@@ -128,7 +183,19 @@ impl Cards<'_> {
             _ => text!("on {nodes}", nodes = format::first_few(&holders, 4)),
         };
         let left = Point::new(6.0 - self.width() / 2.0, y);
-        scene.try_text(Text::note(left, &location).aligned(Align::Start).bad_if(is_lost));
+        let label = Text::note(left, &location).aligned(Align::Start).bad_if(is_lost);
+        if is_lost {
+            self.begin_piece(scene, version_index, Piece::Strike, centre);
+            let corner = Point::new(self.width() / 2.0 - 8.0, 8.0 - self.height() / 2.0);
+            scene.line(Paint::Bad, Point::new(-corner.x, -corner.y), corner);
+            if holders.is_empty() {
+                scene.try_text(label.clone());
+            }
+        }
+        self.begin_piece(scene, version_index, Piece::Holders, centre);
+        if !holders.is_empty() && !self.try_discs(scene, &holders, left) {
+            scene.try_text(label);
+        }
         let notes = self.frame.notes(version_index).join(", ");
         if !notes.is_empty() {
             // The notes stand opposite the location, or else on a line of their own.
@@ -141,7 +208,7 @@ impl Cards<'_> {
             };
             // The count of hidden siblings needs the first two of these places.
             let skipped = if self.frame.hidden_newest_count > 0 { 2 } else { 0 };
-            _ = [y, y + 18.0 * y.signum(), -y]
+            _ = [y, y + 20.0 * y.signum(), -y]
                 .into_iter()
                 .skip(skipped)
                 .any(|y| scene.try_text(note(y)));
@@ -150,6 +217,7 @@ impl Cards<'_> {
             // The location already says "lost".
             _ if is_lost && holders.is_empty() => "",
             _ if is_lost => text!("will be lost"),
+            true if !self.frame.compares_clocks => "",
             true if lineage.current.len() > 1 => text!("sibling"),
             true => text!("current"),
             false => text!("replaced"),
@@ -160,12 +228,41 @@ impl Cards<'_> {
         scene.describe(&format!("{name}: {}.", facts.collect::<Vec<_>>().join("; ")));
     }
 
+    /// Draws a disc for each replica and each other holder, filled if it holds the version. Returns whether they fit.
+    fn try_discs(&self, scene: &mut Scene, holders: &[NodeId], left: Point) -> bool {
+        let nodes = self
+            .frame
+            .lineage
+            .holders
+            .iter()
+            .filter(|holder| holder.rank.is_some() || holders.contains(&holder.node));
+        let mut nodes: Vec<NodeId> = nodes.map(|holder| holder.node).collect();
+        ringside_sorted::sort_few(&mut nodes);
+        let pitch = 2.0 * DISC_RADIUS + 2.0;
+        let row = Rect::from_left(left, nodes.len() as f64 * pitch, 2.0 * DISC_RADIUS);
+        let room = self.width() - if self.frame.hidden_newest_count > 0 { 90.0 } else { 0.0 };
+        let do_names_fit = nodes
+            .iter()
+            .all(|node| TextStyle::StrongNote.width(&node.to_string()) < 2.0 * DISC_RADIUS - 2.0);
+        if !do_names_fit || row.width > room || !scene.is_free(row) {
+            return false;
+        }
+        for (node, index) in nodes.iter().zip(0..) {
+            let at = left.moved(DISC_RADIUS + f64::from(index) * pitch, 0.0);
+            let does_hold = holders.contains(node);
+            scene.circle(if does_hold { Paint::Ink } else { Paint::Plain }, at, DISC_RADIUS);
+            scene.text(Text::note(at, node.to_string()).strong().inverse_if(does_hold));
+        }
+        true
+    }
+
     /// Draws a version's value, on two lines if it needs them, and its coordinator. Returns the words for the coordinator.
     fn draw_value(
         &self,
         scene: &mut Scene,
         marks: &ValueMarks,
         version: &LineageVersion,
+        names_writer: bool,
     ) -> String {
         let centre = self.value_centre();
         let room = self.value_width - 16.0;
@@ -188,7 +285,12 @@ impl Cards<'_> {
             scene.text(line(second, 21.0));
         }
         let coordinator = text!("via {node}", node = version.dot.actor.node);
-        let label = TextStyle::Note.fit(&coordinator, room - 30.0);
+        let writer =
+            version.writer.filter(|_| names_writer).and_then(|writer| Person::of(writer.client));
+        let label = writer
+            .map(|person| format!("{} {coordinator}", person.name()))
+            .filter(|label| TextStyle::Note.width(label) <= room - 26.0)
+            .unwrap_or_else(|| TextStyle::Note.fit(&coordinator, room - 30.0));
         scene.value(
             marks,
             value,
@@ -199,62 +301,75 @@ impl Cards<'_> {
         coordinator
     }
 
-    /// Draws the entries of a version's clock, and returns their description for screen readers. If the version is a
-    /// sibling, the entry of the actor that wrote it is highlighted.
-    fn draw_clock(&self, scene: &mut Scene, version_index: usize) -> String {
+    /// Draws a version's clock, and returns its description for screen readers. If the version is a sibling, the entry of
+    /// the actor that wrote it is highlighted.
+    fn draw_clock(&self, scene: &mut Scene, version_index: usize, centre: Point) -> String {
         let lineage = &self.frame.lineage;
         let version = &lineage.versions[version_index];
-        let is_sibling = lineage.current.len() > 1 && lineage.current.contains(&version_index);
-        if let Some([write, seen]) = lines_of_gap(version) {
-            let centre = self.clock_centre();
-            let room = self.clock_width - 6.0;
-            scene.rect(Paint::Shade, Rect::new(centre, room, CLOCK_HEIGHT), 8.0);
-            scene.text(Text::word(centre.moved(0.0, -11.0), TextStyle::Word.fit(write, room)));
-            scene.text(Text::note(centre.moved(0.0, 11.0), TextStyle::Note.fit(seen, room)));
-            return text!("vector clock {entries}", entries = version.clock);
+        if !self.has_columns(version_index) {
+            self.begin_piece(scene, version_index, Piece::Cell(0), centre);
+            return self.draw_stamp(scene, version, true);
         }
+        let is_sibling = lineage.current.len() > 1 && lineage.current.contains(&version_index);
         let mut descriptions = Vec::new();
         for (column, entry) in self.entry_indices.iter().enumerate() {
             let actor = &lineage.actors[*entry];
             let is_highlighted =
                 is_sibling && self.frame.compares_clocks && *actor == version.dot.actor.to_string();
-            let centre = self.entry_centre(column);
-            let paint = if is_highlighted { Paint::Ink } else { Paint::Shade };
-            scene.rect(paint, Rect::new(centre, self.entry_width() - 6.0, CLOCK_HEIGHT), 8.0);
-            scene.text(
-                Text::note(
-                    centre.moved(0.0, -14.0),
-                    TextStyle::Note.fit(actor, self.entry_width()),
-                )
-                .inverse_if(is_highlighted),
-            );
-            let counter = version.clock_entries[*entry].upto.to_string();
-            // Use the largest text style in which the counter fits.
-            let styles = [TextStyle::Big, TextStyle::Word];
-            let fitting_style =
-                styles.into_iter().find(|style| style.width(&counter) < self.entry_width() - 6.0);
-            let style = fitting_style.unwrap_or(TextStyle::StrongNote);
-            let fitted = style.fit(&counter, self.entry_width() - 2.0);
-            scene
-                .text(Text::new(style, centre.moved(0.0, 10.0), fitted).inverse_if(is_highlighted));
+            let counter = version.clock_entries[*entry].upto;
+            self.begin_piece(scene, version_index, Piece::Cell(column), centre);
+            self.draw_entry(scene, column, Some(counter), is_highlighted);
             descriptions.push(format!("{actor} {counter}"));
         }
         text!("vector clock {entries}", entries = descriptions.join(", "))
     }
 
-    /// Draws the timestamp or the rank of a version, and returns its description for screen readers.
-    fn draw_timestamp(&self, scene: &mut Scene, version_index: usize) -> String {
-        let version = &self.frame.lineage.versions[version_index];
-        let (name, stamp) = if self.frame.lineage.is_register {
+    /// Draws one column of a clock around the origin.
+    fn draw_entry(&self, scene: &mut Scene, column: usize, counter: Option<u64>, is_on_ink: bool) {
+        let width = self.entry_width();
+        let actor = &self.frame.lineage.actors[self.entry_indices[column]];
+        let paint = if is_on_ink { Paint::Ink } else { Paint::Shade };
+        scene.rect(paint, Rect::new(Point::default(), width - 6.0, CLOCK_HEIGHT), 8.0);
+        scene.text(
+            Text::note(Point::new(0.0, -14.0), TextStyle::Note.fit(actor, width))
+                .inverse_if(is_on_ink),
+        );
+        let Some(counter) = counter.map(|counter| counter.to_string()) else { return };
+        let fitting = [TextStyle::Big, TextStyle::Word]
+            .into_iter()
+            .find(|style| style.width(&counter) < width - 6.0);
+        let style = fitting.unwrap_or(TextStyle::StrongNote);
+        scene.text(
+            Text::new(style, Point::new(0.0, 10.0), style.fit(&counter, width - 2.0))
+                .inverse_if(is_on_ink),
+        );
+    }
+
+    /// Draws a clock with a gap, a timestamp or a rank around the origin, and returns its description for screen readers.
+    /// Until it `is_stamped`, it lacks what the coordinator adds.
+    fn draw_stamp(&self, scene: &mut Scene, version: &LineageVersion, is_stamped: bool) -> String {
+        let lineage = &self.frame.lineage;
+        let room = self.clock_width - 6.0;
+        scene.rect(Paint::Shade, Rect::new(Point::default(), room, CLOCK_HEIGHT), 8.0);
+        if let Some([write, seen]) =
+            lines_of_gap(version).filter(|_| lineage.order != Order::LastWriteWins)
+        {
+            if is_stamped {
+                scene.text(Text::word(Point::new(0.0, -11.0), TextStyle::Word.fit(write, room)));
+            }
+            scene.text(Text::note(Point::new(0.0, 11.0), TextStyle::Note.fit(seen, room)));
+            return text!("vector clock {entries}", entries = version.clock);
+        }
+        let (name, stamp) = if lineage.is_register {
             (text!("rank"), version.rank.map(|rank| rank.to_string()))
         } else {
             (text!("timestamp"), version.wall_time.map(format::timestamp))
         };
         let stamp = stamp.unwrap_or_else(|| "?".to_owned());
-        let centre = self.clock_centre();
-        scene.rect(Paint::Shade, Rect::new(centre, self.clock_width, CLOCK_HEIGHT), 8.0);
-        scene.text(Text::note(centre.moved(0.0, -14.0), name));
-        scene.text(Text::big(centre.moved(0.0, 10.0), &stamp));
+        scene.text(Text::note(Point::new(0.0, -14.0), name));
+        if is_stamped {
+            scene.text(Text::big(Point::new(0.0, 10.0), &stamp));
+        }
         format!("{name} {stamp}")
     }
 
@@ -290,92 +405,6 @@ impl Cards<'_> {
             }
         }
     }
-
-    /// Compares the clocks of two siblings entry by entry, and draws the result between their cards.
-    fn draw_comparison(&self, scene: &mut Scene, upper: usize, lower: usize) {
-        let lineage = &self.frame.lineage;
-        let (Some(top), Some(bottom)) = (self.centre(upper), self.centre(lower)) else { return };
-        if lineage.order == Order::LastWriteWins {
-            return;
-        }
-        // In a narrow picture, the nodes that hold a version are named just above its card.
-        let middle =
-            top.towards(bottom, 0.5).moved(0.0, if scene.size.is_narrow() { -10.0 } else { 0.0 });
-        let [one, other] = [upper, lower].map(|version| &lineage.versions[version]);
-        // The counters of a clock with a gap cannot be compared.
-        let has_gap = one.has_gap() || other.has_gap();
-        let (verdict_at, align) = match (self.is_upright, has_gap) {
-            (_, true) => (middle, Align::Middle),
-            (true, _) => (middle.moved(0.0, 14.0), Align::Middle),
-            _ => (
-                middle.moved(self.clock_centre().x - self.clock_width / 2.0 - 8.0, 0.0),
-                Align::End,
-            ),
-        };
-        if !has_gap {
-            let comparisons = if self.is_upright {
-                self.draw_signs(scene, [one, other], middle.moved(0.0, -14.0), 0.0)
-            } else {
-                self.draw_signs(
-                    scene,
-                    [one, other],
-                    middle,
-                    middle.y - top.y - CARD_HEIGHT / 2.0 - 6.0,
-                )
-            };
-            let names = list(&[value_name(lineage, upper), value_name(lineage, lower)]);
-            scene.describe(&format!("{names}: {comparisons}."));
-        }
-        if lineage.descends(upper, lower) || lineage.descends(lower, upper) {
-            return;
-        }
-        let verdict =
-            |y, words| Text::word(verdict_at.moved(0.0, y), words).aligned(align).bad_if(true);
-        if has_gap || !(one.covers_as_plain_vector(other) || other.covers_as_plain_vector(one)) {
-            scene.try_text(verdict(0.0, text!("concurrent")));
-            return;
-        }
-        // A plain version vector can order concurrent writes, and the label must not contradict the signs beside it.
-        scene.describe(text!("The writes are concurrent, but their clocks are ordered."));
-        if scene.try_text(verdict(-10.0, text!("concurrent writes"))) {
-            scene.try_text(
-                Text::note(verdict_at.moved(0.0, 10.0), text!("but ordered clocks")).aligned(align),
-            );
-        }
-    }
-
-    /// Draws a sign for each entry of two clocks, with lines that `reach` towards the cards. Returns the comparison as text.
-    fn draw_signs(
-        &self,
-        scene: &mut Scene,
-        pair: [&LineageVersion; 2],
-        middle: Point,
-        reach: f64,
-    ) -> String {
-        let mut comparisons = Vec::new();
-        for (column, entry) in self.entry_indices.iter().enumerate() {
-            let [one, other] = pair.map(|version| version.clock_entries[*entry].upto);
-            let sign = match one.cmp(&other) {
-                Ordering::Less => "<",
-                Ordering::Equal => "=",
-                Ordering::Greater => ">",
-            };
-            let centre = middle.moved(self.entry_centre(column).x, 0.0);
-            let label = format!("{one} {sign} {other}");
-            let shown = if self.is_upright { label.replace(' ', "") } else { label.clone() };
-            let has_room = TextStyle::Word.width(&shown) < self.entry_width() - 4.0;
-            scene.try_text(Text::word(centre, if has_room { &shown } else { sign }));
-            for side in [-1.0, 1.0].into_iter().filter(|_| reach > 24.0) {
-                scene.line(
-                    Paint::Rule,
-                    centre.moved(0.0, side * 16.0),
-                    centre.moved(0.0, side * reach),
-                );
-            }
-            comparisons.push(format!("{} {label}", self.frame.lineage.actors[*entry]));
-        }
-        comparisons.join(", ")
-    }
 }
 
 /// Breaks a clock with a gap after its write: `A:3,` and `saw A:1`. Returns `None` for any other clock.
@@ -385,7 +414,7 @@ fn lines_of_gap(version: &LineageVersion) -> Option<[&str; 2]> {
 }
 
 /// Lists the nodes that hold a version, as a replica or as a hint, sorted by ID.
-fn holders(lineage: &Lineage, version: usize) -> Vec<ringside_lab::NodeId> {
+fn holders(lineage: &Lineage, version: usize) -> Vec<NodeId> {
     let matching_holders = lineage.holders.iter().filter(|holder| {
         holder.versions.contains(&version)
             || holder.hints.iter().any(|hint| hint.versions.contains(&version))

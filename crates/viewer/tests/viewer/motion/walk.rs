@@ -1,68 +1,14 @@
-//! Motion that explains: when it plays, what each frame shows, and how it ends.
+//! The walk from a key to its replicas.
 
-use ringside_lab::Command;
-use ringside_viewer::drawing::scene::{Pose, Scene, Shape, ShapeGroup};
-use ringside_viewer::pictures::{scene_of, scene_of_ring};
+use ringside_viewer::drawing::scene::{Pose, ShapeGroup};
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::motion::Motion;
 use ringside_viewer::state::tokens::TokenChoice;
-use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{BrowserMessage, LayoutMessage, Message, Shortcut, TimeMessage};
+use ringside_viewer::{Message, Shortcut};
 
+use super::{assert_motion_is_lawful, motion, texts};
 use crate::harness::{Browser, Tab};
-use crate::pictures::SIZES;
 use crate::ring::free_play;
-
-const FRAME_MS: f64 = 16.0;
-
-/// Asserts that within the motion nothing jumps or fades out and in, and that it ends in the still picture.
-#[track_caller]
-pub(crate) fn assert_motion_is_lawful(tab: &Tab) {
-    let model = tab.model();
-    let Some(motion) = &model.snapshot.motion else { return };
-    for scene in SIZES.into_iter().filter_map(|size| scene_of(&tab.viewer, size)) {
-        for group in &scene.groups {
-            let frames = 0..=(motion.duration_ms() / FRAME_MS).ceil() as u32;
-            let poses: Vec<Pose> =
-                frames.filter_map(|frame| group.pose_at(f64::from(frame) * FRAME_MS)).collect();
-            let mut has_faded = false;
-            for pair in poses.windows(2) {
-                let context = format!("{motion:?}, {}: {pair:?}", group.key);
-                assert!(pair[0].offset.distance(pair[1].offset) < 30.0, "{context}");
-                assert!((pair[0].scale - pair[1].scale).abs() < 0.1, "{context}");
-                assert!(!has_faded || pair[1].opacity <= pair[0].opacity, "{context}");
-                has_faded |= pair[1].opacity < pair[0].opacity;
-            }
-            if group.is_passing {
-                assert!(poses.last().is_some_and(|last| last.opacity <= 0.0), "{group:?}");
-            } else {
-                assert!(poses.last().is_none_or(|last| *last == Pose::STILL), "{group:?}");
-            }
-        }
-        if scene.ring.is_some()
-            && model.layout.view == ViewKind::Ring
-            && !model.layout.shows_ranges()
-        {
-            let still = scene_of_ring(&tab.viewer, scene.size).expect("the ring");
-            let shapes = |scene: &Scene| {
-                let lasting = scene.groups.iter().filter(|group| !group.is_passing);
-                lasting.map(|group| (group.origin, group.shapes.clone())).collect::<Vec<_>>()
-            };
-            assert_eq!(shapes(&scene), shapes(&still));
-        }
-    }
-}
-
-fn motion(tab: &Tab) -> Option<Motion> {
-    tab.model().snapshot.motion.clone()
-}
-
-fn texts(group: &ShapeGroup) -> impl Iterator<Item = String> {
-    group.shapes.iter().filter_map(|shape| match shape {
-        Shape::Text(text) => Some(text.content.clone()),
-        _ => None,
-    })
-}
 
 /// Watches a motion to its end, and lists the cards and the passing texts in the order in which they appear.
 fn watch(tab: &mut Tab) -> Vec<String> {
@@ -103,13 +49,13 @@ fn a_new_key_flies_to_its_hash_and_the_walk_counts_its_replicas() {
     assert_eq!(key.pose_at(0.0), key.pose_at(400.0), "it waits for more typing");
     tab.wait_ms(2_900);
     assert_eq!(tab.moment(), before, "time waits, and no command is issued");
-    tab.wait_until(|model| model.snapshot.motion.is_none());
+    tab.wait_until(|model| model.snapshot.motions.is_empty());
     assert!((3_000.0..3_200.0).contains(&(tab.real_time_ms() - began_ms)));
 
     tab.type_key("pasta");
     let seen = watch(&mut tab);
     let position = tab.cluster().key.expect("a key").position;
-    let mut expected = vec![format!("hash: {:.0}%", 100.0 * position)];
+    let mut expected = vec![format!("hash: {:.0}%", 100.0 * position), "0%".to_owned()];
     for (name, number) in replica_names(&tab, "pasta").iter().zip(1..) {
         expected.extend([format!("card {name}"), format!("{number}")]);
     }
@@ -171,35 +117,6 @@ fn the_walk_goes_on_or_back_when_n_changes() {
 }
 
 #[test]
-fn any_action_ends_a_motion_at_once_in_the_still_picture() {
-    let actions: [Message; 6] = [
-        RunMessage::Reset.into(),
-        Message::Undo,
-        Shortcut::ToStart.into(),
-        LayoutMessage::ShowView(ViewKind::Versions).into(),
-        Command::Heal.into(),
-        TimeMessage::StepForward.into(),
-    ];
-    for action in actions {
-        let [mut moving, mut still] = [false, true].map(|is_reduced| {
-            let mut tab = free_play();
-            tab.pause();
-            tab.deliver(BrowserMessage::ReducedMotion(is_reduced));
-            tab.type_key("pizza");
-            tab.wait_ms(1_500);
-            tab
-        });
-        assert_eq!([motion(&moving), motion(&still)], [Some(Motion::NewKey), None]);
-        for tab in [&mut moving, &mut still] {
-            tab.send(action.clone());
-            assert_eq!(tab.viewer.motion_elapsed_ms(), None, "{action:?}");
-            tab.wait_until(|model| model.seeking.is_none());
-        }
-        assert_eq!(moving.scene(), still.scene(), "{action:?}");
-    }
-}
-
-#[test]
 fn traffic_does_not_wait_for_a_motion_and_begins_none() {
     let mut tab = free_play();
     tab.send(Message::SwitchTraffic(true));
@@ -220,7 +137,7 @@ fn a_lesson_plays_the_walk_only_once_its_step_shows_it() {
     let mut plays = Vec::new();
     for _ in 0..4 {
         tab.send(Shortcut::RemoteKey { forward: true });
-        tab.wait_until(|model| model.snapshot.motion.is_some());
+        tab.wait_until(|model| !model.snapshot.motions.is_empty());
         let begun = motion(&tab).expect("a motion");
         plays.push((begun, watch(&mut tab).contains(&"1".to_owned())));
     }

@@ -1,0 +1,168 @@
+//! A takeover on the ring: the arcs of the new replicas grow, the keys in them light up, and streams carry their dots.
+
+use std::f64::consts::TAU;
+
+use ringside_lab::ring::ranges::{Gain, KeyPoint};
+use ringside_lab::ring::streamed_keys;
+use ringside_lab::{Lab, MessageKind};
+use ringside_language::{count, text};
+
+use super::{Circle, MessageLook, RingLayout, RingPicture, add_move, is_layer};
+use crate::drawing::Point;
+use crate::drawing::scene::{Beat, Move, MovingLayer, Paint, Rect, Shape, Text};
+use crate::model::ViewModel;
+use crate::state::motion::Motion;
+use crate::views::ring::takeover::TakeoverFrame;
+
+const GROWTH: Beat = Beat::new(300.0, 1_400.0);
+const FADE_MS: f64 = 250.0;
+/// The radius of the dot of a key that gets a new replica.
+const LIT_RADIUS: f64 = 6.5;
+/// With more arcs than this, none names its node.
+const MAX_NAMED_ARCS: usize = 5;
+/// A message with more keys than this shows their count.
+const MAX_CARRIED_DOTS: usize = 8;
+const DOTS_PER_ROW: usize = 4;
+
+impl RingPicture<'_> {
+    pub(super) fn draw_takeover(&mut self, takeover: &TakeoverFrame, model: &ViewModel) {
+        let gains = &takeover.gains;
+        let Some(longest) = gains.iter().map(|gain| gain.end - gain.start).reduce(f64::max) else {
+            return;
+        };
+        let start_ms = model.snapshot.motions.start_of(&Motion::Takeover);
+        let growth = start_ms.map(|start_ms| GROWTH.delayed(start_ms));
+        // All arcs grow at one speed, backwards from their ends.
+        let reaching = |turns: f64| {
+            growth.map(|beat| Beat::new(beat.start_ms + beat.length_ms * turns / longest, FADE_MS))
+        };
+        let shows_ranges = model.layout.shows_ranges();
+        let circle = self.layout.key_circle().grown(if self.layout.has_band { 7.0 } else { 18.0 });
+        let gap = |gain: &Gain| circle.turns(9.0).min((gain.end - gain.start) / 4.0);
+        self.begin_layer("takeover");
+        self.scene.path(
+            if shows_ranges || self.layout.has_band { Paint::Strong } else { Paint::Written },
+            gains.iter().map(|gain| circle.arc(gain.end, gain.start + gap(gain))).collect(),
+        );
+        self.scene.lower_group(&|group| is_layer(group, "track"));
+        if let Some(growth) = growth {
+            for (name, radius) in
+                [("takeover", circle.radius), ("moved ranges", self.layout.ring.radius)]
+            {
+                add_move(self.scene, name, Move::Trace([0.0, longest * TAU * radius]), growth);
+            }
+            let entrance = Beat::new(growth.start_ms - GROWTH.start_ms, GROWTH.start_ms);
+            add_move(
+                self.scene,
+                &format!("node {}", takeover.change.node),
+                Move::ScaleFrom(1.8),
+                entrance,
+            );
+        }
+        for point in &model.snapshot.key_sample {
+            let reach = |gain: &Gain| {
+                Some((gain.end - point.position).rem_euclid(1.0))
+                    .filter(|turns| *turns < gain.end - gain.start)
+            };
+            let Some(turns) = gains.iter().find_map(reach) else { continue };
+            let Some(at) = self.place_of_lit_key(point) else { continue };
+            self.begin_group(&format!("takeover of {}", point.key), at);
+            self.scene.circle(Paint::Paper, Point::default(), LIT_RADIUS + 2.0);
+            self.scene.circle(
+                if point.stands_out { Paint::BadInk } else { Paint::Ink },
+                Point::default(),
+                LIT_RADIUS,
+            );
+            if let Some(beat) = reaching(turns) {
+                self.scene.add_move(Move::Appear, Beat::at(beat.start_ms));
+                self.scene.add_move(Move::ScaleFrom(1.8), beat);
+            }
+        }
+        self.begin_layer("takeover labels");
+        self.label_takeover(takeover, circle, shows_ranges);
+        if let Some(beat) = reaching(longest) {
+            self.scene.add_move(Move::Appear, beat);
+        }
+    }
+
+    /// Returns the dot of a key that is not selected. If a node hides it, the dot stands beside that node.
+    fn place_of_lit_key(&mut self, point: &KeyPoint) -> Option<Point> {
+        if let Some(dot) = self.layout.key_dots.iter().find(|dot| dot.key == point.key) {
+            return Some(dot.at);
+        }
+        let hidden = Rect::square(self.layout.key_circle().at(point.position), 2.0 * LIT_RADIUS);
+        let is_selected = self.frame.key.as_ref().is_some_and(|key| key.key == point.key);
+        let area = self.layout.space.nearest(hidden, 70.0, &|_| true).filter(|_| !is_selected)?;
+        self.layout.space.take(area);
+        Some(area.centre)
+    }
+
+    /// Names the node that takes over each arc, and counts the keys that a new node has fetched.
+    fn label_takeover(&mut self, takeover: &TakeoverFrame, circle: Circle, shows_ranges: bool) {
+        if takeover.gains.len() <= if takeover.change.joins { 1 } else { MAX_NAMED_ARCS } {
+            for gain in takeover.gains.iter() {
+                let at = circle.grown(20.0).at(f64::midpoint(gain.start, gain.end));
+                let node = gain.node;
+                let words = if takeover.change.joins {
+                    text!("{node} replicates this arc")
+                } else {
+                    text!("to {node}")
+                };
+                self.label_near(Text::note(at, words).strong(), 120.0);
+            }
+        }
+        // Ranges has this count among its figures.
+        if let Some(join) = takeover.join.filter(|join| !shows_ranges && join.keys_to_fetch > 0)
+            && let Some(node) = self.layout.node(join.node)
+        {
+            let words = count!(
+                join.keys_to_fetch,
+                "{node} has {arrived} of # key",
+                "{node} has {arrived} of # keys",
+                node = join.node,
+                arrived = join.arrived
+            );
+            self.label_near(Text::word(node.disc.centre, words), 130.0);
+        }
+    }
+}
+
+/// Gives each message of a stream the dots of the keys that it really carries, and circles their places on the ring.
+pub(crate) fn carry_keys(layer: &mut MovingLayer, layout: &RingLayout, lab: &Lab) {
+    let pitch = 2.0 * LIT_RADIUS + 2.0;
+    for message in
+        layer.messages.iter_mut().filter(|message| message.flight.kind == MessageKind::StreamPart)
+    {
+        let turns = streamed_keys(lab, message.flight.id);
+        if !(1..=MAX_CARRIED_DOTS).contains(&turns.len()) {
+            continue;
+        }
+        let [width, height] = [turns.len().min(DOTS_PER_ROW), turns.len().div_ceil(DOTS_PER_ROW)]
+            .map(|count| count as f64 * pitch);
+        // Dots hide little, so a moving stream keeps to its route, and does not step aside.
+        let route = layout
+            .route(message.flight.from, message.flight.to)
+            .filter(|_| message.flight.held.is_none());
+        let centre =
+            route.map_or(message.area.centre, |route| route.at(message.flight.progress(lab.now())));
+        let dots = Rect::new(centre, width, height);
+        message.area = dots.grown(5.0);
+        message.look = MessageLook::Clear;
+        message.word.clear();
+        layer.shapes.push(Shape::Box(Paint::Sheet, message.area, 12.5));
+        for (index, turn) in turns.into_iter().enumerate() {
+            let [x, y] = [index % DOTS_PER_ROW, index / DOTS_PER_ROW]
+                .map(|place| (place as f64 + 0.5) * pitch);
+            let home = layout.key_circle().at(turn);
+            if layout.space.covers_nothing(Rect::square(home, 1.0)) {
+                layer.shapes.insert(0, Shape::Box(Paint::Strong, Rect::square(home, 24.0), 12.0));
+            }
+            let at = dots.corner().moved(x, y);
+            layer.shapes.push(Shape::Box(
+                Paint::Ink,
+                Rect::square(at, 2.0 * LIT_RADIUS),
+                LIT_RADIUS,
+            ));
+        }
+    }
+}
