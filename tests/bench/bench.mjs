@@ -1,6 +1,6 @@
 // Benchmark of the app in Chromium: work per frame, long tasks, seeks, memory, and the first paint.
 //
-//   node bench/bench.mjs --ringside PATH [--minutes 120] [--beside SITE] [--only first|frames|views|puzzles|ten|memory]
+//   node bench/bench.mjs --ringside PATH [--minutes 120] [--beside SITE] [--only first|frames|views|motions|puzzles|ten|memory]
 //
 // prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the frames and
 // the seeks are also measured in the site of that folder, in turns.
@@ -40,6 +40,21 @@ const VIEWS = [
   ),
   { name: 'Staleness at 200 requests a second', key: 's', changes: { 'load.rate': 200 }, throttle: 4, aim: '50 frames a second' },
   { name: 'Messages with 10 nodes under load', key: 'd', crowd: { nodes: 10, rate: 480 }, throttle: 1, aim: '12 ms' },
+];
+
+/** The motions that explain: how each is prepared, and how it is played for the nth time. */
+const MOTIONS = [
+  { name: 'the walk to the replicas of a new key', play: (page, turn) => page.getByLabel('Key', { exact: true }).fill(`pizza${turn}`) },
+  {
+    name: 'the birth of a conflict',
+    prepare: async (page) => {
+      await page.keyboard.press('v');
+      await button(page, 'Make a conflict').click();
+      await button(page, 'Replay the conflict').waitFor();
+      await button(page, 'Pause').click();
+    },
+    play: (page) => button(page, 'Replay the conflict').click(),
+  },
 ];
 
 /** Returns the fragment that opens a run of the healthy scenario with some fields changed. */
@@ -114,10 +129,15 @@ async function traceFrames(browser, page) {
     new MutationObserver(() => console.timeStamp(mark)).observe(clock, { childList: true, characterData: true, subtree: true });
   }, SNAPSHOT_MARK);
   await page.waitForTimeout(4_000);
+  return traceDuring(browser, page, () => page.waitForTimeout(TRACED));
+}
+
+/** Returns the frames during `work`, and closes the window. */
+async function traceDuring(browser, page, work) {
   await browser.startTracing(page, {
     categories: ['devtools.timeline', 'disabled-by-default-devtools.timeline'],
   });
-  await page.waitForTimeout(TRACED);
+  await work();
   const frames = framesOf(JSON.parse((await browser.stopTracing()).toString()).traceEvents);
   await page.context().close();
   return frames;
@@ -148,6 +168,32 @@ async function viewFrames(browser, base, { key, changes, crowd, throttle }) {
   const { page } = await open(browser, base, crowd ? crowded(crowd) : link(changes), { throttle });
   await page.keyboard.press(key);
   return traceFrames(browser, page);
+}
+
+/** Measures the frames of a motion that plays twice in a pause. Only its beginning has a snapshot. */
+async function motionFrames(browser, base, { prepare, play }) {
+  const { page } = await open(browser, base, link({ 'load.on': false }), { throttle: 4 });
+  await page.mouse.move(9, 99);
+  await prepare?.(page);
+  await page.evaluate((mark) => {
+    for (const type of ['input', 'click']) document.addEventListener(type, () => console.timeStamp(mark), true);
+  }, SNAPSHOT_MARK);
+  await page.waitForTimeout(2_000);
+  return traceDuring(browser, page, async () => {
+    for (const turn of [1, 2]) {
+      await play(page, turn);
+      await page.waitForTimeout(TRACED / 2);
+    }
+  });
+}
+
+async function motions(browser, base) {
+  const measured = [];
+  for (const motion of MOTIONS) {
+    const turns = [await motionFrames(browser, base, motion), await motionFrames(browser, base, motion)];
+    measured.push({ view: motion.name, throttle: 4, aim: '16 ms', ...sumUpFrames(turns) });
+  }
+  return measured;
 }
 
 /** Serves the site of `--beside` and returns its address, or returns undefined if there is none. */
@@ -382,6 +428,7 @@ const MEASURES = {
   first: firstPicture,
   frames,
   views,
+  motions,
   puzzles,
   ten: (browser, base) => inTurns(base, (site) => tenMinutes(browser, site), sumUpTenMinutes),
   memory: (browser, base) => memory(browser, base, Number(options.minutes)),

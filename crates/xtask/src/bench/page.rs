@@ -54,7 +54,7 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
         .pointer("/ten/beside")
         .map(|_| format!("; the other site: {}", ms("/ten/beside/seek_p90")));
     let mut rows = Vec::new();
-    for group in ["frames", "views"] {
+    for group in ["frames", "views", "motions"] {
         rows.extend(report[group].as_array().into_iter().flatten().map(view_row));
     }
     rows.extend(puzzle_rows(&report["puzzles"]));
