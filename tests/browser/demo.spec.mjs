@@ -80,7 +80,7 @@ test('a teacher gives the whole demo by mouse', { tag: '@quick' }, async ({ page
 
   await reset();
   await control('Add a node');
-  await runUntilText(page.getByRole('button', { name: /to F: stream batch \(\d keys?\)$/ }).first(), /\d keys?/, SLOWLY);
+  await runUntilVisible(page.getByRole('button', { name: /to F: stream batch \(\d keys?\)$/ }).first(), SLOWLY);
   await says(/F joins, and becomes a replica of 9 of 16 keys\. Streaming is complete\./);
 });
 

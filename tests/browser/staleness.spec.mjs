@@ -8,7 +8,7 @@ import { SUB_PATH } from './server.mjs';
 const figure = (page, name) => page.getByRole('figure', { name, exact: true });
 const curveDetails = (page) => page.getByRole('region', { name: 'How fresh is a read?', exact: true }).first();
 
-/** Opens one of the four charts of the view, and its details. */
+/** Opens one of the charts of the view, and its details. */
 async function openDetails(ringside, chart) {
   await ringside.look('Staleness');
   await ringside.click(chart);
@@ -54,6 +54,23 @@ test('traffic starts at a click, and a partition shows in the live chart', async
   await runUntilText(picture, /[1-9]\d%Failed requests/);
   await expect(picture).toHaveAccessibleName(/Failed requests: [1-9]\d%.*partition/);
   await expectNoViolations(page);
+});
+
+test('a click on the stale reads opens one in its window, and the keyboard leads there and back', async ({ page }) => {
+  const ringside = await openScenario(page, 'A partition');
+  await ringside.look('Staleness');
+  await ringside.click('Over time');
+  await runTo(page, 8);
+  const window = figure(page, 'One write').getByRole('img');
+  for (const open of [() => page.locator('.stale-examples').click(), () => ringside.button('Show a stale read').press('Enter')]) {
+    await open();
+    await runUntilText(ringside.sentence, 'A stale read');
+    await expect(window).toHaveAccessibleName(/Inconsistency window: .*stale.*Age \d/);
+    await expectNoViolations(page);
+    await ringside.button('Back to the chart').press('Enter');
+    await settle(page);
+    await expect(figure(page, 'Over time')).toBeVisible();
+  }
 });
 
 test('the SLOs are drawn, and a partition raises an alert with a runbook', async ({ page }) => {

@@ -2,8 +2,8 @@
 //
 //   node picture/film.mjs FILE
 //
-// One lecture on one run: a stale read, a conflict, a Merkle exchange and the live chart. The window is the smallest
-// that has the tiles, so that its letters can be read in the README.
+// One lecture on one run: the walk, a stale read with its window, a conflict, a Merkle exchange, and the windows as W
+// is raised. The page is the smallest that has the tiles, so that its letters can be read in the README.
 import { writeFileSync } from 'node:fs';
 import { expect } from '@playwright/test';
 import gifenc from 'gifenc';
@@ -58,10 +58,11 @@ await headless(async (browser, baseURL) => {
     await control.dispatchEvent('click');
   };
 
-  // The film begins with the second caption, which says where the key lives.
   await expect.poll(() => page.clock.runFor(20).then(() => ringside.ring.isVisible())).toBe(true);
-  await page.clock.runFor(6_500);
   await filmUntil('a stale value');
+  await click('tab', 'Staleness');
+  await click('button', 'Let the write travel on');
+  await filmUntil('The window closed');
   await click('tab', 'Versions');
   await click('button', 'Make a conflict');
   await filmUntil('are concurrent');
@@ -77,12 +78,13 @@ await headless(async (browser, baseURL) => {
   await filmUntil('the same root');
   await click('tab', 'Staleness');
   await click('button', 'Start traffic');
-  await filmFor(8_000, 500);
-  await click('button', /^Partition$/);
-  await filmFor(12_000, 500);
-  await click('button', 'Increase R');
-  await filmFor(12_000, 500);
-  await shoot(STILL_MS);
+  await click('button', 'After a write');
+  if ((await page.getByRole('spinbutton', { name: 'W', exact: true }).inputValue()) !== '1') await click('button', 'Decrease W');
+  for (const w of [1, 2, 3]) {
+    if (w > 1) await click('button', 'Increase W');
+    await filmFor(6_000, 750);
+    await shoot(STILL_MS);
+  }
 });
 
 const lengthMs = frames.reduce((sum, frame) => sum + frame.delay, 0);

@@ -45,7 +45,11 @@ pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
         ViewFrame::Nothing if model.layout.view == ViewKind::Ring => {
             return scene_of_moving_ring(viewer, size);
         }
-        ViewFrame::Nothing | ViewFrame::Strips(_) | ViewFrame::Nodes(_) | ViewFrame::Compare(_) => {
+        ViewFrame::Nothing
+        | ViewFrame::Strips(_)
+        | ViewFrame::OneWrite(_)
+        | ViewFrame::Nodes(_)
+        | ViewFrame::Compare(_) => {
             return None;
         }
     })

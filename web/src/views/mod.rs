@@ -100,6 +100,7 @@ pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
         ViewFrame::Nothing
         | ViewFrame::Messages(_)
         | ViewFrame::Strips(_)
+        | ViewFrame::OneWrite(_)
         | ViewFrame::Nodes(_)
         | ViewFrame::History(_)
         | ViewFrame::Diagram(_) => Html::default(),

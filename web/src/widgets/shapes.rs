@@ -2,7 +2,9 @@
 
 use std::rc::Rc;
 
-use ringside_viewer::drawing::scene::{Align, Pose, Scene, Shape, Text, TextColour, TextStyle};
+use ringside_viewer::drawing::scene::{
+    Align, Paint, Pose, Scene, Shape, Text, TextColour, TextStyle,
+};
 use ringside_viewer::drawing::{Point, svg_number, svg_point};
 use yew::prelude::*;
 
@@ -84,7 +86,8 @@ fn shape(key: usize, shape: &Shape) -> Html {
             let corner = area.corner();
             let [x, y, width, height, rx] =
                 [corner.x, corner.y, area.width, area.height, *radius].map(svg_number);
-            html! { <rect {key} class={paint.class()} {x} {y} {width} {height} {rx} /> }
+            let hue = if let Paint::Tint(hue) = paint { Some(hue.class()) } else { None };
+            html! { <rect {key} class={classes!(paint.class(), hue)} {x} {y} {width} {height} {rx} /> }
         }
         Shape::Text(label) => text(key, label),
     }

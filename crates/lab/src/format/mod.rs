@@ -46,7 +46,7 @@ pub(crate) use phrases::{
 pub use quantities::{
     bytes, capitalised, configured_duration, configured_duration_ms, count, duration, first_few,
     fixed, joined, list, measured_duration, measured_duration_ms, moment, moment_ms, percent,
-    rough_share_of, rounded, share_of, shortened, shortened_message, wait,
+    rough_share_of, rounded, share_beside_limit, share_of, shortened, shortened_message, wait,
 };
 pub use reasons::Reason;
 pub use ringside_language::grouped as thousands;

@@ -135,12 +135,21 @@ pub fn share_of(part: u64, cases: u64) -> String {
 
 /// Formats a share that is still being counted, so that it changes seldom: `15%`, `0.3%`, or `3 of 41`.
 pub fn rough_share_of(part: u64, cases: u64) -> String {
+    share_beside_limit(part, cases, 0.0)
+}
+
+/// Like [`rough_share_of`], but with as many digits as it takes to show on which side of a limit the share lies.
+pub fn share_beside_limit(part: u64, cases: u64, limit: f64) -> String {
     if cases < READS_FOR_A_RATE {
         return share_of(part, cases);
     }
-    let steps = if 100 * part < cases { 1e3 } else { 1e2 };
-    // Rounding must not hide the only bad case.
-    percent((part as f64 / cases as f64 * steps).round().max(part.min(1) as f64) / steps)
+    let share = part as f64 / cases as f64;
+    let is_faithful = |decimals: &u8| {
+        let steps = f64::from(10_u32.pow(u32::from(*decimals) + 2));
+        (part == 0 || share * steps >= 1.0)
+            && ((share * steps).round() / steps).total_cmp(&limit) == share.total_cmp(&limit)
+    };
+    text!("{number}%", number = rounded(100.0 * share, (0..7).find(is_faithful).unwrap_or(7)))
 }
 
 /// Formats a number with at most `decimals` decimals, without trailing zeros: `2.5`, `12`.

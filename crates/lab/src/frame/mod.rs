@@ -28,13 +28,11 @@ pub use reader::client_reads;
 pub use reader::is_writing;
 
 use ringside_sim::{ClientId, CoordinatorChoice, Endpoint, LinkImpairment, Loss, Regions};
-use ringside_store::version::Context;
 use ringside_store::{
     Clock, Duration, Instant, Level, Levels, NodeId, Operation, Placement, Quorum, RequestId,
     Settings, Status,
 };
 
-use crate::format::bracketed;
 use crate::guarantees::{CentresGuarantee, ReadGuarantee};
 use crate::observers::Anomaly;
 use crate::scenario::{LatencyModel, Legs, Service, Workload};
@@ -218,15 +216,10 @@ pub struct VersionFrame {
     pub dot: String,
     /// The version's causal past: the writes that it replaces, as a vector clock such as `[A:2, C:1]`.
     pub past: String,
+    /// Whether the writer had read any version, which this one then replaces.
+    pub has_past: bool,
     /// The value, or `None` for a tombstone.
     pub value: Option<String>,
-}
-
-impl VersionFrame {
-    /// Whether the writer had read any version, which this one then replaces.
-    pub fn has_past(&self) -> bool {
-        self.past != bracketed(&Context::default())
-    }
 }
 
 /// The progress of one operation, from the request to the outcome.

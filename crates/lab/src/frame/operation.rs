@@ -467,6 +467,7 @@ pub(crate) fn version_frames(siblings: &Siblings) -> Vec<VersionFrame> {
     let to_frame = |version: &std::sync::Arc<ringside_store::version::Version>| VersionFrame {
         dot: version.dot.to_string(),
         past: bracketed(&version.past),
+        has_past: !version.past.is_empty(),
         value: version.value.as_ref().map(|value| value.as_str().to_owned()),
     };
     siblings.iter().map(to_frame).collect()

@@ -70,6 +70,11 @@ impl Anomaly {
         matches!(self, Self::Stale { .. })
     }
 
+    /// Returns the age of a stale read.
+    pub const fn age(&self) -> Option<Duration> {
+        if let Self::Stale { age, .. } = self { Some(*age) } else { None }
+    }
+
     /// Returns the kind of mark that shows this anomaly on the timeline.
     pub const fn mark_kind(self) -> MarkKind {
         match self {

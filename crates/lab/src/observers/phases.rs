@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Outcome};
+use ringside_staleness::slo::RequestEnd;
 use ringside_staleness::{Latencies, LatencySeries};
 use ringside_store::{Duration, HashTable, Instant, Operation, RequestId, Response};
 
@@ -35,6 +36,8 @@ pub struct Phase {
     pub stale: u64,
     /// Every stale read has missed a write that was acknowledged by this time.
     pub stale_since: Instant,
+    /// The greatest age of a stale read.
+    pub worst_age: Duration,
     /// The number of reads that returned siblings.
     pub conflicts: u64,
     /// The last failed request.
@@ -71,6 +74,8 @@ pub(crate) struct Phases {
     /// The latencies of each phase but the last. Checkpoints share them.
     pub(crate) past_latencies: Vec<Arc<Latencies>>,
     pub(crate) latencies: Latencies,
+    /// The ages of each phase's stale reads, in place of the latencies of its reads.
+    pub(crate) ages: Vec<Arc<Latencies>>,
     /// The latencies of all requests, including those that straddle a change.
     pub(crate) series: LatencySeries,
     pub(crate) last_failure: Instant,
@@ -94,6 +99,7 @@ impl Phases {
             if self.list.len() == MAX_PHASES {
                 self.list.remove(0);
                 self.past_latencies.remove(0);
+                self.ages.remove(0);
             }
             let meter = &metrics.node_meter;
             let backlog = meter.past.back().map_or(&[][..], |second| &second.backlog);
@@ -109,6 +115,7 @@ impl Phases {
                 repairs_before: RepairCounts::sum(&meter.current.totals),
                 ..Phase::default()
             });
+            self.ages.push(Arc::default());
             self.past_latencies.push(Arc::new(std::mem::take(&mut self.latencies)));
         }
         self.count_faults(&metrics.faults);
@@ -164,6 +171,9 @@ impl Phases {
         if let Some(age) = age {
             let missed_at = Instant::from_us(request.began.as_us().saturating_sub(age.as_us()));
             phase.stale += 1;
+            phase.worst_age = phase.worst_age.max(age);
+            Arc::make_mut(&mut self.ages[index])
+                .record(RequestEnd { latency_us: age.as_us(), ..end });
             phase.last_stale = LastCase { at, whole: phase.reads };
             phase.stale_since = phase.stale_since.max(missed_at);
         }
@@ -172,7 +182,7 @@ impl Phases {
 
 impl Observer for Phases {
     fn begin(_: &Cluster) -> Self {
-        Self { list: vec![Phase::default()], ..Self::default() }
+        Self { list: vec![Phase::default()], ages: vec![Arc::default()], ..Self::default() }
     }
 
     fn on_entry(&mut self, entry: &Entry, anomalies: &Anomalies) {
@@ -192,11 +202,7 @@ impl Observer for Phases {
             EntryKind::Returned { request, outcome }
                 if let Some(open) = self.open.swap_remove(request) =>
             {
-                let age =
-                    anomalies.for_request(*request).iter().find_map(|anomaly| match anomaly {
-                        Anomaly::Stale { age, .. } => Some(*age),
-                        _ => None,
-                    });
+                let age = anomalies.for_request(*request).iter().find_map(Anomaly::age);
                 self.count(entry.at, open, outcome, age);
             }
             _ => {}

@@ -153,4 +153,6 @@ pub enum View {
     /// The ring with "Ranges" switched on.
     #[serde(alias = "hash_ring")]
     Ranges,
+    /// Staleness: one write with its inconsistency window.
+    OneWrite,
 }

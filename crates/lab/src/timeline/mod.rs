@@ -11,9 +11,11 @@ mod checkpoints;
 mod landmarks;
 mod messages;
 mod verdicts;
+mod write_replay;
 
 pub use crate::observers::{ChangeKind, Column, Mark, MarkKind};
 pub use landmarks::{Landmark, SearchBack, SearchForward};
+pub use write_replay::WriteReplay;
 
 use ringside_sorted::{SortedMap, SortedSet};
 use std::collections::VecDeque;

@@ -12,11 +12,12 @@ use ringside_store::{NodeId, Value};
 use super::merkle::{keys_that_differ, replicas_that_differ};
 use super::ring::{RingFrame, list_nodes};
 use crate::analysis::entries_of;
-use crate::format::{describe_value_within, rough_share_of, short_value, thousands};
+use crate::format::{describe_value_within, share_beside_limit, short_value, thousands};
 use crate::frame::{Frame, Vote};
 use crate::lab::Lab;
 use crate::observers::Phase;
 use crate::views::merkle::SMALL_TREE_DEPTH;
+use crate::views::staleness::Limits;
 
 /// The number of seconds in the miniature chart.
 pub const CHART_SECONDS: usize = 30;
@@ -52,6 +53,18 @@ pub enum Miniature {
     Reads(Vec<bool>),
     /// The percentage that the line names, in each of the last seconds.
     Chart(Vec<u8>),
+    /// The lanes of one write.
+    Window(SmallWindow),
+}
+
+/// The chart "One write" in small. Places are shares of its width.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SmallWindow {
+    /// For each replica, the places between which it holds each value.
+    pub lanes: Vec<Vec<([f64; 2], String)>>,
+    pub window: [f64; 2],
+    /// The lane and the place of a stale answer.
+    pub stale_answer: Option<(usize, f64)>,
 }
 
 /// A member in the miniature ring.
@@ -284,14 +297,21 @@ fn traffic(lab: &Lab) -> Option<Tile> {
     let Phase { from, reads, stale, failed, requests, .. } = lab.traffic_phase()?;
     let seconds = lab.recent_seconds();
     let time = number(&format!("{:.1} s", from.as_ms() / 1e3));
+    let limits = Limits::of(lab);
     let has_rate = reads.max(failed) >= READS_FOR_A_RATE;
     let names_failures = has_rate && failed > stale;
     let line = if !has_rate {
         text!("reads since {time}: {count}", count = describe_reads(stale, reads))
     } else if names_failures {
-        text!("requests since {time}: {share} fail", share = rough_share_of(failed, requests))
+        text!(
+            "requests since {time}: {share} fail",
+            share = share_beside_limit(failed, requests, limits.failed_share)
+        )
     } else {
-        text!("reads since {time}: {share} stale", share = rough_share_of(stale, reads))
+        text!(
+            "reads since {time}: {share} stale",
+            share = share_beside_limit(stale, reads, limits.stale_share)
+        )
     };
     let percent = |part: u64, all: u64| (100 * part).div_ceil(all.max(1)) as u8;
     // A single stale read before the traffic began would set the scale to 100%.
@@ -312,7 +332,12 @@ fn traffic(lab: &Lab) -> Option<Tile> {
     });
     Some(Tile {
         line,
-        is_warning: stale + failed > 0,
+        is_warning: if names_failures {
+            failed as f64 > limits.failed_share * requests as f64
+        } else {
+            stale as f64 > limits.stale_share * reads as f64
+                || failed as f64 > limits.failed_share * requests as f64
+        },
         miniature: Miniature::Chart(points.collect()),
     })
 }

@@ -2,7 +2,7 @@
 
 use ringside_lab::format::{moment, percent, thousands};
 use ringside_lab::staleness::{
-    OperationKind, Subject, changes, lasting_state, phase_latencies, resulting_state,
+    ClusterChange, OperationKind, Subject, changes, lasting_state, phase_latencies, resulting_state,
 };
 
 use super::document::Block;
@@ -51,10 +51,10 @@ fn rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
                 .filter(|change| change.fault.is_none() && change.subject != Subject::Quorum),
         );
         previous_start = Some(phase.from);
-        let labels: Vec<&str> = state
+        let labels: Vec<String> = state
             .iter()
             .filter(|change| !change.is_side_effect)
-            .map(|change| change.label.as_str())
+            .map(ClusterChange::label)
             .collect();
         let mut row = vec![
             moment(phase.from),

@@ -2,6 +2,7 @@
 
 use super::key_state::KeyState;
 use super::store_model::is_empty;
+use super::write_chain::WriteChain;
 use super::{Oracle, StoreModel};
 
 /// The agreement of the intended replicas of a key.
@@ -44,6 +45,16 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
     /// The number of reads and writes of the key.
     pub const fn asked(&self) -> u32 {
         self.state.operation_count
+    }
+
+    /// Returns the number of the key's acknowledged writes.
+    pub fn write_count(&self) -> u64 {
+        self.state.history.acknowledged_count()
+    }
+
+    /// Lists the acknowledged writes that have neither converged nor been lost.
+    pub fn unconverged(&self) -> impl Iterator<Item = S::Write> {
+        self.state.chains.iter().flat_map(WriteChain::writes)
     }
 
     /// Whether any intended replica holds a version of it.

@@ -69,6 +69,10 @@ impl<S: StoreModel> WriteChain<S> {
         self.writes.is_empty()
     }
 
+    pub(super) fn writes(&self) -> impl Iterator<Item = S::Write> {
+        self.writes.iter().map(|pending| pending.write)
+    }
+
     /// Whether the chain has no pending writes and no entries in `vanishing` that still have to be applied.
     pub(super) fn is_idle(&self) -> bool {
         self.writes.is_empty() && self.vanishing.is_empty()

@@ -8,6 +8,7 @@ use crate::views::gossip::spec::GossipViewMessage;
 use crate::views::merkle::spec::MerkleMessage;
 use crate::views::messages::spec::AllMessagesMessage;
 use crate::views::ring::spec::RangesMessage;
+use crate::views::staleness::spec::StalenessMessage;
 use crate::views::twins::spec::TwinsMessage;
 use crate::views::versions::spec::VersionsMessage;
 
@@ -54,6 +55,7 @@ view_messages!(
     AllMessages(AllMessagesMessage) => Part::View(ViewKind::Messages),
     Versions(VersionsMessage) => Part::View(ViewKind::Versions),
     Merkle(MerkleMessage) => Part::View(ViewKind::Merkle),
+    Staleness(StalenessMessage) => Part::Staleness,
     Compare(CompareMessage) => Part::View(ViewKind::Compare),
     Gossip(GossipViewMessage) => Part::View(ViewKind::Gossip),
     Twins(TwinsMessage) => Part::View(ViewKind::Twins),

@@ -41,7 +41,7 @@ use crate::views::messages::MessagesFrame;
 use crate::views::ring::ranges::RangesFrame;
 use crate::views::ring::takeover::TakeoverFrame;
 use crate::views::staleness::strips::Strips;
-use crate::views::staleness::{NodeTable, Predictions, StalenessReadings};
+use crate::views::staleness::{NodeTable, Predictions, StalenessReadings, WriteChart};
 use crate::views::twins::TwinsFrame;
 use crate::views::versions::{StatesFrame, VersionsFrame};
 
@@ -183,6 +183,8 @@ pub enum ViewFrame {
     Ranges(Rc<RangesFrame>),
     /// A live chart of the Staleness view, which has one horizontal strip for each quantity.
     Strips(Rc<Strips>),
+    /// The chart "One write", which is empty until a write is found.
+    OneWrite(Option<Rc<WriteChart>>),
     /// The table of the nodes in the Staleness view.
     Nodes(Rc<NodeTable>),
     /// The measured table of Compare.

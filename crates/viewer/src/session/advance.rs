@@ -436,7 +436,7 @@ impl Session {
     }
 
     const fn view_pace(&self) -> ViewPace {
-        self.layout.view.spec().pace
+        if self.layout.shows_one_write() { ViewPace::Key } else { self.layout.view.spec().pace }
     }
 
     /// Whether the automatic pace simply means real time in the open view.

@@ -10,7 +10,9 @@ use crate::message::LayoutMessage;
 use crate::part::Part;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
-use crate::state::layout::{CompareTable, DisplayMode, SettingsGroup, SidePanel, StalenessChart};
+use crate::state::layout::{
+    ChartChooser, CompareTable, DisplayMode, SettingsGroup, SidePanel, StalenessChart,
+};
 use crate::state::storage::StorageKey;
 use crate::state::view::{RANGES_NAME, ViewKind};
 
@@ -45,7 +47,7 @@ impl Session {
             }
             LayoutMessage::SetTimescale(timescale) => self.layout.timescale = timescale,
             LayoutMessage::SetCurveTime(time_ms) => self.layout.selected_curve_time_ms = time_ms,
-            LayoutMessage::ShowChart(chart) => self.layout.show_chart(chart),
+            LayoutMessage::ShowChart(chart) => self.layout.show_chart(chart, ChartChooser::User),
             LayoutMessage::ShowReviewPage(page) => self.layout.review_page = page,
             LayoutMessage::SetChartSpan(span) => self.layout.chart_span = span,
             LayoutMessage::SetPercentile(percentile) => self.layout.percentile = Some(percentile),

@@ -17,13 +17,14 @@ use super::{MAX_SKIP, Session};
 use crate::guide::Situation;
 use crate::message::{LessonMessage, PuzzleMessage, RunMessage};
 use crate::state::embedding::Embedding;
-use crate::state::layout::{SettingsGroup, SidePanel, StalenessChart};
+use crate::state::layout::{ChartChooser, SettingsGroup, SidePanel, StalenessChart};
 use crate::state::offer::Offer;
 use crate::state::proposals::merge_values;
 use crate::state::request_form::{RequestForm, Verb};
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 use crate::views::merkle::spec::MerkleMessage;
+use crate::views::staleness::spec::StalenessMessage;
 use crate::views::versions::spec::VersionsMessage;
 
 /// The time in which the app's traffic reads and writes each of its busy keys several times.
@@ -169,6 +170,11 @@ impl Session {
     pub(super) fn take_offer(&mut self, offer: Offer) {
         self.complete_seek();
         let next_bookmark = self.guide.bookmark_after(offer);
+        if matches!(offer, Offer::StartTraffic | Offer::StartReads | Offer::Measure)
+            && self.layout.shows_one_write()
+        {
+            self.layout.chart_chooser = ChartChooser::Traffic;
+        }
         let quorum = self.lab().cluster().quorum();
         match offer {
             Offer::ChangeR(_, r) => {
@@ -217,7 +223,11 @@ impl Session {
             Offer::AddNode => self.add_node(),
             Offer::StartTraffic => self.switch_traffic(true),
             Offer::StartReads => self.set_traffic(Workload { on: true, ..usual_traffic() }),
-            Offer::ShowNodes => self.layout.staleness_chart = StalenessChart::Nodes,
+            Offer::ShowNodes => self.layout.show_chart(StalenessChart::Nodes, ChartChooser::User),
+            Offer::ShowStaleRead => return self.post(StalenessMessage::ShowStaleRead),
+            Offer::PlayOn => return self.play_without_script(),
+            Offer::BackToChart => return self.post(StalenessMessage::Back),
+            Offer::Explain(read) => return self.post(StalenessMessage::Explain(read)),
             Offer::TuneRepairs => self.show_panel(Some(SidePanel::Measurements)),
             Offer::ShowTrees => self.show_merkle_trees(),
             Offer::SkipToSuspicion => self.skip_to_suspicion(),

@@ -5,7 +5,7 @@ use ringside_lab::story::opening::{self, PROPOSED_VALUES, SHOWN_FROM};
 use ringside_lab::{ClientId, Command, Instant};
 
 use super::{Playback, Session};
-use crate::guide::Pacer;
+use crate::guide::{Event, Pacer};
 
 impl Session {
     /// Shows the run of a first visit once its first value is on all replicas. That value was written before anybody
@@ -45,6 +45,15 @@ impl Session {
         while let Some(arrives) = self.next_client_message() {
             self.run.timeline.advance_to(arrives);
         }
+    }
+
+    /// Plays on. The opening ends, so that its next write does not replace the one that the user watches.
+    pub(super) fn play_without_script(&mut self) {
+        if self.guide.opening_stage(&self.run.timeline).is_some() {
+            self.guide.handle(Event::Command { is_takeover: true });
+            self.cancel_scripted_requests();
+        }
+        self.set_playing(true);
     }
 
     fn next_client_message(&self) -> Option<Instant> {

@@ -7,7 +7,7 @@ use ringside_lab::{ClientId, Duration, RequestId};
 
 use super::{Arrival, Goal, Playback, Session};
 use crate::guide::{PreparedStory, StoryState};
-use crate::state::layout::{ChartSpan, StalenessChart};
+use crate::state::layout::{ChartChooser, ChartSpan, StalenessChart};
 use crate::state::motion::Motion;
 
 /// A selected operation normally stays on screen in later steps of the story. While a workload runs, the operation is
@@ -104,7 +104,11 @@ impl Session {
         } else {
             ChartSpan::LastMinute
         };
+        let is_chart = self.layout.shows_charts();
+        self.layout.chart_chooser =
+            if is_chart { ChartChooser::Name } else { ChartChooser::Traffic };
         self.layout.staleness_chart = match story_view {
+            View::OneWrite => StalenessChart::OneWrite,
             View::Staleness => StalenessChart::AfterWrite,
             View::Slos => StalenessChart::Slos,
             View::Nodes => StalenessChart::Nodes,

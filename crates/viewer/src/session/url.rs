@@ -13,7 +13,7 @@ use crate::message::ExampleMessage;
 use crate::state::embedding::Embedding;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
-use crate::state::layout::CompareTable;
+use crate::state::layout::{ChartChooser, CompareTable};
 use crate::state::view::ViewKind;
 use crate::state::view_params::ViewParams;
 use crate::views::twins::spec::CompareWith;
@@ -129,7 +129,9 @@ impl Session {
         if let Some(view) = params.view {
             self.layout.view = view;
             self.layout.is_ranges_on = params.shows_ranges;
-            self.layout.staleness_chart = params.chart.unwrap_or(self.layout.staleness_chart);
+            if let Some(chart) = params.chart {
+                self.layout.show_chart(chart, ChartChooser::Name);
+            }
         }
         if params.view == Some(ViewKind::Compare) {
             let table = params.survival.map_or(CompareTable::Predicted, |_| CompareTable::Measured);

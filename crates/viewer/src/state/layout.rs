@@ -42,6 +42,7 @@ pub struct Layout {
     pub selected_curve_time_ms: f64,
     /// The chart that the Staleness view shows.
     pub staleness_chart: StalenessChart,
+    pub(crate) chart_chooser: ChartChooser,
     /// The time that "Over time" covers.
     pub chart_span: ChartSpan,
     /// The percentile of Waiting that the user or a story has chosen. Until then, it follows the caption.
@@ -72,11 +73,19 @@ pub enum TabStyle {
 }
 
 impl Layout {
-    /// Shows a chart of Staleness. Nodes has no details.
-    pub(crate) fn show_chart(&mut self, chart: StalenessChart) {
+    /// Shows a chart of Staleness.
+    pub(crate) fn show_chart(&mut self, chart: StalenessChart, chooser: ChartChooser) {
+        self.chart_chooser = chooser;
         self.staleness_chart = chart;
-        self.panel
-            .take_if(|panel| *panel == SidePanel::Measurements && chart == StalenessChart::Nodes);
+        self.panel.take_if(|panel| *panel == SidePanel::Measurements && !chart.has_details());
+    }
+
+    pub(crate) fn shows_charts(&self) -> bool {
+        self.view == ViewKind::Staleness
+    }
+
+    pub(crate) const fn shows_one_write(&self) -> bool {
+        matches!((self.view, self.staleness_chart), (ViewKind::Staleness, StalenessChart::OneWrite))
     }
 
     /// Whether the ring is open, with or without its ranges.
@@ -118,6 +127,7 @@ impl Layout {
             timescale: Timescale::default(),
             selected_curve_time_ms: DEFAULT_CURVE_TIME_MS,
             staleness_chart: StalenessChart::OverTime,
+            chart_chooser: ChartChooser::Traffic,
             chart_span: ChartSpan::LastMinute,
             percentile: None,
             review_page: ReviewPage::Evidence,
@@ -164,9 +174,21 @@ impl DisplayMode {
     }
 }
 
+/// What has chosen the chart of Staleness.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ChartChooser {
+    /// Nobody, so it is "Over time" with traffic, and "One write" without.
+    Traffic,
+    /// An address, a story or a lesson. Where their "Over time" has only the user's reads, it means "One write".
+    Name,
+    User,
+}
+
 /// One of the charts of the Staleness view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StalenessChart {
+    /// The replicas of one write over time, with its inconsistency window.
+    OneWrite,
     /// Stale reads, failed requests, latency and stale replicas in the last minute.
     OverTime,
     /// The share of stale reads against the time since a write, both predicted and measured.
@@ -179,11 +201,17 @@ pub enum StalenessChart {
 
 impl StalenessChart {
     /// All charts, in the order of their buttons.
-    pub const ALL: [Self; 4] = [Self::OverTime, Self::AfterWrite, Self::Slos, Self::Nodes];
+    pub const ALL: [Self; 5] =
+        [Self::OneWrite, Self::AfterWrite, Self::OverTime, Self::Slos, Self::Nodes];
+
+    pub const fn has_details(self) -> bool {
+        !matches!(self, Self::OneWrite | Self::Nodes)
+    }
 
     /// The name of the chart in URLs.
     pub(crate) const fn name(self) -> &'static str {
         match self {
+            Self::OneWrite => "one-write",
             Self::OverTime => "staleness",
             Self::AfterWrite => "after-a-write",
             Self::Slos => "slos",
@@ -194,6 +222,7 @@ impl StalenessChart {
     /// The name of the chart and of its button.
     pub fn title(self) -> &'static str {
         match self {
+            Self::OneWrite => text!("One write"),
             Self::OverTime => text!("Over time"),
             Self::AfterWrite => text!("After a write"),
             Self::Slos => text!("SLOs"),

@@ -1,6 +1,6 @@
 //! The next actions that a caption can offer.
 
-use ringside_lab::NodeId;
+use ringside_lab::{NodeId, RequestId};
 use ringside_language::text;
 use ringside_planning::compare::QuorumChoice;
 
@@ -65,6 +65,14 @@ pub enum Offer {
     ShowTrees,
     /// Opens the table of the nodes.
     ShowNodes,
+    /// Pauses, and opens a recent stale read in "One write".
+    ShowStaleRead,
+    /// Returns from that read to the chart that led to it.
+    BackToChart,
+    /// Plays on while a write is on its way.
+    PlayOn,
+    /// Opens "Why?" for the read in "One write".
+    Explain(RequestId),
     /// Opens the periods and rates of the repairs, beside that table.
     TuneRepairs,
     /// Begins an exchange between the two replicas whose trees are shown.
@@ -126,6 +134,10 @@ impl Offer {
             Self::AddNode => text!("Add a node"),
             Self::ShowTrees => text!("Show the Merkle trees"),
             Self::ShowNodes => text!("Show the nodes"),
+            Self::ShowStaleRead => text!("Show a stale read"),
+            Self::PlayOn => text!("Let the write travel on"),
+            Self::BackToChart => text!("Back to the chart"),
+            Self::Explain(_) => text!("Why?"),
             Self::TuneRepairs => text!("Tune the repairs"),
             Self::CompareTrees => text!("Compare the trees"),
             Self::StartTraffic => text!("Start traffic"),

@@ -159,7 +159,9 @@ impl From<View> for ViewKind {
             View::Merkle => Self::Merkle,
             View::Gossip => Self::Gossip,
             View::Twins => Self::Twins,
-            View::Staleness | View::OverTime | View::Slos | View::Nodes => Self::Staleness,
+            View::Staleness | View::OverTime | View::Slos | View::Nodes | View::OneWrite => {
+                Self::Staleness
+            }
         }
     }
 }

@@ -1,9 +1,9 @@
 //! The miniatures of the tiles. They have no text, so they can be shown at any size.
 
 use ringside_lab::merkle::SMALL_TREE_DEPTH;
-use ringside_lab::tiles::{CHART_SECONDS, Lane, Miniature, RingNode};
+use ringside_lab::tiles::{CHART_SECONDS, Lane, Miniature, RingNode, SmallWindow};
 
-use crate::drawing::scene::{Paint, Scene, Size};
+use crate::drawing::scene::{Paint, Rect, Scene, Size};
 use crate::drawing::values::ValueMarks;
 use crate::drawing::{Point, svg_point};
 
@@ -24,8 +24,28 @@ pub fn draw(miniature: &Miniature, marks: &ValueMarks) -> Scene {
         Miniature::Tree(leaves) => draw_tree(&mut scene, leaves),
         Miniature::Reads(reads) => draw_reads(&mut scene, reads),
         Miniature::Chart(seconds) => draw_chart(&mut scene, seconds),
+        Miniature::Window(window) => draw_window(&mut scene, window, marks),
     }
     scene
+}
+
+fn draw_window(scene: &mut Scene, small: &SmallWindow, marks: &ValueMarks) {
+    let x = |share: f64| share * SIZE.width;
+    let count = small.lanes.len();
+    scene.rect(Paint::BadShade, Rect::between(small.window.map(x), [0.0, SIZE.height]), 0.0);
+    for (index, lane) in small.lanes.iter().enumerate() {
+        let edges = [-0.3, 0.3].map(|side| row(index, count) + side * SIZE.height / count as f64);
+        for (ends, value) in lane {
+            scene.rect(
+                Paint::Tint(marks.mark_of(value).hue),
+                Rect::between(ends.map(x), edges),
+                0.0,
+            );
+        }
+    }
+    if let Some((lane, place)) = small.stale_answer {
+        scene.circle(Paint::Warning, Point::new(x(place), row(lane, count)), 5.0);
+    }
 }
 
 fn draw_rule(scene: &mut Scene, y: f64) {

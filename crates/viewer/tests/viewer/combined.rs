@@ -88,7 +88,7 @@ fn a_repair_is_not_blamed_for_the_stale_copies_of_an_outage() {
     watch(&mut tab, 6);
     tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
     let caption = watch(&mut tab, 6);
-    assert_says(&caption, "Anti-entropy on: stale reads");
+    assert_says(&caption, "Anti-entropy on: stale replicas rose");
     assert_says(&caption, "No repair reaches a replica");
 }
 
@@ -178,7 +178,8 @@ fn a_share_that_has_fallen_to_zero_says_so_and_is_not_credited_to_the_next_chang
     watch(&mut tab, 7);
     tab.send(Message::SwitchMechanism(Mechanism::SloppyQuorum, true));
     let caption = watch(&mut tab, 8);
-    assert_says(&caption, "Sloppy quorum on: failed requests fell from");
+    assert_says(&caption, "Sloppy quorum on: stale reads rose from");
+    assert_says(&caption, "Failed requests fell from");
     assert_says(&caption, " to 0% after ");
     tab.act_on(A, "clock 1 min ahead");
     assert!(!watch(&mut tab, 5).contains("requests fell"));

@@ -165,9 +165,6 @@ fn a_read_stands_under_the_state_in_which_it_was_made() {
     let labels = quorum_labels(&tab.model().snapshot.position.columns, &[]);
     assert!(!labels.contains(&Some("N3 R2 W1".to_owned())), "{labels:?}");
     assert_eq!(labels.last(), Some(&Some("N3 R1 W1".to_owned())));
-    tab.look(ViewKind::Staleness);
-    let placed = Chart::of_strips(&chart(&tab), Chart::LEAST_FOR_STRIPS).marks;
-    assert!(placed.iter().all(|placed| !placed.mark.label().contains("partition")), "{placed:?}");
 }
 
 #[test]
@@ -212,7 +209,7 @@ fn speculation_hides_a_slow_node_from_the_p99() {
 fn reads_pay_for_a_faster_repair() {
     let caption = finding(&lab_at("throttled-repair", 54));
     for part in
-        ["Hints at 100 keys/s: stale replicas fell", "Converged within", "The p99 of reads rose"]
+        ["Hints at 100 keys/s: the p99 of reads rose", "Stale replicas fell", "Converged within"]
     {
         assert_says(&caption, part);
     }

@@ -8,6 +8,7 @@ use ringside_viewer::modes::lesson::{IncidentMessage, LessonMessage};
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::{ReviewPage, StalenessChart};
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::staleness::NodeColumn;
 use ringside_viewer::{LayoutMessage, SelectionMessage, Shortcut, ViewFrame};
 
 use crate::harness::{A, Browser, C, Tab, assert_says};
@@ -41,6 +42,13 @@ pub(crate) fn the_cause_is_hidden(tab: &Tab) {
         assert!(chart.fault.is_none() && chart.faults.is_empty());
         assert!(chart.marks.iter().all(|mark| mark.label().starts_with("you: ")));
     }
+    if let ViewFrame::Nodes(table) = &screen.chart {
+        assert!(
+            table.rows.iter().all(|row| row.side.is_none())
+                && !table.columns.contains(&NodeColumn::StaleReads)
+        );
+    }
+    assert!(!matches!(screen.chart, ViewFrame::OneWrite(_)) && model.snapshot.offers.is_empty());
 }
 
 #[test]

@@ -108,7 +108,8 @@ fn go_on_under_traffic(tab: &mut Tab) {
     tab.play_for_ms(6_000);
     assert_says(tiles(tab), ": 0% stale");
     tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
-    assert_says(tab.caption(), "No read has been stale for 6 s. An alert looks back");
+    assert_says(tab.caption(), "No read has been stale for 6 s.");
+    assert_says(tab.caption(), "no alert is left by about");
     tab.look(ViewKind::Ring);
     click(tab, Message::Request(Verb::Get), "The read gets blue.");
     let before = tab.now();

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::format::rough_share_of;
+use ringside_lab::format::share_beside_limit;
 use ringside_lab::scenario::{Scenario, Workload};
 use ringside_lab::settings::ReadRepair;
 use ringside_lab::slo::Severity;
@@ -29,13 +29,15 @@ const OLDEST_WRITE: usize = 4;
 pub(crate) fn with_traffic() -> Tab {
     let mut tab = Tab::first_visit();
     tab.look(ViewKind::Staleness);
-    assert_says(tab.caption(), "There is no traffic.");
+    assert_eq!(tab.model().layout.staleness_chart, StalenessChart::OneWrite);
     take(&mut tab, Offer::StartTraffic);
     tab
 }
 
 fn take(tab: &mut Tab, offer: Offer) {
-    assert!(tab.model().snapshot.offers.ends_with(&[offer, Offer::Measure]));
+    let mut offers = tab.model().snapshot.offers.clone();
+    offers.retain(|offer| !matches!(offer, Offer::ShowStaleRead | Offer::ShowNodes));
+    assert!(offers.ends_with(&[offer, Offer::Measure]), "{offers:?}");
     tab.send(offer);
 }
 
@@ -335,7 +337,10 @@ fn the_figure_of_each_phase_is_a_count_from_the_journal() {
             );
             let label = chart.strips[0].lines[STALE].figures.last().expect("a figure");
             // A share that has since fallen to zero says so after its count.
-            assert_eq!(label.text.trim_end_matches(" \u{2192} 0%"), rough_share_of(stale, reads));
+            assert_eq!(
+                label.text.trim_end_matches(" \u{2192} 0%"),
+                share_beside_limit(stale, reads, 0.001)
+            );
         }
     }
 }
@@ -406,6 +411,8 @@ fn stale_replicas_are_counted_without_traffic_too() {
     tab.take(Offer::LoseWrite);
     tab.wait_ms(8_000);
     tab.look(ViewKind::Staleness);
+    tab.send(LayoutMessage::ShowChart(StalenessChart::OverTime));
+    assert_says(tab.caption(), "There is no traffic.");
     let ViewFrame::Strips(chart) = &tab.model().snapshot.view_frame else { panic!("no chart") };
     assert_eq!(chart.strips[3].lines[0].figure(), "1");
 }

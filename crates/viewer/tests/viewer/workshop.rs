@@ -1,5 +1,6 @@
 //! The labs of the workshop give the figures that the leader's guide expects.
 
+use ringside_lab::staleness::ClusterChange;
 use ringside_lab::{Command, NodeId};
 use ringside_planning::compare::Situation;
 use ringside_viewer::guide::Phase;
@@ -97,7 +98,7 @@ fn fast_hints_soon_clear_a_backlog() {
     expect(&mut tab, 20, "Stale replicas", [500, 650]);
     tab.send(Command::Restart(C));
     expect(&mut tab, 10, "Stale replicas", [0, 10]);
-    assert_says(tab.caption(), "The p99 of reads rose");
+    assert_says(tab.caption(), "C back: the p99 of reads rose");
 }
 
 #[test]
@@ -133,7 +134,7 @@ fn a_chart_names_the_crash_and_the_restart_of_a_zone_once() {
     let tab = after_story("zones");
     let mut changes = ringside_lab::staleness::changes(tab.viewer.lab());
     changes.retain(|change| !change.is_side_effect && change.at.as_us() > 0);
-    let labels: Vec<&str> = changes.iter().map(|change| change.label.as_str()).collect();
+    let labels: Vec<String> = changes.iter().map(ClusterChange::label).collect();
     assert_eq!(labels, ["zone 3 down", "B down", "B back", "zone 3 back"]);
 }
 

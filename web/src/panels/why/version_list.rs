@@ -31,7 +31,7 @@ pub(super) fn version_list(versions: &[VersionFrame]) -> Html {
 /// Describes what the writer of a version had read.
 fn note(version: &VersionFrame) -> String {
     let VersionFrame { dot, past, .. } = version;
-    if version.has_past() {
+    if version.has_past {
         text!("The writer of {dot} had read {past}, which it replaces.")
     } else {
         text!("The writer of {dot} had read no version, so it replaces none.")

@@ -57,6 +57,7 @@ pub(crate) fn Chart(props: &ChartProps) -> Html {
         data_table(title, table_data)
     } else {
         let data = ChartData::Plot {
+            windows: None,
             plot: plot.clone(),
             legend: Vec::new(),
             description: format!("{title}: {}", props.summary),

@@ -19,7 +19,7 @@ use crate::widgets::{DetentSlider, TIME_AFTER_WRITE, fold, label_text};
 use crate::runtime::use_runtime;
 
 /// Renders the curve with its legend.
-pub(super) fn curve(model: &ViewModel) -> Html {
+pub(super) fn curve(model: &ViewModel, is_free: bool) -> Html {
     let predictions = &model.snapshot.predictions;
     let Some(details) = &model.snapshot.staleness_readings.details else { return Html::default() };
     let choice = QuorumChoice::of(&model.snapshot.frame);
@@ -39,11 +39,14 @@ pub(super) fn curve(model: &ViewModel) -> Html {
         Some(Err(reason)) => text!("PBS can\u{2019}t predict this run: {reason}."),
         None => text!("PBS is predicting\u{2026}").to_owned(),
     };
+    let windows = details.windows.clone();
+    // Below the windows, the legend has no room to say who coordinates. Details says it too.
+    let coordinator = coordinator.filter(|_| windows.is_none());
     let legend = freshness.legend(&plot, line, coordinator, details.has_fault_in_curve);
     let description = format!("{} {}", freshness.describe_at(0.0), legend.join("; "));
     html! {
         <figure class="live" aria-label={text!("After a write")}>
-            <ChartPicture data={ChartData::Plot { plot, legend, description }} theme={model.layout.theme} />
+            <ChartPicture data={ChartData::Plot { windows, plot, legend, description }} theme={model.layout.theme} {is_free} />
         </figure>
     }
 }
@@ -90,6 +93,9 @@ pub(super) fn CurveDetails(props: &CurveDetailsProps) -> Html {
             }
             if !freshness.is_empty() {
                 { fold(text!("The chart in numbers"), html! { <>{ facts(&freshness) }{ data_table(title, &freshness.table()) }</> }) }
+            }
+            if let Ok(model) = &details.model_parameters {
+                <p class="caveats">{ format!("PBS: {}.", Freshness::describe_coordinator(model.wars.coordinator())) }</p>
             }
             <Caveats model_parameters={details.model_parameters.as_ref().ok().map(|parameters| Rc::new(parameters.clone()))}
                 broken={!exceptions.is_empty()} />

@@ -1,6 +1,6 @@
 //! The panel "Details" of each chart.
 
-use ringside_lab::axis::Unit;
+use ringside_lab::staleness::ClusterChange;
 use ringside_language::{count, text};
 use ringside_planning::compare::QuorumChoice;
 use ringside_viewer::state::layout::{ChartSpan, SidePanel, StalenessChart};
@@ -31,15 +31,13 @@ pub(crate) fn measurements_panel(runtime: &Runtime, model: &ViewModel) -> Html {
             </>
         },
         StalenessChart::Slos => runbook(runtime, model),
-        StalenessChart::Nodes => Html::default(),
+        StalenessChart::OneWrite | StalenessChart::Nodes => Html::default(),
     };
     html! {
         <Panel name="measurements" title={SidePanel::Measurements.title()}>
             { details }
             if let ViewFrame::Strips(strips) = &snapshot.view_frame {
-                if strips.time.unit == Unit::Moment {
-                    { fold(text!("The chart as a table"), data_table(shown.title(), &strips.table(max_rows(model.playing)))) }
-                }
+                { fold(text!("The chart as a table"), data_table(shown.title(), &strips.table(max_rows(model.playing)))) }
             }
         </Panel>
     }
@@ -99,8 +97,7 @@ fn over_time(runtime: &Runtime, model: &ViewModel) -> Html {
 fn phase_tables(phases: &[NamedPhase]) -> [Html; 2] {
     let rows = |cells: &dyn Fn(&NamedPhase) -> Vec<String>| {
         let row = |phase: &NamedPhase| {
-            let changes: Vec<&str> =
-                phase.changes.iter().map(|change| change.label.as_str()).collect();
+            let changes: Vec<String> = phase.changes.iter().map(ClusterChange::label).collect();
             [
                 vec![format!("{}: {}", format::seconds(phase.counts.from), changes.join("; "))],
                 cells(phase),
@@ -116,6 +113,10 @@ fn phase_tables(phases: &[NamedPhase]) -> [Html; 2] {
     let time = |ms: Option<f64>| ms.map_or("\u{2013}".to_owned(), format::measured_duration_ms);
     let reads = rows(&|phase| phase.read_ms.map(time).into());
     let writes = rows(&|phase| phase.write_ms.map(time).into());
+    let ages = rows(&|phase| {
+        let worst_ms = phase.typical_age_ms.map(|_| phase.counts.worst_age.as_ms());
+        [phase.typical_age_ms, worst_ms].map(time).into()
+    });
     let backlogs = rows(&|phase| vec![phase.backlog.to_string(), time(phase.convergence_ms)]);
     let percentiles = [text!("Phase"), text!("median"), "p99"];
     let latencies = html! {
@@ -127,6 +128,7 @@ fn phase_tables(phases: &[NamedPhase]) -> [Html; 2] {
     let counts = html! {
         <>
             { text_table(text!("Phases"), &[text!("Phase"), text!("Stale reads"), text!("Failed requests")], counts) }
+            { text_table(text!("Age of stale reads"), &[text!("Phase"), text!("median"), text!("worst" in "age")], ages) }
             { text_table(text!("Repairs"), &[text!("Phase"), text!("Stale replicas"), text!("Convergence")], backlogs) }
         </>
     };

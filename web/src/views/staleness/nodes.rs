@@ -6,7 +6,7 @@ use std::rc::Rc;
 use ringside_lab::frame::NodeGroup;
 use ringside_language::text;
 use ringside_viewer::SelectionMessage;
-use ringside_viewer::views::staleness::{NodeCell, NodeColumn, NodeRow, NodeTable};
+use ringside_viewer::views::staleness::{NodeColumn, NodeRow, NodeTable};
 use yew::prelude::*;
 
 use crate::runtime::{Runtime, use_runtime};
@@ -25,9 +25,11 @@ pub(super) fn Nodes(NodesProps { table, can_crash }: &NodesProps) -> Html {
     let runtime = use_runtime();
     let choice = use_state(|| None);
     let chosen = choice.unwrap_or(table.column);
-    let choices = NodeColumn::ALL
+    let choices = table
+        .columns
+        .iter()
         .map(|column| Choice::new(column.heading()[0], column.heading()[0]))
-        .to_vec();
+        .collect::<Vec<_>>();
     let on_choose = move |name: String| {
         choice.set(NodeColumn::ALL.into_iter().find(|column| column.heading()[0] == name));
     };
@@ -35,35 +37,43 @@ pub(super) fn Nodes(NodesProps { table, can_crash }: &NodesProps) -> Html {
         let [name, note] = column.heading();
         html! { <th scope="col" class={(column != chosen).then_some("is-optional")}>{ name }{ " " }<small>{ note }</small></th> }
     };
-    let has_zones = table.rows.iter().any(|row| row.zone.is_some());
+    let has_zones = table.rows.iter().any(|row| row.zone.is_some() || row.side.is_some());
     let zone_name =
         |zone: NodeGroup| if *can_crash { group_button(zone, None) } else { zone.title().into() };
     let group = |rows: &[NodeRow]| {
         let mut head = has_zones.then(|| {
             let rowspan = rows.len().to_string();
-            match rows[0].zone {
-                Some(zone) => html! { <th scope="rowgroup" {rowspan}>{ zone_name(zone) }</th> },
-                None => html! { <td {rowspan} /> },
-            }
+let side = rows[0].side.map(|side| text!("side {number}", number = side + 1));
+if rows[0].zone.is_none() && side.is_none() {
+return html! { <td {rowspan} /> };
+}
+html! { <th scope="rowgroup" {rowspan}>{ rows[0].zone.map(zone_name) }{ " " }{ side }</th> }
         });
-        html! { <tbody>{ for rows.iter().map(|shown| row(&runtime, shown, head.take(), chosen)) }</tbody> }
+        html! { <tbody>{ for rows.iter().map(|shown| row(&runtime, shown, head.take(), &table.columns, chosen)) }</tbody> }
     };
     html! {
         <div class={classes!("nodes", (table.rows.len() > 7).then_some("is-long"))} style={format!("--rows:{}", table.rows.len())}>
             <Select label={text!("Column")} {choices} value={chosen.heading()[0]} {on_choose} />
             <table aria-label={text!("Nodes")}>
                 <thead>
-                    <tr>if has_zones { <td class="nodes-zone" /> }<td class="nodes-name" />{ for NodeColumn::ALL.map(heading) }</tr>
+                    <tr>if has_zones { <td class="nodes-zone" /> }<td class="nodes-name" />{ for table.columns.iter().copied().map(heading) }</tr>
                 </thead>
-                { for table.rows.chunk_by(|one, other| one.zone == other.zone).map(group) }
+                { for table.rows.chunk_by(|one, other| (one.zone, one.side) == (other.zone, other.side)).map(group) }
             </table>
         </div>
     }
 }
 
-fn row(runtime: &Runtime, row: &NodeRow, zone: Option<Html>, chosen: NodeColumn) -> Html {
+fn row(
+    runtime: &Runtime,
+    row: &NodeRow,
+    zone: Option<Html>,
+    columns: &[NodeColumn],
+    chosen: NodeColumn,
+) -> Html {
     let onclick = row.node.map(|node| runtime.send_callback(SelectionMessage::InspectNode(node)));
-    let cell = |(cell, column): (&NodeCell, NodeColumn)| {
+    let cell = |column: NodeColumn| {
+        let cell = &row.cells[column as usize];
         html! {
             <td class={classes!(cell.is_marked.then_some("is-marked"), (column != chosen).then_some("is-optional"))} onclick={onclick.clone()}>
                 <span>{ &cell.figure }</span>{ " " }<small>{ cell.note.clone() }</small>
@@ -84,7 +94,7 @@ fn row(runtime: &Runtime, row: &NodeRow, zone: Option<Html>, chosen: NodeColumn)
                 }
                 { " " }<small>{ &row.status }</small>
             </th>
-            { for row.cells.iter().zip(NodeColumn::ALL).map(cell) }
+            { for columns.iter().copied().map(cell) }
         </tr>
     }
 }

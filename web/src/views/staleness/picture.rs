@@ -8,16 +8,18 @@ use ringside_lab::story::Percentile;
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::drawing::scene::{Size, TextStyle};
+use ringside_viewer::drawing::values::ValueMarks;
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::theme::Theme;
 use ringside_viewer::views::staleness::picture::Chart;
 use ringside_viewer::views::staleness::strips::Strips;
+use ringside_viewer::views::staleness::{WindowPlot, WriteChart};
 use web_sys::Element;
 use yew::prelude::*;
 
 use crate::browser::resize_observer::ResizeWatcher;
 use crate::graphics::charts::{Palette, paint};
-use crate::runtime::use_runtime;
+use crate::runtime::{Runtime, use_runtime};
 use crate::views::picture::DrawnScene;
 use crate::widgets::{picker, shapes};
 
@@ -28,16 +30,22 @@ const USUAL: Size = Size { width: 900.0, height: 560.0 };
 #[derive(PartialEq)]
 pub(crate) enum ChartData {
     Strips(Rc<Strips>),
-    Plot { plot: Rc<Plot>, legend: Vec<String>, description: String },
+    OneWrite(Option<Rc<WriteChart>>, Rc<ValueMarks>),
+    Plot {
+        windows: Option<Rc<WindowPlot>>,
+        plot: Rc<Plot>,
+        legend: Vec<String>,
+        description: String,
+    },
 }
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct ChartPictureProps {
     pub(crate) data: ChartData,
     pub(crate) theme: Theme,
-    /// Whether a click on the limit of an SLO changes it.
+    /// Whether a click on the limit of an SLO changes it, and a click on a stale read opens it.
     #[prop_or_default]
-    pub(crate) can_set_limits: bool,
+    pub(crate) is_free: bool,
 }
 
 /// The room of a chart, in CSS pixels, with its style.
@@ -63,14 +71,18 @@ impl Room {
     fn lay_out(self, data: &ChartData) -> (Chart, f64) {
         let to_fit = |size: Size| (self.width / size.width).min(self.height / size.height);
         let mut unit_px = to_fit(USUAL).max(self.palette.letters_px / TextStyle::Note.size());
-        if matches!(data, ChartData::Strips(_)) {
+        if !matches!(data, ChartData::Plot { windows: None, .. }) {
             unit_px = unit_px.min(to_fit(Chart::LEAST_FOR_STRIPS));
         }
         let size =
             Size { width: (self.width / unit_px).floor(), height: (self.height / unit_px).floor() };
         let chart = match data {
             ChartData::Strips(strips) => Chart::of_strips(strips, size),
-            ChartData::Plot { plot, legend, description } => {
+            ChartData::OneWrite(write, marks) => Chart::of_one_write(write.as_deref(), marks, size),
+            ChartData::Plot { windows: Some(windows), plot, legend, description } => {
+                Chart::of_windows(windows, plot, legend, description, size)
+            }
+            ChartData::Plot { windows: None, plot, legend, description } => {
                 Chart::of_plot(plot, legend, description, size)
             }
         };
@@ -81,6 +93,7 @@ impl Room {
 /// A canvas with the traces of a chart, under its texts.
 #[component]
 pub(crate) fn ChartPicture(props: &ChartPictureProps) -> Html {
+    let runtime = use_runtime();
     let frame = use_node_ref();
     let canvas = use_node_ref();
     let room = use_state_eq(|| None);
@@ -98,22 +111,39 @@ pub(crate) fn ChartPicture(props: &ChartPictureProps) -> Html {
     let texts = room.zip(canvas.cast()).map(|(room, canvas)| {
         let (chart, unit_px) = room.lay_out(&props.data);
         paint(&canvas, &chart, unit_px, &room.palette);
-        texts(props, &chart, unit_px)
+        texts(&runtime, props, &Rc::new(chart), unit_px)
     });
     html! { <div ref={frame} class="scene chart-picture"><canvas ref={canvas} aria-hidden="true" /><>{ texts }</></div> }
 }
 
-fn texts(props: &ChartPictureProps, chart: &Chart, unit_px: f64) -> Html {
+/// Renders the area in which a click opens the nearest stale read. The keyboard has the offer "Show a stale read".
+fn examples(runtime: &Runtime, chart: &Rc<Chart>, drawn: &DrawnScene) -> Option<Html> {
+    let area = chart.area_of_examples()?;
+    let runtime = runtime.clone();
+    let chart = chart.clone();
+    let unit_px = drawn.unit_px;
+    let onclick = move |event: MouseEvent| {
+        let [x, y] = [event.offset_x(), event.offset_y()].map(|px| f64::from(px) / unit_px);
+        if let Some(message) = chart.example_near(area.corner().moved(x, y)) {
+            runtime.send(message);
+        }
+    };
+    Some(
+        html! { <div class="over stale-examples" style={drawn.style_over(area)} title={text!("Show a stale read")} aria-hidden="true" {onclick} /> },
+    )
+}
+
+fn texts(runtime: &Runtime, props: &ChartPictureProps, chart: &Rc<Chart>, unit_px: f64) -> Html {
     let drawn = DrawnScene { scene: Rc::new(chart.scene.clone()), unit_px };
     let strips = match &props.data {
         ChartData::Strips(strips) => &strips.strips[..],
-        ChartData::Plot { .. } => &[],
+        _ => &[],
     };
     let slos = strips.iter().filter_map(|strip| strip.slo.as_ref());
     let statements = slos.zip(&chart.statements).map(|(slo, area)| {
         html! {
             <div key={slo.index} class="over slo-statement" style={format!("{};{}", drawn.style_over(*area), drawn.font_style())}>
-                if props.can_set_limits {
+                if props.is_free {
                     { &slo.words[0] }
                     <Limit index={slo.index} statement={slo.statement()} limit={slo.limit.text.clone()} choices={slo.choices.clone()} />
                     { &slo.words[1] }
@@ -130,6 +160,7 @@ fn texts(props: &ChartPictureProps, chart: &Chart, unit_px: f64) -> Html {
                 { for chart.scene.groups.iter().map(|group| shapes(&group.shapes)) }
             </svg>
             <>{ for statements }</>
+            <>{ examples(runtime, chart, &drawn).filter(|_| props.is_free) }</>
             if let Some((shown, area)) = strips.iter().find_map(|strip| strip.percentile).zip(chart.percentile_button) {
                 <PercentileButton {shown} style={drawn.style_over(area)} />
             }

@@ -16,14 +16,19 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
     super::add_styles();
     let is_free = model.guide.has_row_of_offers() && model.embedding.is_none();
     let chart = match model.layout.staleness_chart {
-        StalenessChart::AfterWrite => curve(model),
+        StalenessChart::AfterWrite => curve(model, is_free),
+        _ if let ViewFrame::OneWrite(write) = &model.snapshot.view_frame => html! {
+            <figure class="live" aria-label={StalenessChart::OneWrite.title()}>
+                <ChartPicture data={ChartData::OneWrite(write.clone(), model.snapshot.value_marks.clone())} theme={model.layout.theme} />
+            </figure>
+        },
         StalenessChart::Nodes if is_free => html! {
             <>{ live_chart(&model.snapshot.view_frame, &model.layout, is_free) }{ group_pickers(runtime, model) }</>
         },
         _ => live_chart(&model.snapshot.view_frame, &model.layout, is_free),
     };
     let tools = chart_choice(runtime, &StalenessChart::ALL, model.layout.staleness_chart);
-    let has_details = model.layout.staleness_chart != StalenessChart::Nodes;
+    let has_details = model.layout.staleness_chart.has_details();
     view_frame(runtime, model, tools, has_details.then_some(SidePanel::Measurements), chart)
 }
 
@@ -44,7 +49,7 @@ pub(crate) fn live_chart(chart: &ViewFrame, layout: &Layout, is_free: bool) -> H
     match chart {
         ViewFrame::Strips(strips) => html! {
             <figure class="live" aria-label={layout.staleness_chart.title()}>
-                <ChartPicture data={ChartData::Strips(strips.clone())} theme={layout.theme} can_set_limits={is_free} />
+                <ChartPicture data={ChartData::Strips(strips.clone())} theme={layout.theme} {is_free} />
             </figure>
         },
         ViewFrame::Nodes(table) => html! { <Nodes table={table.clone()} can_crash={is_free} /> },

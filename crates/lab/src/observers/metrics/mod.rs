@@ -13,12 +13,13 @@ mod store_adapter;
 mod summary;
 mod truth;
 mod updates;
+mod windows;
 
 pub use alert_metrics::{AlertMetrics, Buckets};
-pub(crate) use nodes::{KEPT_SECONDS, request_end};
+pub(crate) use nodes::{CoordinatedRequest, KEPT_SECONDS, request_end};
 pub use nodes::{NodeTotals, RepairCounts};
 pub(crate) use operations::OracleRules;
-pub(crate) use store_adapter::{Replicas, RingsideStore, Write};
+pub(crate) use store_adapter::{Replicas, RingsideStore, VersionSet, Write};
 pub use summary::{
     MessageReport, OperationReport, OutcomeCounts, Quantiles, RingReport, Summary, SummaryReport,
     Totals,
@@ -62,6 +63,7 @@ pub(crate) struct MetricsObserver {
     /// The acknowledged writes that were lost at the moment of a wipe.
     pub(crate) wiped_writes: u64,
     pub(crate) node_meter: nodes::NodeMeter,
+    pub(crate) windows: windows::RecentWindows,
     /// Counts read-modify-writes, and detects lost updates.
     pub(crate) update_meter: UpdateMeter,
     /// The values that counters and sets should have, given the updates so far.
@@ -128,6 +130,7 @@ impl MetricsObserver {
             slow_reads: 0,
             wiped_writes: 0,
             node_meter: nodes::NodeMeter::default(),
+            windows: windows::RecentWindows::default(),
             stale_reads: 0,
             update_meter: UpdateMeter::default(),
             true_values: TrueValues::default(),
@@ -151,16 +154,29 @@ impl MetricsObserver {
         tell_oracle: impl FnOnce(&mut Oracle<RingsideStore>, u64),
     ) {
         self.begin_second_of(at);
-        let Self { monitor, stale_reads, anomalies, alert_metrics, samples, .. } = self;
+        let Self {
+            monitor,
+            stale_reads,
+            anomalies,
+            alert_metrics,
+            samples,
+            windows,
+            node_meter,
+            ..
+        } = self;
         let at_us = at.as_us();
         monitor.observe(
             at_us,
             |oracle| tell_oracle(oracle, at_us),
             |found_at_us, finding| {
                 let at = Instant::from_us(found_at_us);
+                windows.record(at, finding, node_meter.last_ended);
                 match finding {
                     Finding::Read(read) => {
                         *stale_reads += u64::from(read.is_stale());
+                        if let Some(last) = node_meter.current.requests.last_mut() {
+                            last.is_stale = read.is_stale();
+                        }
                         let read_anomalies = Anomaly::of_read(read);
                         anomalies.extend(read_anomalies.map(|anomaly| FoundAnomaly {
                             at,

@@ -8,9 +8,11 @@ use ringside_sorted::HashTable;
 use ringside_staleness::OperationKind;
 use ringside_staleness::slo::RequestEnd;
 use ringside_store::{
-    Duration, Event, Instant, NodeId, Operation, RequestId, Response, UnavailableReason,
+    Duration, Event, Instant, NodeId, Operation, Position, RequestId, Response, UnavailableReason,
 };
 use serde::Serialize;
+
+use super::windows::EndedRequest;
 
 /// The number of the latest seconds for which each node's figures are kept.
 pub(crate) const KEPT_SECONDS: usize = 61;
@@ -58,8 +60,8 @@ pub struct NodeTotals {
 pub(crate) struct NodeSecond {
     /// The number of the second, from zero.
     pub(crate) number: u64,
-    /// The requests that have ended, each with the last node that its client asked, if it has reached one.
-    pub(crate) requests: Vec<(Option<NodeId>, RequestEnd)>,
+    /// The requests that have ended.
+    pub(crate) requests: Vec<CoordinatedRequest>,
     /// The totals by node.
     pub(crate) totals: Vec<NodeTotals>,
     /// The stale copies at the end of the second. It is empty until then.
@@ -67,7 +69,16 @@ pub(crate) struct NodeSecond {
 }
 
 #[derive(Clone, Copy, Debug)]
+pub(crate) struct CoordinatedRequest {
+    /// The last node that its client asked, if it has reached one.
+    pub(crate) coordinator: Option<NodeId>,
+    pub(crate) end: RequestEnd,
+    pub(crate) is_stale: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
 struct OpenRequest {
+    key: Position,
     invoked: Instant,
     operation: Operation,
     coordinator: Option<NodeId>,
@@ -78,6 +89,7 @@ struct OpenRequest {
 pub(crate) struct NodeMeter {
     pub(crate) past: VecDeque<Arc<NodeSecond>>,
     pub(crate) current: NodeSecond,
+    pub(super) last_ended: Option<EndedRequest>,
     open: HashTable<RequestId, OpenRequest>,
     /// The handoffs in flight that carry no hint. Their receiver cannot tell.
     moved_keys: Vec<RequestId>,
@@ -98,17 +110,27 @@ impl NodeMeter {
     /// Reads an entry of the journal, and returns the request that has ended with it.
     pub(super) fn observe(&mut self, entry: &Entry) -> Option<RequestEnd> {
         match &entry.kind {
-            EntryKind::Invoked { request, operation, .. } => {
+            EntryKind::Invoked { request, operation, key, .. } => {
                 self.open.insert(
                     *request,
-                    OpenRequest { invoked: entry.at, operation: *operation, coordinator: None },
+                    OpenRequest {
+                        key: key.position(),
+                        invoked: entry.at,
+                        operation: *operation,
+                        coordinator: None,
+                    },
                 );
             }
             EntryKind::Returned { request, outcome } => {
-                let OpenRequest { invoked, operation, coordinator } =
+                let OpenRequest { key, invoked, operation, coordinator } =
                     self.open.swap_remove(request)?;
                 let end = request_end(operation, entry.at.since(invoked), outcome);
-                self.current.requests.push((coordinator, end));
+                self.current.requests.push(CoordinatedRequest {
+                    coordinator,
+                    end,
+                    is_stale: false,
+                });
+                self.last_ended = Some(EndedRequest { request: *request, key, began: invoked });
                 return Some(end);
             }
             // A request that waits in a mailbox or is refused never gets as far as `Coordinating`.

@@ -1,16 +1,14 @@
-//! The changes to the cluster, each with a short label, for the markers and bands of a chart over time.
+//! The changes to the cluster, for the markers and bands of a chart over time.
 
-use ringside_language::{count, text};
+use ringside_language::text;
 use ringside_sim::{Intervention, Workload};
-use ringside_store::settings::ReadRepair;
-use ringside_store::{Instant, Level, Levels, NodeId, Quorum, Settings};
+use ringside_store::{Instant, Levels, NodeId, Quorum, Settings};
 
 use super::groups::name_groups;
+use super::state::{OtherValue, SettingValue, State};
 use crate::analysis::fault_history::{faults_at, replay};
 use crate::faults::{ActiveFaults, Aspect, Fault, Impact, Transition};
-use crate::format::{
-    configured_duration, describe_intervention, percent, rounded, setting_changes,
-};
+use crate::format::setting_changes;
 use crate::lab::Lab;
 use crate::observers::{ChangeKind, FaultStep};
 
@@ -23,28 +21,39 @@ pub struct ClusterChange {
     pub subject: Subject,
     /// Its kind.
     pub kind: ChangeKind,
-    /// The state from then on, such as `C down`.
-    pub label: String,
+    /// The state from then on.
+    pub state: State,
     /// The fault that this state is.
     pub fault: Option<Fault>,
-    /// Whether a node loses its data, which its restart does not undo.
-    pub is_wipe: bool,
+    /// Whether its label says that the student has made it.
+    pub is_own: bool,
     /// Whether it is only a part of another change at that moment, as gossip is of the sloppy quorum.
     pub is_side_effect: bool,
 }
 
 impl ClusterChange {
     /// Creates a change that begins no fault.
-    pub const fn new(at: Instant, subject: Subject, label: String) -> Self {
+    pub const fn new(at: Instant, subject: Subject, state: State) -> Self {
         Self {
             at,
             subject,
             kind: ChangeKind::Other,
-            label,
+            state,
             fault: None,
-            is_wipe: false,
+            is_own: false,
             is_side_effect: false,
         }
+    }
+
+    /// Words the state, such as `C down`.
+    pub fn label(&self) -> String {
+        let action = self.state.label();
+        if self.is_own { text!("you: {action}") } else { action }
+    }
+
+    /// Whether a node loses its data, which its restart does not undo.
+    pub const fn is_wipe(&self) -> bool {
+        matches!(self.state, State::Wiped(_))
     }
 
     /// Whether the control that makes this change makes the other change too.
@@ -83,6 +92,10 @@ pub enum Subject {
     Hints(NodeId),
     /// The setting of the store with this path.
     Setting(String),
+    ReadShare,
+    KeyCount,
+    /// The workload apart from these two and its rate.
+    OtherTraffic,
     /// Anything else.
     Other(Aspect),
 }
@@ -93,7 +106,7 @@ pub fn changes(lab: &Lab) -> Vec<ClusterChange> {
     let mut names_n = false;
     let mut of_quorum = |at, quorum: Quorum, levels| {
         names_n |= quorum.n() != lab.run.first_quorum.n();
-        ClusterChange::new(at, Subject::Quorum, quorum_label(names_n, quorum, levels))
+        ClusterChange::new(at, Subject::Quorum, State::Quorum { quorum, levels, names_n })
     };
     let mut changes =
         vec![of_quorum(Instant::ZERO, lab.run.first_quorum, lab.scenario().cluster.levels())];
@@ -114,20 +127,19 @@ pub fn changes(lab: &Lab) -> Vec<ClusterChange> {
             }
             Intervention::Load(new) => {
                 let old = std::mem::replace(&mut workload, new.clone());
-                changes.push(ClusterChange::new(
-                    at,
-                    Subject::Other(Aspect::Workload),
-                    workload_label(old.as_ref(), new.as_ref()),
-                ));
+                changes.extend(traffic_changes(at, old.as_ref(), new.as_ref()));
             }
             Intervention::Settings(new) => {
                 // Backwards, a switch comes before the settings that it needs.
                 for (path, value) in
                     setting_changes(std::mem::replace(&mut settings, new), new).into_iter().rev()
                 {
-                    let label =
-                        setting_label(&path, new).unwrap_or_else(|| format!("{path} = {value}"));
-                    changes.push(ClusterChange::new(at, Subject::Setting(path), label));
+                    let state = State::Setting(SettingValue {
+                        path: path.clone(),
+                        value,
+                        settings: Box::new(settings.clone()),
+                    });
+                    changes.push(ClusterChange::new(at, Subject::Setting(path), state));
                 }
             }
             other => changes.push(ClusterChange {
@@ -190,11 +202,7 @@ fn passed_hint_windows(
         let is_still_down = stop.fault.is_some()
             && changes[index + 1..].iter().all(|later| later.subject != stop.subject);
         is_still_down.then(|| {
-            ClusterChange::new(
-                stop.at + window,
-                Subject::Hints(node),
-                text!("hint window for {node} over"),
-            )
+            ClusterChange::new(stop.at + window, Subject::Hints(node), State::HintWindowOver(node))
         })
     };
     (first..end).filter_map(passed).collect()
@@ -207,7 +215,7 @@ pub fn resulting_state<'list>(
     let mut state: Vec<&ClusterChange> = Vec::new();
     for change in changes {
         state.retain(|earlier| {
-            earlier.subject != change.subject || (earlier.is_wipe && !change.is_wipe)
+            earlier.subject != change.subject || (earlier.is_wipe() && !change.is_wipe())
         });
         state.push(change);
     }
@@ -225,140 +233,83 @@ pub fn lasting_state(lab: &Lab, changes: &[ClusterChange], at: Instant) -> Vec<C
     quorum.cloned().into_iter().chain(lasting).collect()
 }
 
-fn quorum_label(names_n: bool, quorum: Quorum, levels: Levels) -> String {
-    let name = |level: Option<Level>, size: u16| {
-        level.map_or(size.to_string(), |level| level.name().to_owned())
+/// Lists what a workload changes, or else gives its rate.
+fn traffic_changes(
+    at: Instant,
+    old: Option<&Workload>,
+    new: Option<&Workload>,
+) -> Vec<ClusterChange> {
+    let rate = ClusterChange::new(
+        at,
+        Subject::Other(Aspect::Workload),
+        State::Rate(new.map(|new| new.rate)),
+    );
+    let Some((old, new)) = old.zip(new).filter(|(old, new)| old != new) else { return vec![rate] };
+    let parts = |workload: &Workload| {
+        let rest = Workload { rate: 0.0, read_share: 0.0, keys: 0, ..workload.clone() };
+        [
+            (Subject::Other(Aspect::Workload), State::Rate(Some(workload.rate))),
+            (Subject::ReadShare, State::ReadShare(workload.read_share)),
+            (Subject::KeyCount, State::KeyCount(workload.keys)),
+            (Subject::OtherTraffic, State::OtherTraffic(Box::new(rest))),
+        ]
     };
-    let label =
-        format!("R {}, W {}", name(levels.read, quorum.r()), name(levels.write, quorum.w()));
-    if names_n { format!("N {}, {label}", quorum.n()) } else { label }
+    let old = parts(old);
+    parts(new)
+        .into_iter()
+        .filter(|part| !old.contains(part))
+        .map(|(subject, state)| ClusterChange::new(at, subject, state))
+        .collect()
 }
 
-/// Names what a workload has changed, or else its rate.
-fn workload_label(old: Option<&Workload>, new: Option<&Workload>) -> String {
-    let Some(new) = new else { return text!("{name} off", name = text!("Traffic")) };
-    match old.filter(|old| Workload { rate: new.rate, ..(*old).clone() } != *new) {
-        None => text!("{rate} requests/s", rate = rounded(new.rate, 1)),
-        Some(old) if Workload { read_share: new.read_share, ..old.clone() } == *new => {
-            text!("{share} reads", share = percent(new.read_share))
-        }
-        Some(old) if Workload { keys: new.keys, ..old.clone() } == *new => {
-            count!(new.keys, "# key", "# keys")
-        }
-        Some(_) => text!("other traffic").to_owned(),
-    }
-}
-
-/// Words the value of a setting, or returns `None` for the rarer ones.
-fn setting_label(path: &str, settings: &Settings) -> Option<String> {
-    let Settings { hints, anti_entropy, streaming, quorum, .. } = settings;
-    let switch =
-        |name: &str, is_on: bool| if is_on { text!("{name} on") } else { text!("{name} off") };
-    let every =
-        |name: &str, period| text!("{name} every {time}", time = configured_duration(period));
-    let limited = |name: &str, rate: u32| text!("{name} at {rate} keys/s");
-    Some(match path {
-        "read_repair" => switch(text!("Read repair"), settings.read_repair != ReadRepair::Off),
-        "quorum.sloppy" => switch(text!("Sloppy quorum"), quorum.sloppy),
-        "quorum.speculation" => switch(text!("Speculative reads"), quorum.speculation.is_some()),
-        "gossip.on" => switch(text!("Gossip"), settings.gossip.on),
-        "hints.on" => switch(text!("Hinted handoff"), hints.on),
-        "hints.period" => every(text!("Hints"), hints.period),
-        "hints.keys_per_second" => limited(text!("Hints"), hints.keys_per_second),
-        "hints.window" => text!("hint window {time}", time = configured_duration(hints.window)),
-        "anti_entropy.on" => switch(text!("Anti-entropy"), anti_entropy.on),
-        "anti_entropy.period" => every(text!("Anti-entropy"), anti_entropy.period),
-        "anti_entropy.keys_per_second" => {
-            limited(text!("Anti-entropy"), anti_entropy.keys_per_second)
-        }
-        "streaming.on" => switch(text!("Streaming"), streaming.on),
-        "streaming.keys_per_second" => limited(text!("Streaming"), streaming.keys_per_second),
-        _ => return None,
-    })
-}
-
-/// Labels an intervention, after which these faults hold.
+/// Returns the change of an intervention, after which these faults hold.
 fn change_of(
     at: Instant,
     transition: Transition<'_>,
     intervention: &Intervention,
     faults: &ActiveFaults,
 ) -> ClusterChange {
-    let of_node = |node, label| ClusterChange::new(at, Subject::Node(node), label);
+    let of_node = |node, state| ClusterChange::new(at, Subject::Node(node), state);
     match transition {
-        Transition::Begin(fault) if let Intervention::Loss(share) = intervention => ClusterChange {
-            label: text!("{share} message loss", share = percent(*share)),
-            ..state_of(at, fault, faults)
-        },
+        Transition::Begin(fault) if let Intervention::Loss(share) = intervention => {
+            ClusterChange { state: State::Loss(*share), ..state_of(at, fault, faults) }
+        }
         Transition::Begin(fault) | Transition::End(fault) => state_of(at, fault, faults),
-        Transition::Wipe(node) => ClusterChange {
-            label: text!("{node} wiped"),
-            is_wipe: true,
-            ..state_of(at, Fault::Down(node), faults)
-        },
+        Transition::Wipe(node) => {
+            ClusterChange { state: State::Wiped(node), ..state_of(at, Fault::Down(node), faults) }
+        }
         Transition::HealLinks([(from, to)]) => ClusterChange {
-            label: text!("{from} \u{2192} {to} healed"),
+            state: State::LinkHealed(*from, *to),
             ..state_of(at, Fault::Cuts, faults)
         },
         Transition::Cut(_) | Transition::HealLinks(_) => state_of(at, Fault::Cuts, faults),
-        Transition::Join(node) => of_node(node, text!("{node} joins")),
-        Transition::Leave(node) => of_node(node, text!("{node} leaves")),
-        Transition::Remove(node) => of_node(node, text!("{node} removed")),
-        Transition::Change(aspect) => {
-            let label = match intervention {
-                Intervention::Latency(latency) if latency.mean_us().is_finite() => {
-                    text!("mean delay {ms} ms", ms = rounded(latency.mean_us() / 1e3, 1))
-                }
-                Intervention::Latency(_) | Intervention::Legs(_) => {
-                    text!("other delays").to_owned()
-                }
-                Intervention::Regions(Some(regions)) => {
-                    text!("centres {time} apart", time = configured_duration(regions.apart))
-                }
-                Intervention::Sync(..) => text!("trees compared").to_owned(),
-                other => describe_intervention(other),
-            };
-            ClusterChange::new(at, Subject::Other(aspect), label)
-        }
+        Transition::Join(node) => of_node(node, State::Joins(node)),
+        Transition::Leave(node) => of_node(node, State::Leaves(node)),
+        Transition::Remove(node) => of_node(node, State::Removed(node)),
+        Transition::Change(aspect) => ClusterChange::new(
+            at,
+            Subject::Other(aspect),
+            State::Other(OtherValue(Box::new(intervention.clone()))),
+        ),
         Transition::JoinHeard(_) | Transition::Ring(_) => {
             unreachable!("these are no interventions")
         }
     }
 }
 
-/// Labels a fault as holding, or as ended.
+/// Returns the change after which a fault holds, or has ended.
 fn state_of(at: Instant, fault: Fault, faults: &ActiveFaults) -> ClusterChange {
     let holds = faults.holds(fault);
-    let label = match (fault, holds) {
-        (Fault::Down(node), true) => text!("{node} down"),
-        (Fault::Paused(node), true) => text!("{node} paused"),
-        (Fault::Down(node) | Fault::Paused(node), false) => text!("{node} back"),
-        (Fault::Slow(node), true) => text!("{node} slow"),
-        (Fault::Slow(node), false) => text!("{node} fast"),
-        (Fault::Overloaded(node), true) => text!("{node} overloaded"),
-        (Fault::Overloaded(node), false) => text!("{node} relieved"),
-        (Fault::WrongClock(node), true) => text!("clock of {node} wrong"),
-        (Fault::WrongClock(node), false) => text!("clock of {node} right"),
-        (Fault::Cuts, true) => match faults.cuts().take(2).collect::<Vec<_>>()[..] {
-            [(from, to)] => text!("{from} \u{2192} {to} cut"),
-            _ if faults.sides().is_empty() => text!("links cut").to_owned(),
-            _ => text!("partition").to_owned(),
-        },
-        (Fault::Cuts, false) => text!("healed").to_owned(),
-        (Fault::Clog(from, to), true) => text!("{from} \u{2192} {to} clogged"),
-        (Fault::Clog(from, to), false) => text!("{from} \u{2192} {to} unclogged"),
-        (Fault::SlowLink(from, to), true) => text!("{from} \u{2192} {to} slow"),
-        (Fault::SlowLink(from, to), false) => text!("{from} \u{2192} {to} fast"),
-        (Fault::LossyLink(from, to), true) => text!("{from} \u{2192} {to} lossy"),
-        (Fault::LossyLink(from, to), false) => text!("{from} \u{2192} {to} restored"),
-        (Fault::Loss, true) => text!("message loss").to_owned(),
-        (Fault::Loss, false) => text!("message loss off").to_owned(),
-        (Fault::UnreliableLinks, _) => text!("lossy links").to_owned(),
+    let state = match faults.cuts().take(2).collect::<Vec<_>>()[..] {
+        [(from, to)] if fault == Fault::Cuts => State::LinkCut(from, to),
+        [_, _] if fault == Fault::Cuts && !faults.sides().is_empty() => State::Partition,
+        _ if holds => State::Holds(fault),
+        _ => State::Ended(fault),
     };
     let subject = if let Impact::Stops(node) = fault.impact() {
         Subject::Node(node)
     } else {
         Subject::Fault(fault)
     };
-    ClusterChange { fault: holds.then_some(fault), ..ClusterChange::new(at, subject, label) }
+    ClusterChange { fault: holds.then_some(fault), ..ClusterChange::new(at, subject, state) }
 }

@@ -1,8 +1,8 @@
 //! The crash or the restart of a whole zone or data centre, as one change in a chart.
 
-use ringside_language::text;
 use ringside_store::NodeId;
 
+use super::State;
 use super::changes::{ClusterChange, Subject};
 use crate::analysis::fault_history::faults_at;
 use crate::faults::Fault;
@@ -28,18 +28,23 @@ pub(super) fn name_groups(lab: &Lab, moment: &mut [ClusterChange]) {
         let mut members: Vec<NodeId> = lab.cluster().nodes().map(|view| view.id).collect();
         members.retain(|node| !faults.is_gone(*node) && NodeGroup::of(lab, *node).contains(&group));
         let is_down = members.iter().all(|node| faults.holds(Fault::Down(*node)));
-        let label = |node: &str| if is_down { text!("{node} down") } else { text!("{node} back") };
         let part_of = |node: &NodeId| {
             let index = moment.iter().rposition(|change| change.subject == Subject::Node(*node))?;
             let change = &moment[index];
-            (!change.is_side_effect && change.label == label(&node.to_string())).then_some(index)
+            let is_part = match change.state {
+                State::Holds(Fault::Down(_)) => is_down,
+                State::Ended(_) => !is_down,
+                _ => false,
+            };
+            (!change.is_side_effect && is_part).then_some(index)
         };
         let parts: Vec<usize> = members.iter().filter_map(part_of).collect();
         if let [others @ .., last] = &parts[..]
             && !others.is_empty()
             && (is_down || parts.len() == members.len())
         {
-            moment[*last].label = label(&group.name());
+            moment[*last].state =
+                if is_down { State::GroupDown(group) } else { State::GroupBack(group) };
             for index in others {
                 moment[*index].is_side_effect = true;
             }

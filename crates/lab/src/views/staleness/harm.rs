@@ -10,6 +10,29 @@ use crate::lab::Lab;
 /// Harm counts as stopped after this many seconds without it.
 const LEAST_CALM_SECONDS: u64 = 5;
 
+/// The limits of the SLOs whose figures a phase has too. Without an SLO for stale reads, that limit is zero.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Limits {
+    pub stale_share: f64,
+    pub failed_share: f64,
+    pub read_ms: f64,
+}
+
+impl Limits {
+    pub fn of(lab: &Lab) -> Self {
+        let scenario = lab.scenario();
+        let requests = scenario.request_slo.targets(scenario.cluster.request_timeout);
+        let stale =
+            scenario.slo.objectives.iter().find(|slo| slo.indicator == Indicator::StaleReadRate);
+        Self {
+            stale_share: stale.map_or(0.0, |slo| slo.target),
+            // Scaled, so that 99.9% leaves exactly 0.1%.
+            failed_share: (1e12 - requests.success * 1e12) / 1e12,
+            read_ms: requests.read_time_ms,
+        }
+    }
+}
+
 /// Returns for how many seconds an SLO has seen no harm, or `None` while its harm goes on. A lost write stays lost.
 pub fn calm_seconds(lab: &Lab, slo: &TargetStatusOf<Sli>) -> Option<u64> {
     let last_harm = match slo.objective.indicator {

@@ -3,9 +3,13 @@
 mod changes;
 mod groups;
 mod harm;
+pub(crate) mod key_history;
 mod model;
 mod nodes;
+pub mod one_write;
 pub mod runbook;
+mod state;
+pub mod windows;
 
 pub use crate::observers::metrics::{
     AlertMetrics, Buckets, COMPRESSION, MessageReport, NodeTotals, OperationReport, Quantiles,
@@ -13,7 +17,7 @@ pub use crate::observers::metrics::{
 };
 pub use crate::observers::{LastCase, Phase};
 pub use changes::{ClusterChange, Subject, changes, lasting_state, resulting_state};
-pub use harm::{calm_seconds, indicator_in};
+pub use harm::{Limits, calm_seconds, indicator_in};
 pub use model::{ModelError, ModelParameters, model, model_level, model_parameters};
 pub use nodes::{
     NodeFigures, RECENT_SECONDS, lagging_nodes, node_figures, present_node_figures, repairs_since,
@@ -23,12 +27,12 @@ pub use ringside_staleness::{
     Ages, Backlog, ClientSessions, Conflicts, Convergence, CurvePoint, HintQueue, Lags, Latencies,
     Measured, OperationKind, Quorums, Repairs, ReplicaLag, Sessions, Staleness, Tallies, Window,
 };
+pub use state::State;
 
 use ringside_staleness::slo::{Sli, SloStatus, SloStatusOf};
 use ringside_store::Instant;
 
 use crate::lab::Lab;
-use crate::observers::Anomaly;
 
 impl Lab {
     /// Returns all measurements of the run so far.
@@ -157,14 +161,11 @@ impl Lab {
     }
 }
 
-/// Lists the latest answered reads of people, oldest first: when each began, and whether it was stale.
-pub fn user_reads(lab: &Lab) -> Vec<(Instant, bool)> {
-    let records = lab.observers.operation_log.records().iter();
-    let reads =
-        records.filter(|record| record.client().is_user() && record.read_result().is_some());
-    reads
-        .map(|read| (read.invoked.at, lab.anomalies(read.request).iter().any(Anomaly::is_stale)))
-        .collect()
+/// Returns the median age of the stale reads of the phase with this index.
+pub fn typical_age_ms(lab: &Lab, phase: usize) -> Option<f64> {
+    let median = lab.observers.phases.ages[phase].quantile_ms(OperationKind::Read, 0.5)?;
+    // The median is the edge of a bin, which may lie above all ages.
+    Some(median.min(lab.phases()[phase].worst_age.as_ms()))
 }
 
 /// Lists the latencies of each of [`Lab::phases`].

@@ -10,9 +10,9 @@ use ringside_staleness::slo::RequestEnd;
 use ringside_store::{Instant, NodeId};
 use serde::Serialize;
 
-use super::{Phase, RepairCounts};
+use super::{OperationKind, Phase, RepairCounts};
 use crate::lab::Lab;
-use crate::observers::metrics::{NodeTotals, SECOND_US};
+use crate::observers::metrics::{CoordinatedRequest, NodeTotals, SECOND_US};
 use crate::views::ring::ranges::lagging_copy_counts;
 
 /// The number of whole seconds whose requests the present figures cover, besides the current second.
@@ -27,6 +27,11 @@ pub struct NodeFigures {
     pub requests: u64,
     /// The number of these that have failed.
     pub failed: u64,
+    /// The numbers of its reads that were answered, and that were stale.
+    #[serde(skip)]
+    pub reads: u64,
+    #[serde(skip)]
+    pub stale_reads: u64,
     /// The number of its requests in an average second.
     #[serde(skip)]
     pub requests_per_s: f64,
@@ -109,17 +114,22 @@ pub fn node_figures(lab: &Lab, seconds: Range<u64>) -> Vec<NodeFigures> {
     let gauges = lab.cluster().gauges_at(Instant::from_us(seconds.end * SECOND_US));
     let length_s = (lab.now().as_ms() / 1e3).min(seconds.end as f64) - seconds.start as f64;
     let mut by_node = vec![Vec::new(); gauges.len()];
-    for (coordinator, request) in requests_in(lab, seconds) {
-        if let Some(own) = coordinator.and_then(|node| by_node.get_mut(node.index())) {
+    for request in requests_in(lab, seconds) {
+        if let Some(own) = request.coordinator.and_then(|node| by_node.get_mut(node.index())) {
             own.push(*request);
         }
     }
-    let figures = |(node, requests): (NodeId, Vec<RequestEnd>)| NodeFigures {
+    let figures = |(node, requests): (NodeId, Vec<CoordinatedRequest>)| NodeFigures {
         node,
         requests: requests.len() as u64,
-        failed: requests.iter().filter(|request| request.has_failed).count() as u64,
+        failed: requests.iter().filter(|request| request.end.has_failed).count() as u64,
+        reads: requests
+            .iter()
+            .filter(|request| request.end.kind == OperationKind::Read && !request.end.has_failed)
+            .count() as u64,
+        stale_reads: requests.iter().filter(|request| request.is_stale).count() as u64,
         requests_per_s: requests.len() as f64 / length_s.max(1.0),
-        p99_ms: latency_ms(requests, 0.99),
+        p99_ms: latency_ms(requests.iter().map(|request| request.end).collect(), 0.99),
         stale_copies: backlog
             .iter()
             .find(|(other, _)| *other == node)
@@ -132,14 +142,11 @@ pub fn node_figures(lab: &Lab, seconds: Range<u64>) -> Vec<NodeFigures> {
 
 /// Returns a quantile of the read latency in one second of the last minute. As in its SLO, timeouts count.
 pub(super) fn read_latency_ms(lab: &Lab, second: u64, quantile: f64) -> Option<f64> {
-    let requests = requests_in(lab, second..second + 1).map(|(_, request)| *request);
+    let requests = requests_in(lab, second..second + 1).map(|request| request.end);
     latency_ms(requests.filter(|request| request.has_read_latency()).collect(), quantile)
 }
 
-fn requests_in(
-    lab: &Lab,
-    seconds: Range<u64>,
-) -> impl Iterator<Item = &(Option<NodeId>, RequestEnd)> {
+fn requests_in(lab: &Lab, seconds: Range<u64>) -> impl Iterator<Item = &CoordinatedRequest> {
     let meter = &lab.checker.metrics.node_meter;
     let kept = meter.past.iter().map(AsRef::as_ref).chain([&meter.current]);
     kept.filter(move |second| seconds.contains(&second.number)).flat_map(|second| &second.requests)

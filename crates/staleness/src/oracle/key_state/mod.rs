@@ -53,7 +53,7 @@ pub(super) struct KeyState<S: StoreModel> {
     /// Detects writes that were replaced by a writer who had not seen them.
     pub(super) overwrites: Overwrites<S>,
     /// The pending writes, in causal chains. One empty chain is kept for reuse.
-    chains: SmallVec<[WriteChain<S>; 1]>,
+    pub(super) chains: SmallVec<[WriteChain<S>; 1]>,
     /// Whether a write was lost because the disks that held it were wiped, and no write has replaced it since.
     pub(super) has_unrecovered_loss: bool,
     /// A delete that was wiped with its last disk while a value remained, until all replicas have it again.

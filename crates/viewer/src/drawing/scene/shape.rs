@@ -2,7 +2,7 @@
 
 use super::{Size, Text};
 use crate::drawing::Point;
-use crate::drawing::values::ValueMark;
+use crate::drawing::values::{Hue, ValueMark};
 
 /// One element of a scene.
 #[derive(Clone, Debug, PartialEq)]
@@ -86,6 +86,10 @@ pub enum Paint {
     Down,
     /// A red fill.
     BadInk,
+    /// A pale red fill.
+    BadShade,
+    /// A pale fill in the colour of a value.
+    Tint(Hue),
 }
 
 impl Paint {
@@ -124,6 +128,8 @@ impl Paint {
             Self::Fallback => "as-fallback",
             Self::Down => "as-down",
             Self::BadInk => "as-bad-ink",
+            Self::BadShade => "as-bad-shade",
+            Self::Tint(_) => "as-tint",
         }
     }
 }
@@ -151,6 +157,10 @@ impl Rect {
     /// Returns the rectangle that begins at the middle of its left edge.
     pub(crate) fn from_left(left: Point, width: f64, height: f64) -> Self {
         Self::new(left.moved(width / 2.0, 0.0), width, height)
+    }
+
+    pub(crate) fn between([left, right]: [f64; 2], [top, bottom]: [f64; 2]) -> Self {
+        Self::from_left(Point::new(left, f64::midpoint(top, bottom)), right - left, bottom - top)
     }
 
     pub(crate) fn moved(self, by: Point) -> Self {

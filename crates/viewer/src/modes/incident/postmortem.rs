@@ -145,7 +145,7 @@ fn steps(
     };
     let guesses = record.guesses.iter().map(|(at, guess)| (*at, describe(*guess)));
     let actions =
-        own_changes(lab).into_iter().map(|change| (change.at, capitalised(&change.label)));
+        own_changes(lab).into_iter().map(|change| (change.at, capitalised(&change.label())));
     let mut steps: Vec<(Instant, String)> = guesses.chain(actions).collect();
     sort_by_key(&mut steps, |(at, _)| *at);
     let timed =

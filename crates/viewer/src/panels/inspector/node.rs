@@ -95,7 +95,7 @@ impl NodeCard {
             Command::Wipe(id),
         );
         let [slow, overload] = speed_actions(node, session.run.scenario.cluster.request_timeout);
-        let speed_labels = [slow.label, overload.label];
+        let offers_both_speeds = [&slow, &overload].iter().all(|action| matches!(&action.control, NodeControl::Button(message) if session.guide.allows(message)));
         let membership =
             membership_action(node, is_member).only_if(!is_member || !peers.is_empty());
         let coordinate = NodeAction::new(
@@ -127,9 +127,8 @@ impl NodeCard {
         });
         let contents =
             node_contents(session.lab(), id, session.selection.shown_key().unwrap_or_default())?;
-        let offers = |label: &str| actions.iter().any(|action| action.label == label);
         Some(Self {
-            note: speed_labels.into_iter().all(offers).then(|| {
+            note: offers_both_speeds.then(|| {
                 text!("Slow delays each message. Overload makes them queue, so the wait grows.")
             }),
             node: id,

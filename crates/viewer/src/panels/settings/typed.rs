@@ -2,9 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use ringside_lab::format::{
-    configured_duration, configured_duration_ms, duration, percent, rounded,
-};
+use ringside_lab::format::{configured_duration_ms, duration, percent, rounded};
 use ringside_lab::{Duration, ScenarioError};
 use ringside_language::{number, text};
 use ringside_planning::latencies::MeasuredLevelError;
@@ -85,7 +83,10 @@ pub(super) fn time(text: &str, old: Duration, least: Duration) -> Result<Duratio
         if matches!(problem, Problem::NoNumber) { Problem::NoTime } else { problem }
     })?;
     if unit.is_empty() {
-        if value != 0.0 && old != Duration::ZERO && !configured_duration(old).ends_with("ms") {
+        if value != 0.0
+            && old != Duration::ZERO
+            && !(Duration::from_ms(1)..Duration::from_secs(1)).contains(&old)
+        {
             return Err(Problem::NoTime);
         }
         unit.push_str("ms");

@@ -19,7 +19,7 @@ use crate::model::{Feature, Snapshot, ViewFrame};
 use crate::runs::navigation::open_scenario;
 use crate::session::Session;
 use crate::state::history::Origin;
-use crate::state::layout::{ChartSpan, StalenessChart};
+use crate::state::layout::{ChartChooser, ChartSpan, StalenessChart};
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 use crate::worker::{WorkerKind, decode, encode};
@@ -132,7 +132,7 @@ impl Feature for Compare {
             session.url_state.previous.take_if(|previous| is_watching && previous.is_undoable);
         if open_scenario(session, frame.table.scenario_of(place), Origin::Own) {
             self.watched_run = Some(session.url_state.entry.run_id);
-            session.layout.staleness_chart = StalenessChart::OverTime;
+            session.layout.show_chart(StalenessChart::OverTime, ChartChooser::Name);
             session.layout.chart_span = ChartSpan::LastMinute;
             session.set_view(ViewKind::Staleness);
             session.speed = session.speed.with_automatic(true);

@@ -26,7 +26,7 @@ use crate::views::staleness::strips::{MAX_NAMED_CHANGES, NamedPhase, main_change
 pub(super) struct Claim {
     /// The main effect or the gain, and then the price.
     pub(super) quantities: Vec<Quantity>,
-    /// Whether the first quantity leads the caption even if it has not moved.
+    /// Whether the first quantity stays in the caption even if it has not moved.
     pub(super) teaches_no_change: bool,
     pub(super) reason: Option<String>,
     /// The step that shows an effect, if the change has none by itself.
@@ -38,14 +38,13 @@ impl Claim {
         Self { quantities: quantities.into(), teaches_no_change: false, reason, next_step: None }
     }
 
-    /// Gives all latencies the chosen percentile, or else that of the first, because they share a row. Returns it.
-    pub(super) fn use_one_percentile(&mut self, mut chosen: Option<Percentile>) -> Percentile {
+    /// Gives all latencies the chosen percentile, or else that of the first, because they share a row.
+    pub(super) fn use_one_percentile(&mut self, mut chosen: Option<Percentile>) {
         for quantity in &mut self.quantities {
             if let Wait(_, percentile) = quantity {
                 *percentile = *chosen.get_or_insert(*percentile);
             }
         }
-        chosen.unwrap_or(Percentile::Median)
     }
 }
 
@@ -112,7 +111,10 @@ impl Experiment<'_> {
             (Subject::Fault(Fault::Slow(_)), _) => self.of_slow_node(),
             (
                 Subject::Fault(Fault::Overloaded(_))
-                | Subject::Other(Aspect::Workload | Aspect::Service),
+                | Subject::Other(Aspect::Workload | Aspect::Service)
+                | Subject::ReadShare
+                | Subject::KeyCount
+                | Subject::OtherTraffic,
                 _,
             ) => of_harm([Quantity::READ_P99, Failed]),
             (Subject::Other(Aspect::Latency | Aspect::Legs | Aspect::Regions), _) => {

@@ -5,8 +5,8 @@
 
 use ringside_lab::fault_history::{FaultSpan, faults_since};
 use ringside_lab::staleness::{
-    ClusterChange, OperationKind, Subject, Window, changes, chart_windows, lasting_state,
-    phase_latencies, resulting_state,
+    ClusterChange, Limits, OperationKind, Subject, Window, changes, chart_windows, lasting_state,
+    phase_latencies, resulting_state, typical_age_ms,
 };
 use ringside_lab::timeline::ChangeKind;
 use ringside_lab::{Instant, Lab};
@@ -66,13 +66,26 @@ fn named_phases(lab: &Lab, changes: &[ClusterChange], windows: &[Window]) -> Vec
             continue;
         }
         let waits = |kind| [0.5, 0.99].map(|quantile| latencies.quantile_ms(kind, quantile));
+        let intervals = |kind, count: u64| {
+            [0.5, 0.99].map(|quantile| {
+                let error = 2.0 * (quantile * (1.0 - quantile) / count.max(1) as f64).sqrt();
+                [quantile - error, quantile + error]
+                    .map(|end| latencies.quantile_ms(kind, end.clamp(0.0, 1.0)).unwrap_or_default())
+            })
+        };
         let mut new = NamedPhase {
             is_compared: false,
             span,
             counts: *phase,
+            limits: Limits::of(lab),
+            typical_age_ms: typical_age_ms(lab, index),
             changes: Vec::new(),
             read_ms: waits(OperationKind::Read),
             write_ms: waits(OperationKind::Write),
+            intervals_ms: [
+                intervals(OperationKind::Read, phase.reads),
+                intervals(OperationKind::Write, phase.requests - phase.reads),
+            ],
             backlog: next.map_or(lab.backlog(), |next| next.backlog_before),
             convergence_ms: convergence_ms(lab, windows, span),
         };
@@ -109,7 +122,7 @@ fn changes_between(
             let is_removed = change.kind == ChangeKind::Leave && earlier.fault.is_some();
             earlier.subject == change.subject
                 && !change.is_side_effect
-                && (is_setting || is_removed || earlier.label == change.label)
+                && (is_setting || is_removed || earlier.state == change.state)
         };
         let replaces = between.extract_if(.., is_replaced).count() > 0;
         let is_set_back = is_setting
@@ -117,7 +130,7 @@ fn changes_between(
             && changes[..start]
                 .iter()
                 .rfind(|old| old.subject == change.subject)
-                .is_some_and(|old| old.label == change.label);
+                .is_some_and(|old| old.state == change.state);
         between.push(ClusterChange {
             is_side_effect: change.is_side_effect || is_set_back,
             ..change.clone()
@@ -139,7 +152,7 @@ fn convergence_ms(lab: &Lab, windows: &[Window], phase: TimeSpan) -> Option<f64>
 }
 
 /// Lists a mark with the state at `start`, and then one for each later moment at which the cluster has changed.
-pub(super) fn marks(lab: &Lab, changes: &[ClusterChange], start: Instant) -> Vec<Mark> {
+fn marks(lab: &Lab, changes: &[ClusterChange], start: Instant) -> Vec<Mark> {
     let later = &changes[changes.partition_point(|change| change.at <= start)..];
     let first = Mark { at_ms: start.as_ms(), changes: lasting_state(lab, changes, start) };
     let moments = later.chunk_by(|one, other| one.at == other.at);

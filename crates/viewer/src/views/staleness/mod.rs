@@ -4,12 +4,15 @@
 //! *staleness curve* shows the chance of a stale read against the time since a write. The Compare view is a table with
 //! one row for each choice of N, R and W.
 
+mod alert_cause;
+mod examples;
 mod experiment;
 pub mod forecast;
 mod live;
 mod node_caption;
 mod nodes;
 mod on_call;
+mod one_write;
 mod over_time;
 mod phase_caption;
 pub mod picture;
@@ -18,13 +21,13 @@ mod quantity;
 mod slos;
 pub(crate) mod spec;
 pub mod strips;
+mod windows;
 mod worded_error;
 pub mod worker;
 
-use std::convert::Infallible;
 use std::rc::Rc;
 
-use ringside_lab::Lab;
+use ringside_lab::format::{first_few, list};
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::guarantee_under;
 use ringside_lab::guarantees::{ReadGuarantee, Strength};
@@ -36,18 +39,23 @@ use ringside_lab::staleness::{
     CurvePoint, Measured, ModelError, ModelParameters, SECOND_US, Timescale,
 };
 use ringside_lab::story::Percentile;
+use ringside_lab::{Lab, NodeId};
 use ringside_language::text;
 use ringside_planning::compare::QuorumChoice;
 
 pub use nodes::{NodeCell, NodeColumn, NodeRow, NodeTable};
 pub(crate) use on_call::{chart_on_call, harm_chart, own_changes, page, table_on_call};
+pub use one_write::WriteChart;
 use phase_caption::Trends;
 use predictions::WorkerRequests;
 pub use predictions::{ForecastResult, Predictions, SELECTABLE_TIMES_MS, curve_times_ms};
 pub use slos::describe_slo;
 pub(crate) use slos::explain_page;
+pub use spec::StalenessMessage;
+pub use windows::WindowPlot;
 pub use worded_error::WordedError;
 
+use crate::environment::Deadline;
 use crate::format;
 use crate::model::{Feature, Snapshot, ViewFrame};
 use crate::session::{Change, Session};
@@ -66,6 +74,9 @@ const LIVE_CHART_INTERVAL_MS: f64 = 100.0;
 
 /// The same for the table of the nodes, whose numbers must stand long enough to be read.
 const TABLE_INTERVAL_MS: f64 = 1_000.0;
+
+/// The real time for which a snapshot may wait for the replay of a write, in milliseconds.
+const REPLAY_BUDGET_MS: f64 = 12.0;
 
 /// The staleness measurements at one moment. `PartialEq` compares only `serial_number`, because the contents are too
 /// large to compare on every render.
@@ -92,6 +103,7 @@ pub struct ReadingDetails {
     pub runbook: Runbook,
     /// The points of the staleness curve.
     pub curve: Vec<CurvePoint>,
+    pub windows: Option<Rc<WindowPlot>>,
     /// Whether the reads of the curve were made during a fault.
     pub has_fault_in_curve: bool,
     /// The read guarantee for each N, R and W in the Compare view.
@@ -148,9 +160,15 @@ pub struct Staleness {
     predictions: Rc<Predictions>,
     live_chart: Option<LiveChart>,
     trends: Trends,
+    follower: one_write::WriteFollower,
+    way_back: Option<examples::WayBack>,
 }
 
 impl Staleness {
+    fn windows(&self) -> Option<&WindowPlot> {
+        self.readings.details.as_ref()?.windows.as_deref()
+    }
+
     /// Takes new readings if the run has changed: immediately while paused, and a few times a second while time runs.
     fn update_readings(&mut self, session: &Session) {
         let position = session.run.position();
@@ -167,7 +185,7 @@ impl Staleness {
         if is_due {
             self.readings_inputs = Some(position);
             self.readings_taken_at_ms = now_ms;
-            let details = Some(take_readings(session.lab()));
+            let details = Some(take_readings(session.lab(), self.windows()));
             self.readings = Rc::new(StalenessReadings {
                 serial_number: self.readings.serial_number + 1,
                 details,
@@ -240,7 +258,7 @@ fn build_chart(
             );
             (ViewFrame::Strips(Rc::new(strips)), finding)
         }
-        StalenessChart::OverTime | StalenessChart::AfterWrite => {
+        _ => {
             let (strips, finding) =
                 over_time::chart(lab, frame, choice, session.playback.is_paused(), trends);
             (ViewFrame::Strips(Rc::new(strips)), finding)
@@ -249,18 +267,39 @@ fn build_chart(
 }
 
 impl Feature for Staleness {
-    type Message = Infallible;
+    type Message = StalenessMessage;
+
+    fn handle(&mut self, session: &mut Session, message: StalenessMessage) {
+        examples::handle(session, message, &mut self.way_back);
+    }
+
+    fn work(&mut self, session: &mut Session, deadline: &Deadline) {
+        if session.layout.shows_one_write() {
+            self.follower.work(session, deadline);
+        }
+    }
+
+    fn is_busy(&self, session: &Session) -> bool {
+        self.follower.is_busy(session)
+    }
 
     fn on_worker_answer(&mut self, _session: &mut Session, answer: &[u8]) {
         self.worker_requests.store_answer(decode(answer), Rc::make_mut(&mut self.predictions));
     }
 
-    fn on_change(&mut self, _session: &mut Session, _change: Change) {
+    fn on_change(&mut self, _session: &mut Session, change: Change) {
+        self.follower = one_write::WriteFollower::default();
+        self.way_back.take_if(|_| change != Change::Seek);
         self.readings_inputs = None;
         self.live_chart = None;
     }
 
     fn update(&mut self, session: &mut Session) {
+        if session.layout.shows_charts() && !session.guide.is_in_incident() {
+            one_write::choose_chart(session);
+        }
+        self.way_back.take_if(|_| session.layout.staleness_chart != StalenessChart::OneWrite);
+        self.follower.work(session, &session.deadline(REPLAY_BUDGET_MS));
         if !session.shows_measurements() {
             self.readings_inputs = None;
             return;
@@ -283,13 +322,30 @@ impl Feature for Staleness {
             snapshot.staleness_readings = self.readings.clone();
             snapshot.predictions = self.predictions.clone();
         }
+        self.follower.fill_tile(snapshot);
         let mut remedy = None;
         match (session.layout.view, session.layout.staleness_chart) {
             (ViewKind::Compare, _) if !session.shows_measured_table() => {
                 snapshot.caption = compare_caption(session.lab(), &snapshot.frame, &self.readings);
             }
+            (ViewKind::Staleness, StalenessChart::OneWrite) => {
+                let offers = self.follower.show(session, snapshot);
+                if session.may_offer() && session.guide.tour().is_none() {
+                    let back = self.way_back.as_ref().map(|_| Offer::BackToChart);
+                    let usual = snapshot.offers.iter().filter(|offer| {
+                        !offers.contains(offer) && (**offer != Offer::Measure || offers.len() < 2)
+                    });
+                    let all = back.iter().chain(&offers).chain(usual).copied().collect();
+                    snapshot.replace_offers(session, all);
+                }
+                return;
+            }
             (ViewKind::Staleness, StalenessChart::AfterWrite) => {
-                if let Some(caption) = curve_caption(&snapshot.frame, &self.predictions) {
+                if let Some(finding) = self.windows().and_then(|plot| plot.finding(&snapshot.frame))
+                {
+                    snapshot.caption = finding.caption;
+                    remedy = finding.offer;
+                } else if let Some(caption) = curve_caption(&snapshot.frame, &self.predictions) {
                     snapshot.caption = caption;
                 }
             }
@@ -308,19 +364,33 @@ impl Feature for Staleness {
             let heal = (!snapshot.frame.cuts.is_empty()
                 && !matches!(remedy, Some(Offer::Heal | Offer::PartitionAgain)))
             .then_some(Offer::Heal);
+            let closer_look = match session.layout.staleness_chart {
+                StalenessChart::Slos => {
+                    matches!(remedy, Some(Offer::SwitchOn(_) | Offer::Restart(_) | Offer::Heal))
+                        .then_some(Offer::ShowNodes)
+                }
+                StalenessChart::Nodes => None,
+                _ => {
+                    examples::recent_stale_read(&session.run.timeline).map(|_| Offer::ShowStaleRead)
+                }
+            };
             snapshot.add_offers(
                 session,
-                [remedy, heal, Some(Offer::Measure)].into_iter().flatten().collect(),
+                [remedy, heal, closer_look, Some(Offer::Measure)].into_iter().flatten().collect(),
             );
         }
     }
+}
+
+fn name_nodes(nodes: &[NodeId]) -> String {
+    if nodes.len() > 5 { first_few(nodes, 4) } else { list(nodes) }
 }
 
 fn compared_choices(lab: &Lab) -> Vec<QuorumChoice> {
     QuorumChoice::in_force(lab).rows(lab.cluster().placement())
 }
 
-fn take_readings(lab: &Lab) -> ReadingDetails {
+fn take_readings(lab: &Lab, last_windows: Option<&WindowPlot>) -> ReadingDetails {
     let guarantees = compared_choices(lab)
         .into_iter()
         .map(|choice| (choice, guarantee_under(lab, choice.quorum, choice.levels)));
@@ -328,6 +398,7 @@ fn take_readings(lab: &Lab) -> ReadingDetails {
         measured: lab.measured(),
         runbook: Runbook::of(lab),
         curve: lab.curve(),
+        windows: WindowPlot::new(lab, last_windows).map(Rc::new),
         has_fault_in_curve: lab.faults().list().iter().any(|fault| !fault.defeats_predictions()),
         guarantees: guarantees.collect(),
         model_parameters: staleness::model_parameters(lab),

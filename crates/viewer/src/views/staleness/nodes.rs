@@ -43,6 +43,8 @@ pub enum NodeColumn {
     Hints,
     /// The keys on its disk.
     Keys,
+    /// The share of stale reads among those that the node coordinates.
+    StaleReads,
 }
 
 /// The rows of the table, zone by zone.
@@ -50,6 +52,8 @@ pub enum NodeColumn {
 pub struct NodeTable {
     /// The rows.
     pub rows: Vec<NodeRow>,
+    /// The columns that are shown, from the left.
+    pub columns: Vec<NodeColumn>,
     /// The column that the caption is about.
     pub column: NodeColumn,
 }
@@ -63,12 +67,14 @@ pub struct NodeRow {
     pub name: String,
     /// The zone or the data centre.
     pub zone: Option<NodeGroup>,
+    /// The index of its side of a partition.
+    pub side: Option<usize>,
     /// The state in a few words.
     pub status: String,
     /// Whether the row has one node, which is stopped.
     pub is_down: bool,
     /// One cell for each of [`NodeColumn::ALL`].
-    pub cells: [NodeCell; 6],
+    pub cells: [NodeCell; 7],
 }
 
 /// One figure with its last minute.
@@ -85,15 +91,31 @@ pub struct NodeCell {
 }
 
 impl NodeColumn {
+    /// An operator cannot see which reads are stale.
+    fn shown(is_incident: bool) -> Vec<Self> {
+        let mut columns = Self::ALL.to_vec();
+        columns[Self::Latency as usize..].rotate_right(1);
+        columns.retain(|column| !is_incident || *column != Self::StaleReads);
+        columns
+    }
+
     /// The columns, from the left.
-    pub const ALL: [Self; 6] =
-        [Self::Load, Self::Failed, Self::Latency, Self::Stale, Self::Hints, Self::Keys];
+    pub const ALL: [Self; 7] = [
+        Self::Load,
+        Self::Failed,
+        Self::Latency,
+        Self::Stale,
+        Self::Hints,
+        Self::Keys,
+        Self::StaleReads,
+    ];
 
     /// Returns the heading, and the words below it.
     pub fn heading(self) -> [&'static str; 2] {
         match self {
             Self::Load => [text!("Load" in "column"), text!("requests/s")],
             Self::Failed => [text!("Failed requests" in "column"), text!("as coordinator")],
+            Self::StaleReads => [text!("Stale reads"), text!("as coordinator")],
             Self::Latency => [text!("Latency"), "p99"],
             Self::Stale => [text!("Stale replicas"), text!("to repair")],
             Self::Hints => [text!("Hints"), text!("waiting for it")],
@@ -105,6 +127,7 @@ impl NodeColumn {
         match self {
             Self::Load => Some(figures.requests_per_s.round()),
             Self::Failed => share(figures.failed, figures.requests),
+            Self::StaleReads => share(figures.stale_reads, figures.reads),
             Self::Latency => figures.p99_ms,
             Self::Stale => Some(figures.stale_copies as f64),
             Self::Hints => Some(figures.gauges.hints_waiting.into()),
@@ -118,7 +141,10 @@ impl NodeColumn {
             (Self::Failed, _) if figures.failed > 0 => {
                 rough_share_of(figures.failed, figures.requests)
             }
-            (Self::Failed, Some(none)) => format::percent(none),
+            (Self::StaleReads, _) if figures.stale_reads > 0 => {
+                rough_share_of(figures.stale_reads, figures.reads)
+            }
+            (Self::Failed | Self::StaleReads, Some(none)) => format::percent(none),
             (Self::Latency, Some(ms)) => format_value(Unit::Ms, ms),
             (_, Some(count)) => format::thousands(count as u64),
         }
@@ -127,7 +153,7 @@ impl NodeColumn {
     /// Returns the smallest top of the column's scale, which keeps a healthy node's history low.
     const fn least_top(self) -> f64 {
         match self {
-            Self::Failed => 0.25,
+            Self::Failed | Self::StaleReads => 0.25,
             Self::Latency => 200.0,
             Self::Load | Self::Stale | Self::Hints | Self::Keys => 50.0,
         }
@@ -145,6 +171,7 @@ pub(super) fn table(lab: &Lab, frame: &Frame, is_incident: bool) -> (NodeTable, 
         figures.requests = 0;
         figures.requests_per_s = 0.0;
         figures.failed = 0;
+        figures.reads = 0;
     }
     let NodeFinding { finding, column, nodes: marked } = node_finding(lab, frame, &members);
     let history = history(lab);
@@ -169,13 +196,16 @@ pub(super) fn table(lab: &Lab, frame: &Frame, is_incident: bool) -> (NodeTable, 
         )
     });
     let rest = if members.len() > MAX_ROWS { members.split_off(MAX_ROWS - 1) } else { Vec::new() };
+    let sides = if is_incident { Vec::new() } else { lab.sides() };
+    let side = |node| sides.iter().position(|side| side.contains(&node));
     sort_by_key(&mut members, |figures| {
-        (zone(frame, &frame.nodes[figures.node.index()]), figures.node)
+        (zone(frame, &frame.nodes[figures.node.index()]), side(figures.node), figures.node)
     });
     let row = |figures: &NodeFigures| NodeRow {
         node: Some(figures.node),
         name: figures.node.to_string(),
         zone: zone(frame, &frame.nodes[figures.node.index()]),
+        side: side(figures.node),
         status: status(lab, frame, figures, is_incident),
         is_down: !frame.nodes[figures.node.index()].up,
         cells: cells(&[*figures]),
@@ -185,11 +215,12 @@ pub(super) fn table(lab: &Lab, frame: &Frame, is_incident: bool) -> (NodeTable, 
         node: None,
         name: text!("+{more} more", more = rest.len()),
         zone: None,
+        side: None,
         status: text!("at most").to_owned(),
         is_down: false,
         cells: cells(&rest),
     }));
-    (NodeTable { rows, column }, finding)
+    (NodeTable { rows, columns: NodeColumn::shown(is_incident), column }, finding)
 }
 
 /// Returns the figures of all nodes at each point of the last minute.

@@ -6,7 +6,7 @@ use ringside_lab::axis::Unit;
 use ringside_lab::frame::Frame;
 use ringside_lab::slo::Severity;
 use ringside_lab::sorted::sort_by_key;
-use ringside_lab::staleness::{ClusterChange, Subject, Timescale, changes};
+use ringside_lab::staleness::{ClusterChange, State, Subject, Timescale, changes};
 use ringside_lab::{Instant, Lab};
 use ringside_language::text;
 use ringside_teaching::lesson::Harm;
@@ -61,6 +61,8 @@ fn chart_without_phases(lab: &Lab) -> Strips {
     let all = [Quantity::Stale, Quantity::Failed, Quantity::READ_P99, Quantity::Backlog];
     let mut strips = over_time::strips(lab, &chart, &seconds, &all, None);
     strips.iter_mut().for_each(|strip| strip.percentile = None);
+    // The ages of the stale reads would tell that too.
+    strips[0].note = None;
     for line in strips.iter_mut().flat_map(|strip| &mut strip.lines) {
         let present =
             line.figures.pop().map(|last| Figure::at(lab.now().as_ms(), last.value, last.text));
@@ -87,7 +89,7 @@ fn own_marks(lab: &Lab) -> Vec<Mark> {
         let mut changes = moment.to_vec();
         if let Some(main) = changes.iter().position(|change| !change.is_side_effect) {
             changes[..=main].rotate_right(1);
-            changes[0].label = text!("you: {action}", action = changes[0].label);
+            changes[0].is_own = true;
         }
         Mark { at_ms: moment[0].at.as_ms(), changes }
     };
@@ -133,6 +135,7 @@ pub(crate) fn harm_chart(
                 )],
                 name: names[index].to_owned(),
                 is_harm: index == 0,
+                limit: 0.0,
             }
         };
         Strip {
@@ -152,10 +155,7 @@ pub(crate) fn harm_chart(
         .min();
     let page = paged_at.map(|at| {
         let subject = Subject::Setting("page".to_owned());
-        Mark {
-            at_ms: at.as_ms(),
-            changes: vec![ClusterChange::new(at, subject, text!("paged").to_owned())],
-        }
+        Mark { at_ms: at.as_ms(), changes: vec![ClusterChange::new(at, subject, State::Paged)] }
     });
     let mut marks: Vec<Mark> = page.into_iter().chain(own_marks(lab)).collect();
     sort_by_key(&mut marks, |mark| mark.changes[0].at);

@@ -1,24 +1,19 @@
-//! The chart "Over time": stale reads and failed requests under traffic, or else the user's own reads.
+//! The chart "Over time": stale reads and failed requests under traffic.
 
-use ringside_lab::axis::{Axis, Tick, Unit};
-use ringside_lab::fault_history::{FaultSpan, faults_since};
+use ringside_lab::Lab;
+use ringside_lab::axis::Unit;
 use ringside_lab::frame::Frame;
-use ringside_lab::ring::Caption;
-use ringside_lab::staleness::{OperationKind, Window, changes, repairs_since, user_reads};
+use ringside_lab::staleness::{Limits, OperationKind, Window, repairs_since};
 use ringside_lab::story::Percentile;
-use ringside_lab::{Instant, Lab};
-use ringside_language::{count, text};
+use ringside_language::text;
 
 use super::experiment::list_repairs;
-use super::live::{empty_chart, fault_bands, marks, points};
+use super::live::{empty_chart, fault_bands, points};
 use super::phase_caption::{Trends, phase_finding};
 use super::quantity::Quantity;
 use super::{ChartChoice, Finding};
 use crate::state::layout::ChartSpan;
-use crate::views::staleness::strips::{Figure, Mark, Series, Strip, Strips, TimeSpan};
-
-/// The most reads of the user that the chart shows.
-const MAX_USER_READS: usize = 12;
+use crate::views::staleness::strips::{Figure, Folding, NamedPhase, Series, Strip, Strips};
 
 /// Builds the chart and its caption.
 pub(super) fn chart(
@@ -36,12 +31,6 @@ pub(super) fn chart(
         .filter(|end_ms| *end_ms > chart.time.from);
     if !lab.workload().on {
         seconds.retain(|_| traffic_end_ms.is_some());
-        let reads = user_reads(lab);
-        if reads.last().is_some_and(|(at, _)| Some(at.as_ms()) >= traffic_end_ms) {
-            let latest = &reads[reads.len().saturating_sub(MAX_USER_READS)..];
-            let (chart, caption) = chart_of_user_reads(lab, chart, latest);
-            return (chart, Finding { caption, offer: None });
-        }
     }
     // Under traffic the backlog changes too fast to be read, so that of the last second is shown until time stops.
     if let (Some(last), Some(present)) = (seconds.last_mut(), chart.phases.last_mut()) {
@@ -81,22 +70,22 @@ pub(super) fn strips(
         values: points(seconds, &|second| quantity.in_second(second)),
         name: name.to_owned(),
         is_harm: matches!(quantity, Quantity::Stale | Quantity::Failed),
+        limit: quantity.limit(Limits::of(lab)).unwrap_or(0.0),
         figures: phases()
             .map(|phase| quantity.in_phase(phase).unwrap_or_else(|| Figure::unmeasured(phase.span)))
             .collect(),
     };
     let strip = |title, quantity, unit, least_top| Strip {
         is_subject: subjects.contains(&quantity),
+        folding: folding(quantity, &chart.phases),
         ..Strip::new(title, unit, least_top, vec![line(quantity, "")])
     };
     let mut stale = strip(text!("Stale reads"), Quantity::Stale, Unit::Share, 0.05);
     let failed = strip(text!("Failed requests"), Quantity::Failed, Unit::Share, stale.axis.to);
     stale.axis = failed.axis.clone();
+    stale.note = stale.lines[0].figures.last_mut().and_then(|figure| figure.note.take());
 
-    let quoted = subjects.iter().find_map(|subject| match subject {
-        Quantity::Wait(_, percentile) => Some(*percentile),
-        _ => None,
-    });
+    let quoted = subjects.iter().find_map(|subject| subject.percentile());
     let percentile = chosen.or(quoted).unwrap_or(Percentile::Median);
     let waits = vec![
         line(Quantity::Wait(OperationKind::Read, percentile), text!("reads" in "a line")),
@@ -132,72 +121,17 @@ pub(super) fn strips(
         if are_own { text!("in reads, from failed writes") } else { text!("reads with siblings") };
     conflicts.note = Some(note.to_owned());
     let mut strips = vec![stale, failed, waiting, backlog];
-    strips.extend(Some(conflicts).filter(|strip| strip.is_subject || !strip.is_zero()));
+    strips.extend(Some(conflicts).filter(|strip| strip.is_subject || !strip.is_idle()));
     strips
 }
 
-/// Builds a chart with a dot for each read. Its axis counts the reads, because they may be milliseconds or minutes apart.
-fn chart_of_user_reads(lab: &Lab, chart: Strips, reads: &[(Instant, bool)]) -> (Strips, Caption) {
-    let number = reads.len() as u64;
-    let stale = reads.iter().filter(|(_, is_stale)| *is_stale).count();
-    let place = |at_ms: f64| reads.partition_point(|(at, _)| at.as_ms() < at_ms) as f64 + 0.5;
-    let dots = |of_stale: bool, name: &str| {
-        let chosen = (1..).zip(reads).filter(|(_, (_, is_stale))| *is_stale == of_stale);
-        let count = chosen.clone().count();
-        Series {
-            figures: vec![Figure::at(0.5, count as f64, count.to_string())],
-            values: chosen
-                .flat_map(|(index, _)| {
-                    [(f64::from(index), Some(f64::from(of_stale))), (f64::from(index), None)]
-                })
-                .collect(),
-            name: name.to_owned(),
-            is_harm: of_stale,
-        }
+fn folding(quantity: Quantity, phases: &[NamedPhase]) -> Folding {
+    let has_left_zero = |phase: &NamedPhase| {
+        quantity.counts(&phase.counts).map_or(phase.backlog, |[part, _]| part) > 0
     };
-    let mut strip = Strip::new(
-        text!("Your reads"),
-        Unit::Count,
-        1.0,
-        vec![dots(true, text!("stale")), dots(false, text!("fresh"))],
-    );
-    let ticks = [1.0, 0.0]
-        .into_iter()
-        .zip(&strip.lines)
-        .map(|(value, line)| Tick { value, text: line.name.clone() });
-    strip.axis = Axis { from: -0.5, to: 1.5, ticks: ticks.collect(), ..strip.axis };
-    let slots = (number + 2).max(6);
-    let ticks = (1..=slots).map(|index| Tick { value: index as f64, text: index.to_string() });
-    let band = |span: FaultSpan| TimeSpan {
-        from_ms: place(span.from.as_ms()),
-        to_ms: span.until.map_or(slots as f64 + 0.5, |until| place(until.as_ms())),
-    };
-    let chart = Strips {
-        time: Axis {
-            unit: Unit::Count,
-            from: 0.5,
-            to: slots as f64 + 0.5,
-            ticks: ticks.collect(),
-            ..chart.time
-        },
-        strips: vec![strip],
-        faults: faults_since(lab, reads[0].0).into_iter().map(band).collect(),
-        marks: marks(lab, &changes(lab), reads[0].0)
-            .into_iter()
-            .map(|mark| Mark { at_ms: place(mark.at_ms), ..mark })
-            .collect(),
-        fault: None,
-        phases: chart.phases,
-    };
-    (
-        chart,
-        Caption::new(
-            text!("There is no traffic."),
-            count!(
-                number,
-                "The dot is your last read: {stale} of # stale.",
-                "The dots are your last # reads: {stale} stale."
-            ),
-        ),
-    )
+    match quantity {
+        Quantity::Stale => Folding::Never,
+        _ if phases.iter().any(has_left_zero) => Folding::WithoutRoom,
+        _ => Folding::WhileZero,
+    }
 }

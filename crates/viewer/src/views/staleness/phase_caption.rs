@@ -1,10 +1,14 @@
 //! The caption of "Over time", which compares the phases before and after the last change.
 
-use ringside_lab::format::{capitalised, configured_duration_ms, percent, rough_share_of};
+use std::cmp::Reverse;
+
+use ringside_lab::format::{capitalised, configured_duration_ms, percent, share_beside_limit};
 use ringside_lab::frame::Frame;
+use ringside_lab::guarantees::Strength;
 use ringside_lab::ring::Caption;
 use ringside_lab::slo::READS_FOR_A_RATE;
-use ringside_lab::staleness::OperationKind;
+use ringside_lab::sorted::sort_by_key;
+use ringside_lab::staleness::{Limits, OperationKind};
 use ringside_lab::story::Percentile;
 use ringside_lab::{Instant, Lab};
 use ringside_language::text;
@@ -22,14 +26,24 @@ const LARGE_DIFFERENCE: f64 = 0.1;
 const LEAST_FACTOR: f64 = 1.3;
 /// A backlog must also differ by this much, because the writes on their way make some stale copies.
 const FEW_STALE_COPIES: f64 = 12.0;
-/// A quantity that the change is not meant to move gets into the caption if it has grown or shrunk by this factor.
-const SURPRISING_FACTOR: f64 = 2.0;
+
+/// The quantities that may lead although the change is not meant to move them, the most important first.
+const BY_IMPORTANCE: [Quantity; 7] = [
+    Quantity::Failed,
+    Quantity::Stale,
+    Quantity::READ_P99,
+    Quantity::Wait(OperationKind::Write, Percentile::P99),
+    Quantity::Wait(OperationKind::Read, Percentile::Median),
+    Quantity::Wait(OperationKind::Write, Percentile::Median),
+    Quantity::Backlog,
+];
 
 /// What the caption has said of its quantities. It keeps to that while it is true, so that noise changes no word.
 #[derive(Debug, Default)]
 pub(super) struct Trends {
     phase_from: Instant,
     said: Vec<(Quantity, Trend)>,
+    lead: Option<Quantity>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -57,7 +71,7 @@ pub(super) fn phase_finding(
         let detail = match chart.phases.last().map(|phase| phase.counts) {
             Some(last) if last.reads >= READS_FOR_A_RATE => text!(
                 "In its last phase, {share} of the reads were stale.",
-                share = rough_share_of(last.stale, last.reads)
+                share = share_beside_limit(last.stale, last.reads, Limits::of(lab).stale_share)
             ),
             _ => text!("Start it to see stale reads and failed requests over time.").to_owned(),
         };
@@ -65,7 +79,7 @@ pub(super) fn phase_finding(
         return (Finding { caption, offer: None }, vec![Quantity::Stale, Quantity::Backlog]);
     };
     let mut claim = Experiment { lab, frame, before, present }.claim();
-    let percentile = claim.use_one_percentile(chosen);
+    claim.use_one_percentile(chosen);
     let offer = claim.next_step;
     let strain = lab.describe_overload().or_else(|| lab.describe_removal());
     if !present.is_measured() {
@@ -78,7 +92,13 @@ pub(super) fn phase_finding(
         *trends = Trends { phase_from: present.counts.from, ..Trends::default() };
     }
     let shifts = match before {
-        Some(before) => Comparison { before, present, claim: &claim }.shifts(percentile, trends),
+        Some(before) => Comparison {
+            before,
+            present,
+            claim: &claim,
+            are_reads_fresh: frame.read_guarantee.strength() != Strength::Absent,
+        }
+        .shifts(chosen, trends),
         None => describe_alone(present),
     };
     let mut subjects: Vec<Quantity> = shifts.iter().map(|shift| shift.quantity).collect();
@@ -107,10 +127,16 @@ fn describe_alone(phase: &NamedPhase) -> Vec<Shift> {
             ),
             Quantity::Failed if now.failed == 0 => text!("No request fails.").to_owned(),
             Quantity::Failed => {
-                text!("{new} of requests fail.", new = rough_share_of(now.failed, now.requests))
+                text!(
+                    "{new} of requests fail.",
+                    new = share_beside_limit(now.failed, now.requests, phase.limits.failed_share)
+                )
             }
             _ if now.reads == 0 => text!("no read gets an answer.").to_owned(),
-            _ => text!("{new} of the reads are stale.", new = rough_share_of(now.stale, now.reads)),
+            _ => text!(
+                "{new} of the reads are stale.",
+                new = share_beside_limit(now.stale, now.reads, phase.limits.stale_share)
+            ),
         };
         Shift { quantity, has_moved: false, sentence }
     };
@@ -122,36 +148,58 @@ struct Comparison<'chart> {
     before: &'chart NamedPhase,
     present: &'chart NamedPhase,
     claim: &'chart Claim,
+    /// Whether the quorums overlap, so that the end of the stale reads is no luck.
+    are_reads_fresh: bool,
 }
 
 impl Comparison<'_> {
-    /// Chooses the caption's two sentences. Figures that have moved come first, unless "no change" is the lesson.
-    fn shifts(&self, percentile: Percentile, trends: &mut Trends) -> Vec<Shift> {
-        let others = [
-            Quantity::Failed,
-            Quantity::Stale,
-            Quantity::Wait(OperationKind::Read, percentile),
-            Quantity::Wait(OperationKind::Write, percentile),
-        ];
+    /// Chooses the caption's two sentences. If the user has `chosen` a percentile, they quote no other.
+    fn shifts(&self, chosen: Option<Percentile>, trends: &mut Trends) -> Vec<Shift> {
+        let claimed = &self.claim.quantities;
+        // The first moments of a phase have only its quickest requests.
+        let others = BY_IMPORTANCE.iter().filter(|_| !self.present.is_brief());
         let mut shifts: Vec<Shift> = Vec::new();
-        for &quantity in self.claim.quantities.iter().chain(&others) {
-            if shifts.iter().all(|shift| shift.quantity != quantity) {
+        for &quantity in claimed.iter().chain(others) {
+            if can_share_row(quantity.percentile(), chosen)
+                && shifts.iter().all(|shift| shift.quantity != quantity)
+            {
                 shifts.extend(self.shift(quantity, trends));
             }
         }
-        if !self.claim.teaches_no_change {
-            let unmoved: Vec<Shift> = shifts.extract_if(.., |shift| !shift.has_moved).collect();
-            shifts.extend(unmoved);
-        }
-        // A latency that has not moved is worth a sentence only as the caption's main point.
-        let lead = shifts.first().map(|shift| shift.quantity);
-        shifts.retain(|shift| {
-            shift.has_moved
-                || Some(shift.quantity) == lead
-                || !matches!(shift.quantity, Quantity::Wait(..))
+        sort_by_key(&mut shifts, |shift| !shift.has_moved);
+        let weight = |shift: &Shift| {
+            shift.has_moved.then(|| {
+                (trends.lead == Some(shift.quantity), self.has_crossed_slo(shift.quantity))
+            })
+        };
+        let Some(first) = (0..shifts.len()).min_by_key(|index| Reverse(weight(&shifts[*index])))
+        else {
+            return Vec::new();
+        };
+        let lead = shifts.remove(first);
+        trends.lead = (lead.has_moved && !self.present.is_brief()).then_some(lead.quantity);
+        let lesson = claimed
+            .first()
+            .filter(|first| self.claim.teaches_no_change && **first != lead.quantity);
+        let is_drawn =
+            |shift: &Shift| can_share_row(shift.quantity.percentile(), lead.quantity.percentile());
+        // A latency that has not moved is worth a sentence only as the point of the change.
+        let mut second = shifts.into_iter().find(|shift| match lesson {
+            Some(lesson) => shift.quantity == *lesson,
+            None => is_drawn(shift) && (shift.has_moved || shift.quantity.percentile().is_none()),
         });
-        shifts.truncate(2);
-        shifts
+        second.take_if(|shift| !is_drawn(shift) && shift.has_moved);
+        if let Some(shift) = second.as_mut().filter(|shift| !is_drawn(shift)) {
+            shift.sentence = text!("{name} did not clearly change.", name = shift.quantity.name());
+        }
+        std::iter::once(lead).chain(second).collect()
+    }
+
+    fn has_crossed_slo(&self, quantity: Quantity) -> bool {
+        let is_missed = |phase: &NamedPhase| {
+            Some(quantity.in_phase(phase)?.value > quantity.limit(phase.limits)?)
+        };
+        is_missed(self.before) != is_missed(self.present)
     }
 
     /// Compares a quantity in the two phases, or returns `None` if one of them has not measured it.
@@ -195,27 +243,38 @@ impl Comparison<'_> {
         Some(Shift { quantity, has_moved, sentence })
     }
 
+    /// Whether a percentile could be the same in both phases. Between a quick and a slow group of requests, it jumps by chance.
+    fn do_intervals_meet(&self, kind: OperationKind, percentile: Percentile) -> bool {
+        let [[old_low, old_high], [low, high]] = [self.before, self.present].map(|phase| {
+            phase.intervals_ms[usize::from(kind == OperationKind::Write)][percentile as usize]
+        });
+        low <= old_high && old_low <= high
+    }
+
     /// Whether two values of a quantity differ by more than noise.
     fn is_clear(&self, quantity: Quantity, old: f64, new: f64) -> bool {
         let low = old.min(new);
         let high = old.max(new);
-        let is_claimed = self.claim.quantities.contains(&quantity);
-        if !is_claimed && (self.present.is_brief() || high < SURPRISING_FACTOR * low) {
-            return false;
-        }
         match quantity.counts(&self.before.counts).zip(quantity.counts(&self.present.counts)) {
             Some(([part, whole], now)) => {
-                let has_ended = is_claimed
-                    && quantity == Quantity::Stale
-                    && self.claim.next_step.is_none()
-                    && new == 0.0;
+                let has_ended = quantity == Quantity::Stale && self.are_reads_fresh && new == 0.0;
                 let before = [if old > 0.0 { part } else { 0 }, whole];
                 has_ended || high - low >= LARGE_DIFFERENCE || is_significant(before, now)
             }
             None if quantity == Quantity::Backlog && high - low < FEW_STALE_COPIES => false,
+            None if let Quantity::Wait(kind, percentile) = quantity
+                && self.do_intervals_meet(kind, percentile) =>
+            {
+                false
+            }
             None => high >= LEAST_FACTOR * low,
         }
     }
+}
+
+/// Whether the row Latency, which has one percentile, can show both.
+fn can_share_row(one: Option<Percentile>, other: Option<Percentile>) -> bool {
+    one.zip(other).is_none_or(|(one, other)| one == other)
 }
 
 /// Whether two shares, each given as its part and its whole, differ by more than chance can explain.

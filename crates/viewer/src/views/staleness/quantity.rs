@@ -1,7 +1,7 @@
 //! The quantities of "Over time". The chart and its caption take their figures from here.
 
-use ringside_lab::format::{measured_duration_ms, percent, rough_share_of};
-use ringside_lab::staleness::{OperationKind, Phase, Window};
+use ringside_lab::format::{measured_duration_ms, percent, share_beside_limit};
+use ringside_lab::staleness::{Limits, OperationKind, Phase, Window};
 use ringside_lab::story::Percentile;
 use ringside_language::text;
 
@@ -40,6 +40,20 @@ impl Quantity {
         }
     }
 
+    /// Returns the limit of its SLO.
+    pub(super) const fn limit(self, limits: Limits) -> Option<f64> {
+        match self {
+            Self::Stale => Some(limits.stale_share),
+            Self::Failed => Some(limits.failed_share),
+            Self::READ_P99 => Some(limits.read_ms),
+            _ => None,
+        }
+    }
+
+    pub(super) const fn percentile(self) -> Option<Percentile> {
+        if let Self::Wait(_, percentile) = self { Some(percentile) } else { None }
+    }
+
     /// Returns the part and the whole, if the quantity is a share.
     pub(super) const fn counts(self, phase: &Phase) -> Option<[u64; 2]> {
         match self {
@@ -72,14 +86,19 @@ impl Quantity {
             Self::Backlog => (phase.backlog as f64, phase.backlog.to_string()),
             Self::Stale | Self::Failed | Self::Conflicts => {
                 let [part, whole] = self.counts(&phase.counts)?;
-                let text = rough_share_of(part, whole);
+                let text = share_beside_limit(part, whole, self.limit(phase.limits).unwrap_or(0.0));
                 match self.zero_after_ms(phase) {
                     Some(_) => (0.0, format!("{text} \u{2192} {}", percent(0.0))),
                     None => (share(part, whole)?, text),
                 }
             }
         };
-        Some(Figure { span: phase.span, value, text })
+        Some(Figure {
+            span: phase.span,
+            value,
+            text,
+            note: (self == Self::Stale).then(|| phase.describe_ages()).flatten(),
+        })
     }
 
     pub(super) fn in_second(self, second: &Window) -> Option<f64> {

@@ -5,7 +5,7 @@
 
 use ringside_lab::axis::{Tick, Unit};
 use ringside_lab::format::{
-    capitalised, first_few, indicator_name, indicator_value, list, severity_name, standing_name,
+    capitalised, indicator_name, indicator_value, severity_name, share_beside_limit, standing_name,
 };
 use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
@@ -17,6 +17,7 @@ use ringside_lab::{EntryKind, Intervention, Lab, Levels, NodeId};
 use ringside_language::{count, text};
 
 use super::Finding;
+use super::alert_cause::{blame_faults, blame_lag};
 use super::live::{empty_chart, points};
 use crate::format::{configured_duration_ms, percent};
 use crate::state::layout::ChartSpan;
@@ -26,7 +27,7 @@ use crate::views::staleness::strips::{Figure, Series, SloRow, Strip, Strips, Tim
 /// The maximum number of SLOs that get a strip in the chart.
 const MAX_STRIPS: usize = 6;
 /// The time without a bad second after which the caption expects the alerts to end, in milliseconds.
-const CALM_MS: f64 = 10_000.0;
+const CALM_MS: f64 = 5_000.0;
 
 /// The limits that the user can choose for a share, and for a time in milliseconds.
 const SHARE_LIMITS: [f64; 8] = [0.000_1, 0.001, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25];
@@ -83,7 +84,9 @@ fn strip(lab: &Lab, slos: &SloStatusOf<Sli>, index: usize, seconds: &[Window]) -
     };
     let line = Series {
         values: points(seconds, &|second| indicator_in(lab, indicator, second)),
-        figures: Vec::from_iter(status.value.map(|value| Figure::at(0.0, value, tick(value).text))),
+        figures: Vec::from_iter(
+            status.value.map(|value| Figure::at(0.0, value, figure(status, value))),
+        ),
         ..Series::default()
     };
     let title = match indicator {
@@ -127,6 +130,14 @@ fn strip(lab: &Lab, slos: &SloStatusOf<Sli>, index: usize, seconds: &[Window]) -
         slo: Some(slo),
         ..Strip::new(&title, unit, 2.0 * target.max(1e-4), vec![line])
     })
+}
+
+/// Formats the figure of an SLO. A share is never rounded to its limit.
+fn figure(status: &TargetStatusOf<Sli>, value: f64) -> String {
+    let SloTargetOf { indicator, target, .. } = status.objective;
+    let text = indicator_value(indicator, value);
+    let is_near_limit = indicator.quantile().is_none() && (value - target).abs() < 0.05 * target;
+    if is_near_limit { share_beside_limit(status.bad, status.events, target) } else { text }
 }
 
 fn describe_period(slos: &SloStatusOf<Sli>) -> String {
@@ -194,12 +205,12 @@ fn finding(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips, seconds: &[Window
         None => text!("No alert is firing.").to_owned(),
     };
     let quorum = lab.cluster().quorum();
-    let (mut detail, offer) = if !firing.is_empty() && !lagging.is_empty() {
-        let nodes = if lagging.len() > 4 { first_few(&lagging, 4) } else { list(&lagging) };
-        (
-            count!(lagging.len() as u64, "{nodes} is behind.", "{nodes} are behind."),
-            Some(Offer::ShowNodes),
-        )
+    let harm =
+        worst.filter(|(_, calm)| calm.is_none()).map(|(status, _)| status.objective.indicator);
+    let (mut detail, offer) = if let Some(blame) = harm.and_then(|harm| blame_faults(lab, harm)) {
+        blame
+    } else if harm.is_some() && !lagging.is_empty() {
+        blame_lag(lab, lagging)
     } else if lagging.is_empty() && are_quorums_to_blame(lab, slos, chart) {
         (
             text!("Nothing is broken: with R + W \u{2264} N, a read can miss the last write.")
@@ -209,7 +220,17 @@ fn finding(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips, seconds: &[Window
     } else {
         (describe_window(lab, slos, &firing, seconds), None)
     };
-    if firing.iter().any(|status| status.state == Severity::Page) {
+    let calm = firing.iter().filter_map(|status| calm_seconds(lab, status));
+    if let Some(calm_s) = calm.clone().min().filter(|_| offer.is_some()) {
+        let left_ms = (slos.window_ms - 1e3 * calm_s as f64).max(0.0) + 1e3;
+        let time = configured_duration_ms(left_ms);
+        let ending = count!(
+            calm.count() as u64,
+            "# alert should clear within {time}.",
+            "# alerts should clear within {time}."
+        );
+        detail = format!("{detail} {ending}");
+    } else if firing.iter().any(|status| status.state == Severity::Page) {
         detail = format!("{detail} {}", explain_page());
     }
     Finding { caption: Caption::new(headline, detail), offer }
@@ -237,7 +258,7 @@ fn describe_symptom(lab: &Lab, status: &TargetStatusOf<Sli>) -> String {
     let Some(value) = status.value.filter(|value| *value > status.objective.warning.above) else {
         return text!("{name} was too high for too long", name = indicator_name(indicator));
     };
-    let value = indicator_value(indicator, value);
+    let value = figure(status, value);
     match indicator {
         Sli::FailedRequests => text!("{value} of requests have failed"),
         Sli::ReadLatency { .. } => text!("some reads have taken {value}"),
@@ -323,9 +344,6 @@ fn describe_window(
         }
         _ if firing.iter().all(|status| is_met(status) != Some(false)) => {
             text!("An alert can fire before its target is missed over the last {window}.")
-        }
-        _ if !lab.sides().is_empty() => {
-            text!("Writes cannot reach the replicas beyond the partition.").to_owned()
         }
         _ => text!("An SLO is measured over the last {window}. Each line shows single seconds."),
     }

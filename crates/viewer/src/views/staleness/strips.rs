@@ -3,10 +3,10 @@
 use ringside_lab::Duration;
 use ringside_lab::axis::{Axis, Scale, Tick, Unit, format_value, round_step};
 use ringside_lab::faults::Fault;
-use ringside_lab::format::configured_duration_ms;
+use ringside_lab::format::{configured_duration_ms, measured_duration_ms};
 use ringside_lab::plot::Table;
 use ringside_lab::slo::{READS_FOR_A_RATE, Severity};
-use ringside_lab::staleness::{ClusterChange, Phase, Subject};
+use ringside_lab::staleness::{ClusterChange, Limits, Phase, State, Subject};
 use ringside_lab::story::Percentile;
 use ringside_language::text;
 
@@ -22,7 +22,7 @@ const GROWTH_MS: f64 = 20_000.0;
 /// A chart of the last minute, or of the whole run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Strips {
-    /// The time axis, in milliseconds. In a chart of the user's reads, it counts these reads instead.
+    /// The time axis, in milliseconds.
     pub time: Axis,
     /// The strips, from the top.
     pub strips: Vec<Strip>,
@@ -45,12 +45,17 @@ pub struct NamedPhase {
     pub span: TimeSpan,
     /// Its requests.
     pub counts: Phase,
+    pub limits: Limits,
+    /// The median age of its stale reads.
+    pub typical_age_ms: Option<f64>,
     /// The changes since the last phase that can be compared, or the state in which the traffic began.
     pub changes: Vec<ClusterChange>,
     /// The median and the p99 of its reads.
     pub read_ms: [Option<f64>; 2],
     /// The median and the p99 of its writes.
     pub write_ms: [Option<f64>; 2],
+    /// The 95% confidence intervals of `read_ms` and of `write_ms`.
+    pub intervals_ms: [[[f64; 2]; 2]; 2],
     /// Its last number of stale copies.
     pub backlog: u64,
     /// If the phase began with a backlog: the time within which all earlier writes reached their replicas.
@@ -75,6 +80,13 @@ impl NamedPhase {
         !self.is_brief() && (self.is_measured() || self.counts.requests >= READS_FOR_A_RATE)
     }
 
+    /// Gives the typical and the worst age of its stale reads.
+    pub fn describe_ages(&self) -> Option<String> {
+        let [typical, worst] =
+            [self.typical_age_ms?, self.counts.worst_age.as_ms()].map(measured_duration_ms);
+        Some(text!("typical age {typical}, worst {worst}"))
+    }
+
     /// Names its changes, such as `partition` or `healed; R 2, W 2`.
     pub fn name(&self) -> String {
         short_name(&self.changes, MAX_NAMED_CHANGES)
@@ -88,6 +100,7 @@ pub struct Strip {
     pub title: String,
     /// Whether the caption is about it, which makes it taller.
     pub is_subject: bool,
+    pub folding: Folding,
     /// The vertical axis, which is linear.
     pub axis: Axis,
     /// The lines. The first is solid, a second is dashed, and a third is grey.
@@ -100,6 +113,16 @@ pub struct Strip {
     pub percentile: Option<Percentile>,
 }
 
+/// When a strip shrinks to its title and its figures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Folding {
+    WhileZero,
+    /// It has left zero earlier in the run, and folds only for lack of room.
+    WithoutRoom,
+    /// The strip of the stale reads.
+    Never,
+}
+
 /// One quantity over time.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Series {
@@ -109,6 +132,8 @@ pub struct Series {
     pub name: String,
     /// Whether a value above zero is harm, and so red.
     pub is_harm: bool,
+    /// The figure above which that harm is red.
+    pub limit: f64,
     /// The figure of each phase, oldest first. The last is always drawn.
     pub figures: Vec<Figure>,
 }
@@ -132,16 +157,18 @@ pub struct Figure {
     pub value: f64,
     /// The value as it is drawn.
     pub text: String,
+    /// A remark beside it, where there is room.
+    pub note: Option<String>,
 }
 
 impl Figure {
     /// Creates a figure that stands at a moment, and sums up the time before it.
     pub(crate) const fn at(at_ms: f64, value: f64, text: String) -> Self {
-        Self { span: TimeSpan { from_ms: at_ms, to_ms: at_ms }, value, text }
+        Self { span: TimeSpan { from_ms: at_ms, to_ms: at_ms }, value, text, note: None }
     }
 
     pub(crate) fn unmeasured(span: TimeSpan) -> Self {
-        Self { span, value: 0.0, text: NO_FIGURE.to_owned() }
+        Self { span, value: 0.0, text: NO_FIGURE.to_owned(), note: None }
     }
 }
 
@@ -198,7 +225,7 @@ pub struct Mark {
 impl Mark {
     /// Names the changes.
     pub fn label(&self) -> String {
-        self.changes.iter().map(|change| change.label.as_str()).collect::<Vec<_>>().join("; ")
+        self.changes.iter().map(ClusterChange::label).collect::<Vec<_>>().join("; ")
     }
 }
 
@@ -206,12 +233,12 @@ impl Mark {
 pub(crate) fn main_changes(changes: &[ClusterChange]) -> Vec<ClusterChange> {
     let mut main: Vec<ClusterChange> = Vec::new();
     for mut change in changes.iter().filter(|change| !change.is_side_effect).cloned() {
-        let is_partition = change.label == text!("partition");
+        let is_partition = change.state == State::Partition;
         let is_heal = |last: &ClusterChange| {
             last.subject == Subject::Fault(Fault::Cuts) && last.fault.is_none()
         };
         if main.pop_if(|last| is_partition && is_heal(last)).is_some() {
-            text!("healed, new partition").clone_into(&mut change.label);
+            change.state = State::NewPartition;
         }
         main.push(change);
     }
@@ -225,7 +252,7 @@ pub(crate) fn short_name(changes: &[ClusterChange], max_count: usize) -> String 
         return text!("as before").to_owned();
     }
     let (omitted, named) = main.split_at(main.len().saturating_sub(max_count));
-    let name = named.iter().map(|change| change.label.as_str()).collect::<Vec<_>>().join("; ");
+    let name = named.iter().map(ClusterChange::label).collect::<Vec<_>>().join("; ");
     if omitted.is_empty() { name } else { format!("{name};\u{a0}\u{2026}") }
 }
 
@@ -309,6 +336,7 @@ impl Strip {
         Self {
             title: title.to_owned(),
             is_subject: false,
+            folding: Folding::WhileZero,
             axis,
             lines,
             slo: None,
@@ -317,9 +345,11 @@ impl Strip {
         }
     }
 
-    /// Whether no line leaves zero.
-    pub(crate) fn is_zero(&self) -> bool {
-        self.lines.iter().flat_map(|line| &line.values).all(|(_, value)| *value <= Some(0.0))
+    /// Whether it needs no plot, because no line has left zero.
+    pub(crate) fn is_idle(&self) -> bool {
+        self.folding == Folding::WhileZero
+            && self.slo.is_none()
+            && self.lines.iter().flat_map(|line| &line.values).all(|(_, value)| *value <= Some(0.0))
     }
 
     /// Names one of its lines in full.

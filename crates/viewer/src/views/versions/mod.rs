@@ -22,9 +22,9 @@ use ringside_lab::versions;
 use ringside_lab::versions::Lineage;
 use ringside_lab::versions::unseen;
 use ringside_lab::{
-    ClientId, Command, Dot, Duration, MessageKind, NodeId, Operation, Person, RequestId,
+    ClientId, Command, Dot, Duration, EntryKind, Intervention, Lab, MessageKind, NodeId, Operation,
+    Person, RequestId,
 };
-use ringside_language::text;
 
 pub(crate) use frame::MAX_SIDE_BY_SIDE;
 pub use frame::{VersionsFrame, value_name};
@@ -248,7 +248,8 @@ impl Feature for Versions {
         snapshot.caption = view_caption;
         // The caption of a version already states this rule.
         if !frame.newest.is_empty()
-            && snapshot.ring.caption.headline == text!("The last write wins.")
+            && snapshot.ring.answer.is_none()
+            && has_switched_to_timestamps(session.lab())
         {
             snapshot.action_at = None;
         }
@@ -264,6 +265,16 @@ impl Feature for Versions {
         let frame = self.shown.explain(frame, &mut snapshot.motions, session.may_explain());
         snapshot.view_frame = ViewFrame::Versions(frame);
     }
+}
+
+/// Whether the last change of the run has switched on last write wins.
+fn has_switched_to_timestamps(lab: &Lab) -> bool {
+    let mut orders = lab.interventions().rev().map(|entry| match &entry.kind {
+        EntryKind::Intervention(Intervention::Settings(settings)) => Some(settings.order()),
+        _ => None,
+    });
+    orders.next() == Some(Some(Order::LastWriteWins))
+        && orders.flatten().next().unwrap_or(lab.scenario().store.order()) != Order::LastWriteWins
 }
 
 fn default_offers(frame: &VersionsFrame, snapshot: &Snapshot) -> Vec<Offer> {

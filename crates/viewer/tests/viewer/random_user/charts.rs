@@ -1,10 +1,9 @@
 //! The laws of the charts: their labels can be read and are true, and their captions agree with them.
 
-use ringside_lab::axis::Unit;
 use ringside_lab::fault_history::faults_at;
-use ringside_lab::format::{capitalised, rough_share_of};
+use ringside_lab::format::{capitalised, share_beside_limit};
 use ringside_lab::slo::Severity;
-use ringside_lab::staleness::{Phase, resulting_state};
+use ringside_lab::staleness::{ClusterChange, Phase, resulting_state};
 use ringside_lab::{EntryKind, Instant, Intervention, Lab};
 use ringside_viewer::drawing::scene::Size;
 use ringside_viewer::views::staleness::picture::Chart;
@@ -18,7 +17,7 @@ use crate::harness::Tab;
 use crate::pictures::{assert_no_text_is_hidden, scene_texts};
 
 /// The sizes of a chart on a laptop, on Stage and on a phone.
-const SIZES: [Size; 3] = [
+pub(super) const SIZES: [Size; 3] = [
     Size { width: 880.0, height: 520.0 },
     Size { width: 620.0, height: 330.0 },
     Size { width: 470.0, height: 508.0 },
@@ -31,8 +30,7 @@ pub(crate) fn check_chart(tab: &Tab) {
         return;
     };
     let lab = tab.viewer.lab();
-    let is_over_time = data.time.unit == Unit::Moment;
-    if is_over_time && !model.playing && model.snapshot.replay_progress.is_none() {
+    if !model.playing && model.snapshot.replay_progress.is_none() {
         every_change_has_its_marker(lab, data);
     }
     for size in SIZES {
@@ -70,7 +68,7 @@ pub(crate) fn check_chart(tab: &Tab) {
                 "{mark:?} is lost in {next:?}"
             );
         }
-        for placed in chart.marks.iter().filter(|_| is_over_time) {
+        for placed in &chart.marks {
             label_is_true(lab, &placed.mark);
         }
     }
@@ -139,7 +137,7 @@ fn interventions(lab: &Lab) -> impl DoubleEndedIterator<Item = (f64, &Interventi
 
 /// Compares a label with the last entry of the journal that concerns the same thing.
 fn label_is_true(lab: &Lab, mark: &Mark) {
-    for label in resulting_state(&mark.changes).iter().map(|change| change.label.as_str()) {
+    for label in resulting_state(&mark.changes).iter().map(ClusterChange::label) {
         let mut earlier = interventions(lab).rev().filter(|(at_ms, _)| *at_ms <= mark.at_ms);
         let is_true = earlier.find_map(|(_, change)| match change {
             Intervention::Quorum(quorum) if label.contains(", W ") => {
@@ -172,6 +170,44 @@ fn label_is_true(lab: &Lab, mark: &Mark) {
             _ => None,
         });
         assert_ne!(is_true, Some(false), "{label:?} in {mark:?}");
+    }
+}
+
+/// If the headline says that a figure has not changed, no figure has moved beyond all doubt.
+pub(super) fn no_headline_hides_a_change(chart: &Strips, headline: &str) {
+    let [Some(present), Some(before)] = chart.compared_phases() else { return };
+    let is_unchanged =
+        headline.contains("did not clearly change") || headline.contains("stayed at");
+    if !is_unchanged || present.span.to_ms - present.span.from_ms < 2_500.0 {
+        return;
+    }
+    // Each pair of figures comes with the least difference that counts.
+    let mut pairs = vec![([before.backlog as f64, present.backlog as f64], 12.0)];
+    for strip in &chart.strips[..2] {
+        let figure = |phase: &NamedPhase| {
+            strip.lines[0]
+                .figures
+                .iter()
+                .find(|figure| figure.span == phase.span && figure.text.contains('%'))
+        };
+        pairs.extend(
+            figure(before).zip(figure(present)).map(|(old, new)| ([old.value, new.value], 0.1)),
+        );
+    }
+    let [old_ms, new_ms] = [before, present].map(|phase| [phase.read_ms, phase.write_ms].concat());
+    let [old_ends, new_ends] = [before, present].map(|phase| phase.intervals_ms.concat());
+    for index in 0..old_ms.len() {
+        let noise_ms: f64 =
+            [old_ends[index], new_ends[index]].iter().map(|[low, high]| high - low).sum();
+        pairs.extend(
+            old_ms[index].zip(new_ms[index]).map(|(old, new)| ([old, new], noise_ms + 1.0)),
+        );
+    }
+    for ([old, new], least) in pairs {
+        assert!(
+            (old - new).abs() < least || old.max(new) < 1.5 * old.min(new),
+            "{headline:?} hides a move from {old} to {new}"
+        );
     }
 }
 
@@ -273,7 +309,10 @@ pub(super) fn of_over_time(text: &str, chart: &Strips, snapshot: &Snapshot) -> O
         ("Without a fault", chart.faults.iter().all(|fault| fault.to_ms <= present.span.from_ms)),
         (
             " of requests fail",
-            text.contains(&format!("{} of requests fail", rough_share_of(failed, requests))),
+            text.contains(&format!(
+                "{} of requests fail",
+                share_beside_limit(failed, requests, present.limits.failed_share)
+            )),
         ),
     ];
     let price = of_shift(text.split(". ").next()?.trim_end_matches('.'), chart);

@@ -74,14 +74,14 @@ pub(super) fn every_fault_in_the_chart_held(tab: &Tab) {
         let has_band = chart.faults.iter().any(|band| (band.from_ms..band.to_ms).contains(&at_ms));
         assert_eq!(has_band, !faults.is_empty(), "the band at {at_ms} ms, with {faults:?}");
         for change in changes.iter().filter(|change| {
-            change.fault.is_some() && !change.is_wipe && !change.label.ends_with("healed")
+            change.fault.is_some() && !change.is_wipe() && !change.label().ends_with("healed")
         }) {
             let is_stopped_group = change
-                .label
+                .label()
                 .strip_suffix(" down")
                 .and_then(|name| super::groups::is_down(&replay.frame(&Focus::default()), name));
             assert!(
-                is_stopped_group.unwrap_or(faults.contains(&change.label)),
+                is_stopped_group.unwrap_or(faults.contains(&change.label())),
                 "{change:?} is not among {faults:?}"
             );
         }

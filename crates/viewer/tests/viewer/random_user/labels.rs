@@ -2,7 +2,8 @@
 //! and look them up in the journal.
 
 use ringside_lab::Event;
-use ringside_lab::format::rough_share_of;
+use ringside_lab::format::share_beside_limit;
+use ringside_lab::staleness::Limits;
 use ringside_lab::{
     Anomaly, ClientId, Entry, EntryKind, Instant, Intervention, Lab, Operation, Outcome, Person,
     RequestId, Response,
@@ -191,7 +192,12 @@ pub(super) fn staleness_line(line: &str, lab: &Lab) -> Option<bool> {
         return Some(
             is_own
                 || lab.traffic_phase().is_some_and(|phase| {
-                    is_figure(figure, [phase.stale, phase.reads], [phase.failed, phase.requests])
+                    is_figure(
+                        Limits::of(lab),
+                        figure,
+                        [phase.stale, phase.reads],
+                        [phase.failed, phase.requests],
+                    )
                 }),
         );
     }
@@ -223,7 +229,7 @@ pub(super) fn staleness_line(line: &str, lab: &Lab) -> Option<bool> {
             _ => {}
         }
     }
-    Some(is_figure(figure, stale_reads, failures))
+    Some(is_figure(Limits::of(lab), figure, stale_reads, failures))
 }
 
 /// Returns the number of the entry that began the phase at a time.
@@ -258,9 +264,14 @@ fn failures_across_changes(lab: &Lab, start: u64) -> u64 {
     count
 }
 
-fn is_figure(figure: &str, [stale, reads]: [u64; 2], [failed, requests]: [u64; 2]) -> bool {
+fn is_figure(
+    limits: Limits,
+    figure: &str,
+    [stale, reads]: [u64; 2],
+    [failed, requests]: [u64; 2],
+) -> bool {
     figure == format!("{stale} of {reads} stale")
-        || figure == format!("{} stale", rough_share_of(stale, reads))
-        || figure == format!("{} fail", rough_share_of(failed, requests))
+        || figure == format!("{} stale", share_beside_limit(stale, reads, limits.stale_share))
+        || figure == format!("{} fail", share_beside_limit(failed, requests, limits.failed_share))
         || (figure == "none answered" && reads == 0)
 }

@@ -67,6 +67,7 @@ impl Laws {
         every_scene_can_be_read(tab);
         crate::motion::assert_motion_is_lawful(tab);
         super::check_chart(tab);
+        super::check_one_write(tab);
         super::faults::every_fault_in_the_caption_holds(tab);
         no_guarantee_breaks_while_it_is_given(tab);
     }
@@ -284,7 +285,7 @@ fn a_new_request_is_in_the_caption(before: &Before, action: &Action, tab: &Tab) 
 fn every_scene_can_be_read(tab: &Tab) {
     let has_scene = !matches!(
         tab.model().snapshot.view_frame,
-        ViewFrame::Nothing | ViewFrame::Strips(_) | ViewFrame::Nodes(_)
+        ViewFrame::Nothing | ViewFrame::Strips(_) | ViewFrame::OneWrite(_) | ViewFrame::Nodes(_)
     );
     if has_scene && tab.model().seeking.is_none() {
         crate::pictures::assert_readable(tab, "a random visit");

@@ -8,6 +8,7 @@ mod groups;
 mod labels;
 mod laws;
 mod linked_views;
+mod one_write;
 mod pairs;
 mod reasons;
 mod view_captions;
@@ -25,6 +26,7 @@ use actions::{Action, action};
 pub(crate) use charts::{check_chart, compared_figures};
 use laws::Laws;
 pub(crate) use linked_views::check_linked_views;
+pub(crate) use one_write::check_one_write;
 pub(crate) use view_captions::every_view_caption_agrees_with_its_picture;
 
 fn visit(fragment: &str, is_fixed_speed: bool, reduced_motion: bool, actions: &[Action]) {

@@ -2,15 +2,15 @@
 
 use std::panic::catch_unwind;
 
-use ringside_lab::axis::Unit;
 use ringside_lab::{Command, Duration, NodeId};
 use ringside_test_size::large_size;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, Mechanism, Message, Shortcut};
+use ringside_viewer::{LayoutMessage, Mechanism, Message, Shortcut, ViewFrame};
 
 use super::actions::Action;
+use super::charts::no_headline_hides_a_change;
 use super::faults;
 use super::laws::{Before, Laws};
 use crate::harness::{A, B, Tab};
@@ -169,10 +169,12 @@ fn try_pair(Pair { actions, gap_ms }: Pair) {
         }
     }
     perform(&mut tab, Action::Settle);
-    if crate::staleness::chart(&tab).time.unit == Unit::Moment {
+    if let ViewFrame::Strips(chart) = &tab.model().snapshot.view_frame {
         faults::every_fault_in_the_chart_held(&tab);
+        no_headline_hides_a_change(chart, &tab.model().snapshot.caption.headline);
     }
-    let charts = [StalenessChart::Slos, StalenessChart::Nodes].map(LayoutMessage::ShowChart);
+    let charts = [StalenessChart::OneWrite, StalenessChart::Slos, StalenessChart::Nodes]
+        .map(LayoutMessage::ShowChart);
     let views = [
         ViewKind::Ring,
         ViewKind::Versions,

@@ -310,9 +310,9 @@ impl Claims<'_> {
                 parts(text, "Each writer replaced * without seeing the other write.")
             {
                 returned.len() > 1
-                    && returned.iter().all(|version| {
-                        version.has_past() && version.value.as_deref() != Some(parent)
-                    })
+                    && returned
+                        .iter()
+                        .all(|version| version.has_past && version.value.as_deref() != Some(parent))
             } else if let Some([values]) =
                 parts(text, "Its writer had not seen *, so they are siblings.")
             {

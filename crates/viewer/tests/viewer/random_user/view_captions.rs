@@ -20,6 +20,7 @@ use ringside_viewer::{Snapshot, ViewFrame, ViewModel};
 
 use super::captions::{items, parts};
 use super::charts::{of_nodes, of_over_time, of_slos};
+use super::one_write::{of_one_write, of_windows};
 
 /// Asserts that the law knows the headline, and that neither line is untrue.
 #[track_caller]
@@ -35,6 +36,7 @@ pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
             of_slos(text, chart, snapshot)
         }
         ViewFrame::Strips(chart) => of_over_time(text, chart, snapshot),
+        ViewFrame::OneWrite(chart) => of_one_write(text, chart.as_ref().map(|chart| &chart.write)),
         ViewFrame::Nodes(table) => of_nodes(text, table, snapshot),
         ViewFrame::Versions(frame) => of_versions(text, frame),
         ViewFrame::States(frame) => of_states(text, frame),
@@ -88,7 +90,8 @@ fn of_predictions(text: &str, model: &ViewModel) -> Option<bool> {
     } else if text == guarantee {
         true
     } else {
-        return None;
+        let plot = model.snapshot.staleness_readings.details.as_ref()?.windows.as_ref()?;
+        of_windows(text, &plot.windows)?
     })
 }
 

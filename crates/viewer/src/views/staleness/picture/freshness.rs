@@ -198,18 +198,10 @@ impl Freshness<'_> {
     ) -> Vec<String> {
         let reads: u64 = self.measured.iter().map(|point| point.reads).sum();
         let outside = self.reads_outside(plot);
-        // The Traffic switch changes who coordinates, and so the prediction.
-        let coordinator = coordinator.map(|coordinator| match coordinator {
-            Coordinator::Replica => text!("a replica coordinates, and answers itself first"),
-            Coordinator::Any { .. } => {
-                text!("any node coordinates, so a write has longer to spread")
-            }
-            Coordinator::Apart => text!("coordinator: not a replica"),
-        });
         let mut points = plot.point_series.iter().flat_map(|series| &series.points);
         let lines = [
             Some(line),
-            coordinator.map(str::to_owned),
+            coordinator.map(|coordinator| Self::describe_coordinator(coordinator).to_owned()),
             Some(if has_fault {
                 count!(reads, "dots: # read during a fault", "dots: # reads during a fault")
             } else {
@@ -223,6 +215,17 @@ impl Freshness<'_> {
             }),
         ];
         lines.into_iter().flatten().collect()
+    }
+
+    /// Says who coordinates. The Traffic switch changes that, and so the prediction.
+    pub fn describe_coordinator(coordinator: Coordinator) -> &'static str {
+        match coordinator {
+            Coordinator::Replica => text!("a replica coordinates, and answers itself first"),
+            Coordinator::Any { .. } => {
+                text!("any node coordinates, so a write has longer to spread")
+            }
+            Coordinator::Apart => text!("coordinator: not a replica"),
+        }
     }
 
     /// Builds the table, with one row for each measured point. If nothing was measured, it has one row for each time in

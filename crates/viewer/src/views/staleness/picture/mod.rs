@@ -2,16 +2,19 @@
 
 mod freshness;
 mod markers;
+mod one_write;
 mod plot;
 mod rows;
 mod slo_rows;
 mod strips;
+mod windows;
 
 use ringside_lab::axis::Axis;
 use ringside_lab::plot::Stroke;
 
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Rect, Scene, Size, Text, TextStyle};
+use crate::views::staleness::StalenessMessage;
 use crate::views::staleness::strips::TimeSpan;
 pub use freshness::Freshness;
 pub use markers::PlacedMark;
@@ -38,6 +41,8 @@ pub struct Chart {
     pub statements: Vec<Rect>,
     /// The area of the button that lies over the name of the percentile, and changes it.
     pub percentile_button: Option<Rect>,
+    /// The areas that stand for stale reads, each with the message that shows one.
+    pub examples: Vec<(Rect, StalenessMessage)>,
 }
 
 /// Some points, and how they are painted.
@@ -136,7 +141,23 @@ impl Chart {
             marks: Vec::new(),
             statements: Vec::new(),
             percentile_button: None,
+            examples: Vec::new(),
         }
+    }
+
+    /// Returns the area in which a click opens a stale read.
+    pub fn area_of_examples(&self) -> Option<Rect> {
+        self.examples.iter().map(|(area, _)| *area).reduce(Rect::union)
+    }
+
+    /// Returns the message of the example nearest to a click. The chart moves, so a click need not hit it.
+    pub fn example_near(&self, point: Point) -> Option<StalenessMessage> {
+        let distance = |area: &Rect| area.centre.distance(point);
+        let nearest = self
+            .examples
+            .iter()
+            .min_by(|(one, _), (other, _)| distance(one).total_cmp(&distance(other)));
+        nearest.map(|(_, message)| *message)
     }
 
     fn trace(&mut self, ink: Ink, form: Form, points: Vec<Point>) {
@@ -234,7 +255,7 @@ fn words(text: &str) -> Vec<String> {
         match words.last_mut() {
             Some(last)
                 if ["N", "R", "W"].contains(&last.as_str())
-                    || ["s", "ms", "\u{2192}"].contains(&word)
+                    || ["s", "ms", "\u{2192}"].contains(&word.trim_end_matches(','))
                     || last.ends_with('\u{2192}') =>
             {
                 last.extend([" ", word]);

@@ -9,7 +9,19 @@ use crate::drawing::scene::{Align, Size, Text, TextStyle};
 impl Chart {
     /// Lays out a plot. The `legend` stands in its upper right corner.
     pub fn of_plot(plot: &Plot, legend: &[String], description: &str, size: Size) -> Self {
-        let mut chart = Self::new(size);
+        Self::new(size).with_plot(plot, legend, description, 0.0)
+    }
+
+    /// Adds a plot that reaches from the height `top` to the bottom.
+    pub(super) fn with_plot(
+        self,
+        plot: &Plot,
+        legend: &[String],
+        description: &str,
+        top: f64,
+    ) -> Self {
+        let size = self.scene.size;
+        let mut chart = self;
         chart.scene.describe(description);
         let points = || plot.point_series.iter().flat_map(|series| &series.points);
         // Forecasts meet at their ends, so their names stand where they begin.
@@ -26,11 +38,11 @@ impl Chart {
             up: &plot.y_axis,
             left: margin_for(plot.y_axis.ticks.iter().map(|tick| &tick.text)),
             right: size.width - margin_for(names).max(2.0 * LINE),
-            top: 1.7 * LINE,
+            top: top + 1.7 * LINE,
             bottom: size.height - 2.5 * LINE,
         };
         chart.scene.try_text(
-            Text::note(Point::new(1.0, LINE / 2.0), &plot.y_axis.name).aligned(Align::Start),
+            Text::note(Point::new(1.0, top + LINE / 2.0), &plot.y_axis.name).aligned(Align::Start),
         );
         chart.scene.try_text(
             Text::note(Point::new(field.right, size.height - LINE / 2.0), &plot.x_axis.name)
@@ -43,7 +55,9 @@ impl Chart {
         for line in plot.lines.iter().filter(|_| has_forecast) {
             chart.name_forecast(&field, line);
         }
-        (1..6).any(|row| {
+        // Below another plot, the curve is flat, so the legend begins above it.
+        let first_row = if top > 0.0 { -1 } else { 1 };
+        (first_row..6).any(|row| {
             let corner = Point::new(field.right - GAP, field.top + f64::from(row) * LINE);
             chart.try_lines(&Text::note(corner, "").aligned(Align::End), &legend)
         });
@@ -72,10 +86,14 @@ impl Chart {
     fn name_forecast(&mut self, field: &Field<'_>, line: &Line) {
         let Some((at, value)) = line.measured_points().next() else { return };
         let style = if line.stroke == Stroke::Solid { TextStyle::Word } else { TextStyle::Note };
-        [-0.8, 0.8, -2.0, 2.0].into_iter().any(|rows| {
-            let place = field.point(at, value).moved(GAP, rows * LINE);
-            self.scene.try_text(Text::new(style, place, &line.name).aligned(Align::Start))
-        });
+        // Where the name of the axis is in the way, the place beside it is still above the line.
+        let beside = TextStyle::Note.width(&field.up.name);
+        [(GAP, -0.8), (beside, -0.8), (GAP, 0.8), (GAP, -2.0), (GAP, 2.0)].into_iter().any(
+            |(right, rows)| {
+                let place = field.point(at, value).moved(right, rows * LINE);
+                self.scene.try_text(Text::new(style, place, &line.name).aligned(Align::Start))
+            },
+        );
     }
 
     fn confidence_band(&mut self, field: &Field<'_>, plot: &Plot) {

@@ -6,7 +6,8 @@ use ringside_lab::plot::Stroke;
 use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING, Trace, abridge, margin_for};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Rect, Size, Text, TextColour, TextStyle};
-use crate::views::staleness::strips::{Series, Strip};
+use crate::views::staleness::StalenessMessage;
+use crate::views::staleness::strips::{Folding, Series, Strip};
 
 /// The length of the piece of line beside a line's name.
 const SAMPLE: f64 = 18.0;
@@ -73,7 +74,21 @@ fn ticks_width(strip: &Strip) -> f64 {
     margin_for(strip.axis.ticks.iter().map(|tick| &tick.text))
 }
 
+fn half_step_ms(values: &[(f64, Option<f64>)]) -> f64 {
+    if let [first, second, ..] = values { (second.0 - first.0) / 2.0 } else { 500.0 }
+}
+
 impl Chart {
+    /// Lets a click on a second with stale reads show one of them.
+    fn lead_to_stale_reads(&mut self, row: &Field<'_>, shares: &[(f64, Option<f64>)]) {
+        let half_ms = half_step_ms(shares);
+        for (at_ms, _) in shares.iter().filter(|(_, share)| *share > Some(0.0)) {
+            let ends_ms = [at_ms - half_ms, at_ms + half_ms];
+            let area = Rect::between(ends_ms.map(|ms| row.x(ms)), [row.top, row.bottom]);
+            self.examples.push((area, StalenessMessage::ShowStaleReadBetween(ends_ms)));
+        }
+    }
+
     pub(super) fn row(&mut self, row: &Field<'_>, strip: &Strip, style: RowStyle) {
         let field = Field {
             top: row.top + style.head_height(strip) + 5.0,
@@ -84,7 +99,9 @@ impl Chart {
         if has_plot {
             self.grid(&field);
         }
-        let has_dots = row.across.unit == Unit::Count;
+        if strip.folding == Folding::Never {
+            self.lead_to_stale_reads(row, &strip.lines[0].values);
+        }
         let strokes = [Stroke::Solid, Stroke::Dashed, Stroke::Grey, Stroke::Dotted];
         for (index, (line, stroke)) in strip.lines.iter().zip(strokes).enumerate().rev() {
             let y = row.top + style.figure_offset(strip, index);
@@ -94,21 +111,12 @@ impl Chart {
                 let end = Point::new(row.left - GAP, y);
                 let start = end.moved(-SAMPLE, 0.0);
                 self.scene.text(Text::note(start.moved(-GAP, 0.0), &line.name).aligned(Align::End));
-                self.stroke(
-                    ink,
-                    stroke,
-                    5.0,
-                    if has_dots {
-                        vec![start.moved(GAP, 0.0)]
-                    } else {
-                        vec![start, start.moved(SAMPLE / 2.0, 0.0), end]
-                    },
-                );
+                self.stroke(ink, stroke, 5.0, vec![start, start.moved(SAMPLE / 2.0, 0.0), end]);
             }
             if has_plot && strip.lines.len() == 1 {
                 self.area(&field, &line.values, ink);
             } else if has_plot {
-                self.line(&field, &line.values, ink, stroke, if has_dots { 13.0 } else { 3.0 });
+                self.line(&field, &line.values, ink, stroke, 3.0);
             }
         }
         self.title(row, strip, style);
@@ -152,21 +160,26 @@ impl Chart {
             let mut styles = [style, TextStyle::Word, TextStyle::StrongNote].into_iter();
             let fitting = styles.find(|style| style.width(&figure.text) + GAP <= right - left);
             if let Some(style) = fitting.filter(|_| age == 0 || is_named) {
-                let tone = match (figure.value > 0.0, line.is_harm) {
+                let tone = match (figure.value > 0.0, line.is_harm && figure.value > line.limit) {
                     (false, _) => TextColour::Muted,
                     (true, true) => TextColour::Bad,
                     (true, false) => TextColour::Plain,
                 };
                 let text = Text::new(style, Point::new(left + GAP - 1.0, y), &figure.text);
                 self.scene.text(Text { tone, ..text.aligned(Align::Start) });
+                let x = left + style.width(&figure.text) + 2.0 * GAP;
+                if let Some(note) =
+                    figure.note.as_ref().filter(|note| x + TextStyle::Note.width(note) < right)
+                {
+                    self.scene.try_text(Text::note(Point::new(x, y), note).aligned(Align::Start));
+                }
             }
         }
     }
 
     /// Adds a line with the area below it. A share holds for its whole second, and so is a step. Zero is grey.
     fn area(&mut self, field: &Field<'_>, values: &[(f64, Option<f64>)], ink: Ink) {
-        let half_ms =
-            if let [first, second, ..] = values { (second.0 - first.0) / 2.0 } else { 500.0 };
+        let half_ms = half_step_ms(values);
         let is_share = field.up.unit == Unit::Share;
         let is_zero = |value: Option<f64>| value.map(|value| is_share && value == 0.0);
         for piece in values.chunk_by(|one, next| is_zero(one.1) == is_zero(next.1)) {

@@ -8,10 +8,10 @@ use super::slo_rows::{describe_budget, figures_left, statement_height};
 use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING, Stretch, fits, wrap};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Size, Text, TextStyle};
-use crate::views::staleness::strips::{NamedPhase, Strip, Strips};
+use crate::views::staleness::strips::{Folding, NamedPhase, Strip, Strips};
 
-/// The height that a plot should have. Below it, only the strips that the caption is about keep their plots.
-const LEAST_PLOT: f64 = 36.0;
+/// The height that a plot should have. Below it, strips that the caption is not about fold.
+const LEAST_PLOT: f64 = 32.0;
 
 /// The height of the plots that the caption is about, in heights of the others.
 const SUBJECT_WEIGHT: f64 = 2.0;
@@ -149,22 +149,24 @@ fn column_width(data: &Strips, phase: &NamedPhase, least: f64, most: f64) -> f64
 
 /// Divides the free height among the plots. A quantity that is zero throughout needs none.
 fn plot_heights(strips: &[Strip], free: f64) -> Vec<f64> {
-    let are_all_zero = strips.iter().all(Strip::is_zero);
-    let weight = |strip: &Strip| {
-        if free <= 0.0 || are_all_zero {
-            1.0
-        } else if strip.slo.is_none() && strip.is_zero() {
-            0.0
-        } else if strip.is_subject {
-            SUBJECT_WEIGHT
-        } else {
-            1.0
-        }
+    let are_all_idle = strips.iter().all(Strip::is_idle);
+    let is_roomy = free >= LEAST_PLOT * (strips.len() as f64 + SUBJECT_WEIGHT);
+    let weight = |strip: &Strip| match (strip.is_idle(), strip.is_subject && is_roomy) {
+        _ if free <= 0.0 || are_all_idle => 1.0,
+        (true, _) => 0.0,
+        (false, true) => SUBJECT_WEIGHT,
+        (false, false) => 1.0,
     };
     let mut weights: Vec<f64> = strips.iter().map(weight).collect();
-    if free < LEAST_PLOT * weights.iter().sum::<f64>() && weights.contains(&SUBJECT_WEIGHT) {
-        for weight in weights.iter_mut().filter(|weight| **weight < SUBJECT_WEIGHT) {
-            *weight = 0.0;
+    let must_stay =
+        |strip: &Strip| !strip.is_idle() && (strip.is_subject || strip.folding == Folding::Never);
+    // Latency gives way first, because its figures say most without a plot.
+    let mut foldable: Vec<usize> =
+        (0..strips.len()).rev().filter(|index| !must_stay(&strips[*index])).collect();
+    ringside_sorted::sort_few_by_key(&mut foldable, |index| strips[*index].percentile.is_none());
+    for index in foldable.into_iter().filter(|_| free > 0.0 && strips.iter().any(must_stay)) {
+        if free < LEAST_PLOT * weights.iter().sum::<f64>() {
+            weights[index] = 0.0;
         }
     }
     let total: f64 = weights.iter().sum();

@@ -1,0 +1,146 @@
+//! The layout of "After a write" under traffic: a row for each write's window, above the staleness curve.
+
+use ringside_lab::axis::{Axis, Scale, Tick, Unit};
+use ringside_lab::format::configured_duration_ms;
+use ringside_lab::plot::Plot;
+use ringside_lab::staleness::windows::ReadAfterWrite;
+use ringside_language::{count, text};
+
+use super::{Chart, Field, Form, GAP, Ink, LINE, Trace};
+use crate::drawing::Point;
+use crate::drawing::scene::{Align, Rect, Size, Text, TextStyle};
+use crate::views::staleness::{StalenessMessage, WindowPlot};
+
+/// The share of the height that the windows take.
+const UPPER_SHARE: f64 = 0.56;
+const AREA_OPACITY: f64 = 0.26;
+const FRESH: Form = Form::Dots(2.2);
+const STALE: Form = Form::Dots(5.0);
+
+impl Chart {
+    pub fn of_windows(
+        upper: &WindowPlot,
+        plot: &Plot,
+        legend: &[String],
+        description: &str,
+        size: Size,
+    ) -> Self {
+        let mut chart = Self::new(size);
+        let height = UPPER_SHARE * size.height;
+        chart.windows(upper, height);
+        // A small plot has room only for the names of the line and the dots.
+        let is_small = size.height - height < 11.0 * LINE || size.width < 30.0 * LINE;
+        let legend = if is_small { &legend[..legend.len().min(2)] } else { legend };
+        chart.with_plot(plot, legend, description, height)
+    }
+
+    fn windows(&mut self, plot: &WindowPlot, height: f64) {
+        let WindowPlot { windows, axis_ms, .. } = plot;
+        let tick = |fifth: u8| {
+            let value = axis_ms * f64::from(fifth) / 5.0;
+            Tick {
+                value,
+                text: if fifth == 0 {
+                    text!("ok").to_owned()
+                } else {
+                    configured_duration_ms(value)
+                },
+            }
+        };
+        let time = Axis {
+            name: String::new(),
+            scale: Scale::Linear,
+            unit: Unit::Ms,
+            from: 0.0,
+            to: *axis_ms,
+            ticks: (0..=5).map(tick).collect(),
+        };
+        let title = count!(windows.lengths.len() as u64, "The last # write", "The last # writes");
+        self.scene
+            .text(Text::note(Point::new(1.0, LINE / 2.0), &title).strong().aligned(Align::Start));
+        let top = self.window_legend(TextStyle::StrongNote.width(&title)) + LINE;
+        let names = [text!("shortest"), text!("longest")];
+        let left =
+            names.iter().map(|name| TextStyle::Note.width(name)).fold(0.0, f64::max) + 2.0 * GAP;
+        let field = Field {
+            across: &time,
+            up: &time,
+            left,
+            right: self.scene.size.width - 2.0 * LINE,
+            top,
+            bottom: height - 2.0 * LINE,
+            stretch: None,
+        };
+        for (name, y) in names.into_iter().zip([field.top + GAP, field.bottom - GAP]) {
+            self.scene.try_text(Text::note(Point::new(1.0, y), name).aligned(Align::Start));
+        }
+        self.ticks_below(&field);
+        let y = |row: f64| {
+            field.top + (field.bottom - field.top) * row / windows.lengths.len().max(1) as f64
+        };
+        let edge = [field.bottom, field.top].map(|y| Point::new(left, y));
+        let mut outline = edge.to_vec();
+        for (length, row) in windows.lengths.iter().zip(0..) {
+            let on_axis = length.filter(|length| length.as_ms() <= *axis_ms);
+            let x = on_axis.map_or(self.scene.size.width, |length| field.x(length.as_ms()));
+            outline.extend([row, row + 1].map(|row| Point::new(x, y(f64::from(row)))));
+        }
+        self.traces.push(Trace {
+            ink: Ink::Bad,
+            opacity: AREA_OPACITY,
+            form: Form::Area,
+            points: outline,
+        });
+        self.trace(Ink::Data, Form::Dashed(2.0), edge.into());
+        // A stale read beyond the axis stands in the margin.
+        let place = |read: &ReadAfterWrite| {
+            let ms = read.delay.as_ms();
+            Point::new(
+                if ms > *axis_ms { field.right + LINE } else { field.x(ms) },
+                y(read.row as f64 + 0.5),
+            )
+        };
+        let fresh =
+            windows.reads.iter().filter(|read| !read.is_stale && read.delay.as_ms() <= *axis_ms);
+        let stale = windows.reads.iter().filter(|read| read.is_stale);
+        self.traces.push(Trace {
+            ink: Ink::Muted,
+            opacity: 0.6,
+            form: FRESH,
+            points: fresh.map(place).collect(),
+        });
+        self.trace(Ink::Bad, STALE, stale.clone().map(place).collect());
+        self.examples.extend(stale.map(|read| {
+            (Rect::square(place(read), 24.0), StalenessMessage::ShowRead(read.request))
+        }));
+        self.scene.describe(&text!(
+            "{title}: {number} with a window. Stale reads after them: {stale}.",
+            number = windows.nonempty().len(),
+            stale = self.examples.len()
+        ));
+    }
+
+    /// Explains the area and the dots, beside the title or below it. Returns the height of that line.
+    fn window_legend(&mut self, title_width: f64) -> f64 {
+        let entries = [
+            (text!("a replica lacks it"), Ink::Bad, Form::Area),
+            (text!("fresh read"), Ink::Muted, FRESH),
+            (text!("stale read" in "legend"), Ink::Bad, STALE),
+        ];
+        let width = |name: &str| TextStyle::Note.width(name) + LINE + GAP;
+        let mut x = (self.scene.size.width
+            - entries.iter().map(|(name, ..)| width(name)).sum::<f64>())
+        .max(0.0);
+        let y = LINE * if x > title_width + GAP { 0.5 } else { 1.5 };
+        for (name, ink, form) in entries {
+            if form == Form::Area {
+                self.fill(ink, AREA_OPACITY, [x, x + 14.0], [y - 7.0, y + 7.0]);
+            } else {
+                self.trace(ink, form, vec![Point::new(x + 7.0, y)]);
+            }
+            self.scene.try_text(Text::note(Point::new(x + LINE, y), name).aligned(Align::Start));
+            x += width(name);
+        }
+        y
+    }
+}

@@ -1,0 +1,146 @@
+//! The laws of the inconsistency window: what is drawn agrees with the oracle and the disks of a second run.
+
+use ringside_lab::Anomaly;
+use ringside_lab::format::{rough_share_of, wait};
+use ringside_lab::staleness::one_write::{Fate, OneWrite, stale_replicas};
+use ringside_lab::staleness::windows::Windows;
+use ringside_lab::{Duration, Instant, Lab};
+use ringside_viewer::ViewFrame;
+use ringside_viewer::views::staleness::picture::Chart;
+
+use super::captions::parts;
+use super::charts::SIZES;
+use crate::harness::Tab;
+use crate::pictures::{assert_no_text_is_hidden, scene_texts};
+
+/// Checks the chart "One write", if it is open.
+pub(crate) fn check_one_write(tab: &Tab) {
+    let model = tab.model();
+    let (ViewFrame::OneWrite(Some(chart)), None) = (&model.snapshot.view_frame, &model.seeking)
+    else {
+        return;
+    };
+    let write = &chart.write;
+    for size in SIZES {
+        let scene = Chart::of_one_write(Some(chart), &model.snapshot.value_marks, size).scene;
+        assert_no_text_is_hidden(&scene, "One write");
+        let texts = scene_texts(&scene);
+        let window = write
+            .window()
+            .filter(|[ok, closed]| ok < closed)
+            .map(|[ok, closed]| wait(closed.since(ok)));
+        let age =
+            write.read.as_ref().and_then(|read| read.age).map(|age| format!("age {}", wait(age)));
+        for figure in window.into_iter().chain(age) {
+            assert!(
+                texts.iter().any(|text| text.contains(&figure)),
+                "{figure} is not among {texts:?}"
+            );
+        }
+    }
+    if !model.playing && model.snapshot.replay_progress.is_none() {
+        check_against_a_second_run(tab.viewer.lab(), write);
+    }
+}
+
+fn check_against_a_second_run(lab: &Lab, write: &OneWrite) {
+    let reads = || write.read.iter().chain(&write.other_reads);
+    let changes = write.lanes.iter().flat_map(|lane| &lane.segments).map(|segment| segment.from);
+    let mut moments: Vec<Instant> = changes
+        .chain(write.window().into_iter().flatten())
+        .chain(reads().filter_map(|read| read.ended))
+        .flat_map(|at| [Instant::from_us(at.as_us().saturating_sub(1)), at])
+        .filter(|at| (write.began..=write.until).contains(at))
+        .collect();
+    moments.sort();
+    moments.dedup();
+    let mut second = lab.at_start();
+    for at in moments {
+        second.advance_to(at);
+        // The present moment may have more events to come.
+        let run = if at == lab.now() { lab } else { &second };
+        check_moment(run, write, at);
+        for read in reads().filter(|read| read.ended == Some(at)) {
+            assert_eq!(
+                read.age,
+                run.anomalies(read.request).iter().find_map(Anomaly::age),
+                "{read:?}"
+            );
+        }
+    }
+    if let Some(read) = write.read.as_ref().filter(|read| read.age.is_some()) {
+        assert_eq!(
+            read.age,
+            write.ended.map(|ok| read.began.since(ok)),
+            "the age counts from the ok"
+        );
+    }
+}
+
+fn check_moment(run: &Lab, write: &OneWrite, at: Instant) {
+    let key = run.key(&write.key);
+    let mut lacking = Vec::new();
+    for node in
+        run.cluster().nodes().filter(|node| run.cluster().preference_list(&key).contains(&node.id))
+    {
+        let lane =
+            write.lanes.iter().find(|lane| lane.node == node.id).expect("each replica has a lane");
+        let versions = node.disk.get(&key).cloned().unwrap_or_default();
+        let values: Vec<Option<String>> = versions
+            .iter()
+            .map(|version| Some(version.value.as_ref()?.as_str().to_owned()))
+            .collect();
+        assert_eq!(lane.at(at).values, values, "{} at {at:?}", node.id);
+        lacking.extend((!lane.at(at).has_write).then_some(node.id));
+    }
+    let Some([ok, closed]) = write.window().filter(|_| !matches!(write.fate, Fate::Lost(_))) else {
+        return;
+    };
+    if at >= ok && (at < closed || write.fate == Fate::Open) {
+        let stale = stale_replicas(run, &write.key);
+        assert!(
+            !lacking.is_empty() && lacking.iter().all(|node| stale.contains(node)),
+            "at {at:?}, {lacking:?} lack it and {stale:?} are stale: {write:?}"
+        );
+    } else if at == closed && run.interventions().all(|entry| entry.at != at) {
+        assert_eq!(lacking, [], "{write:?}");
+    }
+}
+
+pub(super) fn of_one_write(text: &str, write: Option<&OneWrite>) -> Option<bool> {
+    let Some(write) = write else {
+        return (text.starts_with("No write of") || text.starts_with("Replaying")).then_some(true);
+    };
+    let window = write.window().map(|[ok, closed]| closed.since(ok));
+    let time = window.map(wait).unwrap_or_default();
+    let has_closed = matches!(write.fate, Fate::Converged(_));
+    let age = write.read.as_ref().and_then(|read| read.age);
+    let is_inside = write.read.as_ref().zip(write.window()).is_some_and(|(read, [ok, closed])| {
+        read.began >= ok && (read.began < closed || write.fate == Fate::Open)
+    });
+    let claims = [
+        ("A stale read: it began", is_inside && age.is_some_and(|age| text.contains(&wait(age)))),
+        ("A stale read, although", !is_inside && age.is_some()),
+        ("but it is fresh", is_inside && age.is_none()),
+        ("has been open for", write.fate == Fate::Open && text.contains(&time)),
+        ("window closed after", has_closed && text.contains(&time)),
+        ("closed the window after", has_closed && text.contains(&time)),
+        ("has no inconsistency window", has_closed && window == Some(Duration::ZERO)),
+        ("has no ok yet", write.ended.is_none()),
+        ("The write failed", write.fate == Fate::Failed),
+        ("The write was lost", matches!(write.fate, Fate::Lost(_))),
+    ];
+    claims.into_iter().filter(|(words, _)| text.contains(words)).map(|(_, is_true)| is_true).min()
+}
+
+pub(super) fn of_windows(text: &str, windows: &Windows) -> Option<bool> {
+    let count = windows.lengths.iter().filter(|length| **length != Some(Duration::ZERO)).count();
+    Some(if text.ends_with("no write leaves a window.") {
+        count == 0
+    } else if text.starts_with("No read is stale") {
+        windows.reads.iter().all(|read| !read.is_stale)
+    } else {
+        let [_, share, _] = parts(text, "*: * of the writes leave a window*.")?;
+        share == rough_share_of(count as u64, windows.lengths.len() as u64)
+    })
+}
