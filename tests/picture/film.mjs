@@ -61,8 +61,8 @@ await headless(async (browser, baseURL) => {
   await expect.poll(() => page.clock.runFor(20).then(() => ringside.ring.isVisible())).toBe(true);
   await filmUntil('a stale value');
   await click('tab', 'Staleness');
-  await click('button', 'Let the write travel on');
-  await filmUntil('The window closed');
+  await click('button', 'Play on');
+  await filmUntil('closed');
   await click('tab', 'Versions');
   await click('button', 'Make a conflict');
   await filmUntil('are concurrent');

@@ -225,6 +225,13 @@ impl Session {
             Offer::StartReads => self.set_traffic(Workload { on: true, ..usual_traffic() }),
             Offer::ShowNodes => self.layout.show_chart(StalenessChart::Nodes, ChartChooser::User),
             Offer::ShowStaleRead => return self.post(StalenessMessage::ShowStaleRead),
+            Offer::ShowWindows => {
+                self.layout.show_chart(StalenessChart::AfterWrite, ChartChooser::User);
+                if !self.lab().workload().on {
+                    self.switch_traffic(true);
+                }
+                self.set_playing(true);
+            }
             Offer::PlayOn => return self.play_without_script(),
             Offer::BackToChart => return self.post(StalenessMessage::Back),
             Offer::Explain(read) => return self.post(StalenessMessage::Explain(read)),

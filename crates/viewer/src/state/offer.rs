@@ -71,6 +71,8 @@ pub enum Offer {
     BackToChart,
     /// Plays on while a write is on its way.
     PlayOn,
+    /// Opens "After a write" under traffic.
+    ShowWindows,
     /// Opens "Why?" for the read in "One write".
     Explain(RequestId),
     /// Opens the periods and rates of the repairs, beside that table.
@@ -135,7 +137,8 @@ impl Offer {
             Self::ShowTrees => text!("Show the Merkle trees"),
             Self::ShowNodes => text!("Show the nodes"),
             Self::ShowStaleRead => text!("Show a stale read"),
-            Self::PlayOn => text!("Let the write travel on"),
+            Self::PlayOn => text!("Play on"),
+            Self::ShowWindows => text!("What do R and W change?"),
             Self::BackToChart => text!("Back to the chart"),
             Self::Explain(_) => text!("Why?"),
             Self::TuneRepairs => text!("Tune the repairs"),

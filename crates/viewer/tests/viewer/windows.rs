@@ -42,7 +42,7 @@ fn the_stale_read_of_the_opening_lies_in_its_window() {
     tab.take(Offer::PlayOn);
     tab.wait_ms(15_000);
     assert_eq!(shown_write(&mut tab).request, write.request);
-    assert_says(tab.caption(), "when the write reached C");
+    assert_says(tab.caption(), "Read repair closed the window");
     tab.send(Message::SwitchTraffic(true));
     assert_eq!(tab.model().layout.staleness_chart, StalenessChart::OverTime);
 }
@@ -210,4 +210,8 @@ fn each_red_dot_and_the_offer_lead_to_a_stale_read() {
     tab.take(Offer::ShowStaleRead);
     assert!(matches!(shown_write(&mut tab).fate, Fate::Converged(_)));
     assert_says(tab.caption(), "A stale read");
+    tab.take(Offer::ShowWindows);
+    assert!(
+        tab.model().playing && tab.model().layout.staleness_chart == StalenessChart::AfterWrite
+    );
 }

@@ -67,13 +67,13 @@ impl WindowPlot {
         let stale = inside.clone().filter(|read| read.is_stale).count();
         let is_fresh = frame.read_guarantee.strength() != Strength::Absent
             && reads.iter().all(|read| !read.is_stale);
+        let waiting = count!(w, "The ok waits for # replica.", "The ok waits for # replicas.");
         let detail = if nonempty.is_empty() {
-            text!("Each ok came after all replicas had the write.").to_owned()
+            format!("{waiting} {}", text!("Each ok came after all replicas had the write."))
         } else if is_fresh && r + w > n {
             text!("No read is stale: with R + W > N, each meets a replica that has the write.")
                 .to_owned()
         } else {
-            let waiting = count!(w, "The ok waits for # replica.", "The ok waits for # replicas.");
             format!(
                 "{waiting} {}",
                 text!("Reads inside a window: {stale} of {reads} stale.", reads = inside.count())

@@ -55,14 +55,10 @@ pub(super) fn finding(lab: &Lab, write: &OneWrite) -> Finding {
         ),
         None => return of_window,
     };
-    let quorum = lab.cluster().quorum();
-    let fresh_r = quorum.n() - quorum.w() + 1;
-    let larger_r =
-        (read.age.is_some() && quorum.r() < fresh_r).then_some(Offer::ChangeR(quorum.r(), fresh_r));
     let detail: Vec<String> = reason.into_iter().chain([of_window.caption.headline]).collect();
     Finding {
         caption: Caption::new(headline, detail.join(" ")),
-        offer: of_window.offer.or(larger_r),
+        offer: of_window.offer.or(Some(Offer::ShowWindows)),
     }
 }
 
