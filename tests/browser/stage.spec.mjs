@@ -32,8 +32,9 @@ function smallTexts(least) {
 /** The height of the smallest capital among the names of the nodes, in pixels. */
 function capital() {
   const context = document.createElement('canvas').getContext('2d');
-  // A node's group has its disc and one letter. A vote has a letter too, but in a box.
-  const names = [...document.querySelectorAll('.ring g:has(> circle)')].filter((group) => /^[A-E]$/.test(group.textContent));
+  // A node's group has its disc and one letter. A vote has a letter too, but no disc.
+  const isRound = (shape) => shape.getBBox().width > 30 && shape.getBBox().width === shape.getBBox().height;
+  const names = [...document.querySelectorAll('.ring g')].filter((group) => /^[A-E]$/.test(group.textContent) && isRound(group.firstChild));
   if (names.length !== 5) throw new Error(`${names.length} nodes have a name.`);
   const heights = names.map((group) => group.querySelector('text')).map((name) => {
     const { fontWeight, fontSize, fontFamily } = getComputedStyle(name);

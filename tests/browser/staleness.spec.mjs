@@ -57,9 +57,12 @@ test('traffic starts at a click, and a partition shows in the live chart', async
 });
 
 test('a click on the stale reads opens one in its window, and the keyboard leads there and back', async ({ page }) => {
-  const ringside = await openScenario(page, 'A partition');
+  await page.goto('./');
+  const ringside = new Ringside(page);
   await ringside.look('Staleness');
-  await ringside.click('Over time');
+  await ringside.click('Decrease W');
+  await ringside.switch('Traffic').click();
+  await ringside.pause();
   await runTo(page, 8);
   const window = figure(page, 'One write').getByRole('img');
   for (const open of [() => page.locator('.stale-examples').click(), () => ringside.button('Show a stale read').press('Enter')]) {
@@ -220,7 +223,7 @@ test('a key opens the view, Escape closes it, and the focus follows', async ({ p
   await expect(shown('Staleness')).toBeFocused();
   await expect(page.getByRole('region', { name: 'The ring' })).toHaveCount(0);
   await expect(ringside.button('Start traffic')).toBeVisible();
-  await ringside.button('Details').focus();
+  await ringside.button('Over time').focus();
   await page.keyboard.press('Escape');
   await expect(shown('Ring')).toBeFocused();
   await expect(page.getByRole('region', { name: 'The ring' })).toBeVisible();

@@ -3,7 +3,7 @@
 //   node picture/film.mjs FILE
 //
 // One lecture on one run: the walk, a stale read with its window, a conflict, a Merkle exchange, and the windows as W
-// is raised. The page is the smallest that has the tiles, so that its letters can be read in the README.
+// is raised. The viewport is the smallest that has the tiles, so that its letters can be read in the README.
 import { writeFileSync } from 'node:fs';
 import { expect } from '@playwright/test';
 import gifenc from 'gifenc';

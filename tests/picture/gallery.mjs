@@ -49,7 +49,7 @@ async function exportCard(page, card) {
 }
 
 /** For each page of "How the store works", the number of its example's lines after which the picture is taken. */
-const EXAMPLES = { ring: 5, quorums: 6, 'vector-clocks': 3, repair: 6, 'merkle-trees': 18, gossip: 3, staleness: 7 };
+const EXAMPLES = { ring: 5, quorums: 6, 'vector-clocks': 3, repair: 6, 'merkle-trees': 18, gossip: 3, staleness: 5 };
 
 async function exportExample(page, name, lineCount) {
   const [, view, text] = readFileSync(join(folder, `docs/store/${name}.md`), 'utf8').match(/```ringside ([\w-]+)\n([^`]*)/);

@@ -23,6 +23,8 @@ struct Count {
     coordinated: BTreeSet<RequestId>,
     waits: Vec<Duration>,
     failed: u64,
+    gets: BTreeSet<RequestId>,
+    reads: u64,
     queued: BTreeSet<MessageId>,
     /// The writes of which the node is a replica.
     asked: BTreeMap<RequestId, Key>,
@@ -35,7 +37,10 @@ struct Count {
 impl Count {
     fn read(&mut self, me: NodeId, entry: &Entry) {
         match &entry.kind {
-            EntryKind::Invoked { request, .. } => _ = self.invoked.insert(*request, entry.at),
+            EntryKind::Invoked { request, operation, .. } => {
+                self.invoked.insert(*request, entry.at);
+                self.gets.extend((*operation == Operation::Get).then_some(*request));
+            }
             EntryKind::Sent { message, .. } if message.kind == MessageKind::Request => {
                 self.coordinated.remove(&message.request);
                 self.coordinated
@@ -45,6 +50,7 @@ impl Count {
                 self.acknowledged.extend(self.asked.remove(request).filter(|_| outcome.is_ok()));
                 if self.coordinated.remove(request) {
                     self.waits.push(entry.at.since(self.invoked[request]));
+                    self.reads += u64::from(outcome.is_ok() && self.gets.contains(request));
                     self.failed += u64::from(!outcome.is_ok());
                 }
             }
@@ -94,6 +100,9 @@ impl Count {
             requests: waits.len() as u64,
             requests_per_s: waits.len() as f64,
             failed: std::mem::take(&mut self.failed),
+            reads: std::mem::take(&mut self.reads),
+            // The quorums of these runs overlap.
+            stale_reads: 0,
             p99_ms: waits.iter().nth_back(waits.len() / 100).map(|wait| wait.as_ms()),
             stale_copies: self.acknowledged.difference(&self.held).count() as u64,
             gauges,

@@ -15,7 +15,7 @@ pub struct Term {
 }
 
 /// All terms, in the order of the course.
-pub static TERMS: [Term; 56] = [
+pub static TERMS: [Term; 57] = [
     Term {
         lesson: Some("replicas"),
         forms: label!("node*"),
@@ -71,6 +71,13 @@ pub static TERMS: [Term; 56] = [
         forms: label!("stale*"),
         meaning: label!(
             "A read that misses a newer write that was confirmed before the read began. A replica is stale if it lacks a confirmed write."
+        ),
+    },
+    Term {
+        lesson: Some("stale"),
+        forms: label!("inconsistency window*"),
+        meaning: label!(
+            "The time from the confirmation of a write until all its replicas have it."
         ),
     },
     Term {

@@ -184,19 +184,12 @@ impl Session {
                 _ = self.execute_user_command(Command::Quorum { n: quorum.n(), r: quorum.r(), w });
             }
             Offer::Use(choice) => _ = self.execute_user_command(choice.command()),
-            Offer::WatchLive => self.watch_live(),
+            Offer::WatchLive => self.watch_live(StalenessChart::OverTime),
             Offer::ChangeSlos => self.show_settings(Some(SettingsGroup::Slos)),
             Offer::BackToOwnRun => return self.post(RunMessage::Undo),
             Offer::RewindWithW(w) => self.repeat_with_w(w),
             Offer::Write => self.send_offered_write(None),
-            Offer::WriteAsBen => {
-                let form = RequestForm {
-                    person: Person::SECOND,
-                    through: None,
-                    ..self.offered_form(None)
-                };
-                self.send_form(&form, Verb::Put);
-            }
+            Offer::WriteAsBen => self.write_as_ben(),
             Offer::WriteThrough(node) => self.send_offered_write(Some(node)),
             Offer::Read => self.send_request(Verb::Get, None),
             Offer::ReadFrom(node) => self.send_request(Verb::Get, Some(node)),
@@ -225,13 +218,7 @@ impl Session {
             Offer::StartReads => self.set_traffic(Workload { on: true, ..usual_traffic() }),
             Offer::ShowNodes => self.layout.show_chart(StalenessChart::Nodes, ChartChooser::User),
             Offer::ShowStaleRead => return self.post(StalenessMessage::ShowStaleRead),
-            Offer::ShowWindows => {
-                self.layout.show_chart(StalenessChart::AfterWrite, ChartChooser::User);
-                if !self.lab().workload().on {
-                    self.switch_traffic(true);
-                }
-                self.set_playing(true);
-            }
+            Offer::ShowWindows => self.watch_live(StalenessChart::AfterWrite),
             Offer::PlayOn => return self.play_without_script(),
             Offer::BackToChart => return self.post(StalenessMessage::Back),
             Offer::Explain(read) => return self.post(StalenessMessage::Explain(read)),
@@ -250,8 +237,13 @@ impl Session {
         }
     }
 
-    fn watch_live(&mut self) {
-        self.layout.staleness_chart = StalenessChart::OverTime;
+    fn write_as_ben(&mut self) {
+        let form = RequestForm { person: Person::SECOND, through: None, ..self.offered_form(None) };
+        self.send_form(&form, Verb::Put);
+    }
+
+    fn watch_live(&mut self, chart: StalenessChart) {
+        self.layout.show_chart(chart, ChartChooser::Name);
         self.show_view(ViewKind::Staleness);
         if !present_traffic(self.lab()).on {
             self.switch_traffic(true);

@@ -12,7 +12,6 @@ use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::timeline_position::quorum_labels;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::views::staleness::picture::Chart;
 use ringside_viewer::views::staleness::strips::Mark;
 use ringside_viewer::views::staleness::{NodeColumn, NodeTable};
 use ringside_viewer::{LayoutMessage, Mechanism, Message, TimeMessage, ViewFrame};

@@ -72,6 +72,7 @@ mod tests {
         let version = |value: &&str| VersionFrame {
             dot: "A1".to_owned(),
             past: "[]".to_owned(),
+            has_past: false,
             value: Some((*value).to_owned()),
         };
         values.iter().map(version).collect()

@@ -169,7 +169,8 @@ fn message(
             aria-label={name.clone()} title={name} aria-expanded={has_menu.to_string()}
             tabindex={(props.playing && !is_held).then_some("-1")} disabled={props.is_read_only} {onpointerdown}
             {onmousedown} {onclick}>
-            { &placed.word }{ for placed.values.iter().map(|value| value_mark(value)) }
+            { for (!matches!(placed.look, MessageLook::Clear)).then_some(&placed.word) }
+            { for placed.values.iter().map(|value| value_mark(value)) }
             if placed.look == MessageLook::Acknowledgement {
                 <span aria-hidden="true">{ "\u{2713}" }</span>
             }

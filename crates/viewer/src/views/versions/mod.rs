@@ -192,7 +192,7 @@ impl Feature for Versions {
             }
             VersionsMessage::MakeConflict => make_conflict(session),
             VersionsMessage::Replay => {
-                self.shown.is_replay_wanted = !session.environment.reduced_motion
+                self.shown.is_replay_wanted = !session.environment.reduced_motion;
             }
         }
     }

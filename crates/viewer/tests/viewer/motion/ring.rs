@@ -11,6 +11,7 @@ use ringside_viewer::state::motion::Motion;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::ring::picture::MessageLook;
 
 use super::{assert_appear_in_order, film, first, motion};
 use crate::harness::{A, B, Tab};
@@ -92,8 +93,11 @@ fn count_carried_dots(tab: &mut Tab) -> usize {
         let layer = moving_layer_of(&tab.viewer, &tab.scene());
         let loads =
             layer.shapes.split(|shape| matches!(shape, Shape::Box(Paint::Sheet, ..))).skip(1);
-        for (message, dots) in
-            layer.messages.iter().filter(|message| message.word.is_empty()).zip(loads)
+        for (message, dots) in layer
+            .messages
+            .iter()
+            .filter(|message| matches!(message.look, MessageLook::Clear))
+            .zip(loads)
         {
             count += if seen.insert(message.flight.id) { dots.len() } else { 0 };
         }

@@ -272,6 +272,7 @@ fn a_new_request_is_in_the_caption(before: &Before, action: &Action, tab: &Tab) 
                 | ViewFrame::States(_)
                 | ViewFrame::Merkle(_)
                 | ViewFrame::Gossip(_)
+                | ViewFrame::OneWrite(Some(_))
         );
         if has_idea && !has_failed {
             assert_eq!(caption.headline, snapshot.caption.headline);

@@ -148,7 +148,6 @@ pub(crate) fn carry_keys(layer: &mut MovingLayer, layout: &RingLayout, lab: &Lab
         let dots = Rect::new(centre, width, height);
         message.area = dots.grown(5.0);
         message.look = MessageLook::Clear;
-        message.word.clear();
         layer.shapes.push(Shape::Box(Paint::Sheet, message.area, 12.5));
         for (index, turn) in turns.into_iter().enumerate() {
             let [x, y] = [index % DOTS_PER_ROW, index / DOTS_PER_ROW]

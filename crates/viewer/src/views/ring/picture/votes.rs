@@ -27,6 +27,8 @@ const TIME_WIDTH: f64 = 57.0;
 
 /// The way of a vote from the coordinator to its slot.
 const FLIGHT: Beat = Beat::new(0.0, 390.0);
+/// On a longer way, a vote would be too fast to follow.
+const LONGEST_FLIGHT: f64 = 440.0;
 /// The time in which the quorum is lit, from the arrival of the deciding vote at the coordinator.
 const LIGHT: Beat = Beat::new(FLIGHT.end_ms(), 950.0);
 
@@ -284,7 +286,9 @@ impl RingPicture<'_> {
         self.begin_group(&format!("vote of {}", vote.node), centre);
         self.draw_vote(vote, slot, is_counted);
         if let Some((flight, node)) = flight.zip(self.layout.node(ballot.coordinator)) {
-            let start = node.disc.centre.stepped(centre, node.outline().radius);
+            let head_start =
+                (node.disc.centre.distance(centre) - LONGEST_FLIGHT).max(node.outline().radius);
+            let start = node.disc.centre.stepped(centre, head_start);
             self.scene.add_move(Move::slide(start, centre), flight);
             self.scene.add_move(Move::ScaleFrom(1.3), flight);
         }

@@ -36,25 +36,7 @@ impl Chart {
 
     fn windows(&mut self, plot: &WindowPlot, height: f64) {
         let WindowPlot { windows, axis_ms, .. } = plot;
-        let tick = |fifth: u8| {
-            let value = axis_ms * f64::from(fifth) / 5.0;
-            Tick {
-                value,
-                text: if fifth == 0 {
-                    text!("ok").to_owned()
-                } else {
-                    configured_duration_ms(value)
-                },
-            }
-        };
-        let time = Axis {
-            name: String::new(),
-            scale: Scale::Linear,
-            unit: Unit::Ms,
-            from: 0.0,
-            to: *axis_ms,
-            ticks: (0..=5).map(tick).collect(),
-        };
+        let time = time_axis(*axis_ms);
         let title = count!(windows.lengths.len() as u64, "The last # write", "The last # writes");
         self.scene
             .text(Text::note(Point::new(1.0, LINE / 2.0), &title).strong().aligned(Align::Start));
@@ -142,5 +124,23 @@ impl Chart {
             x += width(name);
         }
         y
+    }
+}
+
+fn time_axis(axis_ms: f64) -> Axis {
+    let tick = |fifth: u8| {
+        let value = axis_ms * f64::from(fifth) / 5.0;
+        Tick {
+            value,
+            text: if fifth == 0 { text!("ok").to_owned() } else { configured_duration_ms(value) },
+        }
+    };
+    Axis {
+        name: String::new(),
+        scale: Scale::Linear,
+        unit: Unit::Ms,
+        from: 0.0,
+        to: axis_ms,
+        ticks: (0..=5).map(tick).collect(),
     }
 }
