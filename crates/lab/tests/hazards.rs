@@ -240,3 +240,16 @@ fn a_write_is_lost_with_its_last_holder_unless_that_node_can_hand_it_over() {
         assert_eq!(lab.measured().convergence_ms.lost, lost, "{steps}");
     }
 }
+
+#[test]
+fn a_held_write_of_a_register_breaks_only_guarantees_that_were_withdrawn() {
+    let links = include_str!("held_register_writes.txt").lines();
+    for (link, invariant) in links.zip([Invariant::ReadYourWrites, Invariant::Linearizable]) {
+        let (mut lab, end) = Lab::open_link(link).expect("a link");
+        lab.advance_to(end);
+        let statuses = invariants(&lab, lab.verdict("k0").as_ref());
+        let status =
+            statuses.iter().find(|status| status.invariant == invariant).expect("a status");
+        assert!(matches!(status.coverage, Some(Coverage::Withdrawn { .. })), "{status:?}");
+    }
+}

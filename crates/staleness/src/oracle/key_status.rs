@@ -154,8 +154,9 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
     pub fn has_hidden_write(&self) -> bool {
         // An older version can also win after the write has converged, if a former replica hands it back.
         let history = &self.state.history;
-        let began_at = history.invoked_at_by_number(history.acknowledged_count());
-        let is_older = |write| history.known_at(write).is_some_and(|at| Some(at) < began_at);
+        // A delayed write is acknowledged last, although others have begun after it.
+        let began_at = history.latest_invoked_at;
+        let is_older = |write| history.known_at(write).is_some_and(|at| at < began_at);
         let mut held = self.state.replicas().flat_map(|(_, versions, _)| S::writes(versions));
         self.state.has_hidden_write || (self.is_held() && held.all(is_older))
     }

@@ -80,7 +80,7 @@ pub(super) struct WriteHistory<S: StoreModel> {
     /// The time at which the very first write was acknowledged.
     first_acknowledged_at: u64,
     /// The latest invocation time among the acknowledged writes.
-    latest_invoked_at: u64,
+    pub(super) latest_invoked_at: u64,
     /// The versions that clients read before their writes were acknowledged, each with the time of the first such read.
     read_before_ack: VersionTimes<S::Write>,
     /// The *announced* writes: a coordinator has accepted them, but they are not acknowledged yet. Each has the time of

@@ -1,6 +1,6 @@
 //! Looks up whether an invariant was guaranteed when it broke. The app, the command line and the swarm all ask here.
 
-use ringside_store::Instant;
+use ringside_store::{Instant, Operation};
 
 use super::table::{KeyKind, why_not_guaranteed};
 use super::{Invariant, Violation, why_key_lacks};
@@ -22,8 +22,42 @@ pub enum Coverage {
     Given,
 }
 
-/// Examines the periods from the start of the offending operation until the violation.
+/// Finds out whether an invariant was guaranteed for the operations that have broken it.
 pub fn audit(lab: &Lab, invariant: Invariant, violation: &Violation) -> Coverage {
+    match audit_operation(lab, invariant, violation) {
+        Coverage::Given if invariant == Invariant::Linearizable => {
+            audit_earlier_reads(lab, violation).unwrap_or(Coverage::Given)
+        }
+        coverage => coverage,
+    }
+}
+
+/// A read without the guarantee can return the loser of two concurrent writes. Some order explains that, until a later
+/// read rightly returns the winner. The earlier read is then at fault.
+fn audit_earlier_reads(lab: &Lab, violation: &Violation) -> Option<Coverage> {
+    let key = violation.key.as_deref()?;
+    let witness = lab.verdict(key)?.witness?;
+    lab.observers.histories.with_history(&lab.key(key), |history| {
+        let mut reads = history.operations.iter().filter(|read| {
+            read.operation == Operation::Get
+                && read.entry_number < violation.entry
+                && witness.operations.iter().any(|other| other.request == read.request)
+        });
+        reads.find_map(|read| {
+            let earlier = Violation {
+                at: read.returned?,
+                entry: read.entry_number,
+                request: Some(read.request),
+                ..violation.clone()
+            };
+            Some(audit_operation(lab, Invariant::Linearizable, &earlier))
+                .filter(|coverage| *coverage != Coverage::Given)
+        })
+    })?
+}
+
+/// Examines the periods from the start of the offending operation until the violation.
+fn audit_operation(lab: &Lab, invariant: Invariant, violation: &Violation) -> Coverage {
     let key = violation.key.as_deref().filter(|_| invariant.is_per_key());
     let periods = &lab.hazards.periods;
     // The oracle finds a loss just before the journal has its cause.
