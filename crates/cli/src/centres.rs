@@ -118,7 +118,9 @@ impl Centres {
             Clients::Anywhere => pbs::Clients::Anywhere,
             Clients::SameCentre => pbs::Clients::SameRegion,
         };
-        wars.with_clients(clients).with_levels(self.read_level, self.write_level)
+        wars.preferring_own_region(!self.replicas.is_empty())
+            .with_clients(clients)
+            .with_levels(self.read_level, self.write_level)
     }
 
     /// Returns N, R and W as text, with the levels where there is no R or W, such as

@@ -40,6 +40,14 @@ impl CoordinatorSite {
         (self.own_mask != 0).then(|| self.own_mask.trailing_zeros() as usize)
     }
 
+    /// Notes that two replicas have swapped their indices.
+    pub(super) fn swap(&mut self, [one, other]: [usize; 2]) {
+        for mask in [&mut self.own_mask, &mut self.same_region_mask] {
+            let differs = (*mask >> one ^ *mask >> other) & 1;
+            *mask ^= differs << one | differs << other;
+        }
+    }
+
     /// Returns the delay of a message between the coordinator and `replica`: zero if the replica is the coordinator,
     /// `same_region_ms` if both are in the same region, and `same_region_ms + remote_ms` otherwise.
     #[inline]

@@ -68,6 +68,7 @@ pub(super) struct Trials {
     r: usize,
     w: usize,
     reads_to: ReadsTo,
+    prefers_own_region: bool,
     /// The number of replicas that a read asks. Replicas are interchangeable, so the read asks the first `asked_count`
     /// replicas. If answers are counted by region, this number is N, because the replicas to ask then differ between
     /// trials.
@@ -105,6 +106,7 @@ impl Trials {
             r: usize::from(wars.r()),
             w: usize::from(wars.w()),
             reads_to: wars.reads_to(),
+            prefers_own_region: wars.prefers_own_region,
             asked_count: usize::from(match wars.reads_to() {
                 ReadsTo::Quorum if !wars.counts_by_data_centre() => wars.r(),
                 ReadsTo::All | ReadsTo::Quorum => wars.n(),
@@ -135,7 +137,7 @@ impl Trials {
             let sites = self.topology.affects_results().then(|| self.draw_sites(first_ordinal));
             self.draw_legs(first_ordinal, sites.as_deref(), &mut acks, &mut answers);
             if let Some(sites) = sites.filter(|_| self.asked_count < self.n) {
-                move_coordinator_first(&mut answers, &read_coordinator_indices(&sites));
+                self.move_nearest_first(&mut answers, sites.iter().map(|[_, reader]| *reader));
             }
             let [write_ms] = sort_smallest(&mut acks, self.w);
             let asked_answers = &mut answers[..self.asked_count];
@@ -172,14 +174,14 @@ impl Trials {
         for first_ordinal in ordinals.clone().step_by(BLOCK_LEN) {
             let sites = self.topology.affects_results().then(|| self.draw_sites(first_ordinal));
             self.draw_legs(first_ordinal, sites.as_deref(), &mut acks, &mut answers);
-            let mut read_coordinators =
-                sites.as_deref().map(read_coordinator_indices).unwrap_or_default();
+            let mut readers: Vec<CoordinatorSite> =
+                sites.iter().flatten().map(|[_, reader]| *reader).collect();
             if up_count < self.n && self.topology.distinguishes_replicas() {
                 self.take_replicas_down(
                     first_ordinal,
                     up_count,
                     sites.as_deref(),
-                    &mut read_coordinators,
+                    &mut readers,
                     &mut acks,
                     &mut answers,
                 );
@@ -189,7 +191,7 @@ impl Trials {
             sort_smallest(writes, up_count);
             match self.reads_to {
                 ReadsTo::All => _ = sort_smallest(reads, up_count),
-                ReadsTo::Quorum => move_coordinator_first(reads, &read_coordinators),
+                ReadsTo::Quorum => self.move_nearest_first(reads, readers.into_iter()),
             }
             // A read takes as long as its slowest answer, and is fresh if any of its answers is fresh. So compute the
             // running maximum of the latencies and the running minimum of the gaps. `reads[r - 1]` then has the result
@@ -210,13 +212,13 @@ impl Trials {
 
     /// Chooses at random which replicas are down in each trial, and moves them behind the first `up_count` replicas.
     /// This is needed only if replicas differ by region or can coordinate. A coordinator is taken down only if no other
-    /// replica is left to choose. The indices in `read_coordinators` are updated when their replicas move.
+    /// replica is left to choose. The sites in `readers` are updated when their replicas move.
     fn take_replicas_down(
         &self,
         first_ordinal: u32,
         up_count: usize,
         sites: Option<&[[CoordinatorSite; 2]]>,
-        read_coordinators: &mut [Option<usize>],
+        readers: &mut [CoordinatorSite],
         acks: &mut [[Column; 1]],
         answers: &mut [[Column; 2]],
     ) {
@@ -247,12 +249,32 @@ impl Trials {
                 if chosen < last {
                     swap_replicas(acks, [chosen, last], trial_index);
                     swap_replicas(answers, [chosen, last], trial_index);
-                    if let Some(read_coordinator) = read_coordinators
-                        .get_mut(trial_index)
-                        .filter(|read_coordinator| **read_coordinator == Some(last))
-                    {
-                        *read_coordinator = Some(chosen);
+                    if let Some(reader) = readers.get_mut(trial_index) {
+                        reader.swap([chosen, last]);
                     }
+                }
+            }
+        }
+    }
+
+    /// Ranks a replica for a read that asks only a quorum. The coordinator always asks itself.
+    fn distance(&self, reader: CoordinatorSite, replica: usize) -> u8 {
+        let is_remote = self.prefers_own_region && reader.same_region_mask() >> replica & 1 == 0;
+        if reader.own_replica() == Some(replica) { 0 } else { 1 + u8::from(is_remote) }
+    }
+
+    /// Sorts the answers of each trial by [`Self::distance`], and keeps the ring's order among equals.
+    fn move_nearest_first(
+        &self,
+        answers: &mut [[Column; 2]],
+        readers: impl Iterator<Item = CoordinatorSite>,
+    ) {
+        for (trial_index, mut reader) in readers.enumerate() {
+            for mut place in 1..answers.len() {
+                while place > 0 && self.distance(reader, place) < self.distance(reader, place - 1) {
+                    swap_replicas(answers, [place - 1, place], trial_index);
+                    reader.swap([place - 1, place]);
+                    place -= 1;
                 }
             }
         }
@@ -321,22 +343,6 @@ impl Trials {
                 gap_ms[index] = leg_w[index] - leg_r[index];
             }
         }
-    }
-}
-
-/// Returns, for each trial, the replica that coordinates the read, or `None` if the coordinator is not a replica.
-fn read_coordinator_indices(sites: &[[CoordinatorSite; 2]]) -> Vec<Option<usize>> {
-    sites.iter().map(|[_, read_site]| read_site.own_replica()).collect()
-}
-
-/// Moves the answer of the replica that coordinates a read to the front, because a coordinator always asks itself.
-fn move_coordinator_first(answers: &mut [[Column; 2]], read_coordinators: &[Option<usize>]) {
-    for (trial_index, coordinator) in read_coordinators.iter().enumerate() {
-        let coordinator =
-            coordinator.filter(|coordinator| *coordinator < answers.len()).unwrap_or(0);
-        (0..coordinator)
-            .rev()
-            .for_each(|before| swap_replicas(answers, [before, before + 1], trial_index));
     }
 }
 

@@ -98,6 +98,8 @@ pub struct Wars {
     /// Whether a read reaches its replicas in the order in which the coordinator asked them.
     #[serde(rename = "in_order")]
     reads_arrive_in_order: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) prefers_own_region: bool,
     clients: Clients,
     levels: Levels,
     legs: Legs,
@@ -166,6 +168,7 @@ impl Wars {
             coordinator,
             through,
             reads_arrive_in_order,
+            prefers_own_region: false,
             clients,
             levels,
             legs,
@@ -190,6 +193,13 @@ impl Wars {
         self.coordinator = Coordinator::Any { nodes };
         self.through = through;
         self.reads_arrive_in_order = true;
+        self
+    }
+
+    /// Sets whether a read that asks only a quorum prefers the replicas in its coordinator's region, as Cassandra does.
+    #[must_use]
+    pub const fn preferring_own_region(mut self, prefers: bool) -> Self {
+        self.prefers_own_region = prefers;
         self
     }
 

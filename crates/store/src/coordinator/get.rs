@@ -87,10 +87,11 @@ impl Node {
         if asks_all || candidates.len() <= usize::from(needed.total()) {
             return (candidates, PreferenceList::new());
         }
-        // Prefer this node, then the nodes that are believed to be up. The sort is stable, so each group stays in
-        // ring order.
+        // Prefer this node, then the nodes that are believed to be up, and of those the ones in its data centre. The
+        // sort is stable, so each group stays in ring order.
         ringside_sorted::sort_few_by_key(&mut candidates, |&node| {
-            (node != self.replica.id, !self.cluster_view.believes_up(node))
+            let is_remote = !self.config.are_in_same_centre(node, self.replica.id);
+            (node != self.replica.id, !self.cluster_view.believes_up(node), is_remote)
         });
         let mut still_needed = needed.clone();
         // Ask a node if its data centre still needs an answer, and subtract that answer. The other nodes are spare.
@@ -128,7 +129,7 @@ impl Node {
         let Some(index) = index else { return };
         let replica = spare.remove(index);
         tally.ask(&[replica]);
-        *speculative = Some(replica);
+        *speculative = Some((replica, now));
         let request = *request;
         let waited: Duration = now.since(*began);
         self.replica.emit(Event::Speculating { request, replica, after: waited });
@@ -176,7 +177,10 @@ impl Node {
         let answer_count = operation.tally.have();
         let needed = operation.tally.needed();
         if from != own_replica.id {
-            self.latencies.record(now.since(operation.began));
+            // The wait before a speculative retry would raise the threshold for the next one.
+            let retry = operation.speculative.filter(|(replica, _)| *replica == from);
+            self.latencies
+                .record(now.since(retry.map_or(operation.began, |(_, asked_at)| asked_at)));
         }
         match (&mut operation.core, answer) {
             (Core::Get(get), ReadAnswer::Versions(siblings)) => {
@@ -342,7 +346,7 @@ impl Node {
         };
         let tally = &operation.tally;
         // The speculative retry decided the read if the quorum would not be met without its answer.
-        if let Some(replica) = operation.speculative
+        if let Some((replica, _)) = operation.speculative
             && tally.has_answered(replica)
             && tally.is_exact()
         {

@@ -47,8 +47,8 @@ pub(crate) struct Coordination {
     began: Instant,
     /// Replicas that a read may still ask.
     spare: PreferenceList,
-    /// The replica that a slow read asked in addition.
-    speculative: Option<NodeId>,
+    /// The replica that a slow read asked in addition, and when.
+    speculative: Option<(NodeId, Instant)>,
     replied: bool,
     /// Whether nothing is left to do: the client has its response, and no further answer counts.
     is_over: bool,
@@ -76,6 +76,7 @@ impl Hash for Coordination {
             replied,
             is_over,
         } = self;
+        let speculative = speculative.map(|(replica, _)| replica);
         (request, key, options, tally, core, spare, speculative, replied, is_over).hash(into);
     }
 }

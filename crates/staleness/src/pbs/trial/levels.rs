@@ -5,6 +5,7 @@ use std::ops::Range;
 use super::{BLOCK_LEN, TrialOutcomes, Trials, threshold_ms};
 use crate::pbs::ReadsTo;
 use crate::pbs::level::{Needed, ReplicaSets};
+use crate::pbs::topology::CoordinatorSite;
 
 impl Trials {
     /// Runs the trials in a range of ordinals, in order, given the answers that a read and a write wait for.
@@ -32,7 +33,7 @@ impl Trials {
                 (_, write_ms[index]) = wait_for_answers(write, near_writer, counted, ack_ms);
 
                 let near_reader = ReplicaSets { local: reader.same_region_mask(), by_region };
-                let asked = self.replicas_to_ask(read, near_reader, reader.own_replica());
+                let asked = self.replicas_to_ask(read, near_reader, *reader);
                 let answer_ms = |replica: usize| answers[replica][0][index];
                 let (taken, at_ms) = wait_for_answers(read, near_reader, asked, answer_ms);
                 read_ms[index] = at_ms;
@@ -48,17 +49,20 @@ impl Trials {
         }
     }
 
-    /// Returns the bit mask of the replicas that a read asks. A read that asks only a quorum prefers the coordinator
-    /// itself, if it is a replica, and then the first replicas in ring order.
+    /// Returns the bit mask of the replicas that a read asks. A read that asks only a quorum prefers the nearest
+    /// replicas, and then the first in ring order.
     fn replicas_to_ask(
         &self,
         needed: Needed,
         replicas: ReplicaSets<'_>,
-        own: Option<usize>,
+        reader: CoordinatorSite,
     ) -> u64 {
         let mut asked = needed.counted(replicas);
         if self.reads_to == ReadsTo::Quorum {
-            for replica in (0..self.n).rev().filter(|&replica| own != Some(replica)) {
+            let at = |distance| {
+                (0..self.n).rev().filter(move |replica| self.distance(reader, *replica) == distance)
+            };
+            for replica in at(2).chain(at(1)) {
                 let others = asked & !(1 << replica);
                 if needed.is_met(others, replicas) {
                     asked = others;
