@@ -56,7 +56,7 @@ pub(crate) enum CliCommand {
     Find(Find),
     /// List the guarantees of a run, and whether they held
     Invariants(Invariants),
-    /// Measure each R and W against your SLOs, also under faults
+    /// Measure which R and W meet your SLOs, also under faults
     Compare(Compare),
     /// Predict staleness and latency from network delays
     Predict(Predict),

@@ -1,8 +1,9 @@
-//! `ringside compare`: measures each R and W by running the store, healthy and under faults.
+//! `ringside compare`: measures choices of R and W by running the store, healthy and under faults.
 
 use std::num::NonZero;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::thread;
 
 use anyhow::{Context as _, Result, ensure};
@@ -15,6 +16,9 @@ use crate::answers::printable;
 use crate::arguments::ChosenRun;
 use crate::output::print_json;
 use crate::terminal::{note, print, print_wrapped, progress_bar};
+
+/// The time between two signs of progress.
+const LONGEST_SILENCE: std::time::Duration = std::time::Duration::from_secs(8);
 
 #[derive(Args, Debug)]
 pub(crate) struct Compare {
@@ -55,7 +59,7 @@ pub(crate) fn compare(arguments: &Compare) -> Result<ExitCode> {
         print(table.csv(survival, "").trim_end())?;
         note(&table.describe_traffic());
     } else {
-        print_table(&table, &answer)?;
+        print_table(&table, &answer, survival)?;
     }
     Ok(if answer.recommended.is_some() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
@@ -76,26 +80,41 @@ fn read_settings(chosen: &ChosenRun) -> Result<Scenario> {
     Ok(scenario_under_traffic(&lab))
 }
 
-/// Measures every cell, on all cores.
+/// Measures every cell, on as many cores as the memory allows.
 fn measure(table: &mut Table) {
     let places = table.unmeasured();
     let bar = progress_bar(places.len(), "cells");
     let next = AtomicUsize::new(0);
-    let work = || {
-        let mut cells = Vec::new();
+    let mut cells = Vec::new();
+    let work = |sender: Sender<_>| {
         while let Some(&place) = places.get(next.fetch_add(1, Ordering::Relaxed)) {
-            cells.push((place, Measurement::new(table, place).finish()));
-            bar.inc(1);
+            _ = sender.send((place, Measurement::new(table, place).finish()));
         }
-        cells
     };
-    let cells: Vec<_> = thread::scope(|scope| {
+    thread::scope(|scope| {
         let cores = thread::available_parallelism().map_or(1, NonZero::get);
-        let threads: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
-        threads
-            .into_iter()
-            .flat_map(|thread| thread.join().expect("a run does not panic"))
-            .collect()
+        let (sender, receiver) = channel();
+        for sender in vec![sender; table.cells_that_fit().clamp(1, cores)] {
+            scope.spawn(|| work(sender));
+        }
+        let mut next_note = LONGEST_SILENCE;
+        loop {
+            match receiver.recv_timeout(next_note.saturating_sub(bar.elapsed())) {
+                Ok(cell) => {
+                    cells.push(cell);
+                    bar.inc(1);
+                }
+                Err(RecvTimeoutError::Disconnected) => break,
+                Err(RecvTimeoutError::Timeout) => {
+                    let progress = format!("cells after {} s", next_note.as_secs());
+                    if bar.is_hidden() {
+                        note(&format!("{} of {} {progress}", cells.len(), places.len()));
+                    }
+                    bar.set_message(progress);
+                    next_note += LONGEST_SILENCE;
+                }
+            }
+        }
     });
     bar.finish_and_clear();
     for (place, cell) in cells {
@@ -103,8 +122,9 @@ fn measure(table: &mut Table) {
     }
 }
 
-fn print_table(table: &Table, answer: &Answer) -> Result<()> {
-    print_wrapped(&format!("{}\n{}\n", answer.caption.headline, answer.caption.detail))?;
+fn print_table(table: &Table, answer: &Answer, survival: Survival) -> Result<()> {
+    let detail = format!("{} {}", answer.caption.detail, table.describe_conditions(survival));
+    print_wrapped(&format!("{}\n{}\n", answer.caption.headline, detail.trim()))?;
     let rows = table.text_rows();
     let width = |column: usize| {
         rows.iter().flat_map(|row| &row[column]).map(|line| line.chars().count()).max().unwrap_or(0)

@@ -28,6 +28,7 @@ const MODEL_CHECKED: [&str; 16] = [
 /// Lists the settings of a scenario that have no effect, and the changes of `--set` that have none.
 pub(crate) fn about_ineffective_settings(scenario: &Scenario, settings: &[String]) -> Vec<String> {
     let mut warnings = idle_mechanisms(scenario);
+    warnings.extend(scenario.warnings());
     for field in fields(settings) {
         if let Some(reason) = why_idle(scenario, field) {
             warnings.push(format!("--set {field} has no effect, because {reason}"));

@@ -38,6 +38,7 @@ pub fn present_scenario(lab: &Lab) -> Scenario {
             links: first.network.links.clone(),
         },
         workload: present_traffic(lab),
+        clients: first.clients,
         slo: first.slo.clone(),
         request_slo: first.request_slo,
         events: starting_data.cloned().collect(),
@@ -123,7 +124,8 @@ pub fn coordinators_under_traffic(lab: &Lab) -> CoordinatorChoice {
         _ => false,
     };
     let present = lab.cluster().coordinator();
-    let is_chosen = last.is_some_and(|index| !is_by_switch(index))
+    let is_chosen = present_traffic(lab).on
+        || last.is_some_and(|index| !is_by_switch(index))
         || has_own_traffic(lab.scenario())
         || present != CoordinatorChoice::default();
     if is_chosen { present } else { CoordinatorChoice::Fixed }
@@ -132,10 +134,8 @@ pub fn coordinators_under_traffic(lab: &Lab) -> CoordinatorChoice {
 /// Returns the settings that the run has, or would have, with the Traffic switch on.
 pub fn scenario_under_traffic(lab: &Lab) -> Scenario {
     let mut scenario = present_scenario(lab);
-    if !scenario.workload.on {
-        scenario.workload.on = true;
-        scenario.cluster.coordinator = coordinators_under_traffic(lab);
-    }
+    scenario.workload.on = true;
+    scenario.cluster.coordinator = coordinators_under_traffic(lab);
     scenario
 }
 
@@ -168,6 +168,7 @@ impl Scenario {
     pub fn forget_missing_nodes(&mut self) {
         let count = self.cluster.nodes;
         let exists = |node: NodeId| node.0 < count || node.person().is_some();
+        self.clients.first_node.take_if(|node| !exists(*node));
         self.cluster.clocks.retain(|clock| exists(clock.node));
         self.network.links.retain(|link| exists(link.from) && exists(link.to));
         for event in &mut self.events {

@@ -296,3 +296,69 @@ fn the_guarantee_of_a_compared_level_is_the_one_that_applying_it_gives() {
         assert_eq!(compared, guarantees::read_guarantee(&after), "{read:?}, {write:?}");
     }
 }
+
+#[test]
+fn clients_keep_to_their_centre_and_its_guarantee_until_all_of_it_is_down() {
+    for rule in ["replica", "any", "fixed", "fastest", "apart"] {
+        let mut lab = open(&[
+            ("clients.centre", "1"),
+            ("cluster.coordinator", rule),
+            ("load", r#"{"rate": 200, "keys": 5}"#),
+        ]);
+        for (crashed, centre, strength) in
+            [(1, 1, Strength::Kept), (3, 1, Strength::Kept), (5, 0, Strength::Broken)]
+        {
+            lab.command(Command::Crash(NodeId(crashed))).expect("a node");
+            assert_eq!(guarantees::read_guarantee(&lab).strength(), strength, "{rule}");
+            let mut centres = Vec::new();
+            lab.advance_with(lab.now() + Duration::from_secs(2), u64::MAX, &mut |entry| {
+                if let EntryKind::Node { node, event: ringside_store::Event::Coordinating { .. } } =
+                    entry.kind
+                {
+                    centres.push(node.0 % 2);
+                }
+            });
+            centres.dedup();
+            assert_eq!(centres, [centre], "{rule}");
+            assert!(invariants(&lab, None).iter().all(|status| !status.is_bug()));
+        }
+        let (linked, _) = Lab::open_link(&lab.link()).expect("a link");
+        assert_eq!(linked.scenario().clients.centre, Some(1));
+    }
+}
+
+#[test]
+fn a_read_that_asks_one_replica_stays_in_its_centre_and_so_does_its_prediction() {
+    let mut lab = open(&[
+        ("cluster.nodes", "12"),
+        ("cluster.tokens", "8"),
+        ("keys", "[]"),
+        ("cluster.coordinator", "apart"),
+        ("cluster.read_level", "ONE"),
+        ("store.quorum.ask", "quorum"),
+        ("load", r#"{"rate": 200, "keys": 100}"#),
+    ]);
+    lab.advance_to(lab.now() + Duration::from_secs(3));
+    let apart_ms = lab.scenario().regions().expect("centres").apart.as_ms();
+    let latencies = ringside_lab::staleness::phase_latencies(&lab).last().expect("a phase");
+    assert!(
+        latencies.quantile_ms(ringside_lab::staleness::OperationKind::Read, 0.99).expect("reads")
+            < 2.0 * apart_ms
+    );
+    let mut prediction =
+        pbs::Prediction::new(model_parameters(&lab).expect("a model").wars, &[], 1)
+            .expect("possible");
+    prediction.run(0..2_000);
+    assert!(prediction.read_latency(0.99).expect("reads").value_ms < 2.0 * apart_ms);
+}
+
+#[test]
+fn a_timeout_that_is_cut_short_and_a_short_list_of_zones_get_a_warning() {
+    assert_eq!(scenario(&[]).expect("valid").warnings(), [""; 0]);
+    for (change, words) in [
+        (("cluster.request_timeout", "5s"), "raise network.client_timeout"),
+        (("cluster.placement.racks", "[0, 1, 2]"), "only 3 of 6 nodes"),
+    ] {
+        assert!(scenario(&[change]).expect("valid").warnings().concat().contains(words));
+    }
+}

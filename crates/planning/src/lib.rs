@@ -1,7 +1,7 @@
 //! Helps to choose a configuration for a real cluster.
 //!
 //! Measured latencies in any supported format ([`latencies`]) and a benchmark's [`workload`] become a scenario. The
-//! [`advisor`] predicts N, R and W for them, and [`compare`] measures each R and W by running the store.
+//! [`advisor`] predicts N, R and W for them, and [`compare`] measures choices of R and W by running the store.
 //! A [`sweep`] runs many scenarios and merges their measurements exactly.
 //! [`rules`] exports the SLOs for other monitoring systems. A [`report`] describes one run or compares two.
 //! [`file`](mod@file) decodes users' files.

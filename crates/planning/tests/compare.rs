@@ -1,35 +1,30 @@
-//! The measured table: its known answers, and whether its advice holds with other seeds.
-
-use std::collections::BTreeMap;
+//! The measured table: its known answers.
 
 use ringside_lab::present::scenario_under_traffic;
-use ringside_lab::scenario::{LatencyModel, Shape};
-use ringside_lab::settings::ReadRepair;
+use ringside_lab::scenario::{Distribution, LatencyModel, Shape};
+use ringside_lab::settings::Ask;
 use ringside_lab::story::opening;
-use ringside_lab::{
-    Anomaly, Command, CoordinatorChoice, Duration, EntryKind, Instant, Interest, Lab, Operation,
-    Scenario,
-};
+use ringside_lab::{Command, Duration, EntryKind, Instant, Lab, Placement, Scenario};
 use ringside_planning::compare::Situation::{Healthy, Node, Partition, Zone};
 use ringside_planning::compare::{
     Answer, Cell, Harm, Measurement, Place, QuorumChoice, Situation, Survival, Table, Verdict,
 };
+use ringside_planning::latencies::network::with_median_and_p99;
 use ringside_planning::report::choices_report;
-use ringside_test_size::large_size;
 
 /// Returns the settings of a first visit, with another shape.
-fn cluster(nodes: u16, centres: u16, zones: u16) -> Scenario {
+pub(crate) fn cluster(nodes: u16, centres: u16, zones: u16) -> Scenario {
     let mut scenario = scenario_under_traffic(&Lab::open(opening::scenario()).expect("valid"));
     scenario.reshape(Shape { nodes, centres, zones, replicas: 3 });
     scenario
 }
 
-fn with_quick_network(mut scenario: Scenario) -> Scenario {
+pub(crate) fn with_quick_network(mut scenario: Scenario) -> Scenario {
     scenario.network.latency = LatencyModel::Exponential { mean: Duration::from_ms(2) };
     scenario
 }
 
-fn measure(scenario: Scenario, faults: &str) -> (Table, Answer) {
+pub(crate) fn measure(scenario: Scenario, faults: &str) -> (Table, Answer) {
     let survival = Survival::parse(faults).expect("faults");
     let mut table = Table::new(scenario).expect("valid");
     assert_eq!(table.answer(survival), None);
@@ -53,12 +48,13 @@ fn assert_fails_every_request(table: &Table, label: &str) {
     assert!(cell(table, label, Zone).phases[0].failed_share() > 0.95);
     let scenario = table.scenario_of(Place { choice: choice(table, label), situation: Zone });
     let mut lab = Lab::open(scenario).expect("valid");
+    let fault = Instant::ZERO + table.warm_up();
     let mut succeeded = 0;
-    lab.advance_with(Instant::ZERO + table.phase_length(), u64::MAX, &mut |entry| {
-        // The starting data are written at time zero, before the fault.
-        let is_traffic = entry.at > Instant::ZERO;
+    lab.advance_with(fault + table.phase_length(), u64::MAX, &mut |entry| {
+        // Answers that were on their way at the crash still arrive.
+        let is_later = entry.at > fault + Duration::from_ms(100);
         if let EntryKind::Returned { outcome, .. } = &entry.kind {
-            succeeded += u64::from(is_traffic && outcome.is_ok());
+            succeeded += u64::from(is_later && outcome.is_ok());
         }
     });
     assert_eq!(succeeded, 0);
@@ -150,54 +146,6 @@ fn a_document_has_the_answer_the_settings_and_a_link() {
     }
 }
 
-/// The requests that began in one phase. They are counted from the journal, apart from the code under test.
-#[derive(Clone, Copy, Debug, Default)]
-struct Counts {
-    requests: u64,
-    failed: u64,
-    reads: u64,
-    stale: u64,
-    slow: u64,
-}
-
-fn count_run(mut lab: Lab, table: &Table, phases: &mut [Counts]) {
-    let end = Instant::ZERO + lab.scenario().duration + lab.scenario().network.client_timeout;
-    let mut open = BTreeMap::new();
-    let mut is_over = false;
-    while !is_over {
-        let mut ended = Vec::new();
-        is_over = lab.advance_with(end, 1_000, &mut |entry| match &entry.kind {
-            EntryKind::Invoked { request, operation, .. } => {
-                open.insert(*request, (entry.at, *operation));
-            }
-            EntryKind::Returned { request, outcome } => {
-                ended.push((*request, entry.at, outcome.is_ok()));
-            }
-            _ => {}
-        });
-        for (request, at, is_ok) in ended {
-            let (began, operation) = open.remove(&request).expect("it has begun");
-            let Some(phase) =
-                phases.get_mut((began.as_us() / table.phase_length().as_us()) as usize)
-            else {
-                continue;
-            };
-            phase.requests += 1;
-            phase.failed += u64::from(!is_ok);
-            if is_ok && operation == Operation::Get {
-                phase.reads += 1;
-                phase.stale += u64::from(
-                    lab.anomalies(request)
-                        .iter()
-                        .any(|anomaly| matches!(anomaly, Anomaly::Stale { .. })),
-                );
-                phase.slow += u64::from(at.since(began) > Duration::from_ms(250));
-            }
-        }
-    }
-    assert_eq!(lab.measured().convergence_ms.lost, 0);
-}
-
 #[test]
 fn a_cell_has_the_figures_of_its_linked_run() {
     let table = Table::new(cluster(5, 1, 1)).expect("valid");
@@ -206,8 +154,7 @@ fn a_cell_has_the_figures_of_its_linked_run() {
     assert_eq!(cell.runs, 1);
     let (lab, _) = Lab::open_link(&table.link_of(place).expect("a link")).expect("valid");
     assert_eq!(lab.scenario().events.last().map(|event| &event.command), Some(&Command::Heal));
-    let mut phases = [Counts::default(); 2];
-    count_run(lab.for_interest(Interest::Operations), &table, &mut phases);
+    let phases = crate::long_outages::count_run(lab, table.warm_up(), [table.phase_length(); 2]).0;
     assert!(phases[0].failed > 0 && phases[1].stale > 0, "{phases:?}");
     for (counts, phase) in phases.iter().zip(&cell.phases) {
         assert_eq!(
@@ -221,68 +168,91 @@ fn a_cell_has_the_figures_of_its_linked_run() {
     }
 }
 
-/// Whether a cell meets the default SLOs with ten other seeds together. Few stale reads imply a low staleness age, and
-/// without message loss every write converges.
-fn holds(table: &Table, place: Place) -> bool {
-    let mut phases = vec![Counts::default(); if place.situation == Healthy { 1 } else { 2 }];
-    for seed in 1_000_000..1_000_010 {
-        let lab = Lab::open(Scenario { seed, ..table.scenario_of(place) }).expect("valid");
-        count_run(lab.for_interest(Interest::Operations), table, &mut phases);
-    }
-    phases.iter().all(|phase| {
-        1_000 * phase.failed <= phase.requests
-            && 1_000 * phase.stale <= phase.reads
-            && 100 * phase.slow <= phase.reads
-    })
+#[test]
+fn the_fault_hits_the_nodes_that_hurt_the_row_most() {
+    let mut scenario = cluster(5, 2, 1);
+    scenario.cluster.nodes = 5;
+    scenario.cluster.n = 5;
+    scenario.cluster.placement = Some(Placement { replicas: vec![3, 2], racks: Vec::new() });
+    let table = Table::new(scenario).expect("valid");
+    let victims = |label, situation| {
+        &table
+            .column_of(Place { choice: choice(&table, label), situation })
+            .expect("a column")
+            .nodes
+    };
+    assert_eq!(victims("LOCAL_QUORUM / EACH_QUORUM", Node)[0].0 % 2, 1);
+    assert_eq!(victims("QUORUM", Zone).len(), 3);
 }
 
-/// Returns a cluster in which a majority plainly meets the SLOs. Its traits repeat with different periods.
-fn varied_cluster(number: usize) -> Scenario {
-    let [nodes, centres, zones] =
-        [[3, 1, 1], [5, 1, 1], [9, 1, 3], [6, 2, 1], [12, 1, 1]][number % 5];
-    let mut scenario = cluster(nodes, centres, zones);
-    if number % 3 != 1 || centres > 1 {
-        scenario = with_quick_network(scenario);
-    }
-    scenario.seed = number as u64;
-    scenario.workload.rate = if number == 0 {
-        5_000.0
-    } else {
-        [1_000.0, 1.0, 200.0, 20.0, 400.0, 5.0, 80.0][number % 7]
-    };
-    scenario.workload.read_share = [0.75, 0.5, 0.95][number / 2 % 3];
-    scenario.workload.keys = [500, 500, 50, 20_000][number / 3 % 4];
-    scenario.cluster.coordinator =
-        [CoordinatorChoice::Fixed, CoordinatorChoice::Replica][number % 2];
-    scenario.store.hints.on = number % 4 == 2;
-    if number % 4 >= 2 {
-        scenario.store.read_repair = ReadRepair::Off;
-    }
-    scenario
+fn measure_cell(scenario: &Scenario, label: &str, situation: Situation) -> Cell {
+    let table = Table::new(scenario.clone()).expect("valid");
+    Measurement::new(&table, Place { choice: choice(&table, label), situation }).finish()
 }
 
 #[test]
-#[ignore = "measures many tables"]
-fn the_advice_holds_with_ten_other_seeds() {
-    let mut ticks = Vec::new();
-    for number in 0..large_size(1, 4, 30) {
-        let (table, answer) = measure(varied_cluster(number), "node");
-        let best = answer.recommended.unwrap_or_else(|| panic!("cluster {number}: {answer:?}"));
-        // At the highest rate, checking every tick would take as long as all other clusters together.
-        for choice in table.choices().into_iter().filter(|choice| number > 0 || *choice == best) {
-            for situation in [Healthy, Node] {
-                if table.cell(choice, situation).expect("measured").verdict == Verdict::Meets {
-                    let has_held = holds(&table, Place { choice, situation });
-                    assert!(
-                        has_held || choice != best,
-                        "cluster {number}, {situation:?}: {answer:?}"
-                    );
-                    ticks.push(has_held);
-                }
-            }
-        }
+fn local_quorum_survives_a_node_of_the_clients_centre_but_not_that_centre() {
+    let mut scenario = with_quick_network(cluster(6, 2, 1));
+    scenario.clients.centre = Some(1);
+    assert_eq!(measure_cell(&scenario, "LOCAL_QUORUM", Node).verdict, Verdict::Meets);
+    let without_centre = measure_cell(&scenario, "LOCAL_QUORUM", Zone);
+    assert!(without_centre.verdict != Verdict::Meets && without_centre.longer_outage_may_miss);
+}
+
+#[test]
+fn a_short_outage_without_stale_reads_earns_no_tick_unless_the_quorums_overlap() {
+    let mut scenario = with_quick_network(cluster(5, 1, 1));
+    scenario.workload.keys = 1_000_000;
+    scenario.workload.distribution = Distribution::Uniform;
+    assert_eq!(measure_cell(&scenario, "R 1, W 2", Node).lines(), ["a longer outage may miss"]);
+}
+
+#[test]
+fn a_limit_on_convergence_can_be_missed_although_it_is_longer_than_the_phase() {
+    let mut scenario = with_quick_network(cluster(5, 1, 1));
+    scenario.network.loss = 0.03;
+    scenario.request_slo.success = 0.9;
+    scenario.set_slo_limit(2, 12_000.0);
+    assert!(measure_cell(&scenario, "R 2, W 2", Healthy).misses(Harm::Convergence));
+}
+
+#[test]
+fn a_cell_names_its_p99_and_its_skipped_writes() {
+    let mut scenario = cluster(5, 1, 1);
+    scenario.workload.keys = 10;
+    scenario.request_slo.read_time = Some(Duration::from_ms(20));
+    let lines = measure_cell(&scenario, "R 2, W 2", Healthy).lines();
+    assert!(
+        lines[0].starts_with("p99 ")
+            && lines[0].ends_with("limit 20 ms")
+            && lines[1].ends_with("% of writes skipped"),
+        "{lines:?}"
+    );
+}
+
+#[test]
+#[ignore = "measures many cells"]
+fn reads_that_ask_only_a_quorum_survive_a_node_with_speculation_and_are_blamed_without() {
+    let mut scenario = cluster(9, 1, 3);
+    scenario.network.latency = with_median_and_p99(Duration::from_us(1_500), Duration::from_ms(12));
+    scenario.store.quorum.ask = Ask::Quorum;
+    let (table, answer) = measure(scenario.clone(), "node");
+    assert!(answer.caption.detail.contains("Reads ask only R replicas"), "{answer:?}");
+    assert!(choices_report(&table, Survival::default(), "").contains("median 1.5 ms, p99 12 ms"));
+    scenario.store.gossip.on = true;
+    for quantile in [0.95, 0.99] {
+        scenario.store.quorum.speculation = Some(quantile);
+        assert_eq!(measure_cell(&scenario, "R 2, W 2", Node).lines(), ["\u{2713}"]);
     }
-    let broken = ticks.iter().filter(|has_held| !**has_held).count();
-    println!("{broken} of {} ticks did not hold", ticks.len());
-    assert!(20 * broken <= ticks.len(), "a tick stands for 95% confidence");
+}
+
+#[test]
+fn traffic_that_would_exhaust_the_memory_is_not_run() {
+    let mut scenario = cluster(1, 1, 1);
+    scenario.workload.rate = 100_000.0;
+    scenario.workload.keys = 1_000_000;
+    assert_eq!(
+        measure(scenario, "none").1.caption.headline,
+        "This traffic is too heavy to be measured."
+    );
 }

@@ -3,6 +3,7 @@
 mod advisor;
 #[cfg(not(target_arch = "wasm32"))]
 mod compare;
+mod long_outages;
 mod report;
 #[cfg(not(target_arch = "wasm32"))]
 mod sweep;

@@ -101,6 +101,23 @@ pub struct ClockSkew {
     pub drift_ppm: i32,
 }
 
+/// Where the clients are. By default they ask nodes in any data centre.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct ClientPlacement {
+    /// The index of the data centre of all clients. They ask another one only while all nodes of theirs are down.
+    pub centre: Option<u16>,
+    /// Deals [fixed](CoordinatorChoice::Fixed) clients over their nodes in turn, from this one on, instead of at random.
+    pub first_node: Option<NodeId>,
+}
+
+impl ClientPlacement {
+    /// Whether nothing is said about the clients.
+    pub fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
 /// The choice of the node that a client asks, which coordinates. If it refuses, the next is asked.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

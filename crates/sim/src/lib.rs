@@ -30,7 +30,7 @@ pub use cluster::{
     Cluster, DifferingKey, ExchangeBegun, ExchangeSent, Handling, NodeGauges, NodeView,
     Observation, ObservationKind,
 };
-pub use config::{ClockSkew, Config, CoordinatorChoice, MAX_NODES, Service};
+pub use config::{ClientPlacement, ClockSkew, Config, CoordinatorChoice, MAX_NODES, Service};
 pub use error::ClusterError;
 pub use journal::{
     Digest, Entry, EntryKind, Envelope, Intervention, Journal, Loss, MessageCounts, Outcome,

@@ -51,7 +51,13 @@ impl Plan {
         let mut draws = seed.child(stream::COMMANDS).draws();
         let end = Instant::from_us(6_000_000 + draws.below(8_000_000));
         let commands = draw_commands(&mut draws, cluster.nodes, end);
+        let has_home = cluster.placement.is_some()
+            && seed.child(stream::PLACEMENT).child(0).draws().happens(0.4);
         let scenario = Scenario {
+            clients: ringside_sim::ClientPlacement {
+                centre: has_home.then_some(0),
+                first_node: None,
+            },
             format: FORMAT,
             title: String::from("Swarm"),
             description: String::new(),

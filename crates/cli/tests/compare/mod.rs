@@ -23,7 +23,7 @@ fn a_file_and_its_link_give_the_same_table_and_each_cell_links_to_a_run() {
     let text = String::from_utf8(strict.stdout).expect("text");
     assert!(
         text.starts_with(
-            "No choice meets your SLOs, even when healthy.\nR 1, W 1: 100% of reads slow."
+            "No choice meets your SLOs, even when healthy.\nR 1, W 1: p99 4.0 ms, limit 1 ms."
         ),
         "{text}"
     );

@@ -115,7 +115,9 @@ impl Reason for ClusterError {
                 text!("n is {n}, but the data centres hold {placed} replicas of each key")
             }
             Self::NoDataCentres(level) => {
-                text!("{level} counts replicas by data centre, and there are no data centres")
+                text!(
+                    "{level} counts replicas by data centre, and there are no data centres; in one centre, use ONE or QUORUM"
+                )
             }
             Self::OneSided => {
                 text!("a partition needs nodes on both sides: choose some, but not all").to_owned()

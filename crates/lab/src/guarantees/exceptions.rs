@@ -21,6 +21,8 @@ pub enum Exception {
     RingsDiffer(MissedChange),
     /// This many keys have an acknowledged write on so few replicas that a read can miss it.
     UnderReplicated(u64, Cause),
+    /// The quorums overlap only in the clients' data centre, which is down.
+    ClientsAway,
     /// Any other open hazard.
     Open(Hazard),
 }
@@ -29,6 +31,9 @@ pub enum Exception {
 pub(super) fn open_hazards(lab: &Lab, setup: &Setup) -> Vec<Exception> {
     let facts = Facts::new(lab.cluster(), &lab.checker.metrics, setup, &lab.hazards);
     let mut found = Vec::from_iter(missed_change(lab.cluster()).map(Exception::RingsDiffer));
+    if setup.overlap_at_home.is_some() && lab.cluster().are_clients_away() {
+        found.push(Exception::ClientsAway);
+    }
     for hazard in lab.hazards.open_now(&facts) {
         found.push(match hazard {
             Hazard::FewReplicas(_) if found.iter().any(Exception::is_about_earlier_writes) => {
@@ -66,6 +71,7 @@ impl Exception {
             Self::WrongClocksWithTimestamps(_) => Hazard::WrongTimestamps,
             Self::RingsDiffer(_) => Hazard::FewReplicas(Cause::RingsDiffered),
             Self::UnderReplicated(_, cause) => Hazard::FewReplicas(cause),
+            Self::ClientsAway => Hazard::FewReplicas(Cause::OtherCentre),
             Self::Open(hazard) => hazard,
         }
     }
@@ -101,6 +107,10 @@ impl Exception {
                 "{cause}: # keys have a write on too few replicas.",
                 cause = describe_cause(*cause)
             ),
+            Self::ClientsAway => {
+                text!("The clients\u{2019} data centre is down, and another may lack their writes.")
+                    .to_owned()
+            }
             Self::Open(hazard) => describe_hazard(*hazard),
         }
     }
@@ -167,6 +177,7 @@ fn describe_cause(cause: Cause) -> String {
         Cause::OtherQuorums => text!("N or the quorums have changed"),
         Cause::OwnQuorum => text!("A request has chosen its own R or W"),
         Cause::DiskLost(node) => &text!("The disk of {node} was lost"),
+        Cause::OtherCentre => text!("A client has used another data centre"),
         Cause::Members => text!("The members have changed"),
         Cause::RingsDiffered => text!("A node may have missed a change of the ring"),
     };

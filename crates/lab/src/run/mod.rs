@@ -85,6 +85,7 @@ impl Run {
         // Only the workload can still be invalid at this point. Scenario files call the workload `load`.
         let cluster = Cluster::new(config)
             .map_err(|error| ScenarioError::new("load", error.reason()))?
+            .with_clients(scenario.clients)
             .with_time_of_day(scenario.cluster.time_of_day.unwrap_or_default());
         let events = scenario.events.iter().map(|event| (event.at, event.command.clone()));
         let schedule = Schedule::new(events);

@@ -68,6 +68,7 @@ impl Scenario {
         // define their own regions, which are groups of nodes with a longer delay between the groups.
         let regions = legs::effective_regions(self.network.legs.as_ref(), self.network.regions);
         self.cluster.check_placement(regions).map_err(|error| error.within("cluster"))?;
+        self.check_clients()?;
         self.workload.check().map_err(|error| error.within("load"))?;
         self.request_slo.check().map_err(|error| error.within("request_slo"))?;
         let slo_check = self.slo.check();
@@ -103,6 +104,30 @@ impl Scenario {
             story.check(node_count).map_err(|error| error.within("story"))?;
         }
         Ok(())
+    }
+
+    fn check_clients(&self) -> Result<(), ScenarioError> {
+        let centres =
+            self.cluster.placement.as_ref().map_or(1, |placement| placement.replicas.len() as u16);
+        check_range("clients.centre", self.clients.centre.unwrap_or(0), 0..=centres - 1)?;
+        let first_node = self
+            .clients
+            .first_node
+            .map(|node| check_node("clients.first_node", node, self.cluster.nodes));
+        first_node.unwrap_or(Ok(()))
+    }
+
+    /// Lists the settings that are valid, but probably do not do what their author expects.
+    pub fn warnings(&self) -> Vec<String> {
+        let mut warnings = Vec::new();
+        if self.network.client_timeout < self.cluster.request_timeout {
+            warnings.push(text!("clients give up after {client}, before the request timeout of {request}; raise network.client_timeout", client = self.network.client_timeout, request = self.cluster.request_timeout));
+        }
+        let listed = self.cluster.placement.as_ref().map_or(0, |placement| placement.racks.len());
+        if (1..usize::from(self.cluster.nodes)).contains(&listed) {
+            warnings.push(text!("cluster.placement.racks gives a zone to only {listed} of {nodes} nodes, so each other node is alone in its zone", nodes = self.cluster.nodes));
+        }
+        warnings
     }
 
     /// Returns the simulator's configuration for a run of the scenario.

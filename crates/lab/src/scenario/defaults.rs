@@ -1,6 +1,6 @@
 //! The defaults of a scenario's fields: three nodes with majority quorums, a quick network, and no workload.
 
-use ringside_sim::CoordinatorChoice;
+use ringside_sim::{ClientPlacement, CoordinatorChoice};
 use ringside_staleness::slo::Slo;
 use ringside_store::{Duration, Names, Settings};
 use serde_json::{Map, Value};
@@ -33,6 +33,7 @@ impl Default for Scenario {
             workload: Workload::default(),
             slo: Slo::default(),
             request_slo: RequestSlo::default(),
+            clients: ClientPlacement::default(),
             events: Vec::new(),
             example: None,
             story: None,

@@ -46,6 +46,7 @@ pub use planned::Planned;
 pub use read::{deserialize, set};
 pub use request::{DetailedRequest, UserRequest};
 pub use request_slo::RequestSlo;
+pub use ringside_sim::ClientPlacement;
 pub use shape::Shape;
 pub use tokens::{MAX_TOKENS, PlacedTokens, Tokens};
 pub use workload::{Distribution, MAX_CLIENTS, MAX_KEYS, MAX_RATE, Workload};
@@ -94,6 +95,9 @@ pub struct Scenario {
     /// The workload: operations that the clients send automatically. Files call this field `load`.
     #[serde(rename = "load")]
     pub workload: Workload,
+    /// Where the clients are.
+    #[serde(skip_serializing_if = "ClientPlacement::is_default")]
+    pub clients: ClientPlacement,
     /// The staleness SLOs, and the rules for their alerts.
     pub slo: Slo,
     /// The SLOs for failures and latency, over the window of `slo`.

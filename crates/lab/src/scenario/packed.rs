@@ -14,7 +14,7 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde::{Serialize, Serializer, de};
 
-use super::{Cluster, RequestSlo, Scenario};
+use super::{ClientPlacement, Cluster, RequestSlo, Scenario};
 
 fn next_field<'de, T: Deserialize<'de>, A: SeqAccess<'de>>(
     sequence: &mut A,
@@ -27,12 +27,18 @@ fn next_field<'de, T: Deserialize<'de>, A: SeqAccess<'de>>(
 const NEWER_SCENARIO_FIELDS_MARKER: u32 = 0;
 /// Announces `request_slo`, which the rest of the scenario follows. No format has this number.
 const REQUEST_SLO_MARKER: u32 = u32::MAX;
+/// Announces `clients` in the same way.
+const CLIENTS_MARKER: u32 = u32::MAX - 1;
 
 impl Serialize for Scenario {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if serializer.is_human_readable() {
             // Calls the derived inherent function, not this trait method.
             return Self::serialize(self, serializer);
+        }
+        if !self.clients.is_default() {
+            let rest = Self { clients: ClientPlacement::default(), ..self.clone() };
+            return (CLIENTS_MARKER, self.clients, rest).serialize(serializer);
         }
         if !self.request_slo.is_default() {
             let rest = Self { request_slo: RequestSlo::default(), ..self.clone() };
@@ -65,8 +71,8 @@ impl<'de> Deserialize<'de> for Scenario {
         if deserializer.is_human_readable() {
             deserializer.deserialize_map(ScenarioVisitor)
         } else {
-            // 17 is the length of the longest layout: 2 markers, 4 newer fields and 11 original fields.
-            deserializer.deserialize_tuple(17, ScenarioVisitor)
+            // 19 is the length of the longest layout: 3 markers, 5 newer fields and 11 original fields.
+            deserializer.deserialize_tuple(19, ScenarioVisitor)
         }
     }
 }
@@ -88,6 +94,11 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
     fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<Scenario, A::Error> {
         let sequence = &mut sequence;
         let mut format = next_field(sequence)?;
+        let mut clients = ClientPlacement::default();
+        if format == CLIENTS_MARKER {
+            clients = next_field(sequence)?;
+            format = next_field(sequence)?;
+        }
         let mut request_slo = RequestSlo::default();
         if format == REQUEST_SLO_MARKER {
             request_slo = next_field(sequence)?;
@@ -115,6 +126,7 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
             workload: next_field(sequence)?,
             slo: next_field(sequence)?,
             events: next_field(sequence)?,
+            clients,
             request_slo,
             names,
             keys,

@@ -38,7 +38,18 @@ impl Cluster {
         for (centre, &replicas) in (0..).zip(&placement.replicas) {
             let nodes = (0..self.nodes).filter(|node| placement.centre(NodeId(*node)) == centre);
             let path = format!("placement.replicas[{centre}]");
-            check_range(&path, replicas, 1..=nodes.count() as u16)?;
+            check_range(&path, replicas, 1..=nodes.count() as u16).map_err(|error| {
+                if replicas == 0 || centres == 1 {
+                    return error;
+                }
+                ScenarioError::new(
+                    &path,
+                    text!(
+                        "{reason}, because nodes join the data centres in turn",
+                        reason = error.reason
+                    ),
+                )
+            })?;
         }
         self.check_replicas(self.n)?;
         if placement.racks.len() > usize::from(MAX_NODES) {

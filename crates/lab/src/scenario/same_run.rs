@@ -25,9 +25,11 @@ impl Scenario {
             store,
             network,
             workload,
+            clients,
             events,
         } = self;
-        (seed, cluster, store) == (&other.seed, &other.cluster, &other.store)
+        (seed, cluster, store, clients)
+            == (&other.seed, &other.cluster, &other.store, &other.clients)
             && (names.people.len(), keys) == (other.names.people.len(), &other.keys)
             && (network, workload, events) == (&other.network, &other.workload, &other.events)
     }

@@ -74,6 +74,7 @@ impl Scenario {
     pub fn reshape(&mut self, shape: Shape) {
         let old = self.shape();
         if shape.centres != old.centres {
+            self.clients.centre.take_if(|home| shape.centres == 1 || *home >= shape.centres);
             let apart = self
                 .regions()
                 .filter(|_| old.centres > 1)

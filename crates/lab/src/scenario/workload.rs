@@ -11,6 +11,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::bounds::{CheckResult, check_positive, check_range};
 use crate::format::Reason;
+use crate::format::{percent, rounded};
 use crate::scenario::ScenarioError;
 
 /// The maximum rate of a workload, in operations per second.
@@ -86,6 +87,24 @@ pub enum Distribution {
         #[serde(rename = "operations")]
         operation_share: f64,
     },
+}
+
+impl Distribution {
+    /// Describes the popularity of the keys in a few words.
+    pub fn describe(self) -> String {
+        match self {
+            Self::Uniform => text!("all keys equally").to_owned(),
+            Self::Zipf { exponent } => {
+                text!("Zipf, exponent {exponent}", exponent = rounded(exponent, 2))
+            }
+            Self::Latest { .. } => text!("newest keys first").to_owned(),
+            Self::Hotspot { key_share, operation_share } => text!(
+                "{keys} get {requests}",
+                keys = percent(key_share),
+                requests = percent(operation_share)
+            ),
+        }
+    }
 }
 
 impl Default for Workload {

@@ -1,7 +1,8 @@
 //! The answer of a table: the best choice with its price, or what stands in the way.
 
-use ringside_lab::format::list;
+use ringside_lab::format::{configured_duration, list};
 use ringside_lab::ring::Caption;
+use ringside_lab::settings::Ask;
 use ringside_language::text;
 
 use super::cell::share_text;
@@ -46,7 +47,7 @@ impl Candidate<'_> {
     /// Describes that column: `2% stale with a node down`.
     fn describe_weak_point(&self) -> String {
         let (column, cell) = self.cells[self.weak_point()];
-        format!("{} {}", list(&cell.lines()), column.phrase())
+        format!("{} {}", list(&cell.describe_verdict()), column.phrase())
     }
 
     /// Returns how many answers R and W lie from two majorities.
@@ -68,42 +69,56 @@ impl Table {
         };
         let candidates: Vec<Candidate<'_>> =
             self.choices().into_iter().map(candidate).collect::<Option<_>>()?;
-        let quickest = |least_w: u16| {
-            candidates
-                .iter()
-                .filter(|row| row.verdict() == Verdict::Meets && row.choice.quorum.w() >= least_w)
-                .min_by(|one, other| one.wait_ms().total_cmp(&other.wait_ms()))
-        };
-        let Some(best) = quickest(2).or_else(|| quickest(1)) else {
-            return Some(Answer { recommended: None, caption: describe_obstacle(&candidates)? });
+        let n = usize::from(self.present().quorum.n());
+        let has_every_pair = candidates.len() == n * n && self.scenario().shape().centres == 1;
+        let meets = |row: &Candidate<'_>| row.verdict() == Verdict::Meets;
+        let Some(best) = best_of(&candidates, meets) else {
+            return Some(Answer {
+                recommended: None,
+                caption: self.describe_obstacle(&candidates, has_every_pair)?,
+            });
         };
         let choice = best.choice.label();
         let faults: Vec<&str> = columns().skip(1).map(Column::phrase).collect();
         let is_only = candidates.iter().filter(|row| row.verdict() != Verdict::Misses).count() == 1;
-        let headline = match (is_only, faults.is_empty()) {
-            (true, true) => text!("Only {choice} meets your SLOs."),
-            (true, false) => {
-                text!("Only {choice} meets your SLOs, also {faults}.", faults = list(&faults))
-            }
-            (false, true) => text!("{choice} is the best choice for your SLOs."),
-            (false, false) => text!(
-                "{choice} is the best choice for your SLOs, also {faults}.",
-                faults = list(&faults)
-            ),
+        let claim = match (has_every_pair, is_only) {
+            (true, true) => text!("Only {choice} meets your SLOs"),
+            (true, false) => text!("{choice} is the best choice for your SLOs"),
+            (false, _) => text!("Of these choices, {choice} is best for your SLOs"),
+        };
+        let headline = if faults.is_empty() {
+            format!("{claim}.")
+        } else {
+            text!("{claim}, also {faults}.", faults = list(&faults))
         };
         let mut sentences = describe_change(&candidate(self.present())?, best);
         if best.choice.quorum.w() == 1 {
             sentences.push(text!("With W = 1, one lost disk can lose a write.").to_owned());
-        } else if quickest(1)?.choice != best.choice {
+        } else if candidates.iter().any(|row| meets(row) && row.wait_ms() < best.wait_ms()) {
             sentences.push(
                 text!("W = 1 is quicker, but one lost disk can then lose a write.").to_owned(),
             );
+        }
+        let store = &self.scenario().store;
+        if store.quorum.sloppy && store.gossip.on && !faults.is_empty() {
+            sentences.push(text!("A fallback can make a read stale.").to_owned());
         }
         Some(Answer {
             recommended: Some(best.choice),
             caption: Caption::new(headline, sentences.join(" ")),
         })
     }
+}
+
+/// Returns the quickest of the rows that qualify. It has W = 1 only if all of them have.
+fn best_of<'a>(
+    rows: &'a [Candidate<'a>],
+    qualifies: impl Fn(&Candidate<'_>) -> bool,
+) -> Option<&'a Candidate<'a>> {
+    let is_risky = |row: &Candidate<'_>| row.choice.quorum.w() == 1;
+    rows.iter().filter(|row| qualifies(row)).min_by(|one, other| {
+        is_risky(one).cmp(&is_risky(other)).then(one.wait_ms().total_cmp(&other.wait_ms()))
+    })
 }
 
 /// Lists what the best choice gains and costs, compared with the present one.
@@ -127,8 +142,8 @@ fn describe_change(present: &Candidate<'_>, best: &Candidate<'_>) -> Vec<String>
     let differ = |one: Option<f64>, other: Option<f64>| {
         one.zip(other).is_some_and(|(one, other)| one.max(other) > NAMED_CHANGE * one.min(other))
     };
-    let [old_read, old_write] = old.waits();
-    let [new_read, new_write] = new.waits();
+    let [old_read, _, old_write] = old.waits();
+    let [new_read, _, new_write] = new.waits();
     if differ(old.read_median_ms, new.read_median_ms) && old_read != new_read {
         sentences.push(text!("Reads would wait {new_read} instead of {old_read}."));
     }
@@ -138,47 +153,120 @@ fn describe_change(present: &Candidate<'_>, best: &Candidate<'_>) -> Vec<String>
     sentences
 }
 
-/// Says why no choice can be recommended, from the one that comes closest.
-fn describe_obstacle(candidates: &[Candidate<'_>]) -> Option<Caption> {
-    let closest = candidates.iter().min_by_key(|row| {
-        (row.verdict(), row.cells.len() - row.weak_point(), row.distance_from_majority())
-    })?;
-    let index = closest.weak_point();
-    let (column, cell) = closest.cells[index];
-    let choice = closest.choice.label();
-    if closest.verdict() != Verdict::Misses {
-        let detail = if closest.verdict() == Verdict::TooClose {
+impl Table {
+    /// Names the mechanism because of which a cell misses, if there is one.
+    fn blame_mechanism(&self, situation: Situation, cell: &Cell) -> Option<&'static str> {
+        let store = &self.scenario().store;
+        let do_only_reads_fail = cell.misses(Harm::FailedRequests)
+            && cell.phases.iter().all(|phase| 10 * phase.failed_writes <= phase.failed_reads);
+        let has_loss = self.scenario().network.loss > 0.0;
+        if store.quorum.ask == Ask::Quorum
+            && do_only_reads_fail
+            && (has_loss || situation != Situation::Healthy)
+        {
+            Some(match store.quorum.speculation {
+                None => text!(
+                    "Reads ask only R replicas, and wait for a silent one. Try speculative reads and gossip."
+                ),
+                Some(_) => text!(
+                    "Reads ask only R replicas, and one speculative retry is too little or too late."
+                ),
+            })
+        } else {
+            (cell.misses(Harm::Convergence) && has_loss && !store.hints.on)
+                .then(|| text!("Hinted handoff is off, so no lost write is sent again."))
+        }
+    }
+
+    /// Says why the choices that miss no SLO have no tick either.
+    fn describe_doubt(&self, candidates: &[Candidate<'_>], closest: &Candidate<'_>) -> String {
+        let (column, cell) = closest.cells[closest.weak_point()];
+        let choice = closest.choice.label();
+        let has_met = |row: &Candidate<'_>| {
+            row.cells.iter().all(|(_, cell)| cell.verdict_of_runs() == Verdict::Meets)
+        };
+        if let Some(best) = best_of(candidates, has_met)
+            && best.cells[best.weak_point()].1.longer_outage_may_miss
+        {
+            text!(
+                "{choice} met them for {time}, but its reads can be stale, so a longer outage may miss.",
+                choice = best.choice.label(),
+                time = configured_duration(self.phase_length())
+            )
+        } else if cell.verdict_of_runs() == Verdict::TooClose {
             text!("{choice} is too close to a limit {situation}.", situation = column.phrase())
         } else {
-            text!("The runs of {choice} had too few requests to test such strict limits.")
+            text!("The runs of {choice} were too few or too short to test these limits.")
+        }
+    }
+
+    /// Says why no choice can be recommended, from the one that comes closest.
+    fn describe_obstacle(
+        &self,
+        candidates: &[Candidate<'_>],
+        has_every_pair: bool,
+    ) -> Option<Caption> {
+        let none = if has_every_pair { text!("No choice") } else { text!("No choice here") };
+        if self.cells_that_fit() == 0 {
+            return Some(Caption::new(
+                text!("This traffic is too heavy to be measured."),
+                text!(
+                    "A run would not fit into the memory. Lower the rate, the keys or the timeout."
+                ),
+            ));
+        }
+        let closest = candidates.iter().min_by_key(|row| {
+            (row.verdict(), row.cells.len() - row.weak_point(), row.distance_from_majority())
+        })?;
+        let index = closest.weak_point();
+        let (column, cell) = closest.cells[index];
+        let choice = closest.choice.label();
+        let majority = candidates.iter().min_by_key(|row| row.distance_from_majority())?;
+        let mechanism = majority
+            .cells
+            .iter()
+            .find_map(|(column, cell)| self.blame_mechanism(column.situation, cell));
+        let with_mechanism = |detail: String| {
+            format!("{detail} {}", mechanism.unwrap_or_default()).trim_end().to_owned()
         };
-        return Some(Caption::new(text!("No choice is known to meet your SLOs."), detail));
+        if closest.verdict() != Verdict::Misses {
+            let detail = self.describe_doubt(candidates, closest);
+            return Some(Caption::new(
+                text!("No choice is known to meet your SLOs."),
+                with_mechanism(detail),
+            ));
+        }
+        let mut detail = with_mechanism(format!("{choice}: {}.", list(&cell.describe_verdict())));
+        if index == 0 {
+            return Some(Caption::new(text!("{none} meets your SLOs, even when healthy."), detail));
+        }
+        let is_stale_or_failing = |row: &Candidate<'_>| {
+            [Harm::StaleReads, Harm::StalenessAge, Harm::FailedRequests]
+                .into_iter()
+                .any(|harm| row.cells[index].1.misses(harm))
+        };
+        let available = candidates.iter().filter(|row| {
+            row.cells[index]
+                .1
+                .phases
+                .iter()
+                .all(|phase| phase.failed_reads + phase.failed_writes == 0)
+        });
+        if column.situation == Situation::Partition && candidates.iter().all(is_stale_or_failing) {
+            text!("Each choice fails requests or returns stale reads. That is the CAP theorem.")
+                .clone_into(&mut detail);
+        } else if cell.misses(Harm::FailedRequests)
+            && mechanism.is_none()
+            && let Some(other) = available.min_by_key(|row| row.distance_from_majority())
+        {
+            let trade = text!(
+                "{choice}: none fail, but {miss}.",
+                choice = other.choice.label(),
+                miss = other.describe_weak_point()
+            );
+            detail = format!("{detail} {trade}");
+        }
+        let situation = column.phrase();
+        Some(Caption::new(text!("{none} keeps meeting your SLOs {situation}."), detail))
     }
-    let mut detail = format!("{choice}: {}.", list(&cell.lines()));
-    if index == 0 {
-        return Some(Caption::new(text!("No choice meets your SLOs, even when healthy."), detail));
-    }
-    let is_stale_or_failing = |row: &Candidate<'_>| {
-        [Harm::StaleReads, Harm::StalenessAge, Harm::FailedRequests]
-            .into_iter()
-            .any(|harm| row.cells[index].1.misses(harm))
-    };
-    let available = candidates.iter().filter(|row| {
-        row.cells[index].1.phases.iter().all(|phase| phase.failed_reads + phase.failed_writes == 0)
-    });
-    if column.situation == Situation::Partition && candidates.iter().all(is_stale_or_failing) {
-        text!("Each choice fails requests or returns stale reads. That is the CAP theorem.")
-            .clone_into(&mut detail);
-    } else if cell.misses(Harm::FailedRequests)
-        && let Some(other) = available.min_by_key(|row| row.distance_from_majority())
-    {
-        let trade = text!(
-            "{choice}: none fail, but {miss}.",
-            choice = other.choice.label(),
-            miss = other.describe_weak_point()
-        );
-        detail = format!("{detail} {trade}");
-    }
-    let situation = column.phrase();
-    Some(Caption::new(text!("No choice keeps meeting your SLOs {situation}."), detail))
 }

@@ -1,6 +1,8 @@
 //! A measured cell of the table, and its words.
 
-use ringside_lab::format::{duration, indicator_value, percent, wait};
+use ringside_lab::format::{
+    configured_duration_ms, duration, indicator_value, measured_duration_ms, percent, rounded, wait,
+};
 use ringside_language::text;
 use ringside_staleness::slo::Sli;
 use serde::{Deserialize, Serialize};
@@ -8,12 +10,13 @@ use serde::{Deserialize, Serialize};
 use super::{Evidence, Harm};
 
 /// Whether runs meet their SLOs. A later variant is worse.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
     /// They do.
     Meets,
-    /// They had too few requests to show that.
+    /// They had too few requests to show that, or too short an outage.
+    #[default]
     NotMeasured,
     /// They lie too close to a limit.
     TooClose,
@@ -34,6 +37,9 @@ pub struct PhaseFigures {
     pub failed_reads: u64,
     /// The number of failed writes.
     pub failed_writes: u64,
+    /// The read latency at the quantile of its SLO, and that SLO's limit.
+    pub read_tail_ms: Option<f64>,
+    pub read_limit_ms: f64,
     /// The SLOs that apply to the phase.
     pub slos: Vec<Evidence>,
 }
@@ -56,6 +62,16 @@ impl PhaseFigures {
             Harm::StalenessAge => text!("{share} stale too long"),
             Harm::Convergence => text!("{share} converge late"),
             Harm::LostWrites => text!("{share} of writes lost"),
+            Harm::ReadLatency
+                if let Some(ms) = self.read_tail_ms.filter(|ms| *ms > self.read_limit_ms) =>
+            {
+                text!(
+                    "p{rank} {time}, limit {limit}",
+                    rank = rounded(100.0 * (1.0 - miss.error_budget), 4),
+                    time = measured_duration_ms(ms),
+                    limit = configured_duration_ms(self.read_limit_ms)
+                )
+            }
             Harm::ReadLatency => text!("{share} of reads slow"),
             Harm::FailedRequests if self.failed_reads == 0 => {
                 text!("{share} of writes fail", share = share_text(ratio(miss.bad, self.writes)))
@@ -69,7 +85,7 @@ impl PhaseFigures {
 }
 
 /// What one choice does in one situation.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Cell {
     /// The worst verdict of any SLO in any phase.
     pub verdict: Verdict,
@@ -77,10 +93,16 @@ pub struct Cell {
     pub runs: u64,
     /// Whether the settings guarantee that no read is stale.
     pub never_stale: bool,
+    /// Whether a longer fault could bring more stale reads than an SLO allows.
+    pub longer_outage_may_miss: bool,
+    /// The writes that the traffic has left out, because their client was still writing all its keys.
+    pub skipped_writes: u64,
     /// The median wait for a read in the first phase, if there was one.
     pub read_median_ms: Option<f64>,
     /// The same for a write.
     pub write_median_ms: Option<f64>,
+    /// The p99 of the reads in the first phase.
+    pub read_p99_ms: Option<f64>,
     /// The mean wait for any request in the first phase.
     pub mean_wait_ms: Option<f64>,
     /// The fault and the recovery, or the single phase of a healthy cluster.
@@ -102,10 +124,34 @@ impl Cell {
         self.worst_miss(harm).is_some()
     }
 
-    /// Returns the lines of the cell: a tick, why it is undecided, or the figures that miss an SLO.
+    /// Returns the verdict on the runs as they were, whatever a longer outage would do.
+    pub(super) fn verdict_of_runs(&self) -> Verdict {
+        self.phases
+            .iter()
+            .flat_map(|phase| &phase.slos)
+            .map(|slo| slo.verdict)
+            .fold(Verdict::Meets, Verdict::max)
+    }
+
+    /// Returns the lines of the cell: its verdict, and the skipped writes if they are more than 1%.
     pub fn lines(&self) -> Vec<String> {
+        let writes: u64 = self.phases.iter().map(|phase| phase.writes).sum();
+        let skipped = ratio(self.skipped_writes, writes + self.skipped_writes);
+        let mut lines = self.describe_verdict();
+        lines.extend(
+            (skipped > 0.01)
+                .then(|| text!("{share} of writes skipped", share = share_text(skipped))),
+        );
+        lines
+    }
+
+    /// Returns a tick, why the cell is undecided, or the figures that miss an SLO.
+    pub(super) fn describe_verdict(&self) -> Vec<String> {
         let word = match self.verdict {
             Verdict::Meets => "\u{2713}",
+            Verdict::NotMeasured if self.longer_outage_may_miss && self.runs > 0 => {
+                text!("a longer outage may miss")
+            }
             Verdict::NotMeasured => text!("not measured"),
             Verdict::TooClose => text!("too close to call"),
             Verdict::Misses => return self.describe_misses(),
@@ -132,9 +178,9 @@ impl Cell {
         pairs.iter().filter_map(describe).collect()
     }
 
-    /// Returns the median waits for a read and for a write, as text.
-    pub fn waits(&self) -> [String; 2] {
-        [self.read_median_ms, self.write_median_ms]
+    /// Returns the median and the p99 of reads, and the median of writes, as text.
+    pub fn waits(&self) -> [String; 3] {
+        [self.read_median_ms, self.read_p99_ms, self.write_median_ms]
             .map(|ms| ms.map_or("\u{2013}".to_owned(), |ms| wait(duration(ms))))
     }
 }

@@ -10,11 +10,15 @@ const fn levels(n: u16) -> [(Level, u16); 3] {
     [(Level::One, 1), (Level::Quorum, n / 2 + 1), (Level::All, n)]
 }
 
-/// Lists the rows for the N in force: each pair of levels, and the R and W in force.
+/// The largest N for which every pair with R + W = N + 1 is compared.
+const MAX_N_FOR_TIGHT_PAIRS: u16 = 7;
+
+/// Lists the rows for the N in force: each pair of levels, those that just overlap, and the R and W in force.
 fn quorums_to_compare(in_force: Quorum) -> Vec<Quorum> {
     let n = in_force.n();
     let pairs = (1..=n).flat_map(|r| (1..=n).filter_map(move |w| Quorum::new(n, r, w).ok()));
-    pairs.filter(|row| *row == in_force || level_names(*row).is_some()).collect()
+    let is_tight = |row: &Quorum| n <= MAX_N_FOR_TIGHT_PAIRS && row.overlap() == 1;
+    pairs.filter(|row| *row == in_force || is_tight(row) || level_names(*row).is_some()).collect()
 }
 
 /// Names the levels of reads and writes, such as `ONE / QUORUM`, or returns `None` if R or W is no level.
@@ -142,7 +146,9 @@ mod tests {
 
     #[test]
     fn the_rows_follow_n_and_include_the_one_in_force() {
-        for (n, r, w, count) in [(1, 1, 1, 1), (3, 1, 2, 9), (5, 3, 3, 9), (100, 2, 7, 10)] {
+        for (n, r, w, count) in
+            [(1, 1, 1, 1), (3, 1, 2, 9), (5, 3, 3, 11), (7, 4, 4, 13), (100, 2, 7, 10)]
+        {
             let in_force = Quorum::new(n, r, w).expect("it is possible");
             let rows = quorums_to_compare(in_force);
             assert_eq!(rows.len(), count);

@@ -1,24 +1,19 @@
 //! The columns of the table: the healthy cluster, and the faults that suit its shape.
 
-use std::cmp::Reverse;
-
 use ringside_lab::format::{joined, list};
 use ringside_lab::frame::NodeGroup;
-use ringside_lab::{Command, EntryKind, Instant, Interest, Lab, NodeId, Scenario, ScenarioError};
+use ringside_lab::{Command, NodeId};
 use ringside_language::text;
 use serde::{Deserialize, Serialize};
-
-/// The number of requests from which the busiest node is found.
-const SAMPLED_REQUESTS: f64 = 1_000.0;
 
 /// What happens to the cluster in a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Situation {
     /// Nothing.
     Healthy,
-    /// The busiest node is down.
+    /// A node is down.
     Node,
-    /// Its data centre or its zone is down. Without these, two replicas of one key are.
+    /// A data centre or a zone is down. Without these, two replicas of one key are.
     Zone,
     /// Some nodes are cut off from the others.
     Partition,
@@ -92,54 +87,10 @@ pub struct Column {
     /// The nodes that are down or cut off.
     pub nodes: Vec<NodeId>,
     /// The data centre or the zone that consists of these nodes.
-    group: Option<NodeGroup>,
+    pub(super) group: Option<NodeGroup>,
 }
 
 impl Column {
-    /// Lists the columns that the cluster is large enough for.
-    pub(super) fn list(scenario: &Scenario) -> Result<Vec<Self>, ScenarioError> {
-        let column =
-            |situation, nodes: &[NodeId], group| Self { situation, nodes: nodes.to_vec(), group };
-        let mut columns = vec![column(Situation::Healthy, &[], None)];
-        let mut sample = scenario.clone();
-        sample.workload.rate = SAMPLED_REQUESTS;
-        // Which keys are written can depend on W, but the columns must not.
-        sample.workload.read_share = 1.0;
-        let mut lab = Lab::open(sample)?.for_interest(Interest::Operations);
-        let mut requests = replicas_of_requests(&mut lab);
-        let members = lab.members();
-        let Some(first) = busiest(&members, &requests).filter(|_| members.len() > 1) else {
-            return Ok(columns);
-        };
-        columns.push(column(Situation::Node, &[first], None));
-
-        let (mut nodes, mut others): (Vec<NodeId>, Vec<NodeId>) =
-            members.iter().partition(|node| **node == first);
-        let mut group = None;
-        for candidate in NodeGroup::of(&lab, first) {
-            let is_inside = |node: &&NodeId| NodeGroup::of(&lab, **node).contains(&candidate);
-            if !members.iter().all(|node| is_inside(&node)) {
-                (nodes, others) = members.iter().partition(is_inside);
-                group = Some(candidate);
-                break;
-            }
-        }
-        if group.is_none() && others.len() > 1 && scenario.cluster.n > 1 {
-            requests.retain(|replicas| replicas.contains(&first));
-            let second = busiest(&others, &requests);
-            nodes.clone_from(&members);
-            nodes.retain(|node| *node == first || Some(*node) == second);
-        }
-        if group.is_some() || nodes.len() > 1 {
-            columns.push(column(Situation::Zone, &nodes, group));
-        }
-        if group.is_none() && 2 * nodes.len() > members.len() {
-            nodes = vec![first];
-        }
-        columns.push(column(Situation::Partition, &nodes, group));
-        Ok(columns)
-    }
-
     /// Returns the commands that begin the fault, and those that end it.
     pub(super) fn commands(&self) -> [Vec<Command>; 2] {
         if self.situation == Situation::Partition {
@@ -182,21 +133,4 @@ impl Column {
             (Situation::Partition, _) => text!("with a partition"),
         }
     }
-}
-
-/// Runs the first second, and lists the replicas of each request's key.
-fn replicas_of_requests(lab: &mut Lab) -> Vec<Vec<NodeId>> {
-    let mut keys = Vec::new();
-    lab.advance_with(Instant::from_us(1_000_000), u64::MAX, &mut |entry| {
-        if let EntryKind::Invoked { key, .. } = &entry.kind {
-            keys.push(key.clone());
-        }
-    });
-    keys.iter().map(|key| lab.cluster().preference_list(key).to_vec()).collect()
-}
-
-/// Returns the first of the nodes that are replicas for the most requests.
-fn busiest(nodes: &[NodeId], requests: &[Vec<NodeId>]) -> Option<NodeId> {
-    let load = |node: &NodeId| requests.iter().filter(|replicas| replicas.contains(node)).count();
-    nodes.iter().copied().min_by_key(|node| Reverse(load(node)))
 }

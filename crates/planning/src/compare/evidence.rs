@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Verdict;
 
-/// Runs without a bad event meet an SLO once it would have allowed this many: the rule of three, for 95% confidence.
+/// Runs without a bad event meet an SLO once it would have allowed this many (the rule of three).
 const ALLOWED_WITHOUT_ANY: f64 = 3.0;
 /// Otherwise the bad events must lie this many standard deviations from the limit. It is more than the usual two,
 /// because the test is repeated after each run.

@@ -9,7 +9,7 @@ use super::{Cell, Column, PhaseFigures, Place, QuorumChoice, Situation, Survival
 use crate::report::list_settings;
 
 /// The columns of the CSV file, which has a line for each cell.
-const CSV_COLUMNS: [&str; 21] = [
+const CSV_COLUMNS: [&str; 23] = [
     "n",
     "r",
     "w",
@@ -31,6 +31,8 @@ const CSV_COLUMNS: [&str; 21] = [
     "runs",
     "settings",
     "link",
+    "read_p99_ms",
+    "nodes",
 ];
 
 impl Table {
@@ -50,9 +52,12 @@ impl Table {
     /// Returns the table as English text: the headings, and then the rows. A cell can have several lines.
     pub fn text_rows(&self) -> Vec<Vec<Vec<String>>> {
         let mut headings = vec![vec![format!("N {}", self.present().quorum.n())]];
-        headings.extend(["read", "write"].map(|kind| vec![kind.to_owned(), "median".to_owned()]));
+        headings.extend(
+            [["read", "median"], ["read", "p99"], ["write", "median"]]
+                .map(|lines| lines.map(str::to_owned).into()),
+        );
         for column in self.columns() {
-            let subject = (column.situation != Situation::Healthy).then(|| column.subject());
+            let subject = (column.situation != Situation::Healthy).then(|| self.subject(column));
             headings.push([column.title().to_owned()].into_iter().chain(subject).collect());
         }
         let row = |choice: QuorumChoice| {
@@ -92,9 +97,11 @@ impl Table {
         json!({
             "recommended": answer.as_ref().and_then(|answer| answer.recommended).map(choice_json),
             "answer": answer.map(|answer| format!("{} {}", answer.caption.headline, answer.caption.detail)),
+            "conditions": self.describe_conditions(survival),
             "present": choice_json(self.present()),
             "traffic": self.describe_traffic(),
             "seed": self.scenario().seed,
+            "warm_up_ms": self.warm_up().as_ms(),
             "phase_ms": self.phase_length().as_ms(),
             "link": self.link(survival),
             "columns": self.columns().iter().map(column).collect::<Value>(),
@@ -105,6 +112,7 @@ impl Table {
     fn cell_json(&self, place: Place, app_url: &str) -> Value {
         let Some(cell) = self.cell(place.choice, place.situation) else { return Value::Null };
         let mut fields = json!(cell);
+        fields["nodes"] = json!(self.column_of(place).map(|column| &column.nodes));
         fields["text"] = cell.lines().join(", ").into();
         fields["link"] = self.link_of(place).map(|link| format!("{app_url}{link}")).into();
         for (index, ending) in ["", "_in_recovery"].into_iter().enumerate() {
@@ -134,7 +142,9 @@ impl Table {
                     cell["settings"] = settings.join("; ").into();
                     if cell["verdict"] == "meets" {
                         // Spreadsheets garble a tick unless they are told the encoding.
-                        cell["text"] = Value::Null;
+                        cell["text"] = json!(
+                            cell["text"].as_str().and_then(|text| text.strip_prefix("\u{2713}, "))
+                        );
                     }
                     lines.push(
                         CSV_COLUMNS
@@ -166,6 +176,9 @@ fn csv_field(value: &Value) -> String {
     match value {
         Value::Null => String::new(),
         Value::String(text) => format!("\"{}\"", spreadsheet_text(text).replace('"', "\"\"")),
+        Value::Array(names) => {
+            csv_field(&names.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(" ").into())
+        }
         other => other.to_string(),
     }
 }

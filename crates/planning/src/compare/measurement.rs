@@ -1,7 +1,7 @@
 //! Measures one cell: runs its scenario with one seed after another, until the verdict is clear or the budget is spent.
 
-use ringside_lab::guarantees::{Strength, guarantee_under};
-use ringside_lab::staleness::Sample;
+use ringside_lab::guarantees::{ReadGuarantee, Strength, read_guarantee};
+use ringside_lab::staleness::{SECOND_US, Sample};
 use ringside_lab::{Duration, EntryKind, Instant, Interest, Lab, Scenario};
 use ringside_staleness::slo::{RequestEnd, Sli, SloCounter};
 use ringside_staleness::{Finding, Latencies, OperationKind};
@@ -14,10 +14,12 @@ const ENTRIES_PER_SLICE: u64 = 5_000;
 const ENTRY_BUDGET: u64 = 3_000_000;
 /// The journal entries after which a cell gives up, even within its first run.
 const ENTRY_LIMIT: u64 = 100_000_000;
+/// The same for a run that has long been waiting for its writes to converge.
+const TAIL_ENTRY_LIMIT: u64 = 10_000_000;
 /// Opening a run costs about as much as this many entries for each node, and one for each [`KEYS_PER_ENTRY`] keys.
 const ENTRIES_PER_NODE: u64 = 50;
 const KEYS_PER_ENTRY: u64 = 50;
-/// The runs that a tick needs, if the budget allows. The seed decides, for example, which clients are cut off.
+/// The runs that a tick needs, if the budget allows.
 const RUNS_MIN: u64 = 3;
 /// The requests that the figures of a cell need, if the budget allows.
 const REQUESTS_MIN: u64 = 1_000;
@@ -29,12 +31,16 @@ const TAIL_STEP: Duration = Duration::from_ms(50);
 pub struct Measurement {
     /// The scenario of the first run.
     scenario: Scenario,
+    /// The beginning of the first phase.
+    start: Instant,
     phase_length: Duration,
+    /// Whether a run fits into the memory.
+    does_fit: bool,
     /// The SLOs that apply, each with its limit.
     limits: Vec<(Sli, f64)>,
     cell: Cell,
-    /// The latencies of the first phase, and their sum.
-    latencies: Latencies,
+    /// The latencies of each phase, and their sum in the first.
+    latencies: [Latencies; 2],
     waited_us: u64,
     spent_entries: u64,
     run: Run,
@@ -52,8 +58,7 @@ struct Run {
 }
 
 impl Run {
-    fn open(scenario: Scenario, limits: &[(Sli, f64)], phase_count: usize) -> Self {
-        let until = Instant::ZERO + scenario.duration;
+    fn open(scenario: Scenario, limits: &[(Sli, f64)], phase_count: usize, until: Instant) -> Self {
         let Ok(lab) = Lab::open_valid(scenario) else {
             unreachable!("the table has checked its scenario")
         };
@@ -72,28 +77,39 @@ impl Measurement {
         let mut limits = scenario.slo_limits();
         // While a replica cannot be reached, no write converges, whatever R and W are.
         limits.retain(|(sli, _)| is_healthy || Harm::of(*sli) != Harm::Convergence);
-        let run = Run::open(scenario.clone(), &limits, if is_healthy { 1 } else { 2 });
+        let start = Instant::ZERO + table.warm_up();
+        let run = Run::open(scenario.clone(), &limits, if is_healthy { 1 } else { 2 }, start);
         let slos = limits
             .iter()
             .zip(&run.counters[0])
             .map(|((sli, _), counter)| Evidence::new(Harm::of(*sli), counter.error_budget()));
         let phase = PhaseFigures { slos: slos.collect(), ..PhaseFigures::default() };
-        let guarantee = guarantee_under(&run.lab, place.choice.quorum, place.choice.levels);
+        let guarantee = guarantee_during_fault(table, place);
+        let never_stale = guarantee.strength() == Strength::Kept && !guarantee.is_sloppy;
+        // With one node down, at most one answer is that of an empty fallback.
+        let outvotes_fallback = place.situation == Situation::Node
+            && guarantee.is_sloppy
+            && guarantee.overlap > 0
+            && place.choice.quorum.r() > 1;
+        let limits_staleness = limits
+            .iter()
+            .any(|(sli, _)| matches!(Harm::of(*sli), Harm::StaleReads | Harm::StalenessAge));
         let cell = Cell {
-            verdict: Verdict::NotMeasured,
-            runs: 0,
-            never_stale: guarantee.strength() == Strength::Kept && !guarantee.is_sloppy,
-            read_median_ms: None,
-            write_median_ms: None,
-            mean_wait_ms: None,
+            never_stale,
+            longer_outage_may_miss: limits_staleness
+                && has_reads(&scenario)
+                && !(is_healthy || never_stale || outvotes_fallback),
             phases: vec![phase; run.counters.len()],
+            ..Cell::default()
         };
         Self {
             scenario,
+            start,
             phase_length: table.phase_length(),
+            does_fit: table.cells_that_fit() > 0,
             limits,
             cell,
-            latencies: Latencies::default(),
+            latencies: Default::default(),
             waited_us: 0,
             spent_entries: 0,
             run,
@@ -119,26 +135,40 @@ impl Measurement {
 
     /// Does a few milliseconds of work. Call it until it returns the cell.
     pub fn advance(&mut self) -> Option<Cell> {
-        let end = Instant::ZERO + self.scenario.duration;
+        if !self.does_fit || self.run.lab.entries_written() > ENTRY_LIMIT {
+            return Some(self.cell.clone());
+        }
+        let counted = self.start..Instant::ZERO + self.scenario.duration;
         let Run { lab, open_requests, until, .. } = &mut self.run;
+        let skipped = lab.cluster().skipped_writes();
         let has_arrived = lab.advance_with(*until, ENTRIES_PER_SLICE, &mut |entry| {
-            *open_requests +=
-                u64::from(entry.at < end && matches!(entry.kind, EntryKind::Invoked { .. }));
+            *open_requests += u64::from(
+                counted.contains(&entry.at) && matches!(entry.kind, EntryKind::Invoked { .. }),
+            );
         });
+        if *until == counted.end {
+            self.cell.skipped_writes += lab.cluster().skipped_writes() - skipped;
+        }
         for (at, sample) in lab.take_samples() {
             self.count(at, sample);
-        }
-        if self.run.lab.entries_written() > ENTRY_LIMIT {
-            return Some(self.cell.clone());
         }
         if !has_arrived {
             return None;
         }
-        if self.run.until == end {
-            self.count_pending_writes(end);
-        }
-        if self.run.open_requests > 0 {
-            self.run.until = self.run.until + TAIL_STEP;
+        if self.run.until < counted.end
+            || self.run.open_requests > 0
+            || !self.count_pending_writes(counted.end)
+        {
+            // A limit far beyond the phase must not take the run beyond its budget.
+            if self.run.until > counted.end + self.phase_length
+                && self.run.lab.entries_written() > TAIL_ENTRY_LIMIT
+            {
+                return Some(Cell {
+                    verdict: self.cell.verdict.max(Verdict::NotMeasured),
+                    ..self.cell.clone()
+                });
+            }
+            self.run.until = counted.end.max(self.run.until + TAIL_STEP);
             return None;
         }
         self.add_run();
@@ -150,19 +180,24 @@ impl Measurement {
             Scenario { seed, ..self.scenario.clone() },
             &self.limits,
             self.cell.phases.len(),
+            self.start,
         );
         None
     }
 
-    /// Counts a sample in the phase in which its request began.
+    /// Counts a sample in the phase in which its request began, or its converged write was acknowledged.
     fn count(&mut self, at: Instant, sample: Sample) {
         let waited_us = match sample {
             Sample::Request(request) => request.latency_us,
             Sample::Finding(Finding::Read(read)) => read.latency_us,
             Sample::Finding(Finding::Write(write)) => write.latency_us,
+            Sample::Finding(Finding::Converged { took_us }) => took_us,
             Sample::Finding(_) => 0,
         };
-        let phase = ((at.as_us() - waited_us) / self.phase_length.as_us()) as usize;
+        let Some(since_start_us) = (at.as_us() - waited_us).checked_sub(self.start.as_us()) else {
+            return;
+        };
+        let phase = (since_start_us / self.phase_length.as_us()) as usize;
         let Some(counters) = self.run.counters.get_mut(phase) else { return };
         match sample {
             Sample::Finding(finding) => {
@@ -186,24 +221,30 @@ impl Measurement {
         };
         *all += 1;
         *failed += u64::from(request.has_failed);
+        self.latencies[phase].record(request);
         if phase == 0 {
-            self.latencies.record(request);
             self.waited_us += request.latency_us;
         }
     }
 
-    /// Counts the writes that some replica still lacks, each as late if it is already older than the limit.
-    fn count_pending_writes(&mut self, end: Instant) {
-        let Run { lab, counters, .. } = &mut self.run;
-        for ((sli, limit), counter) in self.limits.iter().zip(&mut counters[0]) {
-            if Harm::of(*sli) == Harm::Convergence {
-                let in_time = lab.pending_within(*limit, end);
-                for write in 0..lab.pending() {
-                    let took_us = if write < in_time { 0 } else { u64::MAX };
-                    counter.count_finding(&Finding::Converged { took_us });
-                }
-            }
+    /// Counts the writes of the phase that have not converged as late. Returns `false`, and counts none, while they have
+    /// not had the whole limit.
+    fn count_pending_writes(&mut self, end: Instant) -> bool {
+        let Run { lab, counters, until, .. } = &mut self.run;
+        let limits = self.limits.iter().filter(|(sli, _)| Harm::of(*sli) == Harm::Convergence);
+        let Some(limit_ms) = limits.map(|(_, limit)| *limit).reduce(f64::max) else { return true };
+        // Pending writes are kept by the second.
+        let second = Instant::from_us(until.as_us() / SECOND_US * SECOND_US);
+        let pending_since = |from: Instant| lab.pending_within(second.since(from).as_ms(), second);
+        let pending = pending_since(self.start) - pending_since(end);
+        if pending > 0 && until.since(end).as_ms() < limit_ms {
+            return false;
         }
+        for counter in &mut counters[0] {
+            (0..pending)
+                .for_each(|_| counter.count_finding(&Finding::Converged { took_us: u64::MAX }));
+        }
+        true
     }
 
     /// Adds the finished run to the cell.
@@ -212,11 +253,20 @@ impl Measurement {
         self.spent_entries += self.run.lab.entries_written()
             + u64::from(cluster.nodes) * ENTRIES_PER_NODE
             + u64::from(workload.keys) / KEYS_PER_ENTRY;
-        let has_no_reads = workload.read_share == 0.0 && workload.modify_share == 0.0;
+        let has_no_reads = !has_reads(&self.scenario);
         let cell = &mut self.cell;
         cell.runs += 1;
-        cell.verdict = Verdict::Meets;
-        for (phase, counters) in cell.phases.iter_mut().zip(&self.run.counters) {
+        for ((phase, counters), latencies) in
+            cell.phases.iter_mut().zip(&self.run.counters).zip(&self.latencies)
+        {
+            if let Some((sli, limit)) =
+                self.limits.iter().find(|(sli, _)| Harm::of(*sli) == Harm::ReadLatency)
+            {
+                phase.read_tail_ms = sli
+                    .quantile()
+                    .and_then(|quantile| latencies.quantile_ms(OperationKind::Read, quantile));
+                phase.read_limit_ms = *limit;
+            }
             for (slo, counter) in phase.slos.iter_mut().zip(counters) {
                 let is_presumed = match slo.harm {
                     Harm::Convergence | Harm::LostWrites => true,
@@ -225,21 +275,43 @@ impl Measurement {
                     Harm::FailedRequests => false,
                 };
                 slo.add_run(counter.events(), counter.bad(), is_presumed);
-                cell.verdict = cell.verdict.max(slo.verdict);
             }
         }
+        cell.verdict = match cell.verdict_of_runs() {
+            Verdict::Meets | Verdict::TooClose if cell.longer_outage_may_miss => {
+                Verdict::NotMeasured
+            }
+            verdict => verdict,
+        };
+        cell.read_p99_ms = self.latencies[0].quantile_ms(OperationKind::Read, 0.99);
         let requests = cell.phases[0].reads + cell.phases[0].writes;
-        cell.read_median_ms = self.latencies.quantile_ms(OperationKind::Read, 0.5);
-        cell.write_median_ms = self.latencies.quantile_ms(OperationKind::Write, 0.5);
+        cell.read_median_ms = self.latencies[0].quantile_ms(OperationKind::Read, 0.5);
+        cell.write_median_ms = self.latencies[0].quantile_ms(OperationKind::Write, 0.5);
         cell.mean_wait_ms = self.waited_us.checked_div(requests).map(|us| us as f64 / 1e3);
     }
 
     fn is_settled(&self) -> bool {
-        let is_decided = match self.cell.verdict {
+        let is_decided = match self.cell.verdict_of_runs() {
             Verdict::Meets => self.cell.runs >= RUNS_MIN,
             Verdict::Misses => true,
             Verdict::NotMeasured | Verdict::TooClose => false,
         };
         is_decided && self.cell.phases[0].reads + self.cell.phases[0].writes >= REQUESTS_MIN
     }
+}
+
+fn has_reads(scenario: &Scenario) -> bool {
+    scenario.workload.read_share > 0.0 || scenario.workload.modify_share > 0.0
+}
+
+fn guarantee_during_fault(table: &Table, place: Place) -> ReadGuarantee {
+    let mut scenario = table.scenario_of(place);
+    scenario.workload.on = false;
+    scenario.events.retain(|event| event.at == table.warm_up());
+    scenario.events.iter_mut().for_each(|event| event.at = Duration::ZERO);
+    let Ok(mut lab) = Lab::open_valid(scenario) else {
+        unreachable!("the table has checked its scenario")
+    };
+    lab.advance_to(Instant::ZERO);
+    read_guarantee(&lab)
 }

@@ -15,6 +15,7 @@
 //! ```
 
 mod answer;
+mod budget;
 mod cell;
 mod choice;
 mod column;
@@ -22,6 +23,7 @@ mod evidence;
 mod export;
 mod measurement;
 mod table;
+mod victim;
 
 pub use answer::Answer;
 pub use cell::{Cell, PhaseFigures, Verdict};

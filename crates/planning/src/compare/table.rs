@@ -1,20 +1,27 @@
 //! The table: its settings, its rows and columns, and the cells that have been measured.
 
+use std::cmp::Reverse;
+
 use ringside_lab::format::{
     configured_duration, configured_duration_ms, indicator_name, indicator_value, percent, rounded,
     thousands,
 };
 use ringside_lab::present::usual_traffic;
 use ringside_lab::scenario::{Event, MAX_DURATION, Tokens, Workload};
-use ringside_lab::{Command, Duration, Levels, Scenario, ScenarioError};
+use ringside_lab::{Command, CoordinatorChoice, Duration, Levels, Scenario, ScenarioError};
 use ringside_language::text;
 use serde::{Deserialize, Serialize};
 
-use super::{Cell, Column, QuorumChoice, Situation};
+use super::victim::Victim;
+use super::{Cell, Column, Harm, QuorumChoice, Situation, Survival};
 
 /// The least length of a phase, in seconds and in request timeouts.
 const PHASE_SECONDS: u64 = 10;
 const PHASE_TIMEOUTS: u64 = 4;
+/// The least and the most seconds of traffic before the first phase.
+const WARM_UP_SECONDS: [u64; 2] = [5, 600];
+/// The reads from which a coordinator has measured its peers well enough to speculate.
+const WARM_UP_READS: f64 = 30.0;
 
 /// The row and the column of a cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,6 +38,8 @@ pub struct Table {
     /// The settings, with the present choice.
     scenario: Scenario,
     present: QuorumChoice,
+    victims: Vec<Victim>,
+    /// The columns with the victims of the present choice.
     columns: Vec<Column>,
     cells: Vec<(Place, Cell)>,
 }
@@ -53,12 +62,13 @@ impl Table {
         if scenario.check().is_err() {
             scenario.replace_tokens(Tokens::evenly_spaced(scenario.cluster.nodes));
         }
-        let columns = Column::list(&scenario)?;
+        scenario.clients.first_node = None;
+        let victims = Victim::list(&scenario)?;
         let present = QuorumChoice {
             quorum: scenario.cluster.quorum_in_force()?,
             levels: scenario.cluster.levels(),
         };
-        let mut table = Self { scenario, present, columns, cells: Vec::new() };
+        let mut table = Self { scenario, present, victims, columns: Vec::new(), cells: Vec::new() };
         table.set_present(present);
         Ok(table)
     }
@@ -71,6 +81,7 @@ impl Table {
             scenario.description.clear();
             scenario.duration = Duration::ZERO;
             scenario.events.retain(|event| matches!(event.command, Command::Preload { .. }));
+            scenario.clients.first_node = None;
             scenario.cluster.r = 1;
             scenario.cluster.w = 1;
             scenario.cluster.read_level = None;
@@ -104,6 +115,32 @@ impl Table {
         }
         choice.apply_to(&mut self.scenario);
         self.present = choice;
+        let situations = [Situation::Healthy].into_iter().chain(Situation::FAULTS);
+        self.columns = situations
+            .filter_map(|situation| self.column_of(Place { choice, situation }).cloned())
+            .collect();
+    }
+
+    /// Returns the column of a cell, with the nodes whose fault hurts its row most.
+    pub fn column_of(&self, place: Place) -> Option<&Column> {
+        let victims =
+            self.victims.iter().filter(|victim| victim.column.situation == place.situation);
+        Some(
+            &victims
+                .min_by_key(|victim| Reverse(victim.harm(&self.scenario, place.choice)))?
+                .column,
+        )
+    }
+
+    /// Names the nodes that a column's fault hits, if they are the same in all rows.
+    pub fn subject(&self, column: &Column) -> String {
+        let is_same =
+            |choice| self.column_of(Place { choice, situation: column.situation }) == Some(column);
+        if self.choices().into_iter().all(is_same) {
+            column.subject()
+        } else {
+            text!("the worst for each row").to_owned()
+        }
     }
 
     /// Lists the rows.
@@ -142,8 +179,17 @@ impl Table {
     /// Returns the length of the fault, of the recovery, and of a healthy run.
     pub fn phase_length(&self) -> Duration {
         let timeouts_us = self.scenario.cluster.request_timeout.as_us() * PHASE_TIMEOUTS;
-        let length_us = timeouts_us.min(MAX_DURATION.as_us() / 2);
+        let length_us = timeouts_us.min(MAX_DURATION.as_us() / 3);
         Duration::from_secs(length_us.div_ceil(1_000_000).max(PHASE_SECONDS))
+    }
+
+    /// Returns the time for which traffic runs before the first phase, so that keys exist and coordinators know their peers.
+    pub fn warm_up(&self) -> Duration {
+        let Scenario { cluster, workload, store, .. } = &self.scenario;
+        let reads =
+            store.quorum.speculation.map_or(0.0, |_| WARM_UP_READS * f64::from(cluster.nodes));
+        let seconds = (reads / (workload.rate * workload.read_share.max(0.01))).ceil() as u64;
+        Duration::from_secs(seconds.clamp(WARM_UP_SECONDS[0], WARM_UP_SECONDS[1]))
     }
 
     /// Returns the scenario of a cell's first run.
@@ -152,21 +198,25 @@ impl Table {
     ///
     /// Panics if the table has no such column.
     pub fn scenario_of(&self, place: Place) -> Scenario {
-        let column = self
-            .columns
-            .iter()
-            .find(|column| column.situation == place.situation)
-            .expect("the table has the column");
+        let column = self.column_of(place).expect("the table has the column");
+        let warm_up = self.warm_up();
         let length = self.phase_length();
         let mut scenario = self.scenario.clone();
         place.choice.apply_to(&mut scenario);
         scenario.title = format!("{}: {}", place.choice.label(), column.title());
         scenario.description.clear();
-        scenario.duration = length;
+        let first_end = Duration::from_us(warm_up.as_us() + length.as_us());
+        scenario.duration = first_end;
+        if scenario.cluster.coordinator == CoordinatorChoice::Fixed {
+            let worst_node = self
+                .column_of(Place { situation: Situation::Node, ..place })
+                .map(|column| column.nodes[0]);
+            scenario.clients.first_node = column.nodes.first().copied().or(worst_node);
+        }
         if place.situation != Situation::Healthy {
             scenario.duration += length;
         }
-        for (at, commands) in [Duration::ZERO, length].into_iter().zip(column.commands()) {
+        for (at, commands) in [warm_up, first_end].into_iter().zip(column.commands()) {
             scenario.events.extend(commands.into_iter().map(|command| Event { at, command }));
         }
         scenario
@@ -188,6 +238,28 @@ impl Table {
         }
     }
 
+    /// Says what the answer assumes and leaves out.
+    pub fn describe_conditions(&self, survival: Survival) -> String {
+        let mut sentences = Vec::new();
+        let has_convergence =
+            self.scenario.slo_limits().iter().any(|(sli, _)| Harm::of(*sli) == Harm::Convergence);
+        if has_convergence
+            && self.columns[1..].iter().any(|column| survival.includes(column.situation))
+        {
+            sentences.push(text!("Convergence counts only in Healthy.").to_owned());
+        }
+        if self.scenario.shape().centres > 1 {
+            sentences.push(match self.scenario.clients.centre {
+                Some(centre) => text!(
+                    "Clients leave centre {number} only while all of it is down.",
+                    number = centre + 1
+                ),
+                None => text!("Clients use the same keys in all centres.").to_owned(),
+            });
+        }
+        sentences.join(" ")
+    }
+
     /// Lists each SLO's name and limit.
     pub fn describe_slos(&self) -> Vec<Vec<String>> {
         let limits = self.scenario.slo_limits().into_iter();
@@ -199,6 +271,9 @@ impl Table {
         let length = configured_duration(self.phase_length());
         let mut sentences = vec![
             text!("Each fault lasts {length}, and so does the recovery. A cell shows the worse of the two. A request that waits until the fault ends can still succeed. Convergence counts only when healthy."),
+            text!("Traffic runs for {time} first. It does not count, nor do the requests that are open when the fault begins.", time = configured_duration(self.warm_up())),
+            text!("A fault hits the nodes that hurt a row most. If an SLO limits staleness, a \u{2713} under a fault also needs quorums that rule out stale reads, because a longer outage leaves more stale replicas.").to_owned(),
+            text!("A client that still waits for a write of a key writes another key, or skips the write. So fewer writes than reads may fail.").to_owned(),
             text!("A cell runs with more seeds until its verdict is clear. If its budget ends first, it says \u{201c}too close to call\u{201d} or \u{201c}not measured\u{201d}.").to_owned(),
         ];
         if let Some(ms) = self.scenario.network.client_latency.mean_ms().filter(|ms| *ms > 0.0) {

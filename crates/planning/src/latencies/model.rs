@@ -66,6 +66,8 @@ pub struct Models {
     pub all: Vec<Model>,
     /// Whether a read is sent to all replicas or only to a quorum.
     pub reads_to: ReadsTo,
+    /// The median and the p99 of the file's reads, and of its writes, at the coordinator, if it has them.
+    pub operations_ms: [[Option<f64>; 2]; 2],
     /// The assumptions that all models share.
     pub notes: Vec<Note>,
 }
@@ -94,7 +96,12 @@ pub(super) struct MeasuredTimes {
 
 impl From<Legs> for Models {
     fn from(legs: Legs) -> Self {
-        Self { all: vec![legs.into()], reads_to: ReadsTo::All, notes: Vec::new() }
+        Self {
+            all: vec![legs.into()],
+            reads_to: ReadsTo::All,
+            operations_ms: Default::default(),
+            notes: Vec::new(),
+        }
     }
 }
 
@@ -132,6 +139,10 @@ impl Latencies {
             }
             None => {}
         }
+        let operations_ms = operation_times
+            .as_ref()
+            .map(|times| times.at_coordinator_ms(setup))
+            .unwrap_or_default();
         let mut notes: Vec<Note> = missing_kind_note(series).into_iter().map(Note::from).collect();
         if let Some(operation_times) = &mut operation_times {
             notes.extend(operation_times.reduce_to_one_replica(setup, reads_to)?);
@@ -166,7 +177,7 @@ impl Latencies {
                 .into(),
             );
         }
-        Ok(Models { all: models, reads_to, notes })
+        Ok(Models { all: models, reads_to, operations_ms, notes })
     }
 }
 
@@ -192,6 +203,16 @@ impl MeasuredTimes {
             reads,
             writes,
         }))
+    }
+
+    fn at_coordinator_ms(&self, setup: &Setup) -> [[Option<f64>; 2]; 2] {
+        let trip = setup
+            .rtt
+            .filter(|_| setup.measured_at == Some(MeasurementPoint::Client))
+            .unwrap_or_default();
+        [&self.reads, &self.writes].map(|times| {
+            [0.5, 0.99].map(|quantile| Some(times.quantile_bounds_ms(quantile)?.1 - trip.as_ms()))
+        })
     }
 
     /// Returns the times with `ms` added to each. `ms` may be negative.

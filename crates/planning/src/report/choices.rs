@@ -23,7 +23,11 @@ pub fn choices_report(table: &Table, survival: Survival, app_url: &str) -> Strin
                 headers: rows.next().unwrap_or_default(),
                 rows: rows.collect(),
             }),
-            Block::Text(table.describe_traffic()),
+            Block::Text(
+                format!("{} {}", table.describe_traffic(), table.describe_conditions(survival))
+                    .trim_end()
+                    .to_owned(),
+            ),
             Block::List(table.describe_method()),
             Block::Heading("Settings"),
             Block::Table(ReportTable {

@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use super::document::{Block, ReportTable};
 use super::run::{EMPTY_CELL, ReportedRun, table_by_run, table_of_items};
+use crate::latencies::network::{median_and_p99, with_median_and_p99};
 use ringside_lab::Lab;
 use ringside_lab::format::describe_intervention;
 use ringside_lab::format::{
@@ -65,17 +66,25 @@ fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
 /// Lists the settings of the store, the network and the traffic, each with its value in each run. A setting that is off or absent in
 /// every run is left out.
 pub(super) fn rows(labs: &[&Lab]) -> Vec<(&'static str, Vec<String>)> {
-    const LAST_ROWS: [RowDefinition; 7] = [
+    const LAST_ROWS: [RowDefinition; 9] = [
         ("Zones", |lab| match lab.scenario().shape().zones {
             1 => empty_cell(),
             zones => zones.to_string(),
         }),
         ("Request timeout", |lab| configured_duration(lab.scenario().cluster.request_timeout)),
         ("Consistency levels", levels_cell),
-        ("Delay between nodes", |lab| describe_mean(lab.latency().mean_ms())),
+        ("Delay between nodes", describe_delay),
         ("Delays of reads and writes", |lab| lab.legs().map_or_else(empty_cell, describe_legs)),
         ("Regions", describe_regions),
         ("Load", describe_workload),
+        ("Popularity of keys", |lab| {
+            if lab.workload().on { lab.workload().distribution.describe() } else { empty_cell() }
+        }),
+        ("Clients", |lab| {
+            lab.cluster()
+                .home_centre()
+                .map_or_else(empty_cell, |centre| format!("in centre {}", centre + 1))
+        }),
     ];
     // A `TwinSetting` is a setting that the app can vary in a side-by-side comparison, such as N or read repair.
     let twin_settings_by_run: Vec<Vec<TwinSetting>> =
@@ -115,9 +124,15 @@ fn levels_cell(lab: &Lab) -> String {
     if levels == Levels::default() { empty_cell() } else { describe_levels(levels) }
 }
 
-/// Describes a mean delay. A heavy-tailed distribution may have no finite mean.
-fn describe_mean(ms: Option<f64>) -> String {
-    match ms.filter(|ms| ms.is_finite()) {
+/// Describes the delay as it was typed. A heavy-tailed distribution may have no finite mean.
+fn describe_delay(lab: &Lab) -> String {
+    if let Some([median, p99]) = median_and_p99(lab.latency())
+        && median.as_us() > 0
+        && with_median_and_p99(median, p99) == *lab.latency()
+    {
+        return format!("median {}, p99 {}", configured_duration(median), configured_duration(p99));
+    }
+    match lab.latency().mean_ms().filter(|ms| ms.is_finite()) {
         Some(ms) => format!("{} on average", measured_duration(duration(ms))),
         None => "without a mean".to_owned(),
     }

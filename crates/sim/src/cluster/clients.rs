@@ -24,7 +24,7 @@ use crate::clients::{FollowUpPut, add_response_writes};
 use crate::journal::{EntryKind, Outcome};
 use crate::message::Payload;
 use crate::workload::{Arrival, ArrivalKind, Arrivals};
-use crate::{ClientId, ClusterError, CoordinatorChoice, Endpoint, Intervention, Workload};
+use crate::{ClientId, ClusterError, Endpoint, Intervention, Workload};
 
 /// An operation to be started by a client.
 struct ClientOperation {
@@ -430,65 +430,6 @@ impl Cluster {
     pub(super) fn start_client_timeout(&mut self, id: RequestId) {
         self.clients.set_deadline(id, self.now + self.client_timeout);
         self.schedule_client_deadline();
-    }
-
-    /// Returns the running node that would coordinate a client's next request under `choice`.
-    pub fn next_coordinator(
-        &self,
-        choice: CoordinatorChoice,
-        client: ClientId,
-        key: &Key,
-    ) -> Option<NodeId> {
-        let candidates = self.candidates(choice, self.clients.peek_request_id(client), key);
-        candidates.iter().copied().find(|node| self.hosts[*node].node().is_some())
-    }
-
-    /// Returns the nodes that may coordinate a request, in the order in which the client tries them.
-    fn candidates(&self, choice: CoordinatorChoice, id: RequestId, key: &Key) -> PreferenceList {
-        let request_seed = self.seed.child(purpose::COORDINATOR).child(id.0);
-        let all_nodes = || PreferenceList::from_slice(self.ring().nodes());
-        let (mut candidates, seed) = match choice {
-            CoordinatorChoice::Replica | CoordinatorChoice::Fastest => {
-                (self.preference_list(key), request_seed)
-            }
-            CoordinatorChoice::Any => (all_nodes(), request_seed),
-            // `Apart` prefers the nodes that are not replicas of the key.
-            CoordinatorChoice::Apart => {
-                let replicas = self.preference_list(key);
-                let mut others = all_nodes();
-                others.retain(|node| !replicas.contains(node));
-                (if others.is_empty() { replicas } else { others }, request_seed)
-            }
-            CoordinatorChoice::Fixed => {
-                let client = u64::from(ClientId::of(id).0);
-                (all_nodes(), self.seed.child(purpose::FIXED_COORDINATOR).child(client))
-            }
-        };
-        if !candidates.is_empty() {
-            // Start at a random candidate. The method `below` scales the random number instead of taking a remainder,
-            // so the chosen index changes only a little when a node is added.
-            let first_index = seed.draws().below(candidates.len() as u64) as usize;
-            candidates.rotate_left(first_index);
-        }
-        // The fastest replica of this client's last read becomes the first candidate.
-        if choice == CoordinatorChoice::Fastest
-            && let Some(fastest) = self.clients.fastest_replica(ClientId::of(id), key)
-            && let Some(index) = candidates.iter().position(|&node| node == fastest)
-        {
-            candidates[..=index].rotate_right(1);
-        }
-        // Under a sloppy quorum, any node can take the place of the replicas (Dynamo, section 4.6).
-        if self.config.settings.quorum.sloppy
-            && candidates.iter().any(|node| self.hosts[*node].node().is_none())
-        {
-            let rest = self.ring().walk(
-                key.position(),
-                |node| !candidates.contains(&node),
-                self.ring().nodes().len(),
-            );
-            candidates.extend(rest);
-        }
-        candidates
     }
 
     /// Sends a request to its next candidate; ends the operation if none is left.

@@ -6,6 +6,7 @@
 mod busy_keys;
 mod chaos;
 mod clients;
+mod coordinators;
 mod exchange_observations;
 mod faults;
 mod gauges;
@@ -129,6 +130,7 @@ pub struct Cluster {
     gauge_history: gauges::GaugeHistory,
     /// The time that a correct wall clock shows at the start of the run.
     time_of_day: Duration,
+    client_placement: crate::ClientPlacement,
     swizzles: Swizzles,
     /// The source of random faults.
     chaos: Chaos,
@@ -196,6 +198,7 @@ impl Cluster {
         let mut cluster = Self {
             now: Instant::ZERO,
             time_of_day: Duration::ZERO,
+            client_placement: crate::ClientPlacement::default(),
             gauge_history: gauges::GaugeHistory::default(),
             queue: Queue::default(),
             hosts: Hosts { members, people },

@@ -20,6 +20,8 @@ pub enum Control {
     Nodes,
     /// The number of data centres.
     Centres,
+    /// The data centre of the clients.
+    Clients,
     /// The number of zones in each data centre.
     Zones,
     /// The virtual nodes.

@@ -4,6 +4,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::CoordinatorChoice;
 use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
 use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::ring::ranges::{KeyPoint, key_sample, lagging_copy_counts};
@@ -144,6 +145,8 @@ pub struct Snapshot {
     pub find_dialog: Option<FindState>,
     /// The groups of Settings, while it is open.
     pub settings: Rc<Vec<GroupFrame>>,
+    /// The coordinators that Settings shows: those that traffic uses, or will use once it is switched on.
+    pub traffic_coordinators: CoordinatorChoice,
     /// The link that "Share" has copied last.
     pub share: Option<Rc<ShareFrame>>,
     /// Whether a second window shows the run.
@@ -258,6 +261,7 @@ impl Snapshot {
             teach: None,
             find_dialog: None,
             settings: Rc::default(),
+            traffic_coordinators: CoordinatorChoice::default(),
             share: None,
             has_second_window: session.has_second_window,
         }

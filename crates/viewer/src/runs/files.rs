@@ -81,9 +81,10 @@ fn open_scenario(session: &mut Session, name: &str, text: &str) {
     match Scenario::parse(text).and_then(Lab::open) {
         Ok(lab) => {
             let was_playing = session.is_playing();
+            let warnings =
+                [duplicate_field_warnings(text), lab.scenario().warnings()].concat().join("; ");
             open_lab(session, lab, Origin::Own);
             session.set_playing(was_playing);
-            let warnings = duplicate_field_warnings(text).join("; ");
             session.notify(Notice::undoable(if warnings.is_empty() {
                 text!("{name} is open.")
             } else {

@@ -7,6 +7,7 @@ use ringside_lab::staleness::{OperationKind, phase_latencies};
 use ringside_lab::{BUILT_IN, Command};
 use ringside_planning::compare::{Place, Situation, Survival};
 use ringside_viewer::panels::settings::{Control, SettingsMessage};
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::compare::{CompareFrame, CompareMessage};
@@ -94,7 +95,7 @@ fn a_cell_plays_its_first_run_and_leads_back() {
         tab.look(ViewKind::Compare);
         tab.send(CompareMessage::Watch(Place { choice: table.present(), situation }));
         assert_eq!(tab.model().layout.view, ViewKind::Staleness);
-        tab.wait_ms(1_000);
+        tab.wait_ms(6_000);
         assert_eq!(tab.is_up(table.columns()[1].nodes[0]), situation == Situation::Healthy);
     }
     tab.take(Offer::BackToOwnRun);
@@ -130,4 +131,16 @@ fn every_scenario_has_a_table_also_after_a_join() {
         let nodes = measure_until(&mut tab, |_| true).table.scenario().cluster.nodes;
         assert_eq!(usize::from(nodes), tab.model().snapshot.members.len());
     }
+}
+
+#[test]
+fn settings_and_both_tables_have_the_coordinators_of_the_traffic_before_it_starts() {
+    let mut tab = Tab::first_visit();
+    let measured = measure_until(&mut tab, |_| true).table.scenario().cluster.coordinator;
+    tab.open_panel(SidePanel::Settings);
+    assert_eq!(tab.model().snapshot.traffic_coordinators, measured);
+    tab.show_predictions();
+    assert_says(tab.caption(), "with any node as coordinator");
+    tab.send(Offer::StartTraffic);
+    assert_eq!(tab.cluster().coordinator_choice, measured);
 }

@@ -2,6 +2,7 @@
 
 use ringside_lab::present::{present_scenario, present_scenario_with_schedule};
 use ringside_lab::scenario::Shape;
+use ringside_lab::staleness::{OperationKind, phase_latencies};
 use ringside_lab::{
     BUILT_IN, Command, CoordinatorChoice, Duration, Endpoint, EntryKind, Lab, Level, NodeId,
 };
@@ -161,6 +162,7 @@ impl Choice {
                 | (Self::Panel(Preset, _), Self::Panel(Reads | Popularity, _))
                 | (Self::Panel(Nodes, _), Self::AddNode)
                 | (Self::R, Self::Level)
+                | (Self::File, Self::Coordinator)
         )
     }
 }
@@ -337,7 +339,7 @@ fn a_bad_value_gets_its_reason_and_changes_nothing() {
 }
 
 #[test]
-fn a_file_sets_only_the_legs_and_asks_only_what_it_lacks() {
+fn a_file_sets_only_what_its_fit_assumes_and_asks_only_what_it_lacks() {
     let mut tab = open();
     let mut expected = present_scenario(tab.viewer.lab());
     use_file(&mut tab, "latency\n1\n2\n4\n");
@@ -354,6 +356,8 @@ fn a_file_sets_only_the_legs_and_asks_only_what_it_lacks() {
         "split in the way that gives the most stale reads",
     );
     assert_says(tab.model().snapshot.settings[1].notes.join(" "), "A client also waits 4 ms");
+    expected.cluster.coordinator = CoordinatorChoice::Apart;
+    expected.store.quorum.ask = ringside_lab::settings::Ask::Quorum;
     expected.network.legs = tab.cluster().legs;
     assert_eq!(present_scenario(tab.viewer.lab()), expected);
     set(&mut tab, Control::Delay, "constant");
@@ -367,4 +371,47 @@ fn a_lesson_keeps_its_cluster_and_its_slos() {
     set(&mut tab, Control::Nodes, "9");
     set(&mut tab, Control::Slo(1), "5%");
     assert_eq!(tab.model().scenario, scenario);
+}
+
+#[test]
+fn a_run_reproduces_its_latency_file_and_says_when_it_does_not() {
+    const NODETOOL: &str = "proxy histograms\nPercentile  Read Latency  Write Latency\n  (micros)  (micros)\n50%  1956  1132\n75%  2816  1630\n\
+        95%  7008  3379\n98%  12109  5840\n99%  17437  8409\nMin  300  200\nMax  155469  89971\n";
+    let mut tab = open();
+    set(&mut tab, Control::Nodes, "9");
+    tab.set_quorum(3, 2, 2);
+    use_file(&mut tab, NODETOOL);
+    set(&mut tab, Control::File(Setting::Level), "QUORUM");
+    tab.send(Message::SwitchTraffic(true));
+    tab.set_speed("10");
+    tab.play_for_ms(30_000);
+    let latencies = phase_latencies(tab.viewer.lab()).last().expect("a phase");
+    let ratios = [
+        (OperationKind::Read, 0.5, 1.956),
+        (OperationKind::Write, 0.5, 1.132),
+        (OperationKind::Read, 0.99, 17.437),
+    ]
+    .map(|(kind, quantile, file_ms)| {
+        (latencies.quantile_ms(kind, quantile).expect("requests") - 4.0) / file_ms
+    });
+    assert!(
+        ratios[..2].iter().all(|ratio| (0.8..=1.2).contains(ratio)) && ratios[2] >= 0.7,
+        "{ratios:?}"
+    );
+    assert_says(tab.model().snapshot.settings[1].notes.concat(), "17.4 ms in your file, ");
+    tab.set_quorum(3, 1, 1);
+    tab.play_for_ms(10_000);
+    assert_says(tab.model().snapshot.settings[1].warnings.concat(), "by over a fifth");
+}
+
+#[test]
+fn clients_can_be_put_in_one_of_several_centres() {
+    let mut tab = open();
+    assert_eq!(row(&tab, Control::Clients), None);
+    set(&mut tab, Control::Centres, "2");
+    set(&mut tab, Control::Clients, "in centre 2");
+    set(&mut tab, Control::Nodes, "8");
+    assert_eq!(tab.viewer.lab().cluster().home_centre(), Some(1));
+    set(&mut tab, Control::Centres, "1");
+    assert_eq!(tab.viewer.lab().cluster().home_centre(), None);
 }

@@ -13,26 +13,34 @@ use crate::runs::export::notify_of_download;
 use crate::runtime::Runtime;
 use crate::widgets::text_table;
 
+/// Returns the click handler that saves the table in a file with this ending and media type.
+fn save(
+    runtime: &Runtime,
+    frame: &Rc<CompareFrame>,
+    [ending, kind]: [&'static str; 2],
+    write: fn(&Table, Survival, &str) -> String,
+) -> Callback<MouseEvent> {
+    let name = format!("ringside-compare.{ending}");
+    let runtime = runtime.clone();
+    let frame = frame.clone();
+    Callback::from(move |_| {
+        let text = write(&frame.table, frame.survival, &url::without_parameters());
+        notify_of_download(&runtime, &name, files::save_text(&name, kind, &text));
+    })
+}
+
+pub(super) fn save_markdown(runtime: &Runtime, frame: &Rc<CompareFrame>) -> Callback<MouseEvent> {
+    save(runtime, frame, ["md", "text/markdown"], choices_report)
+}
+
 pub(crate) fn details(runtime: &Runtime, frame: &Rc<CompareFrame>) -> Html {
-    let save = |label: &str,
-                ending: &str,
-                kind: &'static str,
-                write: fn(&Table, Survival, &str) -> String| {
-        let disabled = frame.percent.is_some();
-        let name = format!("ringside-compare.{ending}");
-        let runtime = runtime.clone();
-        let frame = frame.clone();
-        let onclick = move |_| {
-            let text = write(&frame.table, frame.survival, &url::without_parameters());
-            notify_of_download(&runtime, &name, files::save_text(&name, kind, &text));
-        };
-        html! { <button type="button" {disabled} {onclick}>{ label }</button> }
-    };
+    let disabled = frame.percent.is_some();
+    let save_csv = save(runtime, frame, ["csv", "text/csv"], Table::csv);
     html! {
         <>
             <p>
-                { save(text!("Save as Markdown"), "md", "text/markdown", choices_report) }{ " " }
-                { save(text!("Save as CSV"), "csv", "text/csv", Table::csv) }
+                <button type="button" {disabled} onclick={save_markdown(runtime, frame)}>{ text!("Save as Markdown") }</button>{ " " }
+                <button type="button" {disabled} onclick={save_csv}>{ text!("Save as CSV") }</button>
             </p>
             { text_table(text!("A \u{2713} meets all these SLOs"), &["SLO", text!("at most")], frame.table.describe_slos()) }
             { for frame.table.describe_method().into_iter().map(|text| html! { <p class="sentence">{ text }</p> }) }

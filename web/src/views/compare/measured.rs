@@ -3,13 +3,14 @@
 use std::rc::Rc;
 
 use ringside_lab::Levels;
+use ringside_lab::format::fixed;
 use ringside_language::text;
 use ringside_planning::compare::{Cell, Column, Place, QuorumChoice, Situation, Verdict};
 use ringside_viewer::LayoutMessage;
-use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::views::compare::{CompareFrame, CompareMessage};
 use yew::prelude::*;
 
+use super::details::save_markdown;
 use crate::runtime::{Runtime, use_runtime};
 
 #[derive(PartialEq, Properties)]
@@ -44,18 +45,20 @@ pub(super) fn MeasuredTable(MeasuredTableProps { frame }: &MeasuredTableProps) -
         html! {
             <th scope="col" class={(column.situation != shown).then_some("is-other")}>
                 <label><input type="checkbox" checked={is_ticked} {onchange} />{ column.title() }</label>
-                <small>{ column.subject() }</small>
+                <small>{ table.subject(column) }</small>
             </th>
         }
     };
     html! {
         <div class="measured">
+            <small class="measured-conditions">{ table.describe_conditions(frame.survival) }</small>
             <div class="view-tools measured-faults">{ for faults.iter().map(fault_button) }</div>
             <table aria-label={text!("Choices of N, R and W")} aria-busy={frame.percent.is_some().to_string()}>
                 <thead>
                     <tr>
                         <th scope="col">{ format!("N {}", table.present().quorum.n()) }<small>{ text!("read / write") }</small></th>
-                        <th scope="col">{ text!("Reads" in "narrow column") }<small>{ text!("median") }</small></th>
+                        <th scope="col" class="is-other">{ text!("Reads" in "narrow column") }<small>{ text!("median") }</small></th>
+                        <th scope="col">{ text!("Reads" in "narrow column") }<small>{ "p99" }</small></th>
                         <th scope="col">{ text!("Writes" in "narrow column") }<small>{ text!("median") }</small></th>
                         <th scope="col">{ table.columns()[0].title() }</th>
                         { for faults.iter().map(heading) }
@@ -66,9 +69,9 @@ pub(super) fn MeasuredTable(MeasuredTableProps { frame }: &MeasuredTableProps) -
             <p>
                 <small>{ table.describe_traffic() }</small>
                 if let Some(percent) = frame.percent {
-                    <label><progress max="100" value={percent.to_string()} />{ text!("{number}%", number = percent) }</label>
+                    <label><progress max="100" value={percent.to_string()} />{ text!("{number}%", number = fixed(percent, 1)) }</label>
                 } else if runtime.model().embedding.is_none() {
-                    <button type="button" class="link" onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Details)))}>
+                    <button type="button" class="link" onclick={save_markdown(&runtime, frame)}>
                         { text!("Save the table") }
                     </button>
                 }
@@ -81,7 +84,8 @@ fn row(runtime: &Runtime, frame: &CompareFrame, choice: QuorumChoice, shown: Sit
     let table = &frame.table;
     let is_present = choice == table.present();
     let is_best = frame.answer.as_ref().is_some_and(|answer| answer.recommended == Some(choice));
-    let waits = table.cell(choice, Situation::Healthy).map(Cell::waits).unwrap_or_default();
+    let [read_median, waits @ ..] =
+        table.cell(choice, Situation::Healthy).map(Cell::waits).unwrap_or_default();
     let cell = |column: &Column| {
         let situation = column.situation;
         let other = (![Situation::Healthy, shown].contains(&situation)).then_some("is-other");
@@ -92,7 +96,7 @@ fn row(runtime: &Runtime, frame: &CompareFrame, choice: QuorumChoice, shown: Sit
         html! {
             <td class={classes!(other, is_miss.then_some("is-miss"))}>
                 <button type="button" title={text!("Watch this run")}
-                    aria-label={(cell.verdict == Verdict::Meets).then(|| text!("meets the SLOs"))}
+                    aria-label={(cell.verdict == Verdict::Meets).then(|| cell.lines().join(", ").replace('\u{2713}', text!("meets the SLOs")))}
                     onclick={runtime.send_callback(CompareMessage::Watch(Place { choice, situation }))}>
                     { for cell.lines().into_iter().map(|line| html! { <span>{ line }{ " " }</span> }) }
                 </button>
@@ -108,6 +112,7 @@ fn row(runtime: &Runtime, frame: &CompareFrame, choice: QuorumChoice, shown: Sit
                     if choice.levels == Levels::default() { <small class="measured-levels">{ choice.name() }</small> }
                 </button>
             </th>
+            <td class="measured-wait is-other">{ read_median }</td>
             { for waits.map(|wait| html! { <td class="measured-wait">{ wait }</td> }) }
             { for table.columns().iter().map(cell) }
         </tr>

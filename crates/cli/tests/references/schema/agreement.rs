@@ -39,10 +39,11 @@ const BEYOND_A_SCHEMA: [&str; 20] = [
     "within the window of",
 ];
 /// The names of the numbers whose bounds depend on another field. The schema has their widest bounds.
-const DEPENDENT_NUMBERS: [&str; 3] = ["partitions", "at", "replicas"];
+const DEPENDENT_NUMBERS: [&str; 4] = ["centre", "partitions", "at", "replicas"];
 
 /// Valid scenarios with the lists and objects that neither a default nor a command shows.
-const EXAMPLES: [&str; 12] = [
+const EXAMPLES: [&str; 13] = [
+    r#"{"clients": {"centre": 0, "first_node": "B"}}"#,
     r#"{"names": {"nodes": ["A", "B", "Oslo"], "people": ["Ann"]}}"#,
     r#"{"keys": [{"key": "c", "type": "counter"}, {"key": "y", "on": ["A"]}]}"#,
     r#"{"keys": [{"key": "x", "at": 14}], "cluster": {"tokens": {"ring": 99, "at": [10, 30, 50]}}}"#,
@@ -124,9 +125,10 @@ fn has_list_for_object(scenario: &Value, read: &Scenario) -> bool {
     let written = read_json(&read.to_json()).expect("JSON");
     pointers(scenario).iter().any(|pointer| {
         scenario.pointer(pointer).is_some_and(Value::is_array)
-            && written
-                .pointer(pointer)
-                .map_or(pointer == "/names" || pointer == "/request_slo", Value::is_object)
+            && written.pointer(pointer).map_or(
+                ["/names", "/request_slo", "/clients"].contains(&pointer.as_str()),
+                Value::is_object,
+            )
     })
 }
 

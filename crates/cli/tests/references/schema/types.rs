@@ -120,6 +120,8 @@ pub(super) fn of_field(path: &str) -> Value {
             let placed = record(&json!({ "ring": integer(1, 1_000_000_000), "at": positions }));
             json!({ "anyOf": [integer(1, 256), placed] })
         }
+        "clients.centre" => integer(0, MAX_NODES - 1),
+        "clients.first_node" => node,
         "cluster.clocks" => list(&reference("clock"), 0),
         "cluster.placement" => record(&json!({
             "replicas": list(&integer(1, MAX_NODES), 1),

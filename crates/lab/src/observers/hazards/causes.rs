@@ -73,6 +73,8 @@ pub enum Cause {
     Members,
     /// A change of members has not waited for a node.
     RingsDiffered,
+    /// A request was coordinated outside the clients' data centre.
+    OtherCentre,
 }
 
 impl Hazards {
@@ -150,6 +152,9 @@ impl Hazards {
                 self.on_request(*operation, false);
                 self.times.has_wrong_timestamps |=
                     *operation != Operation::Get && self.used.wrong_clocks.contains(&node);
+                if self.used.overlap_at_home.is_some() && !cluster.is_at_home(node) {
+                    self.open(Hazard::FewReplicas(Cause::OtherCentre));
+                }
                 if self.are_rings_changing && may_miss_change(cluster, node) {
                     self.open(Hazard::FewReplicas(Cause::RingsDiffered));
                 }

@@ -16,6 +16,8 @@ pub(crate) struct Setup {
     pub(crate) replicas: u16,
     /// What consistency levels guarantee across data centres, if there are both.
     pub(crate) centres: Option<CentresGuarantee>,
+    /// The overlap within the clients' data centre, if reads and writes overlap only there.
+    pub(crate) overlap_at_home: Option<i32>,
     /// The answers that a read needs, for each data centre of its coordinator.
     pub(crate) read_needs: Vec<Needed>,
     /// Whether a read leaves its result where the next read finds it.
@@ -30,12 +32,25 @@ impl Setup {
     pub(crate) fn new(cluster: &Cluster, quorum: Quorum, levels: Levels) -> Self {
         let settings = cluster.settings().clone();
         let placement = cluster.placement().filter(|_| levels != Levels::default());
-        let (read_needs, replicas) = match placement {
+        let (mut read_needs, replicas) = match placement {
             Some(placed) => {
                 (needed_by_centre(quorum, levels, placed, Operation::Get), &placed.replicas[..])
             }
             None => (vec![Needed::Any(quorum.r())], &[quorum.n()][..]),
         };
+        let centres =
+            placement.map(|placement| guarantee_between_centres(quorum, levels, placement));
+        let mut overlap_at_home = None;
+        if let Some(home) = cluster.home_centre()
+            && centres.is_some_and(|centres| centres.shared() <= 0)
+        {
+            let [read, write] = [Operation::Get, Operation::Put]
+                .map(|operation| levels.needed(operation, quorum, placement, home));
+            overlap_at_home = Some(read.overlap(&write, replicas)).filter(|shared| *shared > 0);
+            if overlap_at_home.is_some() {
+                read_needs = vec![read];
+            }
+        }
         let meets_all = |one: &Needed| read_needs.iter().all(|two| one.overlap(two, replicas) > 0);
         let members = cluster.nodes().filter(|view| {
             cluster.ring().nodes().contains(&view.id) || (view.up && !view.disk.status().is_gone())
@@ -48,8 +63,8 @@ impl Setup {
             quorum,
             levels,
             replicas: quorum.n().min(members.count() as u16),
-            centres: placement
-                .map(|placement| guarantee_between_centres(quorum, levels, placement)),
+            centres,
+            overlap_at_home,
             has_stable_reads: settings.quorum.register
                 || quorum.r() == quorum.n()
                 || (settings.read_repair == ReadRepair::Blocking
@@ -65,7 +80,7 @@ impl Setup {
     /// Returns the least number of replicas that a read shares with a write.
     pub(crate) fn overlap(&self) -> i32 {
         let by_sizes = self.quorum.overlap() + i32::from(self.quorum.n() - self.replicas);
-        self.centres.map_or(by_sizes, |centres| centres.shared())
+        self.overlap_at_home.or(self.centres.map(|centres| centres.shared())).unwrap_or(by_sizes)
     }
 
     /// Whether fallbacks can vote. Without gossip no node is ever suspected, so none is used.

@@ -18,7 +18,9 @@ pub use crate::observers::metrics::{
 pub use crate::observers::{LastCase, Phase};
 pub use changes::{ClusterChange, Subject, changes, lasting_state, resulting_state};
 pub use harm::{Limits, calm_seconds, indicator_in};
-pub use model::{ModelError, ModelParameters, model, model_level, model_parameters};
+pub use model::{
+    ModelError, ModelParameters, model_level, model_parameters, model_parameters_with,
+};
 pub use nodes::{
     NodeFigures, RECENT_SECONDS, lagging_nodes, node_figures, present_node_figures, repairs_since,
 };

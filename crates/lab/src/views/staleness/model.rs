@@ -11,9 +11,11 @@ use ringside_language::{count, text};
 use ringside_random::{Latency, Popularity};
 use ringside_sim::{Channels, CoordinatorChoice, Regions, Workload as SimWorkload};
 use ringside_sorted::{SortedMap, SortedSet};
-use ringside_staleness::pbs::{Coordinator, Delay, Layout, Legs, ReadsTo, Wars, WarsError};
+use ringside_staleness::pbs::{
+    Clients, Coordinator, Delay, Layout, Legs, ReadsTo, Wars, WarsError,
+};
 use ringside_store::settings::{Ask, Order, ReadRepair, Settings};
-use ringside_store::{Duration, Level, NodeId, PreferenceList, Quorum, Range};
+use ringside_store::{Duration, Level, NodeId, PreferenceList, Range};
 use thiserror::Error;
 
 use crate::faults::Fault;
@@ -55,28 +57,35 @@ pub struct ModelError(WarsError);
 ///
 /// Fails if the model cannot represent the run's parameters.
 pub fn model_parameters(lab: &Lab) -> Result<ModelParameters, ModelError> {
-    let wars = model(lab, lab.run.cluster.quorum())?;
+    model_parameters_with(lab, lab.cluster().coordinator())
+}
+
+/// Like [`model_parameters`], for clients that choose their coordinators in this way.
+///
+/// # Errors
+///
+/// Fails in the same cases.
+pub fn model_parameters_with(
+    lab: &Lab,
+    choice: CoordinatorChoice,
+) -> Result<ModelParameters, ModelError> {
+    let wars = model(lab, choice)?;
     let mut caveats = network_caveats(lab.run.cluster.channels());
-    caveats.extend(client_caveats(lab, &wars));
+    caveats.extend(client_caveats(lab, choice, &wars));
     caveats.extend(store_caveats(lab.run.cluster.settings()));
     caveats.extend(fault_caveats(lab));
     Ok(ModelParameters { wars, caveats })
 }
 
-/// Returns the PBS model of the run for the given N, R and W, with the current choice of coordinators, consistency
-/// levels and delays.
-///
-/// # Errors
-///
-/// The same as for [`model_parameters`].
-pub fn model(lab: &Lab, quorum: Quorum) -> Result<Wars, ModelError> {
+fn model(lab: &Lab, choice: CoordinatorChoice) -> Result<Wars, ModelError> {
+    let quorum = lab.cluster().quorum();
     let levels = lab.run.cluster.levels();
     let reads_to = match lab.run.cluster.settings().quorum.ask {
         Ask::All => ReadsTo::All,
         Ask::Quorum => ReadsTo::Quorum,
     };
     let node_count = lab.run.cluster.ring().nodes().len() as u16;
-    let coordinator = match lab.run.cluster.coordinator() {
+    let coordinator = match choice {
         // `Apart` means a coordinator that is not a replica, which is possible only with more than N nodes.
         CoordinatorChoice::Apart if node_count > quorum.n() => Coordinator::Apart,
         CoordinatorChoice::Replica | CoordinatorChoice::Fastest | CoordinatorChoice::Apart => {
@@ -86,6 +95,9 @@ pub fn model(lab: &Lab, quorum: Quorum) -> Result<Wars, ModelError> {
     };
     let wars = Wars::new(quorum.n(), quorum.r(), quorum.w(), reads_to, model_legs(lab));
     let wars = wars.map_err(ModelError)?.with_coordinator(coordinator);
+    let clients = lab.cluster().home_centre().map_or(Clients::Anywhere, |_| Clients::SameRegion);
+    let wars =
+        wars.with_clients(clients).preferring_own_region(lab.cluster().placement().is_some());
     Ok(wars.with_levels(model_level(levels.read), model_level(levels.write)))
 }
 
@@ -145,8 +157,8 @@ fn weighted_preference_lists(lab: &Lab) -> Vec<(f64, PreferenceList)> {
 }
 
 /// Returns the caveats for client behaviour that the model ignores.
-fn client_caveats(lab: &Lab, wars: &Wars) -> Vec<String> {
-    let coordinator_caveat = match lab.run.cluster.coordinator() {
+fn client_caveats(lab: &Lab, choice: CoordinatorChoice, wars: &Wars) -> Vec<String> {
+    let coordinator_caveat = match choice {
         CoordinatorChoice::Replica | CoordinatorChoice::Any | CoordinatorChoice::Apart => None,
         CoordinatorChoice::Fixed => Some(text!(
             "Each client always uses the same node, but the model picks a random node for each \

@@ -26,7 +26,7 @@ pub(super) fn group(scenario: &Scenario, tokens: Option<TokenChoice>) -> Group<'
     let mut zones =
         (1..=MAX_ZONES).filter(|&zones| Shape { zones, ..shape }.least_nodes() <= MAX_NODES);
     let zones_label = if shape.centres > 1 { text!("Zones in each") } else { text!("Zones") };
-    let fields = vec![
+    let mut fields = vec![
         Field::list(
             Control::Nodes,
             text!("Nodes"),
@@ -62,8 +62,28 @@ pub(super) fn group(scenario: &Scenario, tokens: Option<TokenChoice>) -> Group<'
             },
         ),
     ];
+    if shape.centres > 1 && scenario.cluster.placement.is_some() {
+        fields.insert(2, clients(scenario));
+    }
     Group {
         notes: vec![text!("A change starts a new run, and keeps your settings.").to_owned()],
         ..Group::new(SettingsGroup::Cluster, shape.describe(), fields)
     }
+}
+
+fn clients(scenario: &Scenario) -> Field<'static> {
+    let name = |centre: Option<u16>| {
+        centre.map_or(text!("in all centres").to_owned(), |centre| {
+            text!("in centre {number}", number = centre + 1)
+        })
+    };
+    let centres = std::iter::once(None).chain((0..scenario.shape().centres).map(Some));
+    let choices =
+        centres.map(|centre| (name(centre), Edit::Cluster(ClusterSetting::Clients(centre))));
+    Field::list(
+        Control::Clients,
+        text!("Clients"),
+        name(scenario.clients.centre),
+        choices.collect(),
+    )
 }

@@ -48,6 +48,8 @@ pub(super) enum Edit {
     Delay(LatencyModel),
     /// Sets the limit of the SLO with this index.
     Slo(usize, f64),
+    /// Returns to the delays of the latency file.
+    UseFile,
     /// Reads the latency file again, with this answer or without it.
     FileAnswer(Setting, Option<String>),
 }

@@ -2,9 +2,12 @@
 
 use std::rc::Rc;
 
-use ringside_lab::Duration;
-use ringside_lab::format::{capitalised, configured_duration, shortened_message};
+use ringside_lab::format::{
+    capitalised, configured_duration, measured_duration_ms, shortened_message,
+};
 use ringside_lab::scenario::Legs;
+use ringside_lab::staleness::{OperationKind, phase_latencies};
+use ringside_lab::{Command, CoordinatorChoice, Duration, Lab};
 use ringside_language::text;
 use ringside_planning::latencies::{Format, MeasuredLevel, Setting, Unit};
 
@@ -12,6 +15,9 @@ use super::control::{Edit, Field, Group};
 use super::typed;
 use crate::message::Control;
 use crate::panels::settings::worker::{FileContent, FileJob};
+
+/// The requests from which the run's latencies are compared with the file's.
+const LEAST_REQUESTS: u64 = 1_000;
 
 /// A file that the worker has read.
 #[derive(Debug)]
@@ -48,6 +54,57 @@ impl LatencyFile {
     /// Returns the file's delays, or `None` while a question is open.
     pub(super) fn legs(&self) -> Option<&Legs> {
         self.content.legs.as_ref().ok()
+    }
+
+    /// Lists the commands that make a run read and coordinate as the file's delays assume.
+    pub(super) fn assumed_settings(&self, lab: &Lab) -> Vec<Command> {
+        let Some(fit) = self.content.fit else { return Vec::new() };
+        let mut commands = Vec::new();
+        let mut settings = lab.cluster().settings().clone();
+        if std::mem::replace(&mut settings.quorum.ask, fit.ask) != fit.ask {
+            commands.push(Command::Settings(Box::new(settings)));
+        }
+        if lab.cluster().coordinator() != CoordinatorChoice::Apart {
+            commands.push(Command::Coordinator(CoordinatorChoice::Apart));
+        }
+        commands
+    }
+
+    /// Adds the file's latencies beside those of the run, without the client's trip.
+    pub(super) fn compare_with_run(&self, lab: &Lab, group: &mut Group<'_>) {
+        let Some(fit) = self.content.fit else { return };
+        let trip_ms = 2.0 * lab.scenario().network.client_latency.mean_ms().unwrap_or_default();
+        let latencies = phase_latencies(lab)
+            .last()
+            .filter(|_| lab.phases().last().is_some_and(|phase| phase.requests >= LEAST_REQUESTS));
+        let kinds = [
+            (OperationKind::Read, text!("Read latency")),
+            (OperationKind::Write, text!("Write latency")),
+        ];
+        let mut differs = false;
+        for ((kind, name), file_ms) in
+            kinds.into_iter().zip(fit.operations_ms).filter(|(_, file_ms)| file_ms[0].is_some())
+        {
+            let run_ms = [0.5, 0.99]
+                .map(|quantile| Some((latencies?.quantile_ms(kind, quantile)? - trip_ms).max(0.0)));
+            differs |= file_ms.into_iter().zip(run_ms).any(|(file, run)| {
+                file.zip(run).is_some_and(|(file, run)| (run - file).abs() > file / 5.0)
+            });
+            let [file, run] = [file_ms, run_ms].map(|times| {
+                times.map(|ms| ms.map_or("\u{2013}".to_owned(), measured_duration_ms)).join(" / ")
+            });
+            group.notes.push(if latencies.is_some() {
+   text!("{name}, median / p99: {file} in your file, {run} in this run, without the client\u{2019}s trip.")
+  } else {
+   text!("{name}, median / p99: {file} in your file. The run needs more traffic to be compared.")
+  });
+        }
+        if differs {
+            group.warnings.push(text!("The run differs from your file by over a fifth. Check the measured level, R and W.").to_owned());
+        }
+        if self.assumed_settings(lab).is_empty() {
+            group.notes.push(text!("The run reads as assumed below, through coordinators that are no replicas where it can.").to_owned());
+        }
     }
 
     /// Adds the file's sentences, and each field that it needs or that the user has filled in.

@@ -16,7 +16,7 @@ use std::rc::Rc;
 use ringside_lab::format::{
     capitalised, configured_duration_ms, duration, indicator_name, joined, percent,
 };
-use ringside_lab::present::present_scenario;
+use ringside_lab::present::{coordinators_under_traffic, present_scenario};
 use ringside_lab::slo::{Indicator, Sli};
 use ringside_lab::{Command, Scenario};
 use ringside_language::text;
@@ -64,7 +64,7 @@ impl Settings {
     fn groups<'run>(&'run self, session: &Session, scenario: &'run Scenario) -> Vec<Group<'run>> {
         let mut groups = vec![
             cluster::group(scenario, TokenChoice::of(&session.run.scenario)),
-            network::group(scenario, self.file.as_ref()),
+            network::group(session.lab(), scenario, self.file.as_ref()),
             traffic::group(&scenario.workload),
             slo_group(scenario),
             mechanism_group(scenario),
@@ -99,6 +99,7 @@ impl Settings {
                     session.execute(clear).expect("any network can do without legs");
                 }
             }
+            Some(Edit::UseFile) => self.use_file(session),
             Some(Edit::FileAnswer(setting, answer)) => {
                 let read = self.file.as_ref().map(|file| file.job.clone());
                 let mut job = self.reading.take().or(read).expect("only a file has such fields");
@@ -111,6 +112,22 @@ impl Settings {
         // Another delay answers the questions of a file that is not in use yet.
         self.file.take_if(|file| control == Control::Delay && file.legs().is_none());
         Ok(())
+    }
+
+    /// Gives the run the file's delays, with the reads and the coordinators that they assume, as one action.
+    fn use_file(&self, session: &mut Session) {
+        let Some((file, legs)) = self.file.as_ref().and_then(|file| Some((file, file.legs()?)))
+        else {
+            return;
+        };
+        session.catch_up();
+        if session.execute_user_command(Command::Legs(Some(legs.clone()))).is_ok()
+            && !session.guide.is_in_challenge()
+        {
+            for command in file.assumed_settings(session.lab()) {
+                session.execute(command).expect("any cluster can have these settings");
+            }
+        }
     }
 
     fn read(&mut self, session: &mut Session, job: FileJob) {
@@ -142,18 +159,15 @@ impl Feature for Settings {
     fn on_worker_answer(&mut self, session: &mut Session, answer: &[u8]) {
         let (number, content): (u32, FileContent) = decode(answer);
         let Some(job) = self.reading.take_if(|_| number == self.job_count) else { return };
-        match &content.legs {
-            Ok(legs) => {
-                session.catch_up();
-                session.post(Command::Legs(Some(legs.clone())));
-            }
-            Err(error) if error.setting.is_none() && job.answers.is_empty() => {
-                return refuse_file(session, &job.name, &error.to_string());
-            }
-            // The user can still answer the question, or correct her last answer.
-            Err(_) => {}
+        // After any other error, the user can still answer the question, or correct her last answer.
+        if let Err(error) = &content.legs
+            && error.setting.is_none()
+            && job.answers.is_empty()
+        {
+            return refuse_file(session, &job.name, &error.to_string());
         }
         self.file = Some(LatencyFile::new(job, content, self.file.take()));
+        self.use_file(session);
         session.show_settings(Some(SettingsGroup::Network));
     }
 
@@ -185,6 +199,7 @@ impl Feature for Settings {
             self.shown = Rc::new(groups);
         }
         snapshot.settings = self.shown.clone();
+        snapshot.traffic_coordinators = coordinators_under_traffic(session.lab());
     }
 }
 

@@ -3,7 +3,7 @@
 use ringside_lab::format::{configured_duration, duration, percent};
 use ringside_lab::pbs::Preset;
 use ringside_lab::scenario::{Legs, Network};
-use ringside_lab::{Command, Duration, Regions, Scenario};
+use ringside_lab::{Command, Duration, Lab, Regions, Scenario};
 use ringside_language::text;
 use ringside_planning::latencies::network::{median_and_p99, with_median_and_p99};
 
@@ -15,6 +15,7 @@ use crate::message::Control;
 use crate::state::layout::SettingsGroup;
 
 pub(super) fn group<'run>(
+    lab: &Lab,
     scenario: &'run Scenario,
     file: Option<&'run LatencyFile>,
 ) -> Group<'run> {
@@ -67,6 +68,7 @@ pub(super) fn group<'run>(
     let mut group = Group::new(SettingsGroup::Network, summary, fields);
     group.notes.extend(legs.as_ref().map(Legs::describe));
     if let Some(file) = file_in_use.or(file.filter(|file| file.legs().is_none())) {
+        file.compare_with_run(lab, &mut group);
         file.add_to(&mut group);
     }
     if let Some(ms) = client_latency.mean_ms().filter(|ms| *ms > 0.0) {
@@ -91,7 +93,10 @@ fn other_delays(scenario: &Scenario, file: Option<&LatencyFile>) -> Vec<(String,
         .filter(|preset| *preset != Preset::Wan || scenario.cluster.placement.is_none());
     forms
         .chain(presets.map(|preset| of_legs(preset_name(preset), Legs::Preset(preset))))
-        .chain(file.and_then(|file| Some(of_legs(&file.job.name, file.legs()?.clone()))))
+        .chain(
+            file.filter(|file| file.legs().is_some())
+                .map(|file| (file.job.name.clone(), Edit::UseFile)),
+        )
         .collect()
 }
 

@@ -55,10 +55,10 @@ pub(super) fn group(workload: &Workload) -> Group<'_> {
         Field::list(
             Control::Popularity,
             text!("Popularity"),
-            popularity(workload.distribution),
+            workload.distribution.describe(),
             distributions
                 .map(|distribution| {
-                    (popularity(distribution), edit(Workload { distribution, ..workload.clone() }))
+                    (distribution.describe(), edit(Workload { distribution, ..workload.clone() }))
                 })
                 .into(),
         ),
@@ -83,19 +83,4 @@ fn presets(present: &Workload) -> Vec<(&'static str, Workload)> {
     });
     let all = std::iter::once((text!("a few hot keys"), usual_traffic())).chain(of_ycsb);
     all.map(|(name, mix)| (name, Workload { on, rate, keys, clients, ..mix })).collect()
-}
-
-fn popularity(distribution: Distribution) -> String {
-    match distribution {
-        Distribution::Uniform => text!("all keys equally").to_owned(),
-        Distribution::Zipf { exponent } => {
-            text!("Zipf, exponent {exponent}", exponent = rounded(exponent, 2))
-        }
-        Distribution::Latest { .. } => text!("newest keys first").to_owned(),
-        Distribution::Hotspot { key_share, operation_share } => text!(
-            "{keys} get {requests}",
-            keys = percent(key_share),
-            requests = percent(operation_share)
-        ),
-    }
 }

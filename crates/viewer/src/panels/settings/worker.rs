@@ -2,10 +2,13 @@
 
 use std::rc::Rc;
 
+use ringside_lab::pbs::ReadsTo;
 use ringside_lab::scenario::Legs;
+use ringside_lab::settings::Ask;
 use ringside_language::text;
 use ringside_planning::latencies::{
-    self, Format, LatencyFileError, MeasurementPoint, Note, Options, Setting, Setup, Unit, network,
+    self, Format, LatencyData, LatencyFileError, MeasurementPoint, Note, Options, Setting, Setup,
+    Unit, network,
 };
 use serde::{Deserialize, Serialize};
 
@@ -30,6 +33,16 @@ pub(crate) struct FileContent {
     pub(crate) tags: Vec<String>,
     /// The delays, or why there are none.
     pub(crate) legs: Result<Legs, LatencyFileError>,
+    pub(crate) fit: Option<Fit>,
+}
+
+/// How the delays were fitted to a file that has no one-way delays.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(crate) struct Fit {
+    /// The replicas that its reads are assumed to have asked. No coordinator is assumed to be a replica.
+    pub(crate) ask: Ask,
+    /// The median and the p99 of its reads, and of its writes.
+    pub(crate) operations_ms: [[Option<f64>; 2]; 2],
 }
 
 impl FileJob {
@@ -59,10 +72,12 @@ impl FileJob {
                     notes: Vec::new(),
                     tags: Vec::new(),
                     legs: Err(error),
+                    fit: None,
                 };
             }
         };
         let mut notes = latencies.notes.clone();
+        let mut fit = None;
         let legs = latencies.models(&setup).map(|models| {
             let model = network::stalest(&models).expect("a file that was read has a model");
             if models.all.len() > 1 {
@@ -71,12 +86,12 @@ impl FileJob {
             } else if !model.assumption.is_empty() {
                 notes.push(Note::about(Setting::RoundTrip, model.assumption.clone()));
             }
-            // Whom the run's reads ask is a mechanism, and matters to the file only together with its level.
-            let matters = |note: &&Note| note.setting != Some(Setting::ReadsTo) || setup.level.is_some();
-            notes.extend(models.notes.iter().filter(matters).cloned());
+            notes.extend(models.notes.iter().cloned());
+            let ask = if models.reads_to == ReadsTo::Quorum { Ask::Quorum } else { Ask::All };
+            fit = matches!(latencies.content, LatencyData::Measured(_)).then_some(Fit { ask, operations_ms: models.operations_ms });
             network::legs(&model.legs)
         });
-        FileContent { tags: latencies.tags(), summary: latencies.summary, notes, legs }
+        FileContent { tags: latencies.tags(), summary: latencies.summary, notes, legs, fit }
     }
 }
 

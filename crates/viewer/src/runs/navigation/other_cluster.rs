@@ -18,6 +18,8 @@ pub(crate) enum ClusterSetting {
     Nodes(u16),
     Centres(u16),
     Zones(u16),
+    /// The data centre of the clients.
+    Clients(Option<u16>),
     /// The replicas in each data centre.
     Replicas(u16),
     Tokens(TokenChoice),
@@ -91,6 +93,7 @@ fn changed_scenario(lab: &Lab, setting: Option<ClusterSetting>) -> Scenario {
     match setting {
         Some(ClusterSetting::Nodes(count)) => shape.nodes = count,
         Some(ClusterSetting::Centres(count)) => shape.centres = count,
+        Some(ClusterSetting::Clients(centre)) => scenario.clients.centre = centre,
         Some(ClusterSetting::Zones(count)) => shape.zones = count,
         Some(ClusterSetting::Replicas(count)) => shape.replicas = count,
         Some(ClusterSetting::Tokens(choice)) => tokens = Some(choice),

@@ -35,7 +35,7 @@ pub struct CompareFrame {
     /// The answer, once the ticked columns are complete.
     pub answer: Option<Answer>,
     /// The share of the work that is done in percent, or `None` once all cells are measured.
-    pub percent: Option<u8>,
+    pub percent: Option<f64>,
 }
 
 /// The feature that keeps the table.
@@ -78,7 +78,7 @@ impl Compare {
             let mut table = report.table.clone().ok()?;
             table.set_present(self.present?);
             let answer = table.answer(survival);
-            let percent = (!table.unmeasured().is_empty()).then_some(report.percent.min(99));
+            let percent = (!table.unmeasured().is_empty()).then_some(report.percent.min(99.0));
             self.frame = Some(Rc::new(CompareFrame { table, survival, answer, percent }));
         }
         self.frame.clone()

@@ -7,6 +7,9 @@ use serde::{Deserialize, Serialize};
 use crate::views::staleness::WordedError;
 use crate::worker::{Worker, decode, encode};
 
+/// Under heavy traffic, a whole percent takes too long to show that the work goes on.
+const SLICES_PER_REPORT: u32 = 300;
+
 /// A request to the worker.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Request {
@@ -24,7 +27,7 @@ pub(crate) struct Report {
     pub(crate) number: u32,
     pub(crate) table: Result<Table, WordedError>,
     /// The share of the work that is done, in percent.
-    pub(crate) percent: u8,
+    pub(crate) percent: f64,
 }
 
 /// The worker. It reports each cell, and each percent of its work.
@@ -33,6 +36,7 @@ pub struct Comparer {
     report: Option<Report>,
     is_reported: bool,
     is_running: bool,
+    slice_count: u32,
     measurement: Option<(Place, Measurement)>,
 }
 
@@ -41,7 +45,7 @@ impl Worker for Comparer {
         match decode(request) {
             Request::Begin(number, scenario) => {
                 let table = Table::new(*scenario).map_err(WordedError::new);
-                let report = Some(Report { number, table, percent: 0 });
+                let report = Some(Report { number, table, percent: 0.0 });
                 *self = Self { report, is_running: true, ..Self::default() };
             }
             Request::Continue(choice) => {
@@ -72,9 +76,10 @@ impl Worker for Comparer {
             self.measurement.get_or_insert_with(|| (next, Measurement::new(table, next)));
         let cell = measurement.advance();
         let total = (table.choices().len() * table.columns().len()) as f64;
-        let percent =
-            (100.0 * (total - missing.len() as f64 + measurement.progress()) / total) as u8;
-        self.is_reported = cell.is_none() && percent == report.percent;
+        let percent = 100.0 * (total - missing.len() as f64 + measurement.progress()) / total;
+        self.slice_count = (self.slice_count + 1) % SLICES_PER_REPORT;
+        self.is_reported =
+            cell.is_none() && percent as u8 == report.percent as u8 && self.slice_count > 0;
         report.percent = percent;
         if let Some(cell) = cell {
             table.insert(*place, cell);

@@ -32,6 +32,7 @@ use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::guarantee_under;
 use ringside_lab::guarantees::{ReadGuarantee, Strength};
 use ringside_lab::pbs::Coordinator;
+use ringside_lab::present::coordinators_under_traffic;
 use ringside_lab::ring::Caption;
 use ringside_lab::staleness;
 use ringside_lab::staleness::runbook::Runbook;
@@ -39,7 +40,7 @@ use ringside_lab::staleness::{
     CurvePoint, Measured, ModelError, ModelParameters, SECOND_US, Timescale,
 };
 use ringside_lab::story::Percentile;
-use ringside_lab::{Lab, NodeId};
+use ringside_lab::{CoordinatorChoice, Lab, NodeId};
 use ringside_language::text;
 use ringside_planning::compare::QuorumChoice;
 
@@ -154,6 +155,8 @@ pub struct Staleness {
     readings: Rc<StalenessReadings>,
     /// The run's position at the latest readings, or `None` if the readings are outdated.
     readings_inputs: Option<Position>,
+    /// The coordinators that the latest readings assume.
+    coordinators: CoordinatorChoice,
     /// The real time of the latest readings, in milliseconds.
     readings_taken_at_ms: f64,
     worker_requests: WorkerRequests,
@@ -182,10 +185,18 @@ impl Staleness {
             }
             None => true,
         };
-        if is_due {
+        // Compare predicts for the traffic that it measures.
+        let lab = session.lab();
+        let coordinators = if session.layout.view == ViewKind::Compare {
+            coordinators_under_traffic(lab)
+        } else {
+            lab.cluster().coordinator()
+        };
+        if is_due || coordinators != self.coordinators {
+            self.coordinators = coordinators;
             self.readings_inputs = Some(position);
             self.readings_taken_at_ms = now_ms;
-            let details = Some(take_readings(session.lab(), self.windows()));
+            let details = Some(take_readings(lab, coordinators, self.windows()));
             self.readings = Rc::new(StalenessReadings {
                 serial_number: self.readings.serial_number + 1,
                 details,
@@ -390,7 +401,11 @@ fn compared_choices(lab: &Lab) -> Vec<QuorumChoice> {
     QuorumChoice::in_force(lab).rows(lab.cluster().placement())
 }
 
-fn take_readings(lab: &Lab, last_windows: Option<&WindowPlot>) -> ReadingDetails {
+fn take_readings(
+    lab: &Lab,
+    coordinators: CoordinatorChoice,
+    last_windows: Option<&WindowPlot>,
+) -> ReadingDetails {
     let guarantees = compared_choices(lab)
         .into_iter()
         .map(|choice| (choice, guarantee_under(lab, choice.quorum, choice.levels)));
@@ -401,7 +416,7 @@ fn take_readings(lab: &Lab, last_windows: Option<&WindowPlot>) -> ReadingDetails
         windows: WindowPlot::new(lab, last_windows).map(Rc::new),
         has_fault_in_curve: lab.faults().list().iter().any(|fault| !fault.defeats_predictions()),
         guarantees: guarantees.collect(),
-        model_parameters: staleness::model_parameters(lab),
+        model_parameters: staleness::model_parameters_with(lab, coordinators),
     }
 }
 

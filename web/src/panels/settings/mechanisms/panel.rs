@@ -29,7 +29,8 @@ pub(crate) fn MechanismsPanel(props: &MechanismsPanelProps) -> Html {
     let runtime = use_runtime();
     let MechanismsPanelProps { snapshot, disclosures } = props;
     let frame = &snapshot.frame;
-    let handle = SettingsHandle { runtime, in_force: Rc::new(InForce::of(frame)) };
+    let in_force = InForce { coordinator: snapshot.traffic_coordinators, ..InForce::of(frame) };
+    let handle = SettingsHandle { runtime, in_force: Rc::new(in_force) };
     let group = |group: MechanismGroup| {
         html! {
             <MechanismSection key={group as u8} {group} handle={handle.clone()}
