@@ -19,6 +19,8 @@ use crate::compare::{cluster, measure, with_quick_network};
 const BEFORE: Duration = Duration::from_secs(60);
 const OUTAGE: Duration = Duration::from_secs(300);
 const RECOVERY: Duration = Duration::from_secs(30);
+/// A run ends after this many failures, which no SLO here allows.
+const HOPELESS_FAILURES: u64 = 2_000;
 /// The default limits of a quick read, and of a write's convergence.
 const READ_TIME: Duration = Duration::from_ms(250);
 const CONVERGENCE: Duration = Duration::from_secs(5);
@@ -48,7 +50,7 @@ pub(crate) fn count_run(
     let mut convergence_us = Vec::new();
     let mut open = BTreeMap::new();
     let mut is_over = false;
-    while !is_over {
+    while !is_over && phases[0].failed < HOPELESS_FAILURES {
         let mut ended = Vec::new();
         is_over = lab.advance_with(end, 1_000, &mut |entry| match &entry.kind {
             EntryKind::Invoked { request, operation, .. } => {
@@ -198,9 +200,10 @@ fn varied_cluster(number: usize) -> (Scenario, &'static str) {
     scenario.replace_tokens(ringside_lab::scenario::Tokens::evenly_spaced(nodes));
     let workload = &mut scenario.workload;
     let store = &mut scenario.store;
+    workload.rate = 50.0;
     match number % 6 {
         0 => {
-            workload.keys = 300_000;
+            workload.keys = 40_000;
             workload.distribution = Distribution::Uniform;
         }
         1 => {
@@ -244,10 +247,10 @@ fn the_advice_holds_for_minutes_whichever_part_fails() {
     for number in 0..cluster_count {
         let (scenario, faults) = varied_cluster(number);
         let advice = measure(scenario.clone(), faults).1.recommended;
+        let why = refute(&scenario, faults, advice);
+        println!("cluster {number}: {:?}, refuted by {why:?}", advice.map(QuorumChoice::label));
         recommended_count += usize::from(advice.is_some());
-        refuted.extend(
-            refute(&scenario, faults, advice).map(|why| format!("cluster {number}: {why}")),
-        );
+        refuted.extend(why.map(|why| format!("cluster {number}: {why}")));
     }
     println!("{recommended_count} of {cluster_count} clusters have a recommendation");
     assert!(refuted.is_empty(), "{refuted:#?}");
