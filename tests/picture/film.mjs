@@ -16,11 +16,11 @@ if (!file) throw new Error('Name the file to write.');
 
 const [width, height] = [1200, 700];
 /** The time on the app's clock between two frames. */
-const STEP_MS = 160;
+const STEP_MS = 240;
 /** The time for which a frame is shown. It is shorter than a step, to keep the film short. */
 const FRAME_MS = 80;
 /** The time for which the result of a scene is shown. */
-const STILL_MS = 2_200;
+const STILL_MS = 1_600;
 const LONGEST_MS = 40_000;
 const MOST_FRAMES = 700;
 const MOST_BYTES = 2_000_000;
@@ -65,15 +65,15 @@ await headless(async (browser, baseURL) => {
   await filmUntil('closed');
   await click('tab', 'Versions');
   await click('button', 'Make a conflict');
-  await filmUntil('are concurrent');
+  await filmUntil('succeeds');
   // With R = 1, a read right now would miss a sibling.
-  await filmFor(3_000);
+  await filmFor(3_000, 1_000);
   await click('button', /^Merge$/);
   await filmUntil('so one version is left');
   await click('tab', 'Merkle trees');
   await filmFor(1_000);
   await click('button', /^Lose a write$/);
-  await filmUntil('succeeds');
+  await filmFor(12_000, 2_000);
   await click('button', 'Compare the trees');
   await filmUntil('the same root');
   await click('tab', 'Staleness');
