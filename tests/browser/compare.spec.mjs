@@ -52,7 +52,7 @@ test('Compare recommends a majority, and saves the table that the command prints
 
 test('a dropped latency log changes the measured waits', async ({ page }) => {
   const ringside = await openCompare(page);
-  const writeWait = page.locator('tr[aria-current] td').nth(1);
+  const writeWait = page.locator('tr[aria-current] td').nth(2);
   await expect(writeWait).toHaveText(/^[6-9]\d\sms$/);
   await dropFile(page, 'latencies.hlog', LOG);
   const network = ringside.group('Network');

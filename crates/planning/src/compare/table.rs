@@ -139,7 +139,7 @@ impl Table {
         if self.choices().into_iter().all(is_same) {
             column.subject()
         } else {
-            text!("the worst for each row").to_owned()
+            text!("worst case").to_owned()
         }
     }
 

@@ -84,7 +84,7 @@ impl NamedPhase {
     pub fn describe_ages(&self) -> Option<String> {
         let [typical, worst] =
             [self.typical_age_ms?, self.counts.worst_age.as_ms()].map(measured_duration_ms);
-        Some(text!("typical age {typical}, worst {worst}"))
+        Some(text!("age {typical}, worst {worst}"))
     }
 
     /// Names its changes, such as `partition` or `healed; R 2, W 2`.
