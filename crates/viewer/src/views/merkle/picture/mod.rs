@@ -430,8 +430,8 @@ fn draw_label(scene: &mut Scene, label: &str, paint: Paint, from_side: usize, pr
     let reach = if scene.size.is_narrow() { 0.0 } else { 0.05 * direction * scene.size.width };
     let at = Point::new(scene.size.width / 2.0 + (progress - 0.5) * reach, TOP_MARGIN + 36.0);
     let text = Text::note(at, label).strong().bad_if(paint == Paint::Warning);
-    // A hash that crosses may pass under the label of the others, but a label that stays must hide nothing.
-    if paint != Paint::Warning || scene.is_free(text.area()) {
+    // The label gives way to a hash that crosses.
+    if scene.is_free(text.area()) {
         scene.rect(paint, text.area().grown(5.0), 12.0);
         scene.text(text);
     }
