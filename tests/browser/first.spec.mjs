@@ -88,6 +88,7 @@ test('an engineer drops their latencies, runs their N, R and W, and measures ano
   await ringside.click('Increase R');
   await expect(page.locator('tr[aria-current]')).toContainText('R 2, W 2');
   await ringside.look('Staleness');
+  await ringside.click('After a write');
   await ringside.click('Measure 1,000 reads');
   await runUntilText(ringside.sentence, /reads, 0 got a stale value.*R = 2 and W = 2/, SLOWLY);
 });
