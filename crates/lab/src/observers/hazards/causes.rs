@@ -155,6 +155,11 @@ impl Hazards {
                 if self.used.overlap_at_home.is_some() && !cluster.is_at_home(node) {
                     self.open(Hazard::FewReplicas(Cause::OtherCentre));
                 }
+                if self.are_rings_changing
+                    && cluster.node(node).is_some_and(|view| view.disk.status().is_gone())
+                {
+                    self.on_unexamined_ring(node, cluster);
+                }
                 if self.are_rings_changing && may_miss_change(cluster, node) {
                     self.open(Hazard::FewReplicas(Cause::RingsDiffered));
                 }
@@ -215,15 +220,10 @@ impl Hazards {
             }
             I::Restart(node) => {
                 self.counted_nodes.retain(|other| *other != node);
-                // While the node was down, hazards have closed without a look at the replicas on its ring.
-                let has_had_hazard =
-                    || self.periods.iter().any(|period| period.hazards.contains(&Hazard::BelowW));
-                let restarted = cluster.node(node).and_then(|view| view.node);
-                if self.are_rings_changing
-                    && restarted.is_some_and(|node| node.ring().nodes() != cluster.ring().nodes())
-                    && has_had_hazard()
-                {
-                    self.open(Hazard::FewReplicas(Cause::RingsDiffered));
+                self.on_unexamined_ring(node, cluster);
+                // A removed node hands its versions over, and their ranks may be above those of later writes.
+                if self.used.settings.quorum.register && self.removed_nodes.contains(&node) {
+                    self.open(Hazard::StaleRanks(Cause::DiskLost(node)));
                 }
             }
             I::Join(node) | I::Leave(node) => {
@@ -232,6 +232,18 @@ impl Hazards {
                 self.open(Hazard::UnstableReads(Cause::Members));
             }
             _ => {}
+        }
+    }
+
+    /// Notes that a node coordinates again, after it was down or had left. Meanwhile, hazards have closed without a
+    /// look at the replicas on its ring.
+    fn on_unexamined_ring(&mut self, node: NodeId, cluster: &Cluster) {
+        let running = cluster.node(node).and_then(|view| view.node);
+        if self.are_rings_changing
+            && running.is_some_and(|node| node.ring().nodes() != cluster.ring().nodes())
+            && self.periods.iter().any(|period| period.hazards.contains(&Hazard::BelowW))
+        {
+            self.open(Hazard::FewReplicas(Cause::RingsDiffered));
         }
     }
 
