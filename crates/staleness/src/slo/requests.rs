@@ -27,6 +27,14 @@ pub struct RequestSlo {
     pub read_time_ms: f64,
 }
 
+impl RequestSlo {
+    /// Returns the share of the requests that may fail.
+    pub fn allowed_failures(&self) -> f64 {
+        // In floating point, 1 - 0.999 is slightly more than 0.001.
+        (1e12 - self.success * 1e12) / 1e12
+    }
+}
+
 /// The end of a request, as its client sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RequestEnd {
@@ -62,13 +70,11 @@ impl RequestWatch {
             page: AlertRule { above: limit, lasting: Lasting::AtOnce },
             look_at: look_at.into(),
         };
-        // In floating point, 1 - 0.999 is slightly more than 0.001.
-        let failures = (1e12 - targets.success * 1e12) / 1e12;
         let latency = Sli::ReadLatency { quantile: targets.quick_reads };
         let targets = vec![
             target(
                 Sli::FailedRequests,
-                failures,
+                targets.allowed_failures(),
                 FAILURE_WARNING,
                 [NodesDown, Partitions, StuckReplica, Load],
             ),

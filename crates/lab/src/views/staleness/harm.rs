@@ -26,8 +26,7 @@ impl Limits {
             scenario.slo.objectives.iter().find(|slo| slo.indicator == Indicator::StaleReadRate);
         Self {
             stale_share: stale.map_or(0.0, |slo| slo.target),
-            // Scaled, so that 99.9% leaves exactly 0.1%.
-            failed_share: (1e12 - requests.success * 1e12) / 1e12,
+            failed_share: requests.allowed_failures(),
             read_ms: requests.read_time_ms,
         }
     }
