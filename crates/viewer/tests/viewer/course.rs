@@ -11,6 +11,7 @@ use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::offer::Offer;
 
 use crate::harness::{Browser, Tab, assert_says};
+use crate::homework::kept_links;
 use crate::lessons::{go_to_question, lesson, section, stage};
 
 pub(crate) fn learn(tab: &mut Tab) -> Rc<CourseFrame> {
@@ -209,6 +210,16 @@ fn assert_lessons_open_whole(file: &str) -> String {
         assert_eq!(Some((result + challenge).as_str()), recorded, "{name}");
     }
     results(&course)
+}
+
+#[test]
+fn the_progress_that_3bdbc373_stored_opens_whole() {
+    let file = include_str!("../../../../tests/compatibility/browser-3bdbc373.json");
+    let mut tab = open_with_progress(file);
+    assert_eq!(results(&learn(&mut tab)), "\u{2713} 2 of 2 right | \u{2605} 2 moves");
+    let links = kept_links(&mut tab);
+    let (_, solution) = links.last().and_then(|link| link.split_once('#')).expect("a link");
+    assert!(links.len() == 2 && file.contains(solution), "{links:?}");
 }
 
 #[test]
