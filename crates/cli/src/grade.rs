@@ -211,6 +211,8 @@ fn format_result(grade: &homework::Grade) -> String {
         }
         Err(reason) => lines.push(format!("  {reason}")),
     }
+    let other_name = grade.signed().filter(|name| *name != grade.submission.name);
+    lines.extend(other_name.map(|name| format!("  signed: {name}")));
     lines.extend(grade.describe_unread().map(|files| format!("  {files}")));
     lines.extend(grade.submission.doubt.iter().map(|doubt| format!("  doubt: {doubt}")));
     lines.join("\n")
@@ -220,7 +222,7 @@ fn json_row(grade: &homework::Grade) -> serde_json::Value {
     let Submission { name, doubt, id, email, .. } = &grade.submission;
     json!({
         "name": name, "result": grade.word(), "reason": grade.failure(), "score": grade.score(), "doubt": doubt,
-        "id": id, "email": email, "points": grade.points(), "link": grade.tidy_link(),
+        "id": id, "email": email, "points": grade.points(), "link": grade.tidy_link(), "signed": grade.signed(),
     })
 }
 

@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use ringside_lab::{Instant, clean_link};
 use ringside_teaching::homework::{
-    Archive, ArchiveError, Assignment, Class, Gradebook, Item, Layout, Submission,
+    Archive, ArchiveError, Assignment, Class, Gradebook, Item, Layout, Submission, is_ignored,
 };
 use ringside_teaching::lesson::{INCIDENTS, LESSONS, Lesson, built_in, handout};
 use ringside_test_size::one_in;
@@ -76,10 +76,14 @@ proptest! {
     }
 }
 
-/// Lists the students, with a question mark for each doubt.
 fn students(files: &[(&str, &str)], layout: Layout) -> String {
     let files: Vec<_> = files.iter().map(|(path, text)| ((*path).to_owned(), *text)).collect();
-    let rows = Class::read(&read(&files, true).0, layout).expect("a class").submissions;
+    names(&read(&files, true).0, layout)
+}
+
+/// Lists the students, with a question mark for each doubt.
+fn names(items: &[Item], layout: Layout) -> String {
+    let rows = Class::read(items, layout).expect("a class").submissions;
     let names = rows.into_iter().map(|row| row.name + row.doubt.map_or("", |_| "?"));
     names.collect::<Vec<_>>().join(", ")
 }
@@ -324,4 +328,40 @@ fn only_the_key_solves_the_challenge() {
         let sheet = handout(&lesson("quorums"), has_key).expect("a sheet");
         assert_eq!(sheet.contains("Raise N to 4 and R to 3"), has_key);
     }
+}
+
+#[test]
+fn a_student_who_takes_several_lines_gets_one_row_or_a_doubt() {
+    for (text, expected) in [
+        (
+            "Mia Stone\nLINK\nWHY\n\nTom Reed\nLINK\nThe sets must meet.\n\nEva\nLINK",
+            "Mia Stone, Tom Reed, Eva",
+        ),
+        ("Mia Stone LINK\nWHY\nTom Reed LINK\nWHY\nEva Lind", "Mia Stone, Tom Reed, Eva Lind"),
+        ("Mia Stone\nLINK\nEva Lind\nTom Reed\nLINK", "Mia Stone?, 2?, Eva Lind?, Tom Reed?, 5?"),
+        ("Mia Stone LINK\nWell, the sets must meet.", "Mia Stone, Well, the sets must meet.?"),
+    ] {
+        let text = text.replace("WHY", "R + W > N, so the quorums overlap.");
+        let text = text.replace(
+            "LINK",
+            &format!("https://ringside.example/#A{:030}?lesson=quorums~challenge", 0),
+        );
+        assert_eq!(
+            names(&[Item::pasted("text", text.as_bytes())], Layout::Auto),
+            expected,
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn blind_marking_and_a_name_with_a_leading_dot_lose_nobody() {
+    let sheet = "Identifier,Status,Grade,Online text,Last modified (grade)\n\
+        Participant 31,Submitted,,LINK,-\nParticipant 32,Submitted,,LINK,-\nParticipant 33,Submitted,,,-";
+    let files = [("Grades.csv", sheet), ("Participant_33_assignsubmission_file/a.txt", "LINK")];
+    for files in [&files[..1], &files] {
+        assert_eq!(students(files, Layout::Auto), "Participant 31, Participant 32, Participant 33");
+    }
+    assert!(!is_ignored(Path::new(".NET Owls_4_assignsubmission_file/a.txt")));
+    assert!(is_ignored(Path::new("._Owls_4_assignsubmission_file")));
 }

@@ -26,6 +26,8 @@ mod reason_laws;
 mod reasons;
 mod rings;
 #[cfg(not(target_arch = "wasm32"))]
+mod signed_links;
+#[cfg(not(target_arch = "wasm32"))]
 mod suggestions;
 mod winning_settings;
 mod wordings;

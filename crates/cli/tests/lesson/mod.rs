@@ -103,7 +103,10 @@ fn links_are_graded_one_by_one_and_as_tables() {
     let file = Scratch::new("links.txt", &format!("Ada, {link}\n\n{link}"));
     let table = text(&["grade", "stale", file.name(), "--csv"]);
     let rows: Vec<&str> = table.lines().collect();
-    assert_eq!((rows.len(), rows[0]), (3, "name,result,reason,score,doubt,id,email,points,link"));
+    assert_eq!(
+        (rows.len(), rows[0]),
+        (3, "name,result,reason,score,doubt,id,email,points,link,signed")
+    );
     assert!(rows[1].starts_with("Ada,refused,") && rows[2].starts_with("2,refused,"), "{table}");
     let rows = ringside(&["grade", "stale", file.name(), "--json"]).stdout;
     let rows: serde_json::Value = serde_json::from_slice(&rows).expect("JSON");

@@ -214,8 +214,9 @@ fn the_texts_of_users_stay_text() {
     assert_eq!(
         String::from_utf8_lossy(&table),
         format!(
-            "name,result,reason,score,doubt,id,email,points,link\n\
-             '=1+1,pass,,,,,,1,{link}'@Ben,refused,there is no link,,,,,,\n"
+            "name,result,reason,score,doubt,id,email,points,link,signed\n\
+             '=1+1,pass,,,,,,1,{},\n'@Ben,refused,there is no link,,,,,,,\n",
+            link.trim_end()
         )
     );
     let own = Scratch::new("ann.txt", &link);

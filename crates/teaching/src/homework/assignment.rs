@@ -146,7 +146,7 @@ impl Assignment {
                         text!("When you have solved it, click \u{201c}Copy my solution\u{201d}.")
                     }
                     (_, Some(_)) => text!(
-                        "Name the cause, and end the incident. In the review, click \u{201c}Copy link\u{201d}."
+                        "Name the cause, and end the incident. In the review, click \u{201c}Copy to hand in\u{201d}."
                     ),
                     _ => text!("When you are done, click \u{201c}Check and copy the link\u{201d}."),
                 }
@@ -165,8 +165,9 @@ impl Assignment {
             }
         };
         format!(
-            "{}\n\n{hand_in} {} {}\n",
+            "{}\n\n{hand_in} {} {} {}\n",
             lines.join("\n"),
+            text!("Before you click, type your name beside that button."),
             text!("Hand in that link as text, not as a picture or a PDF file."),
             text!("Below it, say in a sentence why your solution works.")
         )

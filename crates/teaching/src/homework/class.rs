@@ -11,9 +11,10 @@ use super::class_list::{ClassList, Shape, StudentEntry};
 use super::files::{Content, Item, Neighbours, Owner, UnreadableFile};
 use super::platforms::{
     Platform, Student, have_own_attachments, is_canvas_download, may_be_chance, student_in,
+    worksheet_id,
 };
 use super::submission::{Source, Submission};
-use super::{doubts, is_archive, names};
+use super::{doubts, is_archive, loose_rows, names, signatures};
 
 /// The number of characters that a note quotes from a line of a class list.
 const MAX_REMARK_CHARACTERS: usize = 60;
@@ -76,10 +77,11 @@ fn is_list_without_header(file: &Item, list: &ClassList, is_alone: bool) -> bool
     has_rows && !list.has_only_own_labels()
 }
 
-/// Says that an item is read as the work of a class, unless a header or a folder's size makes that plain.
+/// Says that an item is read as the work of a class, unless a header, signatures or a folder's size make that plain.
 fn doubt_about_class(item: &Item, neighbours: &Neighbours) -> Option<String> {
     let name = item.label();
     let is_doubtful = match item.list(Shape::StudentColumns) {
+        _ if item.has_several_signers() => false,
         Some(table) => neighbours.question_table(table),
         None if item.list(Shape::BareRows).is_some() => {
             return Some(text!("{name} has no header, and is read as a class list"));
@@ -133,6 +135,7 @@ impl Class {
                 (_, Layout::File | Layout::Row) => class.add_files(item, layout),
             }
         }
+        class.submissions = signatures::assign_by_name(class.submissions);
         if layout == Layout::Auto {
             doubts::mark_namesakes(&mut class.submissions);
         } else {
@@ -148,7 +151,7 @@ impl Class {
                 Content::Text { list, .. } if layout == Layout::Row && !list.entries.is_empty() => {
                     self.add_list(file, list);
                 }
-                _ => self.add(None, self.named_submission(file)),
+                _ => self.add_whole(None, file),
             }
         }
     }
@@ -161,7 +164,16 @@ impl Class {
         if student.is_none() && ((may_be_class && has_folders) || self.is_from_platform(item)) {
             self.add_entries(item);
         } else {
-            self.add(student.map(|student| student.label), self.named_submission(item));
+            self.add_whole(student.map(|student| student.label), item);
+        }
+    }
+
+    /// Adds a file or a folder that the teacher calls one student, unless its signatures say otherwise.
+    fn add_whole(&mut self, identity: Option<String>, item: &Item) {
+        if item.has_several_signers() && !self.is_from_platform(item) {
+            self.add_several(item, &Neighbours::of(&[]));
+        } else {
+            self.add(identity, self.named_submission(item));
         }
     }
 
@@ -322,24 +334,32 @@ impl Class {
     }
 
     fn add_list(&mut self, file: &Item, list: &ClassList) {
-        for remark in &list.remarks {
+        let (entries, unused) = if list.has_header {
+            (list.entries.clone(), Vec::new())
+        } else {
+            loose_rows::students(&list.entries)
+        };
+        for remark in list.remarks.iter().chain(&unused) {
             let remark = shortened(remark, MAX_REMARK_CHARACTERS);
             self.notes
                 .push(text!("{name}: `{remark}` is not read as a student", name = file.label()));
         }
-        for entry in &list.entries {
-            self.add_row(file, entry, list.entries.len() == 1);
+        for entry in entries {
+            self.add_row(file, list, entry);
         }
     }
 
-    fn add_row(&mut self, file: &Item, entry: &StudentEntry, is_only_row: bool) {
-        let StudentEntry { name, links, account, id, email, text } = entry.clone();
-        let detail = account.clone().or_else(|| is_only_row.then(|| file.label()));
+    fn add_row(&mut self, file: &Item, list: &ClassList, entry: StudentEntry) {
+        let StudentEntry { name, links, account, id, email, text, doubt } = entry;
+        let detail = account.clone().or_else(|| (list.entries.len() == 1).then(|| file.label()));
         let account = account.map(|account| account.to_lowercase());
         // A row of Moodle's worksheet belongs to the folder with the same name and number.
-        let label = id.as_ref().map(|id| Student::new(&name, id).label);
+        let label = id.as_ref().map(|id| {
+            let blind_name = worksheet_id(&name).and_then(|id| name.strip_suffix(id));
+            Student::new(blind_name.map_or(&name, |prefix| prefix.trim_end()), id).label
+        });
         let earlier = account.as_ref().and_then(|account| self.indices.get(account)).copied();
-        let mut doubt = None;
+        let mut doubt = doubt.map(str::to_owned);
         if let Some(earlier) = earlier.map(|index| &self.submissions[index].name)
             && !earlier.eq_ignore_ascii_case(&name)
         {
@@ -367,7 +387,8 @@ impl Class {
             doubt,
             files: vec![file.label()],
             texts: vec![text],
-            unread: Vec::new(),
+            is_in_table: list.has_header,
+            ..Submission::default()
         };
         self.add(account.or(label), submission);
     }

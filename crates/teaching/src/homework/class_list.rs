@@ -8,6 +8,7 @@ use super::columns::{
 };
 use super::link_repair::repair_links;
 use super::links::{distinct, excerpt, is_homework_link, link_score};
+use super::signatures::signature;
 use super::{html, names};
 
 /// Words that mark a row above the students as a title, in English and German.
@@ -27,7 +28,7 @@ const TITLE_WORDS: [&str; 14] = [
     "blatt",
     "kurs",
 ];
-const SEPARATORS: [char; 4] = ['|', ',', ';', '\t'];
+pub(super) const SEPARATORS: [char; 4] = ['|', ',', ';', '\t'];
 /// The beginnings of code fences, and of the line in which Excel declares the separator.
 const MARKUP_PREFIXES: [&str; 5] = ["```", "~~~", "{code", "{noformat}", "sep="];
 
@@ -43,6 +44,7 @@ pub(super) struct StudentEntry {
     pub(super) email: Option<String>,
     /// Her cells, each after its header.
     pub(super) text: String,
+    pub(super) doubt: Option<&'static str>,
 }
 
 /// The students of a class list, and what else the list contains.
@@ -52,6 +54,8 @@ pub(super) struct ClassList {
     /// The text of each title and remark. The caller shows them, because one could be a student without a link.
     pub(super) remarks: Vec<String>,
     pub(super) shape: Shape,
+    /// Whether a header names its columns.
+    pub(super) has_header: bool,
 }
 
 /// What the shape of a text shows about its rows.
@@ -111,8 +115,8 @@ pub(super) fn read(text: &str) -> ClassList {
     let is_worksheet = first_run > 0
         && matches!(&rows[..], [first, second, ..] if !is_worksheet_row(first) && is_worksheet_row(second));
     let header_index = if is_worksheet { Some(0) } else { find_header(&rows[..first_run]) };
-    let header = header_index.map(|index| rows[index].clone()).unwrap_or_default();
-    let columns = Columns::of(&header, rows.get(1).map_or(&[], Vec::as_slice));
+    let mut header = header_index.map(|index| rows[index].clone()).unwrap_or_default();
+    let mut columns = Columns::of(&header, rows.get(1).map_or(&[], Vec::as_slice));
     let has_names = is_clear_header(&header) && !columns.names.is_empty();
     let has_links = first_run < rows.len() || columns.has_link_header;
     let has_student_columns = header.len() > 1
@@ -126,7 +130,15 @@ pub(super) fn read(text: &str) -> ClassList {
     } else {
         Shape::BareRows
     };
-    let mut list = ClassList { entries: Vec::new(), remarks: Vec::new(), shape };
+    let has_header =
+        has_student_columns || (filled_cells(&header).count() > 1 && is_clear_header(&header));
+    let mut list = ClassList { entries: Vec::new(), remarks: Vec::new(), shape, has_header };
+    let is_signed = |cell: &String| cell.split_whitespace().any(|word| signature(word).is_some());
+    if !has_header && !header.is_empty() && rows.iter().flatten().any(is_signed) {
+        // It is only a line that has a word such as "name".
+        header.clear();
+        columns = Columns::of(&[], &[]);
+    }
     for (index, row) in rows.into_iter().enumerate().filter(|(_, row)| *row != header) {
         let is_above_students = index < first_run && list.entries.is_empty();
         let is_above_header = header_index.is_some_and(|header_index| index < header_index);

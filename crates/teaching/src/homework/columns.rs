@@ -26,6 +26,8 @@ const FOREIGN_NAME_HEADERS: [&str; 8] = [
     "nomecompleto",
     "naam",
 ];
+/// The second header of Moodle's worksheet for blind marking, which has no names.
+const STATUS_HEADERS: [&str; 4] = ["status", "statut", "estado", "stato"];
 /// Words that mark a column as the teacher's.
 const FEEDBACK_WORDS: [&str; 3] = ["feedback", "r\u{fc}ckmeldung", "retroalimentaci\u{f3}n"];
 
@@ -52,7 +54,11 @@ impl Columns {
             names = columns(is_name_header);
         }
         let mut accounts = columns(|cell| is_one_of(cell, &ACCOUNT_HEADERS));
-        if !header.is_empty() && is_worksheet_row(first_row) && accounts.is_empty() {
+        if is_worksheet_row(first_row)
+            && header.get(1).is_some_and(|cell| is_one_of(cell, &STATUS_HEADERS))
+        {
+            names = vec![0];
+        } else if !header.is_empty() && is_worksheet_row(first_row) && accounts.is_empty() {
             accounts.extend(first_row.iter().position(|cell| is_email(cell)));
             names = vec![1];
         }

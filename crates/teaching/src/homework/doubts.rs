@@ -56,10 +56,12 @@ pub(super) fn mark_namesakes(rows: &mut [Submission]) {
     }
 }
 
-/// Whether a platform, their accounts, or one list shows that two rows are different students.
+/// Whether a platform, their accounts, their signatures, or one list shows that two rows are different students.
 fn are_told_apart(one: &Submission, other: &Submission) -> bool {
     match (one.source, other.source) {
-        (Source::Platform, Source::Platform) | (Source::Account, Source::Account) => true,
+        (Source::Platform, Source::Platform)
+        | (Source::Account, Source::Account)
+        | (Source::Signature, Source::Signature) => true,
         (Source::Row | Source::Account, Source::Row | Source::Account) => one.files == other.files,
         _ => one.id.is_some() && other.id.is_some() && one.id != other.id,
     }

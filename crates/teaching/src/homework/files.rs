@@ -11,6 +11,7 @@ use thiserror::Error;
 use super::class_list::{self, ClassList, Shape};
 use super::columns::has_word;
 use super::link_repair::repair_links;
+use super::signatures::signers;
 use super::{html, is_archive, links, names, platforms};
 
 /// The size of the largest file that is searched for links.
@@ -241,8 +242,17 @@ impl Item {
         }
     }
 
+    /// Whether its links are signed with different names.
+    pub(super) fn has_several_signers(&self) -> bool {
+        let mut names = self.leaves().into_iter().flat_map(|file| match &file.content {
+            Content::Text { links, .. } => signers(links),
+            _ => BTreeSet::new(),
+        });
+        names.next().is_some_and(|first| names.any(|name| name != first))
+    }
+
     pub(super) fn owner(&self) -> Owner {
-        if self.list(Shape::StudentColumns).is_some() {
+        if self.list(Shape::StudentColumns).is_some() || self.has_several_signers() {
             return Owner::Class;
         }
         if let Some(list) = self.list(Shape::BareRows) {
@@ -387,8 +397,11 @@ fn is_page(path: &Path) -> bool {
 /// Whether a relative path is, or lies in, a teacher's feedback or something that an operating system has left behind.
 pub fn is_ignored(path: &Path) -> bool {
     let mut names = path.iter().map(|name| name.to_string_lossy());
-    // A dot before a space stands for a missing first name.
-    let is_hidden = |name: &str| name.starts_with('.') && !name.starts_with(". ");
+    // A dot before a space stands for a missing first name, and a group may be called ".NET".
+    let is_students = |name: &str| {
+        name.starts_with(". ") || (platforms::is_submission(name) && !name.starts_with("._"))
+    };
+    let is_hidden = |name: &str| name.starts_with('.') && !is_students(name);
     names.any(|name| {
         is_hidden(&name) || SYSTEM_FILES.contains(&&*name) || platforms::is_feedback(&name)
     })

@@ -7,6 +7,7 @@ use ringside_lab::format::first_few;
 use ringside_language::text;
 use thiserror::Error;
 
+use super::signatures::signature;
 use super::{Assignment, Grading, Submission, UnreadableFile, links};
 use crate::lesson::{GradeError, Grader};
 use crate::puzzle::{Progress, ProgressError};
@@ -84,6 +85,11 @@ impl Grade {
         self.link.as_deref().map(links::tidy)
     }
 
+    /// Returns the name in the link that counts, if that link is signed.
+    pub fn signed(&self) -> Option<String> {
+        signature(self.link.as_deref()?)
+    }
+
     /// Returns the result as the tables spell it in every language.
     pub const fn word(&self) -> &'static str {
         match &self.result {
@@ -148,8 +154,18 @@ impl Gradebook {
                 .cloned()
                 .map_or(SubmissionError::NoLink, SubmissionError::File))
         };
+        let mut verdicts = results
+            .clone()
+            .map(|(_, result)| result.as_ref().ok().map(|grading| grading.failure.is_none()));
+        let is_mixed = verdicts.next().is_some_and(|first| verdicts.any(|other| other != first));
+        let of_verdicts = (submission.is_joined_by_name && is_mixed).then(|| {
+            text!("links with this name have different results, and may be from two students")
+                .to_owned()
+        });
+        let doubt =
+            submission.signature_doubt.clone().or(of_verdicts).or_else(|| submission.doubt.clone());
         Some(Grade {
-            submission: submission.clone(),
+            submission: Submission { doubt, ..submission.clone() },
             result: best.map_or_else(no_link, |(_, result)| result.clone()),
             link: best.map(|(link, _)| link.clone()),
             graded_count: results.filter(|(_, result)| result.is_ok()).count(),
@@ -198,11 +214,13 @@ pub fn csv_table(grades: &[Grade]) -> String {
             email.as_deref(),
             grade.points().map(|points| points.to_string()).as_deref(),
             grade.tidy_link().as_deref(),
+            grade.signed().as_deref(),
         ]
         .map(|cell| spreadsheet_text(cell.unwrap_or_default()))
     });
     let mut writer = csv::Writer::from_writer(Vec::new());
-    let header = ["name", "result", "reason", "score", "doubt", "id", "email", "points", "link"];
+    let header =
+        ["name", "result", "reason", "score", "doubt", "id", "email", "points", "link", "signed"];
     for row in [header.map(str::to_owned)].into_iter().chain(rows) {
         // Writing rows of one length into memory cannot fail.
         _ = writer.write_record(row);

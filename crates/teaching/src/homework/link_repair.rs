@@ -2,6 +2,7 @@
 
 use ringside_lab::{Lab, clean_link};
 
+use super::signatures::signature;
 use crate::lesson::{CHALLENGE_SUFFIX, Guess, INCIDENT_SUFFIX, REVIEW_SUFFIX, lesson_parameter};
 use crate::puzzle::Progress;
 
@@ -89,7 +90,8 @@ fn take_link(text: &str) -> (String, &str) {
     if length < end {
         joined.insert(length, ' ');
     }
-    if rest.starts_with("http") {
+    let is_followed = rest.starts_with(|next: char| !next.is_whitespace());
+    if rest.starts_with("http") || (is_followed && signature(&joined).is_some()) {
         joined.push(' ');
     }
     (joined, rest)
@@ -108,15 +110,16 @@ fn find_end(joined: &str, ends: &[(usize, &str)], is_whole: fn(&str) -> bool) ->
 
 /// Whether a link has the ending that grading needs: the checksum of solutions, or the challenge with any diagnosis.
 fn has_ending(link: &str) -> bool {
-    if !link.contains("lesson") {
-        return has_solutions(link);
+    if has_solutions(link) {
+        return true;
     }
-    lesson_parameter(&clean_link(link)).is_some_and(|place| {
-        match place.split_once(INCIDENT_SUFFIX) {
-            Some((_, guess)) => guess == REVIEW_SUFFIX || Guess::decode(guess).is_some(),
-            None => place.ends_with(CHALLENGE_SUFFIX),
-        }
-    })
+    link.contains("lesson")
+        && lesson_parameter(&clean_link(link)).is_some_and(|place| {
+            match place.split_once(INCIDENT_SUFFIX) {
+                Some((_, guess)) => guess == REVIEW_SUFFIX || Guess::decode(guess).is_some(),
+                None => place.ends_with(CHALLENGE_SUFFIX),
+            }
+        })
 }
 
 fn has_solutions(link: &str) -> bool {

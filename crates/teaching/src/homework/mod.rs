@@ -13,8 +13,10 @@ mod gradebook;
 mod html;
 mod link_repair;
 mod links;
+mod loose_rows;
 mod names;
 mod platforms;
+mod signatures;
 mod submission;
 
 pub use archive::{

@@ -69,6 +69,11 @@ pub(super) fn student_in(path: &Path) -> Option<(Platform, Student)> {
     })
 }
 
+/// Whether Moodle has given this name to a student's work.
+pub(super) fn is_submission(name: &str) -> bool {
+    moodle(name, "").is_some()
+}
+
 /// Whether Moodle has given this name to a teacher's feedback.
 pub(super) fn is_feedback(name: &str) -> bool {
     name.contains("_assignfeedback_")

@@ -27,6 +27,12 @@ pub struct Submission {
     /// The name to use if another submission has the same `name`.
     pub(super) longer_name: Option<String>,
     pub(super) source: Source,
+    /// Whether it is a row of a list with a header.
+    pub(super) is_in_table: bool,
+    /// Whether only their signatures tie some of its links together.
+    pub(super) is_joined_by_name: bool,
+    /// A doubt about its signature. No layout settles that, so only the grade has it as its `doubt`.
+    pub(super) signature_doubt: Option<String>,
     /// The number of links in her files, including equal ones.
     pub(super) link_count: usize,
 }
@@ -44,6 +50,8 @@ pub(super) enum Source {
     Row,
     Account,
     Platform,
+    /// Its links carry its name.
+    Signature,
 }
 
 impl Submission {
@@ -64,6 +72,11 @@ impl Submission {
             submission.link_count += file.link_count();
         }
         Self { links: links::distinct(submission.links), ..submission }
+    }
+
+    /// Whether a platform or a table says that it is a student.
+    pub(super) fn is_listed(&self) -> bool {
+        self.is_in_table || self.source == Source::Platform
     }
 
     pub(super) fn of_item(item: &Item) -> Self {

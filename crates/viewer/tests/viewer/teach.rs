@@ -66,7 +66,7 @@ fn a_class_list_that_is_opened_anywhere_is_graded() {
     assert_eq!(tab.fragment(), "?teach=grade");
     let shown = class(&mut tab);
     assert_says(shown.caption.detail, "(1 student)");
-    assert_says(shown.csv.expect("a table"), "doubt,id,email,points,link\nMia,pass");
+    assert_says(shown.csv.expect("a table"), "doubt,id,email,points,link,signed\nMia,pass");
 
     tab.send(TeachMessage::SetStopped(true));
     tab.send(TeachMessage::Paste(Some(2), right));

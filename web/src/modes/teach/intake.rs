@@ -108,7 +108,11 @@ pub(super) fn Paste(&PasteProps { student }: &PasteProps) -> Html {
     use_effect_with((field.clone(), *is_open), |(field, _)| focus(field.cast()));
     let (class, label, prompt) = match student {
         Some(_) => ("link", text!("Paste the link"), text!("The link of this student")),
-        None => ("", text!("Paste links"), text!("One student in each line: a name and a link")),
+        None => (
+            "",
+            text!("Paste links"),
+            text!("Signed links in any text, or a name and a link in each line"),
+        ),
     };
     let toggle = {
         let is_open = is_open.clone();

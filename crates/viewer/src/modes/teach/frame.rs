@@ -88,6 +88,8 @@ pub struct GradeRow {
     pub index: usize,
     /// Her name.
     pub name: String,
+    /// The name in her link, if it is not that of the row.
+    pub signed: Option<String>,
     /// Whether she passes, or `None` if no link could be graded.
     pub passes: Option<bool>,
     /// The result in a word or two.
@@ -132,6 +134,7 @@ pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> V
         GradeRow {
             index,
             name: student.name.clone(),
+            signed: grade.signed().filter(|name| *name != student.name),
             passes,
             result: match (passes, &grade.link) {
                 (Some(true), _) => text!("pass" in "homework"),
