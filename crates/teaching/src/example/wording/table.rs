@@ -102,7 +102,10 @@ pub(super) const WORDINGS: &[(&str, &str)] = &[
     ("$nodes goes/go/went/is/are? down/offline/dead", "crash $nodes"),
     ("crash/kill/stop/fail/shut_down/take_down/bring_down $nodes", "crash $nodes"),
     ("take/bring/shut $nodes down/offline", "crash $nodes"),
-    ("$nodes recovers/recover/recovered/restarts/restart/reboots", "restart $nodes"),
+    (
+        "$nodes recovers/recover/recovered/restarts/restart/reboots/starts/starts_again/starts_up",
+        "restart $nodes",
+    ),
     ("$nodes comes/come/came/is/are? back/up/online/back_up/back_online", "restart $nodes"),
     ("restart/start/recover/revive/reboot/bring_back/bring_up $nodes", "restart $nodes"),
     ("bring $nodes back/up/online/back_up/back_online", "restart $nodes"),
