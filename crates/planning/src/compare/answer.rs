@@ -145,7 +145,7 @@ fn describe_change(present: &Candidate<'_>, best: &Candidate<'_>) -> Vec<String>
     let [old_read, _, old_write] = old.waits();
     let [new_read, _, new_write] = new.waits();
     if differ(old.read_median_ms, new.read_median_ms) && old_read != new_read {
-        sentences.push(text!("Reads would wait {new_read} instead of {old_read}."));
+        sentences.push(text!("Reads would wait {new_read} instead of {old_read} (median)."));
     }
     if differ(old.write_median_ms, new.write_median_ms) && old_write != new_write {
         sentences.push(text!("Writes would wait {new_write} instead of {old_write}."));

@@ -79,10 +79,11 @@ impl WindowPlot {
                 text!("Reads inside a window: {stale} of {reads} stale.", reads = inside.count())
             )
         };
-        let larger = if w == 1 { Offer::ChangeW(w, w + 1) } else { Offer::ChangeR(r, r + 1) };
-        Some(Finding {
-            caption: Caption::new(format!("R {r}, W {w}: {finding}"), detail),
-            offer: (r + w <= n && !is_fresh).then_some(larger),
-        })
+        let offer = if w > 1 && r + w <= n && !is_fresh {
+            Some(Offer::ChangeR(r, r + 1))
+        } else {
+            (w < n && !nonempty.is_empty()).then_some(Offer::ChangeW(w, w + 1))
+        };
+        Some(Finding { caption: Caption::new(format!("R {r}, W {w}: {finding}"), detail), offer })
     }
 }

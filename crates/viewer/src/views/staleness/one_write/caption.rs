@@ -4,7 +4,9 @@ use ringside_lab::faults::{Fault, Impact};
 use ringside_lab::format::{capitalised, wait};
 use ringside_lab::ring::Caption;
 use ringside_lab::staleness::one_write::{Fate, OneWrite, Read, Route};
-use ringside_lab::{ClientId, Endpoint, Instant, Lab, NodeId, Person, RequestId};
+use ringside_lab::{
+    ClientId, Endpoint, EntryKind, Instant, Intervention, Lab, NodeId, Person, RequestId,
+};
 use ringside_language::text;
 
 use crate::state::mechanism::Mechanism;
@@ -40,7 +42,7 @@ pub(super) fn finding(lab: &Lab, write: &OneWrite) -> Finding {
         Some(age) => (
             if is_inside {
                 text!(
-                    "A stale read: it began {age} into the inconsistency window.",
+                    "A stale read: it began {age} after the ok. That is its age.",
                     age = wait(age)
                 )
             } else {
@@ -55,11 +57,26 @@ pub(super) fn finding(lab: &Lab, write: &OneWrite) -> Finding {
         ),
         None => return of_window,
     };
+    // The guarantee beside the chart is that of the present quorums.
+    let reason = if read.age.is_some() && has_quorum_changed(lab, write.began) {
+        Some(text!("N, R or W has changed since this write.").to_owned())
+    } else {
+        reason
+    };
     let detail: Vec<String> = reason.into_iter().chain([of_window.caption.headline]).collect();
     Finding {
         caption: Caption::new(headline, detail.join(" ")),
         offer: of_window.offer.or(Some(Offer::ShowWindows)),
     }
+}
+
+fn has_quorum_changed(lab: &Lab, since: Instant) -> bool {
+    lab.interventions().rev().take_while(|entry| entry.at > since).any(|entry| {
+        matches!(
+            entry.kind,
+            EntryKind::Intervention(Intervention::Quorum(_) | Intervention::Levels { .. })
+        )
+    })
 }
 
 /// Lists the nodes that answered a read with the write, or without it.
@@ -110,12 +127,12 @@ fn describe_fate(lab: &Lab, write: &OneWrite) -> Finding {
             let headline = match last.map(|(node, route)| (node, route_name(route, write.request)))
             {
                 Some((_, Some(repair))) => {
-                    capitalised(&text!("{repair} closed the window after {time}."))
+                    capitalised(&text!("{repair} closed the window {time} after the ok."))
                 }
                 Some((node, None)) => {
-                    text!("The window closed after {time}, when the write reached {node}.")
+                    text!("The window closed {time} after the ok, when the write reached {node}.")
                 }
-                None => text!("The window closed after {time}."),
+                None => text!("The window closed {time} after the ok."),
             };
             Caption::new(headline, text!("From the ok until then, a replica lacked the write."))
         }
