@@ -132,3 +132,19 @@ fn a_hint_whose_node_is_gone_is_not_said_to_be_for_its_receiver() {
         }
     }
 }
+
+#[test]
+fn a_hint_for_a_node_that_has_left_goes_to_the_present_replicas() {
+    let mut tab = crate::versions::after_the_opening_and_a_write();
+    tab.send(Message::SwitchMechanism(Mechanism::HintedHandoff, true));
+    tab.send(Command::HoldHints);
+    tab.send(Command::Crash(B));
+    tab.click_write();
+    tab.wait_until(|model| model.snapshot.ring.caption.detail.contains("a hint for B"));
+    tab.act_on(B, "Restart");
+    tab.act_on(B, "Leave");
+    tab.play_for_ms(10_000);
+    tab.send(Command::DeliverHints);
+    tab.wait_until(|model| model.snapshot.ring.caption.headline.contains("delivers its hint"));
+    assert_says(tab.caption(), "B is gone, so D passes its hint to the key’s present replicas.");
+}
