@@ -96,6 +96,22 @@ for (const [mode, actions, begin] of [
   });
 }
 
+test('in the second window, each group of a picture keeps its element while a motion plays', async ({ page }) => {
+  await page.goto('./');
+  const screen = await present(page);
+  await screenShows(screen.locator('.scene g[data-group]').first());
+  await screen.evaluate(() => {
+    globalThis.renamed = [];
+    const note = (changes) => globalThis.renamed.push(...changes.map((change) => change.oldValue));
+    new MutationObserver(note).observe(document.body, { subtree: true, attributeFilter: ['data-group'], attributeOldValue: true });
+  });
+  await page.getByLabel('Key', { exact: true }).fill('pizza');
+  await runFor(page, 4_000);
+  await screenShows(screen.locator('.scene svg').getByText('key pizza'));
+  expect(await screen.evaluate(() => globalThis.renamed)).toEqual([]);
+  await screen.close();
+});
+
 test('the room sees the question, the choices and the hands, and the teacher sees the notes', async ({ page }) => {
   await page.goto('./#?lesson=stale&speed=auto~4');
   const opened = page.waitForEvent('popup');

@@ -37,7 +37,7 @@ pub(crate) fn Group(GroupProps { scene, index, pose }: &GroupProps) -> Html {
     let style = format!("transform:translate({:.1}px,{:.1}px)", group.origin.x, group.origin.y);
     // The pose has an element of its own, so that no transition begins when the motion ends.
     html! {
-        <g {class} {style}>
+        <g {class} {style} data-group={group.key.clone()}>
             if let Some(pose) = pose {
                 <g style={pose_style(*pose)}>{ shapes(&group.shapes) }</g>
             } else {

@@ -64,6 +64,7 @@ fn inline(element: &Element, copy: &Element, parent: Option<&CssStyleDeclaration
         // Setting an attribute fails only for an invalid attribute name.
         let _ = copy.set_attribute("style", &declared.join(";"));
         let _ = copy.remove_attribute("class");
+        let _ = copy.remove_attribute("data-group");
     }
     let children = element.children();
     let copied_children = copy.children();

@@ -1,5 +1,7 @@
 //! In the second window: shows a copy of the screen. Only what differs is changed, so that animations do not restart.
 
+use std::iter::successors;
+
 use js_sys::Reflect;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, Node};
@@ -69,6 +71,19 @@ fn patch_children(shown: &Node, wanted: &Node) -> Result<(), JsValue> {
             (Some(old), None) => _ = shown.remove_child(&old)?,
             (None, Some(new)) => _ = shown.append_child(&new)?,
             (Some(old), Some(new)) if old.is_equal_node(Some(&new)) => {}
+            // A group that took over the element of another group would slide in from that group's place.
+            (Some(old), Some(new)) if group_key(&old) != group_key(&new) => {
+                let key = group_key(&old);
+                if successors(new.next_sibling(), Node::next_sibling)
+                    .any(|later| group_key(&later) == key)
+                {
+                    shown.insert_before(&new, Some(&old))?;
+                    next_shown = Some(old);
+                } else {
+                    shown.remove_child(&old)?;
+                    next_wanted = Some(new);
+                }
+            }
             (Some(old), Some(new))
                 if old.node_type() == Node::ELEMENT_NODE && old.node_name() == new.node_name() =>
             {
@@ -78,6 +93,11 @@ fn patch_children(shown: &Node, wanted: &Node) -> Result<(), JsValue> {
             (Some(old), Some(new)) => _ = shown.replace_child(&new, &old)?,
         }
     }
+}
+
+/// Returns the key of a scene's group, or `None` for any other node.
+fn group_key(node: &Node) -> Option<String> {
+    node.dyn_ref::<Element>()?.get_attribute("data-group")
 }
 
 fn patch_attributes(shown: &Element, wanted: &Element) -> Result<(), JsValue> {
