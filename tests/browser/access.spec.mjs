@@ -228,7 +228,8 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
   const ringside = await Ringside.open(page);
   const announced = page.getByRole('status', { name: 'Last step' });
   await ringside.ask('Write', { value: 'blue' });
-  await runUntilText(announced, 'Ann: write colour = blue');
+  await runFor(page, 600);
+  await expect(announced).toBeEmpty();
   await ringside.stepToTheEnd();
   await runUntilText(announced, /Ann: ok, stored/);
   await ringside.clickInSpeedMenu('Step back');

@@ -29,6 +29,7 @@
 
 #![allow(missing_docs, reason = "above the core, a comment says only what the name cannot")]
 
+mod announcer;
 pub mod drawing;
 mod effect;
 mod environment;
@@ -48,6 +49,7 @@ mod viewer;
 pub mod views;
 pub mod worker;
 
+pub use announcer::Announcer;
 pub use effect::{Effect, HistoryEffect, Timer};
 pub use environment::{Clock, Deadline, Environment};
 pub use message::{

@@ -11,9 +11,9 @@ use crate::panels::guarantees;
 use crate::runs::editor::ScenarioEditor;
 use crate::runs::export::DropTarget;
 use crate::runtime::Runtime;
-use crate::shell::Help;
 use crate::shell::time::StepAnnouncer;
-use crate::widgets::Explainer;
+use crate::shell::{Help, TrafficAnnouncer};
+use crate::widgets::{Explainer, FocusRescue};
 
 pub(super) fn overlays(_: &Runtime, model: &ViewModel) -> Html {
     // The target for dropped files shares its styles with the dialog of exports.
@@ -23,8 +23,9 @@ pub(super) fn overlays(_: &Runtime, model: &ViewModel) -> Html {
         <>
             <Explainer snapshot={snapshot.clone()} />
             <DropTarget />
-            <StepAnnouncer lines={snapshot.log.clone()} now={snapshot.frame.now} playing={model.playing}
-                jumped={model.reached_mark.is_some()} />
+            <StepAnnouncer lines={snapshot.log.clone()} now={snapshot.frame.now} step_count={model.step_count} />
+            <TrafficAnnouncer snapshot={snapshot.clone()} />
+            <FocusRescue snapshot={snapshot.clone()} />
         </>
     }
 }

@@ -20,7 +20,9 @@ use crate::shell::controls::{
 };
 use crate::shell::story::story_bar;
 use crate::shell::time::time_line;
-use crate::shell::{PanelFrame, VIEW_BODY, ViewTabs, bar, notices, sentence};
+use crate::shell::{
+    PanelFrame, VIEW_BODY, ViewTabs, bar, notices, sentence, skip_links, skip_to_next_step,
+};
 use crate::views::ring::ring;
 use crate::widgets::set_marks;
 
@@ -45,6 +47,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     let story_bar = story.map(|story| story_bar(runtime, story)).unwrap_or_default();
     let view = model.layout.view;
     let has_store = !model.guide.shows_figure();
+    let has_tabs = has_store && (!model.is_lesson_shown() || model.has_tiles());
     let class = classes!(
         "screen",
         (view != ViewKind::Ring).then_some("has-view"),
@@ -64,11 +67,15 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
         model.guide.lesson().and_then(|_| runtime.render(Part::LessonCaption, model));
     html! {
         <div {class}>
+            { skip_links(has_tabs) }
             { bar(runtime, model) }
             <main>
                 { lesson_caption.unwrap_or_else(|| sentence(runtime, model, story_bar)) }
                 { side(runtime, model) }
-                if has_store && (!model.is_lesson_shown() || model.has_tiles()) { <ViewTabs {view} tiles={model.snapshot.tiles.clone()} marks={model.snapshot.value_marks.clone()} /> }
+                if has_tabs {
+                    <ViewTabs {view} tiles={model.snapshot.tiles.clone()} marks={model.snapshot.value_marks.clone()} />
+                    { skip_to_next_step() }
+                }
                 <div id={VIEW_BODY} class="view-body" role="tabpanel" tabindex="-1" aria-label={view.title()}>
                     { picture(runtime, model) }
                 </div>

@@ -187,7 +187,7 @@ impl Runtime {
 }
 
 /// Reads the browser's clock, in milliseconds.
-fn clock_ms() -> f64 {
+pub(crate) fn clock_ms() -> f64 {
     thread_local! {
         // Looking the clock up costs more than reading it.
         static CLOCK: Option<Performance> = gloo::utils::window().performance();

@@ -7,8 +7,10 @@ mod menus;
 mod notice_bar;
 mod sentence;
 mod side_panel;
+mod skip_links;
 pub(crate) mod story;
 pub(crate) mod time;
+mod traffic_announcer;
 mod view_tabs;
 
 pub(crate) use bar::{bar, teach_and_manual};
@@ -19,4 +21,6 @@ pub(crate) use menus::{
 pub(crate) use notice_bar::notices;
 pub(crate) use sentence::{CHOICES, caption_content, sentence, sentence_with};
 pub(crate) use side_panel::PanelFrame;
+pub(crate) use skip_links::{skip_links, skip_to_next_step};
+pub(crate) use traffic_announcer::TrafficAnnouncer;
 pub(crate) use view_tabs::{VIEW_BODY, ViewTabs, back_to_ring, focus_view};

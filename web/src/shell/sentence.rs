@@ -31,17 +31,12 @@ pub(crate) fn sentence_with(
     content: Html,
     below: Html,
 ) -> Html {
-    // A load would talk over everything else.
-    let is_busy = model.playing
-        && model.guide.story().is_none()
-        && model.follows_latest == Some(true)
-        && model.snapshot.frame.workload.on;
     let longest = model.guide.longest_caption();
     html! {
         <div class="caption">
             <div class="caption-room" aria-hidden="true" data-longest={longest.map(str::to_owned)} />
             <div class="caption-text" role="status" aria-label={text!("What happens")}
-                aria-live={if is_busy { "off" } else { "polite" }}>{ content }</div>
+                aria-live={if model.is_caption_busy() { "off" } else { "polite" }}>{ content }</div>
             <div class="caption-acts">
                 { below }
                 <div id={CHOICES} />

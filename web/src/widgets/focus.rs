@@ -5,6 +5,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
+use super::is_focus_lost;
 use crate::keys::{self, KeyScope, ScopedAction};
 
 /// Leads the focus to an element whenever it shows another `subject`, and back when the element goes. Returns the reference
@@ -19,13 +20,7 @@ pub(crate) fn use_focus_inside(
         let before = opener();
         move || {
             // The element is removed once the current task of the browser is done.
-            Timeout::new(0, move || {
-                let is_lost = gloo::utils::document()
-                    .active_element()
-                    .is_none_or(|element| element.tag_name() == "BODY");
-                focus(before.filter(|_| is_lost));
-            })
-            .forget();
+            Timeout::new(0, move || focus(before.filter(|_| is_focus_lost()))).forget();
         }
     });
     use_effect_with((element.clone(), subject), |(element, _)| {

@@ -51,7 +51,14 @@ pub(crate) fn Stepper(props: &StepperProps) -> Html {
     });
     let id = format!("stepper-{name}");
     let meaning_id = format!("{id}-meaning");
-    let set_to = |number: u16| on_set.reform(move |_: MouseEvent| number);
+    // At a bound, a button is disabled only in ARIA, so that it keeps the focus.
+    let button = |label: String, sign: &'static str, number: Option<u16>| {
+        let onclick = number.map(|number| on_set.reform(move |_: MouseEvent| number));
+        html! {
+            <button type="button" aria-label={label} disabled={fixed.is_some()}
+                aria-disabled={onclick.is_none().then_some("true")} {onclick}>{ sign }</button>
+        }
+    };
     let on_change = {
         let on_set = on_set.clone();
         Callback::from(move |event: Event| {
@@ -73,14 +80,11 @@ pub(crate) fn Stepper(props: &StepperProps) -> Html {
         <div class="stepper" title={fixed.clone()}>
             <label for={id.clone()}>{ label_text(name, *term) }</label>
             <div class="stepper-row">
-                <button type="button" aria-label={text!("Decrease {name}")}
-                    disabled={fixed.is_some() || value <= 1}
-                    onclick={set_to(value.saturating_sub(1))}>{ "\u{2212}" }</button>
+                { button(text!("Decrease {name}"), "\u{2212}", (value > 1).then(|| value - 1)) }
                 <input {id} type="number" inputmode="numeric" min="1" max={most.to_string()} step="1"
                     ref={field} aria-describedby={meaning_id.clone()}
                     disabled={fixed.is_some()} onchange={on_change} />
-                <button type="button" aria-label={text!("Increase {name}")}
-                    disabled={fixed.is_some() || value >= most} onclick={set_to(value + 1)}>{ "+" }</button>
+                { button(text!("Increase {name}"), "+", (value < most).then(|| value + 1)) }
             </div>
             <span id={meaning_id} class="stepper-meaning">{ meaning }{ " " }<b>{ *alias }</b></span>
         </div>

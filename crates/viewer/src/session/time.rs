@@ -77,6 +77,7 @@ impl Session {
     /// Steps forward or back by one event.
     pub(super) fn step(&mut self, forward: bool) {
         self.pause_for_user();
+        self.step_count += 1;
         // Remove a notice about an earlier action that was refused or had no effect.
         self.dismiss_refusal_notice();
         if forward && !self.run.timeline.step() {

@@ -3,6 +3,7 @@
 #![cfg(not(target_family = "wasm"))]
 
 mod alerts;
+mod announcements;
 mod availability;
 mod claims;
 mod combined;

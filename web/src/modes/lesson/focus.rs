@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::widgets::focus;
+use crate::widgets::{focus, is_focus_lost};
 
 #[derive(PartialEq, Properties)]
 pub(super) struct FocusFollowerProps {
@@ -21,7 +21,7 @@ pub(super) fn FocusFollower(
         let document = gloo::utils::document();
         let may_move = document
             .active_element()
-            .is_none_or(|focused| focused.matches("body, .lesson *") == Ok(true));
+            .is_none_or(|focused| is_focus_lost() || focused.matches(".lesson *") == Ok(true));
         let targets = [
             ".lesson-buttons .primary:enabled",
             "#lesson-next:enabled",

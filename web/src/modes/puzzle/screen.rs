@@ -17,7 +17,7 @@ use crate::browser::styles;
 use crate::runtime::{Runtime, use_runtime};
 use crate::shell::{MAIN_MENU, main_menu, notices, share_button, teach_and_manual};
 use crate::views::picture::ScenePicture;
-use crate::widgets::{Picture, focus, icon, set_marks};
+use crate::widgets::{Picture, focus, icon, is_focus_lost, set_marks};
 
 const STYLES: &str = concat!(
     include_str!("../../../../static/styles/course.css"),
@@ -119,9 +119,9 @@ pub(super) fn keep_focus() {
         document.active_element().is_none_or(|element| element.matches(selector).unwrap_or(false))
     };
     let node = find("button.board-node.is-lit").or_else(|| find("button.board-node"));
-    if node.is_some() && is_focused("body, .is-chosen, .puzzle-faults button") {
+    if node.is_some() && (is_focus_lost() || is_focused(".is-chosen, .puzzle-faults button")) {
         focus(node);
-    } else if is_focused("body, :disabled") {
+    } else if is_focus_lost() {
         focus(NEXT_TARGETS.into_iter().find_map(find));
     }
 }

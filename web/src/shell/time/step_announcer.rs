@@ -17,10 +17,8 @@ pub(crate) struct StepAnnouncerProps {
     pub(crate) lines: Rc<Vec<LogLine>>,
     /// The virtual time.
     pub(crate) now: Instant,
-    /// Whether time runs: then nothing is announced, as it would never end.
-    pub(crate) playing: bool,
-    /// Whether the mark that a jump has reached has just been announced instead.
-    pub(crate) jumped: bool,
+    /// The number of steps that the user has taken. Any other change of the position is not announced.
+    pub(crate) step_count: u32,
 }
 
 /// The quiet time before an announcement: steps in quick succession are announced together.
@@ -46,27 +44,23 @@ impl Position {
 /// A polite live region that announces what the last step did.
 #[component]
 pub(crate) fn StepAnnouncer(props: &StepAnnouncerProps) -> Html {
-    let StepAnnouncerProps { lines, now, playing, jumped } = props;
+    let StepAnnouncerProps { lines, now, step_count } = props;
     let announced = use_state(String::new);
     let position = Position::of(lines, *now);
     let last = use_mut_ref(|| position);
+    let last_count = use_mut_ref(|| *step_count);
     {
         let announced = announced.clone();
         let lines = lines.clone();
-        use_effect_with((position, *playing, *jumped), move |(position, playing, jumped)| {
-            let position = *position;
-            let timeout = if *playing || *jumped {
-                // The text stays until the next step: clearing it would announce nothing.
+        use_effect_with((position, *step_count), move |&(position, step_count)| {
+            let has_stepped = last_count.replace(step_count) != step_count;
+            let timeout = if has_stepped && *last.borrow() != position {
+                Some(Timeout::new(QUIET_MS, move || {
+                    announced.set(announcement(last.replace(position), position, &lines));
+                }))
+            } else {
                 last.replace(position);
                 None
-            } else {
-                let is_new = *last.borrow() != position;
-                is_new.then(|| {
-                    Timeout::new(QUIET_MS, move || {
-                        let before = last.replace(position);
-                        announced.set(announcement(before, position, &lines));
-                    })
-                })
             };
             move || drop(timeout)
         });

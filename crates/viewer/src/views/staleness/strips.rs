@@ -263,7 +263,7 @@ impl Strips {
         [compared.next(), compared.next()]
     }
 
-    /// Returns the values of all lines as a table, the latest first.
+    /// Returns the values of all lines as a table with the changes, the latest first.
     pub fn table(&self, max_rows: usize) -> Table {
         let lines = || {
             self.strips.iter().flat_map(|strip| strip.lines.iter().map(move |line| (strip, line)))
@@ -275,7 +275,17 @@ impl Strips {
                     .1
                     .map_or(NO_FIGURE.to_owned(), |value| strip.axis.format_value(value))
             });
-            std::iter::once(self.time.format_value(*at_ms)).chain(cells).collect()
+            // A change belongs to the row that is nearest in time.
+            let border = |neighbour: Option<&(f64, _)>| {
+                neighbour.map(|(other_ms, _)| at_ms.midpoint(*other_ms))
+            };
+            let span = border(times[..index].last()).unwrap_or(0.0)
+                ..border(times.get(index + 1)).unwrap_or(f64::INFINITY);
+            let marks = self.marks.iter().filter(|mark| span.contains(&mark.at_ms));
+            let heading: Vec<_> = std::iter::once(self.time.format_value(*at_ms))
+                .chain(marks.map(Mark::label))
+                .collect();
+            std::iter::once(heading.join("; ")).chain(cells).collect()
         };
         Table {
             headers: std::iter::once(text!("at" in "a time").to_owned())

@@ -8,7 +8,7 @@ use super::slo_rows::{describe_budget, figures_left, statement_height};
 use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING, Stretch, fits, wrap};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Size, Text, TextStyle};
-use crate::views::staleness::strips::{Folding, NamedPhase, Strip, Strips};
+use crate::views::staleness::strips::{Folding, NamedPhase, Series, Strip, Strips};
 
 /// The height that a plot should have. Below it, strips that the caption is not about fold.
 const LEAST_PLOT: f64 = 32.0;
@@ -173,23 +173,38 @@ fn plot_heights(strips: &[Strip], free: f64) -> Vec<f64> {
     weights.into_iter().map(|weight| free * weight / total).collect()
 }
 
-/// Describes the chart for screen readers: its figures, those of the phases, and the changes.
+/// Gives the figures of a line with the names of their phases, oldest first.
+fn describe_figures(data: &Strips, line: &Series) -> String {
+    let named = line.figures.iter().map(|figure| {
+        let middle_ms = figure.span.from_ms.midpoint(figure.span.to_ms);
+        let is_around =
+            |phase: &&NamedPhase| (phase.span.from_ms..=phase.span.to_ms).contains(&middle_ms);
+        match data.phases.iter().rfind(is_around) {
+            Some(phase) => format!("{} ({})", figure.text, phase.name()),
+            None => figure.text.clone(),
+        }
+    });
+    named
+        .reduce(|earlier, later| text!("{earlier}, then {later}"))
+        .unwrap_or_else(|| line.figure().to_owned())
+}
+
+/// Describes the chart for screen readers: each line by its phases, and then the times of the changes.
 fn describe(data: &Strips) -> String {
     let time = |at_ms| data.time.format_value(at_ms);
     let mut sentences = Vec::new();
     for strip in &data.strips {
         for line in &strip.lines {
-            let figure = line.figure();
             sentences.push(match &strip.slo {
-                Some(slo) => {
-                    format!("{}: {figure} ({}), {}", slo.statement(), slo.period, slo.verdict)
-                }
-                None => format!("{}: {figure}", strip.name_of(line)),
+                Some(slo) => format!(
+                    "{}: {} ({}), {}",
+                    slo.statement(),
+                    line.figure(),
+                    slo.period,
+                    slo.verdict
+                ),
+                None => format!("{}: {}", strip.name_of(line), describe_figures(data, line)),
             });
-            let earlier = line.figures.iter().rev().skip(1);
-            sentences.extend(
-                earlier.map(|figure| format!("{}: {}", time(figure.span.from_ms), figure.text)),
-            );
         }
         sentences.extend(strip.slo.as_ref().and_then(|slo| slo.budget).map(describe_budget));
         sentences.extend(strip.note.clone());
