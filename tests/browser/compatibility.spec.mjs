@@ -33,6 +33,9 @@ test('the preferences of an earlier visit are kept', async ({ page }) => {
     'ringside.theme': 'dark',
   });
   await page.goto('./');
+  await expect(selectedView(page, 'Ring')).toBeVisible();
+  await page.goto('about:blank');
+  await page.goto('./#?scenario=healthy');
   await expect(selectedView(page, 'Gossip')).toBeVisible();
   await expect(page.locator('html')).toHaveAttribute('lang', 'de');
   await expect(page.locator('html')).toHaveCSS('color-scheme', 'dark');

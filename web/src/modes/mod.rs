@@ -4,5 +4,6 @@ pub(crate) mod example;
 pub(crate) mod gallery;
 pub(crate) mod incident;
 pub(crate) mod lesson;
+mod name_field;
 pub(crate) mod puzzle;
 pub(crate) mod teach;

@@ -7,7 +7,6 @@ use ringside_viewer::ViewModel;
 use ringside_viewer::runs::share::{QrPicture, ShareFrame, ShareMessage};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::Dialog;
-use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -53,12 +52,10 @@ pub(crate) fn share_menu(runtime: &Runtime, model: &ViewModel) -> Html {
 }
 
 fn save_with_markdown(runtime: &Runtime) {
-    let runtime = runtime.clone();
-    spawn_local(async move {
-        if let Some(file) = save_view_as_png(&runtime).await {
-            runtime.send(ShareMessage::CopyMarkdown(file));
-        }
-    });
+    // Safari copies only within the click, so the Markdown does not wait for the picture.
+    if let Some(file) = save_view_as_png(runtime) {
+        runtime.send(ShareMessage::CopyMarkdown(file));
+    }
 }
 
 #[derive(PartialEq, Properties)]

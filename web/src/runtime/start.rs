@@ -73,7 +73,7 @@ impl Runtime {
             }
         });
         on("storage", |runtime| {
-            for key in [StorageKey::Puzzles, StorageKey::Course] {
+            for key in [StorageKey::Puzzles, StorageKey::Course, StorageKey::Student] {
                 runtime.send(Message::Stored(key, storage::load(key).unwrap_or_default()));
             }
         });

@@ -2,7 +2,6 @@
 
 use ringside_language::text;
 use ringside_viewer::runs::navigation::RunMessage;
-use ringside_viewer::runs::share::ShareMessage;
 use ringside_viewer::runs::url::UrlMessage;
 use ringside_viewer::state::language::Language;
 use ringside_viewer::state::layout::{Dialog, SidePanel, TabStyle};
@@ -77,7 +76,7 @@ pub(crate) fn share_button(runtime: &Runtime, model: &ViewModel) -> Html {
     html! {
         <>
             <button type="button" class="bar-share" title={text!("Copy link")} popovertarget={SHARE_MENU}
-                onclick={runtime.send_callback(ShareMessage::Open)}>{ text!("Share") }</button>
+                onclick={runtime.send_callback(UrlMessage::Share)}>{ text!("Share") }</button>
             { menu(SHARE_MENU, text!("Share"), contents) }
         </>
     }

@@ -40,8 +40,12 @@ pub(crate) fn Modal(props: &ModalProps) -> Html {
         let dialog = dialog.clone();
         move |()| dialog.cast::<HtmlDialogElement>().iter().for_each(HtmlDialogElement::close)
     });
+    // The `cancel` of a file chooser inside the dialog bubbles up to it.
+    let oncancel =
+        close.filter_reform(|event: Event| event.target_dyn_into::<HtmlDialogElement>().map(drop));
+    let oncancel = move |event| _ = oncancel.emit(event);
     html! {
-        <dialog ref={dialog} class={classes!("modal", props.name)} aria-label={props.title} oncancel={close.reform(|_| ())}>
+        <dialog ref={dialog} class={classes!("modal", props.name)} aria-label={props.title} {oncancel}>
             if props.is_open {
                 <div class="modal-header">
                     <h2 tabindex="-1">{ props.title }</h2>

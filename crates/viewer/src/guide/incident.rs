@@ -36,7 +36,7 @@ fn is_offered(message: &Message) -> bool {
         | Message::Layout(LayoutMessage::ToggleStage | LayoutMessage::ShowReviewPage(_))
         | Message::Shortcut(Shortcut::ToggleStage | Shortcut::RemoteKey { .. })
         | Message::Window(_)
-        | Message::Run(RunMessage::CopyLink | RunMessage::CopySolution(_))
+        | Message::Run(RunMessage::CopyLink | RunMessage::HandIn | RunMessage::SetStudent(_) | RunMessage::CopySolution(_))
         // The browser's own events.
         | Message::Browser(_)
         | Message::Url(_)

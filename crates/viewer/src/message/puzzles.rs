@@ -42,6 +42,8 @@ pub enum PuzzleMessage {
     ContinueCourse,
     /// Puts a link with all progress on the clipboard.
     CopySolutions,
+    /// Like [`Self::CopySolutions`], with the student's name in the link.
+    HandIn,
     /// Adds the progress in the open link to the player's own.
     KeepSolutions,
     /// Forgets all solutions, and how far the student has come in the course.

@@ -58,13 +58,19 @@ pub enum RunMessage {
     Undo,
     /// Puts the link to the run into the address bar and on the clipboard.
     CopyLink,
-    /// Puts the link of a kept solution on the clipboard, given its fragment.
+    /// Like [`Self::CopyLink`], with the student's name in the link.
+    HandIn,
+    /// Stores the name with which the student signs her links.
+    SetStudent(String),
+    /// Puts the signed link of a kept solution on the clipboard, given its fragment.
     CopySolution(String),
 }
 
 /// A reason to write the URL.
 #[derive(Clone, Copy, Debug)]
 pub enum UrlMessage {
+    /// Copies the link, and fills the menu of Share. Safari copies only within the click, before the menu's code is there.
+    Share,
     /// The timer for the next URL has run out.
     Save,
     /// The tab is being left or reloaded. The run is stored with the tab as it is now, and not as of its last pause.
@@ -122,7 +128,7 @@ pub enum WindowMessage {
 /// A way to share the run or the puzzle.
 #[derive(Clone, Debug)]
 pub enum ShareMessage {
-    /// Puts the link on the clipboard, and prepares the other ways for the present moment.
+    /// Prepares the menu for the present moment. [`UrlMessage::Share`] has copied the link.
     Open,
     /// Puts the HTML that embeds the run on the clipboard.
     CopyEmbedding(Embedding),

@@ -25,6 +25,7 @@ use crate::state::notice::Notice;
 use crate::state::request_form::RequestForm;
 use crate::state::selection::Selection;
 use crate::state::speed::SpeedChoice;
+use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 
 /// Everything that the app shows. It is derived from the viewer's state, and the viewer's state never depends on it.
@@ -38,6 +39,8 @@ pub struct ViewModel {
     pub title: String,
     /// The student whose homework is shown.
     pub student: Option<String>,
+    /// The name with which the user signs what she hands in. It may be empty.
+    pub own_name: String,
     /// The run's scenario.
     pub scenario: Rc<Scenario>,
     /// Where the run came from.
@@ -50,6 +53,8 @@ pub struct ViewModel {
     pub seeking: Option<Instant>,
     /// The mark that the user has just jumped to, if any.
     pub reached_mark: Option<Mark>,
+    /// The number of single steps that the user has taken.
+    pub step_count: u32,
     /// The selected key, operation and nodes.
     pub selection: Selection,
     /// Whether the selection automatically moves to the run's latest operations, or `None` while a story controls the
@@ -118,6 +123,12 @@ impl ViewModel {
             caption: session.guide.caption(snapshot.shown_caption(), &title),
             title,
             student: session.run.student.clone(),
+            own_name: session
+                .environment
+                .storage
+                .get(StorageKey::Student)
+                .unwrap_or_default()
+                .to_owned(),
             snapshot,
             scenario: session.run.scenario.clone(),
             origin: session.run.origin,
@@ -125,6 +136,7 @@ impl ViewModel {
             speed: session.speed,
             seeking: session.is_seeking().then(|| session.lab().now()),
             reached_mark: session.reached_mark,
+            step_count: session.step_count,
             selection: session.selection.clone(),
             follows_latest: session.following(),
             form: session.request_form(),
@@ -138,6 +150,13 @@ impl ViewModel {
             notice: session.notice().cloned(),
             parts: session.parts.clone(),
         }
+    }
+
+    /// Whether traffic changes the caption too often for a screen reader. The [`Announcer`](crate::Announcer) then speaks.
+    pub fn is_caption_busy(&self) -> bool {
+        self.playing
+            && self.snapshot.frame.workload.on
+            && matches!(self.caption, ShownCaption::Picture(_))
     }
 
     /// Whether the tabs are tiles, if the window has room.

@@ -12,7 +12,7 @@ use ringside_language::{text, translated};
 use super::url::puzzle_fragment;
 use crate::effect::Effect;
 use crate::model::{Feature, Snapshot};
-use crate::runs::navigation::sharing::{copy_fragment, shared_fragment};
+use crate::runs::navigation::sharing::shared_fragment;
 use crate::session::Session;
 use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
@@ -70,7 +70,6 @@ impl Share {
             self.embedded_fragment = for_presenting(puzzle.as_ref().unwrap_or(fragment));
             translated(&session.run.scenario.title).clone_into(&mut self.title);
         }
-        copy_fragment(session, fragment);
     }
 
     fn embedding_code(&self, session: &Session, embedding: Embedding) -> String {

@@ -6,7 +6,9 @@ use ringside_lab::LinkError;
 use ringside_language::text;
 
 use crate::effect::{Effect, HistoryEffect};
+use crate::message::{RunMessage, ShareMessage};
 use crate::model::Feature;
+use crate::runs::navigation::sharing::{copy_fragment, present_fragment};
 use crate::session::Session;
 use crate::state::language::Language;
 use crate::state::notice::Notice;
@@ -31,10 +33,29 @@ impl Feature for UrlWriter {
         match message {
             UrlMessage::Save if session.is_url_outdated() => save_url(session),
             UrlMessage::Save => {}
-            UrlMessage::LeavePage => store_run_in_tab(session),
+            UrlMessage::Share => share(session),
+            UrlMessage::LeavePage => {
+                store_run_in_tab(session);
+                if session.embedding().is_none() {
+                    let stage = if session.layout.is_stage_on { "on" } else { "" };
+                    session.save_in_browser(StorageKey::Stage, stage);
+                }
+            }
             UrlMessage::SetLanguage(language) => set_language(session, language),
         }
     }
+}
+
+fn share(session: &mut Session) {
+    // Only a story's link needs the built-in scenarios, and a story has loaded them.
+    if session.guide.standalone_story().is_some() {
+        session.post(RunMessage::CopyLink);
+    } else {
+        session.complete_seek();
+        let fragment = present_fragment(session);
+        copy_fragment(session, fragment);
+    }
+    session.post(ShareMessage::Open);
 }
 
 /// Writes the URL now. If that is not possible yet, the URL stays outdated and the timer tries again.

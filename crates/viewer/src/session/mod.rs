@@ -98,6 +98,8 @@ pub struct Session {
     pub(crate) motion: motion::MotionState,
     /// The timeline's mark (a notable event) that the user has just jumped to, if any.
     pub(crate) reached_mark: Option<Mark>,
+    /// The number of single steps that the user has taken.
+    pub(crate) step_count: u32,
 
     pub(crate) selection: Selection,
     form: Form,
@@ -149,6 +151,7 @@ impl Session {
             pacing: Pacing::default(),
             motion: motion::MotionState::default(),
             reached_mark: None,
+            step_count: 0,
             selection: Selection::default(),
             form: Form::default(),
             dragged_partition_line: None,
@@ -176,6 +179,8 @@ impl Session {
             clock,
             environment,
         };
+        session.layout.is_stage_on = session.embedding().is_none()
+            && session.environment.storage.get(StorageKey::Stage) == Some("on");
         session.run.scenario.names.use_in_texts();
         session.select_first_key();
         // Start the scripted write and read that a first visit shows. A run in the URL replaces this script.
@@ -185,6 +190,7 @@ impl Session {
         } else {
             // Tag the browser's history entry, so that the app recognises this run after Back or a reload.
             session.tag_history_entry();
+            session.show_ring_for_opening();
             session.report_startup_problems();
         }
         if session.embedding() == Some(Embedding::SecondWindow) {

@@ -6,6 +6,7 @@ use ringside_lab::{ClientId, Command, Instant};
 
 use super::{Playback, Session};
 use crate::guide::{Event, Pacer};
+use crate::state::view::ViewKind;
 
 impl Session {
     /// Shows the run of a first visit once its first value is on all replicas. That value was written before anybody
@@ -27,6 +28,12 @@ impl Session {
         } else {
             self.set_playback(Playback::Playing);
         }
+    }
+
+    /// Shows the ring, which the opening explains. The stored view stays for the addresses that name no view.
+    pub(crate) fn show_ring_for_opening(&mut self) {
+        self.set_view(ViewKind::Ring);
+        self.layout.chosen_view = ViewKind::Ring;
     }
 
     /// Whether this is the run that an empty URL opens, with no command of the user.

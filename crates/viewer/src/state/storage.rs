@@ -25,11 +25,15 @@ pub enum StorageKey {
     Puzzles,
     /// How far the student has come in the course.
     Course,
+    /// The name with which the student signs what she hands in.
+    Student,
+    /// Whether Stage was on when the tab was left or reloaded.
+    Stage,
 }
 
 impl StorageKey {
     /// All keys.
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 12] = [
         Self::View,
         Self::Disclosures,
         Self::Speed,
@@ -40,6 +44,8 @@ impl StorageKey {
         Self::Example,
         Self::Puzzles,
         Self::Course,
+        Self::Student,
+        Self::Stage,
     ];
 
     /// The name in the browser's storage. Released versions have stored texts under it, so it never changes.
@@ -54,13 +60,15 @@ impl StorageKey {
             Self::Example => "ringside.example",
             Self::Puzzles => "ringside.puzzles",
             Self::Course => "ringside.course",
+            Self::Student => "ringside.student",
+            Self::Stage => "ringside.stage",
             Self::Run => "ringside.run",
         }
     }
 
     /// Whether the text belongs to one tab, and is deleted when that tab is closed.
     pub const fn is_per_tab(self) -> bool {
-        matches!(self, Self::Run)
+        matches!(self, Self::Run | Self::Stage)
     }
 }
 

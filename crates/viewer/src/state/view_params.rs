@@ -64,7 +64,7 @@ pub struct ViewParams {
     pub example_line: Option<u32>,
     /// The [address](super::puzzle_address) of the open puzzle, if any.
     pub puzzle: Option<String>,
-    /// The student who has handed the link in. Only "Watch" writes this, and the app does not pass it on.
+    /// The student who has handed the link in. The app does not pass on the name of a link that it has opened.
     pub student: Option<String>,
     /// The language of the app, or `None` for the user's own language.
     pub language: Option<Language>,
@@ -199,11 +199,12 @@ impl ViewParams {
             twin,
             speed,
             at,
+            // The homework follows the name, so that a link that was cut off cannot pass for a shorter name.
+            self.student.clone().map(|name| ("student", name)),
             lesson,
             example,
             puzzle,
             language,
-            self.student.clone().map(|name| ("student", name)),
             self.text.clone().map(|text| ("text", text)),
         ];
         let parameters = parameters.into_iter().flatten();

@@ -275,8 +275,11 @@ fn stored(name: &'static str, text: &str) -> std::rc::Rc<ringside_viewer::ViewMo
 #[test]
 fn stored_preferences_are_read() {
     for (_, name, view) in VIEWS {
-        assert_eq!(stored("ringside.lens", name).layout.view, view);
-        assert_eq!(stored("ringside.lens", name).layout.shows_ranges(), name == "Ranges");
+        assert_eq!(stored("ringside.lens", name).layout.view, ViewKind::Ring, "in the opening");
+        let mut browser = Browser::default();
+        browser.storage.insert("ringside.lens", name.to_owned());
+        let layout = browser.open("?scenario=healthy").model().layout.clone();
+        assert_eq!((layout.view, layout.shows_ranges()), (view, name == "Ranges"));
     }
     for (number, disclosure) in DISCLOSURES {
         assert_eq!(

@@ -10,9 +10,10 @@ use ringside_teaching::lesson::{INCIDENTS, LESSONS, Lesson, built_in, handout};
 use ringside_test_size::one_in;
 use ringside_viewer::Message;
 use ringside_viewer::modes::lesson::{IncidentMessage, LessonMessage};
+use ringside_viewer::modes::puzzle::PuzzleMessage;
 use ringside_viewer::modes::teach::TeachMessage;
 use ringside_viewer::runs::navigation::RunMessage;
-use ringside_viewer::runs::share::ShareMessage;
+use ringside_viewer::runs::url::UrlMessage;
 
 use crate::course::learn;
 use crate::harness::{Browser, PAGE, Tab, assert_says};
@@ -30,7 +31,7 @@ fn copy(tab: &mut Tab, message: impl Into<Message>) -> String {
 }
 
 /// Returns the links of "Copy my solution" in Learn, after a reload.
-fn kept_links(tab: &mut Tab) -> Vec<String> {
+pub(crate) fn kept_links(tab: &mut Tab) -> Vec<String> {
     learn(tab);
     tab.reload();
     let course = learn(tab);
@@ -48,7 +49,7 @@ fn hand_in(tab: &mut Tab, lesson: &Lesson) -> String {
     tab.wait_until(|model| {
         model.snapshot.lesson.as_ref().is_some_and(|frame| frame.grade.is_some())
     });
-    copy(tab, RunMessage::CopyLink)
+    copy(tab, RunMessage::HandIn)
 }
 
 /// Solves a challenge, and returns the links of its buttons, before and after the check.
@@ -64,7 +65,7 @@ fn solve(tab: &mut Tab, lesson: &Lesson) -> Vec<String> {
         }
         tab.send(event.command.clone());
     }
-    let mut share = Message::from(ShareMessage::Open);
+    let mut share = Message::from(UrlMessage::Share);
     if let Some((_, diagnosis)) = lesson.incident() {
         tab.send(LessonMessage::Incident(IncidentMessage::Diagnose(diagnosis.right_guess())));
         share = RunMessage::CopyLink.into();
@@ -110,12 +111,12 @@ fn every_assignment_passes_with_the_link_of_each_button_and_doing_nothing_fails(
             links.push(hand_in(&mut open(), lesson));
             links.extend(solve(&mut student, lesson));
         } else {
-            links.push(copy(&mut student, ShareMessage::Open));
+            links.push(copy(&mut student, UrlMessage::Share));
             for fragment in &fragments {
                 student.enter(fragment);
                 follow_hints(&mut student);
             }
-            links.push(copy(&mut student, ShareMessage::Open));
+            links.push(copy(&mut student, UrlMessage::Share));
             click(&mut student, "Copy my solution");
             links.extend(student.clipboard().map(str::to_owned));
         }
@@ -147,4 +148,42 @@ fn a_worse_solution_does_not_replace_the_best() {
     });
     let run = |link: &str| link.split('?').next().map(str::to_owned);
     assert_eq!(run(&kept_links(&mut tab)[0]), run(&links[1]));
+}
+
+#[test]
+fn each_button_that_hands_in_signs_its_link_and_share_does_not() {
+    for name in ["replicas", "old-prices"] {
+        let lesson = built_in(name).expect("built in").expect("valid");
+        let address = lesson.homework().expect("a task").fragment;
+        let mut tab = Browser::with_fixed_speed().open(&format!("{}&speed=1", &address[1..]));
+        tab.send(RunMessage::SetStudent(" Zoë & Mia ".to_owned()));
+        let links = [solve(&mut tab, &lesson), kept_links(&mut tab)].concat();
+        assert_eq!(tab.notice(), "Link copied, signed \u{201c}Zoë & Mia\u{201d}.");
+        let signed: Vec<_> = links
+            .iter()
+            .map(|link| link.contains("student=Zo%C3%AB%20%26%20Mia&lesson="))
+            .collect();
+        assert_eq!(signed, [false, true, false, true], "{links:?}");
+    }
+}
+
+#[test]
+fn the_name_outlasts_a_classmates_link_but_not_a_reset() {
+    let mut tab = Browser::default().open("?puzzle=old-news");
+    follow_hints(&mut tab);
+    tab.send(RunMessage::SetStudent("Mia".to_owned()));
+    click(&mut tab, "Copy my solution");
+    let link = tab.clipboard().expect("a link").to_owned();
+    assert_says(&link, "#?student=Mia&puzzle=solved~");
+
+    tab.enter(&link.split_once('#').expect("a fragment").1.replace("Mia", "Tom"));
+    assert_eq!(tab.model().student.as_deref(), Some("Tom"));
+    assert!(!copy(&mut tab, UrlMessage::Share).contains("student"));
+    learn(&mut tab);
+    assert_eq!(tab.model().student, None);
+    assert_eq!(kept_links(&mut tab), [link]);
+    assert!(!copy(&mut tab, PuzzleMessage::CopySolutions).contains("student"));
+    tab.send(PuzzleMessage::ResetProgress);
+    tab.reload();
+    assert_eq!(tab.model().own_name, "");
 }

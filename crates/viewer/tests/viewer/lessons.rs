@@ -250,15 +250,16 @@ fn a_challenge_outlives_a_reset_and_a_reload_but_no_other_run() {
 }
 
 #[test]
-fn a_challenge_is_graded_before_its_link_is_copied() {
+fn a_challenge_is_copied_within_the_click_and_then_graded() {
     let mut tab = challenge("stale");
     tab.send(Message::TakeOffer(Offer::Measure));
     tab.wait_until(|model| !model.playing);
     tab.send(LessonMessage::GradeAndShare);
-    assert_eq!(tab.clipboard(), None);
+    let link = tab.clipboard().expect("a link").to_owned();
+    assert_says(&link, "lesson=stale");
     tab.wait_ms(100);
     assert!(grade(&tab).is_some_and(|grading| grading.first_failure().is_some()));
-    assert_says(tab.clipboard().expect("a link"), "lesson=stale");
+    assert_eq!(tab.clipboard(), Some(link.as_str()));
     tab.send(RunMessage::Reset);
     assert!(grade(&tab).is_none(), "the grade belongs to the run that was left");
 }

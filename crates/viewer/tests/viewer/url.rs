@@ -238,7 +238,7 @@ fn the_code_for_embedding_has_the_link_and_an_escaped_title() {
     let mut tab = Tab::quiet();
     let scenario = Scenario { title: "<\"a\">".to_owned(), ..(*tab.model().scenario).clone() };
     tab.send(RunMessage::OpenScenario(Rc::new(scenario)));
-    tab.send(ShareMessage::Open);
+    tab.send(UrlMessage::Share);
     tab.send(ShareMessage::CopyMarkdown("a.png".to_owned()));
     assert_says(
         tab.clipboard().expect("it was copied"),

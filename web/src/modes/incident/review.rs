@@ -4,11 +4,13 @@ use ringside_language::{text, translated};
 use ringside_teaching::lesson::Lesson;
 use ringside_viewer::modes::incident::postmortem::Postmortem;
 use ringside_viewer::modes::lesson::{IncidentMessage, LessonFrame, LessonMessage};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::ReviewPage;
 use yew::prelude::*;
 
 use super::goal;
 use crate::modes::lesson::copy_solution;
+use crate::modes::name_field::name_field;
 use crate::runtime::Runtime;
 
 /// Renders the review in the order of a debrief, or only one `page` of it.
@@ -75,7 +77,11 @@ pub(super) fn review(
                 <button type="button" class={is_solved.then_some("primary")} onclick={runtime.send_callback(open_next)}>{ next }</button>
                 <button type="button" class={(!is_solved).then_some("primary")} onclick={runtime.send_callback(LessonMessage::Open(lesson.name.clone()))}>{ text!("Try again") }</button>
                 <button type="button" onclick={runtime.send_callback(LessonMessage::Incident(IncidentMessage::ReplayOnRing))}>{ text!("Replay on the ring") }</button>
-                { copy_solution(runtime, frame) }
+                <div class="hand-in">
+                    { name_field(runtime) }
+                    <button type="button" class="link" onclick={runtime.send_callback(RunMessage::HandIn)}>{ text!("Copy to hand in") }</button>
+                    { copy_solution(runtime, frame) }
+                </div>
             </div>
         </>
     })

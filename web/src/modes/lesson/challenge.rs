@@ -11,6 +11,7 @@ use ringside_viewer::{LayoutMessage, SelectionMessage, ViewModel};
 use yew::prelude::*;
 
 use super::panel::{NEXT_ID, way_on};
+use crate::modes::name_field::name_field;
 use crate::panels::guarantees::model_checking::Proof;
 use crate::runtime::Runtime;
 use crate::widgets::{Picture, icon};
@@ -83,8 +84,11 @@ fn buttons(runtime: &Runtime, frame: &LessonFrame, is_solved: bool) -> Html {
                 </button>
             }
             <button type="button" class={classes!((frame.grade.is_some() && !is_solved).then_some("primary"))} onclick={again}>{ text!("Try again") }</button>
-            <button type="button" class="link" onclick={runtime.send_callback(LessonMessage::GradeAndShare)}>{ text!("Check and copy the link") }</button>
-            { copy_solution(runtime, frame) }
+            <div class="hand-in">
+                { name_field(runtime) }
+                <button type="button" class="link" onclick={runtime.send_callback(LessonMessage::GradeAndShare)}>{ text!("Check and copy the link") }</button>
+                { copy_solution(runtime, frame) }
+            </div>
         </div>
     }
 }

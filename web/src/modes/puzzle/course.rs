@@ -5,6 +5,7 @@ use ringside_viewer::modes::puzzle::{ChapterFrame, CourseFrame, PuzzleMessage, U
 use yew::prelude::*;
 
 use super::chapter_picture::chapter_picture;
+use crate::modes::name_field::name_field;
 use crate::runtime::Runtime;
 use crate::widgets::manual_link;
 
@@ -15,6 +16,7 @@ fn card(runtime: &Runtime, card: &UnitCard) -> Html {
                 <small>{ &card.kind }</small>{ " " }<b>{ &card.title }</b>{ " " }<span>{ card.result.clone() }</span>
             </button>
             for action in card.challenge.iter().chain(&card.hand_in).chain(&card.summary) {
+                if action.hands_in() { { name_field(runtime) } }
                 <button type="button" class="link" aria-label={format!("{}: {}", action.label, card.title)}
                     onclick={action.message.clone().map(|message| runtime.send_callback(message))}>{ &action.label }</button>
             }

@@ -7,6 +7,7 @@ use ringside_teaching::puzzle::{Brief, Design};
 use ringside_viewer::modes::puzzle::{Action, PuzzleMessage, Table};
 use yew::prelude::*;
 
+use crate::modes::name_field::name_field;
 use crate::panels::guarantees::model_checking::scope_details;
 use crate::runtime::Runtime;
 use crate::widgets::Stepper;
@@ -40,6 +41,7 @@ pub(super) fn side(runtime: &Runtime, table: &Table) -> Html {
                 { table.overlap.as_ref().map(|quorums| overlap(n, quorums)) }
                 { buttons(runtime, "puzzle-faults".into(), &table.faults) }
                 { buttons(runtime, "puzzle-actions".into(), &table.actions) }
+                if table.actions.iter().any(Action::hands_in) { { name_field(runtime) } }
                 { buttons(runtime, classes!("puzzle-claims", is_picking.then_some("is-open")), &table.claims) }
                 { table.scope.as_ref().map(|scope| scope_details(text!("What was checked"), scope)) }
             </section>

@@ -97,13 +97,19 @@ pub(crate) fn save_view(runtime: &Runtime) {
     }
 }
 
-/// Saves the picture of the open view as a PNG file. Returns the file's name, or `None` if the browser has refused.
-pub(crate) async fn save_view_as_png(runtime: &Runtime) -> Option<String> {
+/// Begins to save the picture of the open view as a PNG file, and returns the file's name. Only a failure gets a notice.
+pub(crate) fn save_view_as_png(runtime: &Runtime) -> Option<String> {
     let model = runtime.model();
     let name = files::name(&model.scenario, ".png");
-    let saved = save_png(&export(runtime, &main_subject(model.layout.view)?.element), &name).await;
-    notify_of_picture(runtime, &name, saved);
-    saved.then_some(name)
+    let svg = export(runtime, &main_subject(model.layout.view)?.element);
+    let runtime = runtime.clone();
+    let file = name.clone();
+    spawn_local(async move {
+        if !save_png(&svg, &file).await {
+            notify_of_picture(&runtime, &file, false);
+        }
+    });
+    Some(name)
 }
 
 fn export(runtime: &Runtime, element: &Element) -> String {

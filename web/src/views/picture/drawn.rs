@@ -88,6 +88,14 @@ impl DrawnScene {
         )
     }
 
+    /// Like [`Self::style_over`], for the button of a popover. Firefox and Safari ignore a transform when they place that.
+    pub(crate) fn anchor_style(&self, area: Rect) -> String {
+        let corner = area.corner();
+        let [x, y, width, height] = [corner.x, corner.y, area.width, area.height]
+            .map(|length| svg_number(length * self.unit_px));
+        format!("left:{x}px;top:{y}px;width:{width}px;height:{height}px")
+    }
+
     /// Renders the card of the open message beside an area. On the ring, the card opens to the left, away from the
     /// votes, if it has room there. Elsewhere it opens towards the middle of the scene.
     pub(crate) fn message_card(&self, runtime: &Runtime, area: Rect) -> Html {

@@ -43,7 +43,16 @@ pub(crate) fn ring_with_ranges(runtime: &Runtime, model: &ViewModel) -> Html {
         let name = if change.joins { text!("Last join") } else { text!("Last leave") };
         tools.push(Tool::choice(name, RangesMessage::ShowHandover(!is_shown).into(), is_shown));
     }
-    let tools = html! { <>{ buttons(runtime, tools) }{ details_button(runtime, model, SidePanel::Details) }</> };
+    let tools = html! {
+        <>
+            if model.offers_settings() {
+                { virtual_nodes(runtime, TokenChoice::of(&model.scenario)) }
+                { node_count(runtime, &model.scenario, model.snapshot.ring.topology.members.len()) }
+            }
+            { buttons(runtime, tools) }
+            { details_button(runtime, model, SidePanel::Details) }
+        </>
+    };
     ring_view(runtime, model, SceneSource::ANY_VIEW, tools)
 }
 
@@ -93,12 +102,6 @@ fn ring_view(runtime: &Runtime, model: &ViewModel, source: SceneSource, more_too
             if model.embedding.is_none() && !model.is_lesson_shown() {
                 <div class="view-tools">
                     { named_switch(text!("Ranges"), shows_ranges, runtime.send_callback(LayoutMessage::ShowRanges(!shows_ranges))) }
-                    if model.offers_settings() {
-                        { virtual_nodes(runtime, TokenChoice::of(&model.scenario)) }
-                        if !shows_ranges {
-                            { node_count(runtime, &model.scenario, topology.members.len()) }
-                        }
-                    }
                     { more_tools }
                     if !shows_ranges && !model.guide.is_narrating() {
                         <small class="ring-hint">
@@ -159,7 +162,7 @@ fn layers(
             }
             <div>{ for by_number.filter_map(node_button) }</div>
             if !layout.group_buttons.is_empty() {
-                <div>{ for layout.group_buttons.iter().map(|(group, area)| group_button(*group, Some(drawn.style_over(*area)))) }</div>
+                <div>{ for layout.group_buttons.iter().map(|(group, area)| group_button(*group, Some(drawn.anchor_style(*area)))) }</div>
                 <div>{ runtime.render(Part::GroupPickers, &model) }</div>
             }
             if let Some((area, request)) = asking.filter(|_| model.embedding.is_none()) {

@@ -13,9 +13,10 @@ use super::{AfterGrading, ChallengeError, ENTRIES_PER_DEADLINE_CHECK, Lessons};
 use crate::drawing::values::ValueMarks;
 use crate::environment::Deadline;
 use crate::guide::Guide;
-use crate::message::{FormMessage, RunMessage};
+use crate::message::FormMessage;
 use crate::modes::course::change_course_progress;
-use crate::runs::navigation::sharing::shared_fragment;
+use crate::runs::navigation::sharing::{hand_in_run, shared_fragment, signed};
+use crate::runs::url::replace_url;
 use crate::session::{Playback, Session};
 use crate::state::lesson::{LessonPosition, Section};
 use crate::state::view::ViewKind;
@@ -139,6 +140,10 @@ impl Lessons {
             return;
         }
         session.dismiss_action_notice();
+        if after_grading == AfterGrading::ShowGradeAndCopyLink {
+            // Safari copies only within the click.
+            hand_in_run(session);
+        }
         if session.is_time_up() {
             self.begin_grading(session, after_grading);
         } else {
@@ -174,8 +179,11 @@ impl Lessons {
                 });
             }
             self.grade = Some(Rc::new(Ok(grading)));
-            if after_grading == AfterGrading::ShowGradeAndCopyLink {
-                session.post(RunMessage::CopyLink);
+            // Without a clipboard, the student takes her link from the address bar.
+            if after_grading == AfterGrading::ShowGradeAndCopyLink
+                && let Ok(fragment) = shared_fragment(session)
+            {
+                replace_url(session, signed(&session.environment.storage, &fragment));
             }
         }
     }

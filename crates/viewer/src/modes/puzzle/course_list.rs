@@ -162,7 +162,7 @@ fn card(
         _ if is_from_link => None,
         Some(solution) => Some(Action::new(copy, RunMessage::CopySolution(solution.fragment))),
         None if unit.level.is_some() && result.is_some() => {
-            Some(Action::new(copy, PuzzleMessage::CopySolutions))
+            Some(Action::new(copy, PuzzleMessage::HandIn))
         }
         None if record.is_challenge_solved || (unit.is_incident() && record.is_finished) => Some(
             Action::new(text!("Solve again"), LessonMessage::OpenChallenge(unit.name.to_owned())),

@@ -87,6 +87,16 @@ pub struct Action {
 }
 
 impl Action {
+    /// Whether it copies a link with the student's name.
+    pub const fn hands_in(&self) -> bool {
+        matches!(
+            self.message,
+            Some(
+                Message::Puzzle(PuzzleMessage::HandIn) | Message::Run(RunMessage::CopySolution(_))
+            )
+        )
+    }
+
     pub(super) fn new(label: impl Into<String>, message: impl Into<Message>) -> Self {
         Self {
             label: label.into(),

@@ -36,7 +36,7 @@ use crate::environment::Deadline;
 use crate::message::{ExampleMessage, LessonMessage, Message, RunMessage};
 use crate::model::{Feature, Snapshot};
 use crate::runs::navigation::open_and_tell;
-use crate::runs::navigation::sharing::copy_fragment;
+use crate::runs::navigation::sharing::{copy_fragment, hand_in};
 use crate::runs::url::puzzle_fragment;
 use crate::session::{Change, PuzzleLink, Session};
 use crate::state::notice::Notice;
@@ -329,10 +329,12 @@ impl Feature for Puzzles {
                     None => RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()).into(),
                 });
             }
-            PuzzleMessage::CopySolutions => {
+            PuzzleMessage::CopySolutions | PuzzleMessage::HandIn => {
                 let link = course_progress(session).to_link(self.progress(session));
                 let address = format!("{SOLVED_PREFIX}{link}");
-                copy_fragment(session, puzzle_fragment(session, &address));
+                let copy =
+                    if matches!(message, PuzzleMessage::HandIn) { hand_in } else { copy_fragment };
+                copy(session, puzzle_fragment(session, &address));
             }
             PuzzleMessage::KeepSolutions => {
                 if let Screen::List(Some(linked)) = &self.screen {
@@ -347,6 +349,7 @@ impl Feature for Puzzles {
             PuzzleMessage::ResetProgress => {
                 self.change_progress(session, |progress| *progress = Progress::default());
                 change_course_progress(session, |progress| *progress = CourseProgress::default());
+                session.save_in_browser(StorageKey::Student, "");
                 session.notify(Notice::info(text!("Your progress was reset.")));
             }
             message => match &mut self.screen {
@@ -426,9 +429,7 @@ impl Feature for Puzzles {
         let mut table =
             Table { way_back: self.address.is_none().then(|| text!("Back to the run")), ..table };
         if self.screen.level().is_some_and(|level| self.progress(session).score(level).is_some()) {
-            table
-                .actions
-                .push(Action::new(text!("Copy my solution"), PuzzleMessage::CopySolutions));
+            table.actions.push(Action::new(text!("Copy my solution"), PuzzleMessage::HandIn));
         }
         if table.way_back.is_some() && self.covers_challenge {
             table.way_back = Some(text!("Back to the challenge"));

@@ -80,6 +80,7 @@ pub(super) fn start(session: &mut Session, fragment: &str) {
         Ok(link) => link,
         Err(error) => {
             let text = text!("Sorry, {error}. The default scenario was opened instead.");
+            session.show_ring_for_opening();
             return session.notify(Notice::damaged(text));
         }
     };
@@ -137,6 +138,7 @@ pub(super) fn follow_url(
         let entry = marked.unwrap_or_else(|| session.next_history_entry(Origin::Own));
         switch_run(session, Run::for_first_visit(), None, entry);
         session.tag_history_entry();
+        session.show_ring_for_opening();
         return session.begin_opening();
     };
     match Link::read(&fragment) {

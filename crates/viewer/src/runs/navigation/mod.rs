@@ -28,10 +28,11 @@ use crate::session::{Playback, PreviousRun, Replay, Run, Session};
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::notice::Notice;
 use crate::state::puzzle_address;
+use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 use links::{follow_url, start};
 use other_cluster::{ClusterSetting, restart_with};
-use sharing::{copy_fragment, copy_link};
+use sharing::{copy_link, hand_in, hand_in_run};
 use stories::{continue_preparing_story, handle_story, tell_story};
 
 /// The feature that opens runs.
@@ -118,7 +119,9 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
         RunMessage::Reset => reset_run_and_form(session),
         RunMessage::Undo => return_to_previous_run(session),
         RunMessage::CopyLink => copy_link(session),
-        RunMessage::CopySolution(fragment) => copy_fragment(session, Ok(fragment)),
+        RunMessage::CopySolution(fragment) => hand_in(session, Ok(fragment)),
+        RunMessage::HandIn => hand_in_run(session),
+        RunMessage::SetStudent(name) => session.save_in_browser(StorageKey::Student, &name),
     }
 }
 

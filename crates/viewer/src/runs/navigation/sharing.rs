@@ -8,13 +8,40 @@ use crate::effect::Effect;
 use crate::runs::url::{puzzle_fragment, replace_url};
 use crate::session::{PuzzleLink, Session};
 use crate::state::notice::Notice;
-use crate::state::storage::StorageKey;
+use crate::state::storage::{Storage, StorageKey};
 use crate::state::view_params::ViewParams;
 
 pub(super) fn copy_link(session: &mut Session) {
     session.complete_seek();
     let fragment = shared_fragment(session);
     copy_fragment(session, fragment);
+}
+
+/// Copies the signed link of the open challenge. Its run lasts to the end, so the copy need not wait for the check.
+pub(crate) fn hand_in_run(session: &mut Session) {
+    let fragment = match session.guide.time_limit() {
+        Some(end) => session.lab().whole_link(end).map(|run| session.view_params().append_to(&run)),
+        None => shared_fragment(session),
+    };
+    hand_in(session, fragment);
+}
+
+/// Like [`copy_fragment`], with the student's name in the link.
+pub(crate) fn hand_in(session: &mut Session, fragment: Result<String, LinkError>) {
+    let fragment = fragment.map(|fragment| signed(&session.environment.storage, &fragment));
+    copy_fragment(session, fragment);
+}
+
+/// Returns a fragment with the student's name, if she has typed one.
+pub(crate) fn signed(storage: &Storage, fragment: &str) -> String {
+    let name = storage.get(StorageKey::Student).unwrap_or_default().trim();
+    match fragment.split_once('?') {
+        Some((run, _)) if !name.is_empty() => {
+            ViewParams { student: Some(name.to_owned()), ..ViewParams::parse(fragment) }
+                .append_to(run)
+        }
+        _ => fragment.to_owned(),
+    }
 }
 
 /// Puts a link with this fragment into the address bar and on the clipboard.
@@ -24,7 +51,9 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
         Err(error) => return session.refuse(text!("No link was copied: {error}.")),
     };
     replace_url(session, fragment.clone());
-    let done = match ViewParams::parse(&fragment).puzzle {
+    let ViewParams { student, puzzle, .. } = ViewParams::parse(&fragment);
+    let done = match puzzle {
+        _ if let Some(name) = student => &text!("Link copied, signed \u{201c}{name}\u{201d}."),
         Some(address) if address.starts_with(SOLVED_PREFIX) => {
             text!("Link copied. It has the solutions of the puzzles.")
         }
@@ -44,8 +73,16 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
     });
 }
 
-/// Returns the fragment of the run up to the present moment, or of the open puzzle.
+/// Returns the fragment that Share copies: the name of an untouched story, or else the [`present_fragment`].
 pub(crate) fn shared_fragment(session: &mut Session) -> Result<String, LinkError> {
+    let Some(built_in) = built_in_of_story(session) else { return present_fragment(session) };
+    let scenario = Some(built_in.name.to_owned());
+    let language = session.view_params().language;
+    Ok(ViewParams { scenario, language, ..ViewParams::default() }.append_to(""))
+}
+
+/// Returns the fragment of the run up to the present moment, or of the open puzzle.
+pub(crate) fn present_fragment(session: &mut Session) -> Result<String, LinkError> {
     if let Some(address) = session.guide.puzzle_address() {
         return match session.environment.storage.get(StorageKey::Puzzles) {
             Some(solutions) if session.puzzle_link == PuzzleLink::Solutions => {
@@ -64,14 +101,7 @@ pub(crate) fn shared_fragment(session: &mut Session) -> Result<String, LinkError
         let view_params = ViewParams { position: Some(session.run.position()), ..view_params };
         return Ok(view_params.append_to(&session.lab().whole_link(end)?));
     }
-    Ok(match built_in_of_story(session) {
-        Some(built_in) => {
-            let scenario = Some(built_in.name.to_owned());
-            ViewParams { scenario, language: view_params.language, ..ViewParams::default() }
-                .append_to("")
-        }
-        None => view_params.append_to(&session.run.timeline.link()?),
-    })
+    Ok(view_params.append_to(&session.run.timeline.link()?))
 }
 
 /// Returns the built-in scenario whose story leads the view, if the user has changed nothing.
