@@ -2,7 +2,8 @@
 
 use plotters::style::RGBColor;
 use ringside_viewer::views::staleness::picture::Ink;
-use web_sys::Element;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
 
 use crate::graphics::css_number;
 
@@ -20,19 +21,26 @@ pub(crate) struct Palette {
 }
 
 impl Palette {
-    /// Reads the computed style of an element, or returns `None` if the browser has none for it.
+    /// Reads the computed style of an element with a canvas, or returns `None` if the browser has none for it.
     pub(crate) fn of(element: &Element) -> Option<Self> {
-        let style = gloo::utils::window().get_computed_style(element).ok().flatten()?;
-        let read = |name: &str| style.get_property_value(name).unwrap_or_default();
-        let colour = |name: &str| parse(read(name).trim());
+        let read = |element: &Element, name: &str| {
+            gloo::utils::window().get_computed_style(element).ok()??.get_property_value(name).ok()
+        };
+        let letters_px = css_number(&read(element, "font-size")?)?;
+        // A token may be a system colour such as `CanvasText`, which the browser resolves only where it is used.
+        let canvas: HtmlElement = element.query_selector("canvas").ok()??.dyn_into().ok()?;
+        let colour = |name: &str| {
+            canvas.style().set_property("color", &format!("var({name})")).ok()?;
+            parse(&read(&canvas, "color")?)
+        };
         Some(Self {
-            data: colour("--ink"),
-            muted: colour("--ink-soft"),
-            card: colour("--surface"),
-            grid: colour("--rule"),
-            bad: colour("--bad"),
-            warning: colour("--warning"),
-            letters_px: css_number(&read("font-size"))?,
+            data: colour("--ink")?,
+            muted: colour("--ink-soft")?,
+            card: colour("--surface")?,
+            grid: colour("--rule")?,
+            bad: colour("--bad")?,
+            warning: colour("--warning")?,
+            letters_px,
         })
     }
 
@@ -48,17 +56,10 @@ impl Palette {
     }
 }
 
-/// Parses a colour in the notation of the stylesheet's tokens, `#1f5fc4`. Returns grey for other notations.
-fn parse(text: &str) -> RGBColor {
-    let digits = text.strip_prefix('#').unwrap_or_default();
-    let part = |from: usize| {
-        let pair = digits.get(from..from + 2)?;
-        u8::from_str_radix(pair, 16).ok()
-    };
-    match (part(0), part(2), part(4)) {
-        (Some(red), Some(green), Some(blue)) => RGBColor(red, green, blue),
-        _ => RGBColor(128, 128, 128),
-    }
+/// Parses a computed colour, such as `rgb(31, 95, 196)`.
+fn parse(text: &str) -> Option<RGBColor> {
+    let mut parts = text.split(['(', ',', ')']).skip(1).map(|part| part.trim().parse().ok());
+    Some(RGBColor(parts.next()??, parts.next()??, parts.next()??))
 }
 
 #[cfg(test)]
@@ -66,11 +67,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn colours_are_parsed_in_the_notation_of_the_tokens() {
-        assert_eq!(parse("#1f5fc4"), RGBColor(0x1f, 0x5f, 0xc4));
-        assert_eq!(parse("#1c212722"), RGBColor(0x1c, 0x21, 0x27));
-        for odd in ["", "#12", "red", "#gggggg", "#é12345"] {
-            assert_eq!(parse(odd), RGBColor(128, 128, 128), "{odd}");
+    fn computed_colours_are_parsed() {
+        assert_eq!(parse("rgb(31, 95, 196)"), Some(RGBColor(31, 95, 196)));
+        assert_eq!(parse("rgba(0, 0, 255, 0.8)"), Some(RGBColor(0, 0, 255)));
+        for odd in ["", "Canvas", "rgb(1, 2)", "#1f5fc4"] {
+            assert_eq!(parse(odd), None, "{odd}");
         }
     }
 }

@@ -43,8 +43,8 @@ pub(super) fn Columns(ColumnsProps { line, behind, alerts }: &ColumnsProps) -> H
             <div class="line-columns" aria-hidden="true">
                 <svg viewBox={format!("-1.5 0 {} 54", line.len() + 1)} preserveAspectRatio="none">
                     <path class="is-traffic" d={bands(line)} />
-                    <path d={strokes(line, LOW, |column| (!column.is_traffic && column.reads > 0 && column.stale + column.failed == 0).then_some(0.0))} />
-                    <path d={strokes(line, HIGH, |column| (!column.is_traffic && column.writes > 0 && column.reads == 0 && !has_value(column)).then_some(0.0))} />
+                    <path d={strokes(line, LOW, |column| (!column.is_traffic && column.reads > 0 && column.stale + column.failed == 0).then_some(DOT))} />
+                    <path d={strokes(line, HIGH, |column| (!column.is_traffic && column.writes > 0 && column.reads == 0 && !has_value(column)).then_some(DOT))} />
                     <path class="is-stale" d={strokes(line, LOW, stale_height)} />
                 </svg>
                 // Yew matches keys only in a list in which every child has one.
@@ -56,6 +56,9 @@ pub(super) fn Columns(ColumnsProps { line, behind, alerts }: &ColumnsProps) -> H
         </div>
     }
 }
+
+/// The height of a stroke that looks like a dot. Safari would stretch a stroke without a length with the whole picture.
+const DOT: f64 = 0.1;
 
 /// Returns one path with a stroke for each column that has a height. An element for each would cost a fifth of a frame's work.
 fn strokes(line: &[Column], from: u8, height: fn(&Column) -> Option<f64>) -> String {

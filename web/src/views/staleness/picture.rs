@@ -142,7 +142,7 @@ fn texts(runtime: &Runtime, props: &ChartPictureProps, chart: &Rc<Chart>, unit_p
     let slos = strips.iter().filter_map(|strip| strip.slo.as_ref());
     let statements = slos.zip(&chart.statements).map(|(slo, area)| {
         html! {
-            <div key={slo.index} class="over slo-statement" style={format!("{};{}", drawn.style_over(*area), drawn.font_style())}>
+            <div key={slo.index} class="over slo-statement" style={format!("{};{}", drawn.anchor_style(*area), drawn.font_style())}>
                 if props.is_free {
                     { &slo.words[0] }
                     <Limit index={slo.index} statement={slo.statement()} limit={slo.limit.text.clone()} choices={slo.choices.clone()} />
