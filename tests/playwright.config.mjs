@@ -18,11 +18,11 @@ const port = process.env.RINGSIDE_PORT;
 const origin = `http://127.0.0.1:${port}`;
 
 export default defineConfig({
-  // engines/ is the smoke test. It has its own drivers for Firefox and WebKit, beside this Chromium.
+  // engines/ has the smoke test, the comparison of layouts, and its own drivers for Firefox and WebKit, beside this Chromium.
   projects: [
-    { name: 'chromium', testMatch: ['browser/*.spec.mjs', 'engines/*.spec.mjs'] },
+    { name: 'chromium', testMatch: ['browser/*.spec.mjs', 'engines/engines.spec.mjs'] },
     // The build of `cargo xtask serve` has no lazy parts. Their tests have the tag @release, and long sweeps have @long.
-    { name: 'served', testMatch: ['browser/*.spec.mjs', 'engines/*.spec.mjs'], grepInvert: /@release|@long/ },
+    { name: 'served', testMatch: ['browser/*.spec.mjs', 'engines/engines.spec.mjs'], grepInvert: /@release|@long/ },
     { name: 'wide-font', testMatch: 'browser/{first,layout,stage,views,windows}.spec.mjs', use: { hasWideFont: true } },
     { name: 'download', testMatch: 'download/*.spec.mjs' },
     { name: 'firefox', testMatch: 'engines/*.spec.mjs' },

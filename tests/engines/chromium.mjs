@@ -37,6 +37,21 @@ export class Chromium {
     return (await found.count()) > 0 ? found.innerText() : undefined;
   }
 
+  /** Calls a function in the document. Its argument and its result are JSON values. */
+  evaluate(work, argument) {
+    return this.#page.evaluate(work, argument);
+  }
+
+  /** Sets the size of the viewport. */
+  resize(size) {
+    return this.#page.setViewportSize(size);
+  }
+
+  /** Returns the viewport as a PNG file. */
+  screenshot() {
+    return this.#page.screenshot();
+  }
+
   /** Returns the errors that the app has thrown. */
   async errors() {
     return this.#errors;

@@ -1,33 +1,10 @@
 // The smoke test of the app in three engines: each shows what Chromium shows, moment by moment, and has the
 // digests of the command line, where no browser is involved.
-import { test as base, expect } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { ringside } from '../browser/command.mjs';
 import { Chromium } from './chromium.mjs';
-import { Firefox } from './firefox.mjs';
+import { test } from './other.mjs';
 import { play } from './story.mjs';
-import { WebKit } from './webkit.mjs';
-
-/** The engines other than Chromium, by their project: the driver's class, and the variable with the program's path. */
-const OTHERS = {
-  firefox: { Driver: Firefox, variable: 'RINGSIDE_FIREFOX' },
-  webkit: { Driver: WebKit, variable: 'RINGSIDE_WEBKIT' },
-};
-
-const test = base.extend({
-  /** The driver of the project's engine, or undefined for Chromium. */
-  other: async ({}, use, { project }) => {
-    const engine = OTHERS[project.name];
-    const program = engine && process.env[engine.variable];
-    if (engine && !program) throw new Error(`${engine.variable} is not set.`);
-    const driver = await engine?.Driver.start(program);
-    try {
-      await use(driver);
-    } finally {
-      // Also after a test that has taken too long.
-      await driver?.close();
-    }
-  },
-});
 
 /** Plays the story, and compares its end with the command line; returns the moments before the end. */
 async function checked(driver, address) {

@@ -83,7 +83,7 @@ export class Firefox extends WebDriver {
     await this.#call('session.subscribe', { events: ['log.entryAdded'] });
     const { contexts } = await this.#call('browsingContext.getTree', {});
     this.#context = contexts[0].context;
-    await this.#command('browsingContext.setViewport', { viewport: { width: 1366, height: 768 } });
+    await this.resize({ width: 1366, height: 768 });
   }
 
   async open(address) {
@@ -120,6 +120,19 @@ export class Firefox extends WebDriver {
       if (!error.message.includes('no such node')) throw error;
       return this.text(role, name);
     }
+  }
+
+  async evaluate(work, argument) {
+    const { value } = await this.#apply(`async () => JSON.stringify((await (${work})(${JSON.stringify(argument)})) ?? null)`);
+    return JSON.parse(value);
+  }
+
+  async resize(viewport) {
+    await this.#command('browsingContext.setViewport', { viewport });
+  }
+
+  async screenshot() {
+    return Buffer.from((await this.#command('browsingContext.captureScreenshot')).data, 'base64');
   }
 
   async errors() {

@@ -25,7 +25,7 @@ export class WebKit extends WebDriver {
   /** Starts a display, the driver and the browser. */
   async begin(program) {
     this.#folder = scratchFolder();
-    const screen = ['-screen', '0', '1400x1000x24', '-nolisten', 'tcp'];
+    const screen = ['-screen', '0', '1400x1400x24', '-nolisten', 'tcp'];
     const display = this.#launch('Xvfb', ['-displayfd', '3', ...screen], {}, ['display']);
     const [, number] = await display.line(/^(\d+)$/, 3);
     const port = await freePort();
@@ -76,6 +76,24 @@ export class WebKit extends WebDriver {
     // Not WebDriver's own text of an element: WebKit's leaves words out.
     const element = { [ELEMENT]: found.split('/').at(-1) };
     return this.#run('return arguments[0].innerText', element);
+  }
+
+  evaluate(work, argument = null) {
+    return this.#run(`return (${work})(arguments[0])`, argument);
+  }
+
+  async resize({ width, height }) {
+    // The window also has a toolbar.
+    await expect(async () => {
+      const outer = await this.#get('/window/rect');
+      const inner = await this.evaluate(() => ({ width: innerWidth, height: innerHeight }));
+      await this.#post('/window/rect', { width: width + outer.width - inner.width, height: height + outer.height - inner.height });
+      expect(inner).toEqual({ width, height });
+    }).toPass({ timeout: COMMAND_MS });
+  }
+
+  async screenshot() {
+    return Buffer.from(await this.#get('/screenshot'), 'base64');
   }
 
   async errors() {

@@ -82,8 +82,8 @@ const CHECKS: [Check; 26] = [
     Check { name: "smoke", description: "only the smoke test of the site in Chromium", prerequisites: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: check_smoke },
     Check { name: "trunk", description: "the smoke test of the app that trunk builds", prerequisites: &[], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: trunk::check },
     Check { name: "single-file", description: "the smoke test of the app in one file", prerequisites: &[], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: check_single_file },
-    Check { name: "firefox", description: "the smoke test of the app in Firefox", prerequisites: &["site"], programs: &[CHROMIUM, FIREFOX], is_affected_by: Changes::affects_site_build, run: check_firefox },
-    Check { name: "webkit", description: "the smoke test of the app in WebKit", prerequisites: &["site"], programs: &[CHROMIUM, WEBKIT], is_affected_by: Changes::affects_site_build, run: check_webkit },
+    Check { name: "firefox", description: "the smoke test and every screen in Firefox", prerequisites: &["site"], programs: &[CHROMIUM, FIREFOX], is_affected_by: Changes::affects_site_build, run: check_firefox },
+    Check { name: "webkit", description: "the smoke test and every screen in WebKit", prerequisites: &["site"], programs: &[CHROMIUM, WEBKIT], is_affected_by: Changes::affects_site_build, run: check_webkit },
 ];
 
 /// The checks of a plain `cargo xtask test`.
