@@ -3,7 +3,7 @@
 
 /** The words that make a question, and say nothing about its subject. */
 const FILLERS = new Set(
-  `a about an and any are am as at be between by can could define definition did difference do does explain for from get
+  `a about an and any are am as at be between by can could define definition did difference do does explain for from
   happen happens has have how i if in into is it its me mean meaning means my of on or our should so than that the their
   there these they this to us use versus vs was we were what what's whats when where which who why will with work works
   would you your`.split(/\s+/),
@@ -33,7 +33,11 @@ function stem(word) {
     .replace(/(?<=..)([^ls\d])\1$/, '$1');
 }
 
-const wordsOf = (text) => (text.toLowerCase().match(WORD) ?? []).map((word) => word.replaceAll(' ', ''));
+/** Gives a formula one spelling, so that `w + r <= n` equals `r+w≤n`. */
+const normalised = (word) =>
+  word.replaceAll(' ', '').replace('<=', '≤').replace('>=', '≥').replace(/^\w(\+\w\b)+/, (sum) => sum.split('+').sort().join('+'));
+
+const wordsOf = (text) => (text.toLowerCase().match(WORD) ?? []).map(normalised);
 const stemsOf = (text) => wordsOf(text).filter((word) => !FILLERS.has(word)).map(stem);
 
 /** Returns a list of stems as a text in which a phrase can be looked up. */
@@ -76,7 +80,9 @@ class SearchIndex {
 
   /** Returns the sections that have some of a question's words, with the best one first. */
   find(question) {
-    const words = wordsOf(question).filter((word) => !FILLERS.has(word));
+    const telling = wordsOf(question).filter((word) => !FILLERS.has(word));
+    // By itself, "get" is the name of an operation.
+    const words = telling.filter((word) => word !== 'get' || telling.length === 1);
     const guesses = words.map((word) => this.stemsFor(word, word === words.at(-1)));
     const typed = guesses.map(([first]) => first);
     // Each word has its readings: the phrases that count as that word, with their weights.

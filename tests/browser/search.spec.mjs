@@ -57,10 +57,24 @@ test('at least 27 of 30 questions find a right page among the first three result
   expect(missed.length, missed.join('\n')).toBeLessThanOrEqual(3);
 });
 
+test('everyday words find the page that has the term', async ({ page }) => {
+  for (const [question, right] of Object.entries({
+    'why are there two values for one key': 'glossary#siblings',
+    'how many nodes can fail with N=5': 'store/quorums',
+    'how do I slow down the animation': 'web-app#speed',
+    'what happens when a node goes down': 'store/repair',
+    datacenter: 'glossary#data-centre',
+    get: 'glossary#get',
+  })) {
+    expect.soft((await search(page, question)).slice(0, 3).join(' '), question).toContain(right);
+  }
+});
+
 test('plurals, question words, spaces in a formula and one wrong letter make no difference', async ({ page }) => {
   const spellings = [
     ['tombstone', 'What are tombstones?', 'tombstome', 'tombstnoe', 'tomstone', 'tombbstone'],
-    ['R + W > N', 'r+w>n', 'R+W > N'],
+    ['R + W > N', 'r+w>n', 'R+W > N', 'W+R>N'],
+    ['R + W ≤ N', 'R+W<=N'],
   ];
   for (const [plain, ...others] of spellings) {
     const expected = await search(page, plain);
