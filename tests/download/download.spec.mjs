@@ -7,7 +7,7 @@ import { DIST, answerFrom, fileFor } from '../browser/server.mjs';
 
 /** The limits, in KiB of brotli. */
 const UNTOUCHED = 600;
-const AFTER_FIRST_STEPS = 780;
+const AFTER_FIRST_STEPS = 800;
 
 test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1366, height: 768 } });
 

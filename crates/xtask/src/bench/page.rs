@@ -12,6 +12,14 @@ use crate::node;
 use crate::programs::CHROMIUM;
 use crate::site;
 
+/// The scenes whose frames the manual gives.
+const SCENES_IN_MANUAL: [&str; 4] = [
+    "the ring at 200 requests a second",
+    "100 nodes, with about 2,000 messages in flight",
+    "Staleness at 200 requests a second",
+    "the birth of a conflict",
+];
+
 /// Builds the app, measures it, prints the table and writes it into the documentation.
 ///
 /// The memory is that after a number of virtual minutes. `beside` is another built site, whose views are measured too.
@@ -42,8 +50,9 @@ pub(crate) fn measure(context: &Context, minutes: u32, beside: Option<&Path>) ->
     let report: Value = serde_json::from_str(&output)
         .map_err(|error| anyhow!("The browser returned no report ({error}): {output}"))?;
     let table = table(&report, weight::brotli(context)?);
-    print!("\n{table}");
-    manual::write(project, "page", &without_aims(&table))
+    print!("\n{}\n{table}", frames_table(&report, |_| true));
+    let frames = frames_table(&report, |view| SCENES_IN_MANUAL.contains(&view));
+    manual::write(project, "page", &[frames, table].map(|table| without_aims(&table)).join("\n"))
 }
 
 /// The table of measurements and their aims.
@@ -53,11 +62,7 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
     let other_seeks = report
         .pointer("/ten/beside")
         .map(|_| format!("; the other site: {}", ms("/ten/beside/seek_p90")));
-    let mut rows = Vec::new();
-    for group in ["frames", "views", "motions"] {
-        rows.extend(report[group].as_array().into_iter().flatten().map(view_row));
-    }
-    rows.extend(puzzle_rows(&report["puzzles"]));
+    let mut rows = Vec::from(puzzle_rows(&report["puzzles"]));
     rows.push([
         "tasks over 50 ms in ten virtual minutes at full speed".into(),
         format!(
@@ -115,27 +120,33 @@ fn without_aims(table: &str) -> String {
     rows.map(|(kept, _)| [kept, "|\n"].concat()).collect()
 }
 
-/// Describes the work per frame, and that of the other site if one was measured.
-fn compared_work(measured: &Value) -> String {
-    let beside = measured.get("beside").map(|other| {
-        let [own_ms, other_ms] =
-            [measured, other].map(|site| site["snapshots"]["p50"].as_f64().unwrap_or(f64::NAN));
-        format!(
-            "; the other site: {}; ratio with a snapshot: {:.2}",
-            frame_work(other),
-            own_ms / other_ms
-        )
+/// The table of the work per frame. The other site, if one was measured, stands beside the aim.
+fn frames_table(report: &Value, is_wanted: fn(&str) -> bool) -> String {
+    let scenes =
+        ["frames", "views", "motions"].into_iter().filter_map(|group| report[group].as_array());
+    let rows = scenes.flatten().filter_map(|scene| {
+        let name = scene["view"].as_str().filter(|name| is_wanted(name))?;
+        let at = |path: &str| scene.pointer(path).and_then(Value::as_f64).unwrap_or(f64::NAN);
+        let beside = scene.get("beside").map(|_| {
+            let other_ms = at("/beside/snapshots/p50");
+            format!(
+                "; the other site: {other_ms:.1} ms, ratio with a snapshot: {:.2}",
+                at("/snapshots/p50") / other_ms
+            )
+        });
+        let work = ["/snapshots/p50", "/snapshots/p95", "/others/p50", "/others/p95"];
+        Some(format!(
+            "| {name} | {}x | {:.0} | {} | {}{} |\n",
+            scene["throttle"],
+            at("/snapshots/rate") + at("/others/rate"),
+            work.map(|path| format!("{:.1} ms", at(path))).join(" | "),
+            scene["aim"].as_str()?,
+            beside.unwrap_or_default()
+        ))
     });
-    frame_work(measured) + &beside.unwrap_or_default()
-}
-
-fn view_row(view: &Value) -> [String; 3] {
-    let text = |name: &str| view[name].as_str().unwrap_or_default().to_owned();
-    [
-        format!("frames a second: {} (CPU throttled {}x)", text("view"), view["throttle"]),
-        compared_work(view),
-        text("aim"),
-    ]
+    let header =
+        "| scene | CPU throttled | frames a second | with a snapshot | p95 | without | p95 | aim |";
+    format!("{header}\n|---{}|\n{}", "|---:".repeat(7), rows.collect::<String>())
 }
 
 fn puzzle_rows(puzzles: &Value) -> [[String; 3]; 3] {
@@ -158,15 +169,6 @@ fn puzzle_rows(puzzles: &Value) -> [[String; 3]; 3] {
     ]
 }
 
-fn frame_work(frames: &Value) -> String {
-    let [snapshots, others] = ["snapshots", "others"].map(|group| {
-        let [p50, p95, rate] =
-            ["p50", "p95", "rate"].map(|name| frames[group][name].as_f64().unwrap_or(f64::NAN));
-        format!("{rate:.0} of {p50:.1} ms ({p95:.1})")
-    });
-    format!("{snapshots} with a snapshot, {others} without")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -185,20 +187,18 @@ mod tests {
             "memory": [{ "minutes": 20, "program": 40.0, "heap": 2.5 }, { "minutes": 120, "program": 45.2, "heap": 2.6 }],
         });
         let table = table(&report, [299_600, 899_600]);
-        let lines: Vec<_> = table.lines().collect();
-        assert_eq!(lines.len(), 14, "{table}");
-        assert!(
-            lines[3].contains("the other site: 2 of 40.0 ms")
-                && lines[3].contains("ratio with a snapshot: 0.75"),
-            "{table}"
+        assert_eq!(table.lines().count(), 12, "{table}");
+        let frames = frames_table(&report, |_| true);
+        let lines: Vec<_> = frames.lines().collect();
+        assert_eq!(
+            lines[2],
+            "| 10 nodes | 4x | 58 | 20.0 ms | 40.0 ms | 3.0 ms | 6.0 ms | 16 ms |"
         );
         assert!(
-            lines[2].contains("10 nodes (CPU throttled 4x)")
-                && lines[2].contains(
-                    "2 of 20.0 ms (40.0) with a snapshot, 56 of 3.0 ms (6.0) without | 16 ms"
-                ),
-            "{table}"
+            lines[3].contains("the other site: 40.0 ms, ratio with a snapshot: 0.75"),
+            "{frames}"
         );
+        assert_eq!(frames_table(&report, |name| name == "Twins").lines().count(), 3);
         assert!(!table.contains("NaN"), "{table}");
         assert!(without_aims(&table).starts_with("| what | measured |\n|---|---:|\n"));
         assert!(
