@@ -57,7 +57,7 @@ function outline(element, depth, lines) {
     const name = nameOf(element, role);
     const keys = element.getAttribute('aria-keyshortcuts');
     const states = ['checked', 'expanded', 'pressed', 'selected'].filter((it) => element.getAttribute(`aria-${it}`) === 'true');
-    const more = [element.disabled && 'disabled', ...states, keys && `keys ${keys}`].filter(Boolean);
+    const more = [(element.disabled || element.ariaDisabled === 'true') && 'disabled', ...states, keys && `keys ${keys}`].filter(Boolean);
     const described = description && description !== name ? ` (${description})` : '';
     // A live region with a name of its own says its content as well.
     const content = element.matches('[role=status][aria-label]') ? clean(contentOf(element)) : '';

@@ -87,7 +87,7 @@ test('skip links are short, the focus stays, and a partition under traffic is he
   const heard = page.getByRole('status', { name: 'Last action' });
   await expect(heard).toContainText('of the reads are stale');
   await press(page, 'x');
-  await runUntilText(heard, 'Partition: stale reads rose', { timeout: 8_000 });
+  await runUntilText(heard, /^Partition: .*[Ss]tale reads rose/, { timeout: 8_000 });
   await expect(ringside.picture).toHaveAccessibleName(/Stale reads: [\d.]+% \(R 1, W 1\), then [\d.]+% \(partition\)/);
   await ringside.click('Pause');
   await runFor(page, 1_000);

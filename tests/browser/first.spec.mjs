@@ -119,8 +119,8 @@ test('a phone begins with at most 25 controls around the picture, and unfolds th
   for (const part of [ringside.ring, ...names.map((name) => ringside.button(name))]) {
     await expect(part).toBeInViewport({ ratio: 0.99 });
   }
-  // The skip button is outside the screen until the keyboard reaches it.
-  expect(await page.locator(':is(button, input, select, a):visible:not(.scene *, .skip-buttons *)').count()).toBeLessThanOrEqual(25);
+  // The skip button and links are out of sight until the keyboard reaches them.
+  expect(await page.locator(':is(button, input, select, a):visible:not(.scene *, .skip-buttons *, .skip-link)').count()).toBeLessThanOrEqual(25);
   await expect(page.getByRole('contentinfo').getByText('your reads: 1 of 1 stale')).toBeVisible();
   await expectNoViolations(page);
   await ringside.click('All controls');

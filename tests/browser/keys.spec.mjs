@@ -115,7 +115,7 @@ test('a presenter’s remote steps, on request also where the app can scroll', a
   await page.keyboard.press('PageUp');
   await expect(ringside.digest).toHaveText(first);
 
-  await page.setViewportSize({ width: 1024, height: 480 });
+  await page.setViewportSize({ width: 800, height: 540 });
   await page.keyboard.press('PageDown');
   await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(0);
   await expect(ringside.digest).toHaveText(first);

@@ -114,7 +114,8 @@ test('letters are as large in the views to which stories lead', async ({ page })
       const said = page.getByRole('status', { name: 'What happens' });
       await expect(page.getByRole('main')).toBeVisible();
       await runUntilText(said, 'Step 1 of', { timeout: 20_000 });
-      await page.keyboard.press('l');
+      // The tab stays on Stage.
+      if (scenario === 'anti-entropy') await page.keyboard.press('l');
       for (let next = 2; next <= step; next += 1) {
         await page.keyboard.press('PageDown');
         await expect(said).toContainText(`Step ${next} of`);

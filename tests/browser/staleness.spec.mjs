@@ -137,7 +137,7 @@ test('the chart has a table, and the numbers are those of the store', async ({ p
   expect(rows[0].slice(0, 6)).toEqual(['at', 'Stale reads', 'Failed requests', 'Latency, reads', 'Latency, writes', 'Stale replicas']);
   expect(rows.length).toBeGreaterThan(10);
   for (const row of rows) expect(row).toHaveLength(rows[0].length);
-  await expect(figure(page, 'Over time').getByRole('img')).toHaveAccessibleName(new RegExp(`Stale replicas: ${rows[1][5]}\\.`));
+  await expect(figure(page, 'Over time').getByRole('img')).toHaveAccessibleName(new RegExp(`Stale replicas: ${rows[1][5]} \\(R 1, W 1\\)\\.`));
 
   await ringside.click('Share');
   await expect(page.getByRole('status').filter({ hasText: 'link' })).toBeVisible();

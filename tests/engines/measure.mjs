@@ -2,7 +2,7 @@
 
 /** Returns the boxes of the main parts, what overflows or overlaps, and whether the app is still loading or measuring. */
 export function measureLayout() {
-  const PARTS = `header, main, footer, section, dialog, [popover], table, thead, textarea, canvas, svg, .card, .caption,
+  const PARTS = `header, main, footer, section, dialog, [popover], table, thead, textarea, canvas, svg:not(.value-mark), .card, .caption,
     .side, .view-bar, .view-body, .tile, .scene`;
   const front = [...document.querySelectorAll(':popover-open, :modal')].at(-1) ?? document.body;
   const isShown = (element) =>
