@@ -104,8 +104,8 @@ impl<'a> Facts<'a> {
             Hazard::OtherOrder | Hazard::PartialContexts => {
                 is_in_order() && held().all(|versions| versions.len() <= 1)
             }
-            // The right write has won, and the next write finds its rank.
-            Hazard::StaleRanks(_) => is_in_order(),
+            // The right write has won, the next write finds its rank, and no former member can hand over a higher rank.
+            Hazard::StaleRanks(_) => is_in_order() && !self.is_on_running_former_member(key),
             // The right write has won, and the next write gets a later timestamp.
             Hazard::WrongTimestamps => {
                 is_in_order() && wrong_clocks.is_empty() && self.are_timestamps_past
@@ -131,6 +131,14 @@ impl<'a> Facts<'a> {
             | Hazard::RanksLost
             | Hazard::RanksEnded => false,
         }
+    }
+
+    fn is_on_running_former_member(&self, key: &Status<'_>) -> bool {
+        self.cluster.nodes().any(|view| {
+            view.node.is_some()
+                && self.cluster.is_gone(view.id)
+                && view.disk.get(key.key()).is_some()
+        })
     }
 
     /// Whether some key would keep a hazard open.
