@@ -63,7 +63,7 @@ const VIEWER: LayeredCrate = LayeredCrate {
         &["views"],
         &["modes"],
         &["viewer"],
-        &["pictures"],
+        &["announcer", "pictures"],
         &["lib"],
     ],
     exceptions: &[],

@@ -52,7 +52,7 @@ pub(crate) fn share_menu(runtime: &Runtime, model: &ViewModel) -> Html {
 }
 
 fn save_with_markdown(runtime: &Runtime) {
-    // Safari copies only within the click, so the Markdown does not wait for the picture.
+    // Safari allows a copy only within the click, so the Markdown does not wait for the picture.
     if let Some(file) = save_view_as_png(runtime) {
         runtime.send(ShareMessage::CopyMarkdown(file));
     }

@@ -69,7 +69,8 @@ pub enum RunMessage {
 /// A reason to write the URL.
 #[derive(Clone, Copy, Debug)]
 pub enum UrlMessage {
-    /// Copies the link, and fills the menu of Share. Safari copies only within the click, before the menu's code is there.
+    /// Puts the link on the clipboard, and fills the menu of Share. Safari allows a copy only within the click, before
+    /// the menu's code is there.
     Share,
     /// The timer for the next URL has run out.
     Save,

@@ -278,7 +278,7 @@ fn stored_preferences_are_read() {
         assert_eq!(stored("ringside.lens", name).layout.view, ViewKind::Ring, "in the opening");
         let mut browser = Browser::default();
         browser.storage.insert("ringside.lens", name.to_owned());
-        let layout = browser.open("?scenario=healthy").model().layout.clone();
+        let layout = browser.open("?scenario=healthy").model().layout;
         assert_eq!((layout.view, layout.shows_ranges()), (view, name == "Ranges"));
     }
     for (number, disclosure) in DISCLOSURES {

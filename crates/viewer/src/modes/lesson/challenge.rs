@@ -141,7 +141,7 @@ impl Lessons {
         }
         session.dismiss_action_notice();
         if after_grading == AfterGrading::ShowGradeAndCopyLink {
-            // Safari copies only within the click.
+            // Safari allows a copy only within the click.
             hand_in_run(session);
         }
         if session.is_time_up() {

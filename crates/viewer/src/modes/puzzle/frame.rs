@@ -87,7 +87,7 @@ pub struct Action {
 }
 
 impl Action {
-    /// Whether it copies a link with the student's name.
+    /// Whether it gives a link with the student's name.
     pub const fn hands_in(&self) -> bool {
         matches!(
             self.message,

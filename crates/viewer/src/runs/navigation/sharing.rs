@@ -17,7 +17,7 @@ pub(super) fn copy_link(session: &mut Session) {
     copy_fragment(session, fragment);
 }
 
-/// Copies the signed link of the open challenge. Its run lasts to the end, so the copy need not wait for the check.
+/// Hands in the open challenge. The run in its link lasts to the end, so it need not wait for the check.
 pub(crate) fn hand_in_run(session: &mut Session) {
     let fragment = match session.guide.time_limit() {
         Some(end) => session.lab().whole_link(end).map(|run| session.view_params().append_to(&run)),
@@ -73,7 +73,7 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
     });
 }
 
-/// Returns the fragment that Share copies: the name of an untouched story, or else the [`present_fragment`].
+/// Returns the fragment for Share: the name of an untouched story, or else the [`present_fragment`].
 pub(crate) fn shared_fragment(session: &mut Session) -> Result<String, LinkError> {
     let Some(built_in) = built_in_of_story(session) else { return present_fragment(session) };
     let scenario = Some(built_in.name.to_owned());
