@@ -47,7 +47,10 @@ pub(crate) fn ring_with_ranges(runtime: &Runtime, model: &ViewModel) -> Html {
         <>
             if model.offers_settings() {
                 { virtual_nodes(runtime, TokenChoice::of(&model.scenario)) }
-                { node_count(runtime, &model.scenario, model.snapshot.ring.topology.members.len()) }
+                // At most four controls stand above a picture.
+                if tools.is_empty() {
+                    { node_count(runtime, &model.scenario, model.snapshot.ring.topology.members.len()) }
+                }
             }
             { buttons(runtime, tools) }
             { details_button(runtime, model, SidePanel::Details) }
