@@ -67,7 +67,7 @@ test('at 200% zoom, the picture and the controls that change it are in sight tog
 test('skip links are short, the focus stays, and a partition under traffic is heard', async ({ page }) => {
   const ringside = await firstVisit(page);
   await press(page, 'Tab', 'Tab');
-  await expect(page.getByRole('link', { name: 'Skip to the controls' })).toBeInViewport();
+  await expect(page.getByRole('link', { name: 'Jump to the controls' })).toBeInViewport();
   await press(page, 'Enter');
   await expect(ringside.button('Write')).toBeFocused();
   await ringside.button('Decrease W').press('Enter');
@@ -75,7 +75,7 @@ test('skip links are short, the focus stays, and a partition under traffic is he
   await expect(ringside.button('Decrease W')).toBeDisabled();
   await expect(ringside.button('Decrease W')).toBeFocused();
 
-  await page.getByRole('link', { name: 'Skip to the views' }).press('Enter');
+  await page.getByRole('link', { name: 'Jump to the views' }).press('Enter');
   await expect(page.getByRole('tab', { name: 'Ring' })).toBeFocused();
   await ringside.look('Staleness');
   await press(page, 'Tab', 'Tab', 'Enter');

@@ -10,8 +10,8 @@ pub(crate) fn skip_links(has_tabs: bool) -> Html {
     html! {
         <nav aria-label={text!("Skip links")}>
             { skip_to_next_step() }
-            { skip_link(text!("Skip to the controls"), &[".sends button", ".side .primary", ".side button"]) }
-            if has_tabs { { skip_link(text!("Skip to the views"), &["[role=tab][aria-selected=true]"]) } }
+            { skip_link(text!("Jump to the controls"), &[".sends button", ".side .primary", ".side button"]) }
+            if has_tabs { { skip_link(text!("Jump to the views"), &["[role=tab][aria-selected=true]"]) } }
         </nav>
     }
 }
@@ -19,7 +19,7 @@ pub(crate) fn skip_links(has_tabs: bool) -> Html {
 /// Renders the link to what the caption or the lesson offers, or else to the controls.
 pub(crate) fn skip_to_next_step() -> Html {
     skip_link(
-        text!("Skip to the next step"),
+        text!("Jump to the next step"),
         &[".caption-acts :enabled", "#lesson-next", ".sends button", ".side button"],
     )
 }
