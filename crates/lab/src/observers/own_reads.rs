@@ -1,6 +1,6 @@
 //! The user's own reads under the present N, R and W.
 
-use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Intervention, Outcome};
+use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Outcome};
 use ringside_store::Response;
 
 use super::{Anomalies, Anomaly, Observer};
@@ -26,7 +26,7 @@ impl Observer for OwnReads {
 
     fn on_entry(&mut self, entry: &Entry, anomalies: &Anomalies) {
         match entry.kind {
-            EntryKind::Intervention(Intervention::Quorum(_) | Intervention::Levels { .. }) => {
+            _ if entry.kind.changes_quorums() => {
                 *self = Self { follows_change: true, ..Self::default() };
             }
             EntryKind::Returned { request, outcome: Outcome::Answered(Response::Found { .. }) }

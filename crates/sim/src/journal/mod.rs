@@ -167,6 +167,11 @@ impl EntryKind {
         }
     }
 
+    /// Whether the entry records a change of N, R, W or the consistency levels.
+    pub const fn changes_quorums(&self) -> bool {
+        matches!(self, Self::Intervention(Intervention::Quorum(_) | Intervention::Levels { .. }))
+    }
+
     /// Returns the client's request that the entry belongs to, or `None` for background work and
     /// interventions.
     #[inline]

@@ -44,7 +44,7 @@ fn the_stale_read_of_the_opening_lies_in_its_window() {
     assert_eq!(shown_write(&mut tab).request, write.request);
     assert_says(tab.caption(), "It waited only for C. Read repair closed the window");
     tab.set_quorum(3, 1, 3);
-    assert_says(tab.caption(), "N, R or W has changed since this write.");
+    assert_says(tab.caption(), "The quorums have changed since this write.");
     tab.send(Message::SwitchTraffic(true));
     assert_eq!(tab.model().layout.staleness_chart, StalenessChart::OverTime);
 }

@@ -1,12 +1,12 @@
 //! The upper plot of "After a write", and its caption.
 
+use ringside_lab::Lab;
 use ringside_lab::axis::round_step;
 use ringside_lab::format::{rough_share_of, wait};
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::Strength;
 use ringside_lab::ring::Caption;
 use ringside_lab::staleness::windows::Windows;
-use ringside_lab::{EntryKind, Intervention, Lab};
 use ringside_language::{count, text};
 
 use super::Finding;
@@ -29,12 +29,7 @@ impl WindowPlot {
     pub(super) fn new(lab: &Lab, last: Option<&Self>) -> Option<Self> {
         lab.traffic_phase()?;
         let windows = Windows::of(lab);
-        let change = lab.interventions().rfind(|entry| {
-            !matches!(
-                entry.kind,
-                EntryKind::Intervention(Intervention::Quorum(_) | Intervention::Levels { .. })
-            )
-        });
+        let change = lab.interventions().rfind(|entry| !entry.kind.changes_quorums());
         let axis_since = change.map(|entry| entry.number);
         let closed: Vec<f64> =
             windows.nonempty().iter().flatten().map(|length| length.as_ms()).collect();

@@ -4,9 +4,7 @@ use ringside_lab::faults::{Fault, Impact};
 use ringside_lab::format::{capitalised, wait};
 use ringside_lab::ring::Caption;
 use ringside_lab::staleness::one_write::{Fate, OneWrite, Read, Route};
-use ringside_lab::{
-    ClientId, Endpoint, EntryKind, Instant, Intervention, Lab, NodeId, Person, RequestId,
-};
+use ringside_lab::{ClientId, Endpoint, Instant, Lab, NodeId, Person, RequestId};
 use ringside_language::text;
 
 use crate::state::mechanism::Mechanism;
@@ -59,7 +57,7 @@ pub(super) fn finding(lab: &Lab, write: &OneWrite) -> Finding {
     };
     // The guarantee beside the chart is that of the present quorums.
     let reason = if read.age.is_some() && has_quorum_changed(lab, write.began) {
-        Some(text!("N, R or W has changed since this write.").to_owned())
+        Some(text!("The quorums have changed since this write.").to_owned())
     } else {
         reason
     };
@@ -71,12 +69,10 @@ pub(super) fn finding(lab: &Lab, write: &OneWrite) -> Finding {
 }
 
 fn has_quorum_changed(lab: &Lab, since: Instant) -> bool {
-    lab.interventions().rev().take_while(|entry| entry.at > since).any(|entry| {
-        matches!(
-            entry.kind,
-            EntryKind::Intervention(Intervention::Quorum(_) | Intervention::Levels { .. })
-        )
-    })
+    lab.interventions()
+        .rev()
+        .take_while(|entry| entry.at > since)
+        .any(|entry| entry.kind.changes_quorums())
 }
 
 /// Lists the nodes that answered a read with the write, or without it.
