@@ -155,9 +155,7 @@ impl Hazards {
                 if self.used.overlap_at_home.is_some() && !cluster.is_at_home(node) {
                     self.open(Hazard::FewReplicas(Cause::OtherCentre));
                 }
-                if self.are_rings_changing
-                    && cluster.node(node).is_some_and(|view| view.disk.status().is_gone())
-                {
+                if cluster.node(node).is_some_and(|view| view.disk.status().is_gone()) {
                     self.on_unexamined_ring(node, cluster);
                 }
                 if self.are_rings_changing && may_miss_change(cluster, node) {
