@@ -120,7 +120,7 @@ test('a phone begins with at most 25 controls around the picture, and unfolds th
     await expect(part).toBeInViewport({ ratio: 0.99 });
   }
   // The skip button and links are out of sight until the keyboard reaches them.
-  expect(await page.locator(':is(button, input, select, a):visible:not(.scene *, .skip-buttons *, .skip-link)').count()).toBeLessThanOrEqual(25);
+  expect(await page.locator(':is(button, input, select, a):visible:not(.scene *, .skip-link)').count()).toBeLessThanOrEqual(25);
   await expect(page.getByRole('contentinfo').getByText('your reads: 1 of 1 stale')).toBeVisible();
   await expectNoViolations(page);
   await ringside.click('All controls');

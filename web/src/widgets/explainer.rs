@@ -63,9 +63,9 @@ pub(crate) fn Explainer(props: &ExplainerProps) -> Html {
         })
     };
     html! {
-        <div class="skip-buttons">
-            <button type="button" onclick={on_click}>{ text!("Explain the terms: use the arrow keys to move between them") }</button>
-        </div>
+        <button type="button" class="visually-hidden skip-link" onclick={on_click}>
+            { text!("Explain the terms: use the arrow keys to move between them") }
+        </button>
     }
 }
 
