@@ -205,7 +205,7 @@ impl Timeline {
         SearchForward::NotYet
     }
 
-    /// Explains the outcome of an operation, as [`explain`] does. After a seek, the journal may be shorter than
+    /// Explains the outcome of an operation, as [`why::explain`] does. After a seek, the journal may be shorter than
     /// usual, so the earlier entries are first recovered by a replay. If the operation's answer made its key
     /// non-linearizable, the explanation ends by saying so.
     pub fn explain(&self, request: RequestId) -> Option<Explanation> {
