@@ -251,6 +251,13 @@ impl Viewer {
         if let Message::Browser(BrowserMessage::PartMissing(part)) = message {
             self.drop_waiting_messages(part);
         }
+        // An action must not overtake a reset that waits for its code, because the reset would undo it.
+        let is_reset =
+            |(_, earlier): &(Part, Message)| matches!(earlier, Message::Run(RunMessage::Reset));
+        if message.acts_on_cluster() && self.waiting_messages.iter().any(is_reset) {
+            self.waiting_messages.push((Part::Navigation, message));
+            return;
+        }
         let Some((part, message)) = self.session.handle(message) else { return };
         if let Some((_, feature)) = self.features.iter_mut().find(|(other, _)| *other == part) {
             feature.deliver(&mut self.session, message);

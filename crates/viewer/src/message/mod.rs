@@ -149,6 +149,21 @@ impl Message {
                 | Self::Notify(_)
         )
     }
+
+    /// Whether it sends a request or changes the cluster, without any code that is loaded later.
+    pub(crate) const fn acts_on_cluster(&self) -> bool {
+        matches!(
+            self,
+            Self::Request(_)
+                | Self::RequestAs(..)
+                | Self::Shortcut(Shortcut::SendRequest(_) | Shortcut::Partition | Shortcut::Heal)
+                | Self::Command(_)
+                | Self::DrawPartition(..)
+                | Self::SwitchMechanism(..)
+                | Self::SwitchTraffic(_)
+                | Self::AddNode
+        )
+    }
 }
 
 /// Implements `From<Type> for Message` for each listed `Variant(Type)`, so that a value of that type can be sent

@@ -55,6 +55,23 @@ fn a_message_waits_for_its_part() {
 }
 
 #[test]
+fn actions_after_a_reset_give_the_same_run_on_a_slow_network() {
+    let commands = [false, true].map(|has_slow_network| {
+        let mut tab = Tab::first_visit();
+        tab.browser.has_slow_network = has_slow_network;
+        tab.send(RunMessage::Reset);
+        tab.set_quorum(3, 2, 2);
+        tab.click_write();
+        while !tab.loading.is_empty() {
+            tab.deliver_part(0);
+        }
+        tab.viewer.lab().commands().to_vec()
+    });
+    assert_eq!(commands[0].len(), 2);
+    assert_eq!(commands[1], commands[0]);
+}
+
+#[test]
 fn a_view_that_does_not_arrive_is_asked_for_again_only_by_the_user() {
     let mut tab = Tab::quiet();
     let part = Part::View(ViewKind::Merkle);
