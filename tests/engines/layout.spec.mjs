@@ -25,13 +25,17 @@ test.describe.configure({ mode: 'default' });
 
 /** Waits until the screen has stopped changing, and measures it. */
 async function settled(driver) {
-  let last;
-  const isAtRest = async () => {
-    const before = last;
+  const deadline = Date.now() + 90_000;
+  let before;
+  let last = await driver.evaluate(measureLayout);
+  while ((last.isBusy || !isDeepStrictEqual(before, last)) && Date.now() < deadline) {
+    await wait(250);
+    before = last;
     last = await driver.evaluate(measureLayout);
-    return !last.isBusy && isDeepStrictEqual(before, last);
-  };
-  await expect.poll(isAtRest, { intervals: [250], timeout: 90_000, message: 'The screen keeps changing.' }).toBe(true);
+  }
+  const engine = driver.constructor.name;
+  expect(last.isBusy, `${engine} is still busy, and shows:\n${last.text}`).toBe(false);
+  expect(last, `The screen keeps changing in ${engine}.`).toEqual(before);
   return last;
 }
 
@@ -80,8 +84,11 @@ for (const [size, viewport] of Object.entries(SIZES)) {
       await Promise.all(drivers.map((driver) => driver.open(baseURL + address)));
       const firstSteps = {};
       for (const [index, step] of [[], ...steps].map((names) => [names].flat()).entries()) {
-        await Promise.all(drivers.map((driver) => take(driver, step)));
-        for (const fault of await compare(drivers, viewport)) firstSteps[fault] ??= step.at(-1) ?? address.slice(-30);
+        const title = String(step.at(-1) ?? address.slice(-30));
+        await test.step(title, async () => {
+          await Promise.all(drivers.map((driver) => take(driver, step)));
+          for (const fault of await compare(drivers, viewport)) firstSteps[fault] ??= title;
+        });
         const folder = process.env.RINGSIDE_PICTURES;
         if (folder) writeFileSync(join(folder, `${project.name}-${size}-${name}-${index}.png`), await other.screenshot());
       }
