@@ -25,17 +25,15 @@ test.describe.configure({ mode: 'default' });
 
 /** Waits until the screen has stopped changing, and measures it. */
 async function settled(driver) {
-  const deadline = Date.now() + 90_000;
-  let before;
-  let last = await driver.evaluate(measureLayout);
-  while ((last.isBusy || !isDeepStrictEqual(before, last)) && Date.now() < deadline) {
-    await wait(250);
-    before = last;
+  let last;
+  const unrest = async () => {
+    const before = last;
     last = await driver.evaluate(measureLayout);
-  }
-  const engine = driver.constructor.name;
-  expect(last.isBusy, `${engine} is still busy, and shows:\n${last.text}`).toBe(false);
-  expect(last, `The screen keeps changing in ${engine}.`).toEqual(before);
+    if (last.isBusy) return `Still busy, showing:\n${last.text}`;
+    return isDeepStrictEqual(before, last) ? null : { before, last };
+  };
+  const message = `The screen keeps changing in ${driver.constructor.name}.`;
+  await expect.poll(unrest, { intervals: [250], timeout: 90_000, message }).toBeNull();
   return last;
 }
 
