@@ -112,7 +112,7 @@ impl Changes {
 
     /// Whether a change can break the tests of a package outside `web/`. Some of these tests read the documentation or
     /// the translations, so those files count too.
-    pub(crate) fn affects_tests_outside_web(&self) -> bool {
+    fn affects_tests_outside_web(&self) -> bool {
         self.affects_packages_outside_web()
             || self.touches_any(&["docs/", "README.md", "tests/compatibility/", TRANSLATIONS])
     }

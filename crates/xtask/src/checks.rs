@@ -288,22 +288,11 @@ fn check_bundler(context: &Context) -> Result<()> {
 ///
 /// `seed` replaces the fixed seed of the property tests, and `advice` is printed if a test fails.
 pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &str) -> Result<()> {
-    let app = &context.packages()?.app()?.name;
-    let is_only_app_affected =
-        context.changes().is_some_and(|changes| !changes.affects_tests_outside_web());
     let suite = if seed.is_some() { Suite::All } else { context.suite.get() };
-    let targets: &[&str] = if is_only_app_affected {
-        &["--bin", app]
-    } else if suite != Suite::Quick || context.changes().is_some() {
-        // The unit tests of `lab` and of the app run only if their targets are named.
-        &["--tests", "--lib", "--bin", app]
-    } else {
-        &["--tests"]
-    };
     let has_nextest = crate::program::succeeds("cargo", &["nextest", "--version"]);
     let subcommand: &[&str] =
         if has_nextest { &["nextest", "run", "--cargo-profile"] } else { &["test", "--profile"] };
-    let cargo = || test_command(context, subcommand).args(targets);
+    let cargo = || test_command(context, subcommand).arg("--tests");
     context.times.run_compilation(cargo().arg("--no-run"), SEE_ABOVE)?;
     let mut tests = cargo().arg("--no-fail-fast");
     if let Some(value) = suite.variable_value() {
