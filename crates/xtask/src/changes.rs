@@ -1,32 +1,27 @@
 //! Finds the changed files, so that `cargo xtask test --changed` runs only the checks that these files can break.
 //!
-//! The path lists below hold prefixes: `tests/package` matches both `tests/package.json` and `tests/package-lock.json`.
+//! Cargo says which packages depend on a changed package. The path lists below are for the files that cargo does not
+//! know. They hold prefixes: `tests/package` matches both `tests/package.json` and `tests/package-lock.json`.
 
 use std::fmt;
 use std::path::Path;
 
 use anyhow::Result;
 
+use crate::bench;
 use crate::invocation::Invocation;
+use crate::packages::{Package, Packages};
 use crate::project::Project;
 
 /// The files that affect every build. If one of them has changed, every `affects_*` method returns `true`.
 const BUILD_SETTINGS: [&str; 4] = ["Cargo.toml", "Cargo.lock", "rust-toolchain.toml", ".cargo/"];
 
-/// The core: the store, the simulator, their helper crates, and the crates and tests that check the store's behaviour.
-const CORE: [&str; 8] = [
-    "crates/random/",
-    "crates/sorted/",
-    "crates/store/",
-    "crates/sim/",
-    "crates/staleness/",
-    "crates/checker/",
-    "tests/src/",
-    "tests/swarm-regressions.txt",
-];
+/// The folder of the package with the swarm and the other tests of the whole system.
+const SYSTEM_TESTS: &str = "tests";
 
-/// Packages that only build and check the others.
-const BUILD_TOOLS: [&str; 3] = ["crates/xtask/", "crates/tidy/", "crates/bundler/"];
+/// The files of that package. The rest of its folder belongs to the browser tests and the compatibility cases.
+const SYSTEM_TEST_FILES: [&str; 4] =
+    ["tests/Cargo.toml", "tests/src/", "tests/tests/", "tests/swarm-regressions.txt"];
 
 /// The folder with the translations.
 const TRANSLATIONS: &str = "static/languages/";
@@ -54,10 +49,12 @@ const SITE_BUILD_FILES: [&str; 6] = [
     "tests/engines/",
 ];
 
-/// The changed files.
+/// The changed files, and the packages that they affect.
 #[derive(Debug)]
 pub(crate) struct Changes {
     files: Vec<String>,
+    /// The folders of the packages that have changed, or that depend on a changed package.
+    affected_packages: Vec<String>,
 }
 
 impl Changes {
@@ -82,7 +79,28 @@ impl Changes {
         };
         let changed = git(&["diff", "--name-only", &base, "--"])?;
         let untracked = git(&["ls-files", "--others", "--exclude-standard"])?;
-        Ok(Self { files: changed.lines().chain(untracked.lines()).map(str::to_owned).collect() })
+        let files = changed.lines().chain(untracked.lines()).map(str::to_owned).collect();
+        Self::of(project, files)
+    }
+
+    /// Finds the packages that `files` affect, in the product's workspace and in that of the benchmarks.
+    fn of(project: &Project, files: Vec<String>) -> Result<Self> {
+        let mut packages = Packages::read(project, "Cargo.toml")?.all;
+        packages.extend(Packages::read(project, bench::MANIFEST)?.all);
+        let is_affected = |package: &&Package| {
+            let mut dependencies = package.dependencies.iter();
+            contains_any(package, &files)
+                || dependencies.any(|dependency| has_changed(&dependency.name, &packages, &files))
+        };
+        let affected = packages.iter().filter(is_affected);
+        let affected_packages = affected.map(|package| package.folder.clone()).collect();
+        Ok(Self { files, affected_packages })
+    }
+
+    /// Whether `is_relevant` accepts the folder of an affected package, or a build setting has changed.
+    fn affects_package(&self, is_relevant: impl Fn(&str) -> bool) -> bool {
+        self.affected_packages.iter().any(|folder| is_relevant(folder))
+            || self.touches_any(&BUILD_SETTINGS)
     }
 
     /// Whether the path of a changed file starts with one of `prefixes`, or a build setting has changed.
@@ -100,31 +118,31 @@ impl Changes {
         self.any_file_matches(|file| has_extension(file, "rs") || file == "rustfmt.toml")
     }
 
-    /// Whether a file in [`CORE`] has changed.
-    pub(crate) fn affects_core(&self) -> bool {
-        self.touches_any(&CORE)
+    /// Whether a change can affect the swarm, or the test of the predictions' accuracy.
+    pub(crate) fn affects_system_tests(&self) -> bool {
+        self.affects_package(|folder| folder == SYSTEM_TESTS)
     }
 
-    /// Whether a package outside `web/` has changed.
+    /// Whether a change can break the build of the benchmarks.
+    pub(crate) fn affects_benchmarks(&self) -> bool {
+        self.affects_package(|folder| folder == "benches")
+    }
+
+    /// Whether a package of the product's workspace other than the app is affected.
     pub(crate) fn affects_packages_outside_web(&self) -> bool {
-        self.touches_any(&["crates/", "tests/src/", "tests/tests/", "tests/Cargo.toml"])
+        self.affects_package(|folder| !["web", "benches"].contains(&folder))
     }
 
-    /// Whether a change can break the tests of a package outside `web/`. Some of these tests read the documentation or
-    /// the translations, so those files count too.
-    fn affects_tests_outside_web(&self) -> bool {
-        self.affects_packages_outside_web()
+    /// Whether a change can break a native test. Some tests read the documentation or the translations, so those files
+    /// count too.
+    pub(crate) fn affects_native_tests(&self) -> bool {
+        self.affects_any_package()
             || self.touches_any(&["docs/", "README.md", "tests/compatibility/", TRANSLATIONS])
     }
 
-    /// Whether a change can break any native test, including the tests in `web/`.
-    pub(crate) fn affects_native_tests(&self) -> bool {
-        self.affects_tests_outside_web() || self.touches_any(&["web/"])
-    }
-
-    /// Whether any package has changed.
+    /// Whether any package of the product's workspace is affected.
     pub(crate) fn affects_any_package(&self) -> bool {
-        self.affects_packages_outside_web() || self.touches_any(&["web/"])
+        self.affects_package(|folder| folder != "benches")
     }
 
     /// Whether a change can affect the translatable texts in the code, or their translations.
@@ -147,12 +165,9 @@ impl Changes {
 
     /// Whether a change can affect the built site, either directly or through a crate that is compiled into the app.
     pub(crate) fn affects_site(&self) -> bool {
-        let is_outside_site = |file: &str| {
-            starts_with_any(file, &BUILD_TOOLS) || starts_with_any(file, &["crates/cli/"])
-        };
         self.affects_app()
-            || self.touches_any(&["docs/"])
-            || self.any_file_matches(|file| file.starts_with("crates/") && !is_outside_site(file))
+            || self.touches_any(&["docs/", "crates/version/"])
+            || self.affects_package(|folder| folder == "web")
     }
 
     /// Whether a file in [`SITE_BUILD_FILES`] or a script in `static/` has changed.
@@ -160,6 +175,23 @@ impl Changes {
         let is_script = |file: &str| file.starts_with("static/") && has_extension(file, "js");
         self.touches_any(&SITE_BUILD_FILES) || self.any_file_matches(is_script)
     }
+}
+
+/// Whether one of `files` belongs to the package.
+fn contains_any(package: &Package, files: &[String]) -> bool {
+    files.iter().any(|file| match package.folder.as_str() {
+        SYSTEM_TESTS => starts_with_any(file, &SYSTEM_TEST_FILES),
+        folder => Path::new(file).starts_with(folder),
+    })
+}
+
+/// Whether one of `files` belongs to the package called `name`, or to a package that is compiled into it.
+fn has_changed(name: &str, packages: &[Package], files: &[String]) -> bool {
+    let package = packages.iter().find(|package| package.name == name);
+    let package = package.expect("every dependency with a path is a member of a workspace");
+    let mut compiled_in = package.dependencies.iter().filter(|dependency| !dependency.is_for_tests);
+    contains_any(package, files)
+        || compiled_in.any(|dependency| has_changed(&dependency.name, packages, files))
 }
 
 fn has_extension(file: &str, extension: &str) -> bool {
@@ -185,7 +217,7 @@ mod tests {
     use super::*;
 
     fn changes(file: &str) -> Changes {
-        Changes { files: vec![file.to_owned()] }
+        Changes::of(&Project::find().unwrap(), vec![file.to_owned()]).unwrap()
     }
 
     #[test]
@@ -197,9 +229,11 @@ mod tests {
                 && app.affects_site()
                 && app.affects_formatting()
         );
-        assert!(app.affects_native_tests() && !app.affects_tests_outside_web());
+        assert!(app.affects_native_tests() && !app.affects_benchmarks());
         assert!(
-            !app.affects_packages_outside_web() && !app.affects_core() && !app.affects_site_build()
+            !app.affects_packages_outside_web()
+                && !app.affects_system_tests()
+                && !app.affects_site_build()
         );
     }
 
@@ -207,7 +241,7 @@ mod tests {
     fn a_change_of_the_store_reaches_the_site_but_not_the_app() {
         let store = changes("crates/store/src/ring.rs");
         assert!(
-            store.affects_core()
+            store.affects_system_tests()
                 && store.affects_packages_outside_web()
                 && store.affects_site()
                 && !store.affects_app()
@@ -215,9 +249,32 @@ mod tests {
     }
 
     #[test]
+    fn a_change_reaches_the_packages_that_depend_on_it_in_both_workspaces() {
+        let lab = changes("crates/lab/src/lab.rs");
+        assert!(lab.affects_system_tests() && lab.affects_benchmarks() && lab.affects_site());
+        let command = changes("crates/cli/src/main.rs");
+        assert_eq!(command.affected_packages, ["crates/cli"]);
+        assert!(command.affects_native_tests() && !command.affects_site());
+        let benchmark = changes("benches/src/main.rs");
+        assert!(benchmark.affects_benchmarks() && !benchmark.affects_any_package());
+    }
+
+    #[test]
+    fn a_dependency_of_tests_affects_only_its_direct_users() {
+        let sizes = changes("crates/test-size/src/lib.rs");
+        assert!(sizes.affects_system_tests() && !sizes.affects_benchmarks());
+    }
+
+    #[test]
+    fn a_browser_test_belongs_to_no_package() {
+        let browser_test = changes("tests/browser/clock.mjs");
+        assert!(browser_test.affects_app() && !browser_test.affects_any_package());
+    }
+
+    #[test]
     fn a_document_is_read_by_tests_and_is_a_part_of_the_site() {
         let document = changes("docs/about.md");
-        assert!(document.affects_native_tests() && document.affects_tests_outside_web());
+        assert!(document.affects_native_tests());
         assert!(!document.affects_any_package() && document.affects_site());
     }
 
@@ -232,7 +289,7 @@ mod tests {
     fn the_lock_can_break_everything() {
         let lock = changes("Cargo.lock");
         assert!(
-            lock.affects_core()
+            lock.affects_system_tests()
                 && lock.affects_packages_outside_web()
                 && lock.affects_site()
                 && lock.affects_site_build()

@@ -68,9 +68,9 @@ const CHECKS: [Check; 26] = [
     Check { name: "served-browser", description: "all of that build in Chromium", prerequisites: &["served-app"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: check_served_browser },
     Check { name: "bundler", description: "the tests of the bundler", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_site_build, run: check_bundler },
     Check { name: "doctests", description: "the examples in the docs", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_doctests },
-    Check { name: "benches", description: "the benchmarks compile", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: check_benches },
-    Check { name: "swarm", description: "random clusters under random faults", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: swarm::check },
-    Check { name: "prediction-accuracy", description: "the cluster against its prediction", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: wars::check },
+    Check { name: "benches", description: "the benchmarks compile", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_benchmarks, run: check_benches },
+    Check { name: "swarm", description: "random clusters under random faults", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_system_tests, run: swarm::check },
+    Check { name: "prediction-accuracy", description: "the cluster against its prediction", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_system_tests, run: wars::check },
     Check { name: "languages", description: "the texts that a language lacks, listed", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_translations, run: check_languages },
     Check { name: "rules", description: "the exported alert rules in promtool", prerequisites: &[], programs: &[PROMTOOL], is_affected_by: Changes::affects_alert_rules, run: check_rules },
     Check { name: "docs", description: "rustdoc", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_any_package, run: check_docs },
@@ -97,12 +97,11 @@ const WHAT_ALL_ADDS: &str = "This was the quick suite. `cargo xtask test --all` 
 const REPEATED_CHECKS: [&str; 4] = ["served-app", "quick-browser", "served-browser", "smoke"];
 
 /// The checks that rarely break. `--ci` leaves them out.
-const RARE_CHECKS: [&str; 7] =
-    ["benches", "docs", "wasm", "trunk", "single-file", "firefox", "webkit"];
+const RARE_CHECKS: [&str; 5] = ["wasm", "trunk", "single-file", "firefox", "webkit"];
 
 /// The checks from which `--changed` chooses, besides the rare ones.
-const CHANGED_CHECKS: [&str; 6] =
-    ["tidy", "format", "clippy", "clippy-wasm", "tests", "served-browser"];
+const CHANGED_CHECKS: [&str; 8] =
+    ["tidy", "format", "clippy", "clippy-wasm", "tests", "served-browser", "benches", "docs"];
 
 /// Former names of checks, which `--only` still accepts. Each former name is paired with the current names that replace
 /// it.
@@ -496,7 +495,7 @@ mod tests {
         );
         assert_eq!(
             left_out(Suite::Ci)[3..],
-            ["benches", "docs", "wasm", "smoke", "trunk", "single-file", "firefox", "webkit"]
+            ["wasm", "smoke", "trunk", "single-file", "firefox", "webkit"]
         );
     }
 

@@ -61,7 +61,7 @@ impl Context {
         if let Some(packages) = self.packages.get() {
             return Ok(packages);
         }
-        let packages = Packages::read(&self.project)?;
+        let packages = Packages::read(&self.project, "Cargo.toml")?;
         Ok(self.packages.get_or_init(|| packages))
     }
 }

@@ -1,6 +1,6 @@
 //! The packages of the workspace.
 //!
-//! Four fields of cargo's answer are read, without `cargo_metadata`, whose dependencies would be compiled
+//! A few fields of cargo's answer are read, without `cargo_metadata`, whose dependencies would be compiled
 //! before every other command of a fresh clone.
 
 use std::path::{Path, PathBuf};
@@ -23,6 +23,16 @@ pub(crate) struct Package {
     pub(crate) folder: String,
     /// Whether it contains tests that run in WebAssembly: it then depends on their library.
     pub(crate) has_wasm_tests: bool,
+    /// The packages of this repository that it depends on directly.
+    pub(crate) dependencies: Vec<Dependency>,
+}
+
+/// A dependency on another package of this repository.
+#[derive(Debug)]
+pub(crate) struct Dependency {
+    pub(crate) name: String,
+    /// Whether only the tests use it.
+    pub(crate) is_for_tests: bool,
 }
 
 /// All packages, and cargo's target folder.
@@ -35,11 +45,11 @@ pub(crate) struct Packages {
 }
 
 impl Packages {
-    /// Asks cargo for the packages.
-    pub(crate) fn read(project: &Project) -> Result<Self> {
+    /// Asks cargo for the packages of the workspace with this manifest.
+    pub(crate) fn read(project: &Project, manifest: &str) -> Result<Self> {
         let advice = "A Cargo.toml is wrong: cargo's message above names it.";
         let metadata = Invocation::cargo(project)
-            .args(["metadata", "--no-deps", "--format-version", "1"])
+            .args(["metadata", "--no-deps", "--format-version", "1", "--manifest-path", manifest])
             .read(advice)?;
         Self::parse(&metadata, project.root())
             .context("The answer of cargo metadata lists no packages.")
@@ -53,11 +63,18 @@ impl Packages {
             let manifest = Path::new(package["manifest_path"].as_str()?);
             let folder = manifest.parent()?.strip_prefix(root).ok()?;
             let folder = folder.to_string_lossy().replace('\\', "/");
-            let mut dependencies = package["dependencies"].as_array()?.iter();
+            let dependencies = package["dependencies"].as_array()?;
+            let own_dependency = |dependency: &Value| {
+                dependency["path"].as_str()?;
+                let name = dependency["name"].as_str()?.to_owned();
+                Some(Dependency { name, is_for_tests: dependency["kind"] == "dev" })
+            };
             all.push(Package {
                 name: package["name"].as_str()?.to_owned(),
                 has_wasm_tests: dependencies
+                    .iter()
                     .any(|dependency| dependency["name"] == "wasm-bindgen-test"),
+                dependencies: dependencies.iter().filter_map(own_dependency).collect(),
                 folder,
             });
         }
