@@ -20,8 +20,6 @@ mod browser;
 mod graphics;
 mod keys;
 mod lazy;
-#[cfg(test)]
-mod manual;
 mod modes;
 mod panels;
 mod runs;

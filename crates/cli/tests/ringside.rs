@@ -57,15 +57,6 @@ fn in_repository(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(path)
 }
 
-/// Checks that a file has the expected text, or writes the text if `RINGSIDE_BLESS` is set.
-fn assert_current(path: &Path, expected: &str) {
-    if std::env::var_os("RINGSIDE_BLESS").is_some() {
-        std::fs::write(path, expected).expect("the file can be written");
-    }
-    let found = std::fs::read_to_string(path).expect("a text file");
-    assert!(found == expected, "{} is out of date; RINGSIDE_BLESS=1 rewrites it", path.display());
-}
-
 /// A file for one test, removed when dropped.
 struct Scratch(PathBuf);
 

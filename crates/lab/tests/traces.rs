@@ -19,7 +19,6 @@
 //! Messages between clients and nodes are not shown: the log's lines imply them.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 use ringside_lab::frame::log;
@@ -242,36 +241,6 @@ impl std::fmt::Display for Line {
     }
 }
 
-/// Returns the difference of two texts, line by line: missing lines, and unexpected ones.
-fn difference(expected: &str, found: &str) -> String {
-    let old: Vec<&str> = expected.lines().collect();
-    let new: Vec<&str> = found.lines().collect();
-    // The longest common subsequence of the rests of both, for each pair of places.
-    let mut common = vec![vec![0_usize; new.len() + 1]; old.len() + 1];
-    for i in (0..old.len()).rev() {
-        for j in (0..new.len()).rev() {
-            let longest = common[i + 1][j].max(common[i][j + 1]);
-            common[i][j] = if old[i] == new[j] { common[i + 1][j + 1] + 1 } else { longest };
-        }
-    }
-    let mut i = 0;
-    let mut j = 0;
-    let mut text = String::new();
-    while i < old.len() || j < new.len() {
-        let both = i < old.len() && j < new.len();
-        if both && old[i] == new[j] {
-            (i, j) = (i + 1, j + 1);
-        } else if j == new.len() || both && common[i + 1][j] >= common[i][j + 1] {
-            _ = writeln!(text, "- {}", old[i]);
-            i += 1;
-        } else {
-            _ = writeln!(text, "+ {}", new[j]);
-            j += 1;
-        }
-    }
-    text
-}
-
 /// Returns the files of traces, sorted by name.
 fn files() -> Vec<PathBuf> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/traces");
@@ -283,20 +252,12 @@ fn files() -> Vec<PathBuf> {
 
 #[test]
 fn every_trace_is_as_expected() {
-    let bless = std::env::var_os("RINGSIDE_BLESS").is_some();
-    let mut differences = String::new();
     for path in files() {
         let text = std::fs::read_to_string(&path).expect("a file of text");
-        let (head, expected) = text.split_once(&format!("{DASHES}\n")).unwrap_or((&text, ""));
+        let (head, _) = text.split_once(&format!("{DASHES}\n")).unwrap_or((&text, ""));
         let found = Script::parse(head).trace();
-        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        if bless {
-            std::fs::write(&path, format!("{head}{DASHES}\n{found}")).expect("it can be written");
-        } else if found != expected {
-            _ = write!(differences, "\n{name}\n{}", difference(expected, &found));
-        }
+        ringside_test_files::assert_current(&path, &format!("{head}{DASHES}\n{found}"));
     }
-    assert!(differences.is_empty(), "- is expected, + is there instead\n{differences}");
 }
 
 #[test]
@@ -309,10 +270,4 @@ fn every_trace_has_a_comment_and_is_short() {
         let lines = text.lines().count();
         assert!((12..=95).contains(&lines), "{}: {lines} lines", path.display());
     }
-}
-
-#[test]
-fn a_difference_shows_missing_and_unexpected_lines() {
-    assert_eq!(difference("a\nb\nc\n", "a\nx\nc\nd\n"), "- b\n+ x\n+ d\n");
-    assert_eq!(difference("a\n", "a\n"), "");
 }

@@ -102,10 +102,7 @@ fn only_the_listed_single_commands_win() {
         assert!(!found.contains(false_win), "{false_win} wins:\n{found}");
     }
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/single_wins.txt");
-    if std::env::var_os("RINGSIDE_BLESS").is_some() {
-        std::fs::write(path, &found).expect("the list can be written");
-    }
-    assert_eq!(found, std::fs::read_to_string(path).expect("the list"));
+    ringside_test_files::assert_current(path, &found);
 }
 
 fn at_start(commands: Value) -> Vec<(Instant, Command)> {

@@ -8,8 +8,9 @@ use std::fs;
 
 use ringside_lab::story::Trigger;
 use ringside_teaching::gallery::{Card, themes};
+use ringside_test_files::assert_current;
 
-use crate::manual::{APP, assert_current, root};
+use crate::manual::{APP, root};
 
 fn cards() -> Vec<Card> {
     themes().unwrap().into_iter().flat_map(|theme| theme.cards).collect()
@@ -67,7 +68,7 @@ fn the_manual_lists_each_card_with_its_picture() {
         }
     }
     let root = root();
-    assert_current(&root.join("docs/gallery.md"), &text);
+    assert_current(root.join("docs/gallery.md"), &text);
 
     let files = fs::read_dir(root.join("docs/gallery")).unwrap();
     let files: BTreeSet<_> =

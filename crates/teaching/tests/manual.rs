@@ -1,13 +1,14 @@
 //! The manual against the program: its examples, its links into the app, its excerpts of code, and its summaries.
 
 use std::fmt::Write as _;
+use std::fs;
 use std::path::{Path, PathBuf};
-use std::{env, fs};
 
 use ringside_lab::{BUILT_IN, BuiltIn};
 use ringside_teaching::course::{Term, split_at_terms, unit_names};
 use ringside_teaching::example::TextKind;
 use ringside_teaching::lesson::LESSONS;
+use ringside_test_files::assert_current;
 
 use crate::examples::{answer_texts, diagram_answers, verdicts};
 use crate::lessons::lesson;
@@ -16,14 +17,6 @@ pub(crate) const APP: &str = "http://127.0.0.1:8080/";
 
 pub(crate) fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
-}
-
-pub(crate) fn assert_current(path: &Path, expected: &str) {
-    let is_current = fs::read_to_string(path).is_ok_and(|found| found == expected);
-    if !is_current && env::var_os("RINGSIDE_BLESS").is_some() {
-        return fs::write(path, expected).expect("the file can be written");
-    }
-    assert!(is_current, "{} is out of date; RINGSIDE_BLESS=1 rewrites it", path.display());
 }
 
 /// Lists the Markdown files below a folder, with their texts.
@@ -151,5 +144,5 @@ fn one_page_has_what_each_lesson_asks_to_remember() {
         }
         writeln!(page, "\n\n[Take the lesson]({APP}#?lesson={name}).").unwrap();
     }
-    assert_current(&root().join("docs/revision.md"), &page);
+    assert_current(root().join("docs/revision.md"), &page);
 }

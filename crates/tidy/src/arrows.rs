@@ -28,7 +28,7 @@ const ARROWS: [(&str, &[&str]); 11] = [
 ];
 
 /// The crates that know nothing of the system: every crate may depend on them.
-const COMMON: [&str; 2] = ["sorted", "test-size"];
+const COMMON: [&str; 3] = ["sorted", "test-files", "test-size"];
 
 /// The packages that test or measure the whole system, and so may depend on every crate.
 const WHOLE_SYSTEM: [&str; 2] = ["tests", "benches"];

@@ -29,7 +29,7 @@ const APP: LayeredCrate = LayeredCrate {
     folder: "web/src/",
     root: "main",
     rows: &[
-        &["lazy", "manual"],
+        &["lazy"],
         &["translations"],
         &["keys", "browser", "graphics"],
         &["runtime"],

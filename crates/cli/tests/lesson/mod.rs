@@ -2,7 +2,9 @@
 //!
 //! `RINGSIDE_BLESS=1 cargo test -p ringside-cli --test ringside guides` rewrites docs/teaching/ from the lessons.
 
-use super::{Scratch, assert_current, in_repository, json, refused, ringside};
+use ringside_test_files::assert_current;
+
+use super::{Scratch, in_repository, json, refused, ringside};
 
 fn text(arguments: &[&str]) -> String {
     String::from_utf8(ringside(arguments).stdout).expect("text")
@@ -11,8 +13,7 @@ fn text(arguments: &[&str]) -> String {
 #[test]
 fn the_guides_are_those_of_the_lessons() {
     let folder = in_repository("docs/teaching");
-    let check =
-        |name: &str, made: String| assert_current(&folder.join(format!("{name}.md")), &made);
+    let check = |name: &str, made: String| assert_current(folder.join(format!("{name}.md")), &made);
     let lessons = json(&["lessons", "--json"]);
     let mut rows = Vec::new();
     for lesson in lessons.as_array().expect("an array") {
@@ -37,7 +38,7 @@ fn the_answer_sheets_are_those_of_the_incidents() {
     for incident in incidents {
         let name = incident["name"].as_str().expect("a name");
         assert_current(
-            &in_repository(&format!("docs/teaching/{name}.md")),
+            in_repository(&format!("docs/teaching/{name}.md")),
             &text(&["lesson", "guide", name]),
         );
     }

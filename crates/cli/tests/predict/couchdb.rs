@@ -3,9 +3,10 @@
 use ringside_lab::axis::Axis;
 use ringside_lab::plot::{Line, Plot, Point, PointSeries, Stroke};
 use ringside_planning::report::plot_as_svg;
+use ringside_test_files::assert_current;
 
 use super::{number, predict};
-use crate::{assert_current, in_repository};
+use crate::in_repository;
 
 /// The options that describe the experiment: three nodes, and a read through another node than the write.
 const AS_MEASURED: [&str; 4] = ["--nodes", "3", "--through", "another"];
@@ -108,5 +109,5 @@ fn the_manual_has_the_chart() {
     }
     let description = "The measured shares of stale reads lie close to the predicted curves.";
     let svg = plot_as_svg("Stale reads in CouchDB with N = 3 and W = 1", description, plot);
-    assert_current(&in_repository("docs/pictures/couchdb.svg"), &svg);
+    assert_current(in_repository("docs/pictures/couchdb.svg"), &svg);
 }

@@ -8,8 +8,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Result, bail};
+use ringside_test_files::assert_current;
 
-use super::{assert_current, in_repository};
+use super::in_repository;
 
 /// A temporary folder with the files that samples expect their reader to have.
 pub(crate) struct Folder(PathBuf);

@@ -5,16 +5,17 @@ mod commands;
 mod types;
 mod validator;
 
+use ringside_test_files::assert_current;
 use serde_json::{Map, Value, json};
 
 use super::scenario::{Field, fields};
-use crate::{assert_current, in_repository};
+use crate::in_repository;
 use types::{nullable, reference};
 
 #[test]
 fn the_schema_has_the_fields_and_commands_of_the_program() {
     let text = serde_json::to_string_pretty(&schema()).expect("JSON") + "\n";
-    assert_current(&in_repository("docs/scenario.schema.json"), &text);
+    assert_current(in_repository("docs/scenario.schema.json"), &text);
 }
 
 fn schema() -> Value {
