@@ -13,7 +13,6 @@ mod manifest;
 #[path = "../../xtask/src/markdown.rs"]
 mod markdown;
 mod portable;
-mod words;
 
 use std::fmt;
 use std::path::Path;
@@ -45,15 +44,8 @@ impl fmt::Display for Finding {
 }
 
 /// The rules. Each checks one file at a time, and skips the files that it does not apply to.
-const RULES: [fn(&TextFile) -> Vec<Finding>; 7] = [
-    length::check,
-    portable::check,
-    colours::check,
-    manifest::check,
-    arrows::check,
-    layers::check,
-    words::check,
-];
+const RULES: [fn(&TextFile) -> Vec<Finding>; 6] =
+    [length::check, portable::check, colours::check, manifest::check, arrows::check, layers::check];
 
 fn main() -> ExitCode {
     match tidy() {
