@@ -9,8 +9,6 @@ use crate::format::{configured_duration_ms, measured_duration_ms, moment_ms, per
 pub enum Scale {
     /// Positions are proportional to the values.
     Linear,
-    /// Positions are proportional to the logarithms of the values, which must be above zero.
-    Log,
     /// Nearly linear up to this value, called the knee, and logarithmic beyond it. So one axis can show both zero and
     /// values that differ by several powers of ten.
     LinearThenLog(f64),
@@ -21,7 +19,6 @@ impl Scale {
     pub fn transform(self, value: f64) -> f64 {
         match self {
             Self::Linear => value,
-            Self::Log => libm::log10(value.max(f64::MIN_POSITIVE)),
             Self::LinearThenLog(knee) => libm::log10(1.0 + value.max(0.0) / knee),
         }
     }
@@ -98,25 +95,6 @@ impl Axis {
         let format_tick = |value: f64| format_compact(value / unit_ms);
         let name = format!("{name}, {unit}");
         Self::linear(&name, Unit::Ms, (0.0, round_end(max_value, step)), step, format_tick)
-    }
-
-    /// Builds a logarithmic axis for the durations from `min_value` to `max_value` milliseconds. Both ends are rounded
-    /// outwards to a power of ten, and each power of ten gets a tick.
-    pub fn log_ms(name: &str, min_value: f64, max_value: f64) -> Self {
-        let first_exponent = libm::log10(min_value.max(1e-3)).floor();
-        let last_exponent = libm::log10(max_value.max(1e-3)).ceil().max(first_exponent + 1.0);
-        let ticks = (first_exponent as i32..=last_exponent as i32).map(|exponent| {
-            let value = libm::pow(10.0, f64::from(exponent));
-            Tick { value, text: configured_duration_ms(value) }
-        });
-        Self {
-            name: name.to_owned(),
-            scale: Scale::Log,
-            unit: Unit::Ms,
-            from: libm::pow(10.0, first_exponent),
-            to: libm::pow(10.0, last_exponent),
-            ticks: ticks.collect(),
-        }
     }
 
     /// Builds an axis of virtual time from `from_ms` to `to_ms`.
@@ -254,12 +232,11 @@ mod tests {
     }
 
     #[test]
-    fn decades_contain_the_values_to_show() {
-        let axis = Axis::log_ms("", 12.0, 3_200.0);
-        assert_eq!(texts(&axis), ["10 ms", "100 ms", "1 s", "10 s"]);
-        assert_eq!(texts(&Axis::log_ms("", 20_000.0, 2e6))[..3], ["10 s", "100 s", "1000 s"]);
-        let one = Axis::log_ms("", 10.0, 10.0);
-        assert!(one.from <= 10.0 && one.to > one.from);
+    fn a_logarithmic_axis_contains_the_values_to_show() {
+        let axis = Axis::linear_then_log("", 1.0, 3_200.0);
+        assert_eq!(texts(&axis), ["0", "2 ms", "10 ms", "50 ms", "200 ms", "500 ms", "2 s"]);
+        let one = Axis::linear_then_log("", 10.0, 10.0);
+        assert!(one.from <= 10.0 && one.to >= 10.0 && one.to > one.from);
     }
 
     #[test]
@@ -286,7 +263,7 @@ mod tests {
 
     #[test]
     fn positions_keep_the_order_of_values_and_zero_has_a_position() {
-        for scale in [Scale::Linear, Scale::Log, Scale::LinearThenLog(0.5)] {
+        for scale in [Scale::Linear, Scale::LinearThenLog(0.5)] {
             let positions = [0.01, 1.0, 250.0].map(|value| scale.transform(value));
             assert!(
                 positions[0] < positions[1] && positions[1] < positions[2],
@@ -294,6 +271,5 @@ mod tests {
             );
         }
         assert!(Scale::LinearThenLog(0.5).transform(0.0).abs() < 1e-12);
-        assert!(Scale::Log.transform(0.0).is_finite());
     }
 }

@@ -41,7 +41,7 @@ impl Guide {
     }
 
     /// Whether the mode sets the pace and chooses the view, the key and the operation.
-    pub(crate) fn is_in_control(&self) -> bool {
+    pub fn is_in_control(&self) -> bool {
         self.story().is_some_and(StoryState::is_in_control)
     }
 

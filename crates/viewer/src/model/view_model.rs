@@ -57,9 +57,6 @@ pub struct ViewModel {
     pub step_count: u32,
     /// The selected key, operation and nodes.
     pub selection: Selection,
-    /// Whether the selection automatically moves to the run's latest operations, or `None` while a story controls the
-    /// selection.
-    pub follows_latest: Option<bool>,
     /// The form for the next request.
     pub form: RequestForm,
     /// The open view, panel and dialog, and the display preferences.
@@ -138,7 +135,6 @@ impl ViewModel {
             reached_mark: session.reached_mark,
             step_count: session.step_count,
             selection: session.selection.clone(),
-            follows_latest: session.following(),
             form: session.request_form(),
             layout: session.layout,
             presentation: session.presentation(),

@@ -90,13 +90,9 @@ impl Session {
         self.selection.dismissed = None;
     }
 
-    /// Whether the view follows the run, or `None` while a story leads the view.
-    pub(crate) fn following(&self) -> Option<bool> {
-        (!self.guide.is_in_control()).then_some(self.selection.is_following)
-    }
-
+    /// Whether the view follows the run. It does not while a story leads the view.
     pub(super) fn selection_follows_run(&self) -> bool {
-        self.following() == Some(true)
+        !self.guide.is_in_control() && self.selection.is_following
     }
 
     /// Whether the session follows the workload, which it does only in a scenario that has no requests of its own.

@@ -44,7 +44,7 @@ pub struct Selection {
     /// The lines that the panel Log shows.
     pub log_filter: LogFilter,
     /// Whether the view follows the run, which it does until the user selects something.
-    pub(crate) is_following: bool,
+    pub is_following: bool,
 }
 
 impl Default for Selection {

@@ -149,10 +149,12 @@ fn the_view_follows_the_run_until_the_user_makes_a_request() {
     });
     let key = tab.operation().key;
     assert!(key.starts_with('k'));
-    assert_eq!((tab.model().follows_latest, tab.model().form.key.as_str()), (Some(true), &*key));
+    assert_eq!(tab.model().form.key, key);
+    assert!(tab.model().selection.is_following && !tab.model().guide.is_in_control());
     tab.click_write();
     tab.wait_ms(10_000);
-    assert_eq!((tab.model().follows_latest, tab.operation().key.as_str()), (Some(false), &*key));
+    assert_eq!(tab.operation().key, key);
+    assert!(!tab.model().selection.is_following && !tab.model().guide.is_in_control());
 }
 
 #[test]

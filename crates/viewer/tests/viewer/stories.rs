@@ -139,7 +139,8 @@ fn closing_a_story_cancels_what_it_had_planned() {
     assert!(tab.cluster().planned_command_count > 0);
     tab.send(StoryMessage::Close);
     assert_says(tab.notice(), "The story is closed.");
-    assert_eq!((tab.cluster().planned_command_count, tab.model().follows_latest), (0, Some(true)));
+    assert_eq!(tab.cluster().planned_command_count, 0);
+    assert!(tab.model().selection.is_following && !tab.model().guide.is_in_control());
 }
 
 #[test]

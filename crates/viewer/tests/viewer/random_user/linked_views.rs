@@ -26,7 +26,7 @@ pub(crate) fn check_linked_views(tab: &Tab) {
     check_labels(tab);
     let frame = &model.snapshot.frame;
     let headline = &model.snapshot.caption.headline;
-    if headline.contains(" differ in ") && model.follows_latest.is_some() && frame.key.is_some() {
+    if headline.contains(" differ in ") && !model.guide.is_in_control() && frame.key.is_some() {
         assert_eq!(merkle_line(headline, lab, frame), Some(true), "{headline}");
     }
     let checks = [
@@ -60,7 +60,7 @@ fn every_view_is_about_the_selected_key(model: &ViewModel, lab: &Lab) {
         }
         ViewFrame::Versions(shown) => assert_eq!(shown.lineage.key, key.key, "Versions"),
         // A story may point to an exchange of its own.
-        ViewFrame::Merkle(shown) if model.follows_latest.is_some() => {
+        ViewFrame::Merkle(shown) if !model.guide.is_in_control() => {
             let Some(exchange) = &shown.exchange_frame else { return };
             let range = &exchange.ranges[exchange.trees.as_ref().expect("trees").index];
             assert!(range.contains(key.position), "Merkle trees");
