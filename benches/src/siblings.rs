@@ -3,10 +3,10 @@
 use std::hint::black_box;
 use std::sync::Arc;
 
-use ringside_lab::{BuiltIn, Command, Duration, Instant, Interest, Lab};
+use ringside_lab::{BuiltIn, Command, Interest, Lab};
 use ringside_store::settings::Order;
 use ringside_store::version::{Actor, Context, Dot, Siblings, Version};
-use ringside_store::{NodeId, Value};
+use ringside_store::{Duration, Instant, NodeId, Value};
 
 use crate::comparison::Comparison;
 

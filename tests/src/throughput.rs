@@ -9,10 +9,10 @@ use hdrhistogram::Histogram;
 use hdrhistogram::serialization::V2DeflateSerializer;
 use hdrhistogram::serialization::interval_log::IntervalLogWriterBuilder;
 use ringside_lab::scenario::{Distribution, LatencyModel, Workload};
-use ringside_lab::{BuiltIn, Duration, Scenario};
+use ringside_lab::{BuiltIn, Scenario};
 use ringside_random::{Latency, Seed};
 use ringside_sim::{Cluster, EntryKind};
-use ringside_store::Instant;
+use ringside_store::{Duration, Instant};
 
 /// Returns the measured scenario: five nodes under a load of `rate` operations per second, with
 /// latencies that keep some hundred messages in flight.

@@ -9,14 +9,12 @@
 use ringside_lab::scenario::{
     Distribution, LatencyModel, Link, Part, PartModel, Service, Workload,
 };
-use ringside_lab::settings::{
-    AntiEntropy, Ask, Deletes, Gossip, Hints, QuorumRules, ReadRepair, Settings, Truncation,
-    Versions,
+use ringside_lab::{BUILT_IN, Command, DirectedLink, Lab, Scenario};
+use ringside_sim::{CoordinatorChoice, MessageId};
+use ringside_store::settings::{
+    AntiEntropy, Ask, Deletes, Gossip, Hints, QuorumRules, ReadRepair, Truncation, Versions,
 };
-use ringside_lab::{
-    BUILT_IN, Command, CoordinatorChoice, Detection, DirectedLink, Duration, Instant, Lab,
-    MessageId, NodeId, Scenario,
-};
+use ringside_store::{Detection, Duration, Instant, NodeId, Settings};
 
 #[cfg(target_arch = "wasm32")]
 use wasm_bindgen_test::wasm_bindgen_test as test;
@@ -31,7 +29,7 @@ fn lines() -> String {
 
 /// Returns the digest of a run with every latency model, a link with its own settings, loss, Zipf
 /// popularity and many commands.
-fn by_hand() -> ringside_lab::Digest {
+fn by_hand() -> ringside_sim::Digest {
     let mut lab = Lab::open(everything()).expect("possible");
     let commands = [
         Command::Put {
@@ -77,7 +75,7 @@ fn by_hand() -> ringside_lab::Digest {
 
 /// Returns the digest of a run with every mechanism of the store on, faults of all kinds, and nodes
 /// that join and leave.
-fn mechanisms() -> ringside_lab::Digest {
+fn mechanisms() -> ringside_sim::Digest {
     let mut scenario = everything();
     scenario.workload.delete_share = 0.1;
     scenario.workload.shared_keys = true;

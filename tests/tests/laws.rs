@@ -2,7 +2,8 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 use proptest::prelude::*;
-use ringside_lab::{Command, Duration, Instant, Lab, NodeId};
+use ringside_lab::{Command, Lab};
+use ringside_store::{Duration, Instant, NodeId};
 use ringside_test_size::size;
 use ringside_tests::swarm::plan::Plan;
 use ringside_tests::swarm::split::Removals;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf, absolute};
 use anyhow::{Result, anyhow, bail};
 use clap::{Args, ValueEnum};
 use ringside_lab::Duration;
-use ringside_lab::staleness::Timescale;
+use ringside_lab::slo::Timescale;
 use ringside_planning::rules::{LEFT_OUT_NOTE, RulesFormat, RulesTest, Store, rules};
 
 use crate::arguments::ChosenRun;

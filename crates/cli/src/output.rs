@@ -11,8 +11,8 @@ use ringside_lab::format::{
 };
 use ringside_lab::frame::ring_report;
 use ringside_lab::slo::{AlertOf, Indicator, Sli, SloStatusOf, TargetStatusOf, Timescale};
-use ringside_lab::staleness::runbook::Runbook;
-use ringside_lab::staleness::{
+use ringside_lab::views::staleness::runbook::Runbook;
+use ringside_lab::views::staleness::{
     Measured, NodeFigures, OperationReport, RingReport, SummaryReport, Updates,
     present_node_figures,
 };

@@ -3,9 +3,9 @@
 //! A [`Scenario`] describes a cluster, its network and its workload in a readable file. A [`Lab`] runs it in virtual
 //! time and takes [`Command`]s: requests to the store, faults, and changes of settings. A [`timeline::Timeline`] seeks
 //! to any time in a run, and a link reproduces the run elsewhere. Observers of the journal answer questions about the
-//! run: what each node holds ([`frame`]), which messages were sent ([`messages`]), why an operation ended as it did
-//! ([`why`]), how versions relate ([`versions`]), whether the histories are linearizable ([`verdict`]), and how
-//! stale the reads are ([`staleness`]).
+//! run: what each node holds ([`frame`]), which messages were sent ([`views::messages`]), why an operation ended as
+//! it did ([`panels::why`]), how versions relate ([`views::versions`]), whether the histories are linearizable
+//! ([`verdict`]), and how stale the reads are ([`views::staleness`]).
 //!
 //! A run depends only on its scenario, its seed and its commands. The crate reads no clock, entropy, file or network,
 //! starts no thread, and draws no pictures. Its results are plain data and sentences ([`format`](mod@format)). An invalid scenario,
@@ -45,7 +45,7 @@ pub mod guarantees;
 mod lab;
 pub mod model_checking;
 mod observers;
-mod panels;
+pub mod panels;
 pub mod plot;
 pub mod present;
 mod run;
@@ -55,14 +55,13 @@ pub mod story;
 pub mod timeline;
 pub mod twins;
 pub mod verdict;
-mod views;
+pub mod views;
 
 pub use analysis::fault_history;
 pub use format::Person;
 pub use frame::Focus;
 pub use lab::Lab;
 pub use observers::{Anomaly, Interest};
-pub use panels::*;
 pub use ringside_checker as checker;
 pub use ringside_sim::{
     ClientId, Contents, CoordinatorChoice, Digest, Endpoint, Entry, EntryKind, InFlight,
@@ -83,4 +82,3 @@ pub use scenario::{
     BUILT_IN, BuiltIn, Command, DirectedLink, Planned, Scenario, ScenarioError, UserRequest,
 };
 pub use story::pace;
-pub use views::*;

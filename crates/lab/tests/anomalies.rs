@@ -3,12 +3,10 @@
 use std::collections::BTreeSet;
 
 use ringside_lab::frame::{LogLine, OperationFrame, Tone};
-use ringside_lab::slo::{Standing, TargetStatus};
-use ringside_lab::staleness::Timescale;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
-use ringside_lab::{
-    Anomaly, BuiltIn, Command, Duration, Focus, Instant, Lab, NodeId, Operation, RequestId,
-};
+use ringside_lab::{Anomaly, BuiltIn, Command, Focus, Lab};
+use ringside_staleness::slo::{Standing, TargetStatus, Timescale};
+use ringside_store::{Duration, Instant, NodeId, Operation, RequestId};
 
 fn open(name: &str) -> Timeline {
     let scenario = BuiltIn::find(name).expect("it is built in").scenario().expect("it can be read");

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{Companion, TwinSetting, UnpairedCounts};
-use ringside_lab::{BuiltIn, Command, Instant, Lab, Operation, RequestId, Scenario};
+use ringside_lab::{BuiltIn, Command, Lab, Scenario};
 use ringside_sim::EntryKind;
+use ringside_store::{Instant, Operation, RequestId};
 
 fn scenario() -> Scenario {
     let mut scenario = BuiltIn::find("healthy").expect("built in").scenario().expect("a scenario");

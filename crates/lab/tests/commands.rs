@@ -1,7 +1,8 @@
 //! Commands: their form in files, their refusals, and their lines in the log.
 
 use ringside_lab::frame::log;
-use ringside_lab::{BUILT_IN, Command, Instant, Lab, NodeId, Scenario};
+use ringside_lab::{BUILT_IN, Command, Lab, Scenario};
+use ringside_store::{Instant, NodeId};
 use serde_json::{Value, json};
 
 /// Returns every command in the form of files, in an order in which all of them are possible.
@@ -259,7 +260,7 @@ fn a_schedule_can_name_a_node_once_it_joins() {
 #[test]
 fn a_node_that_joined_can_be_named_afterwards_and_in_a_link() {
     let mut lab = quiet();
-    let mut settings = ringside_lab::Settings::default();
+    let mut settings = ringside_store::Settings::default();
     settings.gossip.on = true;
     assert!(lab.command(Command::Pause(NodeId(5))).is_err());
     lab.command(Command::Settings(Box::new(settings))).expect("possible");

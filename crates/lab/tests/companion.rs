@@ -6,11 +6,9 @@ use proptest::prelude::*;
 use ringside_lab::export::{RecordFormat, RunExport, csv};
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{Companion, Difference, TwinSetting};
-use ringside_lab::{
-    BuiltIn, Command, Digest, Duration, Instant, Lab, NodeId, Planned, RequestId, Scenario,
-};
-use ringside_sim::{EntryKind, Outcome};
-use ringside_store::Response;
+use ringside_lab::{BuiltIn, Command, Lab, Planned, Scenario};
+use ringside_sim::{Digest, EntryKind, Outcome};
+use ringside_store::{Duration, Instant, NodeId, RequestId, Response};
 use ringside_test_size::size;
 
 /// An action of the user in the app.

@@ -1,7 +1,8 @@
 //! The good thing happens: writes succeed and repairs finish, also where a dial or a second fault is in the way.
 
-use ringside_lab::ring::ranges::lagging_copy_counts;
-use ringside_lab::{Command, Duration, Focus, Instant, Lab, NodeId, Scenario};
+use ringside_lab::views::ring::ranges::lagging_copy_counts;
+use ringside_lab::{Command, Focus, Lab, Scenario};
+use ringside_store::{Duration, Instant, NodeId};
 use serde_json::{Value, json};
 
 /// Opens a scenario with commands at given seconds. With five nodes, the walk from the key `x` is A B C D E.

@@ -3,18 +3,16 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use ringside_lab::merkle;
-use ringside_lab::merkle::current_merkle_trees;
-use ringside_lab::merkle::exchanges;
-use ringside_lab::merkle::{ExchangeEnding, ExchangeFrame, Fate, TreeNode, TreesFrame};
 use ringside_lab::timeline::{Landmark, SearchForward, Timeline};
-use ringside_lab::{
-    BuiltIn, Command, Duration, Instant, Lab, MessageKind, NodeId, RequestId, Scenario,
+use ringside_lab::views::merkle::{
+    self, ExchangeEnding, ExchangeFrame, Fate, TreeNode, TreesFrame, current_merkle_trees,
+    exchanges,
 };
-use ringside_sim::{Entry, EntryKind, Loss};
+use ringside_lab::{BuiltIn, Command, Lab, Scenario};
+use ringside_sim::{Entry, EntryKind, Loss, MessageKind};
 use ringside_store::merkle::Tree;
 use ringside_store::version::Siblings;
-use ringside_store::{Event, Key, Range};
+use ringside_store::{Duration, Event, Instant, Key, NodeId, Range, RequestId};
 
 /// Lists the pairs of nodes of a cluster of five nodes, each once.
 fn pairs() -> impl Iterator<Item = [NodeId; 2]> {

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use ringside_lab::panels::why::{self, Explanation};
 use ringside_lab::scenario::LatencyModel;
-use ringside_lab::why::Explanation;
-use ringside_lab::{
-    BUILT_IN, BuiltIn, Command, Duration, EntryKind, Instant, Lab, NodeId, RequestId, why,
-};
+use ringside_lab::{BUILT_IN, BuiltIn, Command, Lab};
+use ringside_sim::EntryKind;
+use ringside_store::{Duration, Instant, NodeId, RequestId};
 
 /// Opens three nodes that replicate every key, with R = W = 1 and delays of 10 ms.
 fn open() -> Lab {
@@ -17,7 +17,7 @@ fn open() -> Lab {
     scenario.network.latency = LatencyModel::Constant(Duration::from_ms(10));
     scenario.network.client_latency = LatencyModel::Constant(Duration::from_ms(1));
     scenario.workload.on = false;
-    scenario.store.read_repair = ringside_lab::settings::ReadRepair::Off;
+    scenario.store.read_repair = ringside_store::settings::ReadRepair::Off;
     Lab::open(scenario).expect("it can be opened")
 }
 

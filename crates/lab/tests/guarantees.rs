@@ -2,15 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use ringside_lab::guarantees;
-use ringside_lab::guarantees::guarantee_under;
-use ringside_lab::guarantees::{Cause, Exception, Hazard, ReadGuarantee, Strength};
-use ringside_lab::{
-    BuiltIn, Command, Duration, Focus, Instant, Lab, Level, NodeId, Operation, Placement, Regions,
-    RequestId, Scenario,
+use ringside_lab::guarantees::{
+    self, Cause, Exception, Hazard, ReadGuarantee, Strength, guarantee_under,
 };
-use ringside_sim::EntryKind;
-use ringside_store::Levels;
+use ringside_lab::{BuiltIn, Command, Focus, Lab, Scenario};
+use ringside_sim::{EntryKind, Regions};
+use ringside_store::{Duration, Instant, Level, Levels, NodeId, Operation, Placement, RequestId};
 
 /// A run that is followed event by event, with the guarantee at the beginning of every read.
 struct Followed {
@@ -34,7 +31,7 @@ impl Followed {
     /// Executes a command, which may be refused.
     fn command(&mut self, command: Command) {
         let expected = match command {
-            Command::Quorum { n, r, w } => ringside_lab::Quorum::new(n, r, w)
+            Command::Quorum { n, r, w } => ringside_store::Quorum::new(n, r, w)
                 .ok()
                 .map(|quorum| guarantee_under(&self.lab, quorum, Levels::default())),
             _ => None,
@@ -423,7 +420,7 @@ fn a_read_of_all_replicas_misses_neither_side_of_a_partition() {
         lab.advance_to(lab.now() + Duration::from_secs(1));
     }
     let strength = |r, w| {
-        guarantee_under(&lab, ringside_lab::Quorum::new(3, r, w).unwrap(), Levels::default())
+        guarantee_under(&lab, ringside_store::Quorum::new(3, r, w).unwrap(), Levels::default())
             .strength()
     };
     assert_eq!([strength(3, 1), strength(2, 2)], [Strength::Kept, Strength::Broken]);

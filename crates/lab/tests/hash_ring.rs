@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
-use ringside_lab::ring::ranges;
-use ringside_lab::ring::ranges::{Agreement, HashRingData, hash_ring_data, last_member_change};
-use ringside_lab::settings::Order;
-use ringside_lab::{BuiltIn, Command, Duration, Focus, Instant, Lab, NodeId};
+use ringside_lab::views::ring::ranges::{self, HashRingData, hash_ring_data, last_member_change};
+use ringside_lab::{BuiltIn, Command, Focus, Lab};
 use ringside_sim::{Entry, EntryKind};
+use ringside_staleness::oracle::Agreement;
+use ringside_store::settings::Order;
 use ringside_store::version::{Dot, Siblings, Version};
-use ringside_store::{Event, Key};
+use ringside_store::{Duration, Event, Instant, Key, NodeId};
 
 fn open(name: &str, seed: u64) -> Lab {
     let mut scenario =

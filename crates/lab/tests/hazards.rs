@@ -5,8 +5,9 @@ use ringside_lab::guarantees::{
     Coverage, Invariant, InvariantStatus, Violation, audit, invariants, why_key_lacks,
 };
 use ringside_lab::scenario::{read_json, set};
-use ringside_lab::settings::{Order, ReadRepair, Settings};
-use ringside_lab::{Command, Duration, Lab, NodeId, Scenario};
+use ringside_lab::{Command, Lab, Scenario};
+use ringside_store::settings::{Order, ReadRepair};
+use ringside_store::{Duration, NodeId, Settings};
 use serde_json::json;
 
 const A: NodeId = NodeId(0);

@@ -1,8 +1,9 @@
 //! One person who writes through several nodes: what her clients know, and how the key ends up.
 
-use ringside_lab::frame::client_reads;
-use ringside_lab::frame::{ClientReads, VersionFrame};
-use ringside_lab::{BuiltIn, ClientId, Command, Duration, Focus, Lab, NodeId};
+use ringside_lab::frame::{ClientReads, VersionFrame, client_reads};
+use ringside_lab::{BuiltIn, Command, Focus, Lab};
+use ringside_sim::ClientId;
+use ringside_store::{Duration, NodeId};
 
 const KEY: &str = "colour";
 

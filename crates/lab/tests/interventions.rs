@@ -3,11 +3,11 @@
 
 use proptest::prelude::*;
 use ringside_lab::frame::log;
+use ringside_lab::panels::why::explain;
 use ringside_lab::timeline::Timeline;
-use ringside_lab::why::explain;
-use ringside_lab::{
-    BUILT_IN, Command, Duration, Endpoint, Focus, InFlight, Instant, Lab, NodeId, Planned, Scenario,
-};
+use ringside_lab::{BUILT_IN, Command, Focus, Lab, Planned, Scenario};
+use ringside_sim::{Endpoint, InFlight};
+use ringside_store::{Duration, Instant, NodeId};
 use serde_json::json;
 
 fn quiet() -> Lab {

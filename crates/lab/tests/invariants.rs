@@ -2,13 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use ringside_lab::guarantees::invariants;
-use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus, Outcome, Violation, audit};
-use ringside_lab::settings::Order;
+use ringside_lab::guarantees::{
+    Finding, Invariant, InvariantStatus, Outcome, Violation, audit, invariants,
+};
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
 use ringside_lab::verdict::Verdict;
-use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, NodeId, Quorum, Scenario, Settings};
+use ringside_lab::{BuiltIn, Command, Lab, Scenario};
 use ringside_sim::EntryKind;
+use ringside_store::settings::Order;
+use ringside_store::{Duration, Instant, NodeId, Quorum, Settings};
 
 fn scenario(name: &str) -> Scenario {
     BuiltIn::find(name).expect("it is built in").scenario().expect("it can be read")

@@ -1,7 +1,8 @@
 //! A run that is saved as a link is restored completely, including its position.
 
 use ringside_lab::timeline::Timeline;
-use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, LinkError, NodeId};
+use ringside_lab::{BuiltIn, Command, Lab, LinkError};
+use ringside_store::{Duration, Instant, NodeId};
 
 fn open() -> Timeline {
     let built_in = BuiltIn::find("healthy").expect("it is built in");

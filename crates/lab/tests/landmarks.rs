@@ -1,10 +1,11 @@
 //! Stepping by messages of an operation and by operations, compared with the whole journal.
 
 use proptest::prelude::*;
+use ringside_lab::panels::why::explain;
 use ringside_lab::timeline::{Landmark, SearchBack, SearchForward, Timeline};
-use ringside_lab::why::explain;
-use ringside_lab::{BuiltIn, Duration, Instant, Lab, MessageKind, RequestId};
-use ringside_sim::EntryKind;
+use ringside_lab::{BuiltIn, Lab};
+use ringside_sim::{EntryKind, MessageKind};
+use ringside_store::{Duration, Instant, RequestId};
 
 fn open(seed: u64) -> Lab {
     let built_in = BuiltIn::find("healthy").expect("it is built in");

@@ -3,11 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_lab::settings::Order;
-use ringside_lab::staleness::Measured;
 use ringside_lab::timeline::{Mark, MarkKind};
-use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, NodeId, RequestId, Scenario};
-use ringside_store::Key;
+use ringside_lab::{BuiltIn, Command, Lab, Scenario};
+use ringside_staleness::Measured;
+use ringside_store::settings::Order;
+use ringside_store::{Duration, Instant, Key, NodeId, RequestId};
 
 /// Checks the laws on a run that is not quiescent yet. `keys` has the key of each operation.
 pub(crate) fn check(lab: &Lab, marks: &[Mark], keys: &BTreeMap<RequestId, String>, context: &str) {

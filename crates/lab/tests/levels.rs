@@ -1,21 +1,16 @@
 //! Data centres, racks and consistency levels in scenarios, links, commands, frames and guarantees.
 
-use ringside_lab::frame::log;
-use ringside_lab::frame::{Frame, Vote};
-use ringside_lab::guarantees;
-use ringside_lab::guarantees::centres_guarantee;
-use ringside_lab::guarantees::invariants;
+use ringside_lab::frame::{Frame, Vote, log};
 use ringside_lab::guarantees::{
-    Strength, {FailureScope, Tolerance},
+    self, FailureScope, Strength, Tolerance, centres_guarantee, invariants,
 };
 use ringside_lab::scenario::{read_json, set};
-use ringside_lab::staleness::model_parameters;
 use ringside_lab::twins::TwinSetting;
-use ringside_lab::{
-    BuiltIn, Command, Duration, Focus, Instant, Lab, Level, Levels, NodeId, Quorum, Scenario, pbs,
-};
+use ringside_lab::views::staleness::model_parameters;
+use ringside_lab::{BuiltIn, Command, Focus, Lab, Scenario};
 use ringside_sim::EntryKind;
-use ringside_store::Placement;
+use ringside_staleness::pbs;
+use ringside_store::{Duration, Instant, Level, Levels, NodeId, Placement, Quorum};
 use serde_json::json;
 
 /// Reads the scenario of two data centres with three replicas each, without its commands and with some fields changed.
@@ -122,7 +117,7 @@ fn a_frame_has_the_data_centres_and_the_levels_in_force() {
 fn regions_stay_the_data_centres() {
     let mut lab = open(&[]);
     let regions = |count| {
-        Command::Regions(Some(ringside_lab::Regions { count, apart: Duration::from_ms(5) }))
+        Command::Regions(Some(ringside_sim::Regions { count, apart: Duration::from_ms(5) }))
     };
     let refusal = lab.command(regions(3)).expect_err("three").to_string();
     assert!(refusal.contains("there are 2 data centres"), "{refusal}");
@@ -340,9 +335,9 @@ fn a_read_that_asks_one_replica_stays_in_its_centre_and_so_does_its_prediction()
     ]);
     lab.advance_to(lab.now() + Duration::from_secs(3));
     let apart_ms = lab.scenario().regions().expect("centres").apart.as_ms();
-    let latencies = ringside_lab::staleness::phase_latencies(&lab).last().expect("a phase");
+    let latencies = ringside_lab::views::staleness::phase_latencies(&lab).last().expect("a phase");
     assert!(
-        latencies.quantile_ms(ringside_lab::staleness::OperationKind::Read, 0.99).expect("reads")
+        latencies.quantile_ms(ringside_staleness::OperationKind::Read, 0.99).expect("reads")
             < 2.0 * apart_ms
     );
     let mut prediction =

@@ -5,11 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
 use ringside_lab::scenario::{Clock, LatencyModel, Skew};
-use ringside_lab::settings::{Order, ReadRepair};
-use ringside_lab::versions;
-use ringside_lab::versions::unseen;
-use ringside_lab::versions::{Lineage, WriteOutcome};
-use ringside_lab::{BuiltIn, ClientId, Command, Dot, Duration, Focus, Instant, Lab, NodeId};
+use ringside_lab::views::versions::{self, Lineage, WriteOutcome, unseen};
+use ringside_lab::{BuiltIn, Command, Focus, Lab};
+use ringside_sim::ClientId;
+use ringside_store::settings::{Order, ReadRepair};
+use ringside_store::version::Dot;
+use ringside_store::{Duration, Instant, NodeId};
 
 const KEY: &str = "cart";
 const A: NodeId = NodeId(0);
@@ -222,7 +223,7 @@ fn hints_are_listed_among_the_holders() {
     let mut lab = open(Order::Dotted);
     let mut settings = lab.cluster().settings().clone();
     settings.hints.on = true;
-    settings.hints.holder = ringside_lab::settings::Holder::Coordinator;
+    settings.hints.holder = ringside_store::settings::Holder::Coordinator;
     lab.command(Command::Settings(Box::new(settings))).expect("possible");
     lab.command(Command::Isolate(C)).expect("possible");
     put(&mut lab, "kept", A);

@@ -4,8 +4,9 @@
 //! at each phase of that change. The tests then look at the disks, and read through every node.
 
 use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus, invariants, read_guarantee};
-use ringside_lab::{Command, DirectedLink, Duration, EntryKind, Lab, NodeId, Scenario};
-use ringside_store::Event;
+use ringside_lab::{Command, DirectedLink, Lab, Scenario};
+use ringside_sim::EntryKind;
+use ringside_store::{Duration, Event, NodeId};
 use serde_json::json;
 
 const KEY: &str = "x";

@@ -1,10 +1,10 @@
 //! Sequences of messages, compared with what the simulator carries.
 
-use ringside_lab::messages::{Page, PagePosition, related_operations};
 use ringside_lab::timeline::Timeline;
-use ringside_lab::{
-    Anomaly, BuiltIn, Contents, EntryKind, Focus, Instant, Lab, MessageKind, Operation, RequestId,
-};
+use ringside_lab::views::messages::{Page, PagePosition, related_operations};
+use ringside_lab::{Anomaly, BuiltIn, Focus, Lab};
+use ringside_sim::{Contents, EntryKind, MessageKind};
+use ringside_store::{Instant, Operation, RequestId};
 
 fn open(name: &str) -> Timeline {
     let scenario = BuiltIn::find(name).expect("it is built in").scenario().expect("it is right");

@@ -3,11 +3,12 @@
 use proptest::prelude::*;
 use ringside_lab::answers::{Answer, Recorder};
 use ringside_lab::frame::{Frame, OperationFrame};
-use ringside_lab::messages::related_operations;
-use ringside_lab::ring::{Narration, ring_frame};
+use ringside_lab::panels::why::explain;
 use ringside_lab::timeline::Timeline;
-use ringside_lab::why::explain;
-use ringside_lab::{Anomaly, Focus, Instant, Lab, RequestId, Scenario};
+use ringside_lab::views::messages::related_operations;
+use ringside_lab::views::ring::{Narration, ring_frame};
+use ringside_lab::{Anomaly, Focus, Lab, Scenario};
+use ringside_store::{Instant, RequestId};
 use serde_json::{Value as Json, json};
 
 /// One person's write in a round.

@@ -2,14 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use ringside_lab::Person;
-use ringside_lab::guarantees::invariants_of_all_keys;
-use ringside_lab::guarantees::{Finding, Invariant};
+use ringside_lab::guarantees::{Finding, Invariant, invariants_of_all_keys};
 use ringside_lab::model_checking::{
-    Faults, Inquiry, Limits, ModelCheckResult, ModelSetup, OutcomeSearch, Question, Script,
-    SearchProgress,
+    Inquiry, ModelCheckResult, ModelSetup, OutcomeSearch, Question, Script, SearchProgress,
 };
-use ringside_lab::{BuiltIn, Lab, Scenario};
+use ringside_lab::{BuiltIn, Lab, Person, Scenario};
+use ringside_model_checker::{Faults, Limits};
 use ringside_test_size::size;
 
 const NONE: Faults = Faults { losses: 0, duplicates: 0, crashes: 0, wipes: 0, timeouts: 0 };
@@ -249,7 +247,7 @@ fn a_lost_write_is_found_when_no_coordinator_is_a_replica() {
     for w in 1..=2 {
         let mut lab = run([2, 1, w], &["store.versions.order=last_write_wins"]);
         let replicas = lab.cluster().preference_list(&ringside_store::Key::new("k"));
-        let outsiders = (0..).map(ringside_lab::NodeId).filter(|node| !replicas.contains(node));
+        let outsiders = (0..).map(ringside_store::NodeId).filter(|node| !replicas.contains(node));
         for (node, value) in outsiders.zip(["a", "b"]) {
             lab.command(ringside_lab::Command::Put {
                 key: "k".into(),
@@ -269,7 +267,8 @@ fn a_lost_write_is_found_when_no_coordinator_is_a_replica() {
 /// If both writes had the same timestamp in the search, the delete would win there, but lose in the replay.
 #[test]
 fn a_write_that_its_coordinator_only_keeps_as_a_hint_gets_its_own_timestamp() {
-    use ringside_lab::{Command, NodeId, Operation};
+    use ringside_lab::Command;
+    use ringside_store::{NodeId, Operation};
     let fields = [
         "cluster.nodes=2",
         "store.versions.order=last_write_wins",

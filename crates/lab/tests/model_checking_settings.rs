@@ -1,10 +1,12 @@
 //! Model checking uses what it was given: each setting either reaches the search, or the scope names it as left out.
 
 use ringside_lab::model_checking::{
-    Faults, Inquiry, Limits, ModelSetup, OutcomeSearch, Question, Script, SearchProgress,
+    Inquiry, ModelSetup, OutcomeSearch, Question, Script, SearchProgress,
 };
 use ringside_lab::scenario::set;
-use ringside_lab::{Instant, Lab, Person, Scenario};
+use ringside_lab::{Lab, Person, Scenario};
+use ringside_model_checker::{Faults, Limits};
+use ringside_store::Instant;
 use serde_json::{Value, json};
 
 const LAST_WRITE_WINS: (&str, &str) = ("store.versions.order", "last_write_wins");

@@ -2,12 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use ringside_lab::pbs::{Coordinator, Delay, Layout, Preset, ReadsTo};
 use ringside_lab::scenario::{read_json, set};
-use ringside_lab::staleness;
-use ringside_lab::staleness::ModelParameters;
-use ringside_lab::{BUILT_IN, Command, Instant, Lab, Scenario};
-use ringside_store::Key;
+use ringside_lab::views::staleness::{self, ModelParameters};
+use ringside_lab::{BUILT_IN, Command, Lab, Scenario};
+use ringside_staleness::pbs::{Coordinator, Delay, Layout, Preset, ReadsTo};
+use ringside_store::{Instant, Key};
 use serde_json::Value;
 
 /// Returns a scenario that meets the assumptions of WARS.

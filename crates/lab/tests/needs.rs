@@ -1,11 +1,11 @@
 //! Settings that need another setting: alone they change nothing, and the suggested fix gives them their effect.
 
-use ringside_lab::guarantees::centres_guarantee;
-use ringside_lab::guarantees::{DependentSetting, UnmetDependency, unmet_dependencies};
-use ringside_lab::{
-    BuiltIn, Command, Duration, Instant, Lab, Level, NodeId, Quorum, Scenario, Settings,
+use ringside_lab::guarantees::{
+    DependentSetting, UnmetDependency, centres_guarantee, unmet_dependencies,
 };
+use ringside_lab::{BuiltIn, Command, Lab, Scenario};
 use ringside_sim::EntryKind;
+use ringside_store::{Duration, Instant, Level, NodeId, Quorum, Settings};
 
 /// A cluster with load in which C and E crash after three seconds.
 fn lab(store: &str, (n, r, w): (u16, u16, u16)) -> Lab {

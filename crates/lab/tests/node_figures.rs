@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_lab::slo::RunbookEntry;
-use ringside_lab::staleness::runbook::Runbook;
-use ringside_lab::staleness::{NodeFigures, NodeTotals, node_figures, present_node_figures};
-use ringside_lab::{Duration, Instant, Lab, NodeId};
+use ringside_lab::Lab;
+use ringside_lab::views::staleness::runbook::Runbook;
+use ringside_lab::views::staleness::{NodeFigures, NodeTotals, node_figures, present_node_figures};
 use ringside_sim::{Endpoint, Entry, EntryKind, MessageId, MessageKind};
-use ringside_store::{Event, Key, Operation, RequestId};
+use ringside_staleness::slo::RunbookEntry;
+use ringside_store::{Duration, Event, Instant, Key, NodeId, Operation, RequestId};
 use serde_json::json;
 
 use crate::convergence::open;

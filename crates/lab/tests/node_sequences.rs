@@ -1,7 +1,8 @@
 //! Every short sequence of faults and changes of membership on one node: a command is refused, or ends where it says.
 
 use ringside_lab::faults::Fault;
-use ringside_lab::{Command, Duration, Lab, NodeId, Scenario, Status};
+use ringside_lab::{Command, Lab, Scenario};
+use ringside_store::{Duration, NodeId, Status};
 use ringside_test_size::large_size;
 use serde_json::json;
 

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_lab::pace::{Follower, FollowerCue, SelectionMode, TimeConverter};
 use ringside_lab::timeline::{MarkKind, Timeline};
-use ringside_lab::{
-    BuiltIn, Command, Duration, InFlight, Instant, Lab, MessageId, RequestId, Scenario,
-};
+use ringside_lab::{BuiltIn, Command, Lab, Scenario};
+use ringside_sim::{InFlight, MessageId};
+use ringside_store::{Duration, Instant, RequestId};
 
 /// The real time between two questions to the follower, in milliseconds.
 const TICK_MS: f64 = 50.0;

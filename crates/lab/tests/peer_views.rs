@@ -1,11 +1,10 @@
 //! Membership views and phi traces, compared with a naive look at every pair of nodes after every step.
 
 use proptest::prelude::*;
-use ringside_lab::gossip;
-use ringside_lab::gossip::PhiTrace;
-use ringside_lab::gossip::{PeerView, PeerViewError};
 use ringside_lab::timeline::Timeline;
-use ringside_lab::{BuiltIn, Command, Detection, Duration, Instant, Lab, NodeId, Scenario, Status};
+use ringside_lab::views::gossip::{self, PeerView, PeerViewError, PhiTrace};
+use ringside_lab::{BuiltIn, Command, Lab, Scenario};
+use ringside_store::{Detection, Duration, Instant, NodeId, Status};
 
 fn scenario(seed: u64) -> Scenario {
     let built_in = BuiltIn::find("failure-detector").expect("it is built in");

@@ -1,7 +1,8 @@
 //! Faster repair clears the backlog sooner, and requests pay for it.
 
-use ringside_lab::staleness::present_node_figures;
-use ringside_lab::{Duration, Instant, Lab};
+use ringside_lab::Lab;
+use ringside_lab::views::staleness::present_node_figures;
+use ringside_store::{Duration, Instant};
 use serde_json::{Value, json};
 
 use crate::convergence::open;

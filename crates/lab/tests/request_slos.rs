@@ -1,8 +1,9 @@
 //! The SLOs for failed requests and for read latency.
 
-use ringside_lab::slo::Severity::{self, Fine, Page, Warning};
-use ringside_lab::staleness::Timescale;
-use ringside_lab::{Duration, Instant, Lab, Scenario};
+use ringside_lab::{Lab, Scenario};
+use ringside_staleness::slo::Severity::{Fine, Page, Warning};
+use ringside_staleness::slo::{Severity, Timescale};
+use ringside_store::{Duration, Instant};
 use serde_json::{Value, json};
 
 use crate::convergence::open;

@@ -1,12 +1,13 @@
 //! The main view: the opening, the replicas of the W and R quorums, and the operations on the timeline.
 
 use ringside_lab::pace::TimeConverter;
-use ringside_lab::ring;
-use ringside_lab::ring::{HolderFrame, Narration, RingFrame};
 use ringside_lab::scenario::Workload;
 use ringside_lab::story::opening::{self, Opening, OpeningCue};
 use ringside_lab::timeline::Timeline;
-use ringside_lab::{Anomaly, BuiltIn, Command, EntryKind, Focus, Instant, Lab, Operation};
+use ringside_lab::views::ring::{self, HolderFrame, Narration, RingFrame};
+use ringside_lab::{Anomaly, BuiltIn, Command, Focus, Lab};
+use ringside_sim::EntryKind;
+use ringside_store::{Instant, Operation};
 
 fn opened() -> Lab {
     let mut lab = Lab::open(opening::scenario()).expect("it can be opened");

@@ -1,11 +1,9 @@
 //! Runs: frames of operations, and links that repeat a run.
 
 use proptest::prelude::*;
-use ringside_lab::frame::log;
-use ringside_lab::frame::{OperationFrame, Vote};
-use ringside_lab::{
-    BUILT_IN, BuiltIn, Command, CommandError, Focus, Instant, Lab, NodeId, Scenario,
-};
+use ringside_lab::frame::{OperationFrame, Vote, log};
+use ringside_lab::{BUILT_IN, BuiltIn, Command, CommandError, Focus, Lab, Scenario};
+use ringside_store::{Instant, NodeId};
 
 /// Opens the healthy cluster without load, so that the user is its only client.
 fn quiet() -> Lab {
@@ -262,7 +260,7 @@ proptest! {
     fn a_link_repeats_the_same_run(actions in actions(), constant: bool) {
         let mut scenario: Scenario = BUILT_IN[1].scenario().expect("built in");
         if constant {
-            let delay = ringside_lab::Duration::from_ms(10);
+            let delay = ringside_store::Duration::from_ms(10);
             scenario.network.latency = ringside_lab::scenario::LatencyModel::Constant(delay);
         }
         let mut lab = Lab::open(scenario).expect("possible");

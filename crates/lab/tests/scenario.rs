@@ -3,15 +3,14 @@
 
 use proptest::prelude::*;
 use ringside_lab::frame::log;
-use ringside_lab::pbs::Preset;
 use ringside_lab::scenario::{Legs, read_json, set};
-use ringside_lab::slo::{Slo, Timescale};
-use ringside_lab::{
-    BUILT_IN, BuiltIn, Command, CoordinatorChoice, Duration, Focus, Instant, Lab, LinkError,
-    NodeId, Regions, Scenario, Settings,
-};
+use ringside_lab::{BUILT_IN, BuiltIn, Command, Focus, Lab, LinkError, Scenario};
 use ringside_random::Latency;
+use ringside_sim::{CoordinatorChoice, Regions};
+use ringside_staleness::pbs::Preset;
+use ringside_staleness::slo::{Slo, Timescale};
 use ringside_store::settings::ReadRepair;
+use ringside_store::{Duration, Instant, NodeId, Settings};
 use serde_json::{Value, json};
 
 fn healthy() -> Value {

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use ringside_lab::export::Shiviz;
-use ringside_lab::{BuiltIn, Duration, Instant, Lab};
+use ringside_lab::{BuiltIn, Lab};
+use ringside_store::{Duration, Instant};
 use serde_json::Value;
 
 /// One event of the log, as the parser reads it.

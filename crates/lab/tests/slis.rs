@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use ringside_lab::settings::Order;
-use ringside_lab::{BuiltIn, Command, Duration, Entry, Instant, Lab, NodeId, RequestId, Scenario};
-use ringside_sim::{ClientId, EntryKind, Outcome};
+use ringside_lab::{BuiltIn, Command, Lab, Scenario};
+use ringside_sim::{ClientId, Entry, EntryKind, Outcome};
+use ringside_store::settings::Order;
 use ringside_store::version::{Siblings, Version};
-use ringside_store::{Key, Response};
+use ringside_store::{Duration, Instant, Key, NodeId, RequestId, Response};
 
 /// An acknowledged write.
 #[derive(Clone, Debug)]
@@ -352,8 +352,8 @@ fn metrics_do_not_depend_on_time_slices() {
             }
         }
         let slo_statuses = [
-            ringside_lab::staleness::Timescale::Full,
-            ringside_lab::staleness::Timescale::Compressed,
+            ringside_staleness::slo::Timescale::Full,
+            ringside_staleness::slo::Timescale::Compressed,
         ]
         .map(|timescale| lab.slo_status(timescale));
         (lab.measured(), lab.series(), slo_statuses, lab.curve(), lab.phases().to_vec())

@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use ringside_lab::pace::Attention;
-use ringside_lab::pace::pace;
+use ringside_lab::pace::{Attention, pace};
 use ringside_lab::story::{Story, TimedStory, Trigger, View};
-use ringside_lab::{BuiltIn, Command, InFlight, Instant, Lab, MessageId, Scenario};
+use ringside_lab::{BuiltIn, Command, Lab, Scenario};
+use ringside_sim::{InFlight, MessageId};
+use ringside_store::Instant;
 
 /// A built-in scenario with its story.
 fn scenario(name: &str) -> Scenario {

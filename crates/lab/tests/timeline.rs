@@ -2,7 +2,8 @@
 
 use proptest::prelude::*;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
-use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, NodeId, Scenario};
+use ringside_lab::{BuiltIn, Command, Lab, Scenario};
+use ringside_store::{Duration, Instant, NodeId};
 
 /// An action of the user at the scrubber.
 #[derive(Clone, Debug)]

@@ -23,9 +23,9 @@ use std::path::{Path, PathBuf};
 
 use ringside_lab::frame::log;
 use ringside_lab::scenario::set;
-use ringside_lab::{Duration, Endpoint, Entry, Instant, Lab, MessageKind, RequestId, Scenario};
-use ringside_sim::EntryKind;
-use ringside_store::Event;
+use ringside_lab::{Lab, Scenario};
+use ringside_sim::{Endpoint, Entry, EntryKind, MessageKind};
+use ringside_store::{Duration, Event, Instant, RequestId};
 use serde_json::{Value, json};
 
 const DASHES: &str = "----";

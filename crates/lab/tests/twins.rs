@@ -1,7 +1,8 @@
 //! Two runs side by side: equal without a difference, and different only by the changed setting.
 
 use ringside_lab::twins::Twins;
-use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab};
+use ringside_lab::{BuiltIn, Command, Lab};
+use ringside_store::{Duration, Instant};
 
 fn lab() -> Lab {
     let mut scenario =

@@ -4,19 +4,16 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use ringside_lab::checker::register;
-use ringside_lab::checker::register::{Contradiction, SearchLimits};
-use ringside_lab::checker::{Call, Completion, Datum, History, RecordedHistory, read};
+use ringside_checker::register::{self, Contradiction, SearchLimits};
+use ringside_checker::{Call, Completion, Datum, History, RecordedHistory, read};
 use ringside_lab::export::Transcript;
 use ringside_lab::scenario::LatencyModel;
-use ringside_lab::settings::{Ask, Order, ReadRepair};
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::verdict::Verdict;
-use ringside_lab::{
-    BuiltIn, ClientId, Command, CoordinatorChoice, Duration, Entry, Instant, Lab, NodeId,
-    Operation, Person, RequestId, Scenario,
-};
-use ringside_sim::EntryKind;
+use ringside_lab::{BuiltIn, Command, Lab, Person, Scenario};
+use ringside_sim::{ClientId, CoordinatorChoice, Entry, EntryKind};
+use ringside_store::settings::{Ask, Order, ReadRepair};
+use ringside_store::{Duration, Instant, NodeId, Operation, RequestId};
 use ringside_test_size::size;
 
 use crate::naive_sessions::{

@@ -1,13 +1,13 @@
 //! Frames of operations: the request and the vote of each replica, and the hints and repairs.
 
-use ringside_lab::frame::log;
-use ringside_lab::frame::{HintStage, OperationDeadline, OperationFrame, ReplicaRequest, Vote};
-use ringside_lab::scenario::LatencyModel;
-use ringside_lab::settings::{Holder, ReadRepair};
-use ringside_lab::{
-    BuiltIn, ClientId, Command, Duration, Endpoint, Focus, Instant, Lab, NodeId, RequestId,
-    Settings,
+use ringside_lab::frame::{
+    HintStage, OperationDeadline, OperationFrame, ReplicaRequest, Vote, log,
 };
+use ringside_lab::scenario::LatencyModel;
+use ringside_lab::{BuiltIn, Command, Focus, Lab};
+use ringside_sim::{ClientId, Endpoint};
+use ringside_store::settings::{Holder, ReadRepair};
+use ringside_store::{Duration, Instant, NodeId, RequestId, Settings};
 
 const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);

@@ -1,12 +1,14 @@
 //! The advisor against the numbers of the PBS paper, and against a run of one of its rows.
 
-use ringside_lab::pbs::{Delay, Legs, Preset, ReadsTo};
-use ringside_lab::staleness::model_parameters;
-use ringside_lab::{CoordinatorChoice, Duration, Instant, Lab};
+use ringside_lab::Lab;
+use ringside_lab::views::staleness::model_parameters;
 use ringside_planning::advisor::{
     Advice, AdviceRow, Advisor, AdvisorSlo, Band, Deployment, Failure,
 };
 use ringside_planning::latencies::{self, Options, Setup};
+use ringside_sim::CoordinatorChoice;
+use ringside_staleness::pbs::{Delay, Legs, Preset, ReadsTo};
+use ringside_store::{Duration, Instant};
 
 const TRIALS: u32 = 200_000;
 

@@ -2,15 +2,17 @@
 
 use ringside_lab::present::scenario_under_traffic;
 use ringside_lab::scenario::{Distribution, LatencyModel, Shape};
-use ringside_lab::settings::Ask;
 use ringside_lab::story::opening;
-use ringside_lab::{Command, Duration, EntryKind, Instant, Lab, Placement, Scenario};
+use ringside_lab::{Command, Lab, Scenario};
 use ringside_planning::compare::Situation::{Healthy, Node, Partition, Zone};
 use ringside_planning::compare::{
     Answer, Cell, Harm, Measurement, Place, QuorumChoice, Situation, Survival, Table, Verdict,
 };
 use ringside_planning::latencies::network::with_median_and_p99;
 use ringside_planning::report::choices_report;
+use ringside_sim::EntryKind;
+use ringside_store::settings::Ask;
+use ringside_store::{Duration, Instant, Placement};
 
 /// Returns the settings of a first visit, with another shape.
 pub(crate) fn cluster(nodes: u16, centres: u16, zones: u16) -> Scenario {

@@ -4,14 +4,13 @@
 use std::collections::BTreeMap;
 
 use ringside_lab::scenario::{Distribution, Event};
-use ringside_lab::settings::{Ask, ReadRepair};
-use ringside_lab::staleness::Sample;
-use ringside_lab::{
-    Anomaly, Command, CoordinatorChoice, Duration, EntryKind, Instant, Interest, Lab, Levels,
-    NodeId, Operation, Placement, Quorum, Scenario,
-};
+use ringside_lab::views::staleness::Sample;
+use ringside_lab::{Anomaly, Command, Interest, Lab, Scenario};
 use ringside_planning::compare::QuorumChoice;
+use ringside_sim::{CoordinatorChoice, EntryKind};
 use ringside_staleness::Finding;
+use ringside_store::settings::{Ask, ReadRepair};
+use ringside_store::{Duration, Instant, Levels, NodeId, Operation, Placement, Quorum};
 use ringside_test_size::large_size;
 
 use crate::compare::{cluster, measure, with_quick_network};

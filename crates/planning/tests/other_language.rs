@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use ringside_lab::frame::log;
-use ringside_lab::guarantees::InvariantStatus;
-use ringside_lab::guarantees::invariants_of_all_keys;
+use ringside_lab::guarantees::{InvariantStatus, invariants_of_all_keys};
+use ringside_lab::panels::why::explain;
 use ringside_lab::twins::Twins;
-use ringside_lab::why::explain;
-use ringside_lab::{BUILT_IN, Command, Duration, Focus, Instant, Lab, NodeId, Planned, Scenario};
+use ringside_lab::{BUILT_IN, Command, Focus, Lab, Planned, Scenario};
 use ringside_language::{Language, choose, in_english};
 use ringside_planning::report::{ReportFormat, Subject, report};
+use ringside_store::{Duration, Instant, NodeId};
 
 /// The German translation of each English text.
 fn german() -> BTreeMap<String, String> {

@@ -1,8 +1,9 @@
 //! Reports: complete, the same every time, and safe whatever a run contains.
 
 use ringside_lab::twins::Twins;
-use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, Scenario};
+use ringside_lab::{BuiltIn, Command, Lab, Scenario};
 use ringside_planning::report::{ReportFormat, Subject, report};
+use ringside_store::{Duration, Instant};
 
 /// Texts that would be markup if they were not escaped.
 const HOSTILE: [&str; 7] = [

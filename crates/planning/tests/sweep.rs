@@ -3,10 +3,11 @@
 use std::sync::LazyLock;
 
 use proptest::prelude::*;
-use ringside_lab::{BuiltIn, Duration, Instant, Lab};
+use ringside_lab::{BuiltIn, Lab};
 use ringside_planning::sweep::{
     Axis, Field, FinishedRuns, PlanError, RowMode, Shard, Sweep, SweepPlan,
 };
+use ringside_store::{Duration, Instant};
 
 fn plan(vary: &[&str], seeds: u32) -> SweepPlan {
     let healthy = BuiltIn::find("healthy").expect("built in");

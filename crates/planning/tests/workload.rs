@@ -3,9 +3,9 @@
 use ringside_lab::checker::{Datum, read, updates};
 use ringside_lab::export::Transcript;
 use ringside_lab::scenario::{Distribution, Workload};
-use ringside_lab::{BuiltIn, Instant, Lab, Scenario, Settings};
-use ringside_planning::workload;
-use ringside_planning::workload::{ImportedWorkload, PRESETS};
+use ringside_lab::{BuiltIn, Lab, Scenario};
+use ringside_planning::workload::{self, ImportedWorkload, PRESETS};
+use ringside_store::{Instant, Settings};
 
 const ZIPF: Distribution = Distribution::Zipf { exponent: 0.99 };
 

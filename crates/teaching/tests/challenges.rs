@@ -6,7 +6,8 @@
 use std::sync::Arc;
 
 use ringside_lab::scenario::{read_json, set};
-use ringside_lab::{Command, Duration, Instant, NodeId, Scenario};
+use ringside_lab::{Command, Scenario};
+use ringside_store::{Duration, Instant, NodeId};
 use ringside_teaching::lesson::{Challenge, LESSONS, Lesson, grade};
 use serde_json::{Value, json};
 

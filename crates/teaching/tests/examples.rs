@@ -2,7 +2,8 @@
 
 use ringside_lab::answers::{Answer, answers_of};
 use ringside_lab::checker::register::SearchLimits;
-use ringside_lab::{Instant, Lab, Scenario};
+use ringside_lab::{Lab, Scenario};
+use ringside_store::Instant;
 use ringside_teaching::example::{
     EventDiagram, ExampleError, MAX_LINES, STARTERS, Script, TextKind, TextbookHistory,
 };

@@ -1,7 +1,8 @@
 //! Searches for a run that meets a condition: the same answer in any slices, and a link that shows it.
 
 use ringside_lab::timeline::MarkKind;
-use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, Scenario};
+use ringside_lab::{BuiltIn, Command, Lab, Scenario};
+use ringside_store::{Duration, Instant};
 use ringside_teaching::find::{Found, Progress, Query, Scan, parse};
 
 fn scenario(name: &str) -> Scenario {

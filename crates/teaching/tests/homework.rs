@@ -6,7 +6,8 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 use proptest::sample::select;
-use ringside_lab::{Instant, clean_link};
+use ringside_lab::clean_link;
+use ringside_store::Instant;
 use ringside_teaching::homework::{
     Archive, ArchiveError, Assignment, Class, Gradebook, Item, Layout, Submission, is_ignored,
 };

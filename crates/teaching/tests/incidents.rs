@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use ringside_lab::settings::ReadRepair;
-use ringside_lab::{Command, Duration, Instant, Interest, Lab, NodeId, Settings};
+use ringside_lab::{Command, Interest, Lab};
+use ringside_store::settings::ReadRepair;
+use ringside_store::{Duration, Instant, NodeId, Settings};
 use ringside_teaching::lesson::{
     Challenge, Harm, INCIDENTS, Lesson, Trial, built_in, grade, node_tools,
 };

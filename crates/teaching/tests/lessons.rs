@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use ringside_lab::Command;
 use ringside_lab::story::Look;
-use ringside_lab::{Command, Instant};
+use ringside_store::Instant;
 use ringside_teaching::lesson::{
     Condition, GradeError, LESSONS, Lesson, built_in, grade, simplified,
 };
@@ -250,7 +251,7 @@ fn a_command_that_is_not_allowed_fails_at_its_time() {
     let lesson = Arc::new(lesson("stale"));
     let at = Instant::from_us(2_000_000);
     let link =
-        lesson.attempt_link(&[(at, Command::Isolate(ringside_lab::NodeId(1)))]).expect("a run");
+        lesson.attempt_link(&[(at, Command::Isolate(ringside_store::NodeId(1)))]).expect("a run");
     let grading = grade(&lesson, &link).expect("it is graded");
     let failed = grading.first_failure().expect("it fails");
     assert_eq!((failed.at, failed.description.contains("not allowed")), (at, true), "{failed:?}");

@@ -1,8 +1,9 @@
 //! Puzzles: their format, the built-in levels, hints and solutions.
 
+use ringside_lab::Lab;
 use ringside_lab::answers::{answers_of, holdings_of};
 use ringside_lab::model_checking::{Limits, Replay, RunStep, Solver, Standing, Verdict};
-use ringside_lab::{Lab, NodeId};
+use ringside_store::NodeId;
 use ringside_teaching::example::{Script, Suggestion, TypedPuzzle};
 use ringside_teaching::lesson::LESSONS;
 use ringside_teaching::puzzle::{

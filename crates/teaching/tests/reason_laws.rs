@@ -3,10 +3,10 @@
 
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
-use ringside_lab::Operation;
 use ringside_lab::answers::{
     Answer, AnswerSubject, KeyHoldings, NodeHolding, RequestResult, Status,
 };
+use ringside_store::Operation;
 use ringside_test_size::size;
 
 use crate::examples::{answers_in, compile};

@@ -1,7 +1,8 @@
 //! Rings with typed positions, and the reports of `sync`, `join` and `leave`.
 
 use ringside_lab::answers::{Recorder, Report, holdings_of};
-use ringside_lab::{Instant, Lab, Scenario};
+use ringside_lab::{Lab, Scenario};
+use ringside_store::Instant;
 use ringside_teaching::example::Script;
 
 use crate::examples::{answers_in, compile};

@@ -6,7 +6,7 @@ use std::sync::{Arc, LazyLock};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
-use ringside_lab::Instant;
+use ringside_store::Instant;
 use ringside_teaching::homework::{Assignment, Class, Gradebook, Item, Layout, csv_table};
 use ringside_teaching::lesson::{Lesson, built_in};
 

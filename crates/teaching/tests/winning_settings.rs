@@ -4,8 +4,9 @@
 
 use std::sync::Arc;
 
-use ringside_lab::settings::{Holder, ReadRepair};
-use ringside_lab::{Command, Instant, NodeId, Quorum, Scenario, Settings};
+use ringside_lab::{Command, Scenario};
+use ringside_store::settings::{Holder, ReadRepair};
+use ringside_store::{Instant, NodeId, Quorum, Settings};
 use ringside_teaching::lesson::{Challenge, LESSONS, Lesson, built_in, grade};
 use ringside_test_size::large_size;
 

@@ -11,8 +11,8 @@ use std::rc::Rc;
 
 use ringside_lab::Lab;
 use ringside_lab::frame::LogLine;
-use ringside_lab::ring::ShownMessage;
 use ringside_lab::twins::Companion;
+use ringside_lab::views::ring::ShownMessage;
 
 use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Environment};

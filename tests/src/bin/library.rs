@@ -19,15 +19,15 @@ mod work {
     use std::time::Instant as Clock;
     use std::{env, fs, thread};
 
-    use ringside_lab::checker::register::SearchLimits;
-    use ringside_lab::checker::{Datum, read, register};
+    use ringside_lab::checker::register::{self, SearchLimits};
+    use ringside_lab::checker::{Datum, read};
     use ringside_lab::export::Transcript;
     use ringside_lab::pbs::{Prediction, Preset, ReadsTo, Wars};
     use ringside_lab::scenario::{read_json, set};
-    use ringside_lab::{BuiltIn, Duration, Instant, Interest, Lab, Scenario};
-    use ringside_planning::latencies;
-    use ringside_planning::latencies::{Options, Unit};
+    use ringside_lab::{BuiltIn, Interest, Lab, Scenario};
+    use ringside_planning::latencies::{self, Options, Unit};
     use ringside_planning::sweep::{FinishedRuns, RowMode, Sweep, SweepPlan};
+    use ringside_store::{Duration, Instant};
     use ringside_tests::throughput::interval_log;
     use serde_json::{Value, json};
 

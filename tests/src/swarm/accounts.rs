@@ -5,11 +5,12 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, ensure};
+use ringside_lab::Lab;
 use ringside_lab::sorted::SortedMap;
-use ringside_lab::staleness::{Measured, SummaryReport};
 use ringside_lab::timeline::MarkKind;
-use ringside_lab::{Entry, Instant, Lab, Operation, RequestId};
-use ringside_sim::EntryKind;
+use ringside_lab::views::staleness::{Measured, SummaryReport};
+use ringside_sim::{Entry, EntryKind};
+use ringside_store::{Instant, Operation, RequestId};
 
 /// Collects the facts from the journal that are needed to check the metrics.
 #[derive(Debug, Default)]

@@ -9,11 +9,13 @@ use ringside_lab::checker::sessions::{self, Guarantee, GuaranteeVerdict};
 use ringside_lab::checker::{Datum, read, updates};
 use ringside_lab::export::Transcript;
 use ringside_lab::frame::Focus;
-use ringside_lab::guarantees::invariants_of_all_keys;
-use ringside_lab::guarantees::{Coverage, Finding, Invariant, InvariantStatus, Violation, audit};
+use ringside_lab::guarantees::{
+    Coverage, Finding, Invariant, InvariantStatus, Violation, audit, invariants_of_all_keys,
+};
 use ringside_lab::timeline::MarkKind;
-use ringside_lab::{Entry, Interest, Lab, RequestId};
-use ringside_sim::EntryKind;
+use ringside_lab::{Interest, Lab};
+use ringside_sim::{Entry, EntryKind};
+use ringside_store::RequestId;
 
 /// Only this many of the latest operations are compared between the app and the command line. Comparing all would be
 /// slow, because the app reads the whole journal to show one operation.

@@ -1,11 +1,10 @@
 //! Draws any command and any change of a setting. A new command or setting does not compile until it is drawn here.
 
 use ringside_lab::scenario::{CommandKind, DetailedRequest, LatencyModel, Legs};
-use ringside_lab::{
-    Command, CoordinatorChoice, DirectedLink, Duration, Lab, Level, MessageId, NodeId, Operation,
-    Person, Planned, Regions, Settings, pbs,
-};
+use ringside_lab::{Command, DirectedLink, Lab, Person, Planned, pbs};
 use ringside_random::Draws;
+use ringside_sim::{CoordinatorChoice, MessageId, Regions};
+use ringside_store::{Duration, Level, NodeId, Operation, Settings};
 
 use super::plan::{
     draw_clock, draw_duration_ms, draw_service, draw_settings, draw_workload, one_of,

@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 
 use ringside_lab::guarantees::{Invariant, Violation};
-use ringside_lab::{ClientId, Dot, Entry, EntryKind, Outcome, RequestId, Response, VersionVector};
-use ringside_store::version::Siblings;
-use ringside_store::{Event, Key, UnavailableReason};
+use ringside_sim::{ClientId, Entry, EntryKind, Outcome};
+use ringside_store::version::{Dot, Siblings, VersionVector};
+use ringside_store::{Event, Key, RequestId, Response, UnavailableReason};
 
 /// The updates of one key that were acknowledged, and those that reads have returned.
 #[derive(Clone, Debug, Default)]

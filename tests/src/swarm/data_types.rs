@@ -9,17 +9,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use ringside_lab::crdt::{DataType, State};
-use ringside_lab::guarantees::invariants;
-use ringside_lab::guarantees::{Finding, Invariant};
+use ringside_lab::guarantees::{Finding, Invariant, invariants};
 use ringside_lab::scenario::DeclaredKey;
-use ringside_lab::{
-    ClientId, Command, Dot, Entry, EntryKind, Instant, Lab, NodeId, Operation, Outcome, RequestId,
-    Response, VersionVector,
+use ringside_lab::{Command, Lab};
+use ringside_sim::{ClientId, Entry, EntryKind, Intervention, Outcome};
+use ringside_store::crdt::{DataType, State};
+use ringside_store::version::{Dot, Siblings, VersionVector};
+use ringside_store::{
+    Event, Instant, Key, NodeId, Operation, RequestId, Response, UnavailableReason,
 };
-use ringside_sim::Intervention;
-use ringside_store::version::Siblings;
-use ringside_store::{Event, Key, UnavailableReason};
 
 use super::checkers::{check_none_was_guaranteed, unguaranteed_invariants};
 use super::data_type_reads::ReadRules;

@@ -7,9 +7,10 @@
 use anyhow::{Context, Result};
 use ringside_lab::guarantees::{Invariant, Strength, invariants_of_all_keys, read_guarantee};
 use ringside_lab::scenario::{Distribution, Workload};
-use ringside_lab::settings::{Deletes, ReadRepair, Versions};
-use ringside_lab::{Command, DirectedLink, Duration, Instant, Lab, Level, NodeId, Scenario};
+use ringside_lab::{Command, DirectedLink, Lab, Scenario};
 use ringside_random::Draws;
+use ringside_store::settings::{Deletes, ReadRepair, Versions};
+use ringside_store::{Duration, Instant, Level, NodeId};
 
 use super::checkers::check_guarantees;
 use super::in_force::InForceCounts;

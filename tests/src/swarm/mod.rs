@@ -32,7 +32,9 @@ pub mod toggles;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use ringside_lab::guarantees::Invariant;
-use ringside_lab::{Command, Digest, Duration, Entry, Instant, Lab};
+use ringside_lab::{Command, Lab};
+use ringside_sim::{Digest, Entry};
+use ringside_store::{Duration, Instant};
 
 use accounts::MetricsAudit;
 use checkers::Checkers;

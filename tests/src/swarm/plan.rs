@@ -3,17 +3,17 @@
 use ringside_lab::scenario::{
     Clock, Cluster, Distribution, FORMAT, LatencyModel, Network, Service, Skew, Tokens, Workload,
 };
-use ringside_lab::settings::{
-    AntiEntropy, Ask, Deletes, Gossip, Hints, Holder, Order, QuorumRules, ReadRepair, Settings,
-    Streaming, Truncation, Versions,
-};
 use ringside_lab::slo::Slo;
-use ringside_lab::{
-    Command, CoordinatorChoice, DirectedLink, Duration, Instant, Level, Levels, NodeId, Placement,
-    Regions, Scenario,
-};
+use ringside_lab::{Command, DirectedLink, Scenario};
 use ringside_random::{Draws, Seed};
-use ringside_store::{Detection, Quorum};
+use ringside_sim::{CoordinatorChoice, Regions};
+use ringside_store::settings::{
+    AntiEntropy, Ask, Deletes, Gossip, Hints, Holder, Order, QuorumRules, ReadRepair, Streaming,
+    Truncation, Versions,
+};
+use ringside_store::{
+    Detection, Duration, Instant, Level, Levels, NodeId, Placement, Quorum, Settings,
+};
 
 /// The IDs of the independent random streams from which a plan is drawn.
 mod stream {

@@ -13,13 +13,11 @@ use ringside_lab::model_checking::{
     Faults, Inquiry, Limits, ModelCheckResult, ModelSetup, Question, is_partition_detected,
 };
 use ringside_lab::scenario::{Clock, LatencyModel, Skew};
-use ringside_lab::settings::{Ask, Order, ReadRepair, Truncation};
-use ringside_lab::{
-    BuiltIn, ClientId, Command, Duration, Entry, EntryKind, Lab, NodeId, Operation, Person,
-    RequestId, Scenario, Settings,
-};
+use ringside_lab::{BuiltIn, Command, Lab, Person, Scenario};
 use ringside_random::{Draws, Seed};
-use ringside_store::Key;
+use ringside_sim::{ClientId, Entry, EntryKind};
+use ringside_store::settings::{Ask, Order, ReadRepair, Truncation};
+use ringside_store::{Duration, Key, NodeId, Operation, RequestId, Settings};
 
 /// The ID of this module's random stream. The value is arbitrary.
 const STREAM_ID: u64 = 0x5052_4F4F;

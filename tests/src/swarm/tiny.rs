@@ -6,9 +6,10 @@
 use anyhow::{Result, bail};
 use ringside_lab::guarantees::{Finding, Invariant, invariants, invariants_of_all_keys};
 use ringside_lab::scenario::{Clock, CommandKind as Kind, Skew};
-use ringside_lab::settings::{Order, ReadRepair};
-use ringside_lab::{Command, Duration, Lab, Scenario};
+use ringside_lab::{Command, Lab, Scenario};
 use ringside_random::Draws;
+use ringside_store::Duration;
+use ringside_store::settings::{Order, ReadRepair};
 use strum::VariantArray;
 
 use super::checkers::check_guarantees;

@@ -6,9 +6,10 @@
 use anyhow::{Context, Result};
 use ringside_lab::guarantees::invariants_of_all_keys;
 use ringside_lab::scenario::CommandKind;
-use ringside_lab::settings::{ReadRepair, Settings};
-use ringside_lab::{Command, Duration, Instant, Lab, Level};
+use ringside_lab::{Command, Lab};
 use ringside_random::Draws;
+use ringside_store::settings::ReadRepair;
+use ringside_store::{Duration, Instant, Level, Settings};
 use strum::VariantArray;
 
 use super::checkers::check_guarantees;

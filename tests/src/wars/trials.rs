@@ -13,10 +13,10 @@ use ringside_random::{Draws, Latency, Seed};
 use ringside_sim::{
     Channels, Cluster, Config, CoordinatorChoice, Entry, EntryKind, Legs, Outcome, Regions, Service,
 };
-use ringside_store::settings::{Ask, QuorumRules, ReadRepair, Settings};
+use ringside_store::settings::{Ask, QuorumRules, ReadRepair};
 use ringside_store::{
     Duration, Event, Instant, Key, Levels, NodeId, Operation, Partitioning, Placement, Quorum,
-    RequestId, Response, Value,
+    RequestId, Response, Settings, Value,
 };
 
 /// The number of nodes. It is large enough that most nodes are not replicas of a given key, and it divides evenly among

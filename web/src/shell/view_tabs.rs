@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
-use ringside_lab::tiles::Tile;
+use ringside_lab::views::tiles::Tile;
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::drawing::values::ValueMarks;

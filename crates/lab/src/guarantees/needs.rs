@@ -1,8 +1,8 @@
 //! Finds settings that need another setting to have their intended effect. For example, a sloppy quorum needs gossip.
 
 use ringside_language::text;
-use ringside_store::Quorum;
-use ringside_store::settings::{Ask, Holder, Order, Settings};
+use ringside_store::settings::{Ask, Holder, Order};
+use ringside_store::{Quorum, Settings};
 
 use super::CentresGuarantee;
 use crate::scenario::Command;

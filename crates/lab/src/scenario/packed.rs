@@ -9,12 +9,13 @@
 
 use std::fmt;
 
+use ringside_sim::ClientPlacement;
 use ringside_store::{Levels, Names};
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde::{Serialize, Serializer, de};
 
-use super::{ClientPlacement, Cluster, RequestSlo, Scenario};
+use super::{Cluster, RequestSlo, Scenario};
 
 fn next_field<'de, T: Deserialize<'de>, A: SeqAccess<'de>>(
     sequence: &mut A,

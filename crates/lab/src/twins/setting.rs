@@ -6,8 +6,8 @@ use std::ops::RangeInclusive;
 use ringside_language::{Label, label, text};
 use ringside_sim::{CoordinatorChoice, MAX_NODES, MessageId};
 use ringside_staleness::pbs::Preset;
-use ringside_store::Instant;
-use ringside_store::settings::{Ask, Order, ReadRepair, Settings};
+use ringside_store::settings::{Ask, Order, ReadRepair};
+use ringside_store::{Instant, Settings};
 use serde::Serialize;
 
 use crate::format::rounded;

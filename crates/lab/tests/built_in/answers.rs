@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use ringside_lab::guarantees::Strength;
-use ringside_lab::guarantees::read_guarantee;
+use ringside_lab::guarantees::{Strength, read_guarantee};
+use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{Companion, TwinSetting};
-use ringside_lab::{Focus, Instant, Lab, NodeId, timeline::Timeline};
+use ringside_lab::{Focus, Lab};
 use ringside_sim::EntryKind;
-use ringside_store::{Event, Key, Range};
+use ringside_store::{Event, Instant, Key, NodeId, Range};
 
 use super::observe::{run, run_until, run_with, scenario_with};
 

@@ -1,7 +1,8 @@
 //! Anomalies that a quorum permits: each scenario shows one, and its remedy removes it.
 
-use ringside_lab::staleness::Updates;
-use ringside_lab::{Duration, Focus, Instant, Operation};
+use ringside_lab::Focus;
+use ringside_lab::views::staleness::Updates;
+use ringside_store::{Duration, Instant, Operation};
 
 use super::observe::{run, run_until, run_with, scenario_with};
 

@@ -1,9 +1,8 @@
 //! Scenarios of single mechanisms, compared with the same run without the mechanism.
 
 use ringside_lab::frame::ring_report;
-use ringside_lab::merkle;
-use ringside_lab::merkle::exchange;
-use ringside_lab::{Duration, Instant, Operation};
+use ringside_lab::views::merkle::{self, exchange};
+use ringside_store::{Duration, Instant, Operation};
 
 use super::observe::{run, run_until, run_with, scenario_with};
 

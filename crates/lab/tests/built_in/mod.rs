@@ -9,8 +9,9 @@ mod verdicts;
 
 use std::sync::Arc;
 
-use ringside_lab::{BuiltIn, Instant, Lab, Scenario};
+use ringside_lab::{BuiltIn, Lab, Scenario};
 use ringside_sim::{EntryKind, Intervention};
+use ringside_store::Instant;
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -1,10 +1,10 @@
 //! Runs of built-in scenarios: their operations as the clients saw them, and their counters.
 
 use ringside_lab::scenario::{read_json, set};
-use ringside_lab::{BuiltIn, ClientId, Entry, Instant, Lab, Operation, RequestId, Scenario};
-use ringside_sim::{EntryKind, Outcome};
-use ringside_store::Response;
+use ringside_lab::{BuiltIn, Lab, Scenario};
+use ringside_sim::{ClientId, Entry, EntryKind, Outcome};
 use ringside_store::version::{Siblings, Version};
+use ringside_store::{Instant, Operation, RequestId, Response};
 use serde_json::Value;
 
 /// An operation as its client saw it.

@@ -1,7 +1,7 @@
 //! Stale reads in the scenarios: the measured rates against the predictions of PBS.
 
-use ringside_lab::pbs::Prediction;
-use ringside_lab::staleness;
+use ringside_lab::views::staleness;
+use ringside_staleness::pbs::Prediction;
 
 use super::observe::run_with;
 

@@ -1,10 +1,7 @@
 //! Every sentence that "Why?" and the caption may say of the script, with the facts that make it true.
 
-use ringside_lab::{
-    Duration, Endpoint, EntryKind, Loss, MessageKind, NodeId, Outcome, Response, Status,
-};
-use ringside_sim::Intervention;
-use ringside_store::Event;
+use ringside_sim::{Endpoint, EntryKind, Intervention, Loss, MessageKind, Outcome};
+use ringside_store::{Duration, Event, NodeId, Response, Status};
 
 use super::facts::Facts;
 use super::facts::Leg::{Reply, Request};
@@ -450,7 +447,7 @@ const FAULTS: &[Claim] = &[
         facts.node(node(parts[0])).clock.skew_us == 1_000_000
     }),
     ("Vector clocks do not use the time of day", |facts, _| {
-        facts.lab.cluster().settings().order() == ringside_lab::settings::Order::Dotted
+        facts.lab.cluster().settings().order() == ringside_store::settings::Order::Dotted
     }),
     ("* is leaving, and hands over its keys", |facts, parts| {
         facts.node(node(parts[0])).disk.status() == Status::Leaving

@@ -1,10 +1,10 @@
 //! What happened to a request, read from the journal and the disks. It shares no code with the analysis.
 
-use ringside_lab::{
-    Endpoint, Entry, EntryKind, Lab, Loss, MessageKind, NodeId, Outcome, RequestId, Response,
+use ringside_lab::Lab;
+use ringside_sim::{
+    Endpoint, Entry, EntryKind, Envelope, Intervention, Loss, MessageKind, NodeView, Outcome,
 };
-use ringside_sim::{Envelope, Intervention, NodeView};
-use ringside_store::Event;
+use ringside_store::{Event, NodeId, RequestId, Response};
 
 use super::KEY;
 

@@ -6,13 +6,12 @@ mod facts;
 
 use std::collections::BTreeSet;
 
-use ringside_lab::ring::{Narration, ring_frame};
+use ringside_lab::panels::why::explain;
 use ringside_lab::scenario::{Clock, LatencyModel, Skew, Tokens};
-use ringside_lab::settings::Holder;
-use ringside_lab::why::explain;
-use ringside_lab::{
-    Command, DirectedLink, Duration, Focus, Lab, NodeId, Operation, Person, RequestId, Scenario,
-};
+use ringside_lab::views::ring::{Narration, ring_frame};
+use ringside_lab::{Command, DirectedLink, Focus, Lab, Person, Scenario};
+use ringside_store::settings::Holder;
+use ringside_store::{Duration, NodeId, Operation, RequestId};
 
 use facts::Facts;
 

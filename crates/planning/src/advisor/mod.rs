@@ -12,7 +12,7 @@
 //!
 //! ```
 //! use ringside_planning::advisor::{Advisor, Deployment};
-//! use ringside_lab::pbs::Preset;
+//! use ringside_staleness::pbs::Preset;
 //!
 //! let deployment = Deployment::new(Preset::LnkdSsd.legs());
 //! let slo = "99% fresh after 1ms, stale <= 0.1%, read p99.9 <= 2ms".parse()?;

@@ -1,9 +1,9 @@
 //! The answer of a table: the best choice with its price, or what stands in the way.
 
 use ringside_lab::format::{configured_duration, list};
-use ringside_lab::ring::Caption;
-use ringside_lab::settings::Ask;
+use ringside_lab::views::ring::Caption;
 use ringside_language::text;
+use ringside_store::settings::Ask;
 
 use super::cell::share_text;
 use super::{Cell, Column, Harm, QuorumChoice, Situation, Survival, Table, Verdict};

@@ -2,7 +2,8 @@
 
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::Tolerance;
-use ringside_lab::{Command, Lab, Level, Levels, Operation, Placement, Quorum, Scenario};
+use ringside_lab::{Command, Lab, Scenario};
+use ringside_store::{Level, Levels, Operation, Placement, Quorum};
 use serde::{Deserialize, Serialize};
 
 /// Returns the consistency levels that stores have names for, with their sizes among `n` replicas.

@@ -1,9 +1,10 @@
 //! The columns of the table: the healthy cluster, and the faults that suit its shape.
 
+use ringside_lab::Command;
 use ringside_lab::format::{joined, list};
 use ringside_lab::frame::NodeGroup;
-use ringside_lab::{Command, NodeId};
 use ringside_language::text;
+use ringside_store::NodeId;
 use serde::{Deserialize, Serialize};
 
 /// What happens to the cluster in a column.

@@ -1,8 +1,9 @@
 //! The table for other programs: its links, CSV and JSON. [`crate::report`] writes it as Markdown.
 
 use ringside_lab::escape::spreadsheet_text;
-use ringside_lab::{Instant, Lab, Level, Scenario};
+use ringside_lab::{Lab, Scenario};
 use ringside_language::in_english;
+use ringside_store::{Instant, Level};
 use serde_json::{Value, json};
 
 use super::{Cell, Column, PhaseFigures, Place, QuorumChoice, Situation, Survival, Table};

@@ -1,10 +1,12 @@
 //! Measures one cell: runs its scenario with one seed after another, until the verdict is clear or the budget is spent.
 
 use ringside_lab::guarantees::{ReadGuarantee, Strength, read_guarantee};
-use ringside_lab::staleness::{SECOND_US, Sample};
-use ringside_lab::{Duration, EntryKind, Instant, Interest, Lab, Scenario};
+use ringside_lab::views::staleness::{SECOND_US, Sample};
+use ringside_lab::{Interest, Lab, Scenario};
+use ringside_sim::EntryKind;
 use ringside_staleness::slo::{RequestEnd, Sli, SloCounter};
 use ringside_staleness::{Finding, Latencies, OperationKind};
+use ringside_store::{Duration, Instant};
 
 use super::{Cell, Evidence, Harm, PhaseFigures, Place, Situation, Table, Verdict};
 

@@ -8,8 +8,10 @@ use ringside_lab::format::{
 };
 use ringside_lab::present::usual_traffic;
 use ringside_lab::scenario::{Event, MAX_DURATION, Tokens, Workload};
-use ringside_lab::{Command, CoordinatorChoice, Duration, Levels, Scenario, ScenarioError};
+use ringside_lab::{Command, Scenario, ScenarioError};
 use ringside_language::text;
+use ringside_sim::CoordinatorChoice;
+use ringside_store::{Duration, Levels};
 use serde::{Deserialize, Serialize};
 
 use super::victim::Victim;

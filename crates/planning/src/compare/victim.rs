@@ -3,8 +3,10 @@
 use std::cmp::Reverse;
 
 use ringside_lab::frame::NodeGroup;
-use ringside_lab::sorted::{SortedMap, sort_by_key};
-use ringside_lab::{EntryKind, Instant, Interest, Lab, NodeId, Operation, Scenario, ScenarioError};
+use ringside_lab::{Interest, Lab, Scenario, ScenarioError};
+use ringside_sim::EntryKind;
+use ringside_sorted::{SortedMap, sort_by_key};
+use ringside_store::{Instant, NodeId, Operation};
 use serde::{Deserialize, Serialize};
 
 use super::{Column, QuorumChoice, Situation};

@@ -1,8 +1,7 @@
 //! Reads the delays of the four legs from JSON, for a prediction without a run.
 
-use ringside_lab::staleness::model_parameters;
-use ringside_staleness::pbs;
-use ringside_staleness::pbs::{Delay, Preset};
+use ringside_lab::views::staleness::model_parameters;
+use ringside_staleness::pbs::{self, Delay, Preset};
 use serde_json::{Map, Value};
 
 use ringside_lab::scenario::{LatencyModel, deserialize};
@@ -79,7 +78,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use ringside_lab::scenario::BuiltIn;
+    use ringside_lab::BuiltIn;
 
     fn constant(ms: f64) -> Delay {
         Delay::Constant { ms }

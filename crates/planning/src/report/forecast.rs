@@ -1,11 +1,11 @@
 //! The prediction of a run in a report.
 
-use ringside_lab::staleness::model_parameters;
+use ringside_lab::views::staleness::model_parameters;
 use ringside_staleness::pbs::{Prediction, PredictionReport, Share, TimesError};
 
 use ringside_lab::Lab;
 use ringside_lab::format::Reason;
-use ringside_lab::staleness::CurvePoint;
+use ringside_staleness::CurvePoint;
 
 /// The number of trials, which leaves an uncertainty of 0.2 points.
 const TRIALS: u32 = 200_000;
@@ -27,7 +27,7 @@ pub(super) struct Forecast {
 pub(super) enum ForecastError {
     /// The model cannot represent the run's parameters.
     #[error("{0}")]
-    Model(ringside_lab::staleness::ModelError),
+    Model(ringside_lab::views::staleness::ModelError),
     /// The times of the curve are invalid.
     #[error("{}", .0.reason())]
     Times(TimesError),

@@ -5,7 +5,7 @@ use ringside_staleness::pbs::Share;
 use super::document::Block;
 use super::run::{EMPTY_CELL, ReportedRun, format_share, format_time, table_by_run};
 use ringside_lab::format::{rounded, thousands};
-use ringside_lab::staleness::OperationReport;
+use ringside_lab::views::staleness::OperationReport;
 
 /// A row of the table: its name, and its value for a run.
 type MeasurementRow = (&'static str, fn(&ReportedRun<'_>) -> String);

@@ -1,9 +1,10 @@
 //! The section "Phases", which keeps the requests before and after each change apart.
 
 use ringside_lab::format::{moment, percent, thousands};
-use ringside_lab::staleness::{
-    ClusterChange, OperationKind, Subject, changes, lasting_state, phase_latencies, resulting_state,
+use ringside_lab::views::staleness::{
+    ClusterChange, Subject, changes, lasting_state, phase_latencies, resulting_state,
 };
+use ringside_staleness::OperationKind;
 
 use super::document::Block;
 use super::run::{EMPTY_CELL, ReportedRun, format_time, table_of_items};

@@ -7,8 +7,9 @@ use super::document::ReportTable;
 use super::forecast::{Forecast, ForecastError};
 use ringside_lab::Lab;
 use ringside_lab::format::{duration, measured_duration, percent, thousands};
-use ringside_lab::staleness::{CurvePoint, SummaryReport};
 use ringside_lab::verdict::Verdict;
+use ringside_lab::views::staleness::SummaryReport;
+use ringside_staleness::CurvePoint;
 
 /// The text of a cell without a value.
 pub(super) const EMPTY_CELL: &str = "\u{2013}";

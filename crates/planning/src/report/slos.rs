@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ringside_lab::staleness::runbook::Runbook;
+use ringside_lab::views::staleness::runbook::Runbook;
 use ringside_staleness::slo::{AlertOf, Sli, TargetStatusOf};
 use ringside_store::Instant;
 

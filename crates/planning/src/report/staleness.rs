@@ -12,7 +12,8 @@ use super::run::{EMPTY_CELL, ReportedRun, format_quantile, format_share, format_
 use ringside_lab::axis::Axis;
 use ringside_lab::format::{configured_duration, duration, measured_duration, percent, thousands};
 use ringside_lab::plot::{Line, Plot, Point, PointSeries};
-use ringside_lab::staleness::{CurvePoint, OperationReport};
+use ringside_lab::views::staleness::OperationReport;
+use ringside_staleness::CurvePoint;
 
 /// The table groups reads by the time since the last write. These are the times at which the table's rows begin, in
 /// milliseconds. The last row has no end.

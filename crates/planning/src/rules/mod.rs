@@ -83,7 +83,7 @@ impl RulesFormat {
 /// ```
 /// use ringside_lab::BuiltIn;
 /// use ringside_planning::rules::{RulesFormat, Store, rules};
-/// use ringside_lab::staleness::Timescale;
+/// use ringside_staleness::slo::Timescale;
 ///
 /// let scenario = BuiltIn::find("partition").unwrap().scenario().unwrap();
 /// let text = rules(&scenario, RulesFormat::Prometheus, Store::Cassandra, Timescale::Full);

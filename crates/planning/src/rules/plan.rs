@@ -12,7 +12,7 @@ use super::sli::{Sli, allowed_share};
 use super::store::Store;
 use ringside_lab::Scenario;
 use ringside_lab::format::{capitalised, describe_runbook_entry, indicator_name, indicator_value};
-use ringside_lab::staleness::COMPRESSION;
+use ringside_lab::views::staleness::COMPRESSION;
 use ringside_staleness::slo::Timescale;
 
 /// The input for exporting monitoring rules. It has a scenario's SLO targets in two forms: *template* targets use

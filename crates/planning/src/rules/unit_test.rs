@@ -9,10 +9,8 @@ use super::plan::{AlertCondition, ExportedTarget, RulesPlan, bucket_bounds_ms};
 use super::prometheus::{Alert, alert};
 use super::store::Store;
 use super::yaml::{Yaml, comment};
-use ringside_lab::Interest;
-use ringside_lab::Lab;
-use ringside_lab::Scenario;
-use ringside_lab::staleness::{AlertMetrics, COMPRESSION, SECOND_US};
+use ringside_lab::views::staleness::{AlertMetrics, COMPRESSION, SECOND_US};
+use ringside_lab::{Interest, Lab, Scenario};
 use ringside_staleness::slo::Timescale;
 
 /// [`promtool_values`] abbreviates a sequence of values if it has at least this many equal steps in a row.
@@ -29,7 +27,7 @@ const MIN_EQUAL_STEPS: usize = 4;
 ///
 /// ```
 /// use ringside_planning::rules::{RulesTest, Store};
-/// use ringside_lab::staleness::Timescale;
+/// use ringside_staleness::slo::Timescale;
 /// use ringside_lab::{BuiltIn, Instant, Lab};
 ///
 /// let lab = Lab::open(BuiltIn::find("partition").unwrap().scenario().unwrap()).unwrap();

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use ringside_lab::Lab;
-use ringside_lab::staleness;
+use ringside_lab::views::staleness;
 use ringside_staleness::pbs::{Prediction, Quantile};
 
 /// The number of trials between two calls of `stop`.

@@ -2,10 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_sim::{
-    ClientId, Cluster, Config, CoordinatorChoice, Endpoint, EntryKind, MessageKind, Outcome,
-};
-use ringside_store::{Key, NodeId, Quorum, RequestId, Response};
+use ringside_sim::{ClientId, Cluster, Config, CoordinatorChoice, Endpoint, EntryKind, Outcome};
+use ringside_store::{Key, MessageKind, NodeId, Quorum, RequestId, Response};
 
 use crate::fixture::{config, get, is_ok, outcome, put, run_for, start, workload};
 

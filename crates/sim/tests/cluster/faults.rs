@@ -1,7 +1,7 @@
 //! Stopped and wiped nodes, and held and dropped messages.
 
-use ringside_sim::{Cluster, ClusterError, Endpoint, Loss, MessageKind, Outcome};
-use ringside_store::{Duration, Instant, Key};
+use ringside_sim::{Cluster, ClusterError, Endpoint, Loss, Outcome};
+use ringside_store::{Duration, Instant, Key, MessageKind};
 
 use crate::fixture::{config, get, losses, outcome, put, run_for, start, values};
 

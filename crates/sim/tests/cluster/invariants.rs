@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 use ringside_random::Latency;
 use ringside_sim::{
-    ClockSkew, Cluster, ClusterError, Config, CoordinatorChoice, EntryKind, MessageKind, Service,
+    ClockSkew, Cluster, ClusterError, Config, CoordinatorChoice, EntryKind, Service,
 };
 use ringside_store::settings::ReadRepair;
-use ringside_store::{Duration, Key, NodeId, Operation, Quorum, Settings, Value};
+use ringside_store::{Duration, Key, MessageKind, NodeId, Operation, Quorum, Settings, Value};
 
 use crate::fixture::{config, run_for, start, workload};
 

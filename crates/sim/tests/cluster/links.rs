@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use ringside_random::Latency;
 use ringside_sim::{
     Cluster, ClusterError, Config, Endpoint, Entry, EntryKind, Intervention, Legs, Loss, MessageId,
-    MessageKind, Outcome, Regions,
+    Outcome, Regions,
 };
 use ringside_store::version::Siblings;
-use ringside_store::{Duration, Instant, Key, NodeId, Quorum, Response};
+use ringside_store::{Duration, Instant, Key, MessageKind, NodeId, Quorum, Response};
 
 use crate::fixture::{
     config, get, interventions, is_ok, losses, nodes, outcome, put, run_for, start, values,

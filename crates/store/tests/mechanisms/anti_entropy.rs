@@ -1,7 +1,7 @@
 //! Limits of anti-entropy: its rate, its concurrency and its peers.
 
-use ringside_store::settings::{ReadRepair, Settings};
-use ringside_store::{Disk, Duration, Event, Key, Node, NodeId};
+use ringside_store::settings::ReadRepair;
+use ringside_store::{Disk, Duration, Event, Key, Node, NodeId, Settings};
 
 use crate::harness::{TestCluster, put, quorum};
 

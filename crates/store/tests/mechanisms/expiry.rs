@@ -1,8 +1,7 @@
 //! Expiry: tombstones, their grace, and values with a time to live.
 
-use ringside_store::settings::Settings;
 use ringside_store::version::Context;
-use ringside_store::{Clock, Duration, Event, Instant, Key, Request, Value};
+use ringside_store::{Clock, Duration, Event, Instant, Key, Request, Settings, Value};
 
 use crate::harness::{TestCluster, context_of, delete, put, quorum};
 

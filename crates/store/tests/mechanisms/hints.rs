@@ -1,7 +1,7 @@
 //! Hints: their holders, limits and votes.
 
-use ringside_store::settings::{Holder, Settings};
-use ringside_store::{Detection, Duration, Event, HintCause, HintRefusal, Node, NodeId};
+use ringside_store::settings::Holder;
+use ringside_store::{Detection, Duration, Event, HintCause, HintRefusal, Node, NodeId, Settings};
 
 use crate::harness::{TestCluster, put, quorum};
 

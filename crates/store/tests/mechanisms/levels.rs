@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use proptest::prelude::*;
-use ringside_store::settings::{Ask, Holder, ReadRepair, Settings};
+use ringside_store::settings::{Ask, Holder, ReadRepair};
 use ringside_store::{
-    Detection, Duration, Event, Level, Levels, MessageKind, NodeId, RequestId, Response,
+    Detection, Duration, Event, Level, Levels, MessageKind, NodeId, RequestId, Response, Settings,
     UnavailableReason,
 };
 

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use ringside_store::settings::{Ask, ReadRepair, Settings};
+use ringside_store::settings::{Ask, ReadRepair};
 use ringside_store::version::{Context, Dot, Version};
-use ringside_store::{Instant, Level, Levels, MessageKind, NodeId, RequestId, Response};
+use ringside_store::{Instant, Level, Levels, MessageKind, NodeId, RequestId, Response, Settings};
 
 use crate::harness::{Envelope, Rng, TestCluster, context_of, get, put, put_after, quorum};
 

@@ -7,8 +7,9 @@
 
 use ringside_lab::format::{configured_duration, first_few, list};
 use ringside_lab::scenario::{Clock, DetailedRequest, Skew};
-use ringside_lab::{Command, Duration, Lab, NodeId, Person};
+use ringside_lab::{Command, Lab, Person};
 use ringside_language::text;
+use ringside_store::{Duration, NodeId};
 
 use super::cast::Cast;
 use super::error::ExampleError;

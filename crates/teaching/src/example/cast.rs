@@ -6,12 +6,14 @@
 
 use std::collections::BTreeMap;
 
+use ringside_lab::Person;
 use ringside_lab::format::first_few;
 use ringside_lab::scenario::{
     Cluster, LONGEST_NODE_NAME, LONGEST_PERSON_NAME, MAX_KEY_BYTES, MAX_VALUE_BYTES, check_name,
 };
-use ringside_lab::{MAX_NODES, Names, NodeId, Person};
 use ringside_language::text;
+use ringside_sim::MAX_NODES;
+use ringside_store::{Names, NodeId};
 
 use super::cursor::RESERVED_WORDS;
 use super::error::{ExampleError, first_names};

@@ -3,9 +3,9 @@
 
 use std::num::IntErrorKind;
 
-use ringside_lab::Duration;
 use ringside_lab::scenario::Skew;
 use ringside_language::text;
+use ringside_store::Duration;
 
 use super::error::{ExampleError, closest_match, unsupported_feature};
 use super::forms::DEFAULT_SAMPLE;

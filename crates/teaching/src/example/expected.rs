@@ -5,9 +5,9 @@
 use ringside_lab::answers::{Answer, Status};
 use ringside_lab::format::client_text;
 use ringside_lab::model_checking::Wanted;
-use ringside_lab::{Operation, Value};
 use ringside_language::text;
 use ringside_sorted::sort_by;
+use ringside_store::{Operation, Value};
 
 use super::error::ExampleError;
 use super::line::{ARROWS, Line, Token, TokenKind};

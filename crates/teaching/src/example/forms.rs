@@ -1,7 +1,7 @@
 //! The forms of a typed example's lines: a sample of each, and the form that an invalid line most resembles.
 
-use ringside_lab::Operation;
 use ringside_language::text;
+use ringside_store::Operation;
 
 use super::cursor::TokenCursor;
 use super::error::{ExampleError, closest_match};

@@ -49,11 +49,12 @@ pub use puzzle::TypedPuzzle;
 pub use puzzle_lines::{PuzzleTexts, Reason};
 pub use starters::{STARTERS, Starter};
 
+use ringside_lab::Scenario;
 use ringside_lab::answers::{Answer, AnswerSubject};
 use ringside_lab::format::client_text;
 use ringside_lab::scenario::ExampleText;
-use ringside_lab::{Instant, Scenario};
 use ringside_language::text;
+use ringside_store::Instant;
 
 use cast::Cast;
 use statement::{ParsedLine, Statement};

@@ -7,8 +7,9 @@ use ringside_lab::format::list;
 use ringside_lab::model_checking::{
     MAX_NODES, MAX_OPERATIONS, MAX_REPLICAS, Puzzle, ScriptedOperation, Through, Wanted,
 };
-use ringside_lab::{Lab, NodeId, Operation, Scenario};
+use ringside_lab::{Lab, Scenario};
 use ringside_language::text;
+use ringside_store::{NodeId, Operation};
 
 use super::cast::Cast;
 use super::error::{ExampleError, Suggestion, Warning, displayed_word};

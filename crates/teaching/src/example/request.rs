@@ -4,8 +4,8 @@
 //! line. A set of alternative keywords is written as one space-separated string, such as `"via through"`. An *update*
 //! is an operation on a counter or a set: add, subtract or remove.
 
-use ringside_lab::Operation;
 use ringside_language::text;
+use ringside_store::Operation;
 
 use super::cursor::{Number, TokenCursor};
 use super::error::{ExampleError, closest_match};

@@ -5,10 +5,10 @@
 
 use std::collections::BTreeSet;
 
-use ringside_lab::NodeId;
 use ringside_lab::scenario::{DeclaredKey, MAX_TOKENS, PlacedTokens};
 use ringside_language::text;
 use ringside_sorted::sort_by_key;
+use ringside_store::NodeId;
 
 use super::cast::Cast;
 use super::cursor::RingNumber;

@@ -6,10 +6,10 @@
 
 use ringside_lab::format::capitalised;
 use ringside_lab::scenario::{Event, ExampleText, MAX_EVENTS};
-use ringside_lab::{
-    Command, Duration, Instant, Interest, Lab, MessageKind, NodeId, RequestId, Scenario,
-};
+use ringside_lab::{Command, Interest, Lab, Scenario};
 use ringside_language::text;
+use ringside_sim::MessageKind;
+use ringside_store::{Duration, Instant, NodeId, RequestId};
 
 use super::actions::{ActionRunner, wait_for_group};
 use super::cast::Cast;

@@ -4,12 +4,13 @@
 //! `x = v0`. The remaining lines are its actions, such as `Ann reads x`. The `Cast` holds the names of the example's
 //! nodes, people and keys.
 
-use ringside_lab::crdt::{DataType, TypeError, Update};
+use ringside_lab::Scenario;
 use ringside_lab::format::{Reason, capitalised, shortened};
 use ringside_lab::scenario::{DeclaredKey, LatencyModel, Tokens};
-use ringside_lab::settings::{Holder, Order, ReadRepair};
-use ringside_lab::{Duration, Operation, Scenario};
 use ringside_language::text;
+use ringside_store::crdt::{DataType, TypeError, Update};
+use ringside_store::settings::{Holder, Order, ReadRepair};
+use ringside_store::{Duration, Operation};
 
 use super::cast::Cast;
 use super::cursor::Number;

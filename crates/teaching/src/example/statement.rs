@@ -7,11 +7,11 @@
 //! the same kind. Error messages show this sample to the user. A set of alternative keywords is written as one
 //! space-separated string, such as `"counter set"`.
 
-use ringside_lab::Duration;
-use ringside_lab::crdt::DataType;
 use ringside_lab::format::capitalised;
 use ringside_lab::scenario::Skew;
 use ringside_language::text;
+use ringside_store::Duration;
+use ringside_store::crdt::DataType;
 
 use super::FORMAT;
 use super::cursor::{Number, RingNumber, TokenCursor};

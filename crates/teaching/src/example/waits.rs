@@ -1,9 +1,10 @@
 //! Refuses an example whose waits are too long, before any of them is simulated.
 
+use ringside_lab::Scenario;
 use ringside_lab::scenario::MAX_DURATION;
-use ringside_lab::settings::Order;
-use ringside_lab::{Duration, Scenario};
 use ringside_language::text;
+use ringside_store::Duration;
+use ringside_store::settings::Order;
 
 use super::error::ExampleError;
 use super::statement::{Fault, ParsedLine, Statement};

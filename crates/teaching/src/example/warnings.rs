@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use ringside_lab::Operation;
 use ringside_language::text;
+use ringside_store::Operation;
 
 use super::cast::Cast;
 use super::error::{Warning, closest_match, displayed_word};

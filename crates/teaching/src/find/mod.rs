@@ -17,12 +17,11 @@ use serde::{Deserialize, Serialize};
 
 pub use condition::{ConditionError, condition_names, parse, suggested_conditions, to_json};
 
-use ringside_lab::Scenario;
-use ringside_lab::ScenarioError;
 use ringside_lab::format::capitalised;
 use ringside_lab::frame::{LogLine, Tone};
 use ringside_lab::story::{Look, Step, StepSearch, Story, TimedStep, Trigger};
-use ringside_lab::{EntryKind, Lab};
+use ringside_lab::{Lab, Scenario, ScenarioError};
+use ringside_sim::EntryKind;
 
 /// The default number of seeds to try.
 pub const DEFAULT_SEED_COUNT: u32 = 1_000;

@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 
 use super::figure::Figure;
 use crate::clocks::{Clocks, Relation};
+use ringside_lab::ScenarioError;
 use ringside_lab::format::{joined, list, rounded};
-use ringside_lab::guarantees::Invariant;
-use ringside_lab::guarantees::QuorumFacts;
+use ringside_lab::guarantees::{Invariant, QuorumFacts};
 use ringside_lab::story::Trigger;
-use ringside_lab::{Duration, ScenarioError};
+use ringside_store::Duration;
 
 /// A condition on a time interval of a run. "At the end" refers to the end of that interval.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

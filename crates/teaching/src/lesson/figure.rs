@@ -7,8 +7,10 @@ use ringside_store::{Instant, NodeId, Ring};
 use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
+use ringside_lab::Lab;
 use ringside_lab::format::rounded;
-use ringside_lab::{Lab, Quorum, merkle};
+use ringside_lab::views::merkle;
+use ringside_store::Quorum;
 
 use super::Harm;
 use super::shortfall::unfilled_nodes;

@@ -2,11 +2,12 @@
 
 use std::f64::consts::TAU;
 
+use ringside_lab::Scenario;
 use ringside_lab::escape::escaped;
 use ringside_lab::scenario::Tokens;
 use ringside_lab::story::View;
-use ringside_lab::{NodeId, Scenario};
 use ringside_language::text;
+use ringside_store::NodeId;
 
 use super::Question;
 

@@ -1,7 +1,8 @@
 //! What the clients of a run suffer, in all and second by second.
 
 use ringside_lab::scenario::Event;
-use ringside_lab::{Duration, Instant, Interest, Lab, ScenarioError};
+use ringside_lab::{Interest, Lab, ScenarioError};
+use ringside_store::{Duration, Instant};
 
 use super::Challenge;
 

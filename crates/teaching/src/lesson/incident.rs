@@ -2,8 +2,9 @@
 
 use ringside_lab::format::setting_changes;
 use ringside_lab::scenario::{Clock, Event, Skew};
-use ringside_lab::{Command, Duration, NodeId, Scenario, ScenarioError};
+use ringside_lab::{Command, Scenario, ScenarioError};
 use ringside_language::text;
+use ringside_store::{Duration, NodeId};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 

@@ -1,7 +1,7 @@
 //! The evidence against a wrong diagnosis. It quotes only what an operator can see.
 
 use ringside_lab::frame::{Frame, NodeFrame};
-use ringside_lab::staleness::{NodeFigures, lagging_nodes, present_node_figures};
+use ringside_lab::views::staleness::{NodeFigures, lagging_nodes, present_node_figures};
 use ringside_lab::{Focus, Lab};
 use ringside_language::{count, text};
 

@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use ringside_lab::answers::answers_of;
 use ringside_lab::story::{Look, RingDetail, Step, Story, Trigger};
-use ringside_lab::{Command, Duration, Instant, Scenario, ScenarioError};
+use ringside_lab::{Command, Scenario, ScenarioError};
 use ringside_language::text;
+use ringside_store::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 

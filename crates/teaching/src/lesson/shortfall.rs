@@ -1,9 +1,10 @@
 //! Says in plain words why a figure misses a goal.
 
+use ringside_lab::Lab;
 use ringside_lab::format::{configured_duration, list};
-use ringside_lab::staleness::lagging_nodes;
-use ringside_lab::{Duration, Lab, NodeId};
+use ringside_lab::views::staleness::lagging_nodes;
 use ringside_language::{count, text};
+use ringside_store::{Duration, NodeId};
 
 use super::Figure;
 

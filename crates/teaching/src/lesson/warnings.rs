@@ -2,9 +2,10 @@
 
 use ringside_lab::answers::holdings_of;
 use ringside_lab::format::rounded;
-use ringside_lab::ring::key_count;
 use ringside_lab::story::{TimedStory, Trigger};
-use ringside_lab::{Lab, NodeId, Scenario, ScenarioError};
+use ringside_lab::views::ring::key_count;
+use ringside_lab::{Lab, Scenario, ScenarioError};
+use ringside_store::NodeId;
 
 use super::check::Flaw;
 use super::{Challenge, Condition, Grading, Illustration, Lesson, Question};

@@ -2,9 +2,10 @@
 
 use ringside_lab::model_checking::ModelSetup;
 use ringside_lab::scenario::{Clock, Skew};
-use ringside_lab::settings::{Order, ReadRepair};
-use ringside_lab::{Lab, NodeId, Scenario};
+use ringside_lab::{Lab, Scenario};
 use ringside_language::{Label, text};
+use ringside_store::NodeId;
+use ringside_store::settings::{Order, ReadRepair};
 
 use super::Requirement;
 

@@ -10,8 +10,9 @@
 use std::sync::Arc;
 
 use ringside_lab::model_checking::{Puzzle, Replay, RunStep, Standing};
-use ringside_lab::{NodeId, checksum, clean_link};
+use ringside_lab::{checksum, clean_link};
 use ringside_language::{count, text};
+use ringside_store::NodeId;
 use thiserror::Error;
 
 use super::{Design, LEVELS, Level, Task};

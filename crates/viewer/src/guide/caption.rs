@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use ringside_lab::ring::Caption;
+use ringside_lab::views::ring::Caption;
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::Figure;
 

@@ -1,8 +1,8 @@
 //! The next step of the open mode: what a presenter's remote does, and what the caption offers.
 
-use ringside_lab::ring::RingFrame;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::timeline::Timeline;
+use ringside_lab::views::ring::RingFrame;
 use ringside_language::text;
 
 use super::{Guide, Mode, State, TourPosition};

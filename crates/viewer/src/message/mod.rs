@@ -28,7 +28,7 @@ use std::convert::Infallible;
 
 use ringside_lab::frame::{LogFilter, NodeGroup};
 use ringside_lab::guarantees::{Invariant, Violation};
-use ringside_lab::staleness::Timescale;
+use ringside_lab::slo::Timescale;
 use ringside_lab::story::Percentile;
 use ringside_lab::timeline::{Column, Mark};
 use ringside_lab::{Command, Duration, Instant, MessageId, NodeId, Person, RequestId};

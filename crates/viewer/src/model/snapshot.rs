@@ -4,15 +4,14 @@
 
 use std::rc::Rc;
 
-use ringside_lab::CoordinatorChoice;
 use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
 use ringside_lab::guarantees::InvariantStatus;
-use ringside_lab::ring::ranges::{KeyPoint, key_sample, lagging_copy_counts};
-use ringside_lab::ring::{AnswerFrame, Caption, RingFrame};
 use ringside_lab::slo::{Sli, SloStatusOf};
 use ringside_lab::story::opening::OpeningStage;
-use ringside_lab::tiles::Tile;
-use ringside_lab::{Command, Instant, NodeId};
+use ringside_lab::views::ring::ranges::{KeyPoint, key_sample, lagging_copy_counts};
+use ringside_lab::views::ring::{AnswerFrame, Caption, RingFrame};
+use ringside_lab::views::tiles::Tile;
+use ringside_lab::{Command, CoordinatorChoice, Instant, NodeId};
 
 use crate::drawing::Point;
 use crate::drawing::values::ValueMarks;

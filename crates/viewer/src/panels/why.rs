@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use ringside_lab::RequestId;
 use ringside_lab::frame::OperationFrame;
+use ringside_lab::panels::why::Explanation;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
-use ringside_lab::why::Explanation;
 
 use crate::model::{Feature, Snapshot};
 use crate::session::{Change, Session};

@@ -8,13 +8,12 @@
 //! A *measurement* runs at full speed, without animation, to collect statistics. A *challenge* is the graded exercise
 //! of a lesson, and it has a time limit in virtual time. A *deadline* limits the real time that a frame may compute.
 
-use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::pace::{
     ExchangeWatcher, Follower, FollowerCue, Preview, SelectionMode, Stretch, Watcher,
-    join_news_stretch,
+    join_news_stretch, next_change_before_rest,
 };
-use ringside_lab::ring::repair_task;
 use ringside_lab::scenario::Workload;
+use ringside_lab::views::ring::repair_task;
 use ringside_lab::{Command, Duration, Instant, RequestId};
 
 use super::automatic_pace::AutomaticPace;

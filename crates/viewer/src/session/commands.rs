@@ -3,11 +3,8 @@
 //! The user acts as one of the *people* Ann, Ben and Cy. During a partition they are on different sides. At the *automatic
 //! pace*, the app chooses the playback speed and skips idle time.
 
-use ringside_lab::frame::NodeGroup;
-use ringside_lab::frame::can_be_informed;
-use ringside_lab::frame::is_writing;
-use ringside_lab::frame::planned_request_numbers;
-use ringside_lab::ring::shown_messages;
+use ringside_lab::frame::{NodeGroup, can_be_informed, is_writing, planned_request_numbers};
+use ringside_lab::views::ring::shown_messages;
 use ringside_lab::{
     Command, CommandError, Duration, NodeId, Operation, Person, RequestId, UserRequest,
 };

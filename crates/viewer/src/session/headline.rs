@@ -1,6 +1,6 @@
 //! How long the outcome of an action stays in the caption, beside the open view's own finding.
 
-use ringside_lab::ring::{Repair, RingFrame, Topic};
+use ringside_lab::views::ring::{Repair, RingFrame, Topic};
 use ringside_lab::{Instant, Lab};
 
 use crate::state::layout::{Layout, StalenessChart};

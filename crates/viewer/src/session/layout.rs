@@ -3,7 +3,7 @@
 //! A `Part` is a piece of the app's code that is downloaded on demand. A `Disclosure` is a collapsible section. A
 //! *family* is a group of network messages, such as gossip. *Stage* is the display mode for projectors.
 
-use ringside_lab::ring::ranges::last_member_change;
+use ringside_lab::views::ring::ranges::last_member_change;
 
 use super::Session;
 use crate::message::LayoutMessage;

@@ -1,7 +1,7 @@
 //! When a [`Motion`] begins and ends. It issues no command, and any action of the user ends it.
 
-use ringside_lab::ring::AnswerFrame;
 use ringside_lab::story::RingDetail;
+use ringside_lab::views::ring::AnswerFrame;
 use ringside_lab::{Command, MessageId, NodeId, RequestId};
 
 use super::{Playback, Session};

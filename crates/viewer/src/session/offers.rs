@@ -6,9 +6,9 @@
 use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::present::{present_traffic, usual_traffic};
-use ringside_lab::ring::{RingFrame, Topic};
 use ringside_lab::scenario::Workload;
 use ringside_lab::settings::Order;
+use ringside_lab::views::ring::{RingFrame, Topic};
 use ringside_lab::{Command, Duration, Endpoint, Lab, NodeId, Operation, Person};
 use ringside_teaching::lesson::LESSONS;
 

@@ -2,7 +2,7 @@
 
 use ringside_lab::format::thousands;
 use ringside_lab::frame::{Frame, Totals};
-use ringside_lab::ring::Caption;
+use ringside_lab::views::ring::Caption;
 use ringside_lab::{Instant, Lab, Settings};
 use ringside_language::{count, text};
 

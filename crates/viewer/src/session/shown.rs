@@ -6,13 +6,13 @@ use std::rc::Rc;
 
 use ringside_lab::format::indicator_name;
 use ringside_lab::frame::Frame;
-use ringside_lab::ring;
-use ringside_lab::ring::shown_messages;
-use ringside_lab::ring::{Caption, Narration, RingFrame, ShownMessage, Topic};
 use ringside_lab::slo::Severity;
-use ringside_lab::staleness::calm_seconds;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::timeline::MarkKind;
+use ringside_lab::views::ring::{
+    self, Caption, Narration, RingFrame, ShownMessage, Topic, shown_messages,
+};
+use ringside_lab::views::staleness::calm_seconds;
 use ringside_lab::{ClientId, Lab, MessageKind, Refusal, RequestId};
 use ringside_language::text;
 

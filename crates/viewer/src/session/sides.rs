@@ -1,10 +1,10 @@
 //! Partitions: where the Partition button splits the ring, and which nodes each person can reach.
 
 use ringside_lab::frame::Frame;
-use ringside_lab::ring::Topology;
-use ringside_lab::sorted::sort_by_key;
+use ringside_lab::views::ring::Topology;
 use ringside_lab::{Command, Duration, Focus, NodeId, Person};
 use ringside_language::text;
+use ringside_sorted::sort_by_key;
 
 use super::{Cause, MAX_SKIP, Session};
 use crate::drawing::Point;

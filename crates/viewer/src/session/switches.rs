@@ -1,8 +1,8 @@
 //! The switches of the mechanisms and of traffic, and "Add a node". Each turns on whatever it needs, by ordinary commands.
 
 use ringside_lab::present::{coordinators_under_traffic, present_traffic};
-use ringside_lab::ring::key_count;
 use ringside_lab::scenario::Workload;
+use ringside_lab::views::ring::key_count;
 use ringside_lab::{Command, CoordinatorChoice, Duration, EntryKind, NodeId};
 use ringside_language::{count, text};
 

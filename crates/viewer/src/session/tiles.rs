@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use ringside_lab::NodeId;
 use ringside_lab::frame::Frame;
-use ringside_lab::ring::RingFrame;
-use ringside_lab::tiles::{self, Tile};
+use ringside_lab::views::ring::RingFrame;
+use ringside_lab::views::tiles::{self, Tile};
 
 use super::Session;
 use crate::state::layout::DisplayMode;

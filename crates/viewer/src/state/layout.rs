@@ -1,6 +1,6 @@
 //! The open view, panel and dialog, and the display preferences.
 
-use ringside_lab::staleness::Timescale;
+use ringside_lab::slo::Timescale;
 use ringside_lab::story::Percentile;
 use ringside_language::text;
 use ringside_planning::compare::Survival;

@@ -1,7 +1,7 @@
 //! The miniatures of the tiles. They have no text, so they can be shown at any size.
 
-use ringside_lab::merkle::SMALL_TREE_DEPTH;
-use ringside_lab::tiles::{CHART_SECONDS, Lane, Miniature, RingNode, SmallWindow};
+use ringside_lab::views::merkle::SMALL_TREE_DEPTH;
+use ringside_lab::views::tiles::{CHART_SECONDS, Lane, Miniature, RingNode, SmallWindow};
 
 use crate::drawing::scene::{Paint, Rect, Scene, Size};
 use crate::drawing::values::ValueMarks;

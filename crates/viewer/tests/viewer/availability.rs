@@ -216,7 +216,7 @@ fn the_caption_and_why_say_why_a_mechanism_cannot_help() {
 }
 
 fn why(tab: &Tab) -> String {
-    ringside_lab::why::explain(tab.viewer.lab(), tab.operation().request)
+    ringside_lab::panels::why::explain(tab.viewer.lab(), tab.operation().request)
         .expect("it is known")
         .reasons
         .join(" ")

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::present::present_scenario;
-use ringside_lab::staleness::{OperationKind, phase_latencies};
+use ringside_lab::views::staleness::{OperationKind, phase_latencies};
 use ringside_lab::{BUILT_IN, Command};
 use ringside_planning::compare::{Place, Situation, Survival};
 use ringside_viewer::panels::settings::{Control, SettingsMessage};

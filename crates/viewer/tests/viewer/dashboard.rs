@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use ringside_lab::slo::RunbookEntry;
-use ringside_lab::staleness::chart_windows;
-use ringside_lab::staleness::runbook::Runbook;
+use ringside_lab::views::staleness::chart_windows;
+use ringside_lab::views::staleness::runbook::Runbook;
 use ringside_lab::{Command, Duration};
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::group_action::GroupAction;

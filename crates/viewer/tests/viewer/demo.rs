@@ -1,7 +1,7 @@
 //! The live demo: each test is one part of it, as a teacher clicks it after Reset, for three seeds.
 
 use ringside_lab::pace::next_change_before_rest;
-use ringside_lab::ring::{Topic, Votes};
+use ringside_lab::views::ring::{Topic, Votes};
 use ringside_lab::{Command, Contents, Endpoint, NodeId, Person};
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use ringside_lab::model_checking::{Inquiry, Limits, ModelCheckResult, ModelSetup, Question};
-use ringside_lab::ring::ShownMessage;
 use ringside_lab::scenario::Tokens;
+use ringside_lab::views::ring::ShownMessage;
 use ringside_lab::{Command, Duration, Endpoint, InFlight, Instant, MessageKind, NodeId};
 use ringside_viewer::drawing::scene::{Rect, Scene};
 use ringside_viewer::runs::navigation::RunMessage;

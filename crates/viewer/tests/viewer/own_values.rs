@@ -146,7 +146,7 @@ fn the_news_of_a_join_can_be_followed_and_ends_with_its_time() {
     tab.wait_until(|model| model.snapshot.caption.headline.starts_with("All"));
     let real_ms = tab.real_time_ms() - began_ms;
     assert!((2_500.0..15_000.0).contains(&real_ms), "{real_ms}");
-    let took = ringside_lab::gossip::join_news(tab.viewer.lab()).unwrap().took;
+    let took = ringside_lab::views::gossip::join_news(tab.viewer.lab()).unwrap().took;
     let time = ringside_viewer::format::wait(took);
     assert_eq!(headline(&tab), format!("All 5 other running nodes knew of F after {time}."));
     tab.scrub_to(Instant::from_us((began_at + took).as_us() - 1));

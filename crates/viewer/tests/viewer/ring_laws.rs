@@ -7,11 +7,14 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 use ringside_lab::format::client_text;
-use ringside_lab::ring::{Role, StepKind};
 use ringside_lab::scenario::{Cluster, Tokens};
+use ringside_lab::settings::Order;
 use ringside_lab::story::opening;
-use ringside_lab::{BUILT_IN, Command, Lab, Names, NodeId, Operation, Person, Regions, Scenario};
-use ringside_lab::{Duration, Placement, settings::Order};
+use ringside_lab::views::ring::{Role, StepKind};
+use ringside_lab::{
+    BUILT_IN, Command, Duration, Lab, Names, NodeId, Operation, Person, Placement, Regions,
+    Scenario,
+};
 use ringside_test_size::one_in;
 use ringside_viewer::drawing::Point;
 use ringside_viewer::drawing::scene::{Scene, Shape, Size, Text, TextColour};

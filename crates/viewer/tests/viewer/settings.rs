@@ -2,7 +2,7 @@
 
 use ringside_lab::present::{present_scenario, present_scenario_with_schedule};
 use ringside_lab::scenario::Shape;
-use ringside_lab::staleness::{OperationKind, phase_latencies};
+use ringside_lab::views::staleness::{OperationKind, phase_latencies};
 use ringside_lab::{
     BUILT_IN, Command, CoordinatorChoice, Duration, Endpoint, EntryKind, Lab, Level, NodeId,
 };

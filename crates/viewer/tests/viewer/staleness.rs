@@ -3,11 +3,13 @@
 use std::rc::Rc;
 
 use ringside_lab::format::share_beside_limit;
-use ringside_lab::scenario::{Scenario, Workload};
+use ringside_lab::scenario::Workload;
 use ringside_lab::settings::ReadRepair;
 use ringside_lab::slo::Severity;
 use ringside_lab::story::opening;
-use ringside_lab::{Anomaly, Command, Duration, EntryKind, Focus, Outcome, Response, Settings};
+use ringside_lab::{
+    Anomaly, Command, Duration, EntryKind, Focus, Outcome, Response, Scenario, Settings,
+};
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;

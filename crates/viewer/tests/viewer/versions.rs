@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ringside_lab::settings::Order;
-use ringside_lab::versions::Lineage;
+use ringside_lab::views::versions::Lineage;
 use ringside_lab::{Command, Person};
 use ringside_viewer::drawing::Point;
 use ringside_viewer::drawing::scene::{Paint, Scene, Shape};

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use ringside_lab::gossip::suspicion_level;
 use ringside_lab::twins::TwinSetting;
+use ringside_lab::views::gossip::suspicion_level;
 use ringside_viewer::drawing::scene::{Paint, Shape};
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::SidePanel;

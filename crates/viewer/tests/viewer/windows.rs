@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::staleness::one_write::{Fate, OneWrite};
+use ringside_lab::views::staleness::one_write::{Fate, OneWrite};
 use ringside_lab::{Command, Duration};
 use ringside_viewer::drawing::scene::Size;
 use ringside_viewer::runs::navigation::RunMessage;

@@ -1,6 +1,6 @@
 //! The labs of the workshop give the figures that the leader's guide expects.
 
-use ringside_lab::staleness::ClusterChange;
+use ringside_lab::views::staleness::ClusterChange;
 use ringside_lab::{Command, NodeId};
 use ringside_planning::compare::Situation;
 use ringside_viewer::guide::Phase;
@@ -132,7 +132,7 @@ fn wiping_the_returned_node_comes_too_late() {
 #[test]
 fn a_chart_names_the_crash_and_the_restart_of_a_zone_once() {
     let tab = after_story("zones");
-    let mut changes = ringside_lab::staleness::changes(tab.viewer.lab());
+    let mut changes = ringside_lab::views::staleness::changes(tab.viewer.lab());
     changes.retain(|change| !change.is_side_effect && change.at.as_us() > 0);
     let labels: Vec<String> = changes.iter().map(ClusterChange::label).collect();
     assert_eq!(labels, ["zone 3 down", "B down", "B back", "zone 3 back"]);

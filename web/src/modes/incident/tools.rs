@@ -2,7 +2,7 @@
 
 use ringside_lab::Command;
 use ringside_lab::frame::Frame;
-use ringside_lab::inspector::KeyContents;
+use ringside_lab::panels::inspector::KeyContents;
 use ringside_language::text;
 use ringside_viewer::modes::incident::screen::Login;
 use ringside_viewer::{Mechanism, SelectionMessage, format};

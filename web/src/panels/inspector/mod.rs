@@ -6,7 +6,7 @@ mod node;
 pub(crate) use message::message_card;
 pub(crate) use node::node_panel;
 
-use ringside_lab::inspector::{KeyContents, StampedValue};
+use ringside_lab::panels::inspector::{KeyContents, StampedValue};
 use ringside_language::text;
 use yew::prelude::*;
 

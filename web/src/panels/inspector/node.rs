@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::inspector::KeyContents;
+use ringside_lab::panels::inspector::KeyContents;
 use ringside_language::text;
 use ringside_viewer::panels::inspector::{NodeAction, NodeControl};
 use ringside_viewer::{SelectionMessage, Snapshot, ViewModel, format};

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::Scenario;
-use ringside_lab::staleness::Timescale;
+use ringside_lab::slo::Timescale;
 use ringside_language::text;
 use ringside_planning::rules::{LEFT_OUT_NOTE, RulesFormat, Store, rules};
 use yew::prelude::*;

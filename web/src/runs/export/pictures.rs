@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::Scenario;
-use ringside_lab::ring::Caption;
+use ringside_lab::views::ring::Caption;
 use ringside_language::text;
 use ringside_viewer::ViewModel;
 use ringside_viewer::guide::ShownCaption;

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::guarantees::{CentresGuarantee, ReadGuarantee, Strength};
-use ringside_lab::ring::RingFrame;
+use ringside_lab::views::ring::RingFrame;
 use ringside_lab::{Command, Level, Levels, MAX_NODES, Quorum};
 use ringside_language::text;
 use ringside_planning::compare::level_name;

@@ -1,6 +1,6 @@
 //! The strip under N, R and W: the replicas that have the write, and those that answer the read.
 
-use ringside_lab::ring::{HolderFrame, RingFrame};
+use ringside_lab::views::ring::{HolderFrame, RingFrame};
 use ringside_language::text;
 use yew::prelude::*;
 

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use ringside_lab::gossip::{PeerViews, PhiTrace};
 use ringside_lab::plot::Table;
+use ringside_lab::views::gossip::{PeerViews, PhiTrace};
 use ringside_lab::{Detection, NodeId};
 use ringside_language::{count, number, text};
 use ringside_viewer::state::theme::Theme;

@@ -3,7 +3,7 @@
 //! of the keys that differ and of the exchange's messages.
 
 use ringside_lab::frame::VersionFrame;
-use ringside_lab::merkle::{
+use ringside_lab::views::merkle::{
     DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeMessage, ExchangeSummary, Fate,
     RangeSummary,
 };

@@ -2,7 +2,7 @@
 
 mod details;
 
-use ringside_lab::merkle::SMALL_TREE_DEPTH;
+use ringside_lab::views::merkle::SMALL_TREE_DEPTH;
 use ringside_language::{count, text};
 use ringside_viewer::ViewModel;
 use ringside_viewer::views::merkle::{MerkleFrame, MerkleMessage};

@@ -1,12 +1,11 @@
 //! The buttons of the Messages view, which also shows typed histories.
 
-use ringside_lab::messages::PagePosition;
+use ringside_lab::views::messages::PagePosition;
 use ringside_language::text;
 use ringside_teaching::ordering::Consistency;
 use ringside_viewer::SelectionMessage;
 use ringside_viewer::modes::example::ExampleMessage;
-use ringside_viewer::views::messages::Family;
-use ringside_viewer::views::messages::{AllMessagesMessage, MessagesFrame, Paging};
+use ringside_viewer::views::messages::{AllMessagesMessage, Family, MessagesFrame, Paging};
 use yew::prelude::*;
 
 use super::picture::{Tool, buttons};

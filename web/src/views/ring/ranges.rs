@@ -1,8 +1,10 @@
 //! The details of "Ranges": the shares of the nodes, the ranges that are being fetched, and the keys.
 
 use ringside_lab::frame::{Frame, NodeFrame};
-use ringside_lab::ring::ranges::{Agreement, FetchFrame, HashRingData, HashRingNode, KeyPoint};
 use ringside_lab::sorted::sort_by_key;
+use ringside_lab::views::ring::ranges::{
+    Agreement, FetchFrame, HashRingData, HashRingNode, KeyPoint,
+};
 use ringside_language::{count, text};
 use ringside_viewer::format;
 use yew::prelude::*;

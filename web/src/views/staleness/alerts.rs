@@ -7,7 +7,7 @@ use ringside_lab::format::{
 };
 use ringside_lab::frame::Frame;
 use ringside_lab::slo::{AlertOf, Lasting, RunbookEntry, Severity, Sli, TargetStatusOf};
-use ringside_lab::staleness::runbook::Runbook;
+use ringside_lab::views::staleness::runbook::Runbook;
 use ringside_language::text;
 use ringside_viewer::Snapshot;
 use ringside_viewer::format::{capitalised, measured_duration_ms, moment_ms};

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::staleness::ModelParameters;
+use ringside_lab::views::staleness::ModelParameters;
 use ringside_language::{count, text};
 use yew::prelude::*;
 

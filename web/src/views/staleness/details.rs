@@ -1,6 +1,6 @@
 //! The panel "Details" of each chart.
 
-use ringside_lab::staleness::ClusterChange;
+use ringside_lab::views::staleness::ClusterChange;
 use ringside_language::{count, text};
 use ringside_planning::compare::QuorumChoice;
 use ringside_viewer::state::layout::{ChartSpan, SidePanel, StalenessChart};

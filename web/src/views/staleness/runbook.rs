@@ -1,8 +1,9 @@
 //! The runbook: the alerts, the rules that raise them, and the switch for the window that their rules use.
 
 use ringside_lab::format::{indicator_value, severity_name};
-use ringside_lab::slo::{AlertRule, Lasting, Severity, Sli, SloTargetOf, TargetStatusOf};
-use ringside_lab::staleness::Timescale;
+use ringside_lab::slo::{
+    AlertRule, Lasting, Severity, Sli, SloTargetOf, TargetStatusOf, Timescale,
+};
 use ringside_language::text;
 use ringside_viewer::format::configured_duration_ms;
 use ringside_viewer::state::speed::Speed;

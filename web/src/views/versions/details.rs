@@ -3,7 +3,7 @@
 //! key and the nodes that store them.
 
 use ringside_lab::settings::Order;
-use ringside_lab::versions::{Dropped, Lineage, WriteOutcome};
+use ringside_lab::views::versions::{Dropped, Lineage, WriteOutcome};
 use ringside_language::{count, text};
 use ringside_viewer::format;
 use ringside_viewer::views::versions::{

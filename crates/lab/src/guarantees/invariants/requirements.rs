@@ -1,7 +1,8 @@
 //! The settings that guarantees require, and the reasons that the user is given if one is missing.
 
 use ringside_language::{count, text};
-use ringside_store::settings::{Order, Settings};
+use ringside_store::Settings;
+use ringside_store::settings::Order;
 
 use crate::format::configured_duration;
 use crate::guarantees::Exception;

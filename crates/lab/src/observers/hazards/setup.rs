@@ -1,8 +1,8 @@
 //! The settings on which guarantees depend.
 
 use ringside_sim::Cluster;
-use ringside_store::settings::{Order, ReadRepair, Settings};
-use ringside_store::{Levels, Needed, NodeId, Operation, Quorum};
+use ringside_store::settings::{Order, ReadRepair};
+use ringside_store::{Levels, Needed, NodeId, Operation, Quorum, Settings};
 
 use super::centres::{CentresGuarantee, guarantee_between_centres, needed_by_centre};
 

@@ -4,11 +4,11 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use ringside_sim::{Endpoint, Entry, EntryKind, MessageKind, Outcome};
-use ringside_sorted::HashTable;
 use ringside_staleness::OperationKind;
 use ringside_staleness::slo::RequestEnd;
 use ringside_store::{
-    Duration, Event, Instant, NodeId, Operation, Position, RequestId, Response, UnavailableReason,
+    Duration, Event, HashTable, Instant, NodeId, Operation, Position, RequestId, Response,
+    UnavailableReason,
 };
 use serde::Serialize;
 

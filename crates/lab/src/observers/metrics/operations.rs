@@ -5,9 +5,9 @@ use std::sync::Arc;
 use ringside_sim::{ClientId, Entry, EntryKind, Outcome};
 use ringside_staleness::OperationKind;
 use ringside_staleness::oracle::Oracle;
-use ringside_store::settings::{Order, Settings};
+use ringside_store::settings::Order;
 use ringside_store::version::{Siblings, Version};
-use ringside_store::{Duration, Operation, RequestId, Response};
+use ringside_store::{Duration, Operation, RequestId, Response, Settings};
 
 use super::store_adapter::{RingsideStore, VersionSet, Write};
 use crate::observers::verdict::had_no_effect;

@@ -14,10 +14,10 @@ use ringside_sorted::sort_by;
 use std::sync::Arc;
 
 use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Intervention, Outcome};
-use ringside_store::settings::{Order, Settings};
+use ringside_store::settings::Order;
 use ringside_store::version::{Dot, Version};
 use ringside_store::{
-    Event, HashTable, Instant, Key, Operation, RequestId, Response, UnavailableReason,
+    Event, HashTable, Instant, Key, Operation, RequestId, Response, Settings, UnavailableReason,
 };
 
 use super::{Anomalies, Anomaly, Observer};

@@ -24,14 +24,13 @@ pub use model::{
 pub use nodes::{
     NodeFigures, RECENT_SECONDS, lagging_nodes, node_figures, present_node_figures, repairs_since,
 };
-pub use ringside_staleness::slo::Timescale;
 pub use ringside_staleness::{
     Ages, Backlog, ClientSessions, Conflicts, Convergence, CurvePoint, HintQueue, Lags, Latencies,
     Measured, OperationKind, Quorums, Repairs, ReplicaLag, Sessions, Staleness, Tallies, Window,
 };
 pub use state::State;
 
-use ringside_staleness::slo::{Sli, SloStatus, SloStatusOf};
+use ringside_staleness::slo::{Sli, SloStatus, SloStatusOf, Timescale};
 use ringside_store::Instant;
 
 use crate::lab::Lab;

@@ -14,8 +14,8 @@ use ringside_sorted::{SortedMap, SortedSet};
 use ringside_staleness::pbs::{
     Clients, Coordinator, Delay, Layout, Legs, ReadsTo, Wars, WarsError,
 };
-use ringside_store::settings::{Ask, Order, ReadRepair, Settings};
-use ringside_store::{Duration, Level, NodeId, PreferenceList, Range};
+use ringside_store::settings::{Ask, Order, ReadRepair};
+use ringside_store::{Duration, Level, NodeId, PreferenceList, Range, Settings};
 use thiserror::Error;
 
 use crate::faults::Fault;

@@ -6,11 +6,12 @@ use std::ops::Range;
 use ringside_language::{count, text};
 use ringside_sim::NodeGauges;
 use ringside_sorted::sort_by_key;
+use ringside_staleness::OperationKind;
 use ringside_staleness::slo::RequestEnd;
 use ringside_store::{Instant, NodeId};
 use serde::Serialize;
 
-use super::{OperationKind, Phase, RepairCounts};
+use super::{Phase, RepairCounts};
 use crate::lab::Lab;
 use crate::observers::metrics::{CoordinatedRequest, NodeTotals, SECOND_US};
 use crate::views::ring::ranges::lagging_copy_counts;

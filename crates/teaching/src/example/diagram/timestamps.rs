@@ -1,7 +1,8 @@
 //! Computes the Lamport and vector timestamps of a diagram, or finds the cycle that prevents them.
 
-use ringside_lab::{Actor, NodeId, VersionVector};
 use ringside_language::text;
+use ringside_store::NodeId;
+use ringside_store::version::{Actor, VersionVector};
 
 use super::{EventDiagram, MAX_LISTED_EVENTS};
 use crate::example::error::ExampleError;

@@ -6,8 +6,8 @@
 mod pattern;
 mod table;
 
-use ringside_lab::Operation;
 use ringside_language::text;
+use ringside_store::Operation;
 
 use super::cast::Cast;
 use super::error::{ExampleError, Suggestion};

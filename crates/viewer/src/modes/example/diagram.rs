@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use ringside_lab::format::{client_text, first_few};
-use ringside_lab::ring::Caption;
+use ringside_lab::views::ring::Caption;
 use ringside_language::text;
 use ringside_sorted::sort_by_key;
 use ringside_teaching::example::{EventDiagram, EventOrder, EventQuestion, TimedEvent};

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use ringside_lab::checker::ordering::Explanation;
 use ringside_lab::checker::register::SearchLimits;
 use ringside_lab::checker::{OperationId, RecordedHistory};
-use ringside_lab::ring::Caption;
+use ringside_lab::views::ring::Caption;
 use ringside_language::text;
 use ringside_teaching::example::{Bar, TextbookHistory};
 use ringside_teaching::ordering::{Consistency, ExplainedVerdict, notation};

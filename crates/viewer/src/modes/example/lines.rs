@@ -11,7 +11,7 @@
 
 use ringside_lab::answers::{Answer, Recorder, Report, Status};
 use ringside_lab::format::{capitalised, client_text};
-use ringside_lab::ring::Caption;
+use ringside_lab::views::ring::Caption;
 use ringside_lab::{ClientId, Command, Duration, Instant, MessageKind, Operation, RequestId};
 use ringside_language::text;
 use ringside_sorted::SortedSet;

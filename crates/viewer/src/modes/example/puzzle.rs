@@ -1,7 +1,7 @@
 //! The verdict on a puzzle that is being typed.
 
 use ringside_lab::model_checking::{Limits, Replay, Scope, Solver, Verdict};
-use ringside_lab::ring::Caption;
+use ringside_lab::views::ring::Caption;
 use ringside_language::{count, text};
 use ringside_teaching::example::TypedPuzzle;
 

@@ -4,12 +4,12 @@ use std::rc::Rc;
 
 use ringside_lab::format::{capitalised, indicator_name, list, thousands};
 use ringside_lab::frame::Frame;
-use ringside_lab::ring::Caption;
-use ringside_lab::slo::Severity;
-use ringside_lab::sorted::sort_by_key;
-use ringside_lab::staleness::{Timescale, calm_seconds, lagging_nodes};
+use ringside_lab::slo::{Severity, Timescale};
+use ringside_lab::views::ring::Caption;
+use ringside_lab::views::staleness::{calm_seconds, lagging_nodes};
 use ringside_lab::{Command, Focus, Instant, Lab};
 use ringside_language::{text, translated};
+use ringside_sorted::sort_by_key;
 use ringside_teaching::lesson::{Cause, Challenge, Diagnosis, Figure, Grading, Guess, Harm};
 
 use super::screen::{IncidentScreen, vital_signs};

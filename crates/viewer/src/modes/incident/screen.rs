@@ -2,9 +2,9 @@
 
 use ringside_lab::format::rough_share_of;
 use ringside_lab::frame::{Frame, NodeFrame};
-use ringside_lab::inspector::{KeyContents, node_contents};
-use ringside_lab::ring::Caption;
-use ringside_lab::staleness::present_node_figures;
+use ringside_lab::panels::inspector::{KeyContents, node_contents};
+use ringside_lab::views::ring::Caption;
+use ringside_lab::views::staleness::present_node_figures;
 
 use ringside_lab::{Command, Focus, Lab, NodeId, Operation};
 use ringside_language::{count, text};

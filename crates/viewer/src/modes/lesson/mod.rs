@@ -23,7 +23,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use ringside_lab::scenario::duplicate_field_warnings;
-use ringside_lab::tiles::{Miniature, Tile};
+use ringside_lab::views::tiles::{Miniature, Tile};
 use ringside_lab::{BuiltIn, Lab, Scenario, ScenarioError};
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Challenge, Grader, Grading, LESSONS, Lesson, built_in};

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use ringside_lab::answers::holdings_of;
 use ringside_lab::model_checking::{Replay, Scope, Standing};
-use ringside_lab::ring::Caption;
 use ringside_lab::settings::{Order, ReadRepair};
+use ringside_lab::views::ring::Caption;
 use ringside_language::{count, text};
 use ringside_teaching::puzzle::{Brief, Design, Level};
 

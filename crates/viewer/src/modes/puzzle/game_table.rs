@@ -1,8 +1,8 @@
 //! Words a game: its caption, its goals and its buttons.
 
 use ringside_lab::model_checking::{RunStep, Scope, Standing};
-use ringside_lab::ring::Caption;
 use ringside_lab::settings::ReadRepair;
+use ringside_lab::views::ring::Caption;
 use ringside_language::{count, text, translated};
 use ringside_teaching::puzzle::{Hint, Level, objection_to};
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use ringside_lab::model_checking::{
     ModelCheckError, ModelSetup, Puzzle, Question, Replay, Standing,
 };
-use ringside_lab::ring::Caption;
+use ringside_lab::views::ring::Caption;
 use ringside_language::{count, text};
 use ringside_teaching::puzzle::{Attack, Brief, Design, Finding, Level, Requirement, Solution};
 

@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use ringside_lab::clean_link;
 use ringside_lab::format::first_few;
-use ringside_lab::ring::Caption;
-use ringside_lab::sorted::sort_by_key;
+use ringside_lab::views::ring::Caption;
 use ringside_language::{count, text};
+use ringside_sorted::sort_by_key;
 use ringside_teaching::homework::{Grade, Layout, SubmissionError, assignment_name, most_missed};
 
 use super::{Catalogue, TeachMessage, sentence};

@@ -1,7 +1,7 @@
 //! The card of a message: its kind, what it carries, its fate, and what can be done to it.
 
-use ringside_lab::inspector::MessageContents;
-use ringside_lab::messages::{Arrow, MessageEnding, Step};
+use ringside_lab::panels::inspector::MessageContents;
+use ringside_lab::views::messages::{Arrow, MessageEnding, Step};
 use ringside_lab::{Command, Duration, Endpoint, Instant, MessageId, MessageKind};
 use ringside_language::text;
 

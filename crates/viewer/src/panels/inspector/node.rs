@@ -1,9 +1,9 @@
 //! The panel of a node: its state, its disk and its actions.
 
 use ringside_lab::frame::{Frame, NodeFrame};
-use ringside_lab::inspector::{NodeContents, node_contents};
+use ringside_lab::panels::inspector::{NodeContents, node_contents};
 use ringside_lab::scenario::{Clock, Skew};
-use ringside_lab::staleness::{NodeFigures, present_node_figures};
+use ringside_lab::views::staleness::{NodeFigures, present_node_figures};
 use ringside_lab::{Command, DirectedLink, Duration, NodeId, Status};
 use ringside_language::{count, text};
 

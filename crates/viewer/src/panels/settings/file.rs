@@ -6,7 +6,7 @@ use ringside_lab::format::{
     capitalised, configured_duration, measured_duration_ms, shortened_message,
 };
 use ringside_lab::scenario::Legs;
-use ringside_lab::staleness::{OperationKind, phase_latencies};
+use ringside_lab::views::staleness::{OperationKind, phase_latencies};
 use ringside_lab::{Command, CoordinatorChoice, Duration, Lab};
 use ringside_language::text;
 use ringside_planning::latencies::{Format, MeasuredLevel, Setting, Unit};

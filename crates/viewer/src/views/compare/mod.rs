@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use ringside_lab::present::scenario_under_traffic;
-use ringside_lab::ring::{Caption, Topic};
+use ringside_lab::views::ring::{Caption, Topic};
 use ringside_lab::{Lab, Scenario};
 use ringside_language::text;
 use ringside_planning::compare::{Answer, QuorumChoice, Survival, Table};

@@ -10,9 +10,8 @@ pub use spec::GossipViewMessage;
 use std::rc::Rc;
 
 use ringside_lab::format::list;
-use ringside_lab::gossip;
-use ringside_lab::gossip::{JoinNews, PeerView, PeerViews, PhiTrace};
-use ringside_lab::ring::Caption;
+use ringside_lab::views::gossip::{self, JoinNews, PeerView, PeerViews, PhiTrace};
+use ringside_lab::views::ring::Caption;
 use ringside_lab::{Duration, Endpoint, EntryKind, Lab, MessageKind, NodeId, Status};
 use ringside_language::{count, text};
 

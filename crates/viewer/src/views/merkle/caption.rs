@@ -1,11 +1,11 @@
 //! The captions of the Merkle trees. Their counts are of the range that is drawn.
 
-use ringside_lab::merkle::{
+use ringside_lab::settings::Order;
+use ringside_lab::views::merkle::{
     self, Difference, DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeMessage,
     ExchangeSummary, Fate, ShownNode, ShownTrees, WriteProgress,
 };
-use ringside_lab::ring::Caption;
-use ringside_lab::settings::Order;
+use ringside_lab::views::ring::Caption;
 use ringside_lab::{
     ClientId, Endpoint, EntryKind, InFlight, Intervention, Lab, Loss, MessageKind, NodeId,
 };

@@ -1,8 +1,8 @@
 //! Why the trees are what they are, if neither an exchange nor a write says so.
 
-use ringside_lab::merkle::ShownTrees;
-use ringside_lab::ring::Topic;
-use ringside_lab::ring::ranges::{ReplicaChange, replica_change};
+use ringside_lab::views::merkle::ShownTrees;
+use ringside_lab::views::ring::Topic;
+use ringside_lab::views::ring::ranges::{ReplicaChange, replica_change};
 use ringside_lab::{Lab, NodeId};
 use ringside_language::{count, text};
 

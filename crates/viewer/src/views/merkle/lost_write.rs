@@ -1,6 +1,6 @@
 //! A lost write among many keys, which gives anti-entropy something to find. It is made by ordinary commands.
 
-use ringside_lab::ring::key_count;
+use ringside_lab::views::ring::key_count;
 use ringside_lab::{Command, Duration, Endpoint, Lab, MessageKind, NodeId, Person, RequestId};
 use ringside_language::text;
 

@@ -16,13 +16,13 @@ pub use spec::MerkleMessage;
 use std::rc::Rc;
 
 use ringside_lab::frame::KeyFrame;
-use ringside_lab::merkle::{
+use ringside_lab::story::Trigger;
+use ringside_lab::timeline::Landmark;
+use ringside_lab::views::merkle::{
     self, Difference, ExchangeEnding, ExchangeFrame, ExchangeSummary, Fate, ShownTrees,
     WriteProgress, current_merkle_trees, exchanges, write_progress,
 };
-use ringside_lab::ring::{Topic, can_arrive};
-use ringside_lab::story::Trigger;
-use ringside_lab::timeline::Landmark;
+use ringside_lab::views::ring::{Topic, can_arrive};
 use ringside_lab::{
     ClientId, Command, Duration, EntryKind, Instant, Intervention, Lab, MessageKind, NodeId,
     RequestId,

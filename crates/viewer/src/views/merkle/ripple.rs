@@ -1,7 +1,7 @@
 //! A change that ripples from a leaf up to the root. A node rehashes the whole path at once, so the view spreads that moment
 //! over real time.
 
-use ringside_lab::merkle::{ShownTrees, WriteProgress};
+use ringside_lab::views::merkle::{ShownTrees, WriteProgress};
 
 use super::MerkleFrame;
 use crate::session::Session;

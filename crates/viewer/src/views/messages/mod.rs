@@ -10,11 +10,11 @@ use std::rc::Rc;
 
 use ringside_lab::answers::{KeyHoldings, holdings_of};
 use ringside_lab::frame::OperationFrame;
-use ringside_lab::inspector::MessageContents;
-use ringside_lab::messages::{
+use ringside_lab::panels::inspector::MessageContents;
+use ringside_lab::views::messages::{
     MessagesData, Page, PagePosition, Step, StepKind, related_operations,
 };
-use ringside_lab::ring::Caption;
+use ringside_lab::views::ring::Caption;
 use ringside_lab::{
     ClientId, Contents, Instant, Lab, MessageId, MessageKind, NodeId, Operation, RequestId,
 };

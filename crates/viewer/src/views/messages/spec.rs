@@ -1,7 +1,7 @@
 //! The policy and the messages of the Messages view.
 
 use ringside_lab::MessageKind;
-use ringside_lab::messages::PagePosition;
+use ringside_lab::views::messages::PagePosition;
 use ringside_language::{label, text};
 
 use crate::state::view::{ViewPace, ViewSpec};

@@ -1,4 +1,4 @@
-//! The Ring view. Its data and its caption come from [`ringside_lab::ring`], so only its ranges and takeovers need
+//! The Ring view. Its data and its caption come from [`ringside_lab::views::ring`], so only its ranges and takeovers need
 //! a feature.
 
 pub mod picture;

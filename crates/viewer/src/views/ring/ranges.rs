@@ -8,14 +8,14 @@ pub use super::spec::RangesMessage;
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::ring::ranges::{
-    Handover, HashRingData, LargestShare, MemberChange, hash_ring_data, last_member_change,
-};
-use ringside_lab::ring::{Caption, Join, RingToken, Topic, join_progress, ranges};
 use ringside_lab::scenario::PlacedTokens;
-use ringside_lab::sorted::sort_by_key;
+use ringside_lab::views::ring::ranges::{
+    self, Handover, HashRingData, LargestShare, MemberChange, hash_ring_data, last_member_change,
+};
+use ringside_lab::views::ring::{Caption, Join, RingToken, Topic, join_progress};
 use ringside_lab::{Lab, NodeId, Token};
 use ringside_language::{count, text};
+use ringside_sorted::sort_by_key;
 
 use crate::format;
 use crate::model::{Feature, Snapshot, ViewFrame};

@@ -3,8 +3,8 @@
 use std::convert::Infallible;
 use std::rc::Rc;
 
-use ringside_lab::ring::ranges::{Gain, MemberChange, gains, last_member_change};
-use ringside_lab::ring::{Join, join_progress};
+use ringside_lab::views::ring::ranges::{Gain, MemberChange, gains, last_member_change};
+use ringside_lab::views::ring::{Join, join_progress};
 
 use crate::model::{Feature, Snapshot};
 use crate::session::{Change, Session};

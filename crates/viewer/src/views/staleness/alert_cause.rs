@@ -4,7 +4,7 @@ use ringside_lab::faults::{Fault, Impact};
 use ringside_lab::format::first_few;
 use ringside_lab::settings::Order;
 use ringside_lab::slo::{Indicator, Sli};
-use ringside_lab::staleness::{ClusterChange, State, lasting_state};
+use ringside_lab::views::staleness::{ClusterChange, State, lasting_state};
 use ringside_lab::{Lab, Levels, NodeId};
 use ringside_language::{count, text};
 

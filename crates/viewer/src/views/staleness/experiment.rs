@@ -8,11 +8,11 @@ use ringside_lab::faults::{Aspect, Fault, Impact};
 use ringside_lab::format::{configured_duration, configured_duration_ms, first_few};
 use ringside_lab::frame::Frame;
 use ringside_lab::settings::Ask;
-use ringside_lab::staleness::{
-    ClusterChange, OperationKind, Phase, RepairCounts, Subject, present_node_figures, repairs_since,
-};
 use ringside_lab::story::Percentile;
 use ringside_lab::timeline::ChangeKind;
+use ringside_lab::views::staleness::{
+    ClusterChange, OperationKind, Phase, RepairCounts, Subject, present_node_figures, repairs_since,
+};
 use ringside_lab::{Lab, Settings};
 use ringside_language::{count, text};
 

@@ -4,11 +4,11 @@
 //! A *mark* is a label on the time axis for a change to the cluster.
 
 use ringside_lab::fault_history::{FaultSpan, faults_since};
-use ringside_lab::staleness::{
+use ringside_lab::timeline::ChangeKind;
+use ringside_lab::views::staleness::{
     ClusterChange, Limits, OperationKind, Subject, Window, changes, chart_windows, lasting_state,
     phase_latencies, resulting_state, typical_age_ms,
 };
-use ringside_lab::timeline::ChangeKind;
 use ringside_lab::{Instant, Lab};
 
 use crate::state::layout::ChartSpan;

@@ -29,17 +29,16 @@ use std::rc::Rc;
 
 use ringside_lab::format::{first_few, list};
 use ringside_lab::frame::Frame;
-use ringside_lab::guarantees::guarantee_under;
-use ringside_lab::guarantees::{ReadGuarantee, Strength};
+use ringside_lab::guarantees::{ReadGuarantee, Strength, guarantee_under};
 use ringside_lab::pbs::Coordinator;
 use ringside_lab::present::coordinators_under_traffic;
-use ringside_lab::ring::Caption;
-use ringside_lab::staleness;
-use ringside_lab::staleness::runbook::Runbook;
-use ringside_lab::staleness::{
-    CurvePoint, Measured, ModelError, ModelParameters, SECOND_US, Timescale,
-};
+use ringside_lab::slo::Timescale;
 use ringside_lab::story::Percentile;
+use ringside_lab::views::ring::Caption;
+use ringside_lab::views::staleness::runbook::Runbook;
+use ringside_lab::views::staleness::{
+    self, CurvePoint, Measured, ModelError, ModelParameters, SECOND_US,
+};
 use ringside_lab::{CoordinatorChoice, Lab, NodeId};
 use ringside_language::text;
 use ringside_planning::compare::QuorumChoice;

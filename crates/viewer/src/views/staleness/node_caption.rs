@@ -2,8 +2,8 @@
 
 use ringside_lab::format::{configured_duration, first_few, list, rough_share_of};
 use ringside_lab::frame::Frame;
-use ringside_lab::ring::Caption;
-use ringside_lab::staleness::{NodeFigures, RECENT_SECONDS, lagging_nodes};
+use ringside_lab::views::ring::Caption;
+use ringside_lab::views::staleness::{NodeFigures, RECENT_SECONDS, lagging_nodes};
 use ringside_lab::{Lab, NodeId, Settings};
 use ringside_language::{count, text};
 

@@ -5,10 +5,10 @@ use std::cmp::Reverse;
 use ringside_lab::axis::{Unit, format_value};
 use ringside_lab::format::rough_share_of;
 use ringside_lab::frame::{Frame, NodeFrame, NodeGroup};
-use ringside_lab::sorted::sort_by_key;
-use ringside_lab::staleness::{NodeFigures, SECOND_US, node_figures, present_node_figures};
+use ringside_lab::views::staleness::{NodeFigures, SECOND_US, node_figures, present_node_figures};
 use ringside_lab::{EntryKind, Intervention, Lab, NodeId, Status};
 use ringside_language::{count, text};
+use ringside_sorted::sort_by_key;
 
 use super::Finding;
 use super::live::share;

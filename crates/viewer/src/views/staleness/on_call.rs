@@ -4,11 +4,11 @@ use std::rc::Rc;
 
 use ringside_lab::axis::Unit;
 use ringside_lab::frame::Frame;
-use ringside_lab::slo::Severity;
-use ringside_lab::sorted::sort_by_key;
-use ringside_lab::staleness::{ClusterChange, State, Subject, Timescale, changes};
+use ringside_lab::slo::{Severity, Timescale};
+use ringside_lab::views::staleness::{ClusterChange, State, Subject, changes};
 use ringside_lab::{Instant, Lab};
 use ringside_language::text;
+use ringside_sorted::sort_by_key;
 use ringside_teaching::lesson::Harm;
 
 use super::live::empty_chart;

@@ -3,8 +3,8 @@
 use ringside_lab::Lab;
 use ringside_lab::axis::Unit;
 use ringside_lab::frame::Frame;
-use ringside_lab::staleness::{Limits, OperationKind, Window, repairs_since};
 use ringside_lab::story::Percentile;
+use ringside_lab::views::staleness::{Limits, OperationKind, Window, repairs_since};
 use ringside_language::text;
 
 use super::experiment::list_repairs;

@@ -5,13 +5,13 @@ use std::cmp::Reverse;
 use ringside_lab::format::{capitalised, configured_duration_ms, percent, share_beside_limit};
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::Strength;
-use ringside_lab::ring::Caption;
 use ringside_lab::slo::READS_FOR_A_RATE;
-use ringside_lab::sorted::sort_by_key;
-use ringside_lab::staleness::{Limits, OperationKind};
 use ringside_lab::story::Percentile;
+use ringside_lab::views::ring::Caption;
+use ringside_lab::views::staleness::{Limits, OperationKind};
 use ringside_lab::{Instant, Lab};
 use ringside_language::text;
+use ringside_sorted::sort_by_key;
 
 use super::Finding;
 use super::experiment::{Claim, Experiment};

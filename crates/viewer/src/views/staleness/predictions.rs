@@ -10,10 +10,10 @@ use std::rc::Rc;
 
 use ringside_lab::fault_history::previous_quorum;
 use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
-use ringside_lab::sorted::sort_by;
-use ringside_lab::staleness::{ModelError, ModelParameters, model_level};
+use ringside_lab::views::staleness::{ModelError, ModelParameters, model_level};
 use ringside_lab::{Lab, Quorum};
 use ringside_planning::compare::QuorumChoice;
+use ringside_sorted::sort_by;
 
 use super::compared_choices;
 use crate::effect::Effect;

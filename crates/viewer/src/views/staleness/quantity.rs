@@ -1,8 +1,8 @@
 //! The quantities of "Over time". The chart and its caption take their figures from here.
 
 use ringside_lab::format::{measured_duration_ms, percent, share_beside_limit};
-use ringside_lab::staleness::{Limits, OperationKind, Phase, Window};
 use ringside_lab::story::Percentile;
+use ringside_lab::views::staleness::{Limits, OperationKind, Phase, Window};
 use ringside_language::text;
 
 use super::live::share;

@@ -7,12 +7,12 @@ use ringside_lab::axis::{Tick, Unit};
 use ringside_lab::format::{
     capitalised, indicator_name, indicator_value, severity_name, share_beside_limit, standing_name,
 };
-use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
 use ringside_lab::slo::{
     Indicator, Severity, Sli, SloStatusOf, SloTargetOf, Standing, TargetStatusOf,
 };
-use ringside_lab::staleness::{Window, calm_seconds, indicator_in, lagging_nodes};
+use ringside_lab::views::ring::Caption;
+use ringside_lab::views::staleness::{Window, calm_seconds, indicator_in, lagging_nodes};
 use ringside_lab::{EntryKind, Intervention, Lab, Levels, NodeId};
 use ringside_language::{count, text};
 

@@ -6,8 +6,8 @@ use ringside_lab::faults::Fault;
 use ringside_lab::format::{configured_duration_ms, measured_duration_ms};
 use ringside_lab::plot::Table;
 use ringside_lab::slo::{READS_FOR_A_RATE, Severity};
-use ringside_lab::staleness::{ClusterChange, Limits, Phase, State, Subject};
 use ringside_lab::story::Percentile;
+use ringside_lab::views::staleness::{ClusterChange, Limits, Phase, State, Subject};
 use ringside_language::text;
 
 /// The longest span of virtual time that a scrolling chart shows.

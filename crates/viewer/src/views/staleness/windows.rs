@@ -5,8 +5,8 @@ use ringside_lab::axis::round_step;
 use ringside_lab::format::{rough_share_of, wait};
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::Strength;
-use ringside_lab::ring::Caption;
-use ringside_lab::staleness::windows::Windows;
+use ringside_lab::views::ring::Caption;
+use ringside_lab::views::staleness::windows::Windows;
 use ringside_language::{count, text};
 
 use super::Finding;

@@ -11,13 +11,12 @@ pub use spec::{CompareWith, TwinsMessage};
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::ring::ring_frame;
-use ringside_lab::ring::{Caption, Narration, RingFrame};
-use ringside_lab::staleness::Measured;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{
     AnswerMeasurements, Companion, Difference, TwinSetting, Twins as TwinRuns, UnpairedCounts,
 };
+use ringside_lab::views::ring::{Caption, Narration, RingFrame, ring_frame};
+use ringside_lab::views::staleness::Measured;
 use ringside_lab::{Duration, Instant, Operation, ScenarioError};
 use ringside_language::{count, text};
 use thiserror::Error;

@@ -2,10 +2,9 @@
 
 use ringside_lab::Person;
 use ringside_lab::format::list;
-use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
-use ringside_lab::versions::Lineage;
-use ringside_lab::versions::WriteOutcome;
+use ringside_lab::views::ring::Caption;
+use ringside_lab::views::versions::{Lineage, WriteOutcome};
 use ringside_language::text;
 
 use super::{MergeStage, VersionsFrame};

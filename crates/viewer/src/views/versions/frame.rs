@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::OperationFrame;
-use ringside_lab::versions::{Lineage, WriteOutcome};
+use ringside_lab::views::versions::{Lineage, WriteOutcome};
 use ringside_lab::{Dot, NodeId, Person};
 use ringside_language::text;
 

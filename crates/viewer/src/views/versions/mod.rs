@@ -15,12 +15,10 @@ mod states;
 
 pub use spec::VersionsMessage;
 
-use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
 use ringside_lab::story::RingDetail;
-use ringside_lab::versions;
-use ringside_lab::versions::Lineage;
-use ringside_lab::versions::unseen;
+use ringside_lab::views::ring::Caption;
+use ringside_lab::views::versions::{self, Lineage, unseen};
 use ringside_lab::{
     ClientId, Command, Dot, Duration, EntryKind, Intervention, Lab, MessageKind, NodeId, Operation,
     Person, RequestId,

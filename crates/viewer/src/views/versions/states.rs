@@ -10,11 +10,11 @@ use std::rc::Rc;
 
 use ringside_lab::crdt::{DataType, State};
 use ringside_lab::format::{bracketed, counter_totals};
-use ringside_lab::ring::Caption;
-use ringside_lab::sorted::SortedSet;
-use ringside_lab::versions::{HeldState, Merge, Relation};
+use ringside_lab::views::ring::Caption;
+use ringside_lab::views::versions::{HeldState, Merge, Relation};
 use ringside_lab::{Actor, Dot};
 use ringside_language::text;
+use ringside_sorted::SortedSet;
 
 use crate::format;
 use crate::model::{Snapshot, ViewFrame};

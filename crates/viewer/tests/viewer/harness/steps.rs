@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::{Frame, OperationFrame, OutcomeFrame};
+use ringside_lab::panels::why::Explanation;
 use ringside_lab::scenario::Workload;
-use ringside_lab::why::Explanation;
 use ringside_lab::{BuiltIn, Command, Instant, NodeId, Settings};
 use ringside_viewer::drawing::scene::{Scene, Size};
 use ringside_viewer::guide::ShownCaption;
@@ -13,8 +13,7 @@ use ringside_viewer::panels::why::Why;
 use ringside_viewer::pictures::scene_of;
 use ringside_viewer::runs::files::FileMessage;
 use ringside_viewer::runs::navigation::RunMessage;
-use ringside_viewer::state::layout::CompareTable;
-use ringside_viewer::state::layout::{SidePanel, StalenessChart};
+use ringside_viewer::state::layout::{CompareTable, SidePanel, StalenessChart};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::{RequestForm, Verb};
 use ringside_viewer::state::speed::SpeedChoice;
@@ -266,7 +265,7 @@ impl Tab {
 
     /// Returns the line of the Staleness tile.
     pub(crate) fn stale_count(&self) -> String {
-        ringside_lab::tiles::staleness(self.viewer.lab(), false).line
+        ringside_lab::views::tiles::staleness(self.viewer.lab(), false).line
     }
 
     /// Returns the caption as the app shows it.

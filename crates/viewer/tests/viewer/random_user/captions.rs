@@ -2,7 +2,7 @@
 
 use ringside_lab::format::short_value;
 use ringside_lab::frame::{Frame, KeyFrame, OperationFrame, VersionFrame};
-use ringside_lab::versions::lineage;
+use ringside_lab::views::versions::lineage;
 use ringside_lab::{Anomaly, Lab, NodeId, Operation, Person, Status};
 use ringside_viewer::Mechanism;
 

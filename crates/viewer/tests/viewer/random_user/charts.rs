@@ -3,7 +3,7 @@
 use ringside_lab::fault_history::faults_at;
 use ringside_lab::format::{capitalised, share_beside_limit};
 use ringside_lab::slo::Severity;
-use ringside_lab::staleness::{ClusterChange, Phase, resulting_state};
+use ringside_lab::views::staleness::{ClusterChange, Phase, resulting_state};
 use ringside_lab::{EntryKind, Instant, Intervention, Lab};
 use ringside_viewer::drawing::scene::Size;
 use ringside_viewer::views::staleness::picture::Chart;

@@ -1,7 +1,7 @@
 //! The law about faults: one that is named or drawn held at that time. It asks the cluster, and not the model of faults.
 
-use ringside_lab::messages::FaultMark;
 use ringside_lab::settings::Order;
+use ringside_lab::views::messages::FaultMark;
 use ringside_lab::{Duration, Focus, Instant, Lab};
 use ringside_viewer::ViewFrame;
 

@@ -1,12 +1,11 @@
 //! The laws about the labels around the picture: the people, the counts and the times. They read the words on the screen,
 //! and look them up in the journal.
 
-use ringside_lab::Event;
 use ringside_lab::format::share_beside_limit;
-use ringside_lab::staleness::Limits;
+use ringside_lab::views::staleness::Limits;
 use ringside_lab::{
-    Anomaly, ClientId, Entry, EntryKind, Instant, Intervention, Lab, Operation, Outcome, Person,
-    RequestId, Response,
+    Anomaly, ClientId, Entry, EntryKind, Event, Instant, Intervention, Lab, Operation, Outcome,
+    Person, RequestId, Response,
 };
 use ringside_viewer::ViewModel;
 use ringside_viewer::state::view::ViewKind;

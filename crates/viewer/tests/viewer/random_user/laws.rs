@@ -264,8 +264,11 @@ fn a_new_request_is_in_the_caption(before: &Before, action: &Action, tab: &Tab) 
         && let ShownCaption::Picture(caption) = &model.caption
     {
         let request = &snapshot.ring.caption.headline;
-        let has_failed =
-            snapshot.ring.answer.as_ref().is_some_and(ringside_lab::ring::AnswerFrame::has_failed);
+        let has_failed = snapshot
+            .ring
+            .answer
+            .as_ref()
+            .is_some_and(ringside_lab::views::ring::AnswerFrame::has_failed);
         let has_idea = matches!(
             snapshot.view_frame,
             ViewFrame::Versions(_)

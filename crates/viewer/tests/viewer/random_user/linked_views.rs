@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::ring::Topic;
-use ringside_lab::versions::{WriteOutcome, lineage};
+use ringside_lab::views::ring::Topic;
+use ringside_lab::views::versions::{WriteOutcome, lineage};
 use ringside_lab::{EntryKind, Focus, Instant, Lab, Operation};
 use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::modes::lesson::QuestionStage;

@@ -1,10 +1,9 @@
 //! The laws of the inconsistency window: what is drawn agrees with the oracle and the disks of a second run.
 
-use ringside_lab::Anomaly;
 use ringside_lab::format::{rough_share_of, wait};
-use ringside_lab::staleness::one_write::{Fate, OneWrite, stale_replicas};
-use ringside_lab::staleness::windows::Windows;
-use ringside_lab::{Duration, Instant, Lab};
+use ringside_lab::views::staleness::one_write::{Fate, OneWrite, stale_replicas};
+use ringside_lab::views::staleness::windows::Windows;
+use ringside_lab::{Anomaly, Duration, Instant, Lab};
 use ringside_viewer::ViewFrame;
 use ringside_viewer::views::staleness::picture::Chart;
 

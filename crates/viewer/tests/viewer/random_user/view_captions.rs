@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 
 use ringside_lab::format::moment;
-use ringside_lab::merkle::{ExchangeEnding, ExchangeFrame, ShownNode, ShownTrees};
-use ringside_lab::versions::{ClockEntry, Lineage, LineageVersion, WriteOutcome};
+use ringside_lab::views::merkle::{ExchangeEnding, ExchangeFrame, ShownNode, ShownTrees};
+use ringside_lab::views::versions::{ClockEntry, Lineage, LineageVersion, WriteOutcome};
 use ringside_planning::compare::QuorumChoice;
 use ringside_viewer::format::short_value;
 use ringside_viewer::state::layout::StalenessChart;

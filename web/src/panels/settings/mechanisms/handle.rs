@@ -5,8 +5,7 @@ use std::rc::Rc;
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::{CentresGuarantee, DependentSetting};
 use ringside_lab::scenario::Service;
-use ringside_lab::settings::Settings;
-use ringside_lab::{Command, CoordinatorChoice, Quorum};
+use ringside_lab::{Command, CoordinatorChoice, Quorum, Settings};
 use yew::prelude::*;
 
 use crate::panels::settings::need_note::NeedNote;

@@ -1,7 +1,7 @@
 //! The form that every group of mechanisms has.
 
+use ringside_lab::Settings;
 use ringside_lab::frame::Frame;
-use ringside_lab::settings::Settings;
 use ringside_language::Label;
 use yew::Html;
 

@@ -2,9 +2,10 @@
 
 use std::rc::Rc;
 
-use ringside_lab::ring::{Narration, ring_frame};
 use ringside_lab::story::View;
-use ringside_lab::{Focus, Lab, tiles};
+use ringside_lab::views::ring::{Narration, ring_frame};
+use ringside_lab::views::tiles;
+use ringside_lab::{Focus, Lab};
 use ringside_teaching::lesson::{Demo, Lesson};
 
 use crate::drawing::scene::Scene;

@@ -4,7 +4,7 @@ mod phi;
 
 pub use phi::{phi_plot, phi_summary, phi_table};
 
-use ringside_lab::gossip::suspicion_level;
+use ringside_lab::views::gossip::suspicion_level;
 use ringside_lab::{Lab, MessageKind, NodeId};
 use ringside_language::text;
 

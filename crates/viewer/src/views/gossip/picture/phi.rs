@@ -1,6 +1,6 @@
 //! The chart of one node's suspicion of another over time: phi or silence, with the threshold.
 
-use ringside_lab::gossip::PhiTrace;
+use ringside_lab::views::gossip::PhiTrace;
 use ringside_lab::{Detection, Instant};
 use ringside_language::{number, text};
 

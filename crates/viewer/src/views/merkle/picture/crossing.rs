@@ -3,7 +3,7 @@
 //! They move at the run's own times, and the hashes and digests are read from the message itself.
 
 use ringside_lab::Lab;
-use ringside_lab::merkle::{Cargo, Crossing, ExchangeFrame, Fate, ShownTrees, crossing};
+use ringside_lab::views::merkle::{Cargo, Crossing, ExchangeFrame, Fate, ShownTrees, crossing};
 use ringside_language::{count, text};
 
 use super::layout::{BOX_HEIGHT, BOX_WIDTH};

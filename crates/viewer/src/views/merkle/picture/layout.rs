@@ -1,7 +1,7 @@
 //! The layout of a Merkle tree. A small tree is drawn whole. Of a larger tree, the top levels are drawn, and below them at most
 //! two open paths: those of an exchange, or else the path of the selected key.
 
-use ringside_lab::merkle::{SMALL_TREE_DEPTH, ShownNode, ShownTrees};
+use ringside_lab::views::merkle::{SMALL_TREE_DEPTH, ShownNode, ShownTrees};
 
 use crate::drawing::Point;
 

@@ -10,7 +10,7 @@ mod range;
 mod ripple;
 
 use ringside_lab::frame::VersionFrame;
-use ringside_lab::merkle::{
+use ringside_lab::views::merkle::{
     DifferingKeyFrame, ExchangeFrame, SMALL_TREE_DEPTH, ShownNode, ShownTrees, WriteProgress,
 };
 use ringside_lab::{Lab, NodeId};

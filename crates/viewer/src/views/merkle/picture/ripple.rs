@@ -1,6 +1,6 @@
 //! The motion of a change in a tree: each hash keeps its earlier value until the change has come up to its level.
 
-use ringside_lab::merkle::ShownNode;
+use ringside_lab::views::merkle::ShownNode;
 
 use super::Picture;
 use crate::drawing::Point;

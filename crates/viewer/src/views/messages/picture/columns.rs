@@ -7,7 +7,7 @@
 //! To fit a narrow picture, the stride and the marks shrink. If that is not enough, steps are left out: first the
 //! answers that came too late to count, and then the steps that are furthest from the present moment.
 
-use ringside_lab::messages::{FaultMark, MessageEnding, Step, StepKind};
+use ringside_lab::views::messages::{FaultMark, MessageEnding, Step, StepKind};
 use ringside_lab::{ClientId, Contents, Duration, Endpoint, Instant, NodeId, RequestId};
 use ringside_sorted::sort_by_key;
 

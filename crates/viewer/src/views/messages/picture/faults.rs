@@ -1,7 +1,7 @@
 //! The lines of the lanes, which are broken while a node is down, and the partitions between them.
 
 use ringside_lab::NodeId;
-use ringside_lab::messages::FaultMark;
+use ringside_lab::views::messages::FaultMark;
 
 use super::Diagram;
 use super::columns::Mark;

@@ -7,7 +7,7 @@
 //! If `frame.paging` is set, the diagram shows one *page* of the list "All messages".
 
 use ringside_lab::frame::OperationFrame;
-use ringside_lab::messages::{MessageEnding, MissedWrite, StepKind};
+use ringside_lab::views::messages::{MessageEnding, MissedWrite, StepKind};
 use ringside_lab::{ClientId, Contents, Duration, Endpoint, MessageKind};
 use ringside_language::{count, text};
 use ringside_sorted::sort_by_key;

@@ -2,7 +2,7 @@
 //!
 //! The diagram shows either a few operations or, if `frame.paging` is set, one *page* of the list "All messages".
 
-use ringside_lab::messages::{FaultMark, MessagesData, Step, StepKind};
+use ringside_lab::views::messages::{FaultMark, MessagesData, Step, StepKind};
 use ringside_lab::{ClientId, Endpoint, NodeId, Operation, Person};
 use ringside_language::text;
 use ringside_sorted::{SortedSet, sort_by_key};

@@ -1,7 +1,9 @@
 //! The wording of the labels in the Messages view, and of the picture's description.
 
 use ringside_lab::frame::{OperationFrame, OutcomeFrame};
-use ringside_lab::messages::{Arrow, FaultMark, MessageEnding, MessagesData, Step, StepKind};
+use ringside_lab::views::messages::{
+    Arrow, FaultMark, MessageEnding, MessagesData, Step, StepKind,
+};
 use ringside_lab::{
     ClientId, Contents, Instant, MessageKind, NodeId, Operation, Person, RequestId,
 };

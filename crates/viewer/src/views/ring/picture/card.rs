@@ -1,8 +1,8 @@
 //! The card of a holder: its role, its values with their clocks, and whether it is stale, concurrent or down.
 
 use ringside_lab::format::list;
-use ringside_lab::ring::{Divergence, HeldVersion, HolderFrame, Role, Votes};
 use ringside_lab::story::RingDetail;
+use ringside_lab::views::ring::{Divergence, HeldVersion, HolderFrame, Role, Votes};
 use ringside_lab::{NodeId, Status};
 use ringside_language::text;
 

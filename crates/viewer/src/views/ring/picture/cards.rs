@@ -3,9 +3,9 @@
 //! If the cards do not fit, they first shrink to one row. Then equal holders share a card, long values are cut, and at last
 //! a count stands for the rest.
 
-use ringside_lab::sorted::sort_by_key;
 use ringside_lab::story::RingDetail;
 use ringside_language::text;
+use ringside_sorted::sort_by_key;
 
 use super::RingPicture;
 use super::card::{Card, CardStyle, Density, ROW_HEIGHT};

@@ -1,8 +1,8 @@
 //! Partitions, and links that are cut or clogged.
 
-use ringside_lab::sorted::sort_by;
 use ringside_lab::{Endpoint, NodeId};
 use ringside_language::text;
+use ringside_sorted::sort_by;
 
 use super::{Boundary, Circle, RingLayout, RingPicture};
 use crate::drawing::Point;

@@ -1,6 +1,6 @@
 //! The selected key with its label, and the dots of other keys.
 
-use ringside_lab::ring::ranges::KeyPoint;
+use ringside_lab::views::ring::ranges::KeyPoint;
 use ringside_language::text;
 
 use super::layout::KEY_RADIUS;

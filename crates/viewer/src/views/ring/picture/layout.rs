@@ -1,8 +1,8 @@
 //! Where the nodes of a ring stand, and how large they are.
 
 use ringside_lab::frame::NodeGroup;
-use ringside_lab::ring::{Member, RingFrame, WalkStep};
 use ringside_lab::story::opening;
+use ringside_lab::views::ring::{Member, RingFrame, WalkStep};
 use ringside_lab::{NodeId, Person, Scenario};
 
 use super::faults::BADGE_RADIUS;

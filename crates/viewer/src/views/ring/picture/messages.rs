@@ -3,7 +3,7 @@
 //! A message is as far along its route as the run has it. If it would cover a text or another message there, it steps
 //! aside. If there is no room for that either, it goes without its word.
 
-use ringside_lab::ring::ShownMessage;
+use ringside_lab::views::ring::ShownMessage;
 use ringside_lab::{Contents, Endpoint, InFlight, MessageKind, Person};
 use ringside_language::{count, text};
 

@@ -28,8 +28,8 @@ mod walk;
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::ring::{HolderFrame, RingFrame};
 use ringside_lab::story::RingDetail;
+use ringside_lab::views::ring::{HolderFrame, RingFrame};
 use ringside_lab::{NodeId, Person};
 use ringside_language::text;
 

@@ -2,7 +2,7 @@
 
 use ringside_lab::NodeId;
 use ringside_lab::frame::NodeFrame;
-use ringside_lab::ring::{Divergence, HolderFrame, Role};
+use ringside_lab::views::ring::{Divergence, HolderFrame, Role};
 use ringside_language::{count, text};
 
 use super::layout::HALO;

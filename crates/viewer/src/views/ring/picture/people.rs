@@ -1,6 +1,6 @@
 //! The people who make requests: where they stand, and what they have asked and got.
 
-use ringside_lab::ring::{AnswerFrame, LastUse};
+use ringside_lab::views::ring::{AnswerFrame, LastUse};
 use ringside_lab::{Person, RequestId};
 use ringside_language::text;
 

@@ -1,7 +1,7 @@
 //! The ring with "Ranges" switched on: the owner of each range, the shares of the nodes, and what a join or a leave moves.
 
-use ringside_lab::ring::ranges::Handover;
 use ringside_lab::story::RingDetail;
+use ringside_lab::views::ring::ranges::Handover;
 use ringside_language::{count, text};
 
 use super::RingPicture;

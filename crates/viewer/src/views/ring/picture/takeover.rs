@@ -2,8 +2,8 @@
 
 use std::f64::consts::TAU;
 
-use ringside_lab::ring::ranges::{Gain, KeyPoint};
-use ringside_lab::ring::streamed_keys;
+use ringside_lab::views::ring::ranges::{Gain, KeyPoint};
+use ringside_lab::views::ring::streamed_keys;
 use ringside_lab::{Lab, MessageKind};
 use ringside_language::{count, text};
 

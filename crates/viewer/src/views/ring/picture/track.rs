@@ -1,7 +1,7 @@
 //! The ring itself: its tokens, and the walk from the selected key to its replicas.
 
 use ringside_lab::NodeId;
-use ringside_lab::ring::{RingToken, StepKind, WalkStep};
+use ringside_lab::views::ring::{RingToken, StepKind, WalkStep};
 use ringside_language::text;
 
 use super::geometry::{Span, spread};

@@ -1,7 +1,7 @@
 //! The votes on the coordinator's card: a slot for each node that was asked, a line after the quorum, the time of each
 //! vote, and a bar that runs towards the timeout.
 
-use ringside_lab::ring::{AnswerFrame, CastVote, VoteContent, Votes};
+use ringside_lab::views::ring::{AnswerFrame, CastVote, VoteContent, Votes};
 use ringside_lab::{NodeId, RequestId};
 use ringside_language::text;
 

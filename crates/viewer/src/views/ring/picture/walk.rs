@@ -5,7 +5,7 @@
 use std::f64::consts::TAU;
 
 use ringside_lab::NodeId;
-use ringside_lab::ring::{StepKind, WalkStep};
+use ringside_lab::views::ring::{StepKind, WalkStep};
 use ringside_language::text;
 
 use super::layout::BAND_REACH;

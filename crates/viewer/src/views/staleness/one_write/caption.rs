@@ -2,8 +2,8 @@
 
 use ringside_lab::faults::{Fault, Impact};
 use ringside_lab::format::{capitalised, wait};
-use ringside_lab::ring::Caption;
-use ringside_lab::staleness::one_write::{Fate, OneWrite, Read, Route};
+use ringside_lab::views::ring::Caption;
+use ringside_lab::views::staleness::one_write::{Fate, OneWrite, Read, Route};
 use ringside_lab::{ClientId, Endpoint, Instant, Lab, NodeId, Person, RequestId};
 use ringside_language::text;
 

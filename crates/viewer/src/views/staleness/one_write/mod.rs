@@ -8,11 +8,11 @@ use std::rc::Rc;
 use ringside_lab::fault_history::faults_since;
 use ringside_lab::format::first_few;
 use ringside_lab::frame::last_user_request;
-use ringside_lab::ring::Caption;
-use ringside_lab::staleness::one_write::{Lane, OneWrite};
-use ringside_lab::staleness::{ClusterChange, lasting_state};
-use ringside_lab::tiles::{Miniature, SmallWindow};
 use ringside_lab::timeline::WriteReplay;
+use ringside_lab::views::ring::Caption;
+use ringside_lab::views::staleness::one_write::{Lane, OneWrite};
+use ringside_lab::views::staleness::{ClusterChange, lasting_state};
+use ringside_lab::views::tiles::{Miniature, SmallWindow};
 use ringside_lab::{Instant, Operation, RequestId};
 use ringside_language::text;
 

@@ -1,7 +1,7 @@
 //! The time axis of "One write". It is linear, except that long waits are folded.
 
 use ringside_lab::axis::round_step;
-use ringside_lab::staleness::one_write::{Fate, Lane, OneWrite, Segment};
+use ringside_lab::views::staleness::one_write::{Fate, Lane, OneWrite, Segment};
 use ringside_lab::{Duration, Instant};
 
 /// A longer time between two moments is folded.

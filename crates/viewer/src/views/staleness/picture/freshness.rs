@@ -8,7 +8,7 @@ use crate::views::staleness::forecast::Forecast;
 use ringside_lab::axis::{Axis, round_step};
 use ringside_lab::pbs::{Coordinator, Share};
 use ringside_lab::plot::{Line, Plot, Point, PointSeries, Stroke, Table};
-use ringside_lab::staleness::CurvePoint;
+use ringside_lab::views::staleness::CurvePoint;
 use ringside_language::{count, text};
 
 /// A measured point with fewer reads than this is unreliable. It is drawn faintly, and described by a count instead of

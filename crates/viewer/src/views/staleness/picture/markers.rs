@@ -1,7 +1,7 @@
 //! The markers of a chart over time, and their labels.
 
-use ringside_lab::sorted::sort_by;
-use ringside_lab::staleness::{ClusterChange, resulting_state};
+use ringside_lab::views::staleness::{ClusterChange, resulting_state};
+use ringside_sorted::sort_by;
 
 use super::{Chart, Field, Form, GAP, Ink, LINE, Trace, abridge, fits, margin_for, wrap};
 use crate::drawing::Point;

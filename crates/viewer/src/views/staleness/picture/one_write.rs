@@ -1,7 +1,7 @@
 //! The layout of "One write": the writer, a lane for each replica, and the readers, under the inconsistency window.
 
 use ringside_lab::format::{capitalised, first_few, wait};
-use ringside_lab::staleness::one_write::{Fate, Lane, OneWrite, Read, Segment};
+use ringside_lab::views::staleness::one_write::{Fate, Lane, OneWrite, Read, Segment};
 use ringside_lab::{Instant, Operation};
 use ringside_language::text;
 

@@ -3,7 +3,7 @@
 use ringside_lab::axis::{Axis, Scale, Tick, Unit};
 use ringside_lab::format::configured_duration_ms;
 use ringside_lab::plot::Plot;
-use ringside_lab::staleness::windows::ReadAfterWrite;
+use ringside_lab::views::staleness::windows::ReadAfterWrite;
 use ringside_language::{count, text};
 
 use super::{Chart, Field, Form, GAP, Ink, LINE, Trace};

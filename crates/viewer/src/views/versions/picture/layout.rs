@@ -1,7 +1,7 @@
 //! Which versions fit into the picture, and where their cards stand.
 
 use ringside_lab::settings::Order;
-use ringside_lab::versions::ClockEntry;
+use ringside_lab::views::versions::ClockEntry;
 
 use crate::drawing::Point;
 use crate::drawing::scene::{Size, TextStyle};

@@ -16,7 +16,7 @@ mod layout;
 pub(crate) mod states;
 
 use ringside_lab::settings::Order;
-use ringside_lab::versions::{Lineage, LineageVersion, WriteOutcome};
+use ringside_lab::views::versions::{Lineage, LineageVersion, WriteOutcome};
 use ringside_lab::{NodeId, Person};
 use ringside_language::text;
 
