@@ -40,7 +40,7 @@ pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
         runtime.read_colours();
     });
     use_effect_with(model.title.clone(), |title| {
-        gloo::utils::document().set_title(&format!("{title} \u{b7} Ringside"));
+        gloo::utils::document().set_title(&format!("{title} · Ringside"));
     });
     // A loaded dialog stays in the document, so that closing it returns the focus.
     let loaded = |part| runtime.render(part, &model).unwrap_or_default();
@@ -72,7 +72,5 @@ fn part(runtime: &Runtime, model: &ViewModel, part: Part) -> Html {
         };
     }
     let rendered = if model.is_ready(part) { runtime.render(part, model) } else { None };
-    rendered.unwrap_or_else(
-        || html! { <p class="awaited" role="status">{ text!("Loading\u{2026}") }</p> },
-    )
+    rendered.unwrap_or_else(|| html! { <p class="awaited" role="status">{ text!("Loading…") }</p> })
 }

@@ -152,7 +152,7 @@ const TABLE: &[Row] = &[
     ),
     global(
         Group::Time,
-        &["\u{2190}", "\u{2192}"],
+        &["←", "→"],
         label!("previous or next event"),
         &[
             ("ArrowLeft", NO_SHIFT, Shortcut::Step { forward: false }),
@@ -170,7 +170,7 @@ const TABLE: &[Row] = &[
         &["PgUp", "PgDn"],
         label!(
             "previous or next step of a story or the tour, or the offered action (works with a \
-             presenter\u{2019}s remote)"
+             presenter’s remote)"
         ),
         &[
             // `RemoteKey` stands for the "previous" and "next" buttons of a presenter's remote. It differs from
@@ -181,7 +181,7 @@ const TABLE: &[Row] = &[
     ),
     global(
         Group::Time,
-        &["Shift \u{2190}", "Shift \u{2192}"],
+        &["Shift ←", "Shift →"],
         label!("previous or next mark on the timeline"),
         &[
             ("ArrowLeft", SHIFT, Shortcut::ToMark { forward: false }),
@@ -274,7 +274,7 @@ const TABLE: &[Row] = &[
         &[("Escape", NO_SHIFT, Shortcut::DeselectNodes)],
     ),
     stage(
-        &["\u{2190}", "\u{2191}", "\u{2192}", "\u{2193}"],
+        &["←", "↑", "→", "↓"],
         label!("previous or next step, for remotes that send arrow keys"),
         &[
             ("ArrowLeft", Shortcut::RemoteKey { forward: false }),
@@ -297,20 +297,17 @@ const TABLE: &[Row] = &[
     help_only(&["Enter"], label!("click the focused button or node")),
     help_only(&["Space"], label!("open or toggle the focused list, switch or node")),
     help_only(&["Enter"], label!("write the typed value, or apply the typed seed")),
-    help_only(
-        &["\u{2190} \u{2191} \u{2192} \u{2193}"],
-        label!("change the focused slider, list or number"),
-    ),
+    help_only(&["← ↑ → ↓"], label!("change the focused slider, list or number")),
     scoped(
         KeyScope::Tabs,
-        &["\u{2190}", "\u{2192}"],
+        &["←", "→"],
         label!("in tabs: previous or next tab"),
         &[("ArrowLeft", ScopedAction::Previous), ("ArrowRight", ScopedAction::Next)],
     ),
     scoped(KeyScope::Tabs, &["Home", "End"], label!("in tabs: first or last tab"), HOME_AND_END),
     scoped(
         KeyScope::Log,
-        &["\u{2191}", "\u{2193}"],
+        &["↑", "↓"],
         label!("in the event log: previous or next line"),
         &[("ArrowUp", ScopedAction::Previous), ("ArrowDown", ScopedAction::Next)],
     ),
@@ -384,10 +381,10 @@ mod tests {
     fn printed(key: &str) -> String {
         let printed = match key {
             " " => "Space",
-            "ArrowLeft" => "\u{2190}",
-            "ArrowRight" => "\u{2192}",
-            "ArrowUp" => "\u{2191}",
-            "ArrowDown" => "\u{2193}",
+            "ArrowLeft" => "←",
+            "ArrowRight" => "→",
+            "ArrowUp" => "↑",
+            "ArrowDown" => "↓",
             "PageUp" => "PgUp",
             "PageDown" => "PgDn",
             "Escape" => "Esc",

@@ -226,7 +226,7 @@ fn find_by_model_checking(
     let result = match result {
         ModelCheckResult::Never { scope, .. } if simulation_shows_anomaly(&mut lab, anomaly) => {
             ModelCheckResult::Unsupported(format!(
-                "No interleaving of {checked_operations} shows it, but the scenario\u{2019}s own run does. Model checking left out: {}.",
+                "No interleaving of {checked_operations} shows it, but the scenario’s own run does. Model checking left out: {}.",
                 scope.omissions.join("; ")
             ))
         }

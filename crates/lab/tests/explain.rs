@@ -263,7 +263,7 @@ fn a_failed_operation_names_the_missing_votes_and_their_causes() {
 
 /// Counts the words of a sentence. A value in quotes counts as one word, and a sign such as `=` as none.
 fn word_count(sentence: &str) -> usize {
-    let parts = sentence.split(['\u{201c}', '\u{201d}']);
+    let parts = sentence.split(['“', '”']);
     let unquoted = parts.step_by(2).collect::<Vec<_>>().join("value");
     unquoted.split_whitespace().filter(|word| word.contains(char::is_alphanumeric)).count()
 }

@@ -108,7 +108,7 @@ fn each_feature_of_a_scenario_that_the_model_lacks_is_a_caveat() {
         (&[("cluster.service.time", r#"{"constant": "1ms"}"#)], "Nodes need time for each message"),
         (
             &[("network.legs", "YMMR")],
-            "About one round trip in 66 takes longer than the coordinator\u{2019}s timeout of 500ms",
+            "About one round trip in 66 takes longer than the coordinator’s timeout of 500ms",
         ),
         (&[("load.keys", "1"), ("load.rate", "400")], "The busiest key is written about every"),
         (
@@ -128,7 +128,7 @@ fn each_feature_of_a_scenario_that_the_model_lacks_is_a_caveat() {
         ),
         (
             &[("cluster.clocks", clocks), ("store.versions.order", "last_write_wins")],
-            "Last write wins, and these nodes\u{2019} wall clocks are wrong: B.",
+            "Last write wins, and these nodes’ wall clocks are wrong: B.",
         ),
     ];
     for (changes, expected) in cases {

@@ -244,7 +244,7 @@ fn reads_that_ask_only_a_quorum_survive_a_node_with_speculation_and_are_blamed_w
     scenario.store.gossip.on = true;
     for quantile in [0.95, 0.99] {
         scenario.store.quorum.speculation = Some(quantile);
-        assert_eq!(measure_cell(&scenario, "R 2, W 2", Node).lines(), ["\u{2713}"]);
+        assert_eq!(measure_cell(&scenario, "R 2, W 2", Node).lines(), ["✓"]);
     }
 }
 

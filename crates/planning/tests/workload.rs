@@ -96,7 +96,7 @@ fn every_odd_line_of_properties_is_refused_with_its_number() {
         ),
         (
             "readproportoin=0.9",
-            "line 1: readproportoin is not a property of YCSB\u{2019}s core workload; did you mean readproportion?",
+            "line 1: readproportoin is not a property of YCSB’s core workload; did you mean readproportion?",
         ),
         ("readproportion", "line 1: readproportion is not a property, such as readproportion=0.5"),
         ("table=a\\\n  b", "line 1: a property cannot continue on the next line"),

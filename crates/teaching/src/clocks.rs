@@ -26,7 +26,7 @@ const MAX_WRITES: u64 = 60;
 /// The maximum number of distinct node names in the two clocks together.
 const MAX_NAMES: usize = 26;
 /// The brackets that may enclose a clock. The last two are the mathematical angle brackets.
-const BRACKETS: &str = "{}()[]<>\u{27e8}\u{27e9}";
+const BRACKETS: &str = "{}()[]<>⟨⟩";
 /// The time between two commands of a generated scenario.
 const COMMAND_INTERVAL: Duration = Duration::from_ms(200);
 /// The key that a generated scenario reads and writes.
@@ -82,9 +82,9 @@ pub struct ClockError {
 enum ClockMistake {
     #[error("{}", text!("it is empty; write an empty clock as {empty}", empty = "{}"))]
     Empty,
-    #[error("{}", text!("\u{201c}{entry}\u{201d} is not a valid entry: write a name and a counter, as in A:2"))]
+    #[error("{}", text!("“{entry}” is not a valid entry: write a name and a counter, as in A:2"))]
     InvalidEntry { entry: String },
-    #[error("{}", text!("\u{201c}{entry}\u{201d} has no name before its counter"))]
+    #[error("{}", text!("“{entry}” has no name before its counter"))]
     MissingName { entry: String },
     #[error("{}", text!("more than {most} names", most = MAX_NAMES))]
     TooManyNames,
@@ -532,10 +532,7 @@ mod tests {
         let error = |first: &str, second: &str| {
             Clocks::parse(first, second).expect_err("no clock").to_string()
         };
-        assert!(
-            error("A:2,B", "A:1")
-                .starts_with("the first clock: \u{201c}B\u{201d} is not a valid entry")
-        );
+        assert!(error("A:2,B", "A:1").starts_with("the first clock: “B” is not a valid entry"));
         assert!(error("A:2", "A:1,A:3").contains("the second clock: A appears twice"));
         assert!(error("A:0,A:2", "A:1").contains("the first clock: A appears twice"));
         assert!(error("0,A:0", "A:1").contains("the first clock: A appears twice"));

@@ -26,7 +26,7 @@ pub fn notation(history: &History<Datum, Datum>, id: OperationId) -> String {
             format!("R({key}){}", value.as_ref().map(format_datum).unwrap_or_default())
         }
         Call::Cas { from, to } => {
-            format!("CAS({key}){}\u{2192}{}", format_datum(from), format_datum(to))
+            format!("CAS({key}){}→{}", format_datum(from), format_datum(to))
         }
     }
 }

@@ -3,7 +3,7 @@
 use ringside_language::text;
 
 /// The marks that may join the parts of a word, as in `eu-1`, `user:42` and `O’Neil`.
-const JOINERS: [char; 7] = ['-', '.', ':', '/', '@', '\'', '\u{2019}'];
+const JOINERS: [char; 7] = ['-', '.', ':', '/', '@', '\'', '’'];
 
 /// Returns the warning for a name that is no plain word. Each word of a name such as `Client 1` is examined.
 pub(crate) fn why_not_plain(name: &str) -> Option<&'static str> {
@@ -12,7 +12,7 @@ if is_range(word) {
 return Some(text!("This is read as one name, and not as a range. List each name."));
 }
 // A prime, as in e′, belongs to its name.
-let mut parts = word.trim_end_matches(['\'', '\u{2019}']).split(JOINERS);
+let mut parts = word.trim_end_matches(['\'', '’']).split(JOINERS);
 let is_plain = word.parse::<i64>().is_ok() || parts.all(|part| !part.is_empty() && !part.contains(is_mark));
 (!is_plain).then(|| text!("This is read as a name, but a name is a plain word. Leave out any remark, label or quotes."))
 })
@@ -21,7 +21,7 @@ let is_plain = word.parse::<i64>().is_ok() || parts.all(|part| !part.is_empty() 
 /// Whether a character is punctuation, including the dashes and quotes of word processors.
 fn is_mark(character: char) -> bool {
     (character.is_ascii_punctuation() && character != '_')
-        || matches!(character, '\u{ab}' | '\u{bb}' | '\u{2010}'..='\u{2027}')
+        || matches!(character, '«' | '»' | '\u{2010}'..='\u{2027}')
 }
 
 /// Whether a word is like `A-E`, `n1-n5`, `n1-5` or `n1..n5`.
@@ -35,5 +35,5 @@ fn is_range(word: &str) -> bool {
                 && ["", first.trim_end_matches(char::is_numeric)]
                     .contains(&last.trim_end_matches(char::is_numeric)))
     });
-    has_like_ends || word.contains("..") || word.contains('\u{2026}')
+    has_like_ends || word.contains("..") || word.contains('…')
 }

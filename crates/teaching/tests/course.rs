@@ -76,8 +76,7 @@ fn each_term_is_in_a_caption_of_its_lesson_and_has_the_meaning_of_the_glossary()
 
 #[test]
 fn a_term_is_marked_once_as_a_whole_word_and_in_its_longest_form() {
-    let text =
-        "Sloppy quorums are slow, \u{201c}monkeys\u{201d} say: virtual nodes, nodes and nodes";
+    let text = "Sloppy quorums are slow, “monkeys” say: virtual nodes, nodes and nodes";
     let pieces = split_at_terms(text);
     assert_eq!(pieces.iter().map(|(words, _)| *words).collect::<String>(), text);
     let terms: Vec<&str> = pieces.iter().filter_map(|(words, term)| term.map(|_| *words)).collect();

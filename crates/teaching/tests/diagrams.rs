@@ -41,7 +41,7 @@ fn a_text_that_another_program_has_changed_gives_the_same_timestamps() {
         format!("\u{feff}{}", TEXT.replace('\n', "\r\n")),
         TEXT.replace('\n', "\r"),
         TEXT.replace('\n', " \t\n\n"),
-        TEXT.replace(" -> ", "\u{2192}"),
+        TEXT.replace(" -> ", "→"),
         TEXT.replace("b -> c\nd -> f", "B --> C, D -> F."),
         TEXT.replace("P1: a b", "- P1: a,").replace("b -> c", "p1: b # continued\nb -> c"),
     ] {

@@ -12,7 +12,7 @@ use crate::suggestions::assert_is_harmless;
 
 const WORDS: &str = "title format nodes ring with partition heal crash restart wipe join leave clock deliver hints sync wait \
     show clocks meanwhile Ann Ben writes reads deletes retries via only from lost late to reply on at and A B C D x y N R W = = , | ? # \" \
-    \u{201c} [ ] 0 1 3 64 65536 99999999999 -1min 1s read repair sloppy quorum P1: W(x)a R(x)NIL ( ) : initially \u{e9}\u{130} \u{1f600} \u{a0} > - \
+    “ [ ] 0 1 3 64 65536 99999999999 -1min 1s read repair sloppy quorum P1: W(x)a R(x)NIL ( ) : initially éİ 😀 \u{a0} > - \
     -> |--Wx1--| |- Rx1 P2: a b -7 node goes down the {A,B} [ others quorum";
 
 const SETUPS: [&str; 9] = [

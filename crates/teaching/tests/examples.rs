@@ -220,11 +220,11 @@ fn a_text_that_windows_a_slide_or_a_mail_has_changed_gives_the_same_answers() {
         text.replace('\n', "\u{b}"),
         text.replace('\n', " \n\n"),
         text.replace(' ', "\u{a0}").replace("a\u{a0}b", "a b").replace("c\u{a0}d", "c d"),
-        text.replace("= \"", "= \u{201c}").replace('"', "\u{201d}"),
+        text.replace("= \"", "= “").replace('"', "”"),
         text.replace('-', "\u{2013}"),
         text.replace("nodes", "Nodes").replace("with", "With").replace("\nx", "\nX"),
         each_line("> "),
-        each_line("\u{2022}\t"),
+        each_line("•\t"),
         each_line("- "),
     ] {
         assert_eq!(answer_texts(&changed), answer_texts(text), "{changed:?}");
@@ -305,30 +305,26 @@ fn an_operation_of_the_wrong_type_names_its_line_and_a_valid_one() {
     let cases = [
         (
             "likes is a counter\nAnn writes likes = 2",
-            "line 2, at \u{201c}likes\u{201d}: The key is a counter",
+            "line 2, at “likes”: The key is a counter",
             "Ann adds 1 to likes",
         ),
         (
             "likes is a counter\nAnn adds two to likes",
-            "line 2, at \u{201c}two\u{201d}: The amount",
+            "line 2, at “two”: The amount",
             "Ann adds 1 to likes",
         ),
         (
             "cart is a set\nAnn subtracts 1 from cart",
-            "line 2, at \u{201c}cart\u{201d}: The key is a set",
+            "line 2, at “cart”: The key is a set",
             "Ann adds milk to cart",
         ),
         (
             "Ann adds 1 to likes",
-            "line 1, at \u{201c}likes\u{201d}: The key is not declared",
+            "line 1, at “likes”: The key is not declared",
             "likes is a counter",
         ),
-        ("x is a set\nx is a counter", "line 2, at \u{201c}x\u{201d}: Line 1", "x is a set"),
-        (
-            "x is a map",
-            "line 1, at \u{201c}map\u{201d}: A key can be",
-            "cart is a set with milk, eggs",
-        ),
+        ("x is a set\nx is a counter", "line 2, at “x”: Line 1", "x is a set"),
+        ("x is a map", "line 1, at “map”: A key can be", "cart is a set with milk, eggs"),
     ];
     for (text, start, end) in cases {
         let error = compile(text).expect_err(text).to_string();

@@ -178,9 +178,7 @@ fn waits_that_are_too_long_are_refused_before_anything_runs() {
 type MarkedOperation = (&'static str, &'static str, &'static str, bool, &'static str);
 
 fn marked_operation() -> impl Strategy<Value = MarkedOperation> {
-    let marks = [
-        " ", "? ", "-", "-----", " -- ", "->", " --> ", "\u{2192}", "\u{2500}", " \u{b7} ", "... ",
-    ];
+    let marks = [" ", "? ", "-", "-----", " -- ", "->", " --> ", "→", "─", " · ", "... "];
     (
         select(vec!["W", "R"]),
         select(vec!["x", "flag"]),

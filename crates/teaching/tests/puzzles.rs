@@ -105,7 +105,7 @@ fn an_ordinary_run_shows_that_a_large_quorum_fails_during_an_outage() {
 fn wanted_answers_waiting_and_coordinators_mean_what_the_manual_says() {
     for (lines, moves) in [
         ("R=1 W=1; Ann writes x = a -> ok; Ben reads x -> nothing", Some(2)),
-        ("R=1 W=1; x = a; Ann deletes x -> ok; Ben reads x via A \u{2192} nothing", Some(2)),
+        ("R=1 W=1; x = a; Ann deletes x -> ok; Ben reads x via A → nothing", Some(2)),
         ("R=1 W=1; Ann writes x = ok -> ok; Ben reads x -> \"ok\"", Some(2)),
         ("R=1 W=1; Ann writes x = -> -> ok; Ben reads x -> \"->\"  # a comment", Some(2)),
         ("R=1 W=1; x = a; Ann writes x = b via A -> ok; Ben reads x via A -> a", None),

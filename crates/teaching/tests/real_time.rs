@@ -44,7 +44,7 @@ fn a_text_that_another_program_has_changed_gives_the_same_verdicts() {
         text.replace('\n', " \t\n"),
         text.replace(' ', "\u{a0}"),
         text.replace('C', "> c").replace("Rx", "RX"),
-        text.replace('-', "\u{2500}"),
+        text.replace('-', "─"),
     ] {
         assert_eq!(TextKind::of(&changed), TextKind::History, "{changed:?}");
         assert_eq!(
@@ -59,7 +59,7 @@ fn a_text_that_another_program_has_changed_gives_the_same_verdicts() {
 fn bars_whose_time_is_uncertain_are_refused() {
     for (line, part) in [
         ("C2:\t|--Rx1--|", "A tab hides the columns"),
-        ("\u{5ba2}: |--Rx1--|", "one column wide"),
+        ("客: |--Rx1--|", "one column wide"),
         ("C2: Rx1", "all operations need one"),
         ("C2: |-Rx1-|  Rx1  |-Rx1-|", "all operations need one"),
         ("C2: |--Rx1--", "needs a | at its end"),

@@ -265,12 +265,12 @@ impl Claims<'_> {
         let is_true = |anomaly: &str| {
             let mut own = self.earlier_by(self.person(self.answer)).map(|(_, result)| result);
             Some(match anomaly {
-                "missed its client\u{2019}s own write" => own.any(|write| {
+                "missed its client’s own write" => own.any(|write| {
                     write.operation != Operation::Get
                         && write.status == Status::Ok
                         && write.written_value.as_ref().is_none_or(|value| !self.returns(value))
                 }),
-                "older than its client\u{2019}s earlier read" => own.any(|read| {
+                "older than its client’s earlier read" => own.any(|read| {
                     read.operation == Operation::Get
                         && read.returned_values != self.result.returned_values
                 }),

@@ -126,7 +126,7 @@ fn an_expected_answer_is_compared_with_that_of_the_store() {
         ("Ann writes x = 1 -> ok", true),
         ("Ben writes x = 2 -> fails", false),
         ("Cy reads x -> 2 and 1 ?", true),
-        ("Cy reads x with R=1 ? \u{2192} 2", false),
+        ("Cy reads x with R=1 ? → 2", false),
         ("Cy writes x = 3, lost to A B -> failed", true),
         ("Cy retries -> unknown", false),
     ];

@@ -74,9 +74,9 @@ mod tests {
     fn files_are_named_after_the_scenario() {
         let [first, ..] = BUILT_IN;
         let mut scenario = first.scenario().expect("it can be read");
-        scenario.title = "A net, cut in 2: \u{00e9}t\u{00e9} ../x".to_owned();
+        scenario.title = "A net, cut in 2: été ../x".to_owned();
         assert_eq!(name(&scenario, ".json"), "ringside-a-net-cut-in-2-t.json");
-        scenario.title = "\u{2603}".to_owned();
+        scenario.title = "☃".to_owned();
         assert_eq!(name(&scenario, "-series.csv"), "ringside-series.csv");
     }
 }

@@ -61,8 +61,8 @@ fn form(runtime: &Runtime, state: &FindState, selected: &str) -> Html {
                     on_choose={change(|text| FindMessage::Choose(text.parse().unwrap_or_default()))} />
                 if can_be_limited {
                     <div class="find-key">
-                        <span aria-hidden="true">{ text!("Only the key \u{201c}{key}\u{201d}", key = format::client_text(selected)) }</span>
-                        <Switch label={text!("Only the key \u{201c}{key}\u{201d}", key = selected)} on={state.is_limited_to_key}
+                        <span aria-hidden="true">{ text!("Only the key “{key}”", key = format::client_text(selected)) }</span>
+                        <Switch label={text!("Only the key “{key}”", key = selected)} on={state.is_limited_to_key}
                             on_switch={on_limit} />
                     </div>
                 }
@@ -88,7 +88,7 @@ fn progress(state: &FindState) -> Html {
         FindPhase::NotFound => {
             text!("No such run was found among {seeds}.", seeds = describe_seed_limit())
         }
-        FindPhase::Impossible(reason) => text!("This can\u{2019}t be searched: {reason}."),
+        FindPhase::Impossible(reason) => text!("This can’t be searched: {reason}."),
     };
     html! {
         <div class="find-progress">

@@ -71,8 +71,7 @@ pub(super) fn more(runtime: &Runtime) -> Html {
 
 /// Renders the button "Share", which puts the link on the clipboard, and its menu with the other ways to share.
 pub(crate) fn share_button(runtime: &Runtime, model: &ViewModel) -> Html {
-    let contents =
-        runtime.render(Part::Share, model).unwrap_or_else(|| text!("Loading\u{2026}").into());
+    let contents = runtime.render(Part::Share, model).unwrap_or_else(|| text!("Loading…").into());
     html! {
         <>
             <button type="button" class="bar-share" title={text!("Copy link")} popovertarget={SHARE_MENU}

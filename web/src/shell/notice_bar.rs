@@ -27,7 +27,7 @@ pub(crate) fn notices(runtime: &Runtime, model: &ViewModel) -> Html {
                 <div role="status" aria-live="polite">
                     if let Some(share) = model.snapshot.replay_progress {
                         <p class="notice">
-                            <span>{ if model.snapshot.skip_from.is_some() { text!("Skipping ten minutes\u{2026}") } else { text!("Replaying the run\u{2026}") } }</span>
+                            <span>{ if model.snapshot.skip_from.is_some() { text!("Skipping ten minutes…") } else { text!("Replaying the run…") } }</span>
                             <progress max="1" value={format!("{share:.2}")} aria-label={text!("Progress")} />
                             if model.snapshot.skip_from.is_some() {
                                 <button type="button" onclick={runtime.send_callback(TimeMessage::StopSkipping)}>{ text!("Stop") }</button>

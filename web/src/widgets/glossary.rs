@@ -54,7 +54,7 @@ pub(crate) enum Term {
 
 /// The app writes an empty list of replaced writes as `{}`. The texts below cannot contain `{}`, because braces mark
 /// format arguments. The texts use this character instead, and `Term::explain` replaces it with `{}`.
-const EMPTY_BRACES_PLACEHOLDER: char = '\u{2205}';
+const EMPTY_BRACES_PLACEHOLDER: char = '∅';
 
 /// The name of each term, in the order of [`Term`]. The glossary of `teaching` has the meanings.
 const ENTRIES: [(Term, Label); 29] = [
@@ -155,7 +155,7 @@ impl Term {
             }
             Self::Sloppy => match (settings.quorum.sloppy, settings.gossip.on) {
                 (false, _) => {
-                    text!("Now the quorum is strict: only the key\u{2019}s own replicas count.")
+                    text!("Now the quorum is strict: only the key’s own replicas count.")
                 }
                 (true, true) => text!("It is on now."),
                 (true, false) => text!("It is chosen, but has no effect while gossip is off."),

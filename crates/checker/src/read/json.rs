@@ -91,7 +91,7 @@ pub(super) fn check_quotes(text: &str) -> Result<(), ReadError> {
         Some('\'') => {
             "this is not JSON, which needs double quotes: in Python, write each event with json.dumps"
         }
-        Some('\u{201c}' | '\u{201d}' | '\u{201e}' | '\u{2018}') => {
+        Some('“' | '”' | '„' | '‘') => {
             "this is not JSON: replace the curly quotation marks with straight ones"
         }
         _ => return Ok(()),

@@ -44,7 +44,7 @@ pub(super) fn answer_sheet(
         bullets("Goals", challenge.goals.iter().map(|goal| lesson.text.get(&goal.description_key))),
         "<details><summary>Answers</summary>".to_owned(),
         format!(
-            "**Cause.** {}. A right diagnosis is \u{201c}{}\u{201d}.",
+            "**Cause.** {}. A right diagnosis is “{}”.",
             text("cause"),
             diagnosis.right_guess().describe()
         ),

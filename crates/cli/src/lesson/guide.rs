@@ -167,9 +167,9 @@ fn question_lines(lesson: &Lesson, answered: &AnsweredQuestion) -> Vec<String> {
         let refutation =
             refuting_run.map(|link| format!(" Compare with the run {link}.")).unwrap_or_default();
         lines.push(if index == answered.correct_index {
-            format!("- \u{201c}{choice_text}\u{201d} is correct. {explanation}")
+            format!("- “{choice_text}” is correct. {explanation}")
         } else {
-            format!("- \u{201c}{choice_text}\u{201d} is wrong. {explanation}{refutation}")
+            format!("- “{choice_text}” is wrong. {explanation}{refutation}")
         });
     }
     lines.push("\n</details>\n".to_owned());
@@ -258,9 +258,9 @@ pub(super) fn describe_command(command: &Command, before: &Settings, panel: &str
         }
     };
     let changes = setting_changes(before, settings).into_iter().map(describe_change);
-    format!("under \u{201c}{panel}\u{201d}, set {}", changes.collect::<Vec<_>>().join("; "))
+    format!("under “{panel}”, set {}", changes.collect::<Vec<_>>().join("; "))
 }
 
 fn describe_scenario(scenario: &Scenario) -> String {
-    format!("\u{201c}{}\u{201d} with seed {}", escape_markdown(&scenario.title), scenario.seed)
+    format!("“{}” with seed {}", escape_markdown(&scenario.title), scenario.seed)
 }

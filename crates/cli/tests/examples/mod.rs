@@ -94,7 +94,7 @@ fn a_doubtful_line_gets_a_warning() {
     ] {
         let output = ringside(&[command, Scratch::new(name, text).name()]);
         let warnings = String::from_utf8_lossy(&output.stderr);
-        assert!(warnings.contains("line 2, at \u{201c}color\u{201d}"), "{warnings}");
+        assert!(warnings.contains("line 2, at “color”"), "{warnings}");
     }
 }
 

@@ -48,7 +48,7 @@ fn the_printed_link_opens_the_run_at_the_moment() {
     let text = String::from_utf8(output.stdout).expect("text");
     let [caption, link] = text.lines().collect::<Vec<_>>()[..] else { panic!("{text}") };
     assert!(caption.starts_with("seed 3, at "), "{caption}");
-    assert!(caption.contains("older than its client\u{2019}s earlier read"), "{caption}");
+    assert!(caption.contains("older than its client’s earlier read"), "{caption}");
     let (lab, moment) = Lab::open_link(link).expect("a link");
     assert!(caption.contains(&moment.to_string()), "{caption}");
     assert_eq!(lab.scenario().seed, 3);

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::{assert_download, assert_rows, graded};
 
-const NAMES: [&str; 5] = ["Ana de la Cruz", "Ben Best", "Mia Stone", "Tom Link", "Zo\u{eb} Reed"];
+const NAMES: [&str; 5] = ["Ana de la Cruz", "Ben Best", "Mia Stone", "Tom Link", "Zoë Reed"];
 const GREETINGS: [&str; 4] =
     ["", "Hello,\n", "Dear Professor Example,\n\n", "Hi, my name is below\n"];
 const CLOSINGS: [&str; 3] = ["", "Best regards\n", "Thanks; see https://example.org\n"];

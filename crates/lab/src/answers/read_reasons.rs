@@ -146,7 +146,7 @@ impl ReadExplainer<'_> {
         awaiting.retain(|node| hint_fates.was_waiting(missed.request, *node, read_start));
         if !awaiting.is_empty() {
             return Some(text!(
-                "The hint for {nodes} was still waiting. In a typed example, the line \u{201c}deliver hints\u{201d} sends it.",
+                "The hint for {nodes} was still waiting. In a typed example, the line “deliver hints” sends it.",
                 nodes = list_nodes(&awaiting)
             ));
         }

@@ -53,11 +53,11 @@ impl RecordedRequest {
             Some(value) if write.operation.is_update() => {
                 let key = client_text(write.key.name());
                 let order = describe_update_command(write.operation, &value, &key);
-                text!("the update \u{201c}{order}\u{201d} by {who}")
+                text!("the update “{order}” by {who}")
             }
-            Some(value) if is_by_person => text!("{who}\u{2019}s write of {value}"),
+            Some(value) if is_by_person => text!("{who}’s write of {value}"),
             Some(value) => text!("the write of {value}"),
-            None if is_by_person => text!("{who}\u{2019}s delete"),
+            None if is_by_person => text!("{who}’s delete"),
             None => text!("the delete").to_owned(),
         }
     }

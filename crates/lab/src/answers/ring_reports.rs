@@ -146,7 +146,7 @@ impl RingChange<'_> {
         if !moved_keys.is_empty() {
             sentences.push(text!("Keys that move: {moves}.", moves = Move::list(&moved_keys)));
         } else if !keys.is_empty() {
-            sentences.push(text!("None of the example\u{2019}s keys moves.").to_owned());
+            sentences.push(text!("None of the example’s keys moves.").to_owned());
         }
         let names: Vec<&str> = ranges.iter().map(|range| range.what.as_str()).collect();
         Report {

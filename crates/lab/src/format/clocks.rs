@@ -91,7 +91,7 @@ fn entries(
         }
     }
     if has_hidden_entry {
-        shown.push("\u{2026}".to_owned());
+        shown.push("…".to_owned());
     }
     shown.join(", ")
 }
@@ -126,6 +126,6 @@ mod tests {
     fn a_shortened_clock_shows_that_entries_are_missing() {
         let past = context(&[dot(0, 1), dot(1, 1)]);
         let clock = vector_clock(dot(2, 1), &past, Order::Dotted, &|actor| actor.node == NodeId(2));
-        assert_eq!(clock, "[C:1, \u{2026}]");
+        assert_eq!(clock, "[C:1, …]");
     }
 }

@@ -149,7 +149,7 @@ pub(crate) fn summarise_intervention(intervention: &Intervention) -> String {
         Intervention::Coordinator(choice) => {
             text!("clients ask {node}", node = describe_coordinator_choice(*choice))
         }
-        Intervention::Settings(_) => text!("the store\u{2019}s settings have changed").to_owned(),
+        Intervention::Settings(_) => text!("the store’s settings have changed").to_owned(),
         Intervention::Planned { at, what } => {
             text!("scheduled for {at}: {what}", at = number(&at.to_string()))
         }

@@ -118,7 +118,7 @@ pub(crate) fn describe_value_within(value: &str, max_chars: usize) -> String {
     let shown = client_text(&shortened(value, max_chars));
     let is_list = value.starts_with(['[', '{', '(']) && value.ends_with([']', '}', ')']);
     let is_ambiguous = value.contains([' ', ',', ';']) || value == text!("nothing");
-    if is_ambiguous && !is_list { text!("\u{201c}{shown}\u{201d}") } else { shown }
+    if is_ambiguous && !is_list { text!("“{shown}”") } else { shown }
 }
 
 /// Returns the rule that a failed write stays on the replicas that it reached, as a sentence without its full stop.

@@ -109,11 +109,7 @@ pub fn shortened(text: &str, max_chars: usize) -> String {
     }
     let head = max_chars / 2;
     let tail = max_chars.saturating_sub(1) / 2;
-    text.chars()
-        .take(head)
-        .chain(['\u{2026}'])
-        .chain(text.chars().skip(char_count - tail))
-        .collect()
+    text.chars().take(head).chain(['…']).chain(text.chars().skip(char_count - tail)).collect()
 }
 
 /// Limits the length of each word of an error message, and of the whole message. A message may quote words and lines

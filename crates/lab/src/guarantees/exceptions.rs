@@ -108,7 +108,7 @@ impl Exception {
                 cause = describe_cause(*cause)
             ),
             Self::ClientsAway => {
-                text!("The clients\u{2019} data centre is down, and another may lack their writes.")
+                text!("The clients’ data centre is down, and another may lack their writes.")
                     .to_owned()
             }
             Self::Open(hazard) => describe_hazard(*hazard),

@@ -117,7 +117,7 @@ pub fn unmet_dependencies(
                 )
             }
             S::Membership if !gossip.on => (
-                text!("Nodes can\u{2019}t join, leave or be removed while gossip is off."),
+                text!("Nodes can’t join, leave or be removed while gossip is off."),
                 text!("Switch gossip on"),
             ),
             _ => return None,

@@ -127,9 +127,9 @@ impl Puzzle {
         let own = &self.requests()[index];
         let who = self.person(index);
         let name = match own.operation {
-            Operation::Get => text!("{who}\u{2019}s read"),
-            Operation::Delete => text!("{who}\u{2019}s delete"),
-            _ => text!("{who}\u{2019}s write"),
+            Operation::Get => text!("{who}’s read"),
+            Operation::Delete => text!("{who}’s delete"),
+            _ => text!("{who}’s write"),
         };
         let is_alike = |other: &&ScriptedOperation| {
             (other.client, other.operation) == (own.client, own.operation)

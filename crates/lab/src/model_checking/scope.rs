@@ -60,12 +60,12 @@ impl Scope {
         Self {
             operations: count!(
                 puzzle.requests().len() as u64,
-                "the puzzle\u{2019}s # request, in every order of its messages",
-                "the puzzle\u{2019}s # requests, in every order of their messages"
+                "the puzzle’s # request, in every order of its messages",
+                "the puzzle’s # requests, in every order of their messages"
             ),
             cluster: describe_cluster(cluster.nodes, cluster.n),
             faults: describe_faults(puzzle.faults, false),
-            starting_states: vec![text!("the puzzle\u{2019}s setup").to_owned()],
+            starting_states: vec![text!("the puzzle’s setup").to_owned()],
             omissions: omissions.map(|(_, clause)| clause.to_owned()).collect(),
         }
     }
@@ -76,7 +76,7 @@ impl Scope {
         let commands = || scenario.events.iter().map(|event| &event.command);
         let mut clauses = Vec::new();
         if scenario.workload.on {
-            clauses.push(text!("the scenario\u{2019}s workload").to_owned());
+            clauses.push(text!("the scenario’s workload").to_owned());
         }
         let omitted_count = commands().filter_map(Command::request).count() - checked_count;
         if omitted_count > 0 {
@@ -102,7 +102,7 @@ impl Scope {
         let network = &scenario.network;
         let is_lossy = network.links.iter().any(|link| link.loss.is_some_and(|loss| loss > 0.0));
         if is_lossy || network.loss > 0.0 || network.duplication > 0.0 {
-            clauses.push(text!("the network\u{2019}s rates of loss and duplication").to_owned());
+            clauses.push(text!("the network’s rates of loss and duplication").to_owned());
         }
         // Put the scenario's omissions before the general omissions.
         self.omissions.splice(0..0, clauses);
@@ -261,7 +261,7 @@ fn describe_omissions(setup: &ModelSetup, script: &Script, question: Question) -
         (
             is_last_write_wins && setup.has_skew() && question == Question::StaleRead,
             text!(
-                "a write that loses to an earlier write\u{2019}s timestamp, which counts as lost and not as missed"
+                "a write that loses to an earlier write’s timestamp, which counts as lost and not as missed"
             ),
         ),
         (store.hints.on || setup.is_sloppy(), text!("the delivery and expiry of hints")),

@@ -100,8 +100,8 @@ impl Anomaly {
                 let age = measured_duration(age);
                 count!(writes, "stale by # write, {age}", "stale by # writes, {age}")
             }
-            Self::BackwardRead => text!("older than its client\u{2019}s earlier read").to_owned(),
-            Self::MissedOwnWrite => text!("missed its client\u{2019}s own write").to_owned(),
+            Self::BackwardRead => text!("older than its client’s earlier read").to_owned(),
+            Self::MissedOwnWrite => text!("missed its client’s own write").to_owned(),
             Self::Conflict { versions } => text!("conflict of {versions} versions"),
             Self::Lost { at } => {
                 text!("lost: acknowledged, and dropped at {at}", at = moment(at))
@@ -213,8 +213,8 @@ mod tests {
         let found = of(&read);
         assert_eq!(
             describe_anomalies(&found),
-            "stale by 1 write, 340 ms; older than its client\u{2019}s earlier read; missed its \
-             client\u{2019}s own write; conflict of 2 versions"
+            "stale by 1 write, 340 ms; older than its client’s earlier read; missed its \
+             client’s own write; conflict of 2 versions"
         );
         let kinds: Vec<MarkKind> = found.iter().map(|anomaly| anomaly.mark_kind()).collect();
         let sessions = [MarkKind::BackwardRead, MarkKind::MissedOwnWrite];

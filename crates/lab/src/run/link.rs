@@ -269,7 +269,7 @@ mod tests {
             format!("<p>{url}</p>"),
             format!("<a href=\"{}\">my run</a>", url.replace('&', "&amp;")),
             format!("[{url}]({url})"),
-            format!("(\u{201c}{url}\u{201d})!"),
+            format!("(“{url}”)!"),
             url.replace("-x_", "-x_\n> "),
             url.replace("-x_", "-x_=\r\n"),
             url.replace("-x_", "-x_%20%0A"),

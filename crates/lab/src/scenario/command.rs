@@ -437,11 +437,11 @@ impl Command {
                 )
             }
             Self::Workload(_) => text!("stop the traffic").to_owned(),
-            Self::Service(_) => text!("change the nodes\u{2019} service time").to_owned(),
+            Self::Service(_) => text!("change the nodes’ service time").to_owned(),
             Self::Coordinator(choice) => {
                 text!("send requests to {node}", node = describe_coordinator_choice(*choice))
             }
-            Self::Settings(_) => text!("change the store\u{2019}s settings").to_owned(),
+            Self::Settings(_) => text!("change the store’s settings").to_owned(),
             Self::Latency(_) | Self::Legs(_) => text!("change the network latency").to_owned(),
             Self::Regions(_) => text!("change the regions").to_owned(),
             Self::Loss(share) => text!("lose {share:.1}% of messages", share = share * 100.0),

@@ -10,8 +10,7 @@ use super::{ErrorLocation, ScenarioError};
 use crate::format::shortened;
 
 /// The quotation marks that slides and word processors put in place of straight ones.
-const CURLY_QUOTES: [char; 6] =
-    ['\u{201c}', '\u{201d}', '\u{201e}', '\u{2018}', '\u{2019}', '\u{ab}'];
+const CURLY_QUOTES: [char; 6] = ['“', '”', '„', '‘', '’', '«'];
 
 /// Parses JSON, which may have comments, trailing commas and no-break spaces.
 ///
@@ -169,7 +168,7 @@ mod tests {
     #[test]
     fn comments_and_trailing_commas_are_skipped() {
         let text =
-            "// caf\u{e9}\n{\"a\": [1, 2, /* \"x\n */ ], // why\n \"b\": \"http://x/*,]\\\"\",\n}";
+            "// café\n{\"a\": [1, 2, /* \"x\n */ ], // why\n \"b\": \"http://x/*,]\\\"\",\n}";
         assert_eq!(read_json(text), Ok(json!({"a": [1, 2], "b": "http://x/*,]\""})));
         assert!(is_json_object(text));
         assert_eq!(ScenarioError::new("b", "").line(text), Some(4));
@@ -188,9 +187,9 @@ mod tests {
     #[test]
     fn mistakes_are_named() {
         for (text, expected) in [
-            ("{\"a\": \u{201c}b\u{201d}}", "line 1, column 7: not JSON: replace the curly"),
-            ("{\u{201e}a\u{201c}: 1}", "replace the curly"),
-            ("{\"a\": \"b\u{201d},\n\"c\": 1}", "replace the curly"),
+            ("{\"a\": “b”}", "line 1, column 7: not JSON: replace the curly"),
+            ("{„a“: 1}", "replace the curly"),
+            ("{\"a\": \"b”,\n\"c\": 1}", "replace the curly"),
             ("{'a': 1}", "not single quotes"),
             ("{a: 1}", "a field name needs double"),
             ("{\n# why\n}", "line 2, column 1: not JSON: a comment begins with //"),
@@ -211,7 +210,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn every_byte_keeps_its_position(text in "[\\[\\]{}\":,\\\\ /*\n\u{e9}\u{a0}\u{202f}1]{0,40}") {
+        fn every_byte_keeps_its_position(text in "[\\[\\]{}\":,\\\\ /*\né\u{a0}\u{202f}1]{0,40}") {
             prop_assert_eq!(blank_out_extensions(&text).len(), text.len());
             let _ = (read_json(&text), duplicate_field_warnings(&text));
         }

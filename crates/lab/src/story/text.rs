@@ -50,7 +50,7 @@ impl Trigger {
                 text!("{read} goes back in time", read = describe_read(filter))
             }
             Self::MissedOwnWrite(filter) => {
-                text!("{read} misses its client\u{2019}s own write", read = describe_read(filter))
+                text!("{read} misses its client’s own write", read = describe_read(filter))
             }
             Self::Conflict(filter) => {
                 text!("{read} returns siblings", read = describe_read(filter))
@@ -189,7 +189,7 @@ fn describe_change(change: ClusterChange) -> &'static str {
         ClusterChange::Cut => text!("links are cut"),
         ClusterChange::Heal => text!("links are healed"),
         ClusterChange::Quorum => text!("N, R or W changes"),
-        ClusterChange::Settings => text!("the store\u{2019}s settings change"),
+        ClusterChange::Settings => text!("the store’s settings change"),
         ClusterChange::Workload => text!("the traffic changes"),
         ClusterChange::Latency => text!("the latency changes"),
         ClusterChange::Clock => text!("a wall clock is set"),

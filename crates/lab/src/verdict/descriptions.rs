@@ -21,7 +21,7 @@ pub(super) fn name_operation(key_operation: &KeyOperation) -> String {
     match client.node() {
         Some(node) => text!("the {what} through {node}"),
         None if let Some(person) = Person::of(client) => {
-            text!("{who}\u{2019}s {what}", who = person.name())
+            text!("{who}’s {what}", who = person.name())
         }
         None => text!("client {number}'s {what}", number = client.0),
     }

@@ -95,8 +95,7 @@ fn normalize_decimal_commas(text: &str) -> Result<String, AdvisorSloError> {
 /// signs `<`, `>` and `=` become separate words.
 fn split_words(text: &str) -> Vec<String> {
     // U+2264 and U+2265 are the signs for "at most" and "at least".
-    let spaced =
-        text.to_lowercase().replace(['<', '\u{2264}'], " < ").replace(['>', '\u{2265}'], " > ");
+    let spaced = text.to_lowercase().replace(['<', '≤'], " < ").replace(['>', '≥'], " > ");
     let spaced = spaced
         .replace('=', " = ")
         .replace("stale-", "stale ")
@@ -235,7 +234,7 @@ mod tests {
                 "99.9% fresh after 1500ms, stale <= 0.001%",
             ),
             (
-                "read p99.9 \u{2264} 20ms and p50 write latency under 500 \u{b5}s",
+                "read p99.9 ≤ 20ms and p50 write latency under 500 \u{b5}s",
                 "read p99.9 <= 20ms, write p50 <= 500us",
             ),
             (

@@ -148,7 +148,7 @@ impl Cell {
     /// Returns a tick, why the cell is undecided, or the figures that miss an SLO.
     pub(super) fn describe_verdict(&self) -> Vec<String> {
         let word = match self.verdict {
-            Verdict::Meets => "\u{2713}",
+            Verdict::Meets => "✓",
             Verdict::NotMeasured if self.longer_outage_may_miss && self.runs > 0 => {
                 text!("a longer outage may miss")
             }
@@ -181,7 +181,7 @@ impl Cell {
     /// Returns the median and the p99 of reads, and the median of writes, as text.
     pub fn waits(&self) -> [String; 3] {
         [self.read_median_ms, self.read_p99_ms, self.write_median_ms]
-            .map(|ms| ms.map_or("\u{2013}".to_owned(), |ms| wait(duration(ms))))
+            .map(|ms| ms.map_or("–".to_owned(), |ms| wait(duration(ms))))
     }
 }
 

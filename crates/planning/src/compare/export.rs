@@ -143,9 +143,8 @@ impl Table {
                     cell["settings"] = settings.join("; ").into();
                     if cell["verdict"] == "meets" {
                         // Spreadsheets garble a tick unless they are told the encoding.
-                        cell["text"] = json!(
-                            cell["text"].as_str().and_then(|text| text.strip_prefix("\u{2713}, "))
-                        );
+                        cell["text"] =
+                            json!(cell["text"].as_str().and_then(|text| text.strip_prefix("✓, ")));
                     }
                     lines.push(
                         CSV_COLUMNS

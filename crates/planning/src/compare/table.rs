@@ -234,9 +234,9 @@ impl Table {
         };
         let reads = percent(traffic.read_share);
         if *traffic == (Workload { on: true, ..usual_traffic() }) {
-            text!("Measured with the app\u{2019}s traffic: {rate} requests/s, {reads} reads.")
+            text!("Measured with the app’s traffic: {rate} requests/s, {reads} reads.")
         } else {
-            text!("Measured with this run\u{2019}s traffic: {rate} requests/s, {reads} reads.")
+            text!("Measured with this run’s traffic: {rate} requests/s, {reads} reads.")
         }
     }
 
@@ -274,9 +274,9 @@ impl Table {
         let mut sentences = vec![
             text!("Each fault lasts {length}, and so does the recovery. A cell shows the worse of the two. A request that waits until the fault ends can still succeed. Convergence counts only when healthy."),
             text!("Traffic runs for {time} first. It does not count, nor do the requests that are open when the fault begins.", time = configured_duration(self.warm_up())),
-            text!("A fault hits the nodes that hurt a row most. If an SLO limits staleness, a \u{2713} under a fault also needs quorums that rule out stale reads, because a longer outage leaves more stale replicas.").to_owned(),
+            text!("A fault hits the nodes that hurt a row most. If an SLO limits staleness, a ✓ under a fault also needs quorums that rule out stale reads, because a longer outage leaves more stale replicas.").to_owned(),
             text!("A client that still waits for a write of a key writes another key, or skips the write. So fewer writes than reads may fail.").to_owned(),
-            text!("A cell runs with more seeds until its verdict is clear. If its budget ends first, it says \u{201c}too close to call\u{201d} or \u{201c}not measured\u{201d}.").to_owned(),
+            text!("A cell runs with more seeds until its verdict is clear. If its budget ends first, it says “too close to call” or “not measured”.").to_owned(),
         ];
         if let Some(ms) = self.scenario.network.client_latency.mean_ms().filter(|ms| *ms > 0.0) {
             let time = configured_duration_ms(2.0 * ms);
@@ -296,7 +296,7 @@ impl Table {
             }
         }
         sentences.push(
-            text!("This measures Ringside\u{2019}s store, and proves nothing about production.")
+            text!("This measures Ringside’s store, and proves nothing about production.")
                 .to_owned(),
         );
         sentences

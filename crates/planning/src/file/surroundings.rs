@@ -131,7 +131,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn no_line_is_lost(text in "([a@$#> `~\n\u{e9}\\[\\]\u{1b}]|```){0,40}z") {
+        fn no_line_is_lost(text in "([a@$#> `~\né\\[\\]\u{1b}]|```){0,40}z") {
             let lines = strip(&text).map_or(text.lines().count(), |stripped| stripped.lines().count());
             prop_assert!(text.lines().count() - lines <= 1, "a last line may be all colours");
         }

@@ -213,7 +213,7 @@ fn read_json_latencies(
         return prometheus::read_api(file_name, &json, options);
     }
     let description = if json.get("network").is_some() {
-        text!("a scenario\u{2019}s network")
+        text!("a scenario’s network")
     } else {
         text!("one-way delays as JSON")
     };

@@ -20,7 +20,7 @@ fn a_format_is_known_by_its_content_in_any_encoding() {
             "Prometheus metrics, 1 histogram, milliseconds (from the metric); reads: read_ms; nothing is left out",
         ),
         ("w,ars\r\n1,2\r\n", DELAYS),
-        (scenario, "a scenario\u{2019}s network"),
+        (scenario, "a scenario’s network"),
         (legs, "one-way delays as JSON"),
         (
             "READ,1700000000000,5\r\n",
@@ -302,7 +302,7 @@ fn a_comment_or_a_description_may_have_the_words_of_a_summary() {
     let scenario = scenario.replace("A healthy cluster", "Read Latency: 5 ms");
     for (text, found) in [
         ("# Read Latency: one way, in ms\nw,ars\n1.5,0.2", DELAYS),
-        (&scenario, "a scenario\u{2019}s network"),
+        (&scenario, "a scenario’s network"),
     ] {
         assert!(text.contains("Read Latency:"));
         assert_eq!(read_text(text).map(|latencies| latencies.summary), Ok(found.to_owned()));

@@ -31,7 +31,7 @@ const ROWS: [MeasurementRow; 23] = [
     ("acknowledged writes that were lost", |run| thousands(run.measured.convergence_ms.lost)),
     ("reads that returned siblings", |run| thousands(run.measured.conflicts.reads)),
     ("reads that went back in time", |run| thousands(run.measured.sessions.monotonic_reads)),
-    ("reads that missed their client\u{2019}s own write", |run| {
+    ("reads that missed their client’s own write", |run| {
         thousands(run.measured.sessions.read_your_writes)
     }),
     ("stale replicas, now", |run| thousands(run.measured.debt.pairs)),

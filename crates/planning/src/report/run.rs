@@ -12,7 +12,7 @@ use ringside_lab::views::staleness::SummaryReport;
 use ringside_staleness::CurvePoint;
 
 /// The text of a cell without a value.
-pub(super) const EMPTY_CELL: &str = "\u{2013}";
+pub(super) const EMPTY_CELL: &str = "–";
 
 /// A run of a report.
 #[derive(Debug)]

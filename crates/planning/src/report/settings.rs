@@ -222,7 +222,7 @@ fn format_value(value: &Value) -> String {
         value => value.to_string(),
     };
     match text.char_indices().nth(MAX_VALUE_LENGTH) {
-        Some((end, _)) => format!("{}\u{2026}", &text[..end]),
+        Some((end, _)) => format!("{}…", &text[..end]),
         None => text,
     }
 }

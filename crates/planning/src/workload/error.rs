@@ -98,7 +98,7 @@ impl From<WorkloadProblem> for WorkloadError {
 }
 
 fn describe_unknown_property(name: &str, meant: Option<&str>) -> String {
-    let reason = text!("{name} is not a property of YCSB\u{2019}s core workload");
+    let reason = text!("{name} is not a property of YCSB’s core workload");
     match meant {
         Some(meant) => text!("{reason}; did you mean {meant}?"),
         None => reason,

@@ -56,14 +56,14 @@ pub static TERMS: [Term; 57] = [
         lesson: Some("keys"),
         forms: label!("preference list*"),
         meaning: label!(
-            "The different nodes clockwise from a key\u{2019}s position. The first N are its replicas, and the next ones can take their place."
+            "The different nodes clockwise from a key’s position. The first N are its replicas, and the next ones can take their place."
         ),
     },
     Term {
         lesson: Some("stale"),
         forms: label!("coordinator*"),
         meaning: label!(
-            "The node that receives a client\u{2019}s request, asks the replicas, and counts their answers."
+            "The node that receives a client’s request, asks the replicas, and counts their answers."
         ),
     },
     Term {
@@ -108,7 +108,7 @@ pub static TERMS: [Term; 57] = [
         lesson: Some("siblings"),
         forms: label!("concurrent*"),
         meaning: label!(
-            "Said of two writes if neither writer had seen the other\u{2019}s write, however much time lay between them."
+            "Said of two writes if neither writer had seen the other’s write, however much time lay between them."
         ),
     },
     Term {
@@ -230,7 +230,7 @@ pub static TERMS: [Term; 57] = [
         lesson: Some("slo"),
         forms: label!("staleness age*"),
         meaning: label!(
-            "The time for which a read\u{2019}s answer has been out of date. It is zero for a fresh read."
+            "The time for which a read’s answer has been out of date. It is zero for a fresh read."
         ),
     },
     Term {
@@ -242,7 +242,7 @@ pub static TERMS: [Term; 57] = [
         lesson: Some("slo"),
         forms: label!("SLO|SLOs"),
         meaning: label!(
-            "A service level objective: a measurement with a target, such as \u{201c}99% of reads are fresh\u{201d}."
+            "A service level objective: a measurement with a target, such as “99% of reads are fresh”."
         ),
     },
     Term {
@@ -335,7 +335,7 @@ pub static TERMS: [Term; 57] = [
         lesson: None,
         forms: label!("Quorum votes"),
         meaning: label!(
-            "A vote is a replica\u{2019}s answer that counts towards the quorum. Once the \
+            "A vote is a replica’s answer that counts towards the quorum. Once the \
              operation has enough votes, the client gets its reply."
         ),
     },
@@ -351,7 +351,7 @@ pub static TERMS: [Term; 57] = [
         lesson: None,
         forms: label!("Digest of a replica"),
         meaning: label!(
-            "A short hash of a replica\u{2019}s versions. If two digests differ, the coordinator \
+            "A short hash of a replica’s versions. If two digests differ, the coordinator \
              asks for the full versions."
         ),
     },
@@ -368,7 +368,7 @@ pub static TERMS: [Term; 57] = [
         forms: label!("Version"),
         meaning: label!(
             "A value with the name of its write. A2 is the second write to this key that node A \
-             numbered. The braces list the writes that it replaces; \u{2205} means none."
+             numbered. The braces list the writes that it replaces; ∅ means none."
         ),
     },
     Term {
@@ -391,7 +391,7 @@ pub static TERMS: [Term; 57] = [
         lesson: None,
         forms: label!("Phi"),
         meaning: label!(
-            "How unlikely a node\u{2019}s silence is, given its past heartbeats. At 3, one \
+            "How unlikely a node’s silence is, given its past heartbeats. At 3, one \
              suspicion in a thousand would be wrong."
         ),
     },

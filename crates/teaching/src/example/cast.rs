@@ -136,7 +136,7 @@ impl Cast {
             Some(id) if id.person().is_some() => return Ok(()),
             Some(_) => {
                 let reason = text!(
-                    "This is a node, but only people make requests. Use \u{201c}via\u{201d} to choose the coordinator."
+                    "This is a node, but only people make requests. Use “via” to choose the coordinator."
                 );
                 return Err(line.error(name, reason, "Ann writes x = v1 via A"));
             }

@@ -131,7 +131,7 @@ impl<'line> TokenCursor<'line> {
     /// Reads an equals sign or the word "to", and then a value.
     pub(super) fn take_value(&mut self) -> Result<Token, ExampleError> {
         if !self.take_punctuation(TokenKind::Equals) && self.take_any_keyword("to").is_none() {
-            let reason = text!("A key needs \u{201c}=\u{201d} and a value.");
+            let reason = text!("A key needs “=” and a value.");
             return Err(
                 // If a value seems to follow, suggest the line with `=` inserted before that value.
                 match self

@@ -68,7 +68,7 @@ fn located(line: u32, word: &str, reason: &str) -> String {
         return text!("line {line}: {reason}");
     }
     let word = displayed_word(word);
-    text!("line {line}, at \u{201c}{word}\u{201d}: {reason}")
+    text!("line {line}, at “{word}”: {reason}")
 }
 
 /// Shortens a user's word for a message, and replaces its control characters.
@@ -138,7 +138,7 @@ pub(super) fn unsupported_feature(word: &str) -> Option<(&'static str, &'static 
         Some((reason, "Ann writes x = v1"))
     } else if is_among("increment decrement append counter") {
         let reason = text!(
-            "Only a counter or a set can be updated in place. Declare it with \u{201c}likes is a counter\u{201d} or \u{201c}cart is a set\u{201d}."
+            "Only a counter or a set can be updated in place. Declare it with “likes is a counter” or “cart is a set”."
         );
         Some((reason, "Ann adds 1 to likes"))
     } else {

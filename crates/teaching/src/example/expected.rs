@@ -108,16 +108,14 @@ pub(super) fn parse(line: &Line) -> Result<ParsedLine, ExampleError> {
 }
 
 pub(super) fn values_of_a_write_error(line: &Line, arrow: &Token) -> ExampleError {
-    let reason = text!(
-        "Only a read returns values. A write ends with \u{201c}ok\u{201d} or \u{201c}fails\u{201d}."
-    );
+    let reason = text!("Only a read returns values. A write ends with “ok” or “fails”.");
     line.error(arrow, reason, "Ann writes x = yellow -> ok")
 }
 
 /// Parses the words after the arrow at `arrow_index`.
 pub(super) fn parse_wanted(line: &Line, arrow_index: usize) -> Result<Wanted, ExampleError> {
     let reason = text!(
-        "After the arrow comes \u{201c}ok\u{201d}, \u{201c}fails\u{201d}, \u{201c}nothing\u{201d}, or values that are joined by \u{201c}and\u{201d}."
+        "After the arrow comes “ok”, “fails”, “nothing”, or values that are joined by “and”."
     );
     let tokens = &line.tokens[arrow_index + 1..];
     match tokens {

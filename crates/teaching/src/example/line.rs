@@ -13,21 +13,19 @@ pub const MAX_LINES: usize = 2_000;
 const MAX_LINE_BYTES: usize = 5_000;
 
 /// The spellings of an arrow, each before those that it ends with. Word processors produce the last two.
-pub(super) const ARROWS: [&str; 4] = ["-->", "->", "\u{2013}>", "\u{2192}"];
+pub(super) const ARROWS: [&str; 4] = ["-->", "->", "\u{2013}>", "→"];
 /// The bullets that slides use, and the `>` that quotes a line in an email.
-const BULLETS: [char; 11] = [
-    '>', '*', '-', '\u{2013}', '\u{2014}', '\u{2022}', '\u{25e6}', '\u{25aa}', '\u{25cf}',
-    '\u{b7}', '\u{f0b7}',
-];
-const DOUBLE_QUOTES: [char; 6] = ['"', '\u{201c}', '\u{201d}', '\u{201e}', '\u{ab}', '\u{bb}'];
+const BULLETS: [char; 11] =
+    ['>', '*', '-', '\u{2013}', '\u{2014}', '•', '◦', '▪', '●', '·', '\u{f0b7}'];
+const DOUBLE_QUOTES: [char; 6] = ['"', '“', '”', '„', '«', '»'];
 /// Single quotes also serve as apostrophes, so they open a quoted string only at the start of a word.
-const SINGLE_QUOTES: [char; 4] = ['\'', '\u{2018}', '\u{2019}', '\u{201a}'];
+const SINGLE_QUOTES: [char; 4] = ['\'', '‘', '’', '\u{201a}'];
 /// Each spelling of a punctuation token, with its kind.
 const PUNCTUATION: [(&str, TokenKind); 7] = [
     ("=", TokenKind::Equals),
     (":=", TokenKind::Equals),
     ("<-", TokenKind::Equals),
-    ("\u{2190}", TokenKind::Equals),
+    ("←", TokenKind::Equals),
     (",", TokenKind::Comma),
     ("|", TokenKind::Bar),
     ("?", TokenKind::Question),

@@ -210,11 +210,8 @@ impl Script {
                 error.word.clear();
             }
             let reading = client_text(reading);
-            error.reason = format!(
-                "{} {}",
-                text!("The line is read as \u{201c}{reading}\u{201d}."),
-                error.reason
-            );
+            error.reason =
+                format!("{} {}", text!("The line is read as “{reading}”."), error.reason);
         }
         error
     }

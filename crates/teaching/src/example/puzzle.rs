@@ -144,7 +144,7 @@ fn only_key(lines: &[ParsedLine], cast: &Cast) -> Result<String, ExampleError> {
         }
         Some((line, key)) => {
             let first = displayed_word(&first.text);
-            let reason = text!("A puzzle has one key, which is \u{201c}{first}\u{201d} here.");
+            let reason = text!("A puzzle has one key, which is “{first}” here.");
             Err(refusal(line.number, &key.text, reason))
         }
     }
@@ -258,7 +258,7 @@ fn check_clauses(parsed: &ParsedLine, request: &Request) -> Result<(), ExampleEr
     let mut clause_words = line.tokens.iter().filter(|token| token.start >= key_and_value_end);
     let clause = clause_words.find(|token| token.is_any_keyword("from only lost late reply r w"));
     let reason = text!(
-        "In a puzzle, \u{201c}via\u{201d} is the only clause. The player decides which messages arrive, and R and W hold for all requests."
+        "In a puzzle, “via” is the only clause. The player decides which messages arrive, and R and W hold for all requests."
     );
     Err(line.error(clause.unwrap_or(&request.key), reason, "Ben reads x via B -> blue"))
 }

@@ -162,7 +162,7 @@ fn parse_key_and_value(
         .peek(0)
         .is_some_and(|token| token.kind == TokenKind::Equals || token.is_any_keyword("to"));
     if operation == Operation::Put && key.is_number() && !has_equals_or_to {
-        return Err(cursor.error(text!("A key needs \u{201c}=\u{201d} and a value.")));
+        return Err(cursor.error(text!("A key needs “=” and a value.")));
     }
     Ok((key, (operation == Operation::Put).then(|| cursor.take_value()).transpose()?))
 }
@@ -198,7 +198,7 @@ fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<b
         if cursor.take_any_keyword("to").is_none() {
             return Err(line.error_with_correction(
                 word,
-                text!("This word needs \u{201c}to\u{201d} and the replicas."),
+                text!("This word needs “to” and the replicas."),
                 &format!("{} to", word.text),
             ));
         }

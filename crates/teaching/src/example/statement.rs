@@ -260,7 +260,7 @@ pub(super) fn parse(line: Line) -> Result<ParsedLine, ExampleError> {
     {
         return Err(line.error_with_correction(
             question_mark,
-            text!("Only a request or \u{201c}show\u{201d} has an answer to guess."),
+            text!("Only a request or “show” has an answer to guess."),
             "",
         ));
     }
@@ -370,9 +370,7 @@ fn parse_keyword_statement(
                 sides.push(cursor.take_node_names()?);
             }
             if sides.len() == 1 {
-                return Err(
-                    cursor.error(text!("A partition needs a \u{201c}|\u{201d} between its sides."))
-                );
+                return Err(cursor.error(text!("A partition needs a “|” between its sides.")));
             }
             Statement::Partition(sides)
         }
@@ -531,7 +529,7 @@ fn parse_mechanisms(cursor: &mut TokenCursor<'_>) -> Result<Vec<Mechanism>, Exam
                 || normalize(&phrase.text).starts_with("merkle")
             {
                 let reason = text!(
-                    "In an example, a Merkle exchange happens only where a \u{201c}sync\u{201d} \
+                    "In an example, a Merkle exchange happens only where a “sync” \
                          line asks for it."
                 );
                 return Err(cursor.line.error(&phrase, reason, "sync A B"));

@@ -21,7 +21,7 @@ const fn topic(words: &'static str, advice: Label, sample: &'static str) -> Topi
 /// The topic of a line that has both words of "read repair".
 const READ_REPAIR: Topic = topic(
     "repair repairs",
-    label!("Read repair is off, unless the setup says \u{201c}with read repair\u{201d}."),
+    label!("Read repair is off, unless the setup says “with read repair”."),
     "with read repair",
 );
 
@@ -35,7 +35,7 @@ const TOPICS: &[Topic] = &[
     topic(
         "context blind blindly",
         label!(
-            "A person\u{2019}s write replaces what she has read or written. For a write without context, use another person."
+            "A person’s write replaces what she has read or written. For a write without context, use another person."
         ),
         "Ben writes x = v2",
     ),
@@ -49,7 +49,7 @@ const TOPICS: &[Topic] = &[
     topic(
         "hint hints hinted handoff",
         label!(
-            "One line delivers all hints. Nodes keep hints if the setup says \u{201c}with hinted handoff\u{201d}."
+            "One line delivers all hints. Nodes keep hints if the setup says “with hinted handoff”."
         ),
         "deliver hints",
     ),
@@ -80,7 +80,7 @@ const TOPICS: &[Topic] = &[
     topic(
         "same concurrently concurrent simultaneously parallel",
         label!(
-            "Each request needs a line of its own. \u{201c}meanwhile\u{201d} starts it together with the line before."
+            "Each request needs a line of its own. “meanwhile” starts it together with the line before."
         ),
         "meanwhile Ben writes x = v2",
     ),
@@ -110,9 +110,7 @@ const TOPICS: &[Topic] = &[
     ),
     topic(
         "delay delayed late slow",
-        label!(
-            "A request says which of its messages are late. They wait for a line \u{201c}deliver\u{201d}."
-        ),
+        label!("A request says which of its messages are late. They wait for a line “deliver”."),
         "Ann writes x = v1, late to B",
     ),
     topic(
@@ -174,7 +172,7 @@ const TOPICS: &[Topic] = &[
     topic(
         "sends receives",
         label!(
-            "A diagram of events needs a line for each process, such as \u{201c}P1: a b\u{201d}, and an arrow for each message."
+            "A diagram of events needs a line for each process, such as “P1: a b”, and an arrow for each message."
         ),
         "b -> c",
     ),

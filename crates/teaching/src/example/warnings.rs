@@ -101,7 +101,7 @@ fn about_replaced_sizes(lines: &[ParsedLine]) -> Vec<Warning> {
 /// Warns about each wrong clock that stamps no later write. This is not for a puzzle, whose player chooses the coordinators.
 pub(super) fn about_idle_clocks(lines: &[ParsedLine]) -> Vec<Warning> {
     let reason = text!(
-        "This clock stamps no write. A write gets its timestamp from the node after \u{201c}via\u{201d}, or else from its person. In Cassandra, the client usually stamps it."
+        "This clock stamps no write. A write gets its timestamp from the node after “via”, or else from its person. In Cassandra, the client usually stamps it."
     );
     let mut last_stamps = BTreeMap::new();
     let mut stampers_of_people = BTreeMap::new();
@@ -179,7 +179,7 @@ fn about_comment(line: &Line) -> Option<Warning> {
 fn about_verb_among_nodes(line: &Line, nodes: &[NewNode]) -> Option<Warning> {
     let is_verb = |node: &&NewNode| node.name.is_any_keyword("are go fail crash sync recover come");
     let reason = text!(
-        "This word is read as the name of a node, because a line that begins with \u{201c}nodes\u{201d} lists the nodes."
+        "This word is read as the name of a node, because a line that begins with “nodes” lists the nodes."
     );
     nodes.iter().find(is_verb).map(|node| line.warning(&node.name, reason))
 }
@@ -194,8 +194,7 @@ fn about_person(line: &Line, request: &Request) -> Option<Warning> {
     }
     let mut reason = text!("This word is read as the name of a person.").to_owned();
     if request.key.is_any_keyword("repair") {
-        let advice =
-            text!("Read repair is off, unless the setup says \u{201c}with read repair\u{201d}.");
+        let advice = text!("Read repair is off, unless the setup says “with read repair”.");
         reason = format!("{reason} {advice}");
     }
     Some(line.warning(&request.person, reason))
@@ -205,7 +204,7 @@ fn about_person(line: &Line, request: &Request) -> Option<Warning> {
 fn about_setting(line: &Line, key: &Token, uses: &KeyUses<'_>) -> Option<Warning> {
     const SETTINGS: &str = "rf nr nw replicas replication quorum nodes cl consistency";
     let reason = text!(
-        "This word is read as a key. A setting is a line such as \u{201c}N=3 R=2 W=2\u{201d}, \u{201c}nodes 5\u{201d} or \u{201c}with read repair\u{201d}."
+        "This word is read as a key. A setting is a line such as “N=3 R=2 W=2”, “nodes 5” or “with read repair”."
     );
     let key_use = &uses[&key.lowercase()];
     // Other stores spell their settings like `gc_grace_seconds`, `writeQuorum` or `PW`.
@@ -226,7 +225,7 @@ fn about_braces(line: &Line, value: &Token, lines: &[ParsedLine]) -> Option<Warn
         _ => false,
     };
     let reason = text!(
-        "This is read as one ordinary value. A set whose members merge is declared with \u{201c}cart is a set with milk, eggs\u{201d}."
+        "This is read as one ordinary value. A set whose members merge is declared with “cart is a set with milk, eggs”."
     );
     (line.text[value.start..].starts_with('{') && !lines.iter().any(writes_braces))
         .then(|| line.warning(value, reason))
@@ -238,7 +237,7 @@ fn about_shown_key(line: &Line, key: &Token, cast: &Cast, uses: &KeyUses<'_>) ->
     let is_doubtful = uses[&key.lowercase()].write_count == 0
         && (key.is_any_keyword(EVERYTHING) || cast.names.nodes.contains(&key.text));
     let reason = text!(
-        "This word is read as a key. A line such as \u{201c}show x\u{201d} lists what each node holds of one key."
+        "This word is read as a key. A line such as “show x” lists what each node holds of one key."
     );
     is_doubtful.then(|| line.warning(key, reason))
 }
@@ -252,14 +251,13 @@ fn about_write(line: &Line, request: &Request, cast: &Cast, uses: &KeyUses<'_>) 
         && cast.names.nodes.contains(&word_after_to.text)
         && !uses.get(&word_after_to.lowercase()).is_some_and(|key_use| key_use.is_read);
     if names_node {
-        let reason = text!(
-            "This word is not read as a node here. Use \u{201c}via\u{201d} to choose the coordinator."
-        );
+        let reason =
+            text!("This word is not read as a node here. Use “via” to choose the coordinator.");
         return Some(line.warning(word_after_to, reason));
     }
     if request.wording == Wording::AmbiguousTo {
         let reason = text!(
-            "This word is read as the key, and \u{201c}{value}\u{201d} as the value. To leave no doubt, write the key, \u{201c}=\u{201d} and the value.",
+            "This word is read as the key, and “{value}” as the value. To leave no doubt, write the key, “=” and the value.",
             value = displayed_word(&value.text)
         );
         return Some(line.warning(key, reason));
@@ -309,7 +307,7 @@ fn about_unwritten_keys(uses: &KeyUses<'_>) -> impl Iterator<Item = Warning> {
 /// Returns the reason for a warning about a key that nobody writes. `unread_key` is a key that nobody reads.
 pub(super) fn misspelt_key_reason(unread_key: &str) -> String {
     text!(
-        "Nobody writes this key, and nobody reads \u{201c}{other}\u{201d}. Check whether they are meant to be the same key.",
+        "Nobody writes this key, and nobody reads “{other}”. Check whether they are meant to be the same key.",
         other = displayed_word(unread_key)
     )
 }

@@ -143,12 +143,12 @@ impl Assignment {
                 }
                 match (lesson.homework_puzzle(), lesson.incident()) {
                     (Some(_), _) => {
-                        text!("When you have solved it, click \u{201c}Copy my solution\u{201d}.")
+                        text!("When you have solved it, click “Copy my solution”.")
                     }
                     (_, Some(_)) => text!(
-                        "Name the cause, and end the incident. In the review, click \u{201c}Copy to hand in\u{201d}."
+                        "Name the cause, and end the incident. In the review, click “Copy to hand in”."
                     ),
-                    _ => text!("When you are done, click \u{201c}Check and copy the link\u{201d}."),
+                    _ => text!("When you are done, click “Check and copy the link”."),
                 }
             }
             Self::Puzzles(levels) => {
@@ -160,7 +160,7 @@ impl Assignment {
                     format!("- {} {app_url}#?puzzle={}", level.heading(), level.name)
                 }));
                 text!(
-                    "Use one browser for all puzzles. After the last one, click \u{201c}Copy my solution\u{201d}; that link has all of them."
+                    "Use one browser for all puzzles. After the last one, click “Copy my solution”; that link has all of them."
                 )
             }
         };

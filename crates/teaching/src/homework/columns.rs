@@ -16,20 +16,12 @@ const FORM_HEADERS: [&str; 2] = ["timestamp", "zeitstempel"];
 /// What tables have in place of an account that they do not know, without spaces and hyphens.
 const MISSING_ACCOUNTS: [&str; 7] = ["", "?", "n/a", "none", "unknown", "anonymous", "anonym"];
 /// The whole headers of a column of names in further languages, without spaces.
-const FOREIGN_NAME_HEADERS: [&str; 8] = [
-    "nom",
-    "pr\u{e9}nom",
-    "nomcomplet",
-    "nombre",
-    "nombrecompleto",
-    "nome",
-    "nomecompleto",
-    "naam",
-];
+const FOREIGN_NAME_HEADERS: [&str; 8] =
+    ["nom", "prénom", "nomcomplet", "nombre", "nombrecompleto", "nome", "nomecompleto", "naam"];
 /// The second header of Moodle's worksheet for blind marking, which has no names.
 const STATUS_HEADERS: [&str; 4] = ["status", "statut", "estado", "stato"];
 /// Words that mark a column as the teacher's.
-const FEEDBACK_WORDS: [&str; 3] = ["feedback", "r\u{fc}ckmeldung", "retroalimentaci\u{f3}n"];
+const FEEDBACK_WORDS: [&str; 3] = ["feedback", "rückmeldung", "retroalimentación"];
 
 /// The indices of the columns that say who a student is, or that are not hers.
 pub(super) struct Columns {

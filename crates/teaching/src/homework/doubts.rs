@@ -46,7 +46,7 @@ pub(super) fn mark_namesakes(rows: &mut [Submission]) {
             {
                 for [row, namesake] in [[index, other], [other, index]] {
                     let doubt = text!(
-                        "the row \u{201c}{name}\u{201d} may belong to the same student",
+                        "the row “{name}” may belong to the same student",
                         name = rows[namesake].name
                     );
                     rows[row].doubt.get_or_insert(doubt);

@@ -89,7 +89,7 @@ pub(super) fn excerpt(text: &str) -> String {
     for line in text.lines().filter(|line| !line.trim().is_empty()) {
         for word in line.split_whitespace() {
             if excerpt.len() > EXCERPT_LENGTH {
-                return excerpt + "\u{2026}";
+                return excerpt + "…";
             }
             let length = if is_homework_link(word) { SHOWN_LINK_LENGTH } else { EXCERPT_LENGTH };
             excerpt += &shortened(word, length);

@@ -10,7 +10,7 @@ const NAME_PARTICLES: &str = "al bin da de del della der di dos du el la le van 
 const LABEL_WORDS: &str = "answer assignment attempt backup best better bonus challenge copy corrected dear draft \
     exercise final first fixed hello here hi homework hw improved last lesson level link links my new notes old one \
     part problem puzzle puzzles question readme regards result retry run second solution submission task thanks third \
-    three try two update url version abgabe antwort aufgabe blatt danke erster hallo lektion l\u{f6}sung mein meine neu \
+    three try two update url version abgabe antwort aufgabe blatt danke erster hallo lektion lösung mein meine neu \
     teil versuch zweiter";
 /// Further words in the names of files that belong to no person.
 const FILE_WORDS: &str = "explanation group lab late reason report screenshot sheet student team text week why work gruppe woche";

@@ -114,7 +114,7 @@ fn mark_shared_signatures(rows: &mut [Submission]) {
         for index in indices {
             let other = &rows[if index == first { second } else { first }].name;
             rows[index].signature_doubt =
-                Some(text!("the row \u{201c}{other}\u{201d} has a link with the same name"));
+                Some(text!("the row “{other}” has a link with the same name"));
         }
     }
 }

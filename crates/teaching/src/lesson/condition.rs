@@ -252,15 +252,14 @@ impl Condition {
             }
             Self::Agreed { key } => text!("in the end all replicas of {key} are equal"),
             Self::KeepsInvariant { invariant, key } => {
-                text!("\u{201c}{invariant}\u{201d} holds for {key}", invariant = invariant.name())
+                text!("“{invariant}” holds for {key}", invariant = invariant.name())
             }
             Self::InPartition(trigger) => {
                 text!("in a partition, {moment}", moment = trigger.describe())
             }
-            Self::Guaranteed { invariant, .. } => text!(
-                "the settings guarantee \u{201c}{invariant}\u{201d}",
-                invariant = invariant.name()
-            ),
+            Self::Guaranteed { invariant, .. } => {
+                text!("the settings guarantee “{invariant}”", invariant = invariant.name())
+            }
             Self::HashDiffers(number) => text!("the trees differ in hash {number}"),
             Self::Figure(bounds) => bounds.describe(),
             Self::Clocks { first, second, relation } => match relation {
@@ -325,6 +324,6 @@ pub(super) fn quoted(values: &[String]) -> String {
     if values.is_empty() {
         return text!("nothing").to_owned();
     }
-    let quoted: Vec<String> = values.iter().map(|value| text!("\u{201c}{value}\u{201d}")).collect();
+    let quoted: Vec<String> = values.iter().map(|value| text!("“{value}”")).collect();
     list(&quoted)
 }

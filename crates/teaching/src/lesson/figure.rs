@@ -241,7 +241,7 @@ impl Figure {
             Self::ReadRepairs => text!("the number of read repairs"),
             Self::MerkleRepairs => text!("the number of repairs by Merkle exchanges"),
             Self::RingMoved => text!("the share of the ring that has moved"),
-            Self::RingImbalance => text!("the largest node\u{2019}s share, divided by the mean,"),
+            Self::RingImbalance => text!("the largest node’s share, divided by the mean,"),
             Self::Messages => text!("the number of messages"),
             Self::Failed => text!("the number of failed requests"),
             Self::SlowReads => text!("the number of slow reads"),

@@ -75,8 +75,8 @@ pub enum GradeError {
     OnlyAddress,
     /// The link was made for another lesson.
     #[error("{}", text!(
-        "this link was made for the lesson \u{201c}{found}\u{201d}, not for \
-         \u{201c}{wanted}\u{201d}"
+        "this link was made for the lesson “{found}”, not for \
+         “{wanted}”"
     ))]
     OtherLesson {
         /// The lesson that the link names.
@@ -86,7 +86,7 @@ pub enum GradeError {
     },
     /// The challenge's scenario has changed since the link was made.
     #[error("{}", text!(
-        "the challenge of \u{201c}{name}\u{201d} has changed since this link was made: solve it \
+        "the challenge of “{name}” has changed since this link was made: solve it \
          again"
     ))]
     ChallengeChanged {
@@ -95,8 +95,8 @@ pub enum GradeError {
     },
     /// The link names no lesson, and its scenario differs from the challenge's scenario.
     #[error("{}", text!(
-        "this link has a different scenario, \u{201c}{found}\u{201d}, but the challenge uses \
-         \u{201c}{wanted}\u{201d}",
+        "this link has a different scenario, “{found}”, but the challenge uses \
+         “{wanted}”",
         found = translated(found),
         wanted = translated(wanted)
     ))]
@@ -263,10 +263,7 @@ impl Grader {
         let until = self.trial.until();
         let mut verdicts = Vec::from_iter(match disallowed {
             Some((at, command)) => Some(verdict(
-                text!(
-                    "\u{201c}{command}\u{201d} is not allowed here",
-                    command = command.describe()
-                ),
+                text!("“{command}” is not allowed here", command = command.describe()),
                 false,
                 *at,
             )),

@@ -170,7 +170,7 @@ impl Level {
 
     /// Returns the number and the title, as in `2 · Old news`.
     pub fn heading(&self) -> String {
-        format!("{} \u{b7} {}", self.number(), self.title.text())
+        format!("{} · {}", self.number(), self.title.text())
     }
 
     /// Returns the level after this one.

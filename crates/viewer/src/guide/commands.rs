@@ -27,7 +27,7 @@ impl Guide {
     pub(crate) fn permit(&self, command: &Command, now: Instant) -> Result<Permission, Notice> {
         if self.does_challenge_forbid(command) {
             Err(Notice::refused(text!(
-                "\u{201c}{command}\u{201d} is not allowed here",
+                "“{command}” is not allowed here",
                 command = command.describe()
             )))
         } else if !self.is_time_up(now) {
@@ -36,9 +36,7 @@ impl Guide {
             let text = text!("The challenge restarts with the new N, R and W.");
             Ok(Permission::AfterRestart(Notice::info(text)))
         } else {
-            Err(Notice::refused(text!(
-                "The challenge has ended. Click \u{201c}Try again\u{201d} to act."
-            )))
+            Err(Notice::refused(text!("The challenge has ended. Click “Try again” to act.")))
         }
     }
 

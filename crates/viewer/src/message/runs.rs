@@ -96,7 +96,7 @@ pub enum ReadFileError {
     #[error("{}", text!("it is too large"))]
     TooLarge,
     /// The browser reported an error.
-    #[error("{}", text!("the browser can\u{2019}t read it"))]
+    #[error("{}", text!("the browser can’t read it"))]
     Browser,
 }
 

@@ -218,8 +218,7 @@ impl Session {
             self.form.value.on_written(&written_value);
         }
         if let Some(warning_cause) = warning_cause {
-            let text =
-                text!("The last write is still on its way, so this one can\u{2019}t replace it.");
+            let text = text!("The last write is still on its way, so this one can’t replace it.");
             self.notify_while(Notice::info(text), warning_cause);
         }
         if let Permission::AfterRestart(notice) = permission {

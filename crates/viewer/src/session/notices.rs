@@ -131,7 +131,7 @@ impl Session {
     /// Tells the user that the cluster has refused a command of the schedule.
     pub(super) fn report_schedule_refusal(&mut self, Refusal { at, command, reason }: &Refusal) {
         let text = text!(
-            "The scheduled command \u{201c}{command}\u{201d} at {at} was refused: {reason}. The run \
+            "The scheduled command “{command}” at {at} was refused: {reason}. The run \
              continued without it.",
             at = moment(*at)
         );
@@ -149,7 +149,7 @@ impl Session {
                 .to_owned()
         } else if let Some(name) = fragment.and_then(ViewParams::first_unknown) {
             let name = shortened(name, 40);
-            text!("The parameter \u{201c}{name}\u{201d} is unknown, and was ignored.")
+            text!("The parameter “{name}” is unknown, and was ignored.")
         } else if let Some(language) = environment.missing_language {
             let name = language.own_name();
             format!("The translations in {name} could not be loaded. Reload to try again.")

@@ -103,8 +103,8 @@ impl Offer {
     /// Returns the words on the button.
     pub fn label(self) -> String {
         let label = match self {
-            Self::ChangeR(from, to) => return format!("R {from} \u{2192} {to}"),
-            Self::ChangeW(from, to) => return format!("W {from} \u{2192} {to}"),
+            Self::ChangeR(from, to) => return format!("R {from} → {to}"),
+            Self::ChangeW(from, to) => return format!("W {from} → {to}"),
             Self::RewindWithW(w) => return text!("Rewind and use W = {w}"),
             Self::WriteThrough(node) => return text!("Write through {node}"),
             Self::ReadFrom(node) => return text!("Read from {node}"),

@@ -159,7 +159,7 @@ mod tests {
         assert_eq!(fit("", "0123456789"), ("012345".to_owned(), 6, 4));
         assert_eq!(fit("aaaaaa", "aaaaaaaa"), ("aaaaaa".to_owned(), 0, 2));
         assert_eq!(fit("0123456789", "0123456789x"), ("012345".to_owned(), 6, 5));
-        assert_eq!(fit("\u{1f511}", "\u{1f511}".repeat(9).as_str()).0.chars().count(), 6);
+        assert_eq!(fit("🔑", "🔑".repeat(9).as_str()).0.chars().count(), 6);
     }
 
     #[test]

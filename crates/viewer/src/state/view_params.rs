@@ -269,7 +269,7 @@ mod tests {
 
     #[test]
     fn view_parameters_round_trip_for_any_key() {
-        for key in ["colour", "a b&c=d?e#f%20", "schlüssel \u{1f511}", ""] {
+        for key in ["colour", "a b&c=d?e#f%20", "schlüssel 🔑", ""] {
             for view in ViewKind::ALL {
                 let view = Some(view);
                 let key = Some(key.to_owned());

@@ -226,6 +226,6 @@ fn check_figures(tab: &Tab, name: &str, verb: &str, holds: &dyn Fn(f64, f64) -> 
     let drawn = scene_texts(&Chart::of_strips(&data, Size { width: 740.0, height: 400.0 }).scene);
     for figure in [old, new] {
         assert!(drawn.contains(&figure.text), "{figure:?} is not among {drawn:?}");
-        assert_says(&caption, figure.text.rsplit("\u{2192} ").next().unwrap_or_default());
+        assert_says(&caption, figure.text.rsplit("→ ").next().unwrap_or_default());
     }
 }

@@ -101,7 +101,7 @@ fn of_many_changes_the_caption_names_three_and_the_phase_keeps_all() {
     tab.set_quorum(3, 2, 2);
     tab.set_quorum(3, 2, 1);
     tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
-    assert_says(watch(&mut tab, 4), "B down; R 2, W 1; Anti-entropy on;\u{a0}\u{2026}: ");
+    assert_says(watch(&mut tab, 4), "B down; R 2, W 1; Anti-entropy on;\u{a0}…: ");
     assert_eq!(chart(&tab).phases.last().expect("a phase").changes.len(), 4);
 }
 
@@ -137,15 +137,15 @@ fn a_node_that_crashes_outside_the_ring_is_no_fault() {
 fn a_slow_link_outlasts_the_healing_of_another_link() {
     let mut tab = with_traffic();
     tab.send(Command::SlowLink { from: A, to: B, by: Duration::from_ms(200) });
-    for action in ["Cut C \u{2192} D", "Heal C \u{2192} D"] {
+    for action in ["Cut C → D", "Heal C → D"] {
         watch(&mut tab, 3);
         tab.act_on(C, action);
     }
-    assert_says(watch(&mut tab, 65), "C \u{2192} D healed: ");
+    assert_says(watch(&mut tab, 65), "C → D healed: ");
     assert!(has_band(&tab));
     assert_eq!(
         chart(&tab).marks.iter().map(Mark::label).collect::<Vec<_>>(),
-        ["R 1, W 2; A \u{2192} B slow"]
+        ["R 1, W 2; A → B slow"]
     );
 }
 

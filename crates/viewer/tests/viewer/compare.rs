@@ -43,7 +43,7 @@ fn a_first_visit_is_advised_a_majority_and_the_live_chart_agrees() {
     let compared = measure_until(&mut tab, |frame| frame.answer.is_some());
     assert_says(tab.caption(), "Only R 2, W 2 meets your SLOs, also with a node down.");
     assert_says(tab.caption(), "% to none. Reads would wait");
-    assert_says(compared.table.describe_traffic(), "the app\u{2019}s traffic");
+    assert_says(compared.table.describe_traffic(), "the app’s traffic");
     let best = compared.answer.as_ref().and_then(|answer| answer.recommended).expect("a choice");
     let mut expected = present_scenario(tab.viewer.lab());
     expected.cluster.r = 2;
@@ -81,7 +81,7 @@ fn the_worker_rests_while_compare_is_closed_and_drops_outdated_cells() {
     assert!(frame(&tab).is_none());
     let table = &measure_until(&mut tab, |_| true).table;
     assert_eq!(table.unmeasured().len(), 36);
-    assert_says(table.describe_traffic(), "this run\u{2019}s traffic: 100");
+    assert_says(table.describe_traffic(), "this run’s traffic: 100");
 }
 
 #[test]

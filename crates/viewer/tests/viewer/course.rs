@@ -158,7 +158,7 @@ fn a_stored_score_keeps_its_total_and_no_retry_lowers_a_score() {
     let mut tab = browser.open("");
     let course = learn(&mut tab);
     let card = course.chapters[0].cards.iter().find(|card| card.is_done).unwrap();
-    assert_says(results(&course), "1 of 4 right, \u{2713} Challenge solved");
+    assert_says(results(&course), "1 of 4 right, ✓ Challenge solved");
     tab.send(card.message.clone());
     assert_eq!(section(&tab), Section::Goal, "the stored place is that of another edition");
     for (is_right, result) in
@@ -205,7 +205,7 @@ fn assert_lessons_open_whole(file: &str) -> String {
             Some(_) => ", challenge open",
             None => "",
         };
-        let result = card.result.as_deref().unwrap_or("not begun").replace('\u{2713}', "done,");
+        let result = card.result.as_deref().unwrap_or("not begun").replace('✓', "done,");
         let recorded = stored["learn_shows"][name].as_str().and_then(|text| text.split(';').next());
         assert_eq!(Some((result + challenge).as_str()), recorded, "{name}");
     }
@@ -216,7 +216,7 @@ fn assert_lessons_open_whole(file: &str) -> String {
 fn the_progress_that_3bdbc373_stored_opens_whole() {
     let file = include_str!("../../../../tests/compatibility/browser-3bdbc373.json");
     let mut tab = open_with_progress(file);
-    assert_eq!(results(&learn(&mut tab)), "\u{2713} 2 of 2 right | \u{2605} 2 moves");
+    assert_eq!(results(&learn(&mut tab)), "✓ 2 of 2 right | ★ 2 moves");
     let links = kept_links(&mut tab);
     let (_, solution) = links.last().and_then(|link| link.split_once('#')).expect("a link");
     assert!(links.len() == 2 && file.contains(solution), "{links:?}");
@@ -232,8 +232,8 @@ fn the_progress_that_edf4c3d4_stored_opens_whole() {
     let shown = results(&course);
     assert_eq!(
         shown,
-        "\u{2713} 0 of 2 right, \u{2713} Challenge solved | begun, Warm-up | \u{2605} 3 moves | \u{2605} 2 moves | \u{2605} 4 moves | \
-         \u{2713} 2 of 3 right, Challenge | \u{2713} Solved!"
+        "✓ 0 of 2 right, ✓ Challenge solved | begun, Warm-up | ★ 3 moves | ★ 2 moves | ★ 4 moves | \
+         ✓ 2 of 3 right, Challenge | ✓ Solved!"
     );
 }
 
@@ -241,7 +241,7 @@ fn the_progress_that_edf4c3d4_stored_opens_whole() {
 fn the_progress_that_321006e0_stored_opens_whole() {
     let file = include_str!("../../../../tests/compatibility/browser-321006e0.json");
     let shown = results(&learn(&mut open_with_progress(file)));
-    assert_eq!(shown, "\u{2713} 1 of 2 right, Challenge | \u{2713} Solved!");
+    assert_eq!(shown, "✓ 1 of 2 right, Challenge | ✓ Solved!");
 }
 
 #[test]
@@ -249,8 +249,8 @@ fn the_progress_that_b0a616e7_stored_opens_whole() {
     let shown = assert_lessons_open_whole(include_str!(
         "../../../../tests/compatibility/browser-b0a616e7.json"
     ));
-    assert_says(&shown, "\u{2605} 2 moves");
-    assert_says(&shown, "\u{2605} solved");
+    assert_says(&shown, "★ 2 moves");
+    assert_says(&shown, "★ solved");
 }
 
 #[test]
@@ -258,7 +258,7 @@ fn the_progress_that_8cce56bc_stored_opens_whole() {
     let shown = assert_lessons_open_whole(include_str!(
         "../../../../tests/compatibility/browser-8cce56bc.json"
     ));
-    let puzzles = "\u{2605} 3 moves | \u{2713} 2 moves | \u{2605} 4 moves | \u{2605} solved";
+    let puzzles = "★ 3 moves | ✓ 2 moves | ★ 4 moves | ★ solved";
     assert_says(shown, puzzles);
 }
 
@@ -266,7 +266,7 @@ fn the_progress_that_8cce56bc_stored_opens_whole() {
 fn the_progress_that_b3ebeb0b_stored_opens_whole() {
     let mut tab = open_with_progress(include_str!("../../../../tests/compatibility/browser.json"));
     let shown = results(&learn(&mut tab));
-    assert_eq!(shown, "begun | \u{2605} 2 moves | \u{2713} 4 of 5 right, Challenge");
+    assert_eq!(shown, "begun | ★ 2 moves | ✓ 4 of 5 right, Challenge");
 
     // One link carries all of it, and what she has done since.
     tab.send(LessonMessage::Open("replicas".to_owned()));
@@ -276,7 +276,7 @@ fn the_progress_that_b3ebeb0b_stored_opens_whole() {
     tab.send(LessonMessage::Next);
     tab.wait_ms(2_000);
     let shown = results(&learn(&mut tab));
-    assert_says(&shown, "2 of 2 right, \u{2713} Challenge solved");
+    assert_says(&shown, "2 of 2 right, ✓ Challenge solved");
     tab.send(PuzzleMessage::CopySolutions);
     let link = tab.clipboard().expect("a link").to_owned();
     let mut other = Browser::default().open(link.rsplit('#').next().expect("a fragment"));

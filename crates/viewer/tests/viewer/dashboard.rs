@@ -79,7 +79,7 @@ fn a_new_limit_applies_to_the_same_run_and_stays_in_the_link() {
     let mut tab = fast_traffic(StalenessChart::Slos);
     tab.set_quorum(3, 1, 1);
     tab.play_for_ms(5_000);
-    assert_says(finding(&tab), "Nothing is broken: with R + W \u{2264} N");
+    assert_says(finding(&tab), "Nothing is broken: with R + W ≤ N");
     assert_eq!(tab.model().snapshot.offers[0], Offer::ChangeR(1, 3));
     let moment = tab.moment();
     let row = |tab: &Tab, place: usize| chart(tab).strips[place].slo.clone().expect("an SLO");
@@ -177,7 +177,7 @@ fn quorum_survives_a_zone_but_not_two() {
     tab.scrub_to(at_ms(31_000));
     assert_eq!(nodes(&tab).rows[0].cells[NodeColumn::Failed as usize].figure, "100%");
     assert_says(finding(&tab), "100% of requests failed.");
-    assert_eq!(nodes(&tab).rows[2].cells[NodeColumn::Latency as usize].figure, "\u{2013}");
+    assert_eq!(nodes(&tab).rows[2].cells[NodeColumn::Latency as usize].figure, "–");
     assert_says(finding(&lab_at("zones", 44)), "No replica is behind.");
 }
 

@@ -132,7 +132,7 @@ fn the_coordinator_counts_the_votes_and_the_last_one_is_late() {
         );
         seen.assert_read(&[
             "Ann writes yellow.",
-            "Ann\u{2019}s write succeeds after",
+            "Ann’s write succeeds after",
             "came late, after the quorum.",
         ]);
     }
@@ -143,9 +143,9 @@ fn the_side_with_two_replicas_can_write_and_the_other_cannot() {
     for mut tab in after_reset() {
         partition(&mut tab)
             .assert_read(&["Ann reaches 2 of 3 replicas, and Ben 1. Both know blue."]);
-        write(&mut tab).assert_read(&["Ann\u{2019}s write succeeds after"]);
+        write(&mut tab).assert_read(&["Ann’s write succeeds after"]);
         let seen = take(&mut tab, Offer::WriteAsBen);
-        seen.assert_read(&["Ben writes green.", "Ben\u{2019}s write fails. It got 1 of 2 votes"]);
+        seen.assert_read(&["Ben writes green.", "Ben’s write fails. It got 1 of 2 votes"]);
     }
 }
 
@@ -163,11 +163,11 @@ fn make_and_merge_a_conflict(tab: &mut Tab) {
     let parent = tab.values_at(NodeId(0)).pop().expect("a value");
     seen.assert_read(&[&format!("Both know {parent}.")]);
     let anns = tab.model().form.value.clone();
-    write(tab).assert_read(&[&format!("Ann writes {anns}."), "Ann\u{2019}s write succeeds after"]);
+    write(tab).assert_read(&[&format!("Ann writes {anns}."), "Ann’s write succeeds after"]);
     let bens = tab.model().form.value.clone();
     assert!(anns != parent && bens != parent && anns != bens, "{parent}, {anns}, {bens}");
     take(tab, Offer::WriteAsBen)
-        .assert_read(&[&format!("Ben writes {bens}."), "Ben\u{2019}s write succeeds after"]);
+        .assert_read(&[&format!("Ben writes {bens}."), "Ben’s write succeeds after"]);
     take(tab, Offer::Heal).assert_read(&["conflicting versions"]);
     take(tab, Offer::Read).assert_read(&["and misses its sibling"]);
     take(tab, Offer::ChangeR(1, 3));
@@ -262,7 +262,7 @@ fn under_a_sloppy_quorum_a_fallback_votes_once_the_sides_suspect_each_other() {
             "the sides suspect each other.",
         ]);
         let seen = click(&mut tab, Message::RequestAs(Person::SECOND, Verb::Put));
-        seen.assert_read(&["Ben\u{2019}s write succeeds after"]);
+        seen.assert_read(&["Ben’s write succeeds after"]);
         seen.assert_read(&["Sloppy quorum: the fallback"]);
     }
 }
@@ -347,7 +347,7 @@ fn a_failed_write_is_announced_and_named_when_it_is_read() {
         click(&mut tab, Command::Quorum { n: 3, r: 2, w: 3 });
         crash(&mut tab);
         assert_says(tab.caption(), "no write of this key can reach its quorum.");
-        write(&mut tab).assert_read(&["Ann\u{2019}s write fails."]);
+        write(&mut tab).assert_read(&["Ann’s write fails."]);
         click(&mut tab, Message::Request(Verb::Get))
             .assert_read(&["The read gets yellow, from the write that failed."]);
         tab.send(Message::Explain(tab.operation().request));

@@ -87,7 +87,7 @@ fn the_last_good_run_stays_while_a_line_is_broken_and_after_a_reload() {
 fn a_doubtful_line_gets_a_warning_that_the_class_does_not_see() {
     let mut tab = typed("Ann writes colour = red\nBen reads color");
     assert_says(editor(&tab).summary.clone().unwrap_or_default(), "Keys: color, colour.");
-    assert_says(editor(&tab).notes.join(" "), "Line 2, at \u{201c}color\u{201d}: Nobody writes");
+    assert_says(editor(&tab).notes.join(" "), "Line 2, at “color”: Nobody writes");
     tab.send(ExampleMessage::Present(true));
     assert!(editor(&tab).notes.is_empty());
 }
@@ -328,8 +328,8 @@ fn a_register_shows_ranks_and_no_conflict() {
 fn a_text_in_the_address_runs_and_never_replaces_the_draft() {
     let mut tab = typed(TEXT);
     tab.enter("?text=x%20%3D%20%C3%A4%0AAnn%20reads%20x&lens=versions");
-    assert_eq!(&*editor(&tab).text, "x = \u{e4}\nAnn reads x");
-    assert_eq!(editor(&tab).answers[0].text, "\u{e4}");
+    assert_eq!(&*editor(&tab).text, "x = ä\nAnn reads x");
+    assert_eq!(editor(&tab).answers[0].text, "ä");
     assert_eq!(tab.model().layout.view, ViewKind::Versions);
     for changed in ["Ben reads y", "Cy reads z"] {
         type_in(&mut tab, changed);

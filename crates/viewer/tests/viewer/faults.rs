@@ -111,7 +111,7 @@ fn a_refused_event_of_the_schedule_is_reported_until_the_run_goes_back() {
     let mut tab = Tab::quiet();
     tab.send(plan(Command::Restart(A), 500));
     tab.play_to(at_ms(1_000));
-    assert_says(tab.notice(), "The scheduled command \u{201c}restart A\u{201d} at 0.500");
+    assert_says(tab.notice(), "The scheduled command “restart A” at 0.500");
     tab.scrub_to(at_ms(100));
     assert_eq!(tab.notice(), "");
 }

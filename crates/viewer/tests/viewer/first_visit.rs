@@ -70,7 +70,7 @@ fn the_timeline_leads_back_to_each_operation() {
     let line = tab.model().snapshot.position.columns.clone();
     let [.., write, read] = line.as_slice() else { panic!("{line:?}") };
     tab.send(TimeMessage::ToColumn(write.clone()));
-    assert_says(tab.caption(), "Ann\u{2019}s write succeeds after");
+    assert_says(tab.caption(), "Ann’s write succeeds after");
     tab.send(TimeMessage::ToColumn(read.clone()));
     assert_says(tab.caption(), "a stale value");
 }

@@ -158,7 +158,7 @@ fn each_button_that_hands_in_signs_its_link_and_share_does_not() {
         let mut tab = Browser::with_fixed_speed().open(&format!("{}&speed=1", &address[1..]));
         tab.send(RunMessage::SetStudent(" Zoë & Mia ".to_owned()));
         let links = [solve(&mut tab, &lesson), kept_links(&mut tab)].concat();
-        assert_eq!(tab.notice(), "Link copied, signed \u{201c}Zoë & Mia\u{201d}.");
+        assert_eq!(tab.notice(), "Link copied, signed “Zoë & Mia”.");
         let signed: Vec<_> = links
             .iter()
             .map(|link| link.contains("student=Zo%C3%AB%20%26%20Mia&lesson="))

@@ -85,16 +85,9 @@ fn the_actions_of_a_node_keep_their_places() {
 
 #[test]
 fn each_action_has_its_caption_and_one_undo_takes_it_back() {
-    for action in [
-        "Crash",
-        "Pause node",
-        "Slow",
-        "Overload",
-        "Cut B \u{2192} A",
-        "Wipe",
-        "Leave",
-        "clock 1 s ahead",
-    ] {
+    for action in
+        ["Crash", "Pause node", "Slow", "Overload", "Cut B → A", "Wipe", "Leave", "clock 1 s ahead"]
+    {
         let mut tab = free_play();
         let before = tab.moment();
         tab.act_on(B, action);

@@ -59,11 +59,11 @@ fn make_a_conflict(tab: &mut Tab) {
     assert!(lags, "a read from the lagging replica is offered");
     click(tab, tab.model().snapshot.offers[0], "a stale value");
     tab.click_partition();
-    click(tab, Message::Request(Verb::Put), "Ann\u{2019}s write succeeds");
+    click(tab, Message::Request(Verb::Put), "Ann’s write succeeds");
     click(tab, Message::RequestAs(Person::SECOND, Verb::Get), "a stale value");
     assert_says(tab.scene().description, "Ann wrote");
     click(tab, Message::RequestAs(Person::SECOND, Verb::Put), "but C has kept the value");
-    click(tab, Offer::RewindWithW(1), "Ben\u{2019}s write succeeds");
+    click(tab, Offer::RewindWithW(1), "Ben’s write succeeds");
     assert_says(tab.caption(), "W is now 1.");
     assert_says(
         tiles(tab),
@@ -158,11 +158,7 @@ fn every_view_says_that_a_write_has_failed() {
     for view in ViewKind::ALL {
         tab.look(view);
         click(&mut tab, Message::RequestAs(Person::SECOND, Verb::Put), "fails");
-        assert!(
-            tab.caption().starts_with("Ben\u{2019}s write fails."),
-            "{view:?}: {}",
-            tab.caption()
-        );
+        assert!(tab.caption().starts_with("Ben’s write fails."), "{view:?}: {}", tab.caption());
     }
     tab.look(ViewKind::Versions);
     assert_says(tab.scene().description, "write failed");

@@ -206,7 +206,7 @@ fn on_stage_the_run_waits_at_a_question_and_goes_on_until_it_shows_the_answer() 
 fn a_challenge_refuses_what_it_does_not_allow_and_ends_in_time() {
     let mut tab = challenge("keys");
     tab.send(Command::Crash(A));
-    assert_says(tab.notice(), "\u{201c}crash A\u{201d} is not allowed here");
+    assert_says(tab.notice(), "“crash A” is not allowed here");
     tab.send(Command::Join(D));
     assert_eq!(tab.cluster().nodes.len(), 4);
     tab.send(Message::TakeOffer(Offer::Measure));
@@ -317,7 +317,7 @@ fn a_check_runs_to_the_end_and_another_quorum_begins_the_challenge_again() {
     tab.wait_ms(20_000);
     let board = format!("{:?}", tab.model().snapshot.puzzle);
     assert!(
-        ["Back to the challenge", "Ann\u{2019}s write", "\"12\""]
+        ["Back to the challenge", "Ann’s write", "\"12\""]
             .iter()
             .all(|words| board.contains(words))
             && !board.contains("colour"),

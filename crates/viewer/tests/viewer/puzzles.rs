@@ -166,7 +166,7 @@ fn the_first_level_lights_up_each_tap() {
     let mut tab = Tab::first_visit();
     tab.send(RunMessage::OpenPuzzle("deliver-the-news".to_owned()));
     assert!(tap_lit(&mut tab));
-    assert_says(status(&tab), "\u{2605} Solved in 3 moves.");
+    assert_says(status(&tab), "★ Solved in 3 moves.");
     tab.back();
     assert!(tab.model().snapshot.puzzle.is_none());
 }
@@ -179,7 +179,7 @@ fn a_wrong_answer_a_wrong_claim_and_a_dead_end_are_told() {
     assert_says(caption(&tab), "This puzzle can be solved.");
     tab.send(start(0, 0));
     tab.send(start(1, 0));
-    assert_says(caption(&tab), "Ben\u{2019}s read returns yellow. That is not the wanted answer.");
+    assert_says(caption(&tab), "Ben’s read returns yellow. That is not the wanted answer.");
     click(&mut tab, "Hint");
     assert_says(caption(&tab), "No win is left from here. Undo 1 move.");
     tab.send(Shortcut::SendRequest(Verb::Put));
@@ -187,7 +187,7 @@ fn a_wrong_answer_a_wrong_claim_and_a_dead_end_are_told() {
     click(&mut tab, "Next hint");
     assert_says(caption(&tab), "Hint: Ben needs only one answer");
     tab.send(start(1, 1));
-    assert_says(status(&tab), "\u{2713} Solved in 2 moves.");
+    assert_says(status(&tab), "✓ Solved in 2 moves.");
     click(&mut tab, "Play again");
     tab.send(start(0, 0));
     tab.send(start(1, 1));
@@ -252,7 +252,7 @@ fn a_teacher_types_a_puzzle_and_a_student_plays_its_link() {
     tab.send(ExampleMessage::CopyPuzzleLink);
     let fragment = tab.clipboard().unwrap().split_once('#').unwrap().1.to_owned();
     tab.send(RunMessage::OpenPuzzle("own".to_owned()));
-    assert_says(caption(&tab), "Mia\u{2019}s write succeeds. Tom\u{2019}s read returns old.");
+    assert_says(caption(&tab), "Mia’s write succeeds. Tom’s read returns old.");
     tab.back();
     assert_eq!(&*tab.model().snapshot.example.as_ref().unwrap().text, text);
 
@@ -267,11 +267,9 @@ fn a_teacher_types_a_puzzle_and_a_student_plays_its_link() {
 
 #[test]
 fn a_bad_address_opens_the_list_with_a_notice() {
-    for (address, notice) in [
-        ("old-new", "no puzzle \u{201c}old-new"),
-        ("own", "no puzzle"),
-        ("solved~1~old", "damaged"),
-    ] {
+    for (address, notice) in
+        [("old-new", "no puzzle “old-new"), ("own", "no puzzle"), ("solved~1~old", "damaged")]
+    {
         let tab = open(address);
         assert!(tab.model().snapshot.puzzle.as_ref().unwrap().table().is_none());
         assert_says(tab.notice(), notice);

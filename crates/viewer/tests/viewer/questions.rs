@@ -148,7 +148,7 @@ fn what_does_a_three_way_partition_do() {
 fn what_does_a_one_way_partition_do() {
     let mut tab = free_play();
     tab.set_quorum(3, 1, 3);
-    tab.act_on(C, "Cut C \u{2192} A");
+    tab.act_on(C, "Cut C → A");
     assert_eq!(tab.caption(), "The link from C to A is cut. The link from A to C still works.");
     assert!(!tab.write_at(A, "yellow").ok);
     assert_eq!(why(&mut tab)[1], "C replied, but a partition blocked the reply.");

@@ -92,7 +92,7 @@ struct Picture<'view> {
 
 /// Whether a text is `whole`, or `whole` with an ellipsis in its middle.
 fn stands_for(shown: &str, whole: &str) -> bool {
-    match shown.split_once('\u{2026}') {
+    match shown.split_once('…') {
         Some((start, end)) => whole.starts_with(start) && whole.ends_with(end),
         None => shown == whole,
     }

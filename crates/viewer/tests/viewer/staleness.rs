@@ -340,7 +340,7 @@ fn the_figure_of_each_phase_is_a_count_from_the_journal() {
             let label = chart.strips[0].lines[STALE].figures.last().expect("a figure");
             // A share that has since fallen to zero says so after its count.
             assert_eq!(
-                label.text.trim_end_matches(" \u{2192} 0%"),
+                label.text.trim_end_matches(" → 0%"),
                 share_beside_limit(stale, reads, 0.001)
             );
         }

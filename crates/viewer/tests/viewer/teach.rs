@@ -153,7 +153,7 @@ fn a_worksheet_follows_the_latest_file_of_her_lesson() {
 fn a_fail_shows_the_students_words_her_text_and_her_name() {
     let [_, wrong] = links(&lesson("quorums"));
     let mut tab = Browser::default().open("?teach=grade");
-    add(&mut tab, "class.csv", &format!("Name,Link,Why\nZo\u{eb} Reed,{wrong},I guessed."));
+    add(&mut tab, "class.csv", &format!("Name,Link,Why\nZoë Reed,{wrong},I guessed."));
     let row = class(&mut tab).rows.remove(0);
     assert_says(&row.text, "Why: I guessed.");
     let mut watched = Browser::default().open(&row.fragments[0]);

@@ -39,7 +39,7 @@ fn the_remote_alone_gives_the_tour_whether_the_teacher_waits_or_not() {
         let captions = last_captions(&mut tab, waits);
         let ends = [
             "after the quorum",
-            "Ben\u{2019}s write fails",
+            "Ben’s write fails",
             "One version replaces the siblings",
             "Read repair has updated C",
             "Hinted handoff has updated C",

@@ -110,7 +110,7 @@ fn a_write_in_the_past_of_the_opening_keeps_the_caption() {
     tab.send(TimeMessage::ToColumn(line[line.len() - 2].clone()));
     tab.click_write();
     tab.wait_ms(30_000);
-    assert_says(tab.caption(), "Ann\u{2019}s write succeeds after");
+    assert_says(tab.caption(), "Ann’s write succeeds after");
     assert_eq!(tab.cluster().totals.reads.ok, 0, "the opening's read is cancelled");
 }
 

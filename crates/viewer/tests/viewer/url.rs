@@ -151,16 +151,13 @@ fn a_damaged_link_at_the_start_opens_the_first_visit() {
     let tab = Browser::default().open("AQxxxx-this-is-no-run");
     assert_says(tab.notice(), "damaged");
     assert_eq!(tab.model().leading_mode, Some(Mode::Opening));
-    assert_says(
-        Browser::default().open("?scenario=nope").notice(),
-        "no built-in scenario \u{201c}nope",
-    );
+    assert_says(Browser::default().open("?scenario=nope").notice(), "no built-in scenario “nope");
 }
 
 #[test]
 fn a_parameter_without_effect_is_named() {
     let tab = Browser::default().open("?scenario=partition&lense=diagram");
-    assert_says(tab.notice(), "The parameter \u{201c}lense\u{201d}");
+    assert_says(tab.notice(), "The parameter “lense”");
     let mut browser = Browser::default();
     browser.parameters = "?scenario=partition".to_owned();
     assert_says(browser.open("").notice(), "The address lacks a # before its ?");
@@ -181,7 +178,7 @@ fn reset_and_another_scenario_can_be_undone_with_all_branches() {
     tab.send(RunMessage::Undo);
     assert_eq!((tab.moment(), tab.notice()), (then.clone(), String::new()));
     tab.open_built_in("partition");
-    assert_says(tab.notice(), "You left \u{201c}A healthy cluster\u{201d}");
+    assert_says(tab.notice(), "You left “A healthy cluster”");
     tab.send(RunMessage::Undo);
     assert_eq!(tab.moment(), then);
     tab.send(TimeMessage::SwitchBranch(0));
@@ -211,7 +208,7 @@ fn another_seed_opens_another_run_of_the_same_scenario() {
 #[test]
 fn a_shared_link_has_any_key_and_the_twin_and_survives_a_mail() {
     let mut tab = run_by_hand();
-    tab.type_key("k 1&?#\u{e9}");
+    tab.type_key("k 1&?#é");
     tab.look(ViewKind::Twins);
     tab.send(TwinsMessage::Compare(CompareWith::Setting(TwinSetting::W(3))));
     let link = tab.share();
@@ -222,10 +219,7 @@ fn a_shared_link_has_any_key_and_the_twin_and_survives_a_mail() {
     let mailed = format!("{} {}%0A{}>.", &link[..20], &link[20..40], &link[40..]);
     for link in [link, mailed] {
         let other = Browser::default().open(&link);
-        assert_eq!(
-            (other.moment(), other.model().form.key.as_str()),
-            (tab.moment(), "k 1&?#\u{e9}")
-        );
+        assert_eq!((other.moment(), other.model().form.key.as_str()), (tab.moment(), "k 1&?#é"));
         let ViewFrame::Twins(twins) = &other.model().snapshot.view_frame else {
             panic!("the lens is not open")
         };

@@ -221,7 +221,7 @@ fn placed_tokens_and_keys_have_the_numbers_of_the_scenario() {
     let mut tab = Tab::scenario("placed-tokens");
     tab.show_ranges();
     tab.type_key("jack");
-    assert_says(tab.caption(), "B owns the range of \u{201c}jack\u{201d}.");
+    assert_says(tab.caption(), "B owns the range of “jack”.");
     let texts = scene_texts(&tab.scene());
     assert!(
         ["key jack: 168", "100", "300", "500"]

@@ -28,21 +28,21 @@ const SAMPLES: [&str; 19] = [
     "N=3 R=2 W=2",
     "with read repair, last write wins",
     "with sloppy quorum, hinted handoff",
-    "x = v0  \u{b7}  x on A B C",
+    "x = v0  ·  x on A B C",
     "Ann writes x = v1 via A, lost to B",
-    "Ann deletes x, late to B  \u{b7}  deliver",
-    "Ann writes x = v2, reply lost  \u{b7}  Ann retries",
+    "Ann deletes x, late to B  ·  deliver",
+    "Ann writes x = v2, reply lost  ·  Ann retries",
     "meanwhile Ben reads x from B, R=1 ?",
-    "partition A B | C Ben  \u{b7}  heal",
-    "crash C  \u{b7}  restart C  \u{b7}  wipe C  \u{b7}  join F",
-    "clock B -1min  \u{b7}  wait 10s",
-    "deliver hints  \u{b7}  sync A B  \u{b7}  show x with clocks",
-    "Ben reads x -> v1  \u{b7}  B goes down",
-    "nodes A at -7 and 4, B at 9  \u{b7}  x at 3",
+    "partition A B | C Ben  ·  heal",
+    "crash C  ·  restart C  ·  wipe C  ·  join F",
+    "clock B -1min  ·  wait 10s",
+    "deliver hints  ·  sync A B  ·  show x with clocks",
+    "Ben reads x -> v1  ·  B goes down",
+    "nodes A at -7 and 4, B at 9  ·  x at 3",
     "P1: W(x)a R(x)b",
     "C1: |--W(x)1--|  |--R(x)1--|",
-    "P1: a b  \u{b7}  P2: c d  \u{b7}  b -> c  \u{b7}  a and d?",
-    "puzzle Title  \u{b7}  allow 1 crash  \u{b7}  Ben reads x -> v0",
+    "P1: a b  ·  P2: c d  ·  b -> c  ·  a and d?",
+    "puzzle Title  ·  allow 1 crash  ·  Ben reads x -> v0",
 ];
 
 /// Renders the editor, or the lines of its presentation.
@@ -106,7 +106,7 @@ fn next_label(frame: &ExampleFrame) -> &'static str {
 }
 
 fn starters(runtime: &Runtime, frame: &ExampleFrame) -> Html {
-    let mut choices = vec![Choice::new("", text!("Start from \u{2026}"))];
+    let mut choices = vec![Choice::new("", text!("Start from …"))];
     choices.extend(
         STARTERS
             .iter()

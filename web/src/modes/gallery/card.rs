@@ -56,10 +56,7 @@ pub(super) fn sections() -> [(&'static str, Vec<Card>); 4] {
                 .filter_map(|name| Card::of_run(BuiltIn::find(name)?, None))
                 .collect(),
         ),
-        (
-            text!("Teach: with a presenter\u{2019}s remote"),
-            vec![Card::of_example(), Card::of_tour()],
-        ),
+        (text!("Teach: with a presenter’s remote"), vec![Card::of_example(), Card::of_tour()]),
         (
             text!("More scenarios"),
             recommended.chain(others.filter_map(|built_in| Card::of_run(built_in, None))).collect(),

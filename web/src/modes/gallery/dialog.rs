@@ -41,16 +41,16 @@ pub(crate) fn RunsDialog() -> Html {
     let is_empty = !sections.iter().flat_map(|section| &section.1).any(|card| card.has(&search));
     let aside = html! {
         <input type="text" role="searchbox" autofocus=true aria-label={text!("Search the runs")} {oninput}
-            placeholder={text!("Search: cart, repair, clock \u{2026}")} />
+            placeholder={text!("Search: cart, repair, clock …")} />
     };
     html! {
         <Modal name="gallery" title={text!("Runs")} {aside} is_open=true on_close={runtime.send_callback(LayoutMessage::ShowDialog(None))}>
             <p class="gallery-about">
-                <span role="status">if is_empty { { text!("No run matches these words. The lessons are under \u{201c}Learn\u{201d}.") }{ " " } }</span>
+                <span role="status">if is_empty { { text!("No run matches these words. The lessons are under “Learn”.") }{ " " } }</span>
                 if is_empty {
                     { manual_link(&format!("index.html#?search={}", js_sys::encode_uri_component(&search)), text!("Search the manual")) }{ " " }
                 }
-                <button type="button" class="link" onclick={on_find}>{ text!("Find a run in which \u{2026}") }</button>
+                <button type="button" class="link" onclick={on_find}>{ text!("Find a run in which …") }</button>
             </p>
             { for sections.iter().map(section) }
             <Appendix />

@@ -30,7 +30,7 @@ pub(crate) fn incident_screen(runtime: &Runtime, model: &ViewModel) -> Html {
         let reason = if is_unknown {
             text!("This incident is not built in. Drop its file here.")
         } else {
-            text!("Loading\u{2026}")
+            text!("Loading…")
         };
         let button = is_unknown.then(|| open_file_button(runtime, text!("Choose its file")));
         html! { <p class="awaited" role="status">{ reason }{ button }</p> }

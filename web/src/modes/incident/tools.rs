@@ -28,7 +28,7 @@ pub(super) fn login(runtime: &Runtime, login: &Login, key: &str, is_time_up: boo
     };
     html! {
         <section aria-label={text!("Node {node}", node = login.node)}>
-            <p><b>{ format!("{}: ", login.node) }</b>{ login.facts.join(" \u{b7} ") }</p>
+            <p><b>{ format!("{}: ", login.node) }</b>{ login.facts.join(" · ") }</p>
             <details name="tool">
                 <summary>{ text!("Its disk, and requests through it") }</summary>
                 <fieldset class="incident-buttons" disabled={is_time_up}>

@@ -32,7 +32,7 @@ pub(super) fn challenge(
         <div class="lesson-body">
             <div role="status">
                 if frame.is_grading {
-                    <p class="lesson-hint">{ text!("Running to the end \u{2026}") }</p>
+                    <p class="lesson-hint">{ text!("Running to the end …") }</p>
                 }
                 { grade.map(|grade| verdict(model, challenge, grade)) }
             </div>
@@ -131,13 +131,13 @@ fn tools(runtime: &Runtime, challenge: &Challenge) -> Html {
     html! {
         <>
             { for challenge.look.nodes.iter().map(|&node| html! {
-                <button type="button" onclick={runtime.send_callback(SelectionMessage::InspectNode(node))}>{ text!("Node {node}") }{ "\u{a0}\u{2026}" }</button>
+                <button type="button" onclick={runtime.send_callback(SelectionMessage::InspectNode(node))}>{ text!("Node {node}") }{ "\u{a0}…" }</button>
             }) }
             if challenge.look.nodes.is_empty() && has(&["leave", "remove", "clock", "slow"]) {
                 <small>{ text!("Click a node for its actions.") }</small>
             }
             if has(&["settings", "coordinator"]) {
-                <button type="button" onclick={runtime.send_callback(LayoutMessage::ShowSettings(Some(group)))}>{ group.title() }{ "\u{a0}\u{2026}" }</button>
+                <button type="button" onclick={runtime.send_callback(LayoutMessage::ShowSettings(Some(group)))}>{ group.title() }{ "\u{a0}…" }</button>
             }
         </>
     }

@@ -67,7 +67,7 @@ fn wrong_try(runtime: &Runtime, text: &Text, question: &Question, choice_id: &st
         <div class="lesson-body lesson-outcome">
             <h3>{ with_terms(translated(text.get(&question.id))) }</h3>
             <div class="lesson-idea is-picked" role="status">
-                <p><span class="lesson-verdict">{ text!("\u{2717} Not quite. You chose:") }</span>{ " " }<b>{ translated(text.get(choice_id)) }</b></p>
+                <p><span class="lesson-verdict">{ text!("✗ Not quite. You chose:") }</span>{ " " }<b>{ translated(text.get(choice_id)) }</b></p>
                 <p>{ text!("The picture shows what your answer does.") }</p>
             </div>
             <div class="lesson-buttons">
@@ -81,9 +81,9 @@ fn wrong_try(runtime: &Runtime, text: &Text, question: &Question, choice_id: &st
 /// Renders a choice with its verdict and its explanation. A wrong choice may link to a scenario that refutes it.
 fn explanation(text: &Text, choice: &Choice, is_picked: bool, is_right: bool) -> Html {
     let verdict = match (is_picked, is_right) {
-        (true, true) => text!("\u{2713} Right. You chose:"),
-        (true, false) => text!("\u{2717} Not quite. You chose:"),
-        (false, true) => text!("\u{2713} The right answer:"),
+        (true, true) => text!("✓ Right. You chose:"),
+        (true, false) => text!("✗ Not quite. You chose:"),
+        (false, true) => text!("✓ The right answer:"),
         (false, false) => "",
     };
     let other = choice.refuted_by.as_deref().and_then(BuiltIn::find);

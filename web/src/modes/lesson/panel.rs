@@ -31,7 +31,7 @@ pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonF
         return html! {
             <section class="lesson" aria-label={text!("Lesson")}>
                 { heading(text!("Lesson"), "", on_close) }
-                <p>{ text!("The lesson \u{201c}{name}\u{201d} is not built in. If you have its file, drop it here.", name = frame.position.name) }</p>
+                <p>{ text!("The lesson “{name}” is not built in. If you have its file, drop it here.", name = frame.position.name) }</p>
                 <p id="lesson-file">{ open_file_button(runtime, text!("Choose its file")) }</p>
                 <FocusFollower place={frame.position.name.to_string()} begins_at_top=false />
             </section>

@@ -54,9 +54,9 @@ pub(super) fn question(
             <p class="lesson-number">
                 { number }
                 if frame.question_to_answer().is_some() && question.choices.iter().any(|choice| choice.node.is_some() || choice.hash.is_some()) {
-                    { " \u{b7} " }<b>{ text!("tap the picture") }</b>
+                    { " · " }<b>{ text!("tap the picture") }</b>
                 }
-                <span class="lesson-quorum">{ format!(" \u{b7} N {}, R {}, W {}", quorum.n(), quorum.r(), quorum.w()) }</span>
+                <span class="lesson-quorum">{ format!(" · N {}, R {}, W {}", quorum.n(), quorum.r(), quorum.w()) }</span>
             </p>
             // Before a class, the question stands above the picture until the run goes on.
             <h3 id="lesson-question" tabindex="-1" class={(frame.is_before_class && stage != QuestionStage::Await).then_some("visually-hidden")}

@@ -212,11 +212,11 @@ fn message(
         }
         Contents::Acknowledgement => icon(Picture::Tick),
         Contents::Question => "?".into(),
-        _ => "\u{2013}".into(),
+        _ => "–".into(),
     };
     let content = html! {
         <>
-            <b>{ contents }<span>{ format!("\u{2192}{}", name.to) }</span></b>
+            <b>{ contents }<span>{ format!("→{}", name.to) }</span></b>
             <small>{ message.kind }</small>
             <small>{ &message.owner }</small>
         </>

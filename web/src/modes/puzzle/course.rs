@@ -44,7 +44,7 @@ pub(super) fn course(runtime: &Runtime, frame: &CourseFrame) -> Html {
         (
             text!("Learn how replication works"),
             text!(
-                "In a lesson, you run a shop\u{2019}s database, and predict what it will do. In a puzzle, you are the network, and try to make it give a wrong answer."
+                "In a lesson, you run a shop’s database, and predict what it will do. In a puzzle, you are the network, and try to make it give a wrong answer."
             ),
         )
     };

@@ -51,9 +51,9 @@ pub(super) fn side(runtime: &Runtime, table: &Table) -> Html {
 
 fn goal((sentence, standing): &(String, Standing)) -> Html {
     let (class, mark, spoken) = match standing {
-        Standing::Open => ("is-open", "\u{25cb}", text!("Open:" in "goal")),
-        Standing::Won => ("is-met", "\u{2713}", text!("Met:" in "goal")),
-        Standing::Lost => ("is-missed", "\u{2717}", text!("Missed:" in "goal")),
+        Standing::Open => ("is-open", "○", text!("Open:" in "goal")),
+        Standing::Won => ("is-met", "✓", text!("Met:" in "goal")),
+        Standing::Lost => ("is-missed", "✗", text!("Missed:" in "goal")),
     };
     html! {
         <li {class}>

@@ -109,8 +109,8 @@ struct StudentProps {
 #[component]
 fn Student(StudentProps { row }: &StudentProps) -> Html {
     let (class, mark) = match row.passes {
-        Some(true) => ("", "\u{2713} "),
-        Some(false) => ("is-failed", "\u{2717} "),
+        Some(true) => ("", "✓ "),
+        Some(false) => ("is-failed", "✗ "),
         None => ("is-doubtful", "? "),
     };
     let watch = |(fragment, number): (&String, u32)| {
@@ -131,7 +131,7 @@ fn Student(StudentProps { row }: &StudentProps) -> Html {
                 }
                 { row.unread.clone() }{ " " }
                 if row.passes.is_none() || row.unread.is_some() { <Paste student={Some(row.index)} /> }
-                if let Some(name) = &row.signed { <p>{ text!("The link is signed \u{201c}{name}\u{201d}.") }</p> }
+                if let Some(name) = &row.signed { <p>{ text!("The link is signed “{name}”.") }</p> }
                 if let Some(doubt) = &row.doubt { <p class="is-doubtful">{ "? " }{ doubt }</p> }
                 if !row.text.is_empty() {
                     <details><summary>{ text!("What was handed in") }</summary><p dir="auto">{ &row.text }</p></details>

@@ -36,7 +36,7 @@ pub(super) fn FileButtons() -> Html {
                     None => refuse(
                         &runtime,
                         text!(
-                            "the browser cannot read a dropped folder here, so use \u{201c}Add a folder\u{201d}"
+                            "the browser cannot read a dropped folder here, so use “Add a folder”"
                         ),
                     ),
                 }

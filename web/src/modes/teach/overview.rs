@@ -120,7 +120,7 @@ fn cards(runtime: &Runtime) -> Html {
         card(
             text!("Run a workshop"),
             text!("Labs and incidents for engineers, in 60 or 120 minutes."),
-            manual_link("teaching/workshop.html", text!("Leader\u{2019}s guide")),
+            manual_link("teaching/workshop.html", text!("Leader’s guide")),
             manual_link("teaching/workshop-sheet.html", text!("Sheet for participants")),
         ),
         card(

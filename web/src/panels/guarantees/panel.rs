@@ -58,7 +58,7 @@ pub(crate) fn InvariantsPanel(props: &InvariantsPanelProps) -> Html {
                     </ul>
                 }
                 <button type="button" class="invariants-find" aria-haspopup="dialog" onclick={on_find}>
-                    { text!("Find a run in which\u{2026}") }
+                    { text!("Find a run in which…") }
                 </button>
             </div>
         </Panel>
@@ -86,7 +86,7 @@ fn no_key(selected: &str) -> &'static str {
     if selected.is_empty() {
         return text!("Select a key to check its history too.");
     }
-    text!("The selected key\u{2019}s history is checked once a client has used the key.")
+    text!("The selected key’s history is checked once a client has used the key.")
 }
 
 fn row(runtime: &Runtime, status: &InvariantStatus, props: &InvariantsPanelProps) -> Html {

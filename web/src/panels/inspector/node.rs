@@ -32,7 +32,7 @@ pub(crate) fn node_panel(runtime: &Runtime, model: &ViewModel) -> Html {
         <Panel name="node" title={text!("Node {node}", node = card.node)}>
             <NodeActions snapshot={model.snapshot.clone()} />
             if let Some(note) = card.note { <p class="sentence">{ note }</p> }
-            <p class="node-facts">{ format::capitalised(&card.facts.join(" \u{b7} ")) }</p>
+            <p class="node-facts">{ format::capitalised(&card.facts.join(" · ")) }</p>
             <table class="contents" aria-label={text!("Keys")}>
                 <tbody>
                     { for disk.hints.iter().map(|(replica, contents)| row(contents, Some(text!("hint for {replica}")))) }

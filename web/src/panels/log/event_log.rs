@@ -158,9 +158,9 @@ fn lines_to_freeze(
 /// Returns the label of the button that jumps back to the newest line.
 fn newest_label(unseen_count: u64) -> String {
     if unseen_count == 0 {
-        text!("\u{2193} Jump to the newest").to_owned()
+        text!("↓ Jump to the newest").to_owned()
     } else {
-        count!(unseen_count, "\u{2193} # new event", "\u{2193} # new events")
+        count!(unseen_count, "↓ # new event", "↓ # new events")
     }
 }
 

@@ -36,7 +36,7 @@ pub(crate) fn RunPanel(props: &RunPanelProps) -> Html {
     let on_refuse = use_callback((), move |typed: String, ()| {
         let most = u64::MAX;
         runtime.send(Notice::refused(text!(
-            "Seed: \u{201c}{typed}\u{201d} is not a whole number from 0 to {most}."
+            "Seed: “{typed}” is not a whole number from 0 to {most}."
         )));
     });
     html! {

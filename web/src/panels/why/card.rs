@@ -54,7 +54,7 @@ pub(crate) fn WhyCard(WhyCardProps { snapshot }: &WhyCardProps) -> Html {
         <Panel name="why" {title}>
             { reasons }
             <button type="button" class="link" aria-expanded={is_unfolded.to_string()} onclick={on_toggle}>
-                { text!("Times, clocks and the checker\u{2019}s proof") }
+                { text!("Times, clocks and the checker’s proof") }
             </button>
             if *is_unfolded {
                 { details }

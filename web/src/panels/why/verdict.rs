@@ -15,8 +15,7 @@ use crate::widgets::glossary::Term;
 /// Renders whether the key has been linearizable so far, and a witness for each guarantee that is broken.
 pub(super) fn verdict(runtime: &Runtime, key_verdict: &KeyVerdict) -> Html {
     let Some(verdict) = key_verdict.latest() else { return Html::default() };
-    let title =
-        text!("The checker\u{2019}s verdict on “{key}”", key = format::client_text(&verdict.key));
+    let title = text!("The checker’s verdict on “{key}”", key = format::client_text(&verdict.key));
     let broken_sessions = verdict.sessions.iter().filter_map(|session| {
         let witness = session.witness.as_ref()?;
         Some(html! {

@@ -100,10 +100,10 @@ fn describe_deadline(deadline: &OperationDeadline, now: Instant) -> String {
     let timeout = format::configured_duration(deadline.timeout);
     match deadline.waiter {
         Endpoint::Node(node) => {
-            text!("In progress: {left} are left of {node}\u{2019}s timeout of {timeout}.")
+            text!("In progress: {left} are left of {node}’s timeout of {timeout}.")
         }
         Endpoint::Client(_) => {
-            text!("In progress: {left} are left of the client\u{2019}s timeout of {timeout}.")
+            text!("In progress: {left} are left of the client’s timeout of {timeout}.")
         }
     }
 }
@@ -120,6 +120,6 @@ mod tests {
         let timeout = Duration::from_ms(500);
         let deadline = OperationDeadline { waiter: Endpoint::Node(NodeId(0)), at, timeout };
         let text = describe_deadline(&deadline, Instant::from_us(1_180_000));
-        assert_eq!(text, "In progress: 320 ms are left of A\u{2019}s timeout of 500 ms.");
+        assert_eq!(text, "In progress: 320 ms are left of A’s timeout of 500 ms.");
     }
 }

@@ -30,7 +30,7 @@ pub(crate) fn export_dialog(runtime: &Runtime, model: &ViewModel) -> Html {
                 { section(text!("Series"), text!("The measurements over virtual time, one line per window."), series_button(runtime, scenario)) }
                 { section(text!("History"), text!("The clients’ operations for “ringside check”, or each host’s events for ShiViz."),
                     html! { <HistoryExport scenario={scenario.clone()} /> }) }
-                { section(text!("Alert rules"), text!("This scenario\u{2019}s SLOs, for monitoring your own store."), html! { <AlertRules scenario={scenario.clone()} /> }) }
+                { section(text!("Alert rules"), text!("This scenario’s SLOs, for monitoring your own store."), html! { <AlertRules scenario={scenario.clone()} /> }) }
             </>
         }
     };

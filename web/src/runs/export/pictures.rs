@@ -124,7 +124,7 @@ fn notify_of_picture(runtime: &Runtime, name: &str, saved: bool) {
     runtime.send(if saved {
         Notice::info(text!("Saved {name}."))
     } else {
-        Notice::refused(text!("The browser can\u{2019}t make this picture."))
+        Notice::refused(text!("The browser can’t make this picture."))
     });
 }
 

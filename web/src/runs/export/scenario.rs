@@ -33,7 +33,7 @@ pub(super) fn scenario_button(runtime: &Runtime, scenario: &Rc<Scenario>) -> Htm
                     );
                 }
                 Err(reason) => runtime.send(Notice::refused(text!(
-                    "This run can\u{2019}t be saved as a scenario: {reason}."
+                    "This run can’t be saved as a scenario: {reason}."
                 ))),
             }
         })

@@ -90,7 +90,7 @@ fn Receiver() -> Html {
     html! {
         <>
             <div ref={root} class="copy" role="group" aria-label={text!("Second window")} aria-disabled="true" />
-            <main class="copy-missing"><h1>{ text!("Choose \u{201c}Second window\u{201d} in the menu of the first window.") }</h1></main>
+            <main class="copy-missing"><h1>{ text!("Choose “Second window” in the menu of the first window.") }</h1></main>
         </>
     }
 }

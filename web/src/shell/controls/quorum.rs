@@ -109,7 +109,7 @@ pub(crate) fn QuorumPanel(props: &QuorumPanelProps) -> Html {
 
 /// Renders whether R + W > N, in letters and in numbers.
 fn inequality(quorum: Quorum) -> Html {
-    let sign = if quorum.r() + quorum.w() > quorum.n() { '>' } else { '\u{2264}' };
+    let sign = if quorum.r() + quorum.w() > quorum.n() { '>' } else { '≤' };
     html! {
         <p class="inequality">
             <span>{ format!("R + W {sign} N") }</span>{ " " }
@@ -165,7 +165,7 @@ fn guarantee_summary(
                 <small class="proof">{ proof }</small>
             }
             <button type="button" class="link" onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Guarantees)))}>
-                { if is_kept { text!("Except when \u{2026}") } else { text!("What is guaranteed?") } }
+                { if is_kept { text!("Except when …") } else { text!("What is guaranteed?") } }
             </button>
         </p>
     }

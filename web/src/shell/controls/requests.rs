@@ -87,7 +87,7 @@ fn Requests(props: &RequestsProps) -> Html {
             </div>
             { traffic_switch(&runtime, props.traffic) }
             if !unusual.is_empty() {
-                <small>{ unusual.join(" \u{b7} ") }</small>
+                <small>{ unusual.join(" · ") }</small>
             }
         </section>
     }
@@ -114,7 +114,7 @@ fn fields(runtime: &Runtime, RequestsProps { form, verbs, .. }: &RequestsProps) 
                 </form>
             }
             <button type="button" aria-label={options.title()} title={options.title()}
-                onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(options)))}>{ "\u{2026}" }</button>
+                onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(options)))}>{ "…" }</button>
         </div>
     }
 }
@@ -150,9 +150,9 @@ fn other_side(runtime: &Runtime, props: &RequestsProps, person: Person) -> Html 
 fn previous_key_button(runtime: &Runtime, key: &str) -> Html {
     html! {
         <button type="button" class="quiet key-before" onclick={runtime.send_callback(SelectionMessage::SetKey(key.to_owned()))}
-            title={text!("This is the selected operation\u{2019}s key. Select your own key again")}>
+            title={text!("This is the selected operation’s key. Select your own key again")}>
             <span class="visually-hidden">{ text!("Back to ") }</span>
-            <span aria-hidden="true">{ "\u{21a9}\u{fe0e} " }</span>
+            <span aria-hidden="true">{ "↩\u{fe0e} " }</span>
             { client_text(key) }
         </button>
     }

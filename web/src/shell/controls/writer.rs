@@ -42,7 +42,7 @@ fn describe_write(client_reads: &ClientReads) -> String {
     if client_reads.is_writing {
         return format!(
             "{effect} {}",
-            text!("The last write is still on its way, and can\u{2019}t be replaced yet.")
+            text!("The last write is still on its way, and can’t be replaced yet.")
         );
     }
     effect

@@ -45,7 +45,7 @@ pub(super) fn speed_menu(runtime: &Runtime, model: &ViewModel) -> Html {
                     { button(text!("Faster"), Shortcut::Faster) }
                 </p>
                 if let (Some(_), Pace::Behind(actual)) = (ratio, model.snapshot.pace) {
-                    <small>{ text!("This device reaches only {actual}\u{d7}.", actual = format::fixed(actual, 1)) }</small>
+                    <small>{ text!("This device reaches only {actual}×.", actual = format::fixed(actual, 1)) }</small>
                 }
                 <p>
                     { button(text!("Step back"), Shortcut::Step { forward: false }) }

@@ -42,10 +42,10 @@ pub(crate) fn details(runtime: &Runtime, frame: &Rc<CompareFrame>) -> Html {
                 <button type="button" {disabled} onclick={save_markdown(runtime, frame)}>{ text!("Save as Markdown") }</button>{ " " }
                 <button type="button" {disabled} onclick={save_csv}>{ text!("Save as CSV") }</button>
             </p>
-            { text_table(text!("A \u{2713} meets all these SLOs"), &["SLO", text!("at most")], frame.table.describe_slos()) }
+            { text_table(text!("A ✓ meets all these SLOs"), &["SLO", text!("at most")], frame.table.describe_slos()) }
             { for frame.table.describe_method().into_iter().map(|text| html! { <p class="sentence">{ text }</p> }) }
             <p class="sentence">
-                { text!("The table has only the present N. The command \u{201c}ringside advise\u{201d} predicts several N at once.") }
+                { text!("The table has only the present N. The command “ringside advise” predicts several N at once.") }
             </p>
         </>
     }

@@ -90,13 +90,13 @@ fn row(runtime: &Runtime, frame: &CompareFrame, choice: QuorumChoice, shown: Sit
         let situation = column.situation;
         let other = (![Situation::Healthy, shown].contains(&situation)).then_some("is-other");
         let Some(cell) = table.cell(choice, situation) else {
-            return html! { <td class={other}>{ "\u{2026}" }</td> };
+            return html! { <td class={other}>{ "…" }</td> };
         };
         let is_miss = cell.verdict == Verdict::Misses && frame.survival.includes(situation);
         html! {
             <td class={classes!(other, is_miss.then_some("is-miss"))}>
                 <button type="button" title={text!("Watch this run")}
-                    aria-label={(cell.verdict == Verdict::Meets).then(|| cell.lines().join(", ").replace('\u{2713}', text!("meets the SLOs")))}
+                    aria-label={(cell.verdict == Verdict::Meets).then(|| cell.lines().join(", ").replace('✓', text!("meets the SLOs")))}
                     onclick={runtime.send_callback(CompareMessage::Watch(Place { choice, situation }))}>
                     { for cell.lines().into_iter().map(|line| html! { <span>{ line }{ " " }</span> }) }
                 </button>

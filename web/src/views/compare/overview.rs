@@ -34,7 +34,7 @@ pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
             (Some(Strength::Broken), _) => text!("possible").to_owned(),
             (_, Some(share)) if share < 0.005 => format!("< {}", format::percent(0.01)),
             (_, Some(share)) => format::whole_percent(share),
-            (_, None) => "\u{2013}".to_owned(),
+            (_, None) => "–".to_owned(),
         };
         let is_bad = strength.is_some_and(|strength| strength != Strength::Kept);
         html! {
@@ -78,7 +78,7 @@ fn p99_ms(model: &ViewModel, choice: QuorumChoice) -> [Option<f64>; 2] {
 }
 
 fn latency(latency_ms: Option<f64>, longest_ms: f64) -> Html {
-    let Some(latency_ms) = latency_ms else { return html! { <td>{ "\u{2013}" }</td> } };
+    let Some(latency_ms) = latency_ms else { return html! { <td>{ "–" }</td> } };
     let style = format!("--part:{:.3}", latency_ms / longest_ms.max(f64::MIN_POSITIVE));
     html! { <td><i {style} />{ format::measured_duration_ms(latency_ms) }</td> }
 }

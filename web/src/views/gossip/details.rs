@@ -72,7 +72,7 @@ fn matrix(peer_views: &PeerViews) -> Html {
         Some(row) if observer != subject => {
             Opinion::from_peer_view(&row[subject]).label().to_owned()
         }
-        _ => "\u{2013}".to_owned(),
+        _ => "–".to_owned(),
     };
     let row = |(observer, name): (&usize, &String)| {
         std::iter::once(name.clone())
@@ -84,7 +84,7 @@ fn matrix(peer_views: &PeerViews) -> Html {
     let title = if listed.len() < all.end {
         text!("The views of the {number} nodes with the most errors", number = listed.len())
     } else {
-        text!("Each observer\u{2019}s view of each subject").to_owned()
+        text!("Each observer’s view of each subject").to_owned()
     };
     text_table(&title, &heads, listed.iter().zip(&names).map(row).collect())
 }

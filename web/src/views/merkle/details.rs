@@ -139,7 +139,7 @@ fn message_row(message: &ExchangeMessage) -> Vec<String> {
         Fate::Arrived(at) => format::moment(at),
         Fate::Lost(at, _) => text!("lost at {at}", at = format::moment(at)),
     };
-    let link = format!("{} \u{2192} {}", message.from, message.to);
+    let link = format!("{} → {}", message.from, message.to);
     vec![link, describe_content(message), format::thousands(message.payload.bytes), arrival]
 }
 

@@ -172,7 +172,7 @@ fn message(
             { for (!matches!(placed.look, MessageLook::Clear)).then_some(&placed.word) }
             { for placed.values.iter().map(|value| value_mark(value)) }
             if placed.look == MessageLook::Acknowledgement {
-                <span aria-hidden="true">{ "\u{2713}" }</span>
+                <span aria-hidden="true">{ "✓" }</span>
             }
         </button>
     }

@@ -97,7 +97,7 @@ fn in_force(
             </p>
             <p>
                 { text!(
-                    "{value} against the alert\u{2019}s threshold of {limit}, for {time} (since {since}); \
+                    "{value} against the alert’s threshold of {limit}, for {time} (since {since}); \
                      {worst} at worst.",
                     limit = indicator_value(indicator, alert.limit),
                     time = measured_duration_ms(lasts_ms),

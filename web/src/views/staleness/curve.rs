@@ -36,8 +36,8 @@ pub(super) fn curve(model: &ViewModel, is_free: bool) -> Html {
             text!("line: predicted (PBS), without faults").to_owned()
         }
         Some(Ok(_)) => text!("line: predicted (PBS), but it does not hold now").to_owned(),
-        Some(Err(reason)) => text!("PBS can\u{2019}t predict this run: {reason}."),
-        None => text!("PBS is predicting\u{2026}").to_owned(),
+        Some(Err(reason)) => text!("PBS can’t predict this run: {reason}."),
+        None => text!("PBS is predicting…").to_owned(),
     };
     let windows = details.windows.clone();
     // Below the windows, the legend has no room to say who coordinates. Details says it too.

@@ -110,7 +110,7 @@ fn phase_tables(phases: &[NamedPhase]) -> [Html; 2] {
     let counts = rows(&|NamedPhase { counts, .. }| {
         vec![count(counts.stale, counts.reads), count(counts.failed, counts.requests)]
     });
-    let time = |ms: Option<f64>| ms.map_or("\u{2013}".to_owned(), format::measured_duration_ms);
+    let time = |ms: Option<f64>| ms.map_or("–".to_owned(), format::measured_duration_ms);
     let reads = rows(&|phase| phase.read_ms.map(time).into());
     let writes = rows(&|phase| phase.write_ms.map(time).into());
     let ages = rows(&|phase| {

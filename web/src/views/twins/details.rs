@@ -40,7 +40,7 @@ const OPERATION_METRICS: [TwinMetric; 16] = [
     (label!("Reads older than an earlier read"), |run| {
         format::thousands(run.answered_in_both.backward_reads)
     }),
-    (label!("Reads that miss the client\u{2019}s own write"), |run| {
+    (label!("Reads that miss the client’s own write"), |run| {
         format::thousands(run.answered_in_both.reads_missing_own_write)
     }),
 ];
@@ -61,7 +61,7 @@ const NODE_METRICS: [TwinMetric; 10] = [
 ];
 
 fn format_ms(value: Option<f64>) -> String {
-    value.map_or("\u{2013}".to_owned(), format::measured_duration_ms)
+    value.map_or("–".to_owned(), format::measured_duration_ms)
 }
 
 pub(crate) fn details(runtime: &Runtime, twins: &TwinsFrame) -> Html {
@@ -178,7 +178,7 @@ fn difference_paragraph(runtime: &Runtime, twins: &TwinsFrame, difference: &Diff
 fn stale_share(run: &RunSnapshot) -> String {
     let staleness = &run.answered_in_both.staleness;
     match staleness.reads {
-        0 => "\u{2013}".to_owned(),
+        0 => "–".to_owned(),
         reads => format::share_of(staleness.stale, reads),
     }
 }

@@ -138,7 +138,7 @@ fn describe_clock_kind(lineage: &Lineage) -> &'static str {
 fn describe_recording_start(lineage: &Lineage) -> String {
     let mut sentences = Vec::from_iter(lineage.complete_since.map(|at| {
         text!(
-            "This key\u{2019}s history is recorded from {at}. Older versions are shown only if a disk still holds them.",
+            "This key’s history is recorded from {at}. Older versions are shown only if a disk still holds them.",
             at = format::moment(at)
         )
     }));

@@ -112,10 +112,10 @@ impl From<FirstAnomaly> for Violation {
         let anomaly = anomaly.describe();
         let why = match (request.map(ClientId::of), is_write) {
             (Some(client), true) if let Some(person) = Person::of(client) => {
-                text!("{who}\u{2019}s write: {anomaly}.", who = person.name())
+                text!("{who}’s write: {anomaly}.", who = person.name())
             }
             (Some(client), false) if let Some(person) = Person::of(client) => {
-                text!("{who}\u{2019}s read: {anomaly}.", who = person.name())
+                text!("{who}’s read: {anomaly}.", who = person.name())
             }
             (Some(client), true) if let Some(node) = client.node() => {
                 text!("The write through {node}: {anomaly}.")
@@ -123,8 +123,8 @@ impl From<FirstAnomaly> for Violation {
             (Some(client), false) if let Some(node) = client.node() => {
                 text!("The read through {node}: {anomaly}.")
             }
-            (Some(ClientId(client)), true) => text!("Client {client}\u{2019}s write: {anomaly}."),
-            (Some(ClientId(client)), false) => text!("Client {client}\u{2019}s read: {anomaly}."),
+            (Some(ClientId(client)), true) => text!("Client {client}’s write: {anomaly}."),
+            (Some(ClientId(client)), false) => text!("Client {client}’s read: {anomaly}."),
             (None, true) => text!("A write: {anomaly}."),
             (None, false) => text!("A read: {anomaly}."),
         };

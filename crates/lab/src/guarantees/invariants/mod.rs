@@ -114,22 +114,22 @@ impl Invariant {
             }
             Self::Overlap => text!("Every read asks at least one replica that has the last write."),
             Self::Agreement => text!("Once writes stop, all replicas of a key converge."),
-            Self::ReadYourWrites => text!("A client\u{2019}s reads show its own earlier writes."),
+            Self::ReadYourWrites => text!("A client’s reads show its own earlier writes."),
             Self::MonotonicReads => {
                 text!("A client never reads an older version of a key than it has read before.")
             }
             Self::MonotonicWrites => {
                 text!(
-                    "A client\u{2019}s writes to one key take effect in the order in which it made them."
+                    "A client’s writes to one key take effect in the order in which it made them."
                 )
             }
             Self::WritesFollowReads => {
                 text!(
-                    "A client\u{2019}s write to a key replaces the versions of that key that it had read."
+                    "A client’s write to a key replaces the versions of that key that it had read."
                 )
             }
             Self::Siblings => {
-                text!("Of two siblings, neither writer had seen the other\u{2019}s version.")
+                text!("Of two siblings, neither writer had seen the other’s version.")
             }
             Self::Linearizable => text!("The key behaves as if it were on a single server."),
         }
@@ -249,10 +249,7 @@ impl InvariantStatus {
             ),
             Some(reason) => return text!("Not guaranteed here. {reason}"),
             _ if let Some(Coverage::Withdrawn { at, reason }) = &self.coverage => {
-                return text!(
-                    "Guaranteed now, but not at {at}: \u{201c}{reason}\u{201d}",
-                    at = moment(*at)
-                );
+                return text!("Guaranteed now, but not at {at}: “{reason}”", at = moment(*at));
             }
             None if self.invariant == Invariant::Agreement => {
                 text!("Guaranteed once writes stop and the replicas can reach each other.")

@@ -16,10 +16,10 @@ pub(super) fn value_name(value: &Value) -> String {
 /// Names an operation within a sentence: `Ann’s write`, or `the write` if no person made it.
 pub(super) fn operation_title(record: &OperationRecord) -> String {
     match (Person::of(record.client()).map(Person::name), record.operation) {
-        (Some(who), Operation::Get) => text!("{who}\u{2019}s read"),
-        (Some(who), Operation::Put) => text!("{who}\u{2019}s write"),
-        (Some(who), Operation::Delete) => text!("{who}\u{2019}s delete"),
-        (Some(who), _) => text!("{who}\u{2019}s update"),
+        (Some(who), Operation::Get) => text!("{who}’s read"),
+        (Some(who), Operation::Put) => text!("{who}’s write"),
+        (Some(who), Operation::Delete) => text!("{who}’s delete"),
+        (Some(who), _) => text!("{who}’s update"),
         (None, Operation::Get) => text!("the read").to_owned(),
         (None, Operation::Put) => text!("the write").to_owned(),
         (None, Operation::Delete) => text!("the delete").to_owned(),
@@ -31,7 +31,7 @@ pub(super) fn operation_title(record: &OperationRecord) -> String {
 pub(super) fn write_name(write: &OperationRecord) -> String {
     match (write.operation, Person::of(write.client()).map(Person::name)) {
         (Operation::Put, Some(who)) => {
-            text!("{who}\u{2019}s write of {value}", value = payload_name(write))
+            text!("{who}’s write of {value}", value = payload_name(write))
         }
         (Operation::Put, None) => text!("the write of {value}", value = payload_name(write)),
         _ => operation_title(write),

@@ -235,9 +235,9 @@ fn departure_caption(
     let key = shorten(replica_versions.key.name());
     let nodes = list_nodes(&replicas);
     let detail = if replicas.contains(&node) {
-        text!("The replicas of \u{201c}{key}\u{201d} are still {nodes}.")
+        text!("The replicas of “{key}” are still {nodes}.")
     } else {
-        text!("The replicas of \u{201c}{key}\u{201d} are now {nodes}.")
+        text!("The replicas of “{key}” are now {nodes}.")
     };
     Caption::new(headline, detail)
 }
@@ -293,7 +293,7 @@ pub(super) fn idle_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Cap
             "The next # nodes clockwise are its replicas: {nodes}."
         )
     };
-    Caption::new(text!("The key \u{201c}{key}\u{201d} hashes to a point on the ring."), detail)
+    Caption::new(text!("The key “{key}” hashes to a point on the ring."), detail)
 }
 
 /// Describes whether the other nodes suspect a crashed node. Returns `None` if they do not watch it, because gossip is off,

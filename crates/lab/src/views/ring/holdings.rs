@@ -69,10 +69,7 @@ impl ReplicaVersions {
         if lagging.is_empty() && self.newest.is_live() {
             text!("Every replica has {value}.")
         } else if lagging.is_empty() {
-            text!(
-                "No replica has a value for \u{201c}{key}\u{201d}.",
-                key = shorten(self.key.name())
-            )
+            text!("No replica has a value for “{key}”.", key = shorten(self.key.name()))
         } else if self.newest.state().is_some() {
             text!("The replicas hold different states, which merge to {value}.")
         } else if self.newest.len() > 1 && self.newest.is_live() {

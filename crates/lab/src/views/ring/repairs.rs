@@ -351,7 +351,7 @@ impl Repair {
                 text!("{to} has become a replica of the key, so it will store the write itself.")
             }
             RepairKind::HintKept if lab.faults().is_gone(to) => {
-                text!("{to} is gone, so the hint will go to the key\u{2019}s present replicas.")
+                text!("{to} is gone, so the hint will go to the key’s present replicas.")
             }
             RepairKind::HintSent | RepairKind::HintKept if lab.cluster().holds_hints() => {
                 text!("In this run, hints are delivered only on request.").to_owned()
@@ -367,7 +367,7 @@ impl Repair {
                     text!("{from} has kept a write that {to} had not confirmed.")
                 }
                 Some(target) => text!(
-                    "{target} is gone, so {from} passes its hint to the key\u{2019}s present replicas."
+                    "{target} is gone, so {from} passes its hint to the key’s present replicas."
                 ),
                 None => text!("{from} has kept this write as a hint."),
             },

@@ -135,8 +135,8 @@ impl OperationContext<'_> {
         let is_read = operation.operation == Operation::Get;
         let headline = match Person::of(operation.client).map(Person::name) {
             _ if self.got_no_answer() => text!("{who} gets no answer.", who = self.client_name()),
-            Some(who) if is_read => text!("{who}\u{2019}s read fails."),
-            Some(who) => text!("{who}\u{2019}s write fails."),
+            Some(who) if is_read => text!("{who}’s read fails."),
+            Some(who) => text!("{who}’s write fails."),
             None if is_read => text!("The read fails.").to_owned(),
             None => text!("The write fails.").to_owned(),
         };
@@ -200,15 +200,15 @@ impl OperationContext<'_> {
                 )
             }
             Some(who) if operation.operation == Operation::Delete => {
-                text!("{who}\u{2019}s delete succeeds, and leaves a tombstone.")
+                text!("{who}’s delete succeeds, and leaves a tombstone.")
             }
             Some(who)
                 if self.shows_times
                     && let Some(outcome) = &operation.outcome =>
             {
-                text!("{who}\u{2019}s write succeeds after {time}.", time = wait(outcome.latency))
+                text!("{who}’s write succeeds after {time}.", time = wait(outcome.latency))
             }
-            Some(who) => text!("{who}\u{2019}s write succeeds."),
+            Some(who) => text!("{who}’s write succeeds."),
             None => text!("The write succeeds.").to_owned(),
         };
         let siblings = self.siblings_of_write();

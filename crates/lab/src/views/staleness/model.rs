@@ -187,7 +187,7 @@ fn client_caveats(lab: &Lab, choice: CoordinatorChoice, wars: &Wars) -> Vec<Stri
     let timeout_chance = round_trip_chance_above(legs, timeout);
     if timeout_chance > TIMEOUT_SHARE_THRESHOLD {
         caveats.push(text!(
-            "About one round trip in {trips:.0} takes longer than the coordinator\u{2019}s \
+            "About one round trip in {trips:.0} takes longer than the coordinator’s \
                  timeout of {timeout}.",
             trips = 1.0 / timeout_chance
         ));
@@ -238,7 +238,7 @@ fn fault_caveats(lab: &Lab) -> Vec<String> {
     });
     if cluster.settings().versions.order == Order::LastWriteWins {
         add_caveat(wrong_clocks, |nodes| {
-            text!("Last write wins, and these nodes\u{2019} wall clocks are wrong: {nodes}.")
+            text!("Last write wins, and these nodes’ wall clocks are wrong: {nodes}.")
         });
     }
     if blocked_link_count > 0 {

@@ -335,8 +335,8 @@ fn cut_links(frame: &Frame) -> String {
     if cuts.is_empty() {
         return text!("no link is cut").to_owned();
     }
-    let links = cuts.iter().take(MAX_LISTED).map(|(from, to)| format!("{from} \u{2192} {to}"));
-    let more = (cuts.len() > MAX_LISTED).then(|| "\u{2026}".to_owned());
+    let links = cuts.iter().take(MAX_LISTED).map(|(from, to)| format!("{from} → {to}"));
+    let more = (cuts.len() > MAX_LISTED).then(|| "…".to_owned());
     let links = links.chain(more).collect::<Vec<_>>().join(", ");
     count!(cuts.len() as u64, "# link is cut ({links})", "# links are cut ({links})")
 }
@@ -410,7 +410,7 @@ mod tests {
         lab.command(Command::Cut(links.to_vec())).expect("a cut");
         assert_eq!(
             line(&lab, RunbookEntry::Partitions, &Measured::default()),
-            "2 links are cut (A \u{2192} B, A \u{2192} C)"
+            "2 links are cut (A → B, A → C)"
         );
     }
 

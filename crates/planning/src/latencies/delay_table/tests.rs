@@ -132,7 +132,7 @@ proptest! {
     #[test]
     fn any_text_is_read_or_refused(
         text in "(?s).{0,200}",
-        near in "(?s)([was\",;#\t\n\r]|ms|ars|[0-9.,eE+-]{1,4}|inf|\u{e9}){0,60}",
+        near in "(?s)([was\",;#\t\n\r]|ms|ars|[0-9.,eE+-]{1,4}|inf|é){0,60}",
     ) {
         for text in [text, near] {
             if let Ok(legs) = read(&text) {

@@ -70,7 +70,7 @@ fn number(text: &str, mark: DecimalMark) -> Option<f64> {
     let (whole, fraction) = text.split_once(decimal_mark).unwrap_or((text, ""));
     let groups: Vec<&str> = whole
         .split(|character: char| {
-            character == group_mark || "\u{a0}\u{202f} '\u{2019}_".contains(character)
+            character == group_mark || "\u{a0}\u{202f} '’_".contains(character)
         })
         .collect();
     if let [first, rest @ ..] = &groups[..]

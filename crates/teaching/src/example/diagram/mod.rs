@@ -234,7 +234,7 @@ impl EventDiagram {
         let second = self.name(other);
         let names: Vec<String> =
             self.path(one, other).iter().map(|event| self.name(*event)).collect();
-        let by_path = text!("The path is {path}.", path = names.join(" \u{2192} "));
+        let by_path = text!("The path is {path}.", path = names.join(" → "));
         match self.order(one, other) {
             EventOrder::Before => [text!("{first} happened before {second}."), by_path],
             EventOrder::After => [text!("{first} happened after {second}."), by_path],

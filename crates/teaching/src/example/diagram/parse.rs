@@ -81,7 +81,7 @@ fn parse_line(number: u32, line: &str) -> Result<Option<DiagramLine<'_>>, Exampl
     if let Some((name, events)) = line.split_once(':').filter(|(name, _)| !name.trim().is_empty()) {
         if events.contains("->") {
             let reason = text!(
-                "This line has two meanings. Type either \u{201c}{first}\u{201d} or \u{201c}{second}\u{201d}.",
+                "This line has two meanings. Type either “{first}” or “{second}”.",
                 first = format!("{name}: {}", words(&events.replace("->", " ")).join(" ")),
                 second = events.trim()
             );

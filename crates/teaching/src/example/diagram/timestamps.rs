@@ -87,9 +87,9 @@ fn cycle_error(diagram: &EventDiagram, stuck: usize, message_lines: &[u32]) -> E
     let mut names: Vec<String> =
         cycle.iter().take(MAX_LISTED_EVENTS).map(|event| diagram.name(*event)).collect();
     if cycle.len() > MAX_LISTED_EVENTS {
-        names.push("\u{2026}".to_owned());
+        names.push("…".to_owned());
     }
     names.push(diagram.name(cycle[0]));
-    let cycle = names.join(" \u{2192} ");
+    let cycle = names.join(" → ");
     refusal(line, "", text!("An event cannot happen before itself, but there is a cycle: {cycle}."))
 }

@@ -7,11 +7,11 @@ use ringside_lab::checker::Datum;
 
 /// The hyphen, the en dash, the em dash and the minus sign.
 const DASHES: [char; 4] = ['-', '\u{2013}', '\u{2014}', '\u{2212}'];
-const ARROWHEADS: [char; 5] = ['>', '\u{2192}', '\u{21d2}', '\u{27f6}', '\u{25b6}'];
+const ARROWHEADS: [char; 5] = ['>', '→', '⇒', '⟶', '▶'];
 /// The marks besides dashes and arrowheads: question marks, dots and box-drawing lines.
-const OTHER_MARKS: [char; 7] = ['?', '.', '\u{b7}', '\u{2026}', '\u{2500}', '\u{2501}', '\u{2015}'];
+const OTHER_MARKS: [char; 7] = ['?', '.', '·', '…', '─', '━', '\u{2015}'];
 /// The signs, besides arrows to the right, that may stand between an operation's key and its value.
-const VALUE_PREFIXES: [&str; 6] = ["=>", "=", ":=", ":", "<-", "\u{2190}"];
+const VALUE_PREFIXES: [&str; 6] = ["=>", "=", ":=", ":", "<-", "←"];
 
 /// An operation parsed from the start of a string.
 pub(super) struct Operation<'text> {
@@ -78,7 +78,7 @@ pub(super) fn lacks_brackets(text: &str) -> bool {
 
 /// Whether a text begins with a bar that has other ends than `|`, such as `<--W(x)1-->`.
 pub(super) fn begins_with_other_bar(text: &str) -> bool {
-    let inside = text.strip_prefix(['<', '[', '\u{2190}']).map(skip_gap);
+    let inside = text.strip_prefix(['<', '[', '←']).map(skip_gap);
     inside.is_some_and(|inside| {
         parse_start(inside).is_some() || Operation::parse_short(inside).is_some()
     })
@@ -121,7 +121,7 @@ fn parse_value(text: &str) -> Option<(Datum, &str)> {
         return None;
     }
     let value = match word.to_lowercase().as_str() {
-        "nil" | "null" | "\u{22a5}" => Datum::Nil,
+        "nil" | "null" | "⊥" => Datum::Nil,
         _ => word.parse().map_or(Datum::Text(word), Datum::Int),
     };
     Some((value, rest))

@@ -89,7 +89,7 @@ fn about_unwritten_values(typed: &TextbookHistory) -> impl Iterator<Item = Warni
         }
         let similar = by_letters.get(&(&operation.key, letters_and_digits(value)))?;
         let reason = text!(
-            "Nobody writes this value. It counts as different from \u{201c}{similar}\u{201d}.",
+            "Nobody writes this value. It counts as different from “{similar}”.",
             similar = displayed_word(&similar.to_string())
         );
         Some(Warning::new(line, &value.to_string(), reason))

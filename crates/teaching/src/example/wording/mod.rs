@@ -130,7 +130,7 @@ fn apply(line: &Line, pattern: &'static str, replacement: &str) -> Option<Line> 
 
 fn two_meanings_error(first: &Line, second: &Line) -> ExampleError {
     let reason = text!(
-        "This line has two meanings. Type either \u{201c}{first}\u{201d} or \u{201c}{second}\u{201d}.",
+        "This line has two meanings. Type either “{first}” or “{second}”.",
         first = first.statement_text(),
         second = second.statement_text()
     );

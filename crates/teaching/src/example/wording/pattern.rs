@@ -183,8 +183,7 @@ fn node_names(tokens: &[Token]) -> Option<String> {
         } else if token.is_any_keyword(NODE_WORDS) || (is_separator(token) && !names.is_empty()) {
             // These words name no node.
         } else if token.kind == TokenKind::Word && is_name(token) {
-            let owner =
-                ["'s", "\u{2019}s"].iter().find_map(|ending| token.text.strip_suffix(ending));
+            let owner = ["'s", "’s"].iter().find_map(|ending| token.text.strip_suffix(ending));
             names.push(owner.unwrap_or(&token.text));
         } else {
             return None;

@@ -271,7 +271,7 @@ impl Scene {
                 self.text(Text::note(centre, count.to_string()).strong());
             }
             Contents::Question => self.text(Text::note(centre, "?").strong()),
-            Contents::Update => self.text(Text::note(centre, "\u{b1}").strong()),
+            Contents::Update => self.text(Text::note(centre, "±").strong()),
             Contents::Hashes => self.text(Text::note(centre, "#").strong()),
             Contents::Acknowledgement => {
                 self.path(Paint::Strong, path_from_centre("m-5 0l3.5 4l6.5-8"));

@@ -374,7 +374,7 @@ impl LinePlayer {
                     self.expectations.iter().find(|other| other.line == line_answer.line)
                 {
                     // The sign says the same as the colour.
-                    let sign = if expectation.is_met { '\u{2713}' } else { '\u{2717}' };
+                    let sign = if expectation.is_met { '✓' } else { '✗' };
                     line_answer.text = format!("{sign} {}", answer.summary);
                     line_answer.values.clear();
                     line_answer.is_warning = !expectation.is_met;
@@ -424,7 +424,7 @@ impl LinePlayer {
         for (line, reading) in &self.readings {
             if *line == frame.line {
                 let reading = client_text(reading);
-                frame.notes.push(text!("Line {line} is read as \u{201c}{reading}\u{201d}."));
+                frame.notes.push(text!("Line {line} is read as “{reading}”."));
             }
             if !answered.contains(line) {
                 frame.answers.push(plain(*line, reading));

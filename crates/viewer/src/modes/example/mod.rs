@@ -259,7 +259,7 @@ impl Editor {
                 self.default_title.clone_from(&scenario.title);
                 self.load_text(session, &example.text);
                 session.notify(Notice::info(text!(
-                    "This link\u{2019}s run had swapped the key and the value of a write, so the example was run again."
+                    "This link’s run had swapped the key and the value of a write, so the example was run again."
                 )));
             }
             return;

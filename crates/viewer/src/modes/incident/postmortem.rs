@@ -148,8 +148,7 @@ fn steps(
         own_changes(lab).into_iter().map(|change| (change.at, capitalised(&change.label())));
     let mut steps: Vec<(Instant, String)> = guesses.chain(actions).collect();
     sort_by_key(&mut steps, |(at, _)| *at);
-    let timed =
-        steps.iter().map(|(at, step)| format!("{} s \u{b7} {step}", at.as_us() / 1_000_000));
+    let timed = steps.iter().map(|(at, step)| format!("{} s · {step}", at.as_us() / 1_000_000));
     last_guess
         .filter(|_| record.guesses.is_empty())
         .map(describe)

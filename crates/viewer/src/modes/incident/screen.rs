@@ -101,10 +101,10 @@ impl IncidentScreen {
                 .and_then(|node| login(lab, &snapshot.frame, challenge, node, key)),
             diagnosis: shown.position.guess().and_then(|guess| {
                 if is_named {
-                    return Some((true, format!("\u{2713} {}.", guess.describe())));
+                    return Some((true, format!("✓ {}.", guess.describe())));
                 }
                 let evidence = guess.refute(shown.incident.at_takeover.as_ref()?);
-                Some((false, format!("\u{2717} {}? {evidence}", guess.describe())))
+                Some((false, format!("✗ {}? {evidence}", guess.describe())))
             }),
             is_under_control: is_named && are_goals_met,
             review: None,

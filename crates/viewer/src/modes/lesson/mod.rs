@@ -256,7 +256,7 @@ impl Lessons {
         let scenario = match scenario {
             Ok(scenario) => scenario,
             Err(error) => {
-                session.refuse(text!("The lesson can\u{2019}t continue: {error}."));
+                session.refuse(text!("The lesson can’t continue: {error}."));
                 return false;
             }
         };

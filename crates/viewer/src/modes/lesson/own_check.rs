@@ -23,7 +23,7 @@ pub(super) fn describe_check(answer: &[u8]) -> Notice {
     }
     if flaws.len() > LISTED_FLAWS {
         flaws.truncate(LISTED_FLAWS);
-        flaws.push("\u{2026}".to_owned());
+        flaws.push("…".to_owned());
     }
     Notice::refused(count!(
         number,

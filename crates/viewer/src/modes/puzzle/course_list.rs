@@ -134,26 +134,22 @@ fn card(
     let record = progress.lesson(unit.name);
     let (kind, result) = if let Some(level) = unit.level {
         let result = solutions.score(level).map(|score| {
-            format!(
-                "{} {}",
-                if score.has_star { "\u{2605}" } else { "\u{2713}" },
-                score.describe(level)
-            )
+            format!("{} {}", if score.has_star { "★" } else { "✓" }, score.describe(level))
         });
         (text!("Puzzle {number}", number = level.number()), result)
     } else if unit.is_incident() {
         (
             text!("Incident").to_owned(),
-            record.is_finished.then(|| format!("\u{2713} {}", text!("Solved!"))),
+            record.is_finished.then(|| format!("✓ {}", text!("Solved!"))),
         )
     } else if record.is_finished {
         let Score { right, all } = record.score(unit.question_count);
-        (text!("Lesson").to_owned(), Some(format!("\u{2713} {}", text!("{right} of {all} right"))))
+        (text!("Lesson").to_owned(), Some(format!("✓ {}", text!("{right} of {all} right"))))
     } else {
         (text!("Lesson").to_owned(), record.place.map(|_| text!("begun").to_owned()))
     };
     let challenge = if record.is_challenge_solved {
-        Some(text!("\u{2713} Challenge solved"))
+        Some(text!("✓ Challenge solved"))
     } else {
         unit.challenge
     };
@@ -171,7 +167,7 @@ fn card(
     };
     UnitCard {
         hand_in,
-        kind: format!("{kind} \u{b7} {minutes}"),
+        kind: format!("{kind} · {minutes}"),
         title: unit.title.clone(),
         result,
         is_done: progress.is_done(unit.name, solutions),

@@ -241,7 +241,7 @@ pub(super) fn two_part_caption(text: &str) -> Caption {
 
 /// Describes the progress of a search.
 pub(crate) fn describe_search(state_count: u32) -> String {
-    count!(state_count, "Searching: # state \u{2026}", "Searching: # states \u{2026}")
+    count!(state_count, "Searching: # state …", "Searching: # states …")
 }
 
 pub(crate) fn describe_proof(state_count: u32) -> String {

@@ -126,8 +126,7 @@ impl Game {
                 "No win is left from here. Undo # moves."
             ),
             Remark::Hint(Hint::Impossible) => {
-                text!("No order of moves reaches the goal. Tap \u{201c}It cannot be done\u{201d}.")
-                    .to_owned()
+                text!("No order of moves reaches the goal. Tap “It cannot be done”.").to_owned()
             }
             Remark::Hint(Hint::Undecided(reason)) => reason.clone(),
             Remark::WrongClaim(reason) => self.after_objection(
@@ -195,7 +194,7 @@ impl Game {
     fn show_result(&self, table: &mut Table) {
         let idea = self.texts.idea.as_deref().map(translated);
         table.actions.extend(self.level.into_iter().flat_map(Action::after_level));
-        let star = if self.has_taken_hint { "\u{2713}" } else { "\u{2605}" };
+        let star = if self.has_taken_hint { "✓" } else { "★" };
         if let Some(Remark::RightClaim { state_count, .. }) = self.remark {
             let verdict = text!("Right: it cannot be done.");
             table.caption = Caption::new(verdict, idea.unwrap_or_default());
@@ -223,13 +222,13 @@ impl Game {
             let solved = count!(move_count as u64, "Solved in # move.", "Solved in # moves.");
             table.status = match self.par {
                 Some(par) if par < move_count => {
-                    format!("\u{2713} {solved} {}", text!("It can be done in {par}."))
+                    format!("✓ {solved} {}", text!("It can be done in {par}."))
                 }
                 Some(_) if self.has_taken_hint => {
                     format!("{star} {solved} {}", text!("Without a hint, that earns a star."))
                 }
                 Some(_) => format!("{star} {solved} {}", text!("No solution is shorter.")),
-                None => format!("\u{2713} {solved}"),
+                None => format!("✓ {solved}"),
             };
             table.actions.push(Action::new(text!("Open as a run"), PuzzleMessage::OpenAsRun));
         }

@@ -106,7 +106,7 @@ impl Screen {
                 Err(error) => capitalised(&error.message()),
             }
         } else {
-            text!("There is no puzzle \u{201c}{name}\u{201d}.", name = shortened(address, 40))
+            text!("There is no puzzle “{name}”.", name = shortened(address, 40))
         };
         session.notify(Notice::damaged(problem));
         Self::List(None)

@@ -197,7 +197,7 @@ impl Trial {
         match self.failure() {
             _ if self.is_searching() => table.status = describe_search(attack.state_count()),
             None => {
-                let mark = if self.has_taken_hint { "\u{2713}" } else { "\u{2605}" };
+                let mark = if self.has_taken_hint { "✓" } else { "★" };
                 table.status = format!(
                     "{mark} {} {}",
                     text!("No attack succeeds."),

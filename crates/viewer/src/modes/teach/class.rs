@@ -218,7 +218,7 @@ impl ClassGrading {
         let mut caption = summary(&self.grades);
         match &self.gradebook {
             _ if !self.intakes.is_empty() => {
-                text!("Reading the files \u{2026}").clone_into(&mut caption.headline);
+                text!("Reading the files …").clone_into(&mut caption.headline);
             }
             Some(Err(error)) => caption.headline = sentence(&error.to_string()),
             _ if done < all => caption.headline = text!("Graded so far: {done} of {all}."),

@@ -127,7 +127,7 @@ pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> V
         let reason = match other_homework.as_ref().and_then(|name| catalogue.assignment(name).ok())
         {
             Some(other) => {
-                text!("This link is for \u{201c}{title}\u{201d}.", title = other.title())
+                text!("This link is for “{title}”.", title = other.title())
             }
             None => reason(grade),
         };
@@ -212,7 +212,7 @@ pub(super) fn summary(grades: &[Grade]) -> Caption {
     );
     let missed = most_missed(grades).map(|(goal, number)| {
         text!(
-            "Most often missed: \u{201c}{goal}\u{201d} ({students}).",
+            "Most often missed: “{goal}” ({students}).",
             students = count!(number as u64, "# student", "# students")
         )
     });

@@ -55,7 +55,7 @@ pub struct Catalogue {
 enum HomeworkError {
     #[error("{}", text!("no link names its homework: choose it above"))]
     Unnamed,
-    #[error("{}", text!("the links are for the lesson \u{201c}{name}\u{201d}, which is not built in: add its file"))]
+    #[error("{}", text!("the links are for the lesson “{name}”, which is not built in: add its file"))]
     NotBuiltIn { name: String },
     #[error("{}", text!("the links are for puzzles: type the levels that you have set, or choose below"))]
     NoLevels,

@@ -182,7 +182,7 @@ fn speed_actions(node: &NodeFrame, request_timeout: Duration) -> [NodeAction; 2]
         if node.send_delay == Duration::ZERO {
             NodeAction::button(
                 text!("Slow"),
-                text!("The node\u{2019}s messages take longer to arrive"),
+                text!("The node’s messages take longer to arrive"),
                 Command::SlowSender { node: id, by: delay },
             )
         } else {
@@ -216,9 +216,9 @@ fn link_actions(frame: &Frame, from: NodeId, peers: &[NodeId]) -> [NodeAction; 2
     let choice = |&to: &NodeId| {
         let link = vec![DirectedLink { from, to }];
         if frame.cuts.contains(&(from, to)) {
-            (text!("Heal {from} \u{2192} {to}"), Command::HealLinks(link).into())
+            (text!("Heal {from} → {to}"), Command::HealLinks(link).into())
         } else {
-            (text!("Cut {from} \u{2192} {to}"), Command::Cut(link).into())
+            (text!("Cut {from} → {to}"), Command::Cut(link).into())
         }
     };
     [

@@ -91,10 +91,10 @@ impl LatencyFile {
                 file.zip(run).is_some_and(|(file, run)| (run - file).abs() > file / 5.0)
             });
             let [file, run] = [file_ms, run_ms].map(|times| {
-                times.map(|ms| ms.map_or("\u{2013}".to_owned(), measured_duration_ms)).join(" / ")
+                times.map(|ms| ms.map_or("–".to_owned(), measured_duration_ms)).join(" / ")
             });
             group.notes.push(if latencies.is_some() {
-   text!("{name}, median / p99: {file} in your file, {run} in this run, without the client\u{2019}s trip.")
+   text!("{name}, median / p99: {file} in your file, {run} in this run, without the client’s trip.")
   } else {
    text!("{name}, median / p99: {file} in your file. The run needs more traffic to be compared.")
   });
@@ -141,7 +141,7 @@ impl LatencyFile {
     }
 
     fn fields(&self) -> [Field<'static>; 7] {
-        let choose = text!("Choose\u{2026}");
+        let choose = text!("Choose…");
         let points = [
             ("client", text!("a client")),
             ("coordinator", text!("a coordinator")),

@@ -228,7 +228,7 @@ fn slo_group(scenario: &Scenario) -> Group<'_> {
         notes: vec![
             text!("Each is an upper limit. A new limit also applies to the run so far.").to_owned(),
             text!(
-                "Staleness age is how long a read\u{2019}s value has been out of date. Convergence is how \
+                "Staleness age is how long a read’s value has been out of date. Convergence is how \
                  long a write takes to reach all replicas. With p95, 95% must be within the limit."
             )
             .to_owned(),

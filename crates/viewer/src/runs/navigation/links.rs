@@ -21,7 +21,7 @@ enum FragmentError {
     Link(#[from] LinkError),
     #[error(transparent)]
     Scenario(#[from] ScenarioError),
-    #[error("{}", text!("there is no built-in scenario \u{201c}{name}\u{201d}"))]
+    #[error("{}", text!("there is no built-in scenario “{name}”"))]
     UnknownScenario { name: String },
 }
 

@@ -293,7 +293,7 @@ pub(crate) fn open_with_undo(
     let notice = (session.run.has_begun() && !session.is_untouched_demo()).then(|| {
         let title = translated(&session.run.scenario.title);
         let at = format::moment(session.run.timeline.now());
-        Notice::undoable(text!("You left \u{201c}{title}\u{201d} at {at}."))
+        Notice::undoable(text!("You left “{title}” at {at}."))
     });
     if !open_scenario(session, scenario, origin) {
         return false;

@@ -53,7 +53,7 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
     replace_url(session, fragment.clone());
     let ViewParams { student, puzzle, .. } = ViewParams::parse(&fragment);
     let done = match puzzle {
-        _ if let Some(name) = student => &text!("Link copied, signed \u{201c}{name}\u{201d}."),
+        _ if let Some(name) = student => &text!("Link copied, signed “{name}”."),
         Some(address) if address.starts_with(SOLVED_PREFIX) => {
             text!("Link copied. It has the solutions of the puzzles.")
         }

@@ -70,7 +70,7 @@ impl Opinion {
 
     /// Returns the opinion as a quoted statement, such as "B is down".
     pub(crate) fn quote(self, subject: NodeId) -> String {
-        text!("\u{201c}{subject} is {state}\u{201d}", state = self.label())
+        text!("“{subject} is {state}”", state = self.label())
     }
 }
 

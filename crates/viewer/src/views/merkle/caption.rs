@@ -269,7 +269,7 @@ impl Subject<'_> {
                 text!("{receiver} got {value} from {sender}.", value = short_value(value))
             }
             _ => text!(
-                "{receiver} got \u{201c}{key}\u{201d} in an exchange with {sender}.",
+                "{receiver} got “{key}” in an exchange with {sender}.",
                 key = short_key(&key.key)
             ),
         })
@@ -354,18 +354,16 @@ impl Subject<'_> {
         let key = short_key(&differing.key);
         match differing.winner {
             Some(node) if differing.held_when_compared.iter().any(Vec::is_empty) => {
-                text!("Only {node} had a version of \u{201c}{key}\u{201d}.")
+                text!("Only {node} had a version of “{key}”.")
             }
             _ if self.lab.key(&differing.key).data_type().is_some() => {
-                text!("The two states of \u{201c}{key}\u{201d} are merged.")
+                text!("The two states of “{key}” are merged.")
             }
             Some(node) if self.lab.cluster().settings().order() == Order::LastWriteWins => {
-                text!("The timestamps show that {node} had the later \u{201c}{key}\u{201d}.")
+                text!("The timestamps show that {node} had the later “{key}”.")
             }
-            Some(node) => text!("The clocks show that {node} had the newer \u{201c}{key}\u{201d}."),
-            None => text!(
-                "The clocks of \u{201c}{key}\u{201d} are concurrent: the versions stay as siblings."
-            ),
+            Some(node) => text!("The clocks show that {node} had the newer “{key}”."),
+            None => text!("The clocks of “{key}” are concurrent: the versions stay as siblings."),
         }
     }
 

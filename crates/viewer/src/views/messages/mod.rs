@@ -346,9 +346,9 @@ fn caption(operation: Option<&OperationFrame>) -> Caption {
     let key = format::short_key(&operation.key);
     let at = format::moment(operation.invoked);
     let headline = match operation.operation {
-        Operation::Get => text!("The read of \u{201c}{key}\u{201d} at {at}."),
-        Operation::Delete => text!("The delete of \u{201c}{key}\u{201d} at {at}."),
-        _ => text!("The write of \u{201c}{key}\u{201d} at {at}."),
+        Operation::Get => text!("The read of “{key}” at {at}."),
+        Operation::Delete => text!("The delete of “{key}” at {at}."),
+        _ => text!("The write of “{key}” at {at}."),
     };
     Caption::new(headline, detail)
 }

@@ -228,7 +228,7 @@ fn describe_relief(handover: &Handover) -> Option<String> {
 fn owner_caption(key: &str, owner: NodeId) -> Caption {
     Caption::new(
         text!("A node owns each range that ends at one of its tokens."),
-        text!("{owner} owns the range of \u{201c}{key}\u{201d}.", key = format::short_key(key)),
+        text!("{owner} owns the range of “{key}”.", key = format::short_key(key)),
     )
 }
 

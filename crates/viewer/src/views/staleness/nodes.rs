@@ -137,7 +137,7 @@ impl NodeColumn {
 
     pub(super) fn figure(self, figures: &NodeFigures) -> String {
         match (self, self.value(figures)) {
-            (_, None) => "\u{2013}".to_owned(),
+            (_, None) => "–".to_owned(),
             (Self::Failed, _) if figures.failed > 0 => {
                 rough_share_of(figures.failed, figures.requests)
             }

@@ -85,7 +85,7 @@ pub(super) fn phase_finding(
     if !present.is_measured() {
         let detail =
             strain.unwrap_or_else(|| text!("Each point is one second of requests.").to_owned());
-        let caption = Caption::new(text!("Measuring \u{2026}"), detail);
+        let caption = Caption::new(text!("Measuring …"), detail);
         return (Finding { caption, offer }, claim.quantities);
     }
     if trends.phase_from != present.counts.from {
@@ -234,7 +234,7 @@ impl Comparison<'_> {
         let sentence = match trend {
             _ if is_zero => text!("{name} stayed at {new}."),
             _ if !has_moved => {
-                let figures = if old == new { new } else { format!("{old} \u{2192} {new}") };
+                let figures = if old == new { new } else { format!("{old} → {new}") };
                 text!("{name} did not clearly change ({figures}).")
             }
             Trend::Rose => text!("{name} rose from {old} to {new}."),

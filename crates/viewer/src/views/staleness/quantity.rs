@@ -88,7 +88,7 @@ impl Quantity {
                 let [part, whole] = self.counts(&phase.counts)?;
                 let text = share_beside_limit(part, whole, self.limit(phase.limits).unwrap_or(0.0));
                 match self.zero_after_ms(phase) {
-                    Some(_) => (0.0, format!("{text} \u{2192} {}", percent(0.0))),
+                    Some(_) => (0.0, format!("{text} → {}", percent(0.0))),
                     None => (share(part, whole)?, text),
                 }
             }

@@ -213,8 +213,7 @@ fn finding(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips, seconds: &[Window
         blame_lag(lab, lagging)
     } else if lagging.is_empty() && are_quorums_to_blame(lab, slos, chart) {
         (
-            text!("Nothing is broken: with R + W \u{2264} N, a read can miss the last write.")
-                .to_owned(),
+            text!("Nothing is broken: with R + W ≤ N, a read can miss the last write.").to_owned(),
             Some(Offer::ChangeR(quorum.r(), quorum.n() - quorum.w() + 1)),
         )
     } else {

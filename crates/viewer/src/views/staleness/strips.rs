@@ -146,7 +146,7 @@ impl Series {
 }
 
 /// What stands in place of a figure if nothing was measured.
-const NO_FIGURE: &str = "\u{2013}";
+const NO_FIGURE: &str = "–";
 
 /// What a line has measured in a phase.
 #[derive(Clone, Debug, PartialEq)]
@@ -253,7 +253,7 @@ pub(crate) fn short_name(changes: &[ClusterChange], max_count: usize) -> String 
     }
     let (omitted, named) = main.split_at(main.len().saturating_sub(max_count));
     let name = named.iter().map(ClusterChange::label).collect::<Vec<_>>().join("; ");
-    if omitted.is_empty() { name } else { format!("{name};\u{a0}\u{2026}") }
+    if omitted.is_empty() { name } else { format!("{name};\u{a0}…") }
 }
 
 impl Strips {

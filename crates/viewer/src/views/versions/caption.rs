@@ -17,7 +17,7 @@ pub(super) fn of_versions(frame: &VersionsFrame) -> Caption {
     match (lineage.current.as_slice(), frame.lost.last()) {
         ([], _) if lineage.key.is_empty() => Caption::new(text!("No key is selected."), ""),
         ([], _) => Caption::new(
-            text!("No replica has a version of \u{201c}{key}\u{201d}."),
+            text!("No replica has a version of “{key}”."),
             text!("Each write makes a version."),
         ),
         ([winner], Some(loser)) if lineage.is_register => Caption::new(
@@ -34,7 +34,7 @@ pub(super) fn of_versions(frame: &VersionsFrame) -> Caption {
         ([only], _) => one_version(lineage, *only),
         ([one, other], _) => two_siblings(lineage, *one, *other),
         (siblings, _) => Caption::new(
-            text!("\u{201c}{key}\u{201d} has {number} siblings.", number = siblings.len()),
+            text!("“{key}” has {number} siblings.", number = siblings.len()),
             match deciding_gap(lineage).map(|pair| pair.map(|version| name(lineage, version))) {
                 Some([value, unseen]) => text!(
                     "The writer of {value} had not seen {unseen}, which a plain version vector would have lost here."
@@ -64,10 +64,7 @@ fn one_version(lineage: &Lineage, version: usize) -> Caption {
         _ if lineage.versions[version].outcome == WriteOutcome::Failed => {
             text!("The write of {value} failed, but its version stays.")
         }
-        [] => text!(
-            "\u{201c}{key}\u{201d} has one version: {value}.",
-            key = format::short_key(&lineage.key)
-        ),
+        [] => text!("“{key}” has one version: {value}.", key = format::short_key(&lineage.key)),
         [_] | [_, _] => text!("The write of {value} replaces {parents}.", parents = list(&parents)),
         many => text!("The write of {value} replaces {number} siblings.", number = many.len()),
     };
@@ -168,7 +165,7 @@ pub(super) fn of_merge(stage: &MergeStage, lineage: &Lineage) -> Caption {
                 dots.iter().filter_map(|dot| lineage.find(*dot)).map(|index| name(lineage, index));
             let unseen = format::first_few(&unseen.collect::<Vec<_>>(), 2);
             Caption::new(
-                text!("{who}\u{2019}s read did not return {unseen}, so no merge is possible yet."),
+                text!("{who}’s read did not return {unseen}, so no merge is possible yet."),
                 rule,
             )
         }

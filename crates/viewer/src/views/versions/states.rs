@@ -67,7 +67,7 @@ impl Cell {
         match self {
             Self::Present(text) => text.clone(),
             Self::Removed(dot) => text!("{dot} removed"),
-            Self::Unknown => "\u{2013}".to_owned(),
+            Self::Unknown => "–".to_owned(),
         }
     }
 }
@@ -210,7 +210,7 @@ fn caption(merge: &Merge, table: &StatesFrame) -> Caption {
     let headline = match merge.relation {
         Relation::WillMerge => text!("The replicas hold different states, which merge to {value}."),
         Relation::Merged => text!("The states have merged to {value}, without siblings."),
-        Relation::Updated => text!("\u{201c}{key}\u{201d} is {value}."),
+        Relation::Updated => text!("“{key}” is {value}."),
     };
     let result_cells = table.result.iter().flat_map(|row| &row.cells);
     let is_removed_somewhere = |column: usize| {

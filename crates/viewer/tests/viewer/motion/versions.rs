@@ -155,7 +155,7 @@ fn last_write_wins_compares_the_timestamps_before_it_strikes_the_loser_out() {
     let frames = film(&mut tab);
     let struck =
         frames.iter().position(|frame| frame.iter().any(|seen| seen.group.key.ends_with("Strike")));
-    assert!(Some(first(&frames, "\u{2193} larger").0) < struck);
+    assert!(Some(first(&frames, "↓ larger").0) < struck);
 }
 
 #[test]

@@ -136,7 +136,7 @@ impl Claims<'_> {
             return (text == format!("{} {does}.", who.as_deref().unwrap_or("A client")))
                 .then_some(true);
         };
-        let whose = who.map_or("The".to_owned(), |who| format!("{who}\u{2019}s"));
+        let whose = who.map_or("The".to_owned(), |who| format!("{who}’s"));
         let verb = if is_read { "read" } else { "write" };
         let has = |is_it: fn(&Anomaly) -> bool| operation.anomalies.iter().any(is_it);
         let is_stale = has(|anomaly| matches!(anomaly, Anomaly::Stale { .. }));
@@ -185,33 +185,29 @@ impl Claims<'_> {
     /// Checks a sentence about where the key lives. Returns `None` for any other sentence.
     fn of_placement(&self, text: &str, key: &KeyFrame) -> Option<bool> {
         let replicas: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
-        Some(
-            if let Some([name]) =
-                parts(text, "The key \u{201c}*\u{201d} hashes to a point on the ring.")
-            {
-                name == key.key
-            } else if let Some([count, nodes]) =
-                parts(text, "The next * nodes clockwise are its replicas: *.")
-                    .or(parts(text, "Nodes have several tokens. The next * distinct nodes are *."))
-            {
-                let named = items(nodes);
-                let first = &replicas[..if replicas.len() > 3 { 2 } else { replicas.len() }];
-                count == replicas.len().to_string()
-                    && first.iter().all(|node| named.contains(&node.to_string()))
-            } else {
-                let numbers = parts::<3>(
-                    text,
-                    "A partition into * sides: no side has more than * of * replicas.",
-                )?;
-                let counts = self
-                    .sides
-                    .iter()
-                    .map(|side| side.iter().filter(|node| replicas.contains(node)).count());
-                numbers
-                    == [self.sides.len(), counts.max()?, replicas.len()]
-                        .map(|number| number.to_string())
-            },
-        )
+        Some(if let Some([name]) = parts(text, "The key “*” hashes to a point on the ring.") {
+            name == key.key
+        } else if let Some([count, nodes]) =
+            parts(text, "The next * nodes clockwise are its replicas: *.")
+                .or(parts(text, "Nodes have several tokens. The next * distinct nodes are *."))
+        {
+            let named = items(nodes);
+            let first = &replicas[..if replicas.len() > 3 { 2 } else { replicas.len() }];
+            count == replicas.len().to_string()
+                && first.iter().all(|node| named.contains(&node.to_string()))
+        } else {
+            let numbers = parts::<3>(
+                text,
+                "A partition into * sides: no side has more than * of * replicas.",
+            )?;
+            let counts = self
+                .sides
+                .iter()
+                .map(|side| side.iter().filter(|node| replicas.contains(node)).count());
+            numbers
+                == [self.sides.len(), counts.max()?, replicas.len()]
+                    .map(|number| number.to_string())
+        })
     }
 
     /// Checks a sentence about the cluster. Returns `None` for any other sentence.

@@ -84,7 +84,7 @@ fn a_compared_phase_is_labelled(data: &Strips, phase: &NamedPhase, chart: &Chart
     let label = placed.lines.join(" ");
     let name = phase.name();
     assert!(
-        label == name || (name.len() > 45 && name.starts_with(label.trim_end_matches('\u{2026}'))),
+        label == name || (name.len() > 45 && name.starts_with(label.trim_end_matches('…'))),
         "{label:?} is not {name:?}"
     );
     let texts = scene_texts(&chart.scene);
@@ -234,12 +234,12 @@ fn of_shift(sentence: &str, chart: &Strips) -> Option<bool> {
         ([name, new, new], None)
     } else {
         let [name, figures] = parts(sentence, "* did not clearly change (*)")?;
-        let [old, new] = parts(figures, "* \u{2192} *").unwrap_or([figures; 2]);
+        let [old, new] = parts(figures, "* → *").unwrap_or([figures; 2]);
         ([name, old, new], None)
     };
     let [Some(present), Some(before)] = compared_figures(chart, name) else { return Some(false) };
     let is_old =
-        before.text.rsplit("\u{2192} ").next() == Some(old) || (old == new && before.value == 0.0);
+        before.text.rsplit("→ ").next() == Some(old) || (old == new && before.value == 0.0);
     Some(
         present.text == new
             && is_old
@@ -271,7 +271,7 @@ fn of_fall_to_zero(sentence: &str, chart: &Strips) -> Option<bool> {
     let mut later =
         named_line(chart, name)?.values.iter().filter(|(at_ms, _)| *at_ms > calm_from_ms);
     Some(
-        present.text.ends_with("\u{2192} 0%")
+        present.text.ends_with("→ 0%")
             && later.all(|(_, value)| *value <= Some(0.0))
             && before
                 .is_none_or(|before| before.text == old || (old == "0%" && before.value == 0.0)),

@@ -22,7 +22,7 @@ fn true_faults(lab: &Lab) -> Vec<String> {
         labels.extend((view.slow_by > Duration::ZERO).then(|| format!("{node} overloaded")));
         labels.extend((view.clock.skew_us != 0).then(|| format!("clock of {node} wrong")));
         for peer in members.iter().filter(|peer| cluster.cuts().contains(&(node, **peer))) {
-            labels.extend([format!("{node} \u{2192} {peer} cut"), "links cut".to_owned()]);
+            labels.extend([format!("{node} → {peer} cut"), "links cut".to_owned()]);
         }
     }
     labels.extend((!lab.sides().is_empty()).then(|| "partition".to_owned()));

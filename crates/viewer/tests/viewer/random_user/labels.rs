@@ -148,7 +148,7 @@ fn each_time_is_that_of_the_journal(tab: &Tab, model: &ViewModel, lab: &Lab) {
         assert!(is_true, "{text} is not in the journal: {texts:?}");
     }
     if let Some([who, time]) =
-        parts(&model.snapshot.ring.caption.headline, "*\u{2019}s write succeeds after *.")
+        parts(&model.snapshot.ring.caption.headline, "*’s write succeeds after *.")
     {
         assert!(
             answer.person.map(Person::name).as_deref() == Some(who) && is_time(time, *sent, ended),

@@ -163,9 +163,9 @@ fn messages_line(line: &str, lab: &Lab, frame: &Frame) -> Option<bool> {
 fn versions_line(line: &str, lab: &Lab, frame: &Frame) -> Option<bool> {
     let lineage = lineage(lab, frame.key.as_ref().map_or("", |key| &key.key));
     let is_named = |name: &str, index: usize| {
-        let name = name.trim_matches(['\u{201c}', '\u{201d}', '\u{2068}', '\u{2069}']);
+        let name = name.trim_matches(['“', '”', '\u{2068}', '\u{2069}']);
         lineage.versions[index].value.as_ref().is_some_and(|value| {
-            name.split_once('\u{2026}').map_or(value == name, |(start, end)| {
+            name.split_once('…').map_or(value == name, |(start, end)| {
                 value.starts_with(start) && value.ends_with(end)
             })
         })

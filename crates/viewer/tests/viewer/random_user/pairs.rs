@@ -41,8 +41,8 @@ const PANEL: [&str; 17] = [
     "Overload",
     "End overload",
     "Cut off",
-    "Cut # \u{2192} C",
-    "Heal # \u{2192} C",
+    "Cut # → C",
+    "Heal # → C",
     "Wipe",
     "Leave",
     "Remove",
@@ -73,7 +73,7 @@ impl Kind {
             Self::Panel("Resume") => &[Self::Panel("Pause node")],
             Self::Panel("Full speed") => &[Self::Panel("Slow")],
             Self::Panel("End overload") => &[Self::Panel("Overload")],
-            Self::Panel("Heal # \u{2192} C") => &[Self::Panel("Cut # \u{2192} C")],
+            Self::Panel("Heal # → C") => &[Self::Panel("Cut # → C")],
             _ => &[],
         }
     }

@@ -378,8 +378,7 @@ impl Claims<'_> {
             self.headline.contains(&format!("{holder} delivers its hint"))
         } else if let Some([node, _]) = parts(text, "* has become a replica of the key, so *") {
             self.headline.contains(" hint") && is_in_headline(node)
-        } else if let Some([gone, _]) =
-            parts(text, "* is gone, so * the key\u{2019}s present replicas.")
+        } else if let Some([gone, _]) = parts(text, "* is gone, so * the key’s present replicas.")
         {
             self.headline.contains(" hint")
                 && self.in_run(|lab| lab.members().iter().all(|node| node.to_string() != gone))

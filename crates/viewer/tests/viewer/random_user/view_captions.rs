@@ -65,7 +65,7 @@ pub(super) fn names<T: ToString>(named: &str, all: impl IntoIterator<Item = T>) 
 
 /// Whether a text is a value, or its shortened form.
 fn is_named(named: &str, value: &str) -> bool {
-    named == value || named.strip_suffix('\u{2026}').is_some_and(|start| value.starts_with(start))
+    named == value || named.strip_suffix('…').is_some_and(|start| value.starts_with(start))
 }
 
 /// Checks the captions of Compare and of the chart "After a write".
@@ -171,7 +171,7 @@ fn of_states(text: &str, table: &StatesFrame) -> Option<bool> {
         {
             is_result(value) && table.are_inputs_historical
         } else {
-            let [_, value] = parts(text, "\u{201c}*\u{201d} is *.")?;
+            let [_, value] = parts(text, "“*” is *.")?;
             is_result(value)
         },
     )
@@ -216,7 +216,7 @@ fn of_gossip(text: &str, frame: &GossipFrame) -> Option<bool> {
 fn of_ranges(text: &str, frame: &RangesFrame, snapshot: &Snapshot) -> Option<bool> {
     Some(if text == "A node owns each range that ends at one of its tokens." {
         frame.handover.is_none()
-    } else if let Some([owner, name]) = parts(text, "* owns the range of \u{201c}*\u{201d}.") {
+    } else if let Some([owner, name]) = parts(text, "* owns the range of “*”.") {
         let key = snapshot.frame.key.as_ref()?;
         let mut owned = frame.ranges.iter().filter(|range| range.owner.to_string() == owner);
         is_named(name, &key.key)
@@ -356,11 +356,11 @@ fn of_exchange(text: &str, shown: &ExchangeFrame, trees: &ShownTrees) -> Option<
         key_count == 0 && summary.ended.is_some()
     } else if text.ends_with("has failed.") {
         shown.lost_message().is_some() || summary.ended?.1 != ExchangeEnding::Complete
-    } else if let Some([node, _, name]) = parts(text, "* had * \u{201c}*\u{201d}.") {
+    } else if let Some([node, _, name]) = parts(text, "* had * “*”.") {
         node.ends_with(&key(name)?.winner?.to_string())
-    } else if let Some([name, _]) = parts(text, "The clocks of \u{201c}*\u{201d} are concurrent*") {
+    } else if let Some([name, _]) = parts(text, "The clocks of “*” are concurrent*") {
         key(name)?.winner.is_none()
-    } else if let Some([name]) = parts(text, "The two states of \u{201c}*\u{201d} are merged.") {
+    } else if let Some([name]) = parts(text, "The two states of “*” are merged.") {
         key(name).is_some()
     } else if let Some([number, _]) =
         parts(text, "Only * key of this range *").or(parts(text, "* keys of this range *"))
@@ -408,7 +408,7 @@ fn of_messages(text: &str, frame: &MessagesFrame, snapshot: &Snapshot) -> Option
     } else if text.starts_with("Messages from") {
         has_arrows && frame.paging.is_some()
     } else {
-        let [_, key, at] = parts(text, "The * of \u{201c}*\u{201d} at *.")?;
+        let [_, key, at] = parts(text, "The * of “*” at *.")?;
         // Without a selected operation, the picture shows the latest answered one.
         frame.selected_request.is_some()
             && snapshot.frame.operation.as_ref().is_none_or(|operation| {

@@ -28,7 +28,7 @@ pub(super) fn block(info: &str, code: &str, links: &Links<'_>) -> String {
 /// Renders a line of an example. A line may wrap, unless it draws the bars of a history, whose columns are times.
 fn render_line(line: &str) -> String {
     let html = match line.split_once(ANSWER_MARK) {
-        Some((typed, answer)) => format!("{}<b>\u{2192} {}\n</b>", escaped(typed), escaped(answer)),
+        Some((typed, answer)) => format!("{}<b>→ {}\n</b>", escaped(typed), escaped(answer)),
         None => escaped(line) + "\n",
     };
     if line.contains("|-") { html } else { format!("<span class=\"line\">{html}</span>") }

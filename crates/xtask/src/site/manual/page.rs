@@ -186,9 +186,6 @@ mod tests {
     fn an_example_runs_without_its_answers() {
         let html = Page::render("```ringside\nx = <1\nshow x  # -> 1\n```", &LINKS).html;
         assert!(html.contains("href=\"../#?text=x%20%3D%20%3C1%0Ashow%20x\""), "{html}");
-        assert!(
-            html.contains("x = &lt;1\n") && html.contains("show x  <b>\u{2192} 1\n</b>"),
-            "{html}"
-        );
+        assert!(html.contains("x = &lt;1\n") && html.contains("show x  <b>→ 1\n</b>"), "{html}");
     }
 }

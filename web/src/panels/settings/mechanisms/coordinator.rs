@@ -11,7 +11,7 @@ use super::spec::{CounterLine, Spec};
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Coordinator"),
-    sentence: label!("The node that receives a client\u{2019}s request, and asks the replicas."),
+    sentence: label!("The node that receives a client’s request, and asks the replicas."),
     switch: None,
     summary,
     counters,

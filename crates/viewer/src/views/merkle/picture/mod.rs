@@ -366,8 +366,8 @@ impl Picture<'_> {
             let key = TextStyle::Note.fit(&self.frame.selected_key, 110.0);
             count!(
                 one.max(other),
-                "# key in the range of \u{201c}{key}\u{201d}",
-                "# keys in the range of \u{201c}{key}\u{201d}"
+                "# key in the range of “{key}”",
+                "# keys in the range of “{key}”"
             )
         } else {
             count!(one.max(other), "# key", "# keys")
@@ -424,8 +424,8 @@ fn repair_path(places: [Point; 2], from_side: usize) -> Curve {
 /// covers no hash.
 fn draw_label(scene: &mut Scene, label: &str, paint: Paint, from_side: usize, progress: f64) {
     let (label, direction) = match from_side {
-        0 => (format!("{label} \u{2192}"), 1.0),
-        _ => (format!("\u{2190} {label}"), -1.0),
+        0 => (format!("{label} →"), 1.0),
+        _ => (format!("← {label}"), -1.0),
     };
     let reach = if scene.size.is_narrow() { 0.0 } else { 0.05 * direction * scene.size.width };
     let at = Point::new(scene.size.width / 2.0 + (progress - 0.5) * reach, TOP_MARGIN + 36.0);
@@ -472,10 +472,10 @@ fn triangle(top: Point, width: f64, height: f64) -> String {
 }
 
 const fn sign(differs: bool) -> &'static str {
-    if differs { "\u{2260}" } else { "=" }
+    if differs { "≠" } else { "=" }
 }
 
 /// Returns the first hexadecimal digits of a hash, or a dash for an empty subtree.
 fn short_hash(hash: u64, digits: usize) -> String {
-    if hash == 0 { "\u{2013}".to_owned() } else { format!("{hash:016x}")[..digits].to_owned() }
+    if hash == 0 { "–".to_owned() } else { format!("{hash:016x}")[..digits].to_owned() }
 }

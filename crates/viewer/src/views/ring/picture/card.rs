@@ -444,7 +444,7 @@ impl<'view> RingPicture<'view> {
 fn fit_stamp(stamp: &str, width: f64) -> String {
     let bracket = if stamp.ends_with(']') { "]" } else { "" };
     let shorter =
-        stamp.rmatch_indices(',').map(|(end, _)| format!("{}, \u{2026}{bracket}", &stamp[..end]));
+        stamp.rmatch_indices(',').map(|(end, _)| format!("{}, …{bracket}", &stamp[..end]));
     std::iter::once(stamp.to_owned())
         .chain(shorter)
         .find(|text| TextStyle::Note.width(text) <= width)

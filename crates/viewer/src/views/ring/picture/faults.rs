@@ -176,7 +176,6 @@ fn describe_clogs(clogs: &[(NodeId, NodeId)]) -> String {
     if clogs.len() > MAX_LISTED_CLOGS {
         return text!("clogged: {number} links", number = clogs.len());
     }
-    let links: Vec<String> =
-        clogs.iter().map(|(from, to)| format!("{from} \u{2192} {to}")).collect();
+    let links: Vec<String> = clogs.iter().map(|(from, to)| format!("{from} → {to}")).collect();
     text!("clogged: {links}", links = links.join(", "))
 }

@@ -135,8 +135,7 @@ impl RingPicture<'_> {
         let banner = Rect::from_left(Point::new(0.0, rest.y - 1.5), width, 26.0);
         self.scene.rect(Paint::Ink, banner, 6.0);
         self.scene.text(
-            Text::new(letters, banner.centre, format!("{} \u{2713}", votes.quorum_text))
-                .inverse_if(true),
+            Text::new(letters, banner.centre, format!("{} ✓", votes.quorum_text)).inverse_if(true),
         );
         let height = style.votes_height();
         self.scene.rect(

@@ -266,7 +266,7 @@ fn count_stops(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop]
             scene.text(Text::new(style, at, count.to_string()).inverse_if(true));
         } else {
             scene.circle(Paint::Warning, at, radius);
-            scene.text(Text::new(style, at, "\u{d7}").bad_if(true));
+            scene.text(Text::new(style, at, "×").bad_if(true));
         }
     }
 }

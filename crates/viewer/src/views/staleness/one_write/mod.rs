@@ -99,14 +99,11 @@ impl WriteFollower {
         let Some(write) = self.write() else {
             snapshot.view_frame = ViewFrame::OneWrite(None);
             if self.is_behind || self.replay.is_none() {
-                snapshot.caption = Caption::new(text!("Replaying the run\u{2026}"), "");
+                snapshot.caption = Caption::new(text!("Replaying the run…"), "");
                 return Vec::new();
             }
             snapshot.caption = Caption::new(
-                text!(
-                    "No write of \u{201c}{key}\u{201d} is on record.",
-                    key = short_key(&session.selection.key)
-                ),
+                text!("No write of “{key}” is on record.", key = short_key(&session.selection.key)),
                 text!("Write it to see how the value reaches each replica."),
             );
             return vec![Offer::Write];

@@ -293,7 +293,7 @@ fn joined(earlier: &CurvePoint, later: &CurvePoint) -> CurvePoint {
 
 /// Returns the table cell for a missing value.
 fn empty_cell() -> String {
-    "\u{2013}".to_owned()
+    "–".to_owned()
 }
 
 /// Formats a chance as a percentage with one decimal, since more would be noise.

@@ -255,8 +255,8 @@ fn words(text: &str) -> Vec<String> {
         match words.last_mut() {
             Some(last)
                 if ["N", "R", "W"].contains(&last.as_str())
-                    || ["s", "ms", "\u{2192}"].contains(&word.trim_end_matches(','))
-                    || last.ends_with('\u{2192}') =>
+                    || ["s", "ms", "→"].contains(&word.trim_end_matches(','))
+                    || last.ends_with('→') =>
             {
                 last.extend([" ", word]);
             }
@@ -287,7 +287,7 @@ fn fits(lines: &[String], width: f64, max_lines: usize) -> bool {
 
 /// Like [`wrap`], but leaves out the last words, behind an ellipsis, until the text fits.
 fn abridge(text: &str, width: f64, max_lines: usize) -> Vec<String> {
-    let shorter = text.rmatch_indices(' ').map(|(end, _)| format!("{}\u{2026}", &text[..end]));
+    let shorter = text.rmatch_indices(' ').map(|(end, _)| format!("{}…", &text[..end]));
     let mut candidates =
         std::iter::once(text.to_owned()).chain(shorter).map(|text| wrap(&text, width));
     candidates

@@ -100,8 +100,8 @@ impl Cards<'_> {
             };
             let words = match order {
                 Ordering::Equal => text!("equal").to_owned(),
-                Ordering::Greater => format!("\u{2191} {}", text!("larger")),
-                Ordering::Less => format!("\u{2193} {}", text!("larger")),
+                Ordering::Greater => format!("↑ {}", text!("larger")),
+                Ordering::Less => format!("↓ {}", text!("larger")),
             };
             return self.compare_whole_clocks(scene, pair, &words, start_ms);
         } else if !has_gap {
