@@ -1,4 +1,7 @@
 //! The present settings of a run, as a scenario from which a new run can start.
+//!
+//! Settings, the editor and the lists above the ring change one value of it, and keep none of their own. So no control can
+//! overwrite another.
 
 use ringside_sim::CoordinatorChoice;
 use ringside_store::{Duration, NodeId};

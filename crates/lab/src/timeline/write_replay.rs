@@ -1,4 +1,6 @@
 //! Follows a write on a copy of the run, because the run's own logs reach back only seconds.
+//!
+//! The copy is replayed in slices from before the write, so the run itself records nothing for "One write".
 
 use ringside_store::{Key, RequestId};
 

@@ -1,7 +1,9 @@
 //! Answers "which R and W?" by running the store.
 //!
 //! A [`Table`] has a row for each [`QuorumChoice`], and a [`Column`] for the healthy cluster and for each fault. A
-//! [`Measurement`] fills one [`Cell`] from ordinary runs. The caller decides where and when these advance.
+//! [`Measurement`] fills one [`Cell`] from ordinary runs. The caller decides where and when these advance: the app
+//! uses a worker and `ringside compare` uses threads, and both get the same table. `tests/long_outages.rs` checks the
+//! advice, and shares nothing of its method.
 //!
 //! ```
 //! use ringside_lab::{Lab, Scenario, present::scenario_under_traffic};

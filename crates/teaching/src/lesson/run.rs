@@ -1,4 +1,7 @@
 //! One run of a lesson: a typed example or a scenario, with the steps that narrate it.
+//!
+//! A typed example is compiled into a scenario with a story, so one narrator plays stories and lessons. To show a wrong
+//! answer, the example runs again with that answer's line in place of the right one.
 
 use std::sync::Arc;
 

@@ -2,6 +2,8 @@
 //!
 //! The control and the state in which it was used choose the quantities. The reason also follows the measurements since.
 //! Where several changes or faults could be the cause, there is no reason.
+//!
+//! `tests/viewer/claims.rs` checks that each control shows its effect.
 
 use ringside_lab::fault_history::{former_quorums, settings_at};
 use ringside_lab::faults::{Aspect, Fault, Impact};

@@ -4,7 +4,8 @@
 //! With one token each, the nodes stand at their tokens. With virtual nodes, the tokens form a *band*,
 //! and the nodes stand inside it. Angles are *turns*: fractions of the full circle, clockwise.
 //!
-//! [`RingLayout`] decides where the nodes and the people stand. Labels then take the space that is left.
+//! [`RingLayout`] decides where the nodes and the people stand. Labels then take the space that is left. Ring, Gossip
+//! and Twins share this picture. While time runs, `web` draws the dots of its traffic on a canvas.
 
 mod boundary;
 mod card;
