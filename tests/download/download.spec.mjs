@@ -6,8 +6,8 @@ import { expect, runFor, runUntil, runUntilText, settle, test } from '../browser
 import { DIST, answerFrom, fileFor } from '../browser/server.mjs';
 
 /** The limits, in KiB of brotli. */
-const UNTOUCHED = 600;
-const AFTER_FIRST_STEPS = 800;
+const UNTOUCHED = 685;
+const AFTER_FIRST_STEPS = 900;
 
 test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1366, height: 768 } });
 

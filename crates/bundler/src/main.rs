@@ -7,11 +7,7 @@
 //! `cargo xtask build` runs it. The output folder then has `main.js` and `main_bg.wasm`, which start the app, a file
 //! for each other part, and a few files with shared code. `__wasm_split.js` loads a part when it is first needed.
 
-mod imports;
-mod locals;
-mod order;
 mod packs;
-mod stubs;
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -47,12 +43,7 @@ fn split(app: &Path, folder: &Path) -> Result<()> {
     let split = transform(options).map_err(|error| anyhow!("the page can't be split: {error}"))?;
     bind(&main, folder)?;
     fs::remove_file(&main)?;
-    let bound = folder.join(format!("{MAIN}_bg.wasm"));
-    let glue = folder.join(MAIN).with_extension("js");
-    let (module, script) = imports::shorten(&fs::read(&bound)?, fs::read_to_string(&glue)?)?;
-    fs::write(&bound, module)?;
-    shrink(&bound)?;
-    fs::write(glue, script)?;
+    shrink(&folder.join(format!("{MAIN}_bg.wasm")))?;
     for module in split.split_modules {
         shrink(&module)?;
     }
@@ -91,14 +82,11 @@ fn pack_shared_modules(mut needs: Needs, folder: &Path) -> Result<Needs> {
     Ok(needs)
 }
 
-/// Rewrites a part to make it smaller. Removes the names, stubs, unused types and padded numbers that splitting leaves
-/// behind, and reorders the functions so that they compress well.
+/// Removes the names, unused types and padded numbers that splitting leaves behind in a part.
 fn shrink(part: &Path) -> Result<()> {
     let mut config = ModuleConfig::new();
     config.generate_name_section(false).generate_producers_section(false);
     let mut module = config.parse_file(part)?;
-    stubs::inline(&mut module);
-    locals::renumber(&mut module);
     walrus::passes::gc::run(&mut module);
-    Ok(fs::write(part, order::reorder(&module.emit_wasm())?)?)
+    Ok(fs::write(part, module.emit_wasm())?)
 }

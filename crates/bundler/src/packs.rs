@@ -5,8 +5,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::order::order_by_similarity;
-
 /// A pack with fewer bytes than this is merged into another pack.
 const MIN_PACK_BYTES: usize = 100_000;
 
@@ -36,15 +34,12 @@ impl Pack {
         self.size() * other.parts.difference(&self.parts).map(weight).sum::<usize>()
     }
 
-    /// Returns a WebAssembly file that contains each module as a custom section named `module`. Similar modules are
-    /// placed next to each other.
+    /// Returns a WebAssembly file that contains each module as a custom section named `module`.
     pub(crate) fn into_file(self) -> Vec<u8> {
         let mut config = walrus::ModuleConfig::new();
         config.generate_name_section(false).generate_producers_section(false);
         let mut file = walrus::Module::with_config(config);
-        let modules: Vec<&[u8]> = self.modules.iter().map(Vec::as_slice).collect();
-        for index in order_by_similarity(&modules) {
-            let data = modules[index].to_vec();
+        for data in self.modules {
             file.customs.add(walrus::RawCustomSection { name: "module".to_owned(), data });
         }
         file.emit_wasm()
