@@ -429,8 +429,13 @@ impl Lab {
             self.checker.on_entry(entry);
             if has_details {
                 self.observers.observe(entry, &self.checker.anomalies);
-                if let EntryKind::Intervention(_) = entry.kind {
-                    self.observers.phases.on_intervention(entry, &self.checker.metrics);
+                let phases = &mut self.observers.phases;
+                match entry.kind {
+                    EntryKind::Intervention(_) => {
+                        phases.on_intervention(entry, &self.checker.metrics);
+                    }
+                    EntryKind::Returned { .. } => phases.on_return(entry, &self.checker),
+                    _ => {}
                 }
                 self.hazards.on_entry(entry, &self.run.cluster);
             }

@@ -1,5 +1,6 @@
 //! Tests of whole runs by the public interface.
 
+mod all_keys;
 mod anomalies;
 mod answered;
 mod built_in;

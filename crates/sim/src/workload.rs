@@ -175,7 +175,7 @@ impl Workload {
     }
 
     /// Returns the number of a key that [`Self::key`] has named.
-    pub(crate) fn key_number(key: &Key) -> Option<u32> {
+    pub fn key_number(key: &Key) -> Option<u32> {
         key.name().strip_prefix('k')?.parse().ok()
     }
 

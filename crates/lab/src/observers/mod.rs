@@ -35,7 +35,7 @@ pub use mechanisms::{
 };
 pub(crate) use operation_log::{OperationRecord, VersionRule};
 use phases::Phases;
-pub use phases::{LastCase, Phase};
+pub use phases::{LastCase, Outcomes, Phase};
 pub(crate) use run_checker::RunChecker;
 
 use ringside_sim::{Cluster, Entry, Observation};

@@ -1,14 +1,16 @@
 //! The phases of a run: the requests between one change of the cluster or the workload and the next.
 
+use std::ops::AddAssign;
 use std::sync::Arc;
 
 use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Outcome};
+use ringside_sorted::SortedMap;
 use ringside_staleness::slo::RequestEnd;
 use ringside_staleness::{Latencies, LatencySeries};
-use ringside_store::{Duration, HashTable, Instant, Operation, RequestId, Response};
+use ringside_store::{Duration, HashTable, Instant, NodeId, Operation, RequestId, Response};
 
 use super::metrics::{MetricsObserver, RepairCounts, request_end};
-use super::{Anomalies, Anomaly, Observer};
+use super::{Anomalies, Anomaly, Observer, RunChecker};
 use crate::faults::{ActiveFaults, Transition};
 
 /// The number of the latest phases that are kept. Chaos at its highest rate begins 120 in a minute.
@@ -67,6 +69,53 @@ pub struct LastCase {
     pub whole: u64,
 }
 
+/// What the clients of some coordinators have got in a phase.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Outcomes {
+    /// The number of reads that were answered.
+    pub reads: u64,
+    /// The number of these that were stale.
+    pub stale: u64,
+    /// The number of answered reads that returned siblings.
+    pub conflicts: u64,
+    /// The number of these that were also stale.
+    pub stale_conflicts: u64,
+    pub failed_reads: u64,
+    /// The number of writes that were acknowledged.
+    pub writes: u64,
+    pub failed_writes: u64,
+}
+
+impl Outcomes {
+    fn of(operation: Operation, outcome: &Outcome, is_stale: bool) -> Self {
+        let none = Self::default();
+        match outcome {
+            Outcome::Answered(Response::Found { siblings, .. }) => Self {
+                reads: 1,
+                stale: is_stale.into(),
+                conflicts: (siblings.len() > 1).into(),
+                stale_conflicts: (is_stale && siblings.len() > 1).into(),
+                ..none
+            },
+            _ if outcome.is_ok() => Self { writes: 1, ..none },
+            _ if operation == Operation::Get => Self { failed_reads: 1, ..none },
+            _ => Self { failed_writes: 1, ..none },
+        }
+    }
+}
+
+impl AddAssign for Outcomes {
+    fn add_assign(&mut self, other: Self) {
+        self.reads += other.reads;
+        self.stale += other.stale;
+        self.conflicts += other.conflicts;
+        self.stale_conflicts += other.stale_conflicts;
+        self.failed_reads += other.failed_reads;
+        self.writes += other.writes;
+        self.failed_writes += other.failed_writes;
+    }
+}
+
 /// The latest phases, oldest first. There is always at least one.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Phases {
@@ -78,6 +127,8 @@ pub(crate) struct Phases {
     pub(crate) ages: Vec<Arc<Latencies>>,
     /// The latencies of all requests, including those that straddle a change.
     pub(crate) series: LatencySeries,
+    /// The requests of the last phase by their coordinator. A request that has reached no node has none.
+    pub(crate) by_coordinator: SortedMap<Option<NodeId>, Outcomes>,
     pub(crate) last_failure: Instant,
     pub(crate) last_stale_read: Instant,
     open: HashTable<RequestId, OpenRequest>,
@@ -115,6 +166,7 @@ impl Phases {
                 repairs_before: RepairCounts::sum(&meter.current.totals),
                 ..Phase::default()
             });
+            self.by_coordinator.clear();
             self.ages.push(Arc::default());
             self.past_latencies.push(Arc::new(std::mem::take(&mut self.latencies)));
         }
@@ -127,11 +179,23 @@ impl Phases {
         phase.faults = faults.list().len();
     }
 
+    /// Counts the request that ends with an entry, which the metrics have read.
+    pub(crate) fn on_return(&mut self, entry: &Entry, checker: &RunChecker) {
+        if let EntryKind::Returned { request, outcome } = &entry.kind
+            && let Some(open) = self.open.swap_remove(request)
+        {
+            let age = checker.anomalies.for_request(*request).iter().find_map(Anomaly::age);
+            let ended = checker.metrics.node_meter.last_ended;
+            self.count(entry.at, open, ended.and_then(|ended| ended.coordinator), outcome, age);
+        }
+    }
+
     /// Counts a request that has ended. A stale read has an age.
     fn count(
         &mut self,
         at: Instant,
         request: OpenRequest,
+        coordinator: Option<NodeId>,
         outcome: &Outcome,
         age: Option<Duration>,
     ) {
@@ -150,6 +214,10 @@ impl Phases {
         }
         let index = touched.rev().max_by_key(|index| self.list[*index].faults).unwrap_or(0);
         self.past_latencies.get_mut(index).map_or(&mut self.latencies, Arc::make_mut).record(end);
+        if index + 1 == self.list.len() {
+            *self.by_coordinator.entry(coordinator).or_default() +=
+                Outcomes::of(request.operation, outcome, age.is_some());
+        }
         let phase = &mut self.list[index];
         phase.requests += 1;
         if end.has_failed {
@@ -185,27 +253,12 @@ impl Observer for Phases {
         Self { list: vec![Phase::default()], ages: vec![Arc::default()], ..Self::default() }
     }
 
-    fn on_entry(&mut self, entry: &Entry, anomalies: &Anomalies) {
+    fn on_entry(&mut self, entry: &Entry, _: &Anomalies) {
         let Some(phase) = self.list.last_mut() else { unreachable!("a run begins with a phase") };
-        match &entry.kind {
-            EntryKind::Invoked { request, operation, .. } => {
-                phase.has_traffic |= !ClientId::of(*request).is_user();
-                self.open.insert(
-                    *request,
-                    OpenRequest {
-                        began: entry.at,
-                        entry_number: entry.number,
-                        operation: *operation,
-                    },
-                );
-            }
-            EntryKind::Returned { request, outcome }
-                if let Some(open) = self.open.swap_remove(request) =>
-            {
-                let age = anomalies.for_request(*request).iter().find_map(Anomaly::age);
-                self.count(entry.at, open, outcome, age);
-            }
-            _ => {}
+        if let EntryKind::Invoked { request, operation, .. } = entry.kind {
+            phase.has_traffic |= !ClientId::of(request).is_user();
+            let open = OpenRequest { began: entry.at, entry_number: entry.number, operation };
+            self.open.insert(request, open);
         }
     }
 }

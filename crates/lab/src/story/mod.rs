@@ -155,4 +155,6 @@ pub enum View {
     Ranges,
     /// Staleness: one write with its inconsistency window.
     OneWrite,
+    /// The ring with all keys, their stale replicas, and the ranges that cannot reach a quorum.
+    AllKeys,
 }

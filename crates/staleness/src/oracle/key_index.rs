@@ -25,6 +25,11 @@ impl<S: StoreModel> KeyIndex<S> {
         self.keys.iter().map(|entry| &entry.1)
     }
 
+    /// Returns the key with a number, if there is one.
+    pub(super) fn key(&self, number: usize) -> Option<&S::Key> {
+        Some(&self.keys.get(number)?.1)
+    }
+
     /// Returns the number of a key, and gives it the next one if it has none yet.
     pub(super) fn index_or_insert(&mut self, key: &S::Key) -> u32 {
         let hash = S::hash(key);

@@ -29,6 +29,16 @@ impl<S: StoreModel> Oracle<S> {
         self.key_indices.keys().zip(&self.keys).map(|(key, state)| KeyStatus { key, state })
     }
 
+    /// Returns the number of keys that were ever used.
+    pub const fn used_key_count(&self) -> usize {
+        self.keys.len()
+    }
+
+    /// Returns the item of [`Self::key_statuses`] at an index, in constant time.
+    pub fn key_status_at(&self, index: usize) -> Option<KeyStatus<'_, S>> {
+        Some(KeyStatus { key: self.key_indices.key(index)?, state: &self.keys[index] })
+    }
+
     /// Returns the status of a key, or `None` if it has never been used.
     pub fn key_status(&self, key: &S::Key) -> Option<KeyStatus<'_, S>> {
         let (index, key) = self.key_indices.get(key)?;
@@ -84,6 +94,19 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
         }
         let whole = self.state.replicas().any(|(_, versions, _)| self.is_whole(versions));
         if whole { Agreement::Behind } else { Agreement::Apart }
+    }
+
+    /// Whether the versions on the intended replicas, taken together, are siblings.
+    pub fn has_siblings(&self) -> bool {
+        let mut version_sets = self.state.replicas().map(|(_, versions, _)| versions);
+        let is_full = self.is_full();
+        let whole = version_sets.find(|versions| is_full || self.is_whole(versions));
+        !S::merges(self.key) && whole.map_or(!is_full, |versions| S::branches(versions) > 1)
+    }
+
+    /// Lists for each intended replica, in the ring's order, whether it holds a version.
+    pub fn are_held(&self) -> impl Iterator<Item = bool> {
+        self.state.replicas().map(|(_, versions, _)| !is_empty::<S>(versions))
     }
 
     /// Lists the intended replicas, in the ring's order.

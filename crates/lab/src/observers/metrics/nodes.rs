@@ -89,7 +89,7 @@ struct OpenRequest {
 pub(crate) struct NodeMeter {
     pub(crate) past: VecDeque<Arc<NodeSecond>>,
     pub(crate) current: NodeSecond,
-    pub(super) last_ended: Option<EndedRequest>,
+    pub(crate) last_ended: Option<EndedRequest>,
     open: HashTable<RequestId, OpenRequest>,
     /// The handoffs in flight that carry no hint. Their receiver cannot tell.
     moved_keys: Vec<RequestId>,
@@ -130,7 +130,8 @@ impl NodeMeter {
                     end,
                     is_stale: false,
                 });
-                self.last_ended = Some(EndedRequest { request: *request, key, began: invoked });
+                self.last_ended =
+                    Some(EndedRequest { request: *request, key, began: invoked, coordinator });
                 return Some(end);
             }
             // A request that waits in a mailbox or is refused never gets as far as `Coordinating`.

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use ringside_staleness::Finding;
-use ringside_store::{Instant, Position, RequestId};
+use ringside_store::{Instant, NodeId, Position, RequestId};
 
 const MAX_WRITES: usize = 400;
 const MAX_READS: usize = 4_000;
@@ -15,6 +15,8 @@ pub(crate) struct EndedRequest {
     /// The hash of its key.
     pub(crate) key: Position,
     pub(crate) began: Instant,
+    /// The last node that its client asked, if it has reached one.
+    pub(crate) coordinator: Option<NodeId>,
 }
 
 #[derive(Clone, Copy, Debug)]

@@ -4,6 +4,7 @@
 //! answered the read ([`HolderFrame::counted_for_read`]). The marks show whether the write quorum and the read
 //! quorum overlap.
 
+pub mod all_keys;
 mod answer;
 mod caption;
 mod changes;

@@ -15,7 +15,7 @@ pub use crate::observers::metrics::{
     AlertMetrics, Buckets, COMPRESSION, MessageReport, NodeTotals, OperationReport, Quantiles,
     RepairCounts, RingReport, SECOND_US, Sample, Summary, SummaryReport, Updates,
 };
-pub use crate::observers::{LastCase, Phase};
+pub use crate::observers::{LastCase, Outcomes, Phase};
 pub use changes::{ClusterChange, Subject, changes, lasting_state, resulting_state};
 pub use harm::{Limits, calm_seconds, indicator_in};
 pub use model::{
@@ -30,8 +30,9 @@ pub use ringside_staleness::{
 };
 pub use state::State;
 
+use ringside_sim::{EntryKind, Intervention};
 use ringside_staleness::slo::{Sli, SloStatus, SloStatusOf, Timescale};
-use ringside_store::Instant;
+use ringside_store::{Instant, NodeId};
 
 use crate::lab::Lab;
 
@@ -160,6 +161,34 @@ impl Lab {
     pub fn pending_within(&self, limit_ms: f64, end: Instant) -> u64 {
         self.checker.metrics.pending_within(limit_ms, end)
     }
+}
+
+/// Adds up what clients have got in the present phase from the coordinators that `is_counted` accepts. A request that
+/// has reached no node has no coordinator.
+pub fn present_outcomes(lab: &Lab, is_counted: &dyn Fn(Option<NodeId>) -> bool) -> Outcomes {
+    let mut sum = Outcomes::default();
+    for (coordinator, outcomes) in &lab.observers.phases.by_coordinator {
+        if is_counted(*coordinator) {
+            sum += *outcomes;
+        }
+    }
+    sum
+}
+
+/// Whether only failed writes can have made the traffic's conflicts. A client that has always owned its keys conflicts
+/// only with a write of its own that has failed.
+pub fn are_conflicts_from_failed_writes(lab: &Lab) -> bool {
+    let later = lab.interventions().filter_map(|entry| match &entry.kind {
+        EntryKind::Intervention(Intervention::Load(workload)) => workload.clone(),
+        _ => None,
+    });
+    let mut workloads: Vec<_> = lab.scenario().workload.to_sim().into_iter().chain(later).collect();
+    // Writes of new keys meet no other version.
+    workloads.retain(|workload| workload.insert_share < 1.0);
+    let has_one_writer = workloads.iter().all(|workload| {
+        !workload.shared_keys && workload.blind == 0.0 && workload.clients == workloads[0].clients
+    });
+    has_one_writer && lab.phases().iter().any(|phase| phase.failed > phase.own_failed_reads)
 }
 
 /// Returns the median age of the stale reads of the phase with this index.

@@ -103,7 +103,7 @@ pub fn lagging_copy_counts(lab: &Lab) -> Vec<u32> {
 }
 
 /// Whether more than the request timeout has passed since the time `since_us`.
-fn is_overdue(lab: &Lab, since_us: u64) -> bool {
+pub(crate) fn is_overdue(lab: &Lab, since_us: u64) -> bool {
     lab.now().since(Instant::from_us(since_us)) > lab.run.scenario.cluster.request_timeout
 }
 
@@ -155,7 +155,7 @@ pub fn hash_ring_data(lab: &Lab, max_keys: usize) -> HashRingData {
 }
 
 /// Lists the ranges that running nodes still have to fetch.
-fn fetches(lab: &Lab) -> Vec<FetchFrame> {
+pub fn fetches(lab: &Lab) -> Vec<FetchFrame> {
     // A removed node keeps fetching until it learns of its removal, so its fetches are left out here.
     let ring = lab.run.cluster.ring();
     let is_member_or_joining = |view: &NodeView<'_>| {

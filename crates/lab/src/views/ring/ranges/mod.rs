@@ -4,10 +4,11 @@ mod frame;
 mod handover;
 mod shares;
 
-pub use frame::hash_ring_data;
+pub(crate) use frame::is_overdue;
 pub use frame::key_sample;
 pub use frame::lagging_copy_counts;
 pub use frame::{Agreement, FetchFrame, HashRingData, HashRingNode, KeyPoint};
+pub use frame::{fetches, hash_ring_data};
 pub use handover::handover;
 pub use handover::last_member_change;
 pub(crate) use handover::transfers;
