@@ -2,7 +2,7 @@
 // 390 px or at 200%, headings and landmarks are in order, and steps are announced.
 import { violationsInBothThemes } from './axe.mjs';
 import { expect, runFor, runUntilText, settle, test } from './clock.mjs';
-import { Ringside, VIEWS, show, unfold } from './ringside.mjs';
+import { RING_PICTURES, Ringside, VIEWS, show, unfold } from './ringside.mjs';
 
 /** Opens the app with a key that has versions, a node that is down, and a partition. */
 async function lively(page) {
@@ -22,7 +22,7 @@ async function* screens(ringside) {
   const { page } = ringside;
   for (const name of VIEWS) {
     await ringside.look(name);
-    await expect(page.getByRole('tab', { selected: true })).toHaveText(name === 'Ranges' ? 'Ring' : name);
+    await expect(page.getByRole('tab', { selected: true })).toHaveText(name in RING_PICTURES ? 'Ring' : name);
     await ringside.viewIsComplete();
     yield name;
   }

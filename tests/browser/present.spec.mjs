@@ -40,7 +40,7 @@ function picture() {
 /** The controls that the random user chooses from: first one of these groups, and then one of its buttons. */
 const GROUPS = [
   '[role=tab], #more-menu div:first-child button',
-  '.view-tools button',
+  '.view-tools button, .view-tools input',
   '.sends button',
   '.offers button, .story-arrow, #lesson-next, .example-buttons > :first-child',
   '.hands button, .switches button, .stepper button',

@@ -63,7 +63,7 @@ test('the switches work by keyboard and keep the focus, and a click on a dot sel
   await expect(page.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('name');
   await expect(ringside.ring).toHaveAccessibleName(/Its replicas are E, A, B/);
   const list = page.getByRole('combobox', { name: 'Virtual nodes' });
-  const steps = [[ringside.switch('Ranges'), 'Enter', 5], [list, 'End', 320], [list, 'ArrowUp', 40]];
+  const steps = [[ringside.ringPicture('Ranges'), 'Space', 5], [list, 'End', 320], [list, 'ArrowUp', 40]];
   for (const [control, key, ranges] of steps) {
     await control.press(key);
     await expect(ringside.ring).toHaveAccessibleName(new RegExp(`It has ${ranges} ranges`));

@@ -9,8 +9,11 @@ const SPEEDS = [
   ...['1/5×', '1/3×', '1/2×', '1×', '2×', '3×', '5×', '10×'],
 ];
 
-/** All views, and the ring with its ranges. */
-export const VIEWS = ['Messages', 'Versions', 'Merkle trees', 'Staleness', 'Compare', 'Ranges', 'Gossip', 'Twins', 'Ring'];
+/** The names for the ring's pictures, each with its label in the choice "Picture". */
+export const RING_PICTURES = { Ring: 'One key', 'All keys': 'All keys', Ranges: 'Ranges' };
+
+/** All views, and the other pictures of the ring. */
+export const VIEWS = ['Messages', 'Versions', 'Merkle trees', 'Staleness', 'Compare', 'Ranges', 'All keys', 'Gossip', 'Twins', 'Ring'];
 
 /** The buttons whose names an offer under the caption can have too. */
 const ALSO_OFFERED = /^(Write|Write on the other side|Read|Partition|Heal|Restart \w+)$/;
@@ -142,15 +145,20 @@ export class Ringside {
 
   /** Selects a view by its name. */
   async look(name) {
-    const tab = this.page.getByRole('tab', { name: name === 'Ranges' ? 'Ring' : name, exact: true });
+    const tab = this.page.getByRole('tab', { name: name in RING_PICTURES ? 'Ring' : name, exact: true });
     if (await tab.isVisible()) {
       await tab.click();
     } else {
       await this.button('More').click();
       await this.page.getByRole('group', { name: 'More' }).getByRole('button', { name, exact: true }).click();
     }
-    if (['Ring', 'Ranges'].includes(name)) await this.switch('Ranges').setChecked(name === 'Ranges');
+    if (name in RING_PICTURES) await this.ringPicture(RING_PICTURES[name]).check();
     await idle(this.page);
+  }
+
+  /** The radio button of one of the ring's pictures. */
+  ringPicture(name) {
+    return this.page.getByRole('radiogroup', { name: 'Picture' }).getByRole('radio', { name, exact: true });
   }
 
   /** Waits until the open view and the open panel are complete and at rest. It works in every language. */

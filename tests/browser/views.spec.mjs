@@ -2,7 +2,7 @@
 import { WIDTHS, violations, violationsInBothThemes } from './axe.mjs';
 import { expect, runFor, runUntilText, test } from './clock.mjs';
 import { legibilityFaults } from './legibility.mjs';
-import { Ringside, VIEWS } from './ringside.mjs';
+import { RING_PICTURES, Ringside, VIEWS } from './ringside.mjs';
 
 const OTHER_VIEWS = VIEWS.filter((view) => view !== 'Ring');
 
@@ -33,8 +33,9 @@ async function openStory(page, scenario, step) {
 /** Opens a view by its key, and waits for its picture. Returns the picture. */
 async function openView(page, view) {
   await page.keyboard.press('r');
-  await page.keyboard.press(KEYS[view]);
-  const region = page.getByRole('region', { name: ['Ring', 'Ranges'].includes(view) ? 'The ring' : view, exact: true });
+  if (view === 'All keys') await new Ringside(page).ringPicture(view).check();
+  else await page.keyboard.press(KEYS[view]);
+  const region = page.getByRole('region', { name: view in RING_PICTURES ? 'The ring' : view, exact: true });
   const picture = region.getByRole(view === 'Compare' ? 'table' : 'img').first();
   await expect(picture).toBeVisible();
   return picture;

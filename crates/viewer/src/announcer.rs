@@ -4,7 +4,7 @@ use ringside_lab::Lab;
 
 use crate::model::{ViewFrame, ViewModel};
 use crate::state::layout::StalenessChart;
-use crate::state::view::ViewKind;
+use crate::state::view::{RingPictureKind, ViewKind};
 
 /// The real time that a change gets to take effect, in milliseconds.
 const SETTLE_MS: f64 = 5_000.0;
@@ -13,7 +13,7 @@ const SETTLE_MS: f64 = 5_000.0;
 #[derive(Debug, Default)]
 pub struct Announcer {
     command_count: Option<usize>,
-    picture: Option<(ViewKind, StalenessChart)>,
+    picture: Option<(ViewKind, RingPictureKind, StalenessChart)>,
     awaited: Option<Awaited>,
 }
 
@@ -29,7 +29,7 @@ impl Announcer {
     pub fn update(&mut self, model: &ViewModel, lab: &Lab, now_ms: f64) -> Option<String> {
         let count = lab.commands().len();
         let known = self.command_count.replace(count).unwrap_or(count);
-        let picture = (model.layout.view, model.layout.staleness_chart);
+        let picture = (model.layout.view, model.layout.ring_picture, model.layout.staleness_chart);
         let is_new_picture = self.picture.replace(picture) != Some(picture);
         if !model.is_caption_busy() {
             self.awaited = None;
@@ -42,7 +42,10 @@ impl Announcer {
             } else {
                 Awaited::Finding { from_ms: now_ms + SETTLE_MS }
             });
-            return Some(model.snapshot.ring.caption.headline.clone());
+            let snapshot = &model.snapshot;
+            let is_of_store = model.layout.shows_all_keys();
+            let caption = if is_of_store { &snapshot.caption } else { &snapshot.ring.caption };
+            return Some(caption.headline.clone());
         }
         if is_new_picture {
             self.awaited.get_or_insert(Awaited::Finding { from_ms: now_ms + SETTLE_MS / 5.0 });

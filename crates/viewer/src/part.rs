@@ -48,6 +48,8 @@ pub enum Part {
     GroupPickers,
     /// The ranges of the ring.
     Ranges,
+    /// The ring with all keys.
+    AllKeys,
     /// The motion of the ring that the first screen does not need.
     RingMotion,
     /// A dialog.

@@ -40,6 +40,7 @@ pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
         ViewFrame::Ranges(frame) => {
             with_motion(ring::picture::ranges::draw(frame, &model, size), &model)
         }
+        ViewFrame::AllKeys(frame) => ring::picture::all_keys::draw(frame, &model, size),
         ViewFrame::Gossip(frame) => gossip::picture::draw(frame, snapshot, lab, size),
         ViewFrame::Twins(frame) => twins::picture::draw(frame, &model, size),
         ViewFrame::Nothing if model.layout.view == ViewKind::Ring => {
@@ -68,7 +69,7 @@ pub fn moving_layer_of(viewer: &Viewer, scene: &Scene) -> MovingLayer {
     }
 }
 
-/// Lays out the Ring view without "Ranges". Unlike [`scene_of`], it is a part of the first download.
+/// Lays out the ring's picture "One key". Unlike [`scene_of`], it is a part of the first download.
 pub fn scene_of_ring(viewer: &Viewer, size: Size) -> Option<Scene> {
     Some(ring::picture::draw(&viewer.model(), size))
 }

@@ -21,6 +21,7 @@ use ringside_viewer::views::compare::Compare;
 use ringside_viewer::views::gossip::Gossip;
 use ringside_viewer::views::merkle::Merkle;
 use ringside_viewer::views::messages::Messages;
+use ringside_viewer::views::ring::all_keys::AllKeys;
 use ringside_viewer::views::ring::ranges::Ranges;
 use ringside_viewer::views::ring::takeover::Takeovers;
 use ringside_viewer::views::staleness::Staleness;
@@ -43,7 +44,7 @@ use crate::runs::second_window::second_window;
 use crate::runs::share::share_menu;
 use crate::runtime::{PartCode, Render};
 use crate::views::compare::compare_view;
-use crate::views::ring::{moving_ring, ring_with_ranges};
+use crate::views::ring::{moving_ring, ring_with_all_keys, ring_with_ranges};
 use crate::views::staleness::{measurements_panel, staleness_view};
 use crate::views::{details_panel, scene_view};
 use crate::widgets::group_pickers;
@@ -68,6 +69,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::LessonCaption => lazy!(lessons: PartCode = components(lesson_caption)),
         Part::Illustration => lazy!(views: PartCode = components(illustration)),
         Part::Ranges => lazy!(views: PartCode = both::<Ranges>(ring_with_ranges)),
+        Part::AllKeys => lazy!(views: PartCode = both::<AllKeys>(ring_with_all_keys)),
         Part::Example => lazy!(example: PartCode = both::<Editor>(example_panel)),
         Part::Puzzles => lazy!(lessons: PartCode = both::<Puzzles>(puzzles_screen)),
         Part::Teach => lazy!(teach: PartCode = both::<Teach>(teach_screen)),

@@ -8,7 +8,7 @@ use ringside_language::text;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::request_form::Verb;
-use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 use ringside_viewer::{FoldedControls, Message, Part, ViewModel};
 use yew::prelude::*;
 
@@ -113,14 +113,17 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
 }
 
 fn picture(runtime: &Runtime, model: &ViewModel) -> Html {
+    let ring_part = match model.layout.ring_picture {
+        RingPictureKind::OneKey => None,
+        RingPictureKind::AllKeys => Some(Part::AllKeys),
+        RingPictureKind::Ranges => Some(Part::Ranges),
+    };
+    // "One key" stays while the code of another picture is loading.
+    let ring_part =
+        ring_part.filter(|part| model.is_ready(*part) || model.has_download_failed(*part));
     match model.layout.view {
         _ if !model.has_picture() => part(runtime, model, Part::Illustration),
-        // The ring stays while the code of its ranges is loading.
-        _ if model.layout.shows_ranges()
-            && (model.is_ready(Part::Ranges) || model.has_download_failed(Part::Ranges)) =>
-        {
-            part(runtime, model, Part::Ranges)
-        }
+        ViewKind::Ring if let Some(ring_part) = ring_part => part(runtime, model, ring_part),
         ViewKind::Ring => {
             runtime.render(Part::RingMotion, model).unwrap_or_else(|| ring(runtime, model))
         }

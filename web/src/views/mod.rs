@@ -98,6 +98,7 @@ pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
         ViewFrame::Twins(frame) => twins::details(runtime, frame),
         ViewFrame::Compare(frame) => compare::details(runtime, frame),
         ViewFrame::Nothing
+        | ViewFrame::AllKeys(_)
         | ViewFrame::Messages(_)
         | ViewFrame::Strips(_)
         | ViewFrame::OneWrite(_)

@@ -89,11 +89,16 @@ fn shape(key: usize, shape: &Shape) -> Html {
             let hue = if let Paint::Tint(hue) = paint { Some(hue.class()) } else { None };
             html! { <rect {key} class={classes!(paint.class(), hue)} {x} {y} {width} {height} {rx} /> }
         }
-        Shape::Text(label) => text(key, label),
+        Shape::Text(label) => text(key, label, Html::from(&label.content)),
+        Shape::TextOnPath(label, d) => {
+            let id = format!("text-path-{key}");
+            let content = html! { <textPath href={format!("#{id}")} startOffset="50%">{ &label.content }</textPath> };
+            html! { <g {key}><path {id} d={d.clone()} />{ text(key, label, content) }</g> }
+        }
     }
 }
 
-fn text(key: usize, text: &Text) -> Html {
+fn text(key: usize, text: &Text, content: Html) -> Html {
     let letters = match text.style {
         TextStyle::Note => "is-note",
         TextStyle::Hash => "is-hash",
@@ -113,7 +118,7 @@ fn text(key: usize, text: &Text) -> Html {
     };
     html! {
         <text {key} class={classes!(letters, tone)} x={svg_number(text.at.x)} y={svg_number(text.at.y)} text-anchor={anchor}
-            font-size={svg_number(text.style.size())}>{ &text.content }</text>
+            font-size={svg_number(text.style.size())}>{ content }</text>
     }
 }
 

@@ -81,6 +81,15 @@ pub enum Mode {
 }
 
 impl Guide {
+    /// Whether the ring may show all keys. That picture would give away the cause of an incident or the answer to a
+    /// question, and a typed example has no traffic.
+    pub fn allows_all_keys(&self) -> bool {
+        !self.is_in_incident()
+            && !self.is_in_puzzle()
+            && !self.hides_answers()
+            && self.example().is_none()
+    }
+
     /// Returns the mode that leads the user now. An open mode does not lead while it leaves the user to act, as a
     /// lesson does during its challenge.
     pub(crate) fn leading_mode(&self, timeline: &Timeline) -> Option<Mode> {

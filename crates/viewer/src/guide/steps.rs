@@ -90,7 +90,7 @@ impl Guide {
             State::Tour(tour) if !tour.has_user_deviated() => {
                 Some(vec![if (situation.is_at_rest)() { tour.next() } else { Offer::SkipAhead }])
             }
-            // If the first read of the opening is stale, offer a larger R. From that read on, offer the course.
+            // If the first read of the opening is stale, offer a larger R, and after that traffic. From that read on, offer the course.
             State::Opening(_) if situation.view == ViewKind::Ring => {
                 let stage = self.opening_stage(situation.timeline)?;
                 let answer = situation.ring.answer.as_ref();
@@ -101,6 +101,8 @@ impl Guide {
                     && situation.r < situation.timeline.lab().cluster().quorum().n()
                 {
                     offers.push(Offer::ChangeR(situation.r, situation.r + 1));
+                } else if stage == OpeningStage::Answered && !situation.is_embedded {
+                    offers.push(Offer::StartTraffic);
                 }
                 let way_to_learn = if situation.has_begun_course {
                     Some(Offer::ContinueCourse)
@@ -125,6 +127,9 @@ impl Guide {
             (State::Tour(tour), _) => Some(tour.title()),
             (State::Opening(_), [Offer::ChangeR(..), ..]) => {
                 Some(text!("What if one more replica had to answer?").to_owned())
+            }
+            (State::Opening(_), [Offer::StartTraffic, ..]) => {
+                Some(text!("What happens with many keys and clients?").to_owned())
             }
             (_, [Offer::FirstLesson]) => Some(text!("New to this?").to_owned()),
             _ => None,

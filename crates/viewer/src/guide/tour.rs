@@ -7,7 +7,7 @@ use ringside_language::{Label, label, text};
 
 use super::{Guide, State};
 use crate::message::{Message, RunMessage};
-use crate::state::mechanism::Mechanism::{HintedHandoff, SloppyQuorum};
+use crate::state::mechanism::Mechanism::{AntiEntropy, HintedHandoff, SloppyQuorum};
 use crate::state::offer::Offer::{
     self, AddNode, ChangeR, ChangeW, Crash, Heal, Merge, Partition, Read, ReadFrom, Restart,
     SwitchOn, Write, WriteAsBen,
@@ -18,7 +18,7 @@ use crate::state::view::ViewKind;
 const C: NodeId = NodeId(2);
 
 /// The parts, each with its title. Each begins with a reset.
-const PARTS: [(Label, &[Offer]); 9] = [
+const PARTS: [(Label, &[Offer]); 10] = [
     (label!("Quorum votes"), &[Write]),
     (label!("CAP"), &[Partition, Write, WriteAsBen]),
     (
@@ -31,7 +31,22 @@ const PARTS: [(Label, &[Offer]); 9] = [
     (label!("Anti-entropy"), &[Crash(C), Write, Restart(C), Offer::ShowTrees, Offer::CompareTrees]),
     (label!("A node joins"), &[AddNode]),
     (label!("Staleness"), &[Offer::StartTraffic, Partition, ChangeR(1, 2), Heal]),
+    (
+        label!("All keys"),
+        &[
+            Offer::StartTraffic,
+            ChangeW(2, 1),
+            Partition,
+            Offer::UseMajorities(2),
+            Offer::PartitionAgain,
+            Heal,
+            SwitchOn(AntiEntropy),
+        ],
+    ),
 ];
+
+/// The index of the one part that does not begin on the ring.
+const STALENESS_PART: usize = 8;
 
 /// A position in the tour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,11 +60,7 @@ pub struct TourPosition {
 impl TourPosition {
     /// Returns the view in which the part begins.
     pub(crate) fn view(self) -> ViewKind {
-        if PARTS[self.part].1[0] == Offer::StartTraffic {
-            ViewKind::Staleness
-        } else {
-            ViewKind::Ring
-        }
+        if self.part == STALENESS_PART { ViewKind::Staleness } else { ViewKind::Ring }
     }
 
     /// Returns the index of the part.

@@ -50,7 +50,7 @@ use crate::state::request_form::Verb;
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::theme::Theme;
-use crate::state::view::ViewKind;
+use crate::state::view::{RingPictureKind, ViewKind};
 use crate::worker::WorkerKind;
 
 /// An input to the viewer.
@@ -278,6 +278,8 @@ pub enum SelectionMessage {
     ToggleNode(NodeId),
     /// Opens the panel of a node.
     InspectNode(NodeId),
+    /// Says which node has the pointer or the focus in "All keys", which outlines its segments.
+    PointAt(Option<NodeId>),
     /// Deselects all nodes, and closes the open menu.
     ClearNodes,
     /// Chooses the lines of the log.
@@ -289,8 +291,8 @@ pub enum SelectionMessage {
 pub enum LayoutMessage {
     /// Opens a view.
     ShowView(ViewKind),
-    /// Opens the ring, with or without its ranges.
-    ShowRanges(bool),
+    /// Opens one of the ring's pictures.
+    ShowRing(RingPictureKind),
     /// Replaces the open panel with this panel, or closes the open panel for `None`.
     ShowPanel(Option<SidePanel>),
     /// Opens Settings with one group unfolded, or with none.

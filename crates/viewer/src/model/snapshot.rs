@@ -8,7 +8,7 @@ use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
 use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::slo::{Sli, SloStatusOf};
 use ringside_lab::story::opening::OpeningStage;
-use ringside_lab::views::ring::ranges::{KeyPoint, key_sample, lagging_copy_counts};
+use ringside_lab::views::ring::ranges::{KeyPoint, key_sample};
 use ringside_lab::views::ring::{AnswerFrame, Caption, RingFrame};
 use ringside_lab::views::tiles::Tile;
 use ringside_lab::{Command, CoordinatorChoice, Instant, NodeId};
@@ -33,11 +33,11 @@ use crate::state::offer::Offer;
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::selection::MenuSubject;
 use crate::state::timeline_position::TimelinePosition;
-use crate::state::view::ViewKind;
 use crate::views::compare::CompareFrame;
 use crate::views::gossip::GossipFrame;
 use crate::views::merkle::MerkleFrame;
 use crate::views::messages::MessagesFrame;
+use crate::views::ring::all_keys::AllKeysFrame;
 use crate::views::ring::ranges::RangesFrame;
 use crate::views::ring::takeover::TakeoverFrame;
 use crate::views::staleness::strips::Strips;
@@ -61,8 +61,6 @@ pub struct Snapshot {
     pub tiles: Vec<Rc<Tile>>,
     /// The keys that the ring draws as dots, while the Ring view is open.
     pub key_sample: Vec<KeyPoint>,
-    /// The number of stale copies of each node that lags, and zero for the others.
-    pub lagging_copy_counts: Vec<u32>,
     /// The members of the ring, sorted by node id.
     pub members: Vec<NodeId>,
     /// The nodes on each side of the partition. The client Ann reaches the first side, and Ben the second. The list is
@@ -181,6 +179,8 @@ pub enum ViewFrame {
     Gossip(Rc<GossipFrame>),
     /// Two runs side by side.
     Twins(Rc<TwinsFrame>),
+    /// The ring with all keys.
+    AllKeys(Rc<AllKeysFrame>),
     /// The ranges of the ring.
     Ranges(Rc<RangesFrame>),
     /// A live chart of the Staleness view, which has one horizontal strip for each quantity.
@@ -221,12 +221,11 @@ impl Snapshot {
             partition_command: session.partition_command(&frame, &ring.topology),
             ring: Rc::new(ring),
             value_marks: session.value_marks.clone(),
-            key_sample: if session.layout.view == ViewKind::Ring {
+            key_sample: if session.layout.shows_ring() && !session.layout.shows_all_keys() {
                 key_sample(lab, MAX_KEY_DOTS)
             } else {
                 Vec::new()
             },
-            lagging_copy_counts: lagging_copy_counts(lab),
             members: lab.members(),
             dragged_partition_line: session.dragged_partition_line(&sides),
             sides,

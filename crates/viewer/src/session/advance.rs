@@ -159,6 +159,7 @@ impl Session {
             let duration_to_play = Duration::from_us((tempo_scaled_ms * 1e3) as u64);
             self.run_until(self.run.timeline.now() + duration_to_play, deadline);
         } else if self.can_skip_idle_time()
+            || self.layout.shows_all_keys()
             || (self.lab().workload().on && !self.follows_workload())
         {
             self.play_key_stretches(tempo_scaled_ms, deadline);
@@ -215,8 +216,13 @@ impl Session {
         let mut has_time = true;
         while has_time {
             self.follow_schedule();
-            let key = self.selection.key.clone();
             let request = self.selection.operation.or(self.shown_operation());
+            // "All keys" slows down for no single key, but for the keys that a new node receives.
+            let (key, request) = if self.layout.shows_all_keys() {
+                (String::new(), None)
+            } else {
+                (self.selection.key.clone(), request)
+            };
             // `next_change_before_rest` returns `None` once nothing more will happen to the key or the request.
             if self.pacing.stops_at_rest
                 && next_change_before_rest(self.lab(), &key, request).is_none()

@@ -4,7 +4,7 @@ use ringside_lab::views::ring::{Repair, RingFrame, Topic};
 use ringside_lab::{Instant, Lab};
 
 use crate::state::layout::{Layout, StalenessChart};
-use crate::state::view::ViewKind;
+use crate::state::view::{RingPictureKind, ViewKind};
 
 /// The real time for which an outcome leads in a view that covers the cluster, in milliseconds.
 const LEAD_MS: f64 = 4_000.0;
@@ -23,7 +23,7 @@ struct Outcome {
 struct Picture {
     view: ViewKind,
     chart: StalenessChart,
-    shows_ranges: bool,
+    ring: RingPictureKind,
 }
 
 /// The latest outcome, and where and when it was first shown.
@@ -61,11 +61,8 @@ impl Headline {
             at: ring.action_at.filter(|_| !is_waiting),
             repair: if let Topic::Repair(repair) = ring.topic { Some(repair) } else { None },
         });
-        let picture = Picture {
-            view: layout.view,
-            chart: layout.staleness_chart,
-            shows_ranges: layout.shows_ranges(),
-        };
+        let picture =
+            Picture { view: layout.view, chart: layout.staleness_chart, ring: layout.ring_picture };
         if outcome != self.outcome {
             *self = Self { outcome, picture: Some(picture), since_ms: now_ms };
         }
@@ -73,7 +70,7 @@ impl Headline {
         let remaining_ms = self.since_ms + LEAD_MS - now_ms;
         if self.picture.is_none() {
             Lead::Over
-        } else if layout.view.spec().keeps_outcome {
+        } else if layout.view.spec().keeps_outcome && !layout.shows_all_keys() {
             Lead::Lasting
         } else if remaining_ms > 0.0 {
             Lead::ForMs(remaining_ms)

@@ -14,7 +14,7 @@ use crate::state::layout::{
     ChartChooser, CompareTable, DisplayMode, SettingsGroup, SidePanel, StalenessChart,
 };
 use crate::state::storage::StorageKey;
-use crate::state::view::{RANGES_NAME, ViewKind};
+use crate::state::view::{RingPictureKind, ViewKind};
 
 impl Session {
     pub(super) fn handle_layout(&mut self, message: LayoutMessage) {
@@ -22,8 +22,8 @@ impl Session {
             self.dismiss_result();
         }
         match message {
-            LayoutMessage::ShowView(view) => self.show_picture(view, self.layout.is_ranges_on),
-            LayoutMessage::ShowRanges(is_on) => self.show_picture(ViewKind::Ring, is_on),
+            LayoutMessage::ShowView(view) => self.show_picture(view, self.layout.ring_picture),
+            LayoutMessage::ShowRing(picture) => self.show_picture(ViewKind::Ring, picture),
             LayoutMessage::ShowPanel(panel) => self.show_panel(panel),
             LayoutMessage::ShowSettings(group) => self.show_settings(group),
             LayoutMessage::ShowDialog(dialog) => self.layout.dialog = dialog,
@@ -57,12 +57,12 @@ impl Session {
     /// Opens a view that the user has chosen, and stores the choice for the next visit. If the guide is in control,
     /// it waits.
     pub(crate) fn show_view(&mut self, view: ViewKind) {
-        self.show_picture(view, false);
+        self.show_picture(view, self.ring_picture_after(view));
     }
 
-    /// Like [`Self::show_view`], but also sets the ring's switch "Ranges".
-    pub(super) fn show_picture(&mut self, view: ViewKind, is_ranges_on: bool) {
-        if self.is_other_picture(view, is_ranges_on) && self.guide.is_in_control() {
+    /// Like [`Self::show_view`], but also chooses the ring's picture.
+    pub(super) fn show_picture(&mut self, view: ViewKind, ring_picture: RingPictureKind) {
+        if self.is_other_picture(view, ring_picture) && self.guide.is_in_control() {
             if self.guide.pauses_in_other_views() {
                 self.interrupt_guide();
             } else {
@@ -70,20 +70,33 @@ impl Session {
                 self.suspend_guide();
             }
         }
-        self.set_picture(view, is_ranges_on);
+        self.set_picture(view, ring_picture);
         self.layout.chosen_view = view;
-        let name = if self.layout.shows_ranges() { RANGES_NAME } else { view.name() };
+        // The next visit has no traffic, so it does not open "All keys".
+        let name = if self.layout.shows_ranges() { ring_picture.name() } else { view.name() };
         self.save_in_browser(StorageKey::View, name);
     }
 
     /// Opens a view without storing it as the user's choice. Closes any panel that belongs to the previous view.
     pub(crate) fn set_view(&mut self, view: ViewKind) {
         // "Why?" opens Messages, and then returns to the ring as it was.
-        self.set_picture(view, view != ViewKind::Ring && self.layout.is_ranges_on);
+        let is_ring = view == ViewKind::Ring;
+        self.set_picture(
+            view,
+            if is_ring { RingPictureKind::OneKey } else { self.layout.ring_picture },
+        );
     }
 
-    /// Like [`Self::set_view`], but also sets the ring's switch "Ranges".
-    pub(super) fn set_picture(&mut self, view: ViewKind, is_ranges_on: bool) {
+    /// Returns the ring's picture once the app has opened a view. A look at another view returns to "All keys".
+    fn ring_picture_after(&self, view: ViewKind) -> RingPictureKind {
+        match self.layout.ring_picture {
+            RingPictureKind::AllKeys if view != ViewKind::Ring => RingPictureKind::AllKeys,
+            _ => RingPictureKind::OneKey,
+        }
+    }
+
+    /// Like [`Self::set_view`], but also chooses the ring's picture.
+    pub(super) fn set_picture(&mut self, view: ViewKind, ring_picture: RingPictureKind) {
         if let Some(before_why) = &mut self.layout.before_why {
             before_why.view = view;
         }
@@ -91,17 +104,17 @@ impl Session {
             self.layout.panel,
             Some(SidePanel::Details | SidePanel::Measurements | SidePanel::Why)
         );
-        if self.is_other_picture(view, is_ranges_on) && is_panel_about_view {
+        if self.is_other_picture(view, ring_picture) && is_panel_about_view {
             self.show_panel(None);
         }
         self.selection.menu.take_if(|_| view != self.layout.view);
         self.layout.view = view;
-        self.layout.is_ranges_on = is_ranges_on;
+        self.layout.ring_picture = ring_picture;
     }
 
-    fn is_other_picture(&self, view: ViewKind, is_ranges_on: bool) -> bool {
+    fn is_other_picture(&self, view: ViewKind, ring_picture: RingPictureKind) -> bool {
         view != self.layout.view
-            || (view == ViewKind::Ring && is_ranges_on != self.layout.is_ranges_on)
+            || (view == ViewKind::Ring && ring_picture != self.layout.ring_picture)
     }
 
     /// Whether the details of the open view are shown.
@@ -185,6 +198,7 @@ impl Session {
             parts.push(Part::View(layout.view));
         }
         parts.extend(layout.shows_ranges().then_some(Part::Ranges));
+        parts.extend(layout.shows_all_keys().then_some(Part::AllKeys));
         parts.extend(self.selection.menu.map(|_| Part::Inspector));
         parts.extend(self.selection.inspected.map(|_| Part::Panel(SidePanel::Node)));
         parts.extend(last_member_change(self.lab()).map(|_| Part::RingMotion));

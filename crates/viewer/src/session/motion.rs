@@ -34,6 +34,7 @@ impl Session {
     pub(super) fn begin_walk(&mut self, motion: Motion) {
         self.end_motion();
         if self.layout.shows_ring()
+            && !self.layout.shows_all_keys()
             && self.selection.shown_key().is_some()
             && self.parts.is_installed(Part::RingMotion)
             && self.can_watch_motion()
@@ -54,6 +55,7 @@ impl Session {
         self.may_explain()
             && self.is_playing()
             && self.layout.shows_ring()
+            && !self.layout.shows_all_keys()
             && !self.selection.hidden.contains(&RingDetail::Votes)
     }
 

@@ -57,8 +57,8 @@ impl Session {
                 if self.lab().workload().on { Offer::StartReads } else { Offer::StartTraffic };
             return vec![start, Offer::Measure];
         }
-        // A rewound run gets no other offers.
-        if self.run.timeline.is_in_the_past() {
+        // A rewound run gets no other offers, and "All keys" makes its own.
+        if self.run.timeline.is_in_the_past() || self.layout.shows_all_keys() {
             return Vec::new();
         }
         if let Some(write) = frame.operation.as_ref().filter(|write| self.can_repeat(write)) {
@@ -182,6 +182,9 @@ impl Session {
             }
             Offer::ChangeW(_, w) => {
                 _ = self.execute_user_command(Command::Quorum { n: quorum.n(), r: quorum.r(), w });
+            }
+            Offer::UseMajorities(size) => {
+                _ = self.execute_user_command(Command::Quorum { n: quorum.n(), r: size, w: size });
             }
             Offer::Use(choice) => _ = self.execute_user_command(choice.command()),
             Offer::WatchLive => self.watch_live(StalenessChart::OverTime),

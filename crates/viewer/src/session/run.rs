@@ -146,6 +146,9 @@ impl Session {
     fn adapt_choices_to_new_run(&mut self, previous: &Run) {
         let node_count = self.lab().cluster().nodes().count();
         self.selection.reset(node_count);
+        if !previous.scenario.has_same_run(&self.run.scenario) {
+            self.layout.leave_all_keys();
+        }
         self.form.chosen_coordinator = None;
         self.compare_with.take_if(|comparison| !comparison.exists_in_every_run());
         self.last_shown.forget_run(self.run.timeline.lab());

@@ -22,6 +22,7 @@ impl Session {
                 }
                 self.selection.stop_following();
                 self.selection.set_key(key);
+                self.layout.leave_all_keys();
                 if is_other_key {
                     self.begin_walk(Motion::NewKey);
                 }
@@ -43,6 +44,7 @@ impl Session {
                 let subject = MenuSubject::Arrow(message);
                 self.selection.menu = (self.selection.menu != Some(subject)).then_some(subject);
             }
+            SelectionMessage::PointAt(node) => self.selection.pointed = node,
             SelectionMessage::ClearNodes => self.selection.clear_nodes(),
         }
     }
@@ -55,6 +57,7 @@ impl Session {
         self.selection.stop_following();
         self.selection.operation = Some(request);
         self.selection.take_key(key.clone());
+        self.layout.leave_all_keys();
         Some(key)
     }
 
@@ -88,6 +91,7 @@ impl Session {
         self.selection.stop_following();
         self.selection.operation = None;
         self.selection.dismissed = None;
+        self.layout.leave_all_keys();
     }
 
     /// Whether the view follows the run. It does not while a story leads the view.

@@ -7,7 +7,7 @@ use super::{Cause, Session};
 use crate::message::{LayoutMessage, PuzzleMessage, Shortcut, TimeMessage};
 use crate::state::layout::{Dialog, SettingsGroup};
 use crate::state::notice::Notice;
-use crate::state::view::ViewKind;
+use crate::state::view::{RingPictureKind, ViewKind};
 
 impl Session {
     pub(super) fn handle_shortcut(&mut self, shortcut: Shortcut) {
@@ -39,7 +39,10 @@ impl Session {
                 self.show_view(if other == view { ViewKind::Ring } else { other });
             }
             Shortcut::ToggleRanges => {
-                self.show_picture(ViewKind::Ring, !self.layout.shows_ranges());
+                let is_shown = self.layout.shows_ranges();
+                let picture =
+                    if is_shown { RingPictureKind::OneKey } else { RingPictureKind::Ranges };
+                self.show_picture(ViewKind::Ring, picture);
             }
             Shortcut::SendRequest(verb) => self.send_request(verb, None),
             Shortcut::Partition => self.partition_selected_or_default(),

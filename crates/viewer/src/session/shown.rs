@@ -58,6 +58,7 @@ impl Session {
     /// - reports a scheduled command that was refused;
     /// - closes the card of a message, or the panel of a node, that is gone;
     /// - gives up a chosen coordinator that is gone;
+    /// - leaves "All keys" if the guide does not allow it;
     /// - updates whether messages are too fast to draw.
     pub(crate) fn observe_run(&mut self) {
         let refusal = self.lab().refusals().last().cloned();
@@ -76,6 +77,10 @@ impl Session {
         {
             self.show_panel(None);
         }
+        if !self.guide.allows_all_keys() {
+            self.layout.leave_all_keys();
+        }
+        self.selection.pointed.take_if(|_| !self.layout.shows_all_keys());
         self.update_is_too_fast();
     }
 
@@ -222,8 +227,11 @@ impl Session {
 
     /// Lists the messages to draw on the ring. If they move too fast to watch, lists only those held in place.
     pub(crate) fn messages_to_draw(&self) -> Vec<ShownMessage> {
-        let mut messages =
-            shown_messages(self.lab(), self.selection.shown_key(), self.last_shown.operation);
+        let mut messages = if self.layout.shows_all_keys() {
+            shown_messages(self.lab(), None, None)
+        } else {
+            shown_messages(self.lab(), self.selection.shown_key(), self.last_shown.operation)
+        };
         // The reply leaves once the deciding vote has landed.
         if let Some(Motion::Quorum(request)) = self.awaited_motion() {
             messages.retain(|ShownMessage { flight, .. }| {

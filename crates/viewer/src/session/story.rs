@@ -98,7 +98,7 @@ impl Session {
         if self.layout.view != story_view.into() {
             self.end_motion();
         }
-        self.set_picture(story_view.into(), story_view == View::Ranges);
+        self.set_picture(story_view.into(), story_view.into());
         self.layout.chart_span = if self.run.scenario.duration > LONG_STORY {
             ChartSpan::WholeRun
         } else {

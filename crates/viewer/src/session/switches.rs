@@ -8,6 +8,7 @@ use ringside_language::{count, text};
 
 use super::Session;
 use crate::state::mechanism::Mechanism;
+use crate::state::view::RingPictureKind;
 
 /// The number of keys that a cluster is given before a join, if it has fewer.
 const KEYS_FOR_A_JOIN: u64 = 7;
@@ -59,6 +60,11 @@ impl Session {
         };
         if is_switched && on {
             self.set_playing(true);
+            // A lesson chooses its own pictures.
+            if self.layout.ring_picture == RingPictureKind::OneKey && self.guide.lesson().is_none()
+            {
+                self.layout.ring_picture = RingPictureKind::AllKeys;
+            }
         }
         if is_switched && on && choice.is_some() {
             self.add_side_effect(text!("Each client keeps to one node.").to_owned());

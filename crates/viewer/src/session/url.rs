@@ -100,7 +100,7 @@ impl Session {
             text: None,
             student: None,
             view: Some(self.layout.view),
-            shows_ranges: self.layout.shows_ranges(),
+            ring_picture: self.layout.ring_picture,
             chart: (self.layout.view == ViewKind::Staleness).then_some(self.layout.staleness_chart),
             percentile: self.layout.percentile,
             survival: self.shows_measured_table().then_some(self.layout.survival),
@@ -126,9 +126,10 @@ impl Session {
         if params.key.is_some() || params.operation.is_some() {
             self.selection.stop_following();
         }
+        self.layout.leave_all_keys();
         if let Some(view) = params.view {
             self.layout.view = view;
-            self.layout.is_ranges_on = params.shows_ranges;
+            self.layout.ring_picture = params.ring_picture;
             if let Some(chart) = params.chart {
                 self.layout.show_chart(chart, ChartChooser::Name);
             }

@@ -9,7 +9,7 @@ use super::disclosures::{Disclosure, Disclosures};
 use super::key_settings::KeySettings;
 use super::storage::{Storage, StorageKey};
 use super::theme::Theme;
-use super::view::{ViewKind, names_ranges};
+use super::view::{RingPictureKind, ViewKind};
 
 /// The default for `Layout::selected_curve_time_ms`.
 const DEFAULT_CURVE_TIME_MS: f64 = 5.0;
@@ -22,8 +22,8 @@ pub struct Layout {
     /// The view that the user last chose. It differs from `view` if another view was opened by a link, or
     /// by a scenario's story (its guided sequence of steps).
     pub(crate) chosen_view: ViewKind,
-    /// Whether the switch "Ranges" of the ring is on.
-    pub(crate) is_ranges_on: bool,
+    /// The picture that the Ring view shows.
+    pub ring_picture: RingPictureKind,
     /// The open panel, if any.
     pub panel: Option<SidePanel>,
     /// The group of Settings that is unfolded, if any.
@@ -88,14 +88,26 @@ impl Layout {
         matches!((self.view, self.staleness_chart), (ViewKind::Staleness, StalenessChart::OneWrite))
     }
 
-    /// Whether the ring is open, with or without its ranges.
+    /// Whether the ring is open, in any of its pictures.
     pub(crate) fn shows_ring(&self) -> bool {
         self.view == ViewKind::Ring
     }
 
     /// Whether the ring is open, and shows its ranges.
-    pub fn shows_ranges(&self) -> bool {
-        self.view == ViewKind::Ring && self.is_ranges_on
+    pub const fn shows_ranges(&self) -> bool {
+        matches!((self.view, self.ring_picture), (ViewKind::Ring, RingPictureKind::Ranges))
+    }
+
+    /// Whether the ring is open, and shows all keys.
+    pub const fn shows_all_keys(&self) -> bool {
+        matches!((self.view, self.ring_picture), (ViewKind::Ring, RingPictureKind::AllKeys))
+    }
+
+    /// Turns "All keys" into "One key", because one key has become the subject. "Ranges" stays.
+    pub(crate) fn leave_all_keys(&mut self) {
+        if self.ring_picture == RingPictureKind::AllKeys {
+            self.ring_picture = RingPictureKind::OneKey;
+        }
     }
 
     /// Whether Settings is open, and shows the mechanisms.
@@ -114,7 +126,10 @@ impl Layout {
         Self {
             view,
             chosen_view: view,
-            is_ranges_on: storage.get(StorageKey::View).is_some_and(names_ranges),
+            ring_picture: storage
+                .get(StorageKey::View)
+                .and_then(RingPictureKind::find)
+                .unwrap_or_default(),
             panel: shows_mechanisms.then_some(SidePanel::Settings),
             settings_group: Some(if shows_mechanisms {
                 SettingsGroup::Mechanisms

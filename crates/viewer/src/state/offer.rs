@@ -13,6 +13,8 @@ pub enum Offer {
     ChangeR(u16, u16),
     /// Changes W from the first number to the second.
     ChangeW(u16, u16),
+    /// Sets both R and W to this number, which is a majority of N.
+    UseMajorities(u16),
     /// Applies a row of Compare.
     Use(QuorumChoice),
     /// Opens the live chart, with traffic.
@@ -105,6 +107,7 @@ impl Offer {
         let label = match self {
             Self::ChangeR(from, to) => return format!("R {from} → {to}"),
             Self::ChangeW(from, to) => return format!("W {from} → {to}"),
+            Self::UseMajorities(size) => return text!("R and W → {size}"),
             Self::RewindWithW(w) => return text!("Rewind and use W = {w}"),
             Self::WriteThrough(node) => return text!("Write through {node}"),
             Self::ReadFrom(node) => return text!("Read from {node}"),

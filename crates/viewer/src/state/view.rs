@@ -1,14 +1,56 @@
 //! The views of the run that the middle of the app can show.
 
 use ringside_lab::story::View;
-use ringside_language::Label;
+use ringside_language::{Label, text};
 
-/// The name in URLs and in storage of the Ring view with "Ranges" switched on.
-pub(crate) const RANGES_NAME: &str = "Ranges";
+/// One of the pictures of the Ring view.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum RingPictureKind {
+    /// The selected key, its replicas, and the votes of a request.
+    #[default]
+    OneKey,
+    /// Every key with its stale replicas, the ranges that cannot reach a quorum, and what clients get.
+    AllKeys,
+    /// The owner of each range.
+    Ranges,
+}
 
-/// Whether a name in a URL or in storage stands for the ring with its ranges, which was once the view "Hash ring".
-pub(crate) fn names_ranges(name: &str) -> bool {
-    [RANGES_NAME, "hash-ring"].iter().any(|known| known.eq_ignore_ascii_case(name))
+impl RingPictureKind {
+    /// All pictures, in the order of their buttons.
+    pub const ALL: [Self; 3] = [Self::OneKey, Self::AllKeys, Self::Ranges];
+
+    /// Returns the name in URLs and in storage.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::OneKey => ViewKind::Ring.name(),
+            Self::AllKeys => "all-keys",
+            Self::Ranges => "Ranges",
+        }
+    }
+
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::OneKey => text!("One key"),
+            Self::AllKeys => text!("All keys"),
+            Self::Ranges => text!("Ranges"),
+        }
+    }
+
+    /// Finds a picture by its name. Ranges was once the view "Hash ring".
+    pub fn find(name: &str) -> Option<Self> {
+        let picture = Self::ALL.into_iter().find(|kind| kind.name().eq_ignore_ascii_case(name));
+        picture.or(name.eq_ignore_ascii_case("hash-ring").then_some(Self::Ranges))
+    }
+}
+
+impl From<View> for RingPictureKind {
+    fn from(story_view: View) -> Self {
+        match story_view {
+            View::AllKeys => Self::AllKeys,
+            View::Ranges => Self::Ranges,
+            _ => Self::OneKey,
+        }
+    }
 }
 
 /// The policy of a view, which its `spec.rs` states.
@@ -153,7 +195,7 @@ impl ViewKind {
 impl From<View> for ViewKind {
     fn from(story_view: View) -> Self {
         match story_view {
-            View::Ring | View::Ranges => Self::Ring,
+            View::Ring | View::AllKeys | View::Ranges => Self::Ring,
             View::Diagram => Self::Messages,
             View::Versions => Self::Versions,
             View::Merkle => Self::Merkle,

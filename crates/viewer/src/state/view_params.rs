@@ -27,7 +27,7 @@ use super::puzzle_address::TEACH_PREFIX;
 use crate::state::language::Language;
 use crate::state::lesson::LessonPosition;
 use crate::state::speed::SpeedChoice;
-use crate::state::view::{RANGES_NAME, ViewKind, names_ranges};
+use crate::state::view::{RingPictureKind, ViewKind};
 
 /// How a run is shown: the open view, the selection, the twin, the speed and the position.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -40,8 +40,8 @@ pub struct ViewParams {
     pub text: Option<String>,
     /// The open view.
     pub view: Option<ViewKind>,
-    /// Whether the view is the ring with its ranges.
-    pub shows_ranges: bool,
+    /// The picture, if the view is the ring.
+    pub ring_picture: RingPictureKind,
     /// The chart, if the view is Staleness.
     pub chart: Option<StalenessChart>,
     /// The chosen percentile of Waiting.
@@ -97,13 +97,14 @@ impl ViewParams {
             }
             match name {
                 "lens" => {
-                    params.shows_ranges = names_ranges(&value);
+                    let ring_picture = RingPictureKind::find(&value);
+                    params.ring_picture = ring_picture.unwrap_or_default();
                     params.chart = StalenessChart::ALL
                         .into_iter()
                         .find(|chart| chart.name().eq_ignore_ascii_case(&value));
                     params.view = ViewKind::from_url_name(&value)
                         .or(params.chart.and(Some(ViewKind::Staleness)))
-                        .or(params.shows_ranges.then_some(ViewKind::Ring));
+                        .or(ring_picture.and(Some(ViewKind::Ring)));
                 }
                 "percentile" => {
                     params.percentile = [Percentile::Median, Percentile::P99]
@@ -164,8 +165,8 @@ impl ViewParams {
     /// Appends the parameters to `packed_run`, and returns the resulting fragment.
     pub fn append_to(&self, packed_run: &str) -> String {
         let scenario = self.scenario.clone().map(|name| ("scenario", name));
-        let view_name = if self.shows_ranges {
-            Some(RANGES_NAME)
+        let view_name = if self.view == Some(ViewKind::Ring) {
+            Some(self.ring_picture.name())
         } else {
             self.chart.map(StalenessChart::name).or(self.view.map(ViewKind::name))
         };
@@ -282,7 +283,7 @@ mod tests {
                 let params = ViewParams {
                     student: key.clone(),
                     survival: view.and(Survival::parse("node,zone")),
-                    shows_ranges: false,
+                    ring_picture: RingPictureKind::OneKey,
                     percentile: Some(Percentile::P99),
                     chart: (view == Some(ViewKind::Staleness)).then_some(StalenessChart::Nodes),
                     scenario: None,

@@ -15,7 +15,7 @@ use ringside_viewer::state::language::Language;
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::speed::{Speed, SpeedChoice};
 use ringside_viewer::state::theme::Theme;
-use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 use ringside_viewer::state::view_params::{Position, ViewParams};
 
 use crate::harness::{Browser, Tab};
@@ -207,7 +207,9 @@ fn a_url_without_a_run_names_a_scenario_or_a_lesson() {
 #[test]
 fn every_value_in_a_url_keeps_its_meaning() {
     for (name, stored_name, view_kind) in VIEWS {
-        assert_eq!(view(&format!("?lens={name}")).shows_ranges, stored_name == "Ranges");
+        let picture =
+            if stored_name == "Ranges" { RingPictureKind::Ranges } else { RingPictureKind::OneKey };
+        assert_eq!(view(&format!("?lens={name}")).ring_picture, picture);
         assert_eq!(view(&format!("?lens={name}")).view, Some(view_kind), "lens={name}");
     }
     for (twin, setting) in TWINS {

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::slo::RunbookEntry;
+use ringside_lab::views::ring::ranges::lagging_copy_counts;
 use ringside_lab::views::staleness::chart_windows;
 use ringside_lab::views::staleness::runbook::Runbook;
 use ringside_lab::{Command, Duration};
@@ -58,7 +59,7 @@ fn a_page_leads_to_the_lagging_node_and_its_remedy() {
     tab.take(Offer::ShowNodes);
     tab.take(Offer::Restart(A));
     tab.play_for_ms(8_000);
-    let stale = tab.model().snapshot.lagging_copy_counts[A.index()];
+    let stale = lagging_copy_counts(tab.viewer.lab())[A.index()];
     assert_eq!(
         finding(&tab),
         format!(

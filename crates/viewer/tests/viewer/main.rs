@@ -3,6 +3,7 @@
 #![cfg(not(target_family = "wasm"))]
 
 mod alerts;
+mod all_keys;
 mod announcements;
 mod availability;
 mod claims;

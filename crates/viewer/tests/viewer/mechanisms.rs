@@ -1,6 +1,7 @@
 //! The store's mechanisms, as the app shows them.
 
 use ringside_lab::guarantees::Strength;
+use ringside_lab::views::ring::ranges::lagging_copy_counts;
 use ringside_lab::{Command, NodeId};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::{Mechanism, Message, ViewModel};
@@ -84,15 +85,15 @@ fn a_replica_that_missed_a_write_is_behind_until_it_is_repaired() {
     tab.write_at(C, "blue");
     tab.send(Command::Restart(A));
     assert_eq!(
-        tab.model().snapshot.lagging_copy_counts[A.index()],
+        lagging_copy_counts(tab.viewer.lab())[A.index()],
         0,
         "the write could still be on its way"
     );
     tab.play_for_ms(1_500);
-    assert_eq!(tab.model().snapshot.lagging_copy_counts, [1, 0, 0, 0, 0]);
+    assert_eq!(lagging_copy_counts(tab.viewer.lab()), [1, 0, 0, 0, 0]);
     tab.read_at(A);
     tab.play_for_ms(100);
-    assert_eq!(tab.model().snapshot.lagging_copy_counts, [0; 5]);
+    assert_eq!(lagging_copy_counts(tab.viewer.lab()), [0; 5]);
     assert_eq!(tab.operation().repairs.len(), 1);
 }
 

@@ -36,7 +36,7 @@ fn areas(scene: &Scene) -> Vec<(Rect, String)> {
     let mut text_areas = scene.texts().map(|(_, area)| area);
     for shape in scene.groups.iter().flat_map(|group| &group.shapes) {
         let area = match shape {
-            Shape::Path(..) | Shape::Box(Paint::Shade, ..) => continue,
+            Shape::Path(..) | Shape::TextOnPath(..) | Shape::Box(Paint::Shade, ..) => continue,
             Shape::Box(_, area, _) | Shape::Value(_, area) => *area,
             Shape::ScaledPath(_, _, centre, _) => {
                 Rect { centre: *centre, width: 17.0, height: 17.0 }

@@ -64,7 +64,8 @@ pub(crate) fn assert_has_few_words(scene: &Scene, context: &str) {
         word.chars().filter(|letter| letter.is_alphabetic()).count() > 1
             && u16::from_str_radix(word, 16).is_err()
     };
-    let count = scene.texts().flat_map(|(text, _)| text.content.split(' ')).filter(is_word).count();
+    let texts = scene.texts().map(|(text, _)| text).chain(scene.texts_on_paths());
+    let count = texts.flat_map(|text| text.content.split(' ')).filter(is_word).count();
     assert!(count <= MAX_WORDS, "{context}: {count} words in {:?}", scene_texts(scene));
 }
 

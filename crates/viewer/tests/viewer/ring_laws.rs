@@ -43,7 +43,11 @@ const GERMAN_VARIABLE: &str = "RINGSIDE_TEST_IN_GERMAN";
 /// Checks the ring of a paused run at all sizes, with its ranges and without them.
 fn check_ring(tab: &mut Tab, context: &str) {
     for shows_ranges in [true, false] {
-        tab.send(LayoutMessage::ShowRanges(shows_ranges));
+        if shows_ranges {
+            tab.show_ranges()
+        } else {
+            tab.show_one_key()
+        }
         let check = |tab: &Tab, size: Size| {
             let context = format!("{context}, ranges {shows_ranges}, {size:?}");
             let scene = scene_of(&tab.viewer, size).expect("the ring has a scene");

@@ -47,6 +47,7 @@ fn the_remote_alone_gives_the_tour_whether_the_teacher_waits_or_not() {
             "A had the newer “colour”",
             "of 16 keys. Streaming is complete",
             "The network is healed",
+            "Healed ",
         ];
         assert_eq!(captions.len(), ends.len());
         for (caption, end) in captions.iter().zip(ends) {

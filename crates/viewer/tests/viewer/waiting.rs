@@ -22,6 +22,7 @@ fn only_a_request_that_needs_a_slow_replica_waits_for_it() {
             let mut tab = after_one_write();
             tab.send(Message::SwitchMechanism(Mechanism::Gossip, is_busy));
             tab.send(Message::SwitchTraffic(is_busy));
+            tab.show_one_key();
             tab.act_on(slow, "Slow");
             assert_says(
                 tab.caption(),

@@ -8,4 +8,4 @@ mod picture;
 pub(super) mod ranges;
 
 pub(crate) use messages::FlyingMessages;
-pub(crate) use picture::{moving_ring, ring, ring_with_ranges};
+pub(crate) use picture::{moving_ring, ring, ring_with_all_keys, ring_with_ranges};

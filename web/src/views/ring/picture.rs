@@ -9,6 +9,7 @@ use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::tokens::TokenChoice;
+use ringside_viewer::state::view::RingPictureKind;
 use ringside_viewer::views::ring::picture::{PlacedNode, RingLayout};
 use ringside_viewer::views::ring::ranges::RangesMessage;
 use ringside_viewer::{
@@ -19,11 +20,14 @@ use yew::prelude::*;
 use super::FlyingMessages;
 use super::ground::Ground;
 use super::node_name::describe_node;
+use crate::browser::styles;
 use crate::runtime::{Runtime, use_runtime};
 use crate::views::picture::{DrawnScene, SceneSource, Tool, buttons, details_button, use_scene};
-use crate::widgets::{Choice, Select, group_button, named_switch};
+use crate::widgets::{Choice, Segments, Select, group_button};
 
-/// Renders the Ring view without its ranges.
+const ALL_KEYS_STYLES: &str = include_str!("../../../../static/styles/all-keys.css");
+
+/// Renders the picture "One key".
 pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     ring_view(runtime, model, SceneSource::RING, Html::default())
 }
@@ -31,6 +35,12 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
 /// Like [`ring`], but the picture can also play the walk.
 pub(crate) fn moving_ring(runtime: &Runtime, model: &ViewModel) -> Html {
     ring_view(runtime, model, SceneSource::MOVING_RING, Html::default())
+}
+
+/// Renders the picture "All keys".
+pub(crate) fn ring_with_all_keys(runtime: &Runtime, model: &ViewModel) -> Html {
+    styles::add(ALL_KEYS_STYLES);
+    ring_view(runtime, model, SceneSource::ANY_VIEW, Html::default())
 }
 
 /// Renders the Ring view with its ranges, and with the buttons that belong to them.
@@ -96,19 +106,35 @@ fn virtual_nodes(runtime: &Runtime, present: Option<TokenChoice>) -> Html {
     html! { <Select label={text!("Virtual nodes")} {choices} {value} {on_choose} /> }
 }
 
+/// Renders the choice between the ring's pictures.
+fn picture_choice(runtime: &Runtime, model: &ViewModel) -> Html {
+    let is_offered =
+        |kind: &RingPictureKind| *kind != RingPictureKind::AllKeys || model.guide.allows_all_keys();
+    let kinds = RingPictureKind::ALL.into_iter().filter(is_offered);
+    let choices: Vec<Choice> = kinds.map(|kind| Choice::new(kind.name(), kind.title())).collect();
+    let runtime = runtime.clone();
+    let on_choose = move |name: String| {
+        runtime.send(LayoutMessage::ShowRing(
+            RingPictureKind::find(&name).expect("each choice is a picture"),
+        ));
+    };
+    html! { <Segments label={text!("Picture")} {choices} value={model.layout.ring_picture.name()} {on_choose} /> }
+}
+
 fn ring_view(runtime: &Runtime, model: &ViewModel, source: SceneSource, more_tools: Html) -> Html {
     let topology = &model.snapshot.ring.topology;
     let shows_ranges = model.layout.shows_ranges();
+    let shows_all_keys = model.layout.shows_all_keys();
     let has_band = topology.members.iter().any(|member| member.turn.is_none());
     html! {
-        <section class={classes!("ring", has_band.then_some("has-band"))} aria-label={text!("The ring")}>
+        <section class={classes!("ring", has_band.then_some("has-band"), shows_all_keys.then_some("has-all-keys"))} aria-label={text!("The ring")}>
             if model.embedding.is_none() && !model.is_lesson_shown() {
                 <div class="view-tools">
-                    { named_switch(text!("Ranges"), shows_ranges, runtime.send_callback(LayoutMessage::ShowRanges(!shows_ranges))) }
+                    { picture_choice(runtime, model) }
                     { more_tools }
                     if !shows_ranges && !model.guide.is_narrating() {
                         <small class="ring-hint">
-                            <span>{ text!("Click a message to hold it.") }</span>{ " " }
+                            <span hidden={shows_all_keys}>{ text!("Click a message to hold it.") }</span>{ " " }
                             <span>{ text!("Drag a line to partition the ring.") }</span>
                         </small>
                     }
@@ -153,7 +179,7 @@ fn layers(
         let name = describe_node(&model.snapshot.frame, state_of(node)?, shows_replicas);
         Some(html! {
             <NodeButton key={node.0} {node} {name} style={drawn.style_over(placed.disc.bounds())}
-                is_selected={model.selection.nodes.contains(&node)} {is_read_only} />
+                is_selected={model.selection.nodes.contains(&node)} {is_read_only} has_segments={model.layout.shows_all_keys()} />
         })
     };
     let by_number = model.snapshot.members.iter().filter_map(|node| layout.node(*node));
@@ -185,6 +211,8 @@ struct NodeButtonProps {
     style: String,
     is_selected: bool,
     is_read_only: bool,
+    /// Whether the picture outlines the node's segments while the button has the pointer or the focus.
+    has_segments: bool,
 }
 
 /// The invisible button that covers a node. A click opens the node's panel. With Shift, it selects the node
@@ -193,6 +221,16 @@ struct NodeButtonProps {
 fn NodeButton(props: &NodeButtonProps) -> Html {
     let runtime = use_runtime();
     let node = props.node;
+    let [point, leave] = [Some(node), None].map(|pointed| {
+        let runtime = runtime.clone();
+        props
+            .has_segments
+            .then(|| Callback::from(move |()| runtime.send(SelectionMessage::PointAt(pointed))))
+    });
+    let onpointerenter = point.as_ref().map(|point| point.reform(|_| ()));
+    let onpointerleave = leave.as_ref().map(|leave| leave.reform(|_| ()));
+    let onfocus = point.map(|point| point.reform(|_| ()));
+    let onblur = leave.map(|leave| leave.reform(|_| ()));
     let onclick = move |event: MouseEvent| {
         if event.shift_key() {
             runtime.send(SelectionMessage::ToggleNode(node));
@@ -202,6 +240,6 @@ fn NodeButton(props: &NodeButtonProps) -> Html {
     };
     html! {
         <button type="button" class="over handle" style={props.style.clone()} disabled={props.is_read_only} {onclick}
-            aria-label={props.name.clone()} aria-pressed={props.is_selected.to_string()} />
+            {onpointerenter} {onpointerleave} {onfocus} {onblur} aria-label={props.name.clone()} aria-pressed={props.is_selected.to_string()} />
     }
 }

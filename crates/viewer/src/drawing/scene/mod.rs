@@ -169,6 +169,14 @@ impl Scene {
         })
     }
 
+    /// Lists the texts that follow a path.
+    pub fn texts_on_paths(&self) -> impl Iterator<Item = &Text> {
+        self.groups.iter().flat_map(|group| &group.shapes).filter_map(|shape| match shape {
+            Shape::TextOnPath(text, _) => Some(text),
+            _ => None,
+        })
+    }
+
     /// Begins a group. All later shapes belong to it, and are positioned relative to its origin.
     pub(crate) fn begin_group(&mut self, key: String, origin: Point, is_faded: bool) {
         self.groups.push(ShapeGroup { key, origin, is_faded, ..ShapeGroup::default() });
@@ -286,6 +294,11 @@ impl Scene {
     pub(crate) fn text(&mut self, text: Text) {
         self.reserve(text.area());
         self.current_group().shapes.push(Shape::Text(text));
+    }
+
+    /// Adds a text that follows an SVG path. The caller keeps other items off that path.
+    pub(crate) fn text_on_path(&mut self, text: Text, path: String) {
+        self.current_group().shapes.push(Shape::TextOnPath(text, path));
     }
 
     /// Adds a text if there is room for it. Returns whether the text was added.

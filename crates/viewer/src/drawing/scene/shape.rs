@@ -15,6 +15,8 @@ pub enum Shape {
     Box(Paint, Rect, f64),
     /// A line of text.
     Text(Text),
+    /// A line of text that follows an SVG path, and has its middle at the middle of that path.
+    TextOnPath(Text, String),
     /// The mark of a value, or `None` for a delete.
     Value(Option<ValueMark>, Rect),
 }
@@ -88,6 +90,28 @@ pub enum Paint {
     BadInk,
     /// A pale red fill.
     BadShade,
+    /// The tint of the first side of a partition, which is paper.
+    FirstSide,
+    /// The tint of the second side.
+    SecondSide,
+    /// The tint of all further sides.
+    OtherSides,
+    /// The lines over a segment whose node does not answer.
+    Hatching,
+    /// Tiny dots at the points of a path: the stored keys.
+    KeyDots,
+    /// The large dots of the hot keys.
+    HotDots,
+    /// An amber line: a stale replica.
+    StaleTick,
+    /// A dashed amber line, along which hints were delivered.
+    Delivery,
+    /// A dashed outline in ink: a segment that is being fetched.
+    Fetching,
+    /// A pale red fill with a thin red outline: what fails.
+    Failing,
+    /// A thin red line.
+    ThinBad,
     /// A pale fill in the colour of a value.
     Tint(Hue),
 }
@@ -129,6 +153,17 @@ impl Paint {
             Self::Down => "as-down",
             Self::BadInk => "as-bad-ink",
             Self::BadShade => "as-bad-shade",
+            Self::FirstSide => "as-first-side",
+            Self::SecondSide => "as-second-side",
+            Self::OtherSides => "as-other-sides",
+            Self::Hatching => "as-hatching",
+            Self::KeyDots => "as-key-dots",
+            Self::HotDots => "as-hot-dots",
+            Self::StaleTick => "as-stale-tick",
+            Self::Delivery => "as-delivery",
+            Self::Fetching => "as-fetching",
+            Self::Failing => "as-failing",
+            Self::ThinBad => "as-thin-bad",
             Self::Tint(_) => "as-tint",
         }
     }

@@ -75,6 +75,7 @@ pub(crate) fn restart_with(
     }
     if session.lab().workload().on != has_traffic {
         session.switch_traffic(has_traffic);
+        session.layout.ring_picture = layout.ring_picture;
         session.run.forget_actions();
     }
     session.set_playing(should_play);

@@ -1,6 +1,7 @@
-//! The Ring view. Its data and its caption come from [`ringside_lab::views::ring`], so only its ranges and takeovers need
-//! a feature.
+//! The Ring view. The data and the caption of "One key" come from [`ringside_lab::views::ring`], so only its other
+//! pictures and its takeovers need a feature.
 
+pub mod all_keys;
 pub mod picture;
 pub mod ranges;
 pub(crate) mod spec;

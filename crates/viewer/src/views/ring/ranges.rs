@@ -1,4 +1,4 @@
-//! The switch "Ranges" of the ring. It shows who owns each range, or else the *handover*: the ranges that change owner when a
+//! The picture "Ranges" of the ring. It shows who owns each range, or else the *handover*: the ranges that change owner when a
 //! node joins or leaves.
 //!
 //! Positions on the ring are fractions of a full turn, from 0 to 1.

@@ -43,7 +43,8 @@ impl Feature for Takeovers {
             lab.interventions().next_back().is_some_and(|entry| entry.number == change.entry);
         let request = snapshot.frame.operation.as_ref().filter(|request| request.client.is_user());
         let is_news = is_latest && request.is_none_or(|request| request.invoked < change.at);
-        if !is_news || !session.layout.shows_ring() || session.guide.hides_answers() {
+        let is_shown = session.layout.shows_ring() && !session.layout.shows_all_keys();
+        if !is_news || !is_shown || session.guide.hides_answers() {
             return;
         }
         let (_, gains) =

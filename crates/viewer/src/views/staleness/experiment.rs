@@ -336,7 +336,7 @@ const fn median(kind: OperationKind) -> Quantity {
 }
 
 /// Explains stale reads under overlapping quorums, if each has missed a write from before the quorums overlapped.
-fn blame_earlier_writes(lab: &Lab, now: &Phase) -> Option<String> {
+pub(crate) fn blame_earlier_writes(lab: &Lab, now: &Phase) -> Option<String> {
     let quorum = lab.cluster().quorum();
     if now.stale == 0
         || quorum.r() + quorum.w() <= quorum.n()
@@ -352,7 +352,7 @@ fn blame_earlier_writes(lab: &Lab, now: &Phase) -> Option<String> {
 }
 
 /// Counts the repairs of each mechanism that has repaired something, or is expected to.
-pub(super) fn list_repairs(
+pub(crate) fn list_repairs(
     repairs: RepairCounts,
     is_expected: &dyn Fn(Mechanism) -> bool,
 ) -> Option<String> {

@@ -6,7 +6,7 @@
 
 mod alert_cause;
 mod examples;
-mod experiment;
+pub(crate) mod experiment;
 pub mod forecast;
 mod live;
 mod node_caption;

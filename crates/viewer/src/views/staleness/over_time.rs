@@ -4,7 +4,9 @@ use ringside_lab::Lab;
 use ringside_lab::axis::Unit;
 use ringside_lab::frame::Frame;
 use ringside_lab::story::Percentile;
-use ringside_lab::views::staleness::{Limits, OperationKind, Window, repairs_since};
+use ringside_lab::views::staleness::{
+    Limits, OperationKind, Window, are_conflicts_from_failed_writes, repairs_since,
+};
 use ringside_language::text;
 
 use super::experiment::list_repairs;
@@ -113,12 +115,11 @@ pub(super) fn strips(
     }
 
     let mut conflicts = strip(text!("Conflicts"), Quantity::Conflicts, Unit::Share, 0.05);
-    // A client that owns its keys conflicts only with a write of its own that has failed.
-    let has_failed_writes =
-        chart.phases.iter().any(|phase| phase.counts.failed > phase.counts.own_failed_reads);
-    let are_own = has_failed_writes && !lab.workload().shared_keys && lab.workload().blind == 0.0;
-    let note =
-        if are_own { text!("in reads, from failed writes") } else { text!("reads with siblings") };
+    let note = if are_conflicts_from_failed_writes(lab) {
+        text!("in reads, from failed writes")
+    } else {
+        text!("reads with siblings")
+    };
     conflicts.note = Some(note.to_owned());
     let mut strips = vec![stale, failed, waiting, backlog];
     strips.extend(Some(conflicts).filter(|strip| strip.is_subject || !strip.is_idle()));

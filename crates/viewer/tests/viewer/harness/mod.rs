@@ -20,7 +20,7 @@ use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::storage::Storage;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::compare::worker::Comparer;
-use ringside_viewer::views::ring::{ranges, takeover};
+use ringside_viewer::views::ring::{all_keys, ranges, takeover};
 use ringside_viewer::views::staleness::worker::Predictor;
 use ringside_viewer::views::{compare, gossip, merkle, messages, staleness, twins, versions};
 use ringside_viewer::worker::{Worker, WorkerKind};
@@ -344,6 +344,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::View(ViewKind::Twins) => LoadedFeature::new::<twins::Twins>(),
         Part::Panel(SidePanel::Settings) => LoadedFeature::new::<settings::Settings>(),
         Part::Ranges => LoadedFeature::new::<ranges::Ranges>(),
+        Part::AllKeys => LoadedFeature::new::<all_keys::AllKeys>(),
         Part::RingMotion => LoadedFeature::new::<takeover::Takeovers>(),
         Part::Overlays
         | Part::SecondWindow

@@ -17,7 +17,7 @@ use ringside_viewer::state::layout::{CompareTable, SidePanel, StalenessChart};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::{RequestForm, Verb};
 use ringside_viewer::state::speed::SpeedChoice;
-use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 use ringside_viewer::{
     FormMessage, LayoutMessage, Message, SelectionMessage, TimeMessage, ViewModel,
 };
@@ -159,7 +159,15 @@ impl Tab {
     }
 
     pub(crate) fn show_ranges(&mut self) {
-        self.send(LayoutMessage::ShowRanges(true));
+        self.send(LayoutMessage::ShowRing(RingPictureKind::Ranges));
+    }
+
+    pub(crate) fn show_all_keys(&mut self) {
+        self.send(LayoutMessage::ShowRing(RingPictureKind::AllKeys));
+    }
+
+    pub(crate) fn show_one_key(&mut self) {
+        self.send(LayoutMessage::ShowRing(RingPictureKind::OneKey));
     }
 
     pub(crate) fn look(&mut self, view: ViewKind) {

@@ -18,7 +18,7 @@ use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
 use ringside_viewer::state::tokens::TokenChoice;
-use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 use ringside_viewer::views::gossip::GossipViewMessage;
 use ringside_viewer::views::merkle::MerkleMessage;
 use ringside_viewer::views::twins::{CompareWith, TwinsMessage};
@@ -263,7 +263,7 @@ fn views() -> BoxedStrategy<Action> {
     prop_oneof![
         1 => one_of([ChartSpan::LastMinute, ChartSpan::WholeRun].map(LayoutMessage::SetChartSpan)),
         1 => one_of(StalenessChart::ALL.map(LayoutMessage::ShowChart)),
-        1 => one_of([true, false].map(LayoutMessage::ShowRanges)),
+        1 => one_of(RingPictureKind::ALL.map(LayoutMessage::ShowRing)),
         3 => one_of(ViewKind::ALL.map(LayoutMessage::ShowView)),
         1 => one_of(panels.map(LayoutMessage::ShowPanel)),
         1 => one_of(["colour", "k1", ""].map(|key| SelectionMessage::SetKey(key.to_owned()))),

@@ -8,7 +8,7 @@ use ringside_lab::{
     Person, RequestId, Response,
 };
 use ringside_viewer::ViewModel;
-use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 
 use super::captions::parts;
 use crate::harness::Tab;
@@ -17,7 +17,10 @@ pub(super) fn check_labels(tab: &Tab) {
     let model = tab.model();
     let lab = tab.viewer.lab();
     each_label_is_a_request_or_knowledge(&model, lab);
-    if model.layout.view == ViewKind::Ring && !model.layout.shows_ranges() && model.has_picture() {
+    if model.layout.view == ViewKind::Ring
+        && model.layout.ring_picture == RingPictureKind::OneKey
+        && model.has_picture()
+    {
         each_time_is_that_of_the_journal(tab, &model, lab);
     }
 }

@@ -66,6 +66,7 @@ impl Laws {
         self.no_notice_outlives_its_cause(action, tab);
         every_scene_can_be_read(tab);
         crate::motion::assert_motion_is_lawful(tab);
+        super::check_all_keys(tab);
         super::check_chart(tab);
         super::check_one_write(tab);
         super::faults::every_fault_in_the_caption_holds(tab);

@@ -1,6 +1,7 @@
 //! A random user: whatever she does, in whatever order parts and answers arrive, nothing panics and the laws hold.
 
 mod actions;
+mod all_keys;
 mod captions;
 mod charts;
 mod faults;
@@ -18,11 +19,12 @@ use ringside_teaching::lesson::{INCIDENTS, LESSONS};
 use ringside_test_size::large_size;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
-use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 use ringside_viewer::{LayoutMessage, Message};
 
 use crate::harness::Browser;
 use actions::{Action, action};
+pub(crate) use all_keys::check_all_keys;
 pub(crate) use charts::{check_chart, compared_figures};
 use laws::Laws;
 pub(crate) use linked_views::check_linked_views;
@@ -77,6 +79,15 @@ proptest! {
         actions in actions(),
     ) {
         visit(&format!("?scenario={name}"), is_fixed_speed, false, &actions);
+    }
+
+    #[test]
+    fn with_all_keys(actions in prop::collection::vec(action(), 1..12)) {
+        let show = Action::Send(LayoutMessage::ShowRing(RingPictureKind::AllKeys).into());
+        let watch = |action| [action, show.clone(), Action::Wait(1_500), Action::Settle];
+        let play = Action::Send(Message::SwitchTraffic(true));
+        let steps = actions.into_iter().flat_map(|action| [play.clone()].into_iter().chain(watch(action)));
+        visit("", false, false, &steps.collect::<Vec<_>>());
     }
 
     #[test]

@@ -42,6 +42,8 @@ pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
         ViewFrame::States(frame) => of_states(text, frame),
         ViewFrame::Gossip(frame) => of_gossip(text, frame),
         ViewFrame::Ranges(frame) => of_ranges(text, frame, snapshot),
+        // Its law needs the run: see `all_keys/captions.rs`.
+        ViewFrame::AllKeys(_) => Some(true),
         ViewFrame::Merkle(frame) => of_merkle(text, frame, snapshot),
         ViewFrame::Twins(frame) => of_twins(text, frame),
         ViewFrame::Messages(frame) => of_messages(text, frame, snapshot),

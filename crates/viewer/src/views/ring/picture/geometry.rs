@@ -64,6 +64,12 @@ impl Circle {
         format!("M{from}A{radii} 0 0 {sweep} {middle}A{radii} 0 0 {sweep} {to}")
     }
 
+    /// Returns the SVG path of the area between this circle and a larger one, from one turn to another.
+    pub(super) fn sector(self, width: f64, start: f64, end: f64) -> String {
+        let outer = self.grown(width).arc(start, end);
+        format!("{outer}L{}Z", &self.arc(end, start)[1..])
+    }
+
     /// Returns the SVG path of a line across the circle, which reaches so far inwards and outwards.
     pub(super) fn tick(self, turn: f64, inwards: f64, outwards: f64) -> String {
         let [inner, outer] = [-inwards, outwards].map(|by| svg_point(self.grown(by).at(turn)));

@@ -87,6 +87,8 @@ pub(crate) struct LayoutInput<'view> {
     pub(crate) key_turn: Option<f64>,
     /// Whether virtual nodes get a band.
     pub(crate) shows_tokens: bool,
+    /// The radius within which the nodes stand, if the tracks of "All keys" surround them.
+    pub(crate) hub_radius: Option<f64>,
     /// Whether the names must be read from the back of a room.
     pub(crate) has_large_names: bool,
     /// Two points on the line that the user has drawn, as [`RingLayout::cut_along`] returns them.
@@ -113,6 +115,7 @@ impl<'view> LayoutInput<'view> {
             named_nodes: &[],
             key_turn: None,
             shows_tokens: false,
+            hub_radius: None,
             has_large_names: false,
             dragged_line: None,
             person: None,
@@ -145,13 +148,26 @@ impl PlacedNode {
 impl RingLayout {
     pub(crate) fn new(input: &LayoutInput<'_>) -> Self {
         let members = &input.ring.topology.members;
-        let has_band = input.shows_tokens && members.iter().any(|member| member.turn.is_none());
+        let has_band = input.hub_radius.is_some()
+            || (input.shows_tokens && members.iter().any(|member| member.turn.is_none()));
         let reach = input.room.width.min(input.room.height) / 2.0 - 1.0;
         let large_radius = large_radius(input, reach, has_band);
         let outer = Circle { centre: input.room.centre, radius: reach, top: input.top };
-        let ring = outer.grown(if has_band { -BAND_MARGIN } else { -large_radius - HALO - 2.0 });
-        let node_circle =
-            if has_band { ring.grown(-BAND_REACH - large_radius - HALO) } else { ring };
+        let (ring, node_circle) = match input.hub_radius {
+            Some(radius) => {
+                let hub = Circle { radius, ..outer };
+                let node_radius = (0.55 * large_radius).max(name_radius(input));
+                (hub.grown(BAND_REACH), hub.grown(-node_radius - 4.0))
+            }
+            None if has_band => {
+                let ring = outer.grown(-BAND_MARGIN);
+                (ring, ring.grown(-BAND_REACH - large_radius - HALO))
+            }
+            None => {
+                let ring = outer.grown(-large_radius - HALO - 2.0);
+                (ring, ring)
+            }
+        };
         let mut layout = Self {
             ring,
             nodes: Vec::new(),

@@ -7,6 +7,7 @@
 //! [`RingLayout`] decides where the nodes and the people stand. Labels then take the space that is left. Ring, Gossip
 //! and Twins share this picture. While time runs, `web` draws the dots of its traffic on a canvas.
 
+pub(crate) mod all_keys;
 mod boundary;
 mod card;
 mod cards;
@@ -60,7 +61,7 @@ pub(crate) struct RingPicture<'view> {
     pub(crate) holders: &'view [HolderFrame],
 }
 
-/// Lays out the Ring view without "Ranges".
+/// Lays out the picture "One key".
 pub(crate) fn draw(model: &ViewModel, size: Size) -> Scene {
     let mut scene = Scene::new(size);
     let rooms = Rooms::new(size);

@@ -98,7 +98,7 @@ impl RingPicture<'_> {
     }
 
     /// Marks each wrong clock, and draws at most one further note beside each node: its state, what its half rings mean,
-    /// or a count under a workload.
+    /// or its hints under a workload.
     pub(super) fn label_nodes(&mut self, model: &ViewModel) {
         let mut note_count = 0;
         for node in self.layout.nodes.clone().iter().filter(|node| node.has_disc()) {
@@ -148,13 +148,9 @@ impl RingPicture<'_> {
         });
         let word = format::node_state(state).filter(|_| !is_on_card);
         let hints: u32 = state.hints.iter().map(|(_, count)| count).sum();
-        let stale_copies = model.snapshot.lagging_copy_counts[node.index()];
-        let count = match (hints, stale_copies) {
-            _ if !self.frame.workload.on && !model.scenario.workload.on => None,
-            (1.., _) => Some(count!(hints, "# hint", "# hints")),
-            (_, 1..) => Some(count!(stale_copies, "# stale replica", "# stale replicas")),
-            _ => None,
-        };
+        let is_under_traffic = self.frame.workload.on || model.scenario.workload.on;
+        let count =
+            (is_under_traffic && hints > 0).then(|| count!(hints, "holds # hint", "holds # hints"));
         match (word, count) {
             (Some(word), Some(count)) if !is_silent => return plain(&format!("{word}, {count}")),
             (Some(word), _) => return plain(word).map(|text| text.bad_if(is_silent)),
