@@ -1,6 +1,6 @@
 // Benchmark of the app in Chromium: work per frame, long tasks, seeks, memory, and the first paint.
 //
-//   node bench/bench.mjs --ringside PATH [--minutes 120] [--beside SITE] [--only first|frames|views|motions|puzzles|ten|memory]
+//   node bench/bench.mjs --ringside PATH [--minutes 120] [--beside SITE] [--only first|frames|views|keys|motions|puzzles|ten|memory]
 //
 // prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the frames and
 // the seeks are also measured in the site of that folder, in turns.
@@ -168,6 +168,42 @@ async function viewFrames(browser, base, { key, changes, crowd, throttle }) {
   const { page } = await open(browser, base, crowd ? crowded(crowd) : link(changes), { throttle });
   await page.keyboard.press(key);
   return traceFrames(browser, page);
+}
+
+/** Returns the fragment of a quiet cluster in which about so many keys are stored, with the traffic of the switch ready. */
+function storeOf(keys) {
+  const traffic = { on: false, rate: 200, read_share: 0.75, keys: 500, clients: 20, distribution: { hotspot: { keys: 0.02, operations: 0.9 } } };
+  return link({
+    load: JSON.stringify({ rate: keys / 10, read_share: 0, insert_share: 1, keys: 1, clients: 20 }),
+    events: JSON.stringify([{ at: '10s', do: { load: traffic } }]),
+  }, '11s');
+}
+
+/** Measures the frames of a picture of the ring, under traffic and in a partition. */
+async function ringFrames(browser, base, picture, fragment) {
+  const { page, devtools } = await open(browser, base, fragment);
+  await page.getByRole('timer', { name: 'Virtual time' }).filter({ hasText: /^11/ }).waitFor({ timeout: 120_000 });
+  await page.getByRole('switch', { name: 'Traffic' }).click();
+  await button(page, 'Partition').first().click();
+  await page.getByRole('radio', { name: picture }).check();
+  await devtools.send('Emulation.setCPUThrottlingRate', { rate: 4 });
+  return traceFrames(browser, page);
+}
+
+/** Measures All keys beside One key, and in a large store beside a small one. The turns go there and back. */
+async function allKeys(browser, base) {
+  const [small, large] = [500, 100_000].map(storeOf);
+  const scenes = [
+    { view: 'One key in a partition, with 500 stored keys', picture: 'One key', fragment: small },
+    { view: 'All keys in a partition, with 500 stored keys', picture: 'All keys', fragment: small, most: 1.5 },
+    { view: 'All keys in a partition, with 100,000 stored keys', picture: 'All keys', fragment: large, most: 2 },
+  ].map((scene) => ({ ...scene, turns: [] }));
+  for (const scene of [...scenes, ...scenes.toReversed()]) scene.turns.push(await ringFrames(browser, base, scene.picture, scene.fragment));
+  const work = scenes.map(({ turns }) => sumUpFrames(turns));
+  return scenes.map(({ view, most }, index) => {
+    const ratio = most && work[index].snapshots.p50 / work[index - 1].snapshots.p50;
+    return { view, throttle: 4, aim: most ? `${most} times the row above, and it is ${ratio.toFixed(2)}` : '16 ms', ...work[index] };
+  });
 }
 
 /** Measures the frames of a motion that plays twice in a pause. Only its beginning has a snapshot. */
@@ -428,6 +464,7 @@ const MEASURES = {
   first: firstPicture,
   frames,
   views,
+  keys: allKeys,
   motions,
   puzzles,
   ten: (browser, base) => inTurns(base, (site) => tenMinutes(browser, site), sumUpTenMinutes),

@@ -13,8 +13,10 @@ use crate::programs::CHROMIUM;
 use crate::site;
 
 /// The scenes whose frames the manual gives.
-const SCENES_IN_MANUAL: [&str; 4] = [
-    "the ring at 200 requests a second",
+const SCENES_IN_MANUAL: [&str; 6] = [
+    "One key in a partition, with 500 stored keys",
+    "All keys in a partition, with 500 stored keys",
+    "All keys in a partition, with 100,000 stored keys",
     "100 nodes, with about 2,000 messages in flight",
     "Staleness at 200 requests a second",
     "the birth of a conflict",
@@ -103,7 +105,7 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
         format!("{:.2} s", at("/first/p50") / 1e3),
         "0.8 s".into(),
     ]);
-    for (what, bytes, aim) in [("first screen", first, "400 KB"), ("whole app", all, "1100 KB")] {
+    for (what, bytes, aim) in [("first screen", first, "700 KB"), ("whole app", all, "2600 KB")] {
         rows.push([
             format!("the {what}, brotli"),
             format!("{:.0} KB", bytes as f64 / 1e3),
@@ -122,8 +124,9 @@ fn without_aims(table: &str) -> String {
 
 /// The table of the work per frame. The other site, if one was measured, stands beside the aim.
 fn frames_table(report: &Value, is_wanted: fn(&str) -> bool) -> String {
-    let scenes =
-        ["frames", "views", "motions"].into_iter().filter_map(|group| report[group].as_array());
+    let scenes = ["keys", "frames", "views", "motions"]
+        .into_iter()
+        .filter_map(|group| report[group].as_array());
     let rows = scenes.flatten().filter_map(|scene| {
         let name = scene["view"].as_str().filter(|name| is_wanted(name))?;
         let at = |path: &str| scene.pointer(path).and_then(Value::as_f64).unwrap_or(f64::NAN);
@@ -204,7 +207,7 @@ mod tests {
         assert!(
             table.contains("45.2 MB")
                 && table.contains("1.23 s")
-                && table.contains("| 300 KB | 400 KB")
+                && table.contains("| 300 KB | 700 KB")
         );
     }
 }
