@@ -2,8 +2,8 @@
 //
 //   node picture/film.mjs FILE
 //
-// One lecture on one run: the walk, a stale read with its window, a conflict, a Merkle exchange, and the windows as W
-// is raised. The viewport is the smallest that has the tiles, so that its letters can be read in the README.
+// One lecture on one run: the walk, a stale read with its window, a conflict, a Merkle exchange, the windows as W
+// is raised, and all keys in a partition. The viewport is the smallest that has the tiles, so that its letters can be read in the README.
 import { writeFileSync } from 'node:fs';
 import { expect } from '@playwright/test';
 import gifenc from 'gifenc';
@@ -85,6 +85,12 @@ await headless(async (browser, baseURL) => {
     await filmFor(6_000, 750);
     await shoot(STILL_MS);
   }
+  await click('tab', 'Ring');
+  await click('radio', 'All keys');
+  await click('button', 'Decrease W');
+  await click('button', /^Partition$/);
+  await filmFor(12_000, 1_500);
+  await shoot(STILL_MS);
 });
 
 const lengthMs = frames.reduce((sum, frame) => sum + frame.delay, 0);

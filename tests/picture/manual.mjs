@@ -30,6 +30,15 @@ async function afterOpening(ringside, view) {
   await ringside.look(view);
 }
 
+/** Starts the traffic after the opening, and lets a partition last for a while. */
+async function partitionUnderTraffic(ringside) {
+  await captionSays(ringside, 'a stale value');
+  await ringside.switch('Traffic').click();
+  await runFor(ringside.page, 12_000);
+  await click(ringside.page, /^Partition$/);
+  await runFor(ringside.page, 20_000);
+}
+
 /** Turns a story to a step, and lets its animation end. */
 async function toStep(ringside, step) {
   while (!(await ringside.sentence.textContent()).includes(`Step ${step} of`)) {
@@ -47,6 +56,16 @@ async function toQuestion({ page }) {
 /** For each picture, the fragment to open and the steps that lead to it. */
 const PICTURES = {
   ring: ['', (ringside) => captionSays(ringside, 'a stale value')],
+  'all-keys': ['', async (ringside) => {
+    await partitionUnderTraffic(ringside);
+    await click(ringside.page, /^R and W/);
+    await runFor(ringside.page, 20_000);
+  }],
+  'all-keys-repair': ['', async (ringside) => {
+    await partitionUnderTraffic(ringside);
+    await click(ringside.page, /^Heal$/);
+    await runFor(ringside.page, 3_000);
+  }],
   messages: ['', (ringside) => afterOpening(ringside, 'Messages')],
   versions: ['', async (ringside) => {
     await afterOpening(ringside, 'Versions');
