@@ -32,10 +32,11 @@ test('a screen reader gets the arcs and the cards, and axe finds nothing', async
 test('a node with the focus has its segments outlined, and her own request returns to One key', async ({ page }) => {
   const ringside = await partitionUnderTraffic(page);
   await ringside.pause();
-  const outlines = ringside.picture.locator('.as-pointed');
-  await expect(outlines).toHaveCount(0);
+  const outlines = ringside.picture.locator('.as-strong');
+  const before = await outlines.count();
   await ringside.node('B').focus();
-  await expect(outlines).toHaveCount(1);
+  // B has a segment on each of the three tracks.
+  await expect(outlines).toHaveCount(before + 3);
   await ringside.click('Read');
   await expect(ringside.ringPicture('One key')).toBeChecked();
 });

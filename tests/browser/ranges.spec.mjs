@@ -63,9 +63,12 @@ test('the switches work by keyboard and keep the focus, and a click on a dot sel
   await expect(page.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('name');
   await expect(ringside.ring).toHaveAccessibleName(/Its replicas are E, A, B/);
   const list = page.getByRole('combobox', { name: 'Virtual nodes' });
-  const steps = [[ringside.ringPicture('Ranges'), 'Space', 5], [list, 'End', 320], [list, 'ArrowUp', 40]];
+  const steps = [[ringside.ringPicture('Ranges'), 'ArrowRight', 5], [list, 'End', 320], [list, 'ArrowUp', 40]];
+  await ringside.ringPicture('One key').press('ArrowRight');
+  await expect(ringside.ringPicture('All keys')).toBeFocused();
   for (const [control, key, ranges] of steps) {
-    await control.press(key);
+    if (control === list) await list.focus();
+    await page.keyboard.press(key);
     await expect(ringside.ring).toHaveAccessibleName(new RegExp(`It has ${ranges} ranges`));
     await expect(control).toBeFocused();
     expect(await violations(page)).toEqual([]);

@@ -146,9 +146,10 @@ fn is_taken(event: &KeyboardEvent, model: &ViewModel, led: bool) -> bool {
         "PageUp" | "PageDown" if model.captures_presenter_keys() => {
             ("textarea, select".to_owned(), false)
         }
-        "PageUp" | "PageDown" => {
-            (format!("{typed_into}, {moved_in}"), !model.layout.key_settings.remote)
-        }
+        "PageUp" | "PageDown" => (
+            format!(":is({typed_into}, {moved_in}):not([type=radio])"),
+            !model.layout.key_settings.remote,
+        ),
         "Home" | "End" => (format!("{typed_into}, {moved_in}"), true),
         _ => (typed_into, false),
     };
