@@ -71,9 +71,9 @@ pub use ringside_sorted as sorted;
 pub use ringside_staleness::{pbs, slo};
 pub use ringside_store::version::{Actor, Dot, VersionVector};
 pub use ringside_store::{
-    Detection, Duration, Event, HeartbeatStats, Instant, Level, Levels, Names, NodeId, Operation,
-    ParseDurationError, PayloadSize, Placement, Quorum, RequestId, Response, Settings, Status,
-    Token, Value, crdt, settings,
+    Detection, Duration, Event, HeartbeatStats, Instant, Key, Level, Levels, Names, NodeId,
+    Operation, ParseDurationError, PayloadSize, Placement, Quorum, RequestId, Response, Settings,
+    Status, Token, Value, crdt, settings,
 };
 pub use run::{
     CommandError, LinkError, Refusal, checksum, clean_link, formats, has_link, url_fragment,

@@ -155,6 +155,22 @@ pub fn usual_traffic() -> Workload {
     }
 }
 
+/// Returns the traffic in which the two sides of a partition write the same keys, at the rate and the size of `present`.
+/// Each write first reads its key, so a healthy cluster has hardly any conflicts.
+pub fn shared_keys_traffic(present: &Workload) -> Workload {
+    let Workload { on, rate, keys, clients, .. } = *present;
+    Workload {
+        on,
+        rate,
+        keys,
+        clients,
+        shared_keys: true,
+        modify_share: 1.0,
+        distribution: Distribution::Uniform,
+        ..usual_traffic()
+    }
+}
+
 impl Scenario {
     /// Divides the ring by other tokens. Positions and replicas that were chosen by hand go with the old ones.
     pub fn replace_tokens(&mut self, tokens: Tokens) {

@@ -108,6 +108,11 @@ pub fn describe_value(value: &str) -> String {
     describe_value_within(value, usize::MAX)
 }
 
+/// Formats a key for a sentence, with 24 characters at most.
+pub fn short_key(key: &str) -> String {
+    shortened(&client_text(key), 24)
+}
+
 /// Formats a value for a caption: as [`describe_value`] does, but with 24 characters at most.
 pub fn short_value(value: &str) -> String {
     describe_value_within(value, 24)

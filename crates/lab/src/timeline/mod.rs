@@ -7,6 +7,7 @@
 //! *slices*, one per call, so that the app stays responsive. A *mark* is a notable event, such as a fault or a stale
 //! read, that the app shows on its timeline.
 
+mod cases;
 mod checkpoints;
 mod landmarks;
 mod messages;
@@ -14,6 +15,7 @@ mod verdicts;
 mod write_replay;
 
 pub use crate::observers::{ChangeKind, Column, Mark, MarkKind};
+pub use cases::{Among, Case, CaseKind};
 pub use landmarks::{Landmark, SearchBack, SearchForward};
 pub use write_replay::WriteReplay;
 

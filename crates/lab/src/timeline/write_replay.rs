@@ -4,7 +4,7 @@
 
 use ringside_store::{Key, RequestId};
 
-use super::{Mark, MarkKind, Timeline};
+use super::Timeline;
 use crate::lab::Lab;
 use crate::views::staleness::key_history::{KeyHistory, status_of};
 use crate::views::staleness::one_write::OneWrite;
@@ -134,19 +134,12 @@ fn write_count(lab: &Lab, key: &Key) -> u64 {
 }
 
 impl Timeline {
-    /// Lists the marks of the stale reads up to the present, the latest first.
-    pub fn stale_reads(&self) -> impl Iterator<Item = &Mark> {
-        self.marks().rev().filter(|mark| {
-            mark.kind == MarkKind::StaleRead && mark.entry_number < self.lab.entries_written()
-        })
-    }
-
     fn end_of_stale_read(&self, request: RequestId) -> Option<u64> {
         self.stale_reads().find(|mark| mark.request == Some(request)).map(|mark| mark.entry_number)
     }
 
     /// Returns the key of a stale read, even if the logs have dropped that read.
-    pub fn key_of_stale_read(&self, request: RequestId) -> Option<String> {
+    pub(super) fn key_of_stale_read(&self, request: RequestId) -> Option<String> {
         let key_in =
             |lab: &Lab| Some(lab.observers.operation_log.get(request)?.key.name().to_owned());
         key_in(&self.lab).or_else(|| {

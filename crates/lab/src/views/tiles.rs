@@ -302,6 +302,12 @@ fn traffic(lab: &Lab) -> Option<Tile> {
     let names_failures = has_rate && failed > stale;
     let line = if !has_rate {
         text!("reads since {time}: {count}", count = describe_reads(stale, reads))
+    } else if stale > 0 && failed > 0 {
+        text!(
+            "since {time}: {stale} stale, {failed} fail",
+            stale = share_beside_limit(stale, reads, limits.stale_share),
+            failed = share_beside_limit(failed, requests, limits.failed_share)
+        )
     } else if names_failures {
         text!(
             "requests since {time}: {share} fail",

@@ -17,14 +17,12 @@ use super::join::join_progress;
 use super::repairs::Repair;
 use super::repairs::last_repair;
 use super::repairs::repairs_under_way;
-use crate::format::{client_text, first_few, list, short_value, shortened};
+use crate::format::{first_few, list, short_key, short_value};
 use crate::frame::{Frame, OperationFrame};
 use crate::lab::Lab;
 
 /// The maximum number of nodes or values that a caption lists by name.
 const MAX_LISTED: usize = 3;
-/// The maximum number of characters of a key in a caption.
-const MAX_CHARACTERS: usize = 24;
 
 /// A caption of two lines.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,6 +38,31 @@ impl Caption {
     pub fn new(headline: impl Into<String>, detail: impl Into<String>) -> Self {
         Self { headline: headline.into(), detail: detail.into() }
     }
+
+    /// Makes the headline of a caption about one key name that key while traffic runs.
+    #[must_use]
+    pub fn about_key(self, lab: &Lab, key: &str) -> Self {
+        Self { headline: about_key(lab, key, self.headline), ..self }
+    }
+}
+
+/// Makes a sentence about one key name that key while traffic runs. It would otherwise seem to be about the whole store.
+pub(super) fn about_key(lab: &Lab, key: &str, sentence: String) -> String {
+    if key.is_empty() || !lab.workload().on {
+        return sentence;
+    }
+    let key = short_key(key);
+    if sentence.contains(&text!("“{key}”")) {
+        sentence
+    } else {
+        text!("Key “{key}”: {sentence}")
+    }
+}
+
+/// Takes the label of [`Caption::about_key`] off a sentence.
+pub fn without_key<'text>(key: &str, sentence: &'text str) -> &'text str {
+    let label = text!("Key “{key}”: {sentence}", key = short_key(key), sentence = "");
+    sentence.strip_prefix(&label).unwrap_or(sentence)
 }
 
 /// The kinds of events that captions may describe.
@@ -214,7 +237,9 @@ pub(super) fn cluster_caption(
     subject: &CaptionSubject<'_>,
 ) -> Caption {
     let caption = match subject {
-        CaptionSubject::Repair(repair) => repair.caption(lab, replica_versions),
+        CaptionSubject::Repair(repair) => {
+            repair.caption(lab, replica_versions).about_key(lab, replica_versions.key.name())
+        }
         CaptionSubject::Join(join) => join.caption(frame),
         CaptionSubject::Change(entry, change) => {
             change_caption(lab, frame, replica_versions, entry, change)
@@ -254,9 +279,4 @@ pub(super) fn list_sibling_values(siblings: &Siblings) -> String {
 pub(super) fn version_name(version: &Version) -> String {
     let value = version.value.as_ref();
     value.map_or_else(|| text!("the delete").to_owned(), |value| short_value(value.as_str()))
-}
-
-/// Shortens a key for a caption.
-pub(super) fn shorten(text: &str) -> String {
-    shortened(&client_text(text), MAX_CHARACTERS)
 }

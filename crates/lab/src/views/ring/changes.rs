@@ -8,12 +8,13 @@ use ringside_sim::{Entry, EntryKind, Intervention};
 use ringside_store::settings::Order;
 use ringside_store::{Duration, NodeId};
 
-use super::caption::{Caption, list_nodes, list_sibling_values, shorten};
+use super::caption::{Caption, list_nodes, list_sibling_values};
 use super::groups::group_caption;
 use super::holdings::ReplicaVersions;
 use super::join::{larger_n_caption, smaller_n_caption};
 use super::settings::settings_caption;
 use crate::faults::{Aspect, Fault, Transition};
+use crate::format::short_key;
 use crate::format::{Person, capitalised, configured_duration, summarise_intervention};
 use crate::frame::Frame;
 use crate::lab::Lab;
@@ -58,7 +59,8 @@ fn single_change_caption(
     entry: &Entry,
     change: &Intervention,
 ) -> Caption {
-    let quorum_warning = || quorum_warning(frame, replica_versions);
+    let name_key = |sentence| replica_versions.name_key(lab, sentence);
+    let quorum_warning = || quorum_warning(lab, frame, replica_versions);
     let summary = || format!("{}.", capitalised(&summarise_intervention(change)));
     let departure = |headline, node| departure_caption(headline, node, replica_versions);
     let transition = Transition::of(entry);
@@ -67,23 +69,22 @@ fn single_change_caption(
         _ if let Some(node) = affected.iter().find(|node| lab.faults().is_gone(**node)) => {
             departure(text!("{node} is no longer in the ring."), *node)
         }
-        Intervention::Quorum(_) => larger_n_caption(lab, &replica_versions.key)
-            .or_else(|| smaller_n_caption(lab, &replica_versions.key))
-            .unwrap_or_else(|| quorum_caption(frame, replica_versions)),
+        Intervention::Quorum(_) => quorum_caption(lab, frame, replica_versions),
         Intervention::Crash(node) => Caption::new(
             text!("{node} is down. Its disk stays."),
             quorum_warning()
                 .or_else(|| describe_suspicion(lab, *node))
-                .unwrap_or_else(|| replica_versions.describe_agreement(lab)),
+                .unwrap_or_else(|| replica_versions.describe_key(lab)),
         ),
         Intervention::Wipe(node) => Caption::new(
             text!("{node} is down, and its disk is empty."),
             describe_destroyed_write(lab, replica_versions, *node)
+                .map(name_key)
                 .or_else(quorum_warning)
-                .unwrap_or_else(|| replica_versions.describe_agreement(lab)),
+                .unwrap_or_else(|| replica_versions.describe_key(lab)),
         ),
         Intervention::Restart(node) => {
-            Caption::new(text!("{node} is back."), replica_versions.describe_agreement(lab))
+            Caption::new(text!("{node} is back."), replica_versions.describe_key(lab))
         }
         Intervention::Cut(links) if !frame.cuts.is_empty() => {
             partition_caption(lab, replica_versions)
@@ -91,13 +92,13 @@ fn single_change_caption(
         }
         Intervention::Load(_) => traffic_caption(lab, replica_versions),
         Intervention::Heal => {
-            Caption::new(text!("The network is healed."), replica_versions.describe_agreement(lab))
+            Caption::new(text!("The network is healed."), replica_versions.describe_key(lab))
         }
         Intervention::Settings(settings)
             if let Some(caption) = settings_caption(lab, entry, settings) =>
         {
             Caption {
-                detail: replica_versions.repair_obstacle(lab).unwrap_or(caption.detail),
+                detail: replica_versions.repair_obstacle(lab).map_or(caption.detail, name_key),
                 ..caption
             }
         }
@@ -121,7 +122,7 @@ fn single_change_caption(
         }
         _ => Caption::new(
             summary(),
-            lab.describe_overload().unwrap_or_else(|| replica_versions.describe_agreement(lab)),
+            lab.describe_overload().unwrap_or_else(|| replica_versions.describe_key(lab)),
         ),
     }
 }
@@ -142,7 +143,11 @@ fn overload_caption(
     )
 }
 
-fn quorum_caption(frame: &Frame, replica_versions: &ReplicaVersions) -> Caption {
+fn quorum_caption(lab: &Lab, frame: &Frame, replica_versions: &ReplicaVersions) -> Caption {
+    let key = &replica_versions.key;
+    if let Some(caption) = larger_n_caption(lab, key).or_else(|| smaller_n_caption(lab, key)) {
+        return caption.about_key(lab, key.name());
+    }
     Caption::new(
         text!(
             "A write waits for {w} of {n} replicas, and a read for {r}.",
@@ -150,7 +155,7 @@ fn quorum_caption(frame: &Frame, replica_versions: &ReplicaVersions) -> Caption 
             r = frame.quorum.r(),
             w = frame.quorum.w()
         ),
-        quorum_warning(frame, replica_versions)
+        quorum_warning(lab, frame, replica_versions)
             .unwrap_or_else(|| frame.read_guarantee.describe_simply().to_owned()),
     )
 }
@@ -163,7 +168,7 @@ fn traffic_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Caption {
     };
     Caption::new(
         headline,
-        lab.describe_overload().unwrap_or_else(|| replica_versions.describe_agreement(lab)),
+        lab.describe_overload().unwrap_or_else(|| replica_versions.describe_key(lab)),
     )
 }
 
@@ -199,7 +204,7 @@ fn describe_slowness(lab: &Lab, frame: &Frame, replica_versions: &ReplicaVersion
         text!("A quorum does not wait for a slow replica, but the clients of that node do.")
             .to_owned()
     } else {
-        replica_versions.describe_agreement(lab)
+        replica_versions.describe_key(lab)
     }
 }
 
@@ -232,7 +237,7 @@ fn departure_caption(
 ) -> Caption {
     let replicas: Vec<NodeId> =
         replica_versions.replicas.iter().map(|(replica, _)| *replica).collect();
-    let key = shorten(replica_versions.key.name());
+    let key = short_key(replica_versions.key.name());
     let nodes = list_nodes(&replicas);
     let detail = if replicas.contains(&node) {
         text!("The replicas of “{key}” are still {nodes}.")
@@ -250,13 +255,10 @@ fn links_caption(
     links: &[(NodeId, NodeId)],
 ) -> Caption {
     let [(from, to)] = *links else {
-        return Caption::new(
-            text!("Some links are cut."),
-            replica_versions.describe_agreement(lab),
-        );
+        return Caption::new(text!("Some links are cut."), replica_versions.describe_key(lab));
     };
     let detail = if frame.cuts.contains(&(to, from)) || frame.clogs.contains(&(to, from)) {
-        replica_versions.describe_agreement(lab)
+        replica_versions.describe_key(lab)
     } else {
         text!("The link from {to} to {from} still works.")
     };
@@ -265,7 +267,7 @@ fn links_caption(
 
 /// Returns the caption for when nothing is happening: where the key lives, or else how its replicas disagree.
 pub(super) fn idle_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Caption {
-    let key = shorten(replica_versions.key.name());
+    let key = short_key(replica_versions.key.name());
     let cluster = lab.cluster();
     let replicas = cluster.preference_list(&replica_versions.key);
     let replica_count = replicas.len() as u64;
@@ -368,11 +370,15 @@ fn partition_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Option<Ca
     } else {
         replica_versions.describe_agreement(lab)
     };
-    Some(Caption::new(headline, detail))
+    Some(Caption::new(headline, detail).about_key(lab, replica_versions.key.name()))
 }
 
 /// Returns a warning if too few replicas are up for a strict quorum.
-pub(super) fn quorum_warning(frame: &Frame, replica_versions: &ReplicaVersions) -> Option<String> {
+pub(super) fn quorum_warning(
+    lab: &Lab,
+    frame: &Frame,
+    replica_versions: &ReplicaVersions,
+) -> Option<String> {
     // Nodes other than the replicas can answer in two cases: fallback nodes if the quorum is sloppy, and the new owners
     // while a range is moving. Counting the replicas is then not enough.
     if frame.read_guarantee.is_sloppy || frame.read_guarantee.are_ranges_moving {
@@ -386,12 +392,15 @@ pub(super) fn quorum_warning(frame: &Frame, replica_versions: &ReplicaVersions) 
     }
     let up_count = replica_versions.replicas.len() - down_replicas.len();
     let nodes = list_nodes(&down_replicas);
-    match (up_count < usize::from(frame.quorum.w()), up_count < usize::from(frame.quorum.r())) {
+    let [stops_writes, stops_reads] =
+        [frame.quorum.w(), frame.quorum.r()].map(|size| up_count < size.into());
+    let warning = match (stops_writes, stops_reads) {
         (true, true) => {
-            Some(text!("Without {nodes}, no write and no read of this key can reach its quorum."))
+            text!("Without {nodes}, no write and no read of this key can reach its quorum.")
         }
-        (true, false) => Some(text!("Without {nodes}, no write of this key can reach its quorum.")),
-        (false, true) => Some(text!("Without {nodes}, no read of this key can reach its quorum.")),
-        (false, false) => None,
-    }
+        (true, false) => text!("Without {nodes}, no write of this key can reach its quorum."),
+        (false, true) => text!("Without {nodes}, no read of this key can reach its quorum."),
+        (false, false) => return None,
+    };
+    Some(replica_versions.name_key(lab, warning))
 }

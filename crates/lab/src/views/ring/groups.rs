@@ -24,12 +24,13 @@ pub(super) fn group_caption(
     for &group in &node.groups {
         let name = capitalised(&group.name());
         if frame.is_group_down(group) {
-            let detail = quorum_warning(frame, replica_versions)
-                .unwrap_or_else(|| describe_survivors(frame, replica_versions, group));
+            let detail = quorum_warning(lab, frame, replica_versions).unwrap_or_else(|| {
+                replica_versions.name_key(lab, describe_survivors(frame, replica_versions, group))
+            });
             return Some(Caption::new(text!("{group} is down.", group = name), detail));
         }
         if frame.members_of(group).all(|member| member.up && has_restarted(lab, member.id, at)) {
-            let detail = replica_versions.describe_agreement(lab);
+            let detail = replica_versions.describe_key(lab);
             return Some(Caption::new(text!("{group} is back.", group = name), detail));
         }
     }

@@ -5,8 +5,9 @@ use ringside_store::settings::Order;
 use ringside_store::version::Siblings;
 use ringside_store::{Key, NodeId};
 
-use super::caption::{list_nodes, list_sibling_values, list_values, shorten, version_name};
+use super::caption::{list_nodes, list_sibling_values, list_values, version_name};
 use super::holders::{Divergence, divergence_of};
+use crate::format::short_key;
 use crate::lab::Lab;
 
 /// The versions of a key at each of its replicas.
@@ -69,7 +70,7 @@ impl ReplicaVersions {
         if lagging.is_empty() && self.newest.is_live() {
             text!("Every replica has {value}.")
         } else if lagging.is_empty() {
-            text!("No replica has a value for “{key}”.", key = shorten(self.key.name()))
+            text!("No replica has a value for “{key}”.", key = short_key(self.key.name()))
         } else if self.newest.state().is_some() {
             text!("The replicas hold different states, which merge to {value}.")
         } else if self.newest.len() > 1 && self.newest.is_live() {
@@ -77,6 +78,16 @@ impl ReplicaVersions {
         } else {
             self.repair_obstacle(lab).unwrap_or_else(|| self.describe_lag(lab, &lagging))
         }
+    }
+
+    /// Like [`Self::describe_agreement`], for a caption whose headline is about the cluster.
+    pub(super) fn describe_key(&self, lab: &Lab) -> String {
+        self.name_key(lab, self.describe_agreement(lab))
+    }
+
+    /// Makes a sentence name the key while traffic runs.
+    pub(super) fn name_key(&self, lab: &Lab, sentence: String) -> String {
+        super::caption::about_key(lab, self.key.name(), sentence)
     }
 
     /// Names the writes that no replica has, and the nodes that keep them as hints.

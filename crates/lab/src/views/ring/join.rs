@@ -6,6 +6,7 @@ use ringside_staleness::oracle::KeyStatus;
 use ringside_store::{Key, NodeId, Status};
 
 use super::caption::{Caption, list_nodes};
+use super::ranges::fetches;
 use crate::analysis::fault_history::previous_quorum;
 use crate::frame::Frame;
 use crate::lab::Lab;
@@ -109,10 +110,14 @@ pub(super) fn larger_n_caption(lab: &Lab, key: &Key) -> Option<Caption> {
         n = cluster.quorum().n(),
         nodes = list_nodes(&nodes)
     );
-    let detail = if cluster.settings().streaming.on {
-        text!("Each key is streamed to its new replicas: {arrived} of {needed} have arrived.")
-    } else {
-        text!("Streaming is off, so the new replicas fetch nothing.").to_owned()
+    // The traffic goes on adding keys, which are not streamed.
+    let is_over = lab.workload().on && fetches(lab).is_empty();
+    let detail = match cluster.settings().streaming.on {
+        true if is_over => text!("Streaming is complete.").to_owned(),
+        true => {
+            text!("Each key is streamed to its new replicas: {arrived} of {needed} have arrived.")
+        }
+        false => text!("Streaming is off, so the new replicas fetch nothing.").to_owned(),
     };
     Some(Caption { headline, detail })
 }

@@ -25,7 +25,7 @@ mod wait;
 
 pub use answer::{AnswerFrame, CastVote, VoteContent, Votes};
 pub(crate) use caption::list_nodes;
-pub use caption::{Caption, Narration, Topic};
+pub use caption::{Caption, Narration, Topic, without_key};
 pub use holders::{Divergence, HeldVersion, HolderFrame, Role};
 pub use join::Join;
 pub use join::join_progress;
@@ -118,7 +118,8 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
             shows_times: narration != Narration::WithoutTimes,
         };
         let news = news_during(lab, frame, &replica_versions, operation);
-        (Some(context.answer(lab)), context.caption(lab, subject.caused_repair().as_ref(), news))
+        let caption = context.caption(lab, subject.caused_repair().as_ref(), news);
+        (Some(context.answer(lab)), caption.about_key(lab, &key.key))
     } else {
         mark_worst_case(lab, frame, &replica_versions, &mut holders);
         (None, cluster_caption(lab, frame, &replica_versions, &subject))

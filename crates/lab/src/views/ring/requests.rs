@@ -11,13 +11,12 @@ use ringside_store::settings::Order;
 use ringside_store::version::{Siblings, Version};
 use ringside_store::{NodeId, Operation};
 
-use super::caption::{
-    Caption, list_nodes, list_sibling_values, list_values, shorten, version_name,
-};
+use super::caption::{Caption, list_nodes, list_sibling_values, list_values, version_name};
 use super::changes::clock_caption;
 use super::repairs::{Repair, can_arrive};
 use super::{HolderFrame, sloppy_obstacle};
 use crate::analysis::{AcknowledgedWrite, OperationAnalysis, Unconfirmed};
+use crate::format::short_key;
 use crate::format::{
     Person, capitalised, failed_write_rule, short_value, timestamp, update_clause, wait,
 };
@@ -102,7 +101,7 @@ impl OperationContext<'_> {
                 (Operation::Get, _) => (text!("{who} reads."), quorum.r()),
                 // An update is an operation that changes a counter or a set.
                 (update, Some(value)) if update.is_update() => (
-                    format!("{}.", update_clause(&who, update, &value, &shorten(&operation.key))),
+                    format!("{}.", update_clause(&who, update, &value, &short_key(&operation.key))),
                     quorum.w(),
                 ),
                 (_, Some(value)) => (text!("{who} writes {value}."), quorum.w()),

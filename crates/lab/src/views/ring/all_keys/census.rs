@@ -100,6 +100,21 @@ pub struct Census {
     pub hot: Option<HotKeys>,
 }
 
+/// Lists the keys of the traffic that a person has written too.
+fn traffic_keys_written_by_people(lab: &Lab) -> impl Iterator<Item = &str> {
+    let scheduled = lab.scenario().events.iter().map(|event| &event.command);
+    let commands = scheduled.chain(lab.commands().iter().map(|(_, command)| command));
+    let writes = commands.filter_map(Command::request);
+    let writes = writes.filter(|request| request.operation != Operation::Get);
+    writes.map(|write| write.key).filter(|key| Workload::key_number(&lab.key(key)).is_some())
+}
+
+/// Whether only the traffic has written a key.
+pub fn is_key_of_traffic(lab: &Lab, key: &str) -> bool {
+    Workload::key_number(&lab.key(key)).is_some()
+        && traffic_keys_written_by_people(lab).all(|other| other != key)
+}
+
 /// A pass over all keys, which can be spread over several moments of a run.
 #[derive(Debug)]
 pub struct CensusPass {
@@ -117,12 +132,6 @@ pub struct CensusPass {
 impl CensusPass {
     pub fn new(lab: &Lab) -> Self {
         let has_bins = lab.checker.metrics.monitor.oracle().used_key_count() > MAX_SINGLE_KEYS;
-        let scheduled = lab.scenario().events.iter().map(|event| &event.command);
-        let commands = scheduled.chain(lab.commands().iter().map(|(_, command)| command));
-        let writes = commands
-            .filter_map(Command::request)
-            .filter(|request| request.operation != Operation::Get)
-            .filter(|write| Workload::key_number(&lab.key(write.key)).is_some());
         Self {
             census: Census {
                 bin_width: has_bins.then_some(1.0 / BINS as f64),
@@ -133,7 +142,7 @@ impl CensusPass {
             bins: vec![None; if has_bins { BINS } else { 0 }],
             hottest: Vec::new(),
             request_count: 0,
-            personal_keys: writes.map(|write| write.key.to_owned()).collect(),
+            personal_keys: traffic_keys_written_by_people(lab).map(str::to_owned).collect(),
         }
     }
 

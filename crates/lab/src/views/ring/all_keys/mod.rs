@@ -7,6 +7,6 @@ mod census;
 mod reach;
 mod repairs;
 
-pub use census::{Census, CensusPass, HotKeys, MAX_TRACKS, Spot};
+pub use census::{Census, CensusPass, HotKeys, MAX_TRACKS, Spot, is_key_of_traffic};
 pub use reach::{KeyRange, Outage, Reach, ReachInputs, Stops};
 pub use repairs::{Exchange, Fix, FixKind, HintDelivery, RecentRepairs};
