@@ -49,3 +49,18 @@ test('the keys of the app and of a remote still work after a picture was chosen'
   await page.keyboard.press('k');
   await expect(ringside.ringPicture('Ranges')).toBeChecked();
 });
+
+test('a click on an arc opens a failed request, and one more returns to the running traffic', async ({ page }) => {
+  const ringside = await partitionUnderTraffic(page);
+  const arc = await ringside.picture.locator('textPath').first().evaluate((text) => {
+    const { x, y } = text.getStartPositionOfChar(8).matrixTransform(text.getScreenCTM());
+    return { x, y };
+  });
+  await page.mouse.click(arc.x, arc.y);
+  await runUntilText(ringside.sentence, /^Key “k\d+”: The (read|write) fails/);
+  await expect(ringside.ringPicture('One key')).toBeChecked();
+  expect(await violations(page)).toEqual([]);
+  await ringside.click('Back to the traffic');
+  await expect(ringside.ringPicture('All keys')).toBeChecked();
+  await expect(ringside.button('Pause')).toBeVisible();
+});

@@ -65,7 +65,7 @@ test('a click on the stale reads opens one in its window, and the keyboard leads
   await ringside.pause();
   await runTo(page, 8);
   const window = figure(page, 'One write').getByRole('img');
-  for (const open of [() => page.locator('.stale-examples').click(), () => ringside.button('Show a stale read').press('Enter')]) {
+  for (const open of [() => page.getByTitle('Show a stale read').click(), () => ringside.button('Show a stale read').press('Enter')]) {
     await open();
     await runUntilText(ringside.sentence, 'A stale read');
     await expect(window).toHaveAccessibleName(/Inconsistency window: .*stale.*Age \d/);

@@ -7,14 +7,9 @@ use ringside_language::{number, text};
 pub use ringside_lab::format::{
     bytes, capitalised, client_name, client_text, configured_duration, configured_duration_ms,
     describe_value, endpoint_name, first_few, fixed, joined, kind_name, loss_reason,
-    measured_duration, measured_duration_ms, moment, moment_ms, percent, share_of, short_value,
-    thousands, timestamp, wait,
+    measured_duration, measured_duration_ms, moment, moment_ms, percent, share_of, short_key,
+    short_value, thousands, timestamp, wait,
 };
-
-/// Formats a key for a sentence, with 24 letters at most.
-pub(crate) fn short_key(key: &str) -> String {
-    ringside_lab::format::shortened(&client_text(key), 24)
-}
 
 /// Formats the time from one instant to a later one: `+12.3 ms`.
 pub fn after(from: Instant, to: Instant) -> String {

@@ -46,6 +46,8 @@ pub enum Part {
     Inspector,
     /// The cards with the faults of each zone or data centre on the ring.
     GroupPickers,
+    /// The way from a figure to one of its requests or keys.
+    Cases,
     /// The ranges of the ring.
     Ranges,
     /// The ring with all keys.

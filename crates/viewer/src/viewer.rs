@@ -345,6 +345,7 @@ impl Viewer {
                 feature.state.show(&self.session, &mut snapshot);
                 self.session.effects.extend(feature.state.poll_effect());
             }
+            snapshot.arrange_offers();
             snapshot.report_to(&mut self.session);
             Rc::new(snapshot)
         };

@@ -17,6 +17,7 @@ use ringside_viewer::runs::share::Share;
 use ringside_viewer::runs::url::UrlWriter;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::cases::Cases;
 use ringside_viewer::views::compare::Compare;
 use ringside_viewer::views::gossip::Gossip;
 use ringside_viewer::views::merkle::Merkle;
@@ -68,6 +69,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Incident => lazy!(staleness: PartCode = components(incident_screen)),
         Part::LessonCaption => lazy!(lessons: PartCode = components(lesson_caption)),
         Part::Illustration => lazy!(views: PartCode = components(illustration)),
+        Part::Cases => lazy!(views: PartCode = feature::<Cases>()),
         Part::Ranges => lazy!(views: PartCode = both::<Ranges>(ring_with_ranges)),
         Part::AllKeys => lazy!(views: PartCode = both::<AllKeys>(ring_with_all_keys)),
         Part::Example => lazy!(example: PartCode = both::<Editor>(example_panel)),

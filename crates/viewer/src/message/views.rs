@@ -3,12 +3,12 @@
 use super::{FeatureMessage, Message};
 use crate::part::Part;
 use crate::state::view::ViewKind;
+use crate::views::cases::spec::CaseMessage;
 use crate::views::compare::spec::CompareMessage;
 use crate::views::gossip::spec::GossipViewMessage;
 use crate::views::merkle::spec::MerkleMessage;
 use crate::views::messages::spec::AllMessagesMessage;
 use crate::views::ring::spec::RangesMessage;
-use crate::views::staleness::spec::StalenessMessage;
 use crate::views::twins::spec::TwinsMessage;
 use crate::views::versions::spec::VersionsMessage;
 
@@ -55,7 +55,7 @@ view_messages!(
     AllMessages(AllMessagesMessage) => Part::View(ViewKind::Messages),
     Versions(VersionsMessage) => Part::View(ViewKind::Versions),
     Merkle(MerkleMessage) => Part::View(ViewKind::Merkle),
-    Staleness(StalenessMessage) => Part::Staleness,
+    Case(CaseMessage) => Part::Cases,
     Compare(CompareMessage) => Part::View(ViewKind::Compare),
     Gossip(GossipViewMessage) => Part::View(ViewKind::Gossip),
     Twins(TwinsMessage) => Part::View(ViewKind::Twins),

@@ -9,7 +9,7 @@ use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::slo::{Sli, SloStatusOf};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::views::ring::ranges::{KeyPoint, key_sample};
-use ringside_lab::views::ring::{AnswerFrame, Caption, RingFrame};
+use ringside_lab::views::ring::{AnswerFrame, Caption, RingFrame, without_key};
 use ringside_lab::views::tiles::Tile;
 use ringside_lab::{Command, CoordinatorChoice, Instant, NodeId};
 
@@ -130,6 +130,8 @@ pub struct Snapshot {
     is_outcome_news: bool,
     remark: Option<Remark>,
     first_view_offer: Option<Offer>,
+    /// The offers that go before those of the view, whichever feature adds its offers first.
+    pub(crate) leading_offers: Vec<Offer>,
     /// The editor in which the user types an example script, while it is open.
     pub example: Option<Rc<ExampleFrame>>,
     /// The open lesson.
@@ -217,6 +219,7 @@ impl Snapshot {
             action_at: ring.action_at.filter(|_| session.guide.example().is_none()),
             remark: session.remark().cloned(),
             first_view_offer: None,
+            leading_offers: Vec::new(),
             tiles,
             partition_command: session.partition_command(&frame, &ring.topology),
             ring: Rc::new(ring),
@@ -272,6 +275,12 @@ impl Snapshot {
         ValueMarks::assign_shared(&mut self.value_marks, &all_values);
     }
 
+    /// Makes the open view's caption name the selected key while traffic runs.
+    pub(crate) fn name_key(&mut self, session: &Session) {
+        self.caption =
+            std::mem::take(&mut self.caption).about_key(session.lab(), &session.selection.key);
+    }
+
     /// Adds the open view's offers to the caption, unless the caption already has an offer, such as a step of the tour.
     pub(crate) fn add_offers(&mut self, session: &Session, offers: Vec<Offer>) {
         if session.may_offer() && self.offers.is_empty() && !session.run.timeline.is_in_the_past() {
@@ -286,6 +295,13 @@ impl Snapshot {
             self.first_view_offer = offers.first().copied();
             self.offers = offers;
         }
+    }
+
+    /// Completes the offers, once all features have added theirs.
+    pub(crate) fn arrange_offers(&mut self) {
+        self.first_view_offer = self.leading_offers.first().copied().or(self.first_view_offer);
+        self.offers.retain(|offer| !self.leading_offers.contains(offer));
+        self.offers.splice(..0, self.leading_offers.drain(..));
     }
 
     /// Tells the session what the features have shown.
@@ -309,10 +325,17 @@ impl Snapshot {
         if self.is_outcome_news && self.action_at.is_some() && !is_of_ring {
             let outcome = &self.ring.caption.headline;
             let has_failed = self.ring.answer.as_ref().is_some_and(AnswerFrame::has_failed);
+            // The key is named once.
+            let key = self.frame.key.as_ref().map_or("", |key| &key.key);
             caption = if self.does_finding_lead && !has_failed {
+                let is_named = without_key(key, &caption.headline) != caption.headline;
+                let outcome = if is_named { without_key(key, outcome) } else { outcome };
                 Caption::new(caption.headline, format!("{} {outcome}", caption.detail).trim_start())
             } else {
-                Caption::new(outcome, format!("{} {}", caption.headline, caption.detail))
+                Caption::new(
+                    outcome,
+                    format!("{} {}", without_key(key, &caption.headline), caption.detail),
+                )
             };
         }
         match &self.remark {

@@ -96,7 +96,7 @@ impl Session {
     }
 
     /// Like [`Self::set_view`], but also chooses the ring's picture.
-    pub(super) fn set_picture(&mut self, view: ViewKind, ring_picture: RingPictureKind) {
+    pub(crate) fn set_picture(&mut self, view: ViewKind, ring_picture: RingPictureKind) {
         if let Some(before_why) = &mut self.layout.before_why {
             before_why.view = view;
         }
@@ -155,7 +155,7 @@ impl Session {
     }
 
     /// Closes the card "Why?" if it is open, and returns to the view from which it was opened.
-    pub(super) fn close_why_card(&mut self) {
+    pub(crate) fn close_why_card(&mut self) {
         if self.layout.panel == Some(SidePanel::Why) {
             self.show_panel(None);
         }

@@ -8,6 +8,7 @@ use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::present::{present_traffic, usual_traffic};
 use ringside_lab::scenario::Workload;
 use ringside_lab::settings::Order;
+use ringside_lab::timeline::Among;
 use ringside_lab::views::ring::{RingFrame, Topic};
 use ringside_lab::{Command, Duration, Endpoint, Lab, NodeId, Operation, Person};
 use ringside_teaching::lesson::LESSONS;
@@ -23,8 +24,8 @@ use crate::state::proposals::merge_values;
 use crate::state::request_form::{RequestForm, Verb};
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
+use crate::views::cases::spec::CaseMessage;
 use crate::views::merkle::spec::MerkleMessage;
-use crate::views::staleness::spec::StalenessMessage;
 use crate::views::versions::spec::VersionsMessage;
 
 /// The time in which the app's traffic reads and writes each of its busy keys several times.
@@ -177,15 +178,9 @@ impl Session {
         }
         let quorum = self.lab().cluster().quorum();
         match offer {
-            Offer::ChangeR(_, r) => {
-                _ = self.execute_user_command(Command::Quorum { n: quorum.n(), r, w: quorum.w() });
-            }
-            Offer::ChangeW(_, w) => {
-                _ = self.execute_user_command(Command::Quorum { n: quorum.n(), r: quorum.r(), w });
-            }
-            Offer::UseMajorities(size) => {
-                _ = self.execute_user_command(Command::Quorum { n: quorum.n(), r: size, w: size });
-            }
+            Offer::ChangeR(_, r) => self.set_r_and_w(r, quorum.w()),
+            Offer::ChangeW(_, w) => self.set_r_and_w(quorum.r(), w),
+            Offer::UseMajorities(size) => self.set_r_and_w(size, size),
             Offer::Use(choice) => _ = self.execute_user_command(choice.command()),
             Offer::WatchLive => self.watch_live(StalenessChart::OverTime),
             Offer::ChangeSlos => self.show_settings(Some(SettingsGroup::Slos)),
@@ -220,11 +215,13 @@ impl Session {
             Offer::StartTraffic => self.switch_traffic(true),
             Offer::StartReads => self.set_traffic(Workload { on: true, ..usual_traffic() }),
             Offer::ShowNodes => self.layout.show_chart(StalenessChart::Nodes, ChartChooser::User),
-            Offer::ShowStaleRead => return self.post(StalenessMessage::ShowStaleRead),
+            Offer::Show(kind) => return self.post(CaseMessage::Show(kind, Among::All)),
+            Offer::ShowLatestRequest => return self.post(CaseMessage::ShowLatestRequest),
+            Offer::ShareKeys => return self.post(CaseMessage::ShareKeys),
             Offer::ShowWindows => self.watch_live(StalenessChart::AfterWrite),
             Offer::PlayOn => return self.play_without_script(),
-            Offer::BackToChart => return self.post(StalenessMessage::Back),
-            Offer::Explain(read) => return self.post(StalenessMessage::Explain(read)),
+            Offer::Back(_) => return self.post(CaseMessage::Back),
+            Offer::Explain(request) => return self.post(CaseMessage::Explain(request)),
             Offer::TuneRepairs => self.show_panel(Some(SidePanel::Measurements)),
             Offer::ShowTrees => self.show_merkle_trees(),
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
@@ -238,6 +235,11 @@ impl Session {
         if let Some(bookmark) = next_bookmark {
             self.guide.go_to(bookmark);
         }
+    }
+
+    fn set_r_and_w(&mut self, r: u16, w: u16) {
+        let n = self.lab().cluster().quorum().n();
+        _ = self.execute_user_command(Command::Quorum { n, r, w });
     }
 
     fn write_as_ben(&mut self) {

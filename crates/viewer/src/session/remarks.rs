@@ -34,7 +34,7 @@ impl Session {
     }
 
     /// Takes the result of a measurement, or a choice, out of the caption, because another picture has its own.
-    pub(super) fn dismiss_result(&mut self) {
+    pub(crate) fn dismiss_result(&mut self) {
         self.remark.take_if(|dated| matches!(dated.remark, Remark::Result(_) | Remark::Choice(_)));
     }
 

@@ -103,6 +103,13 @@ impl Layout {
         matches!((self.view, self.ring_picture), (ViewKind::Ring, RingPictureKind::AllKeys))
     }
 
+    /// Whether both layouts show the same view, and in it the same picture or chart.
+    pub(crate) fn has_picture_of(&self, other: &Self) -> bool {
+        self.view == other.view
+            && (!self.shows_ring() || self.ring_picture == other.ring_picture)
+            && (!self.shows_charts() || self.staleness_chart == other.staleness_chart)
+    }
+
     /// Turns "All keys" into "One key", because one key has become the subject. "Ranges" stays.
     pub(crate) fn leave_all_keys(&mut self) {
         if self.ring_picture == RingPictureKind::AllKeys {

@@ -1,10 +1,12 @@
 //! The next actions that a caption can offer.
 
+use ringside_lab::timeline::CaseKind;
 use ringside_lab::{NodeId, RequestId};
 use ringside_language::text;
 use ringside_planning::compare::QuorumChoice;
 
 use super::mechanism::Mechanism;
+use super::view::ViewKind;
 
 /// An action that stands as a button under the caption. A presenter's remote takes the first one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,15 +69,19 @@ pub enum Offer {
     ShowTrees,
     /// Opens the table of the nodes.
     ShowNodes,
-    /// Pauses, and opens a recent stale read in "One write".
-    ShowStaleRead,
-    /// Returns from that read to the chart that led to it.
-    BackToChart,
+    /// Pauses, and opens a recent stale read, failed request or conflict.
+    Show(CaseKind),
+    /// Pauses, and selects the traffic's latest request.
+    ShowLatestRequest,
+    /// Returns from such a case to the view that led to it.
+    Back(ViewKind),
+    /// Switches to traffic in which any client writes any key.
+    ShareKeys,
     /// Plays on while a write is on its way.
     PlayOn,
     /// Opens "After a write" under traffic.
     ShowWindows,
-    /// Opens "Why?" for the read in "One write".
+    /// Opens "Why?" for a request.
     Explain(RequestId),
     /// Opens the periods and rates of the repairs, beside that table.
     TuneRepairs,
@@ -139,10 +145,15 @@ impl Offer {
             Self::AddNode => text!("Add a node"),
             Self::ShowTrees => text!("Show the Merkle trees"),
             Self::ShowNodes => text!("Show the nodes"),
-            Self::ShowStaleRead => text!("Show a stale read"),
+            Self::Show(CaseKind::StaleRead) => text!("Show a stale read"),
+            Self::Show(CaseKind::FailedRequest) => text!("Show a failed request"),
+            Self::Show(CaseKind::Conflict) => text!("Show a conflict"),
+            Self::ShowLatestRequest => text!("Show the latest request"),
+            Self::ShareKeys => text!("Let both sides write the same keys"),
             Self::PlayOn => text!("Play on"),
             Self::ShowWindows => text!("What do R and W change?"),
-            Self::BackToChart => text!("Back to the chart"),
+            Self::Back(ViewKind::Staleness) => text!("Back to the chart"),
+            Self::Back(_) => text!("Back to the traffic"),
             Self::Explain(_) => text!("Why?"),
             Self::TuneRepairs => text!("Tune the repairs"),
             Self::CompareTrees => text!("Compare the trees"),

@@ -10,8 +10,10 @@
 //! | [`compare`], [`gossip`], [`twins`] | the choices of R and W; failure detection; two runs side by side |
 //!
 //! A folder has the view's policy and messages in `spec.rs`, and its [`Feature`](crate::Feature) in `mod.rs`. It may also
-//! have a `caption.rs`, a `picture` that lays out its scene, and a `worker.rs`. [`tiles`] draws the miniatures on the tabs.
+//! have a `caption.rs`, a `picture` that lays out its scene, and a `worker.rs`. [`tiles`] draws the miniatures on the tabs,
+//! and [`cases`] leads from a figure in one view to a request or a key in another.
 
+pub mod cases;
 pub mod compare;
 pub mod gossip;
 pub mod merkle;

@@ -122,6 +122,6 @@ fn stale_reads_never_fold_and_failures_stay_open_after_they_have_left_the_chart(
         let data = chart(&tab);
         assert_eq!(data.strips[1].folding, Folding::WithoutRoom);
         let on_stage = Chart::of_strips(&data, Size { width: 470.0, height: 290.0 });
-        assert!(on_stage.area_of_examples().is_some_and(|plot| plot.height > 20.0));
+        assert!(on_stage.areas_of_cases()[0].0.height > 20.0);
     }
 }

@@ -6,6 +6,7 @@ mod alerts;
 mod all_keys;
 mod announcements;
 mod availability;
+mod cases;
 mod claims;
 mod combined;
 mod compare;

@@ -17,7 +17,7 @@ use ringside_viewer::{Mechanism, Message};
 use crate::harness::{A, Browser, Tab, assert_says, at_ms};
 
 /// Each control of the panel, with a value that a first visit does not have.
-pub(crate) const VALUES: [(Control, &str); 22] = [
+pub(crate) const VALUES: [(Control, &str); 23] = [
     (Control::Nodes, "9"),
     (Control::Centres, "2"),
     (Control::Zones, "3"),
@@ -30,6 +30,7 @@ pub(crate) const VALUES: [(Control, &str); 22] = [
     (Control::CentreDelay, "25 ms"),
     (Control::Loss, "0.5%"),
     (Control::Preset, "YCSB A: half reads, half updates"),
+    (Control::Preset, "shared keys"),
     (Control::Rate, "50"),
     (Control::Reads, "60%"),
     (Control::Keys, "40"),

@@ -38,7 +38,7 @@ pub(crate) fn with_traffic() -> Tab {
 
 fn take(tab: &mut Tab, offer: Offer) {
     let mut offers = tab.model().snapshot.offers.clone();
-    offers.retain(|offer| !matches!(offer, Offer::ShowStaleRead | Offer::ShowNodes));
+    offers.retain(|offer| !matches!(offer, Offer::Show(_) | Offer::ShowNodes));
     assert!(offers.ends_with(&[offer, Offer::Measure]), "{offers:?}");
     tab.send(offer);
 }

@@ -229,7 +229,9 @@ fn the_two_writes_of_the_story_about_last_write_wins_have_the_same_timestamp() {
     let mut tab = Tab::scenario("last-write-wins");
     tab.type_key("cart");
     tab.look(ViewKind::Versions);
-    tab.play_until(|model| model.snapshot.caption.headline.starts_with("Last write wins"));
+    tab.play_until(|model| {
+        model.snapshot.caption.headline.starts_with("Key “cart”: Last write wins")
+    });
     assert_says(&tab.model().snapshot.caption.headline, "bread and milk have the same timestamp");
 }
 

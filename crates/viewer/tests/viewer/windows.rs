@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::timeline::{Among, CaseKind};
 use ringside_lab::views::staleness::one_write::{Fate, OneWrite};
 use ringside_lab::{Command, Duration};
 use ringside_viewer::drawing::scene::Size;
@@ -9,8 +10,9 @@ use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::cases::CaseMessage;
+use ringside_viewer::views::staleness::WindowPlot;
 use ringside_viewer::views::staleness::picture::Chart;
-use ringside_viewer::views::staleness::{StalenessMessage, WindowPlot};
 use ringside_viewer::{LayoutMessage, Mechanism, Message, ViewFrame};
 
 use crate::harness::{A, B, Browser, C, Tab, assert_says};
@@ -132,14 +134,18 @@ fn a_click_on_a_second_opens_a_stale_read_of_that_second_however_old() {
     tab.click_partition();
     tab.play_for_ms(40_000);
     let drawn = Chart::of_strips(&chart(&tab), Size { width: 880.0, height: 520.0 });
-    assert!(drawn.examples.len() > 45);
-    for (area, message) in drawn.examples.iter().step_by(12) {
-        let StalenessMessage::ShowStaleReadBetween([from_ms, to_ms]) = *message else {
+    let (plot, _) = drawn.areas_of_cases()[0];
+    let seconds: Vec<_> =
+        drawn.scene.cases.iter().filter(|(area, _)| area.overlaps(plot)).collect();
+    assert!(seconds.len() > 45);
+    for (area, message) in seconds.into_iter().step_by(12) {
+        let CaseMessage::Show(CaseKind::StaleRead, Among::Period([from_ms, to_ms])) = *message
+        else {
             panic!("{message:?}")
         };
         tab.play();
         let moment = tab.moment();
-        tab.send(drawn.example_near(area.centre).expect("an example"));
+        tab.send(drawn.scene.case_near(area.centre, plot).expect("a case").clone());
         assert!(!tab.model().playing);
         let read = shown_write(&mut tab).read.expect("a read");
         assert!(
@@ -151,7 +157,7 @@ fn a_click_on_a_second_opens_a_stale_read_of_that_second_however_old() {
         tab.wait_until(|model| model.seeking.is_none());
         assert_eq!(tab.explanation().request, read.request);
         tab.send(LayoutMessage::ShowPanel(None));
-        tab.take(Offer::BackToChart);
+        tab.take(Offer::Back(ViewKind::Staleness));
         tab.wait_until(|model| model.seeking.is_none());
         assert!(tab.model().playing && tab.now() >= moment.0);
         assert_eq!(tab.model().layout.staleness_chart, StalenessChart::OverTime);
@@ -203,13 +209,13 @@ fn each_red_dot_and_the_offer_lead_to_a_stale_read() {
     tab.set_speed("10");
     let plot = plot_with(&mut tab, 1, 1);
     for dot in plot.windows.reads.iter().filter(|read| read.is_stale).step_by(8) {
-        tab.send(StalenessMessage::ShowRead(dot.request));
+        tab.send(CaseMessage::ShowStaleRead(dot.request));
         let read = shown_write(&mut tab).read.expect("a read");
         assert!(read.request == dot.request && read.age >= Some(dot.delay));
-        tab.take(Offer::BackToChart);
+        tab.take(Offer::Back(ViewKind::Staleness));
     }
     assert_eq!(tab.model().layout.staleness_chart, StalenessChart::AfterWrite);
-    tab.take(Offer::ShowStaleRead);
+    tab.take(Offer::Show(CaseKind::StaleRead));
     assert!(matches!(shown_write(&mut tab).fate, Fate::Converged(_)));
     assert_says(tab.caption(), "A stale read");
     tab.take(Offer::ShowWindows);

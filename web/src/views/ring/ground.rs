@@ -2,13 +2,16 @@
 
 use std::rc::Rc;
 
+use ringside_viewer::drawing::scene::Scene;
 use ringside_viewer::drawing::{Point, svg_point};
+use ringside_viewer::views::cases::CaseMessage;
 use ringside_viewer::views::ring::picture::{KeyDot, RingLayout};
 use ringside_viewer::{Message, SelectionMessage, format};
 use web_sys::Element;
 use yew::prelude::*;
 
 use crate::runtime::use_runtime;
+use crate::views::picture::DrawnScene;
 
 /// The minimum length of a dragged line that partitions the ring, in scene units. Shorter drags count as clicks.
 const MIN_LINE_LENGTH: f64 = 100.0;
@@ -18,21 +21,21 @@ const DOT_REACH: f64 = 16.0;
 #[derive(PartialEq, Properties)]
 pub(super) struct GroundProps {
     pub(super) layout: Rc<RingLayout>,
-    /// The length of a scene unit, in CSS pixels.
-    pub(super) unit_px: f64,
+    pub(super) drawn: DrawnScene,
 }
 
-/// Dragging a line across the ground partitions the network. A click closes the open menu, and selects the key there.
+/// Dragging a line across the ground partitions the network. A click closes the open menu, and opens the key or the case there.
 #[component]
-pub(super) fn Ground(GroundProps { layout, unit_px }: &GroundProps) -> Html {
+pub(super) fn Ground(GroundProps { layout, drawn }: &GroundProps) -> Html {
     let runtime = use_runtime();
     let dragged_line = use_state(|| None::<[Point; 2]>);
-    let hovered_key = use_state_eq(|| None::<String>);
-    let unit_px = *unit_px;
+    let title = use_state_eq(|| None::<String>);
+    let unit_px = drawn.unit_px;
     let on_pointer = {
         let dragged_line = dragged_line.clone();
-        let hovered_key = hovered_key.setter();
+        let title = title.setter();
         let layout = layout.clone();
+        let scene = drawn.scene.clone();
         Callback::from(move |event: PointerEvent| {
             let Some(ground) = event.target_dyn_into::<Element>() else { return };
             let bounds = ground.get_bounding_client_rect();
@@ -47,10 +50,10 @@ pub(super) fn Ground(GroundProps { layout, unit_px }: &GroundProps) -> Html {
                     dragged_line.set(Some([pointer; 2]));
                 }
                 ("pointermove", Some([from, _])) => dragged_line.set(Some([from, pointer])),
-                ("pointermove", None) => hovered_key.set(key_at(&layout, pointer)),
+                ("pointermove", None) => title.set(title_at(&scene, &layout, pointer)),
                 ("pointerup", Some([from, _])) => {
                     dragged_line.set(None);
-                    if let Some(message) = gesture(&layout, from, pointer) {
+                    if let Some(message) = gesture(&scene, &layout, from, pointer) {
                         runtime.send(message);
                     }
                 }
@@ -59,7 +62,7 @@ pub(super) fn Ground(GroundProps { layout, unit_px }: &GroundProps) -> Html {
         })
     };
     html! {
-        <div class="ring-ground" aria-hidden="true" title={hovered_key.as_deref().map(format::client_text)}
+        <div class="ring-ground" aria-hidden="true" title={(*title).clone()}
             onpointerdown={&on_pointer} onpointermove={&on_pointer} onpointerup={&on_pointer} onpointercancel={&on_pointer}>
             if let Some([from, to]) = *dragged_line {
                 <svg><path class="as-broken" transform={format!("scale({unit_px:.3})")}
@@ -70,12 +73,19 @@ pub(super) fn Ground(GroundProps { layout, unit_px }: &GroundProps) -> Html {
 }
 
 /// Returns what a drag or a click between two points asks for.
-fn gesture(layout: &RingLayout, from: Point, to: Point) -> Option<Message> {
+fn gesture(scene: &Scene, layout: &RingLayout, from: Point, to: Point) -> Option<Message> {
     if from.distance(to) < MIN_LINE_LENGTH {
-        return Some(SelectionMessage::SetKey(key_at(layout, to)?).into());
+        let case = scene.case_at(to).cloned().map(Message::from);
+        return case.or_else(|| Some(SelectionMessage::SetKey(key_at(layout, to)?).into()));
     }
     let (side, line) = layout.cut_along([from, to])?;
     Some(Message::DrawPartition(side, line))
+}
+
+/// Says what a click at a point would open.
+fn title_at(scene: &Scene, layout: &RingLayout, point: Point) -> Option<String> {
+    let key = || Some(format::client_text(&key_at(layout, point)?));
+    scene.case_at(point).map(CaseMessage::title).or_else(key)
 }
 
 fn key_at(layout: &RingLayout, point: Point) -> Option<String> {

@@ -187,7 +187,7 @@ fn layers(
         <>
             { drawn.svg() }
             if !is_read_only {
-                <Ground layout={layout.clone()} unit_px={drawn.unit_px} />
+                <Ground layout={layout.clone()} drawn={drawn.clone()} />
             }
             <div>{ for by_number.filter_map(node_button) }</div>
             if !layout.group_buttons.is_empty() {

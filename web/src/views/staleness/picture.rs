@@ -7,6 +7,7 @@ use ringside_lab::plot::Plot;
 use ringside_lab::story::Percentile;
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
+use ringside_viewer::drawing::scene::Rect;
 use ringside_viewer::drawing::scene::{Size, TextStyle};
 use ringside_viewer::drawing::values::ValueMarks;
 use ringside_viewer::runs::navigation::RunMessage;
@@ -116,21 +117,22 @@ pub(crate) fn ChartPicture(props: &ChartPictureProps) -> Html {
     html! { <div ref={frame} class="scene chart-picture"><canvas ref={canvas} aria-hidden="true" /><>{ texts }</></div> }
 }
 
-/// Renders the area in which a click opens the nearest stale read. The keyboard has the offer "Show a stale read".
-fn examples(runtime: &Runtime, chart: &Rc<Chart>, drawn: &DrawnScene) -> Option<Html> {
-    let area = chart.area_of_examples()?;
-    let runtime = runtime.clone();
-    let chart = chart.clone();
+/// Renders the plots in which a click opens the nearest case. The chart moves, so the click need not hit it. The keyboard
+/// has the caption's offers.
+fn cases(runtime: &Runtime, chart: &Rc<Chart>, drawn: &DrawnScene) -> Html {
     let unit_px = drawn.unit_px;
-    let onclick = move |event: MouseEvent| {
-        let [x, y] = [event.offset_x(), event.offset_y()].map(|px| f64::from(px) / unit_px);
-        if let Some(message) = chart.example_near(area.corner().moved(x, y)) {
-            runtime.send(message);
-        }
+    let plot = |(area, title): (Rect, String)| {
+        let runtime = runtime.clone();
+        let chart = chart.clone();
+        let onclick = move |event: MouseEvent| {
+            let [x, y] = [event.offset_x(), event.offset_y()].map(|px| f64::from(px) / unit_px);
+            if let Some(message) = chart.scene.case_near(area.corner().moved(x, y), area) {
+                runtime.send(message.clone());
+            }
+        };
+        html! { <div class="over plot-cases" style={drawn.style_over(area)} {title} aria-hidden="true" {onclick} /> }
     };
-    Some(
-        html! { <div class="over stale-examples" style={drawn.style_over(area)} title={text!("Show a stale read")} aria-hidden="true" {onclick} /> },
-    )
+    chart.areas_of_cases().into_iter().map(plot).collect()
 }
 
 fn texts(runtime: &Runtime, props: &ChartPictureProps, chart: &Rc<Chart>, unit_px: f64) -> Html {
@@ -160,7 +162,7 @@ fn texts(runtime: &Runtime, props: &ChartPictureProps, chart: &Rc<Chart>, unit_p
                 { for chart.scene.groups.iter().map(|group| shapes(&group.shapes)) }
             </svg>
             <>{ for statements }</>
-            <>{ examples(runtime, chart, &drawn).filter(|_| props.is_free) }</>
+            <>{ props.is_free.then(|| cases(runtime, chart, &drawn)) }</>
             if let Some((shown, area)) = strips.iter().find_map(|strip| strip.percentile).zip(chart.percentile_button) {
                 <PercentileButton {shown} style={drawn.style_over(area)} />
             }

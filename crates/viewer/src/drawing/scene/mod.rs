@@ -22,6 +22,7 @@ pub use text::{Align, Text, TextColour, TextStyle};
 
 use super::values::ValueMarks;
 use super::{Point, svg_point};
+use crate::views::cases::CaseMessage;
 use crate::views::merkle::picture::HashPlaces;
 use crate::views::ring::picture::{PlacedMessage, RingLayout};
 
@@ -124,6 +125,8 @@ pub struct Scene {
     pub arrow_buttons: Vec<ArrowButton>,
     /// The hashes of the left Merkle tree, each with its number, for a question that is answered by a tap.
     pub hashes: Vec<(u32, Rect)>,
+    /// The areas in which a click opens a request or a key of the traffic.
+    pub cases: Vec<(Rect, CaseMessage)>,
     /// The nodes of two Merkle trees, between which the messages of an exchange cross.
     pub(crate) hash_places: Vec<HashPlaces>,
     /// The ring on which the app animates messages, if the scene has one.
@@ -137,6 +140,19 @@ pub struct Scene {
 }
 
 impl Scene {
+    /// Returns the message of the case nearest to a click, among those whose areas overlap `reach`.
+    pub fn case_near(&self, point: Point, reach: Rect) -> Option<&CaseMessage> {
+        let distance = |area: &Rect| area.centre.distance(point);
+        let near = self.cases.iter().filter(|(area, _)| area.overlaps(reach));
+        let nearest = near.min_by(|(one, _), (other, _)| distance(one).total_cmp(&distance(other)));
+        nearest.map(|(_, message)| message)
+    }
+
+    /// Returns the message of the case that a click hits.
+    pub fn case_at(&self, point: Point) -> Option<&CaseMessage> {
+        self.case_near(point, Rect::square(point, 2.0))
+    }
+
     pub(crate) fn new(size: Size) -> Self {
         Self {
             size,
@@ -144,6 +160,7 @@ impl Scene {
             description: String::new(),
 
             event_buttons: Vec::new(),
+            cases: Vec::new(),
             arrow_buttons: Vec::new(),
             hashes: Vec::new(),
             hash_places: Vec::new(),

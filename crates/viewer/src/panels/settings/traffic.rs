@@ -2,7 +2,7 @@
 
 use ringside_lab::Command;
 use ringside_lab::format::{percent, rounded};
-use ringside_lab::present::usual_traffic;
+use ringside_lab::present::{shared_keys_traffic, usual_traffic};
 use ringside_lab::scenario::{Distribution, MAX_KEYS, MAX_RATE, Workload};
 use ringside_language::text;
 use ringside_planning::workload::PRESETS;
@@ -64,7 +64,7 @@ pub(super) fn group(workload: &Workload) -> Group<'_> {
         ),
     ];
     let mut group = Group::new(SettingsGroup::Traffic, summary, fields);
-    group.notes.push(text!("A preset sets the reads and the popularity.").to_owned());
+    group.notes.push(text!("A preset sets the reads, the popularity, and who writes each key. Only with “a few hot keys” does each key have one writer.").to_owned());
     group.notes.extend(
         (!workload.on).then(|| text!("The switch Traffic starts these requests.").to_owned()),
     );
@@ -81,6 +81,10 @@ fn presets(present: &Workload) -> Vec<(&'static str, Workload)> {
     let of_ycsb = PRESETS.iter().map(|preset| {
         (preset.title.text(), preset.workload().expect("a test reads every preset").settings)
     });
-    let all = std::iter::once((text!("a few hot keys"), usual_traffic())).chain(of_ycsb);
+    let own = [
+        (text!("a few hot keys"), usual_traffic()),
+        (text!("shared keys"), shared_keys_traffic(present)),
+    ];
+    let all = own.into_iter().chain(of_ycsb);
     all.map(|(name, mix)| (name, Workload { on, rate, keys, clients, ..mix })).collect()
 }

@@ -1,93 +1,209 @@
-//! The way from a figure to one of its stale reads, and back.
+//! The way from a figure to one of its cases, and back. A *case* is a stale read, a failed request or a conflict.
 
-use ringside_lab::timeline::{Mark, Timeline};
-use ringside_lab::{Instant, RequestId};
+pub(crate) mod conflicts;
+pub(crate) mod spec;
 
-use super::StalenessMessage;
+pub use spec::CaseMessage;
+
+use ringside_lab::present::shared_keys_traffic;
+use ringside_lab::timeline::{Case, CaseKind, Timeline};
+use ringside_lab::{Command, Instant, RequestId};
+use ringside_language::text;
+
 use crate::message::Message;
-use crate::session::{Arrival, Goal, Session};
-use crate::state::layout::{ChartChooser, StalenessChart};
+use crate::model::{Feature, Snapshot};
+use crate::session::{Arrival, Change, Goal, Session};
+use crate::state::layout::{ChartChooser, Layout, SidePanel, StalenessChart};
+use crate::state::offer::Offer;
 use crate::state::selection::Selection;
+use crate::state::view::{RingPictureKind, ViewKind};
 
-/// What the user saw before she opened a stale read.
+/// What the user saw before she opened a case.
 #[derive(Debug)]
-pub(super) struct WayBack {
-    chart: StalenessChart,
-    chooser: ChartChooser,
+struct WayBack {
+    layout: Layout,
     selection: Selection,
     at: Instant,
     was_playing: bool,
 }
 
-pub(super) fn handle(
-    session: &mut Session,
-    message: StalenessMessage,
-    way_back: &mut Option<WayBack>,
-) {
-    session.complete_seek();
-    let timeline = &session.run.timeline;
-    let mark_of = |read: RequestId| timeline.stale_reads().find(|mark| mark.request == Some(read));
-    let mark = match message {
-        StalenessMessage::ShowStaleRead => recent_stale_read(timeline),
-        StalenessMessage::ShowStaleReadBetween([from_ms, to_ms]) => {
-            timeline.stale_reads().find(|mark| (from_ms..to_ms).contains(&mark.at.as_ms()))
+/// The open case.
+#[derive(Debug)]
+struct Visit {
+    case: Case,
+    /// Whether the case has opened another picture.
+    is_elsewhere: bool,
+    way_back: WayBack,
+}
+
+/// The feature that opens cases.
+#[derive(Debug, Default)]
+pub struct Cases {
+    visit: Option<Visit>,
+}
+
+impl Cases {
+    /// Pauses, and shows a case in a view. The ring shows it in "One key", and Staleness in "One write".
+    fn open(&mut self, session: &mut Session, case: Case, view: ViewKind) {
+        let way_back = match self.visit.take() {
+            Some(visit) => visit.way_back,
+            None => WayBack {
+                layout: session.layout,
+                selection: session.selection.clone(),
+                at: session.lab().now(),
+                was_playing: session.is_playing(),
+            },
+        };
+        session.pause_for_user();
+        session.dismiss_result();
+        session.selection.stop_following();
+        session.selection.take_key(case.key.clone());
+        session.selection.operation = case.request;
+        session.set_view(view);
+        if view == ViewKind::Staleness {
+            session.layout.show_chart(StalenessChart::OneWrite, ChartChooser::User);
         }
-        StalenessMessage::ShowRead(read) => mark_of(read),
-        StalenessMessage::Explain(read) => {
-            return match mark_of(read)
-                .filter(|_| {
-                    timeline.explain(read).is_none() || session.run.operation(read).is_none()
-                })
-                .copied()
-            {
-                Some(mark) => session
-                    .seek_for_user(Goal::Entry(mark.entry_number, mark.at), Arrival::Explain(read)),
-                None => session.post(Message::Explain(read)),
-            };
+        let is_elsewhere = !session.layout.has_picture_of(&way_back.layout);
+        self.visit = Some(Visit { case, is_elsewhere, way_back });
+    }
+
+    fn go_back(&mut self, session: &mut Session) {
+        let Some(Visit { way_back, .. }) = self.visit.take() else { return };
+        let WayBack { layout, selection, at, was_playing } = way_back;
+        let at = at.min(session.run.timeline.furthest());
+        if session.lab().now() < at {
+            session.seek_for_user(Goal::Moment(at), Arrival::DoNothing);
         }
-        StalenessMessage::Back => {
-            if let Some(back) = way_back.take() {
-                go_back(session, back);
+        session.close_why_card();
+        session.selection.set_key(selection.key);
+        session.selection.operation = selection.operation;
+        session.selection.is_following = selection.is_following;
+        session.set_picture(layout.view, layout.ring_picture);
+        session.layout.show_chart(layout.staleness_chart, layout.chart_chooser);
+        session.set_playing(was_playing);
+    }
+
+    fn share_keys(&mut self, session: &mut Session) {
+        self.go_back(session);
+        session.complete_seek();
+        let traffic = shared_keys_traffic(session.lab().workload());
+        if session.execute_user_command(Command::Workload(traffic)).is_ok() {
+            if session.layout.view == ViewKind::Versions {
+                session.set_picture(ViewKind::Ring, RingPictureKind::AllKeys);
             }
+            session.set_playing(true);
+        }
+    }
+}
+
+impl Feature for Cases {
+    type Message = CaseMessage;
+
+    fn handle(&mut self, session: &mut Session, message: CaseMessage) {
+        // An incident must be solved from its figures.
+        if session.guide.is_in_incident() {
             return;
         }
-    };
-    let read = mark.and_then(|mark| mark.request);
-    let Some(key) = read.and_then(|read| timeline.key_of_stale_read(read)) else {
-        return session.report_forgotten_operation();
-    };
-    way_back.get_or_insert(WayBack {
-        chart: session.layout.staleness_chart,
-        chooser: session.layout.chart_chooser,
-        selection: session.selection.clone(),
-        at: timeline.now(),
-        was_playing: session.is_playing(),
-    });
-    session.pause_for_user();
-    session.selection.stop_following();
-    session.selection.take_key(key);
-    session.selection.operation = read;
-    session.layout.show_chart(StalenessChart::OneWrite, ChartChooser::User);
-}
-
-fn go_back(session: &mut Session, back: WayBack) {
-    let timeline = &session.run.timeline;
-    let at = back.at.min(timeline.furthest());
-    if timeline.now() < at {
-        session.seek_for_user(Goal::Moment(at), Arrival::DoNothing);
+        session.complete_seek();
+        let timeline = &session.run.timeline;
+        let of_key = |name: &str| Some(Case { key: name.to_owned(), request: None });
+        let (case, view) = match &message {
+            CaseMessage::Show(kind, among) => (timeline.find_case(*kind, *among), view_of(*kind)),
+            CaseMessage::ShowStaleRead(read) => {
+                (timeline.case_of_stale_read(*read), ViewKind::Staleness)
+            }
+            CaseMessage::ShowKey(key) => (of_key(key.name()), ViewKind::Ring),
+            CaseMessage::ShowSiblings(key) => (of_key(key.name()), ViewKind::Versions),
+            CaseMessage::ShowLatestRequest => (timeline.latest_request(), session.layout.view),
+            CaseMessage::Explain(request) => return explain(session, *request),
+            CaseMessage::ShareKeys => return self.share_keys(session),
+            CaseMessage::Back => return self.go_back(session),
+        };
+        match (case, message) {
+            (Some(case), _) => self.open(session, case, view),
+            (None, CaseMessage::Show(kind, _)) => {
+                session.notify_no_effect(describe_missing_case(timeline, kind));
+            }
+            (None, _) => session.report_forgotten_operation(),
+        }
     }
-    session.selection.set_key(back.selection.key);
-    session.selection.operation = back.selection.operation;
-    session.selection.is_following = back.selection.is_following;
-    session.layout.show_chart(back.chart, back.chooser);
-    session.set_playing(back.was_playing);
+
+    fn on_change(&mut self, _session: &mut Session, change: Change) {
+        self.visit.take_if(|_| change != Change::Seek);
+    }
+
+    /// Forgets the way back once the user has turned to another key, or has gone back by herself.
+    fn update(&mut self, session: &mut Session) {
+        let layout = &session.layout;
+        self.visit.take_if(|visit| {
+            let is_back = visit.is_elsewhere
+                && layout.has_picture_of(&visit.way_back.layout)
+                && layout.panel != Some(SidePanel::Why);
+            is_back || session.selection.key != visit.case.key
+        });
+    }
+
+    fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
+        let Some(visit) = self.visit.as_ref().filter(|_| session.may_offer()) else { return };
+        let has_votes = session.layout.shows_ring() && snapshot.ring.answer.is_some();
+        let request = visit.case.request.filter(|request| {
+            has_votes
+                && session.selection.operation == Some(*request)
+                && session.embedding().is_none()
+        });
+        snapshot.leading_offers.push(Offer::Back(visit.way_back.layout.view));
+        snapshot.leading_offers.extend(request.map(Offer::Explain));
+    }
 }
 
-/// Returns a stale read of the present phase. It prefers one whose window has had the time to close.
-pub(super) fn recent_stale_read(timeline: &Timeline) -> Option<&Mark> {
-    let lab = timeline.lab();
-    let phase = lab.traffic_phase().filter(|phase| phase.stale > 0)?;
-    let timeout = lab.scenario().cluster.request_timeout;
-    let mut of_phase = timeline.stale_reads().take_while(|mark| mark.at > phase.from + timeout);
-    of_phase.find(|mark| mark.at + timeout <= lab.now()).or_else(|| timeline.stale_reads().next())
+const fn view_of(kind: CaseKind) -> ViewKind {
+    match kind {
+        CaseKind::FailedRequest => ViewKind::Ring,
+        CaseKind::Conflict => ViewKind::Versions,
+        CaseKind::StaleRead => ViewKind::Staleness,
+    }
+}
+
+fn explain(session: &mut Session, request: RequestId) {
+    let timeline = &session.run.timeline;
+    let mark = timeline.stale_reads().find(|mark| mark.request == Some(request)).copied();
+    let is_forgotten =
+        || timeline.explain(request).is_none() || session.run.operation(request).is_none();
+    match mark.filter(|_| is_forgotten()) {
+        Some(mark) => session
+            .seek_for_user(Goal::Entry(mark.entry_number, mark.at), Arrival::Explain(request)),
+        None => session.post(Message::Explain(request)),
+    }
+}
+
+fn describe_missing_case(timeline: &Timeline, kind: CaseKind) -> String {
+    let news = match kind {
+        CaseKind::FailedRequest => {
+            text!("The journal keeps only seconds, and has no such failed request.")
+        }
+        CaseKind::Conflict => text!("Those conflicts are resolved, or too old for the journal."),
+        CaseKind::StaleRead => text!("The journal keeps only seconds, and has no such stale read."),
+    };
+    if timeline.has_case(kind) {
+        text!("{news} “{offer}” opens the latest one.", offer = Offer::Show(kind).label())
+    } else {
+        news.to_owned()
+    }
+}
+
+/// Offers each kind of case that the run has now.
+pub(crate) fn offers(timeline: &Timeline) -> Vec<Offer> {
+    CaseKind::ALL.into_iter().filter(|kind| timeline.has_case(*kind)).map(Offer::Show).collect()
+}
+
+/// Offers the traffic's cases to a view of one key, if the traffic has left that key alone.
+pub(crate) fn offers_beside_idle_key(timeline: &Timeline, key: &str) -> Vec<Offer> {
+    if !timeline.lab().workload().on || timeline.has_recent_request(key) {
+        return Vec::new();
+    }
+    let mut offers = offers(timeline);
+    if offers.is_empty() {
+        offers.extend(timeline.latest_request().map(|_| Offer::ShowLatestRequest));
+    }
+    offers
 }

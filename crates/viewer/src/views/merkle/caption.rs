@@ -30,14 +30,24 @@ pub(super) fn caption(frame: &MerkleFrame, lab: &Lab) -> Caption {
         );
     };
     let subject = Subject { lab, frame, shown, trees };
-    match (&shown.summary, &frame.cause) {
+    let caption = match (&shown.summary, &frame.cause) {
         (Some(exchange), _) => subject.of_exchange(exchange),
         (None, Some(cause)) if frame.do_roots_differ() => {
             Caption::new(subject.of_trees().headline, cause.describe())
         }
         (None, Some(cause)) => Caption::new(cause.describe(), subject.describe_equal_roots()),
         (None, None) => subject.of_write().unwrap_or_else(|| subject.of_trees()),
+    };
+    // Under traffic, other ranges differ too.
+    let is_of_all_ranges =
+        shown.summary.as_ref().is_some_and(|exchange| subject.counts_all_ranges(exchange));
+    if lab.workload().on && !is_of_all_ranges {
+        return Caption {
+            headline: text!("One range: {sentence}", sentence = caption.headline),
+            ..caption
+        };
     }
+    caption
 }
 
 impl Subject<'_> {
@@ -96,6 +106,10 @@ impl Subject<'_> {
         };
         let detail = if let Some(node) = end_that_is_down(self.shown, self.lab) {
             text!("{node} is down, so the nodes cannot compare their trees.")
+        } else if !settings.on
+            && self.lab.sides().iter().any(|side| side.contains(&a) != side.contains(&b))
+        {
+            text!("The partition separates them, so no write gets across.").to_owned()
         } else if self.lab.in_flight().any(is_coming_write) {
             text!("A write is still on its way.").to_owned()
         } else if settings.on && !can_compare(self.lab, [a, b]) {
@@ -123,6 +137,12 @@ impl Subject<'_> {
             ),
         };
         Caption::new(headline, detail)
+    }
+
+    /// Whether an exchange has found more keys than are listed, so that the caption gives only their sum.
+    fn counts_all_ranges(&self, exchange: &ExchangeSummary) -> bool {
+        self.trees.root().differed == Some(true)
+            && exchange.differing_key_count as usize > self.shown.differing_keys.len()
     }
 
     fn of_exchange(&self, exchange: &ExchangeSummary) -> Caption {
@@ -163,22 +183,22 @@ impl Subject<'_> {
                     text!("One comparison was enough, and no key of this range is sent.").to_owned()
                 },
             ),
-            Some(true)
-                if exchange.differing_key_count as usize > self.shown.differing_keys.len() =>
-            {
-                Caption::new(
-                    text!(
-                        "They found {number} keys that differ, in all their ranges.",
-                        number = exchange.differing_key_count
-                    ),
-                    if is_over { self.describe_end(exchange) } else { self.describe_skips() },
-                )
-            }
+            Some(true) if self.counts_all_ranges(exchange) => Caption::new(
+                text!(
+                    "They found {number} keys that differ, in all their ranges.",
+                    number = exchange.differing_key_count
+                ),
+                if is_over { self.describe_end(exchange) } else { self.describe_skips() },
+            ),
             Some(true) if is_over && let Some(detour) = self.of_detour() => detour,
             Some(true) if !keys.is_empty() => self.of_keys(exchange, &keys, is_over),
             Some(true) if is_over => Caption::new(
                 text!("The roots differed, but no key had to be sent."),
                 text!("The missing versions arrived during the exchange."),
+            ),
+            Some(true) if !self.frame.do_roots_differ() => Caption::new(
+                text!("{a} and {b} compare the roots: different."),
+                text!("The trees have become equal since then."),
             ),
             Some(true) => self.of_descent(),
         }

@@ -29,6 +29,7 @@ use crate::state::layout::SidePanel;
 use crate::state::offer::Offer;
 use crate::state::selection::MenuSubject;
 use crate::state::view::ViewKind;
+use crate::views::cases;
 
 /// The minimum real time between two updates of the latest page while the run plays, in milliseconds.
 const PAGE_INTERVAL_MS: f64 = 400.0;
@@ -228,8 +229,13 @@ impl Messages {
         snapshot.assign_value_marks(&carried_values(&sequence));
         if snapshot.ring.answer.is_none() {
             snapshot.caption = caption(operation.as_ref());
+            snapshot.name_key(session);
         }
-        if operation.is_none() && key_frame.is_some() {
+        let of_traffic =
+            cases::offers_beside_idle_key(&session.run.timeline, &session.selection.key);
+        if !of_traffic.is_empty() && session.layout.panel != Some(SidePanel::Why) {
+            snapshot.add_offers(session, of_traffic);
+        } else if operation.is_none() && key_frame.is_some() {
             snapshot.add_offers(session, vec![Offer::Write, Offer::Read]);
         }
         let replicas = key_frame.iter().flat_map(|key_frame| &key_frame.replicas);

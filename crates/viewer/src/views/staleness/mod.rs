@@ -5,7 +5,6 @@
 //! one row for each choice of N, R and W.
 
 mod alert_cause;
-mod examples;
 pub(crate) mod experiment;
 pub mod forecast;
 mod live;
@@ -25,6 +24,7 @@ mod windows;
 mod worded_error;
 pub mod worker;
 
+use std::convert::Infallible;
 use std::rc::Rc;
 
 use ringside_lab::format::{first_few, list};
@@ -34,6 +34,7 @@ use ringside_lab::pbs::Coordinator;
 use ringside_lab::present::coordinators_under_traffic;
 use ringside_lab::slo::Timescale;
 use ringside_lab::story::Percentile;
+use ringside_lab::timeline::CaseKind;
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::staleness::runbook::Runbook;
 use ringside_lab::views::staleness::{
@@ -51,7 +52,6 @@ use predictions::WorkerRequests;
 pub use predictions::{ForecastResult, Predictions, SELECTABLE_TIMES_MS, curve_times_ms};
 pub use slos::describe_slo;
 pub(crate) use slos::explain_page;
-pub use spec::StalenessMessage;
 pub use windows::WindowPlot;
 pub use worded_error::WordedError;
 
@@ -63,6 +63,7 @@ use crate::state::layout::{ChartSpan, StalenessChart};
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
+use crate::views::cases;
 use crate::worker::decode;
 
 /// The minimum real time between two sets of readings while time runs, in milliseconds.
@@ -163,7 +164,6 @@ pub struct Staleness {
     live_chart: Option<LiveChart>,
     trends: Trends,
     follower: one_write::WriteFollower,
-    way_back: Option<examples::WayBack>,
 }
 
 impl Staleness {
@@ -277,11 +277,7 @@ fn build_chart(
 }
 
 impl Feature for Staleness {
-    type Message = StalenessMessage;
-
-    fn handle(&mut self, session: &mut Session, message: StalenessMessage) {
-        examples::handle(session, message, &mut self.way_back);
-    }
+    type Message = Infallible;
 
     fn work(&mut self, session: &mut Session, deadline: &Deadline) {
         if session.layout.shows_one_write() {
@@ -297,9 +293,8 @@ impl Feature for Staleness {
         self.worker_requests.store_answer(decode(answer), Rc::make_mut(&mut self.predictions));
     }
 
-    fn on_change(&mut self, _session: &mut Session, change: Change) {
+    fn on_change(&mut self, _session: &mut Session, _change: Change) {
         self.follower = one_write::WriteFollower::default();
-        self.way_back.take_if(|_| change != Change::Seek);
         self.readings_inputs = None;
         self.live_chart = None;
     }
@@ -308,7 +303,6 @@ impl Feature for Staleness {
         if session.layout.shows_charts() && !session.guide.is_in_incident() {
             one_write::choose_chart(session);
         }
-        self.way_back.take_if(|_| session.layout.staleness_chart != StalenessChart::OneWrite);
         self.follower.work(session, &session.deadline(REPLAY_BUDGET_MS));
         if !session.shows_measurements() {
             self.readings_inputs = None;
@@ -340,12 +334,12 @@ impl Feature for Staleness {
             }
             (ViewKind::Staleness, StalenessChart::OneWrite) => {
                 let offers = self.follower.show(session, snapshot);
+                snapshot.name_key(session);
                 if session.may_offer() && session.guide.tour().is_none() {
-                    let back = self.way_back.as_ref().map(|_| Offer::BackToChart);
                     let usual = snapshot.offers.iter().filter(|offer| {
                         !offers.contains(offer) && (**offer != Offer::Measure || offers.len() < 2)
                     });
-                    let all = back.iter().chain(&offers).chain(usual).copied().collect();
+                    let all = offers.iter().chain(usual).copied().collect();
                     snapshot.replace_offers(session, all);
                 }
                 return;
@@ -374,20 +368,25 @@ impl Feature for Staleness {
             let heal = (!snapshot.frame.cuts.is_empty()
                 && !matches!(remedy, Some(Offer::Heal | Offer::PartitionAgain)))
             .then_some(Offer::Heal);
-            let closer_look = match session.layout.staleness_chart {
-                StalenessChart::Slos => {
+            let mut offers: Vec<Offer> = remedy.into_iter().chain(heal).collect();
+            match session.layout.staleness_chart {
+                StalenessChart::Slos => offers.extend(
                     matches!(remedy, Some(Offer::SwitchOn(_) | Offer::Restart(_) | Offer::Heal))
-                        .then_some(Offer::ShowNodes)
-                }
-                StalenessChart::Nodes => None,
-                _ => {
-                    examples::recent_stale_read(&session.run.timeline).map(|_| Offer::ShowStaleRead)
-                }
-            };
-            snapshot.add_offers(
-                session,
-                [remedy, heal, closer_look, Some(Offer::Measure)].into_iter().flatten().collect(),
-            );
+                        .then_some(Offer::ShowNodes),
+                ),
+                StalenessChart::Nodes => {}
+                StalenessChart::AfterWrite => offers.extend(
+                    session
+                        .run
+                        .timeline
+                        .has_case(CaseKind::StaleRead)
+                        .then_some(Offer::Show(CaseKind::StaleRead)),
+                ),
+                _ => offers.extend(cases::offers(&session.run.timeline)),
+            }
+            // More offers would need a second line.
+            offers.extend((offers.len() < 4).then_some(Offer::Measure));
+            snapshot.add_offers(session, offers);
         }
     }
 }

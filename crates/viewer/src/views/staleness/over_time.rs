@@ -4,6 +4,7 @@ use ringside_lab::Lab;
 use ringside_lab::axis::Unit;
 use ringside_lab::frame::Frame;
 use ringside_lab::story::Percentile;
+use ringside_lab::timeline::CaseKind;
 use ringside_lab::views::staleness::{
     Limits, OperationKind, Window, are_conflicts_from_failed_writes, repairs_since,
 };
@@ -80,6 +81,12 @@ pub(super) fn strips(
     let strip = |title, quantity, unit, least_top| Strip {
         is_subject: subjects.contains(&quantity),
         folding: folding(quantity, &chart.phases),
+        case: match quantity {
+            Quantity::Stale => Some(CaseKind::StaleRead),
+            Quantity::Failed => Some(CaseKind::FailedRequest),
+            Quantity::Conflicts => Some(CaseKind::Conflict),
+            _ => None,
+        },
         ..Strip::new(title, unit, least_top, vec![line(quantity, "")])
     };
     let mut stale = strip(text!("Stale reads"), Quantity::Stale, Unit::Share, 0.05);

@@ -16,6 +16,8 @@ use ringside_sorted::sort_by_key;
 use super::Finding;
 use super::experiment::{Claim, Experiment};
 use super::quantity::Quantity;
+use crate::state::offer::Offer;
+use crate::views::cases::conflicts::blame_failed_writes;
 use crate::views::staleness::strips::{NamedPhase, Strips};
 
 /// Two shares count as different if they are this many standard errors apart.
@@ -80,7 +82,7 @@ pub(super) fn phase_finding(
     };
     let mut claim = Experiment { lab, frame, before, present }.claim();
     claim.use_one_percentile(chosen);
-    let offer = claim.next_step;
+    let mut offer = claim.next_step;
     let strain = lab.describe_overload().or_else(|| lab.describe_removal());
     if !present.is_measured() {
         let detail =
@@ -106,8 +108,15 @@ pub(super) fn phase_finding(
     let headline =
         format!("{}: {}", capitalised(&present.name()), sentences.next().unwrap_or_default());
     let reason = strain.or(claim.reason);
-    let detail: Vec<String> =
+    let mut detail: Vec<String> =
         sentences.map(|sentence| capitalised(&sentence)).chain(reason).collect();
+    if subjects.contains(&Quantity::Conflicts)
+        && present.counts.conflicts > 0
+        && let Some(cause) = blame_failed_writes(lab)
+    {
+        detail.push(cause.to_owned());
+        offer = offer.or(Some(Offer::ShareKeys));
+    }
     // The row Waiting keeps the percentile of the claim, even while the caption is about other rows.
     subjects
         .extend(claim.quantities.iter().filter(|quantity| matches!(quantity, Quantity::Wait(..))));

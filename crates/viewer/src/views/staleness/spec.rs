@@ -1,6 +1,5 @@
-//! The policy and the messages of the Staleness view.
+//! The policy of the Staleness view.
 
-use ringside_lab::RequestId;
 use ringside_language::label;
 
 use crate::state::view::{ViewPace, ViewSpec};
@@ -16,16 +15,3 @@ pub(crate) const SPEC: ViewSpec = ViewSpec {
     keeps_outcome: false,
     needs_predictions: true,
 };
-
-/// A step from a figure to one of its reads, or back.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum StalenessMessage {
-    /// Shows a recent stale read.
-    ShowStaleRead,
-    /// Shows a stale read that ended between two times, in milliseconds.
-    ShowStaleReadBetween([f64; 2]),
-    ShowRead(RequestId),
-    /// Opens "Why?". If the read's steps are no longer kept, the run goes back to it first.
-    Explain(RequestId),
-    Back,
-}

@@ -7,6 +7,7 @@ use ringside_lab::format::{configured_duration_ms, measured_duration_ms};
 use ringside_lab::plot::Table;
 use ringside_lab::slo::{READS_FOR_A_RATE, Severity};
 use ringside_lab::story::Percentile;
+use ringside_lab::timeline::CaseKind;
 use ringside_lab::views::staleness::{ClusterChange, Limits, Phase, State, Subject};
 use ringside_language::text;
 
@@ -111,6 +112,8 @@ pub struct Strip {
     pub note: Option<String>,
     /// The percentile that it shows, if the user can choose that.
     pub percentile: Option<Percentile>,
+    /// The kind of case that a click on the plot opens.
+    pub case: Option<CaseKind>,
 }
 
 /// When a strip shrinks to its title and its figures.
@@ -352,6 +355,7 @@ impl Strip {
             slo: None,
             note: None,
             percentile: None,
+            case: None,
         }
     }
 

@@ -17,7 +17,9 @@ pub use spec::VersionsMessage;
 
 use ringside_lab::settings::Order;
 use ringside_lab::story::RingDetail;
+use ringside_lab::timeline::Timeline;
 use ringside_lab::views::ring::Caption;
+use ringside_lab::views::ring::all_keys::is_key_of_traffic;
 use ringside_lab::views::versions::{self, Lineage, unseen};
 use ringside_lab::{
     ClientId, Command, Dot, Duration, EntryKind, Intervention, Lab, MessageKind, NodeId, Operation,
@@ -34,6 +36,8 @@ use crate::state::offer::Offer;
 use crate::state::proposals::merge_values;
 use crate::state::request_form::{RequestForm, Verb};
 use crate::state::view::ViewKind;
+use crate::views::cases;
+use crate::views::cases::conflicts::blame_failed_writes;
 
 /// A merge that is in progress, or that has stopped before it succeeded.
 #[derive(Clone, Debug)]
@@ -216,7 +220,8 @@ impl Feature for Versions {
             versions::crdt_states(session.lab(), session.selection.shown_key().unwrap_or_default())
         {
             self.shown.last = None;
-            return states::show(session, snapshot, &crdt_states);
+            states::show(session, snapshot, &crdt_states);
+            return snapshot.name_key(session);
         }
         let mut frame = VersionsFrame::new(selected_lineage(session));
         let can_user_act = !session.is_read_only()
@@ -242,8 +247,9 @@ impl Feature for Versions {
 
         let merge_caption_and_offers = self.merge_caption_and_offers(&frame.lineage, snapshot);
         let (view_caption, offers) = merge_caption_and_offers
-            .unwrap_or_else(|| (caption::of_versions(&frame), default_offers(&frame, snapshot)));
+            .unwrap_or_else(|| finding(&session.run.timeline, &frame, snapshot));
         snapshot.caption = view_caption;
+        snapshot.name_key(session);
         // The caption of a version already states this rule.
         if !frame.newest.is_empty()
             && snapshot.ring.answer.is_none()
@@ -273,6 +279,29 @@ fn has_switched_to_timestamps(lab: &Lab) -> bool {
     });
     orders.next() == Some(Some(Order::LastWriteWins))
         && orders.flatten().next().unwrap_or(lab.scenario().store.order()) != Order::LastWriteWins
+}
+
+/// Returns the caption and the offers for a key that is not being merged.
+fn finding(
+    timeline: &Timeline,
+    frame: &VersionsFrame,
+    snapshot: &Snapshot,
+) -> (Caption, Vec<Offer>) {
+    let lab = timeline.lab();
+    let key = &frame.lineage.key;
+    let mut caption = caption::of_versions(frame);
+    let mut offers = default_offers(frame, snapshot);
+    if frame.lineage.current.len() <= 1 {
+        let of_traffic = cases::offers_beside_idle_key(timeline, key);
+        offers.splice(..0, of_traffic);
+    } else if lab.workload().on
+        && is_key_of_traffic(lab, key)
+        && let Some(cause) = blame_failed_writes(lab)
+    {
+        cause.clone_into(&mut caption.detail);
+        offers.push(Offer::ShareKeys);
+    }
+    (caption, offers)
 }
 
 fn default_offers(frame: &VersionsFrame, snapshot: &Snapshot) -> Vec<Offer> {

@@ -343,6 +343,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::View(ViewKind::Gossip) => LoadedFeature::new::<gossip::Gossip>(),
         Part::View(ViewKind::Twins) => LoadedFeature::new::<twins::Twins>(),
         Part::Panel(SidePanel::Settings) => LoadedFeature::new::<settings::Settings>(),
+        Part::Cases => LoadedFeature::new::<ringside_viewer::views::cases::Cases>(),
         Part::Ranges => LoadedFeature::new::<ranges::Ranges>(),
         Part::AllKeys => LoadedFeature::new::<all_keys::AllKeys>(),
         Part::RingMotion => LoadedFeature::new::<takeover::Takeovers>(),

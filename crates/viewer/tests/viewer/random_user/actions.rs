@@ -54,6 +54,8 @@ pub(super) enum Action {
     Send(Message),
     ClickPartition,
     TakeOffer(Index),
+    /// Clicks a mark, an arc or a card of "All keys".
+    ClickCase(Index),
     /// Partitions the nodes whose bits are set.
     DrawPartition(u8),
     Scrub(Index),
@@ -85,6 +87,11 @@ impl Action {
             Self::Send(message) => Some(message.clone()),
             Self::ClickPartition => snapshot.partition_command.clone().map(Message::from),
             Self::TakeOffer(index) => pick(*index, &snapshot.offers).map(Message::from),
+            Self::ClickCase(index) => {
+                let cases =
+                    if model.layout.shows_all_keys() { tab.scene().cases } else { Vec::new() };
+                (!cases.is_empty()).then(|| index.get(&cases).1.clone().into())
+            }
             Self::DrawPartition(bits) => {
                 let side = (0..5).filter(|node| bits & (1 << node) != 0).map(NodeId);
                 Some(Command::Partition(side.collect()).into())

@@ -1,7 +1,8 @@
 //! The law about captions: it reads the words as a student would, and looks each claim up in the cluster.
 
-use ringside_lab::format::short_value;
+use ringside_lab::format::{short_key, short_value};
 use ringside_lab::frame::{Frame, KeyFrame, OperationFrame, VersionFrame};
+use ringside_lab::views::ring::{Caption, Topic};
 use ringside_lab::views::versions::lineage;
 use ringside_lab::{Anomaly, Lab, NodeId, Operation, Person, Status};
 use ringside_viewer::Mechanism;
@@ -12,7 +13,8 @@ use crate::harness::Tab;
 pub(super) fn every_caption_agrees_with_the_run(tab: &Tab) {
     let model = tab.model();
     let snapshot = &model.snapshot;
-    let sentence = &snapshot.ring.caption;
+    let is_of_key = matches!(snapshot.ring.topic, Topic::Operation | Topic::Repair(_));
+    let sentence = &without_key_name(&snapshot.ring.caption, &snapshot.frame, is_of_key);
     let lab =
         Some(tab.viewer.lab()).filter(|lab| lab.digest().to_string() == snapshot.frame.digest);
     let claims = Claims {
@@ -32,6 +34,40 @@ pub(super) fn every_caption_agrees_with_the_run(tab: &Tab) {
     let detail = claims.without_other_stale_replicas(&detail);
     let reason = claims.of_reason(detail).or_else(|| check(detail));
     assert_eq!(reason, Some(true), "the reason in {sentence:?} is unknown or untrue");
+}
+
+/// Words by which a sentence is about the selected key, although the caption is about a change of the cluster.
+const ABOUT_A_KEY: [&str; 13] = [
+    "Every replica has",
+    "The replicas hold",
+    "this key",
+    "Ann reaches",
+    "one side has",
+    "no side has",
+    " is stale",
+    " are stale",
+    " lack",
+    "a replica too",
+    "replicas too",
+    "no longer a replica",
+    "only node that held",
+];
+
+/// Checks that a caption about one key names it while traffic runs, and returns the caption without that label.
+#[track_caller]
+pub(super) fn without_key_name(caption: &Caption, frame: &Frame, is_of_key: bool) -> Caption {
+    let Some(key) = frame.key.as_ref().filter(|_| frame.workload.on) else {
+        return caption.clone();
+    };
+    let name = format!("“{}”", short_key(&key.key));
+    let [headline, detail] = [&caption.headline, &caption.detail].map(|line| {
+        let is_about_key = ABOUT_A_KEY.iter().any(|words| line.contains(words))
+            && *line != frame.read_guarantee.describe_simply();
+        let is_named = caption.headline.contains(&name) || line.contains(&name);
+        assert!(is_named || !(is_of_key || is_about_key), "{caption:?} does not name {name}");
+        line.strip_prefix(&format!("Key {name}: ")).unwrap_or(line)
+    });
+    Caption::new(headline, detail)
 }
 
 /// Returns the parts of a text that stand where a pattern has `*`, or `None` if the text has another form.

@@ -10,7 +10,7 @@ use ringside_lab::{
 use ringside_viewer::ViewModel;
 use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 
-use super::captions::parts;
+use super::captions::{parts, without_key_name};
 use crate::harness::Tab;
 
 pub(super) fn check_labels(tab: &Tab) {
@@ -150,9 +150,10 @@ fn each_time_is_that_of_the_journal(tab: &Tab, model: &ViewModel, lab: &Lab) {
         };
         assert!(is_true, "{text} is not in the journal: {texts:?}");
     }
-    if let Some([who, time]) =
-        parts(&model.snapshot.ring.caption.headline, "*’s write succeeds after *.")
-    {
+    if let Some([who, time]) = parts(
+        &without_key_name(&model.snapshot.ring.caption, &model.snapshot.frame, true).headline,
+        "*’s write succeeds after *.",
+    ) {
         assert!(
             answer.person.map(Person::name).as_deref() == Some(who) && is_time(time, *sent, ended),
             "{time}"
@@ -177,7 +178,7 @@ pub(super) fn staleness_line(line: &str, lab: &Lab) -> Option<bool> {
         change.map_or(0, |(number, _)| number)
     } else {
         let from = lab.traffic_phase()?.from;
-        let [_, seconds] = parts(scope, "* since * s")?;
+        let [_, seconds] = parts(scope, "*since * s")?;
         assert!((seconds.parse::<f64>().ok()? * 1e3 - from.as_ms()).abs() <= 50.1, "{scope}");
         first_entry(lab, from)
     };
@@ -272,8 +273,11 @@ fn is_figure(
     [stale, reads]: [u64; 2],
     [failed, requests]: [u64; 2],
 ) -> bool {
+    let of_stale = format!("{} stale", share_beside_limit(stale, reads, limits.stale_share));
+    let of_failed = format!("{} fail", share_beside_limit(failed, requests, limits.failed_share));
     figure == format!("{stale} of {reads} stale")
-        || figure == format!("{} stale", share_beside_limit(stale, reads, limits.stale_share))
-        || figure == format!("{} fail", share_beside_limit(failed, requests, limits.failed_share))
+        || (figure == of_stale && (stale == 0 || failed == 0))
+        || (figure == of_failed && stale == 0)
+        || figure == format!("{of_stale}, {of_failed}")
         || (figure == "none answered" && reads == 0)
 }

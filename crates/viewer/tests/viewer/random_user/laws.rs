@@ -280,7 +280,9 @@ fn a_new_request_is_in_the_caption(before: &Before, action: &Action, tab: &Tab) 
         );
         if has_idea && !has_failed {
             assert_eq!(caption.headline, snapshot.caption.headline);
-            assert!(caption.detail.contains(request), "{caption:?}");
+            let outcome =
+                request.rsplit_once("”: ").map_or(request.as_str(), |(_, outcome)| outcome);
+            assert!(caption.detail.contains(outcome), "{caption:?}");
         } else {
             assert_eq!(&caption.headline, request);
         }

@@ -25,7 +25,7 @@ pub(crate) fn check_linked_views(tab: &Tab) {
     the_caption_states_the_outcome(&model, lab);
     check_labels(tab);
     let frame = &model.snapshot.frame;
-    let headline = &model.snapshot.caption.headline;
+    let headline = model.snapshot.caption.headline.trim_start_matches("One range: ");
     if headline.contains(" differ in ") && !model.guide.is_in_control() && frame.key.is_some() {
         assert_eq!(merkle_line(headline, lab, frame), Some(true), "{headline}");
     }

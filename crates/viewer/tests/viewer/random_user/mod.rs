@@ -15,6 +15,7 @@ mod reasons;
 mod view_captions;
 
 use proptest::prelude::*;
+use proptest::sample::Index;
 use ringside_teaching::lesson::{INCIDENTS, LESSONS};
 use ringside_test_size::large_size;
 use ringside_viewer::state::layout::StalenessChart;
@@ -88,6 +89,16 @@ proptest! {
         let play = Action::Send(Message::SwitchTraffic(true));
         let steps = actions.into_iter().flat_map(|action| [play.clone()].into_iter().chain(watch(action)));
         visit("", false, false, &steps.collect::<Vec<_>>());
+    }
+
+    #[test]
+    fn from_the_traffic_to_its_cases(steps in prop::collection::vec((action(), any::<[Index; 2]>()), 1..5)) {
+        let begin = [Action::Send(Message::SwitchTraffic(true)), Action::ClickPartition, Action::Wait(1_500)];
+        let show = Action::Send(LayoutMessage::ShowRing(RingPictureKind::AllKeys).into());
+        let steps = steps.into_iter().flat_map(|(action, [case, offer])| {
+            [action, show.clone(), Action::Wait(1_000), Action::ClickCase(case), Action::Settle, Action::TakeOffer(offer)]
+        });
+        visit("", false, false, &begin.into_iter().chain(steps).collect::<Vec<_>>());
     }
 
     #[test]

@@ -442,6 +442,9 @@ impl Claims<'_> {
                 frame.settings.streaming.on
                     && counts[0].parse::<u32>().ok()? <= counts[1].parse().ok()?
             }
+            "Streaming is complete." => self
+                .lab
+                .is_none_or(|lab| ringside_lab::views::ring::ranges::fetches(lab).is_empty()),
             _ if text.starts_with("Streaming is off, so") => !frame.settings.streaming.on,
             _ if let Some([arrived, _]) =
                 parts(text, "Streaming from their old replicas: * of * have arrived.") =>

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use ringside_lab::format::moment;
 use ringside_lab::views::merkle::{ExchangeEnding, ExchangeFrame, ShownNode, ShownTrees};
+use ringside_lab::views::ring::Caption;
 use ringside_lab::views::versions::{ClockEntry, Lineage, LineageVersion, WriteOutcome};
 use ringside_planning::compare::QuorumChoice;
 use ringside_viewer::format::short_value;
@@ -18,7 +19,7 @@ use ringside_viewer::views::twins::TwinsFrame;
 use ringside_viewer::views::versions::{StatesFrame, VersionsFrame};
 use ringside_viewer::{Snapshot, ViewFrame, ViewModel};
 
-use super::captions::{items, parts};
+use super::captions::{items, parts, without_key_name};
 use super::charts::{of_nodes, of_over_time, of_slos};
 use super::one_write::{of_one_write, of_windows};
 
@@ -31,6 +32,7 @@ pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
     if *caption == snapshot.ring.caption || model.seeking.is_some() {
         return;
     }
+    let caption = &without_subject(caption, snapshot);
     let check = |text: &str| match &snapshot.view_frame {
         ViewFrame::Strips(chart) if model.layout.staleness_chart == StalenessChart::Slos => {
             of_slos(text, chart, snapshot)
@@ -54,6 +56,27 @@ pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
     };
     assert_eq!(check(&caption.headline), Some(true), "{caption:?} is unknown or untrue");
     assert_ne!(check(&caption.detail), Some(false), "{caption:?} is untrue");
+}
+
+/// Checks that a caption about one key or range says so while traffic runs, and returns it without that label.
+#[track_caller]
+fn without_subject(caption: &Caption, snapshot: &Snapshot) -> Caption {
+    let frame = &snapshot.frame;
+    match &snapshot.view_frame {
+        ViewFrame::Messages(messages) if messages.paging.is_some() => caption.clone(),
+        ViewFrame::Messages(_)
+        | ViewFrame::Versions(_)
+        | ViewFrame::States(_)
+        | ViewFrame::OneWrite(_) => without_key_name(caption, frame, true),
+        ViewFrame::Merkle(merkle) if frame.workload.on && merkle.trees.is_some() => {
+            let of_range = caption.headline.strip_prefix("One range: ");
+            let is_of_all = caption.headline.contains("all their ranges")
+                || caption.headline.contains("has failed");
+            assert!(of_range.is_some() || is_of_all, "{caption:?} names no range");
+            Caption::new(of_range.unwrap_or(&caption.headline), &caption.detail)
+        }
+        _ => caption.clone(),
+    }
 }
 
 /// Whether a text names these items in any order, or names some and counts the others: `A, B and 2 more`.
@@ -146,6 +169,12 @@ fn of_versions(text: &str, frame: &VersionsFrame) -> Option<bool> {
         number.parse() == Ok(current.len())
     } else if text.ends_with("the writes are concurrent.") {
         matches!(current_versions[..], [one, other] if is_ahead(one, other) && is_ahead(other, one))
+    } else if text.starts_with("Failed writes made") {
+        current_versions
+            .iter()
+            .filter(|version| version.outcome == WriteOutcome::Acknowledged)
+            .count()
+            <= 1
     } else if text.starts_with("A false conflict") {
         matches!(current[..], [one, other] if frame.lineage.descends(one, other) || frame.lineage.descends(other, one))
     } else if let Some(named) = parts(text, "Last write wins: * has a later timestamp than *.") {
@@ -297,8 +326,18 @@ fn of_merkle(text: &str, frame: &MerkleFrame, snapshot: &Snapshot) -> Option<boo
             has_write(node)?
         } else if text.ends_with("from the leaf up.") {
             frame.is_rippling()
-        } else if text.starts_with("The roots are equal") || text.contains("have the same root.") {
+        } else if text.starts_with("The roots are equal")
+            || text.contains("have the same root.")
+            || text.starts_with("The trees have become equal")
+        {
             !frame.do_roots_differ()
+        } else if text.starts_with("They follow the difference") && !frame.do_roots_differ() {
+            false
+        } else if text.starts_with("The partition separates them") {
+            snapshot
+                .sides
+                .iter()
+                .any(|side| side.contains(&trees.ends[0]) != side.contains(&trees.ends[1]))
         } else if text.contains("The roots differ ") {
             frame.do_roots_differ()
         } else if text.starts_with("Anti-entropy is off") {

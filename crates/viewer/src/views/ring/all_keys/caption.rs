@@ -6,10 +6,10 @@ use ringside_lab::format::{capitalised, list, share_beside_limit};
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::Strength;
 use ringside_lab::slo::READS_FOR_A_RATE;
-use ringside_lab::timeline::ChangeKind;
-use ringside_lab::views::ring::Caption;
+use ringside_lab::timeline::{CaseKind, ChangeKind, Timeline};
 use ringside_lab::views::ring::all_keys::{KeyRange, Outage, Stops};
 use ringside_lab::views::ring::ranges::last_member_change;
+use ringside_lab::views::ring::{Caption, Side};
 use ringside_lab::views::staleness::{
     ClusterChange, Phase, State, Subject, changes, lasting_state, present_outcomes, repairs_since,
 };
@@ -23,6 +23,7 @@ use crate::format;
 use crate::model::Snapshot;
 use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
+use crate::views::cases::conflicts::explain_partition;
 use crate::views::staleness::experiment::{blame_earlier_writes, list_repairs};
 
 /// The time for which a change that has had all its effects stays in the caption.
@@ -34,11 +35,12 @@ const NOTABLE_STALE: f64 = 0.03;
 
 /// Returns the caption and its offers. Until the keys `are_counted`, it says nothing that depends on their census.
 pub(super) fn finding(
-    lab: &Lab,
+    timeline: &Timeline,
     snapshot: &Snapshot,
     keys: &AllKeysFrame,
     are_counted: bool,
 ) -> (Caption, Vec<Offer>) {
+    let lab = timeline.lab();
     let store = Store {
         lab,
         frame: &snapshot.frame,
@@ -66,6 +68,8 @@ pub(super) fn finding(
     if store.phase.is_none() {
         offers.retain(|offer| *offer != Offer::Partition);
         offers.insert(0, Offer::StartTraffic);
+    } else {
+        store.offer_cases(timeline, &mut offers);
     }
     (caption, offers)
 }
@@ -81,6 +85,52 @@ struct Store<'view> {
 }
 
 impl Store<'_> {
+    /// Adds the offers that lead to the traffic's cases, and to the traffic with the classic conflict.
+    fn offer_cases(&self, timeline: &Timeline, offers: &mut Vec<Offer>) {
+        let is_writable = |range: &KeyRange| !range.fails(Operation::Put);
+        let can_both_write =
+            self.has_two_running_sides() && self.keys.reach.ranges.iter().any(is_writable);
+        if (can_both_write && !self.lab.workload().shared_keys)
+            || self.keys.are_conflicts_from_failed_writes
+        {
+            offers.push(Offer::ShareKeys);
+        }
+        let exists = |kind: &CaseKind| match kind {
+            CaseKind::Conflict => self.keys.census.conflicts > 0,
+            _ => timeline.has_case(*kind),
+        };
+        offers.extend(CaseKind::ALL.into_iter().filter(exists).map(Offer::Show));
+        // Heal has a button of its own.
+        if offers.len() > 4 {
+            offers.retain(|offer| *offer != Offer::Heal);
+        }
+    }
+
+    fn has_two_running_sides(&self) -> bool {
+        let is_running = |side: &Side| side.nodes.iter().any(|node| self.is_up(*node));
+        self.words.sides.len() == 2 && self.words.sides.iter().all(is_running)
+    }
+
+    /// Words a partition in which both sides want to write the same keys.
+    fn of_shared_keys(&self) -> Option<Caption> {
+        let detail = explain_partition(self.lab).filter(|_| self.has_two_running_sides())?;
+        let headline = count!(
+            self.keys.census.conflicts,
+            "With shared keys, # key is in conflict.",
+            "With shared keys, # keys are in conflict."
+        );
+        Some(Caption::new(headline, detail))
+    }
+
+    /// Words the first seconds after such a partition, in which the reads find its conflicts.
+    fn of_siblings(&self, event: &str, healed_at: Instant) -> Option<Caption> {
+        let phase = self.phase.filter(|phase| phase.from == healed_at && phase.reads > 0)?;
+        let detail =
+            explain_partition(self.lab).filter(|_| self.lab.now().since(healed_at) <= NEWS)?;
+        let share = share_beside_limit(phase.conflicts, phase.reads, 0.0);
+        Some(Caption::new(text!("{event}: {share} of the reads return siblings."), detail))
+    }
+
     fn of_health(&self) -> (Caption, Vec<Offer>) {
         let Some(phase) = self.phase else {
             let headline =
@@ -142,8 +192,7 @@ impl Store<'_> {
         let fails_on_one_side = |range: &KeyRange| {
             matches!(range.outages[..], [Outage { stops: Stops::Both, centre: None, .. }])
         };
-        let is_divided = self.words.sides.len() == 2
-            && self.words.sides.iter().all(|side| side.nodes.iter().any(|node| self.is_up(*node)))
+        let is_divided = self.has_two_running_sides()
             && self.keys.reach.is_ring_known
             && ranges.iter().all(fails_on_one_side);
         let is_fresh = self.phase.is_some_and(|phase| phase.reads > 0 && phase.stale == 0);
@@ -163,6 +212,10 @@ impl Store<'_> {
             offers.insert(0, Offer::PartitionAgain);
         } else if self.frame.read_guarantee.overlap <= 0 && !self.frame.read_guarantee.has_levels {
             offers.insert(0, Offer::UseMajorities(quorum.n() / 2 + 1));
+        }
+        if let Some(caption) = self.of_shared_keys() {
+            // Whether majorities prevent conflicts shows only once the partition has healed.
+            return (caption, vec![Offer::Heal]);
         }
         let detail = blame.unwrap_or_else(|| match self.describe_worst_outage() {
             Some(_) if is_divided && !self.frame.settings.quorum.sloppy => text!(
@@ -399,6 +452,11 @@ impl Store<'_> {
             }
             _ => text!("The fault ended {when}"),
         };
+        if recovery.state == State::Ended(Fault::Cuts)
+            && let Some(caption) = self.of_siblings(&event, recovery.at)
+        {
+            return Some((caption, Vec::new()));
+        }
         if is_behind {
             let stale = self.keys.stale_count;
             let headline = count!(

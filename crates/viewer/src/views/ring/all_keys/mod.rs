@@ -145,7 +145,8 @@ impl Feature for AllKeys {
             limits: Limits::of(lab),
         };
         let is_counted = self.census_from.is_some();
-        let (caption, offers) = caption::finding(lab, snapshot, &frame, is_counted);
+        let (caption, offers) =
+            caption::finding(&session.run.timeline, snapshot, &frame, is_counted);
         snapshot.caption = caption;
         // The outcome in the ring's caption is about one key.
         snapshot.action_at = None;

@@ -14,7 +14,7 @@ use ringside_lab::plot::Stroke;
 
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Rect, Scene, Size, Text, TextStyle};
-use crate::views::staleness::StalenessMessage;
+use crate::views::cases::CaseMessage;
 use crate::views::staleness::strips::TimeSpan;
 pub use freshness::Freshness;
 pub use markers::PlacedMark;
@@ -41,8 +41,6 @@ pub struct Chart {
     pub statements: Vec<Rect>,
     /// The area of the button that lies over the name of the percentile, and changes it.
     pub percentile_button: Option<Rect>,
-    /// The areas that stand for stale reads, each with the message that shows one.
-    pub examples: Vec<(Rect, StalenessMessage)>,
 }
 
 /// Some points, and how they are painted.
@@ -141,23 +139,20 @@ impl Chart {
             marks: Vec::new(),
             statements: Vec::new(),
             percentile_button: None,
-            examples: Vec::new(),
         }
     }
 
-    /// Returns the area in which a click opens a stale read.
-    pub fn area_of_examples(&self) -> Option<Rect> {
-        self.examples.iter().map(|(area, _)| *area).reduce(Rect::union)
-    }
-
-    /// Returns the message of the example nearest to a click. The chart moves, so a click need not hit it.
-    pub fn example_near(&self, point: Point) -> Option<StalenessMessage> {
-        let distance = |area: &Rect| area.centre.distance(point);
-        let nearest = self
-            .examples
-            .iter()
-            .min_by(|(one, _), (other, _)| distance(one).total_cmp(&distance(other)));
-        nearest.map(|(_, message)| *message)
+    /// Lists the areas in which a click opens a case: one for each plot, with the title of that click.
+    pub fn areas_of_cases(&self) -> Vec<(Rect, String)> {
+        let is_same_plot = |one: &CaseMessage, other: &CaseMessage| match (one, other) {
+            (CaseMessage::Show(one, _), CaseMessage::Show(other, _)) => one == other,
+            _ => true,
+        };
+        let plots = self.scene.cases.chunk_by(|(_, one), (_, other)| is_same_plot(one, other));
+        let area_of = |plot: &[(Rect, CaseMessage)]| {
+            Some((plot.iter().map(|(area, _)| *area).reduce(Rect::union)?, plot[0].1.title()))
+        };
+        plots.filter_map(area_of).collect()
     }
 
     fn trace(&mut self, ink: Ink, form: Form, points: Vec<Point>) {

@@ -2,12 +2,13 @@
 
 use ringside_lab::axis::Unit;
 use ringside_lab::plot::Stroke;
+use ringside_lab::timeline::{Among, CaseKind};
 
 use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING, Trace, abridge, margin_for};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Rect, Size, Text, TextColour, TextStyle};
-use crate::views::staleness::StalenessMessage;
-use crate::views::staleness::strips::{Folding, Series, Strip};
+use crate::views::cases::CaseMessage;
+use crate::views::staleness::strips::{Series, Strip};
 
 /// The length of the piece of line beside a line's name.
 const SAMPLE: f64 = 18.0;
@@ -79,13 +80,13 @@ fn half_step_ms(values: &[(f64, Option<f64>)]) -> f64 {
 }
 
 impl Chart {
-    /// Lets a click on a second with stale reads show one of them.
-    fn lead_to_stale_reads(&mut self, row: &Field<'_>, shares: &[(f64, Option<f64>)]) {
+    /// Lets a click on a second with cases show one of them.
+    fn lead_to_cases(&mut self, row: &Field<'_>, kind: CaseKind, shares: &[(f64, Option<f64>)]) {
         let half_ms = half_step_ms(shares);
         for (at_ms, _) in shares.iter().filter(|(_, share)| *share > Some(0.0)) {
             let ends_ms = [at_ms - half_ms, at_ms + half_ms];
             let area = Rect::between(ends_ms.map(|ms| row.x(ms)), [row.top, row.bottom]);
-            self.examples.push((area, StalenessMessage::ShowStaleReadBetween(ends_ms)));
+            self.scene.cases.push((area, CaseMessage::Show(kind, Among::Period(ends_ms))));
         }
     }
 
@@ -99,8 +100,8 @@ impl Chart {
         if has_plot {
             self.grid(&field);
         }
-        if strip.folding == Folding::Never {
-            self.lead_to_stale_reads(row, &strip.lines[0].values);
+        if let Some(kind) = strip.case {
+            self.lead_to_cases(row, kind, &strip.lines[0].values);
         }
         let strokes = [Stroke::Solid, Stroke::Dashed, Stroke::Grey, Stroke::Dotted];
         for (index, (line, stroke)) in strip.lines.iter().zip(strokes).enumerate().rev() {

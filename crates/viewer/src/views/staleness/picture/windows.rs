@@ -9,7 +9,8 @@ use ringside_language::{count, text};
 use super::{Chart, Field, Form, GAP, Ink, LINE, Trace};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Rect, Size, Text, TextStyle};
-use crate::views::staleness::{StalenessMessage, WindowPlot};
+use crate::views::cases::CaseMessage;
+use crate::views::staleness::WindowPlot;
 
 /// The share of the height that the windows take.
 const UPPER_SHARE: f64 = 0.56;
@@ -92,13 +93,13 @@ impl Chart {
             points: fresh.map(place).collect(),
         });
         self.trace(Ink::Bad, STALE, stale.clone().map(place).collect());
-        self.examples.extend(stale.map(|read| {
-            (Rect::square(place(read), 24.0), StalenessMessage::ShowRead(read.request))
+        self.scene.cases.extend(stale.map(|read| {
+            (Rect::square(place(read), 24.0), CaseMessage::ShowStaleRead(read.request))
         }));
         self.scene.describe(&text!(
             "{title}: {number} with a window. Stale reads after them: {stale}.",
             number = windows.nonempty().len(),
-            stale = self.examples.len()
+            stale = self.scene.cases.len()
         ));
     }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use ringside_lab::format::percent;
+use ringside_lab::settings::Order;
 use ringside_lab::views::staleness::Phase;
 use ringside_lab::{Command, Instant, Lab, Levels, NodeId, Operation, Person, RequestId};
 use ringside_planning::compare::QuorumChoice;
@@ -40,6 +41,7 @@ pub(super) fn check(
         let holds = (claims.of_partition(sentence))
             .or_else(|| claims.of_crash(sentence))
             .or_else(|| claims.of_members(sentence))
+            .or_else(|| claims.of_shared_keys(sentence))
             .or_else(|| claims.of_repairs(sentence))
             .or_else(|| claims.of_clients(sentence));
         assert_eq!(holds, Some(true), "{sentence:?} in {caption:?} is unknown or untrue");
@@ -304,6 +306,43 @@ impl Claims<'_> {
                         self.lab.now().since(at).as_us() / 1_000_000 == seconds
                     }))
         }))
+    }
+
+    fn of_shared_keys(&self, text: &str) -> Option<bool> {
+        let quorum = self.lab.cluster().quorum();
+        let settings = self.lab.cluster().settings();
+        let [reads_meet, writes_meet] =
+            [quorum.r(), quorum.w()].map(|size| 2 * size > quorum.n() && !settings.quorum.sloppy);
+        let holds = match text {
+            "A client that cannot read does not write, so only one side writes each key." => {
+                reads_meet
+            }
+            "Both sides can read, and a write that fails still leaves its version." => {
+                !reads_meet && writes_meet
+            }
+            "In a partition, both sides write a key without seeing the other’s version." => {
+                !reads_meet && !writes_meet
+            }
+            "Last write wins makes no siblings: it drops one side’s write." => {
+                settings.order() == Order::LastWriteWins
+            }
+            _ if let Some([count, _]) = parts(text, "With shared keys, * key* in conflict.") => {
+                number(count)
+                    == self
+                        .keys
+                        .census
+                        .spots
+                        .iter()
+                        .map(|spot| u64::from(spot.conflicts))
+                        .sum::<u64>()
+            }
+            _ => {
+                let [event, share] = parts(text, "*: * of the reads return siblings.")?;
+                self.has_recovered(event)?
+                    && is_share(share, self.phase.conflicts, self.phase.reads)
+            }
+        };
+        Some(holds && self.lab.workload().shared_keys)
     }
 
     fn of_repairs(&self, text: &str) -> Option<bool> {

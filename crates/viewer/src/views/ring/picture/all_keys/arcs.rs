@@ -3,14 +3,17 @@
 use std::f64::consts::TAU;
 
 use ringside_lab::NodeId;
+use ringside_lab::timeline::{Among, CaseKind};
 use ringside_lab::views::ring::all_keys::{KeyRange, Outage};
 use ringside_language::text;
 use ringside_sorted::sort_by;
 
 use super::legend::{Entry, Symbol};
+use super::marks::target;
 use super::{ARC_WIDTH, AllKeysPicture, Band, MAX_DRAWN_RANGES, bands};
 use crate::drawing::Point;
 use crate::drawing::scene::{Paint, Text, TextStyle};
+use crate::views::cases::CaseMessage;
 use crate::views::ring::all_keys::ring_share;
 
 /// The words that the arcs leave for the legend.
@@ -44,6 +47,7 @@ impl<'view> AllKeysPicture<'view> {
         if is_binned {
             let failing = bands(ranges, &|range| f64::from(!range.outages.is_empty()));
             self.draw_bands(Paint::Failing, &failing);
+            self.lead_to_failures(&failing, &[]);
         }
         let mut entries = Vec::new();
         let mut unlabelled_runs = Vec::new();
@@ -54,6 +58,7 @@ impl<'view> AllKeysPicture<'view> {
                 runs(ranges, &|range| range.outages == outages)
             };
             self.draw_bands(Paint::Failing, &runs);
+            self.lead_to_failures(&runs, outages);
             if index >= MAX_KINDS {
                 continue;
             }
@@ -85,6 +90,23 @@ impl<'view> AllKeysPicture<'view> {
             }
         }
         entries
+    }
+
+    /// Lets a click on an arc show a failed request of its ranges and sides.
+    fn lead_to_failures(&mut self, arcs: &[Band], outages: &[Outage]) {
+        let circle = self.tracks.arcs().grown(ARC_WIDTH / 2.0);
+        let sides =
+            outages.first().zip(outages.last()).map(|(first, last)| [first.side, last.side]);
+        let sides = sides.filter(|_| !self.words.sides.is_empty());
+        for arc in arcs {
+            let among = Among::Phase { turns: Some([arc.start, arc.end]), sides, is_read: None };
+            let count = ((arc.end - arc.start) / circle.turns(ARC_WIDTH / 2.0)).ceil();
+            for index in 0..count as u32 {
+                let turn = arc.start + (arc.end - arc.start) * (f64::from(index) + 0.5) / count;
+                let message = CaseMessage::Show(CaseKind::FailedRequest, among);
+                self.ring.scene.cases.push((target(circle.at(turn)), message));
+            }
+        }
     }
 
     /// Labels the arcs whose words stand elsewhere already. If they are many or short, they only name their clients.

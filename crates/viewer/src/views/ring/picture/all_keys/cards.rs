@@ -1,6 +1,7 @@
 //! The cards, which show what the clients of each side get.
 
 use ringside_lab::format::share_beside_limit;
+use ringside_lab::timeline::{Among, CaseKind};
 use ringside_lab::views::staleness::{Limits, Outcomes};
 use ringside_language::text;
 
@@ -9,6 +10,7 @@ use super::{AllKeysPicture, Areas, side_paint};
 use crate::drawing::scene::{Align, Paint, Rect, Text, TextStyle};
 use crate::drawing::{Point, svg_point};
 use crate::format;
+use crate::views::cases::CaseMessage;
 use crate::views::ring::all_keys::{ClientCard, Clients};
 
 const PADDING: f64 = 9.0;
@@ -162,7 +164,7 @@ impl AllKeysPicture<'_> {
         let sentences =
             rows.each_ref().map(|row| format!("{}: {}.", row.name, row.figures.join(", ")));
         self.ring.scene.describe(&format!("{title}. {}", sentences.join(" ")));
-        for row in rows {
+        for (row, is_read) in rows.iter().zip([true, false]) {
             let is_harmed = row.marks != [0; 3];
             let scene = &mut *self.ring.scene;
             scene.text(Text::note(left.moved(0.0, LINE_HEIGHT), row.name).aligned(Align::Start));
@@ -180,7 +182,26 @@ impl AllKeysPicture<'_> {
             } else {
                 self.draw_bar(row, marks);
             }
+            self.lead_to_cases(clients, is_read, row.marks, marks);
             left.y += height + 3.0;
+        }
+    }
+
+    /// Lets a click on a row's marks show such a request of the card's clients.
+    fn lead_to_cases(&mut self, clients: Clients, is_read: bool, marks: [u64; 3], area: Rect) {
+        let sides = match clients {
+            Clients::All => None,
+            Clients::OfSide(side) => Some([side, side]),
+            Clients::OfOtherSides => Some([1, usize::MAX]),
+        };
+        let among = Among::Phase { turns: None, sides, is_read: Some(is_read) };
+        let kinds = [CaseKind::FailedRequest, CaseKind::StaleRead, CaseKind::Conflict];
+        let mut left = area.centre.moved(-area.width / 2.0, 0.0);
+        for (kind, per_cent) in kinds.into_iter().zip(marks).filter(|(_, per_cent)| *per_cent > 0) {
+            let width = area.width * per_cent as f64 / 100.0;
+            let marks = Rect::from_left(left, width.max(MARK_PITCH), area.height.max(LINE_HEIGHT));
+            self.ring.scene.cases.push((marks, CaseMessage::Show(kind, among)));
+            left.x += width;
         }
     }
 

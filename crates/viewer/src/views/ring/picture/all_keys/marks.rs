@@ -3,11 +3,17 @@
 use ringside_lab::views::ring::all_keys::{FixKind, Spot};
 
 use super::{AllKeysPicture, LANE_WIDTH};
-use crate::drawing::scene::Paint;
+use crate::drawing::scene::{Paint, Rect};
 use crate::drawing::{Point, svg_point};
+use crate::views::cases::CaseMessage;
 
 /// The least length of a tick, so that one stale replica in a large bin can be seen.
 const LEAST_TICK: f64 = 4.0;
+
+/// Returns the area in which a click hits a mark.
+pub(super) fn target(at: Point) -> Rect {
+    Rect::square(at, 20.0)
+}
 
 pub(super) fn dot(at: Point) -> String {
     format!("M{}h0.1", svg_point(at))
@@ -53,6 +59,8 @@ impl AllKeysPicture<'_> {
                     let ends = [inner, inner + (length * share).max(LEAST_TICK)];
                     let [from, to] = ends.map(at).map(svg_point);
                     stale.extend(["M", &from, "L", &to]);
+                    let message = CaseMessage::ShowKey(spot.key.clone());
+                    self.ring.scene.cases.push((target(at(inner + length / 2.0)), message));
                 } else if spot.held[track] > 0 {
                     stored += &dot(at(inner + length / 2.0));
                 }
@@ -61,7 +69,12 @@ impl AllKeysPicture<'_> {
                 stored += &dot(at(tracks.lane().radius + LANE_WIDTH / 2.0));
             }
             if spot.conflicts > 0 {
-                conflicts += &diamond(at(tracks.lane().radius + LANE_WIDTH / 2.0 - 1.0));
+                let place = at(tracks.lane().radius + LANE_WIDTH / 2.0 - 1.0);
+                conflicts += &diamond(place);
+                self.ring
+                    .scene
+                    .cases
+                    .push((target(place), CaseMessage::ShowSiblings(spot.key.clone())));
             }
         }
         for (name, paint, path) in [
@@ -85,11 +98,13 @@ impl AllKeysPicture<'_> {
         })
     }
 
-    fn hot_dots(&self) -> String {
+    fn hot_dots(&mut self) -> String {
         let mut path = String::new();
-        for (_, turn) in self.keys.census.hot.iter().flat_map(|hot| &hot.keys) {
+        for (key, turn) in self.keys.census.hot.iter().flat_map(|hot| &hot.keys) {
             for track in 0..self.tracks.count {
-                path += &dot(self.tracks.middle(track).grown(-1.0).at(self.drawn_turn(*turn)));
+                let place = self.tracks.middle(track).grown(-1.0).at(self.drawn_turn(*turn));
+                path += &dot(place);
+                self.ring.scene.cases.push((target(place), CaseMessage::ShowKey(key.clone())));
             }
         }
         path

@@ -1,0 +1,308 @@
+//! From a figure of the traffic to one request or conflict, and back. Also the captions that name their key.
+
+use ringside_lab::settings::Order;
+use ringside_lab::timeline::{Among, CaseKind};
+use ringside_lab::{Command, NodeId, Operation};
+use ringside_test_size::size;
+use ringside_viewer::Mechanism::SloppyQuorum;
+use ringside_viewer::drawing::scene::Size;
+use ringside_viewer::panels::settings::{Control, SettingsMessage};
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::view::{RingPictureKind, ViewKind};
+use ringside_viewer::views::cases::CaseMessage;
+use ringside_viewer::views::staleness::picture::Chart;
+use ringside_viewer::{Message, ViewFrame};
+
+use crate::all_keys::{all_keys, under_traffic, watch};
+use crate::harness::{A, Browser, D, Tab, assert_says};
+use crate::random_user::every_view_caption_agrees_with_its_picture;
+
+const FAILED: Offer = Offer::Show(CaseKind::FailedRequest);
+const CONFLICT: Offer = Offer::Show(CaseKind::Conflict);
+
+/// Lets a partition last for some time under traffic.
+fn in_partition(r: u16, w: u16, virtual_ms: u64) -> Tab {
+    let mut tab = under_traffic(1, r, w);
+    tab.play_for_ms(3_000);
+    tab.click_partition();
+    tab.play_for_ms(virtual_ms);
+    tab
+}
+
+/// Lets the requests of the opening end under traffic, and then sets R and W to 2.
+fn after_opening() -> Tab {
+    let mut tab = under_traffic(1, 1, 2);
+    tab.play_for_ms(2_000);
+    tab.set_quorum(3, 2, 2);
+    tab
+}
+
+fn offers(tab: &Tab) -> Vec<Offer> {
+    tab.model().snapshot.offers.clone()
+}
+
+#[track_caller]
+fn go_back_to_all_keys(tab: &mut Tab) {
+    assert_eq!(offers(tab)[0], Offer::Back(ViewKind::Ring));
+    tab.take(Offer::Back(ViewKind::Ring));
+    assert!(tab.model().layout.shows_all_keys());
+    assert_eq!(tab.model().selection.key, "colour");
+}
+
+fn sibling_count(tab: &Tab) -> usize {
+    match &tab.model().snapshot.view_frame {
+        ViewFrame::Versions(frame) => frame.lineage.current.len(),
+        other => panic!("the view is {other:?}"),
+    }
+}
+
+#[test]
+fn a_failed_request_opens_with_its_votes_and_leads_back_to_the_running_traffic() {
+    let mut tab = in_partition(2, 2, 10_000);
+    tab.play();
+    tab.take(FAILED);
+    let request = tab.operation();
+    assert!(!tab.model().playing && request.outcome.is_some_and(|outcome| !outcome.ok));
+    assert_eq!(tab.model().layout.ring_picture, RingPictureKind::OneKey);
+    assert!(tab.model().snapshot.ring.answer.is_some() && request.coordinator.is_some());
+    assert_says(tab.caption(), &format!("Key “{}”: ", request.key));
+    tab.take(Offer::Explain(request.request));
+    assert_eq!(tab.explanation().request, request.request);
+    go_back_to_all_keys(&mut tab);
+    assert!(tab.model().playing && tab.model().layout.panel.is_none());
+}
+
+#[test]
+fn a_conflict_opens_in_versions_even_if_the_log_has_lost_its_history() {
+    let mut tab = in_partition(2, 2, 10_000);
+    tab.take(Offer::Heal);
+    for wait_ms in [500, 40_000] {
+        tab.play_for_ms(wait_ms);
+        tab.take(CONFLICT);
+        assert_eq!(sibling_count(&tab), 2);
+        assert!(tab.viewer.motion_elapsed_ms().is_some(), "the clocks are compared");
+        assert_says(tab.caption(), "Failed writes made these conflicts");
+        assert!(offers(&tab).contains(&Offer::ShareKeys));
+        every_view_caption_agrees_with_its_picture(&tab.model());
+        go_back_to_all_keys(&mut tab);
+    }
+}
+
+#[test]
+fn each_mark_arc_and_card_opens_a_case_of_its_own() {
+    let mut tab = in_partition(1, 2, 12_000);
+    let sides = tab.model().snapshot.sides.clone();
+    let scene = tab.scene();
+    let mut cases: Vec<_> = scene.cases.iter().collect();
+    cases.dedup_by_key(|(_, message)| message);
+    let mut opened = [0; 5];
+    for (index, (area, message)) in cases.into_iter().enumerate() {
+        if !matches!(message, CaseMessage::Show(..)) && index % 10 > 0 {
+            continue;
+        }
+        assert!(scene.case_at(area.centre).is_some());
+        tab.send(message.clone());
+        let model = tab.model();
+        if model.layout.shows_all_keys() {
+            // The few reads with siblings may all have been resolved.
+            assert_says(tab.notice(), "Those conflicts are resolved");
+            continue;
+        }
+        match message {
+            CaseMessage::ShowKey(key) => {
+                assert!(model.layout.view == ViewKind::Ring && model.selection.key == key.name());
+                opened[0] += 1;
+            }
+            CaseMessage::ShowSiblings(_) | CaseMessage::Show(CaseKind::Conflict, _) => {
+                assert!(sibling_count(&tab) > 1);
+                opened[1] += 1;
+            }
+            CaseMessage::Show(kind, Among::Phase { turns, sides: Some([side, _]), is_read }) => {
+                let request = tab.operation();
+                let position = model.snapshot.frame.key.as_ref().expect("a key").position;
+                assert!(sides[*side].contains(&request.coordinator.expect("a coordinator")));
+                assert!(
+                    turns.is_none_or(
+                        |[start, end]| (position - start).rem_euclid(1.0) <= end - start
+                    )
+                );
+                assert!(
+                    is_read.is_none_or(|is_read| is_read == (request.operation == Operation::Get))
+                );
+                let is_stale = request.anomalies.iter().any(|anomaly| anomaly.age().is_some());
+                assert_eq!(is_stale, *kind == CaseKind::StaleRead);
+                assert_eq!(request.outcome.expect("it has ended").ok, is_stale);
+                opened[2 + usize::from(is_stale) + 2 * usize::from(turns.is_some())] += 1;
+            }
+            other => panic!("{other:?}"),
+        }
+        go_back_to_all_keys(&mut tab);
+    }
+    assert!(opened.iter().all(|count| *count > 0), "{opened:?}");
+}
+
+#[test]
+fn a_plot_opens_a_case_of_the_clicked_second_or_says_that_it_is_gone() {
+    let mut healed = in_partition(1, 1, 0);
+    healed.take(Offer::ShareKeys);
+    healed.play_for_ms(20_000);
+    healed.send(Command::Heal);
+    healed.play_for_ms(12_000);
+    for (mut tab, offer) in [(in_partition(2, 2, 30_000), FAILED), (healed, CONFLICT)] {
+        tab.look(ViewKind::Staleness);
+        let ViewFrame::Strips(strips) = tab.model().snapshot.view_frame.clone() else {
+            panic!("no chart")
+        };
+        let chart = Chart::of_strips(&strips, Size { width: 880.0, height: 620.0 });
+        let mut plots = chart.areas_of_cases().into_iter();
+        let (plot, _) = plots.find(|(_, title)| *title == offer.label()).expect("a plot");
+        let click = |x: f64| {
+            chart.scene.case_near(plot.corner().moved(x, 0.0), plot).expect("a case").clone()
+        };
+        tab.send(click(0.0));
+        assert_says(tab.notice(), &format!("“{}” opens the latest one.", offer.label()));
+        assert!(tab.model().layout.view == ViewKind::Staleness && offers(&tab).contains(&offer));
+        let message = click(plot.width);
+        tab.send(message.clone());
+        if let CaseMessage::Show(CaseKind::FailedRequest, Among::Period([from_ms, to_ms])) = message
+        {
+            assert!((from_ms..to_ms).contains(&tab.outcome().at.as_ms()) && !tab.outcome().ok);
+        } else {
+            assert!(sibling_count(&tab) > 1);
+        }
+        tab.take(Offer::Back(ViewKind::Staleness));
+        assert_eq!(tab.model().layout.view, ViewKind::Staleness);
+    }
+}
+
+#[test]
+fn a_view_of_an_idle_key_offers_the_traffic_and_keeps_the_key() {
+    for view in [ViewKind::Messages, ViewKind::Versions] {
+        let mut tab = after_opening();
+        tab.look(view);
+        tab.play_for_ms(3_000);
+        assert_eq!(
+            (offers(&tab)[0], tab.model().selection.key.as_str()),
+            (Offer::ShowLatestRequest, "colour")
+        );
+        tab.take(Offer::ShowLatestRequest);
+        assert!(tab.model().layout.view == view && !tab.operation().client.is_user());
+        assert_says(tab.caption(), &format!("“{}”", tab.operation().key));
+        tab.take(Offer::Back(view));
+        tab.click_partition();
+        tab.play_for_ms(8_000);
+        assert_eq!(offers(&tab)[..2], [FAILED, CONFLICT]);
+        tab.type_key("k4");
+        assert!(!offers(&tab).contains(&FAILED), "a hot key is not idle");
+    }
+}
+
+#[test]
+fn an_incident_gives_no_way_to_a_request() {
+    let mut tab = Browser::default().open("?lesson=checkout-errors");
+    tab.wait_ms(1_000);
+    let before = (tab.model().layout.view, tab.model().selection.key.clone());
+    for kind in CaseKind::ALL {
+        assert!(!offers(&tab).contains(&Offer::Show(kind)));
+        tab.send(CaseMessage::Show(kind, Among::All));
+        assert_eq!((tab.model().layout.view, tab.model().selection.key.clone()), before);
+    }
+}
+
+#[test]
+fn under_traffic_a_caption_names_its_key_or_range() {
+    let mut tab = after_opening();
+    tab.show_one_key();
+    let mut after = |message: Message, words: &str| {
+        tab.send(message);
+        tab.play_for_ms(3_000);
+        assert_says(tab.caption(), words);
+    };
+    after(Command::Crash(A).into(), "Key “colour”: Every replica has");
+    after(Command::Restart(A).into(), "A is back. Key “colour”: ");
+    after(
+        Command::Partition(vec![NodeId(2), D]).into(),
+        "Key “colour”: A partition: Ann reaches 2 of 3",
+    );
+    tab.look(ViewKind::Merkle);
+    assert_says(tab.caption(), "One range: A and C differ in");
+    assert_says(tab.caption(), "The partition separates them");
+    tab.look(ViewKind::Ring);
+    tab.send(Command::Heal);
+    assert_says(tab.caption(), "The network is healed. Key “colour”: ");
+    tab.set_quorum(4, 2, 2);
+    assert_says(tab.caption(), "have arrived.");
+    tab.play_for_ms(10_000);
+    assert_says(tab.caption(), "becomes a replica too. Streaming is complete.");
+}
+
+#[test]
+fn the_line_beside_traffic_gives_failures_and_stale_reads() {
+    let line = in_partition(1, 1, 5_000).stale_count();
+    assert!(line.contains("% stale, ") && line.ends_with("% fail"), "{line}");
+}
+
+/// Returns the share of the reads with siblings before a partition of 20 s, and in the five seconds after it.
+fn shares_of_siblings(tab: &mut Tab) -> [f64; 2] {
+    let share = |tab: &Tab| {
+        let outcomes = all_keys(tab).cards[0].outcomes;
+        outcomes.conflicts as f64 / outcomes.reads as f64
+    };
+    tab.open_panel(SidePanel::Settings);
+    tab.send(SettingsMessage::Set(Control::Preset, "shared keys".to_owned()));
+    tab.play_for_ms(20_000);
+    let healthy = share(tab);
+    tab.click_partition();
+    watch(tab, 20_000);
+    assert_says(tab.caption(), "With shared keys, ");
+    tab.take(Offer::Heal);
+    watch(tab, 5_000);
+    [healthy, share(tab)]
+}
+
+#[test]
+fn with_shared_keys_r_decides_how_many_conflicts_a_partition_makes() {
+    for seed in 1..=size(1, 3) {
+        for (r, w, shares, reason) in [
+            (1, 1, 0.12..0.26, "both sides write a key without seeing the other’s version."),
+            (1, 2, 0.12..0.26, "a write that fails still leaves its version."),
+            (2, 1, 0.0..0.03, "A client that cannot read does not write"),
+            (2, 2, 0.0..0.03, "A client that cannot read does not write"),
+        ] {
+            let mut tab = under_traffic(seed, r, w);
+            let [healthy, healed] = shares_of_siblings(&mut tab);
+            assert!(
+                healthy < 0.01 && shares.contains(&healed),
+                "R {r}, W {w}: {healthy}, {healed}"
+            );
+            assert_says(tab.caption(), "of the reads return siblings.");
+            assert_says(tab.caption(), reason);
+        }
+    }
+}
+
+#[test]
+fn a_sloppy_quorum_makes_the_conflicts_again_and_last_write_wins_hides_them() {
+    let mut tab = under_traffic(1, 2, 2);
+    tab.send(Message::SwitchMechanism(SloppyQuorum, true));
+    assert!(shares_of_siblings(&mut tab)[1] > 0.05);
+    assert_says(tab.caption(), "both sides write a key");
+
+    let mut tab = under_traffic(1, 1, 1);
+    tab.change_settings(|settings| settings.versions.order = Order::LastWriteWins);
+    assert!(shares_of_siblings(&mut tab)[1] < f64::EPSILON);
+    assert_says(tab.caption(), "it drops one side’s write.");
+    assert!(!offers(&tab).contains(&CONFLICT));
+}
+
+#[test]
+fn a_partition_in_which_both_sides_can_write_offers_shared_keys() {
+    let mut tab = in_partition(1, 1, 3_000);
+    tab.take(Offer::ShareKeys);
+    let traffic = tab.viewer.lab().workload().clone();
+    assert!(traffic.on && traffic.shared_keys && traffic.keys == 500 && tab.model().playing);
+    watch(&mut tab, 10_000);
+    assert!(all_keys(&tab).census.conflicts > 10 && !offers(&tab).contains(&Offer::ShareKeys));
+    assert!(!offers(&in_partition(2, 2, 0)).contains(&Offer::ShareKeys));
+}
