@@ -162,7 +162,7 @@ fn a_partition_at_one_and_one_makes_both_sides_stale_and_fails_one_range() {
         );
         assert_says(
             tab.caption(),
-            "the replicas drift apart. Ben reaches too few replicas to use 20% of the ring.",
+            "the replicas drift apart. Ben cannot use 20% of the ring: too few replicas are in reach.",
         );
         assert_says(drawn(&tab), "Ben reaches 0 of 3, needs 1");
         assert_says(tab.scene().description, "On 20% of the ring: Ben reaches 0 of 3, needs 1.");

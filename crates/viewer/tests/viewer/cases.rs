@@ -255,7 +255,12 @@ fn shares_of_siblings(tab: &mut Tab) -> [f64; 2] {
     let healthy = share(tab);
     tab.click_partition();
     watch(tab, 20_000);
-    assert_says(tab.caption(), "With shared keys, ");
+    let cluster = tab.cluster();
+    let has_one_writing_side = cluster.quorum.r() == 2 && !cluster.settings.quorum.sloppy;
+    assert_says(
+        tab.caption(),
+        if has_one_writing_side { "the sides do not conflict." } else { "With shared keys, " },
+    );
     tab.take(Offer::Heal);
     watch(tab, 5_000);
     [healthy, share(tab)]

@@ -23,7 +23,7 @@ use crate::format;
 use crate::model::Snapshot;
 use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
-use crate::views::cases::conflicts::explain_partition;
+use crate::views::cases::conflicts::{PartitionEffect, has_shared_keys};
 use crate::views::staleness::experiment::{blame_earlier_writes, list_repairs};
 
 /// The time for which a change that has had all its effects stays in the caption.
@@ -88,10 +88,10 @@ impl Store<'_> {
     /// Adds the offers that lead to the traffic's cases, and to the traffic with the classic conflict.
     fn offer_cases(&self, timeline: &Timeline, offers: &mut Vec<Offer>) {
         let is_writable = |range: &KeyRange| !range.fails(Operation::Put);
-        let can_both_write =
-            self.has_two_running_sides() && self.keys.reach.ranges.iter().any(is_writable);
-        if (can_both_write && !self.lab.workload().shared_keys)
-            || self.keys.are_conflicts_from_failed_writes
+        let can_both_write = self.keys.reach.ranges.iter().any(is_writable);
+        if self.has_two_running_sides()
+            && !self.lab.workload().shared_keys
+            && (can_both_write || self.keys.are_conflicts_from_failed_writes)
         {
             offers.push(Offer::ShareKeys);
         }
@@ -113,22 +113,38 @@ impl Store<'_> {
 
     /// Words a partition in which both sides want to write the same keys.
     fn of_shared_keys(&self) -> Option<Caption> {
-        let detail = explain_partition(self.lab).filter(|_| self.has_two_running_sides())?;
-        let headline = count!(
-            self.keys.census.conflicts,
-            "With shared keys, # key is in conflict.",
-            "With shared keys, # keys are in conflict."
-        );
-        Some(Caption::new(headline, detail))
+        let effect = PartitionEffect::of(self.lab).filter(|_| self.has_two_running_sides())?;
+        let conflicts = self.keys.census.conflicts;
+        let mut sentences = vec![effect.describe()];
+        let headline = match effect {
+            PartitionEffect::OneSideWrites => {
+                let others =
+                    text!("The diamonds come from earlier writes, or from races on one side.");
+                sentences.extend((conflicts > 0).then_some(others));
+                text!("With R = {r}, the sides do not conflict.", r = self.frame.quorum.r())
+            }
+            PartitionEffect::DroppedWrites => {
+                text!("With shared keys, writes will be lost.").to_owned()
+            }
+            PartitionEffect::FailedWritesStay | PartitionEffect::BothSidesWrite => count!(
+                conflicts,
+                "With shared keys, # key is in conflict.",
+                "With shared keys, # keys are in conflict."
+            ),
+        };
+        Some(Caption::new(headline, sentences.join(" ")))
     }
 
     /// Words the first seconds after such a partition, in which the reads find its conflicts.
     fn of_siblings(&self, event: &str, healed_at: Instant) -> Option<Caption> {
         let phase = self.phase.filter(|phase| phase.from == healed_at && phase.reads > 0)?;
-        let detail =
-            explain_partition(self.lab).filter(|_| self.lab.now().since(healed_at) <= NEWS)?;
+        let effect =
+            PartitionEffect::of(self.lab).filter(|_| self.lab.now().since(healed_at) <= NEWS)?;
         let share = share_beside_limit(phase.conflicts, phase.reads, 0.0);
-        Some(Caption::new(text!("{event}: {share} of the reads return siblings."), detail))
+        Some(Caption::new(
+            text!("{event}: {share} of the reads return siblings."),
+            effect.describe(),
+        ))
     }
 
     fn of_health(&self) -> (Caption, Vec<Offer>) {
@@ -140,12 +156,9 @@ impl Store<'_> {
         };
         let choice = QuorumChoice::of(self.frame).label();
         let guarantee = &self.frame.read_guarantee;
-        let is_only_overtaken = guarantee.strength() == Strength::Absent
-            && phase.stale > 0
-            && self.keys.census.overdue == 0;
         let detail = match self.lab.describe_overload() {
             Some(overload) => overload,
-            None if is_only_overtaken => {
+            None if self.is_only_overtaken() => {
                 text!("Every write goes to all replicas, but a read can overtake it.").to_owned()
             }
             None => blame_earlier_writes(self.lab, &phase).unwrap_or_else(|| guarantee.describe()),
@@ -153,6 +166,13 @@ impl Store<'_> {
         let can_split = self.lab.members().len() > 1;
         let headline = format!("{choice}: {}", self.describe_harm(&phase));
         (Caption::new(headline, detail), Vec::from_iter(can_split.then_some(Offer::Partition)))
+    }
+
+    /// Whether reads are stale although no replica lags for long.
+    fn is_only_overtaken(&self) -> bool {
+        self.frame.read_guarantee.strength() == Strength::Absent
+            && self.phase.is_some_and(|phase| phase.stale > 0)
+            && self.keys.census.overdue == 0
     }
 
     /// Gives the stale reads of the phase, and its failures if it has any.
@@ -214,7 +234,6 @@ impl Store<'_> {
             offers.insert(0, Offer::UseMajorities(quorum.n() / 2 + 1));
         }
         if let Some(caption) = self.of_shared_keys() {
-            // Whether majorities prevent conflicts shows only once the partition has healed.
             return (caption, vec![Offer::Heal]);
         }
         let detail = blame.unwrap_or_else(|| match self.describe_worst_outage() {
@@ -260,12 +279,14 @@ impl Store<'_> {
         let share = ring_share(share);
         Some(match stops {
             Stops::Reads => {
-                text!("{clients} reaches too few replicas to read {share} of the ring.")
+                text!("{clients} cannot read {share} of the ring: too few replicas are in reach.")
             }
             Stops::Writes => {
-                text!("{clients} reaches too few replicas to write {share} of the ring.")
+                text!("{clients} cannot write {share} of the ring: too few replicas are in reach.")
             }
-            Stops::Both => text!("{clients} reaches too few replicas to use {share} of the ring."),
+            Stops::Both => {
+                text!("{clients} cannot use {share} of the ring: too few replicas are in reach.")
+            }
         })
     }
 
@@ -350,8 +371,12 @@ impl Store<'_> {
             Stops::Both => text!("{fault}, so requests fail on {share} of the ring."),
         };
         let reason = text!("Those keys have too few replicas up for a quorum.");
-        let sentences: Vec<String> =
-            [reason.to_owned()].into_iter().chain(self.describe_skew(stops, part)).collect();
+        let unsent = (stops != Stops::Writes && has_shared_keys(self.lab.workload()))
+            .then(|| text!("A client that cannot read does not write.").to_owned());
+        let sentences: Vec<String> = [reason.to_owned()]
+            .into_iter()
+            .chain(unsent.or_else(|| self.describe_skew(stops, part)))
+            .collect();
         Caption::new(headline, sentences.join(" "))
     }
 
@@ -469,8 +494,12 @@ impl Store<'_> {
         }
         let repairs = self.phase_at(recovery.at).map(|phase| repairs_since(self.lab, phase));
         let counts = repairs.and_then(|repairs| list_repairs(repairs, &|_| false));
-        let detail =
-            counts.map(|counts| text!("Repaired since then: {counts}.")).unwrap_or_default();
+        let mut sentences =
+            Vec::from_iter(counts.map(|counts| text!("Repaired since then: {counts}.")));
+        if self.is_only_overtaken() {
+            sentences.push(text!("A read can still overtake a new write.").to_owned());
+        }
+        let detail = sentences.join(" ");
         Some((Caption::new(text!("{event}: the replicas have caught up."), detail), Vec::new()))
     }
 

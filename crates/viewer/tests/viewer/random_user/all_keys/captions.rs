@@ -134,7 +134,7 @@ impl Claims<'_> {
             }
             _ => {
                 let [clients, verb, share] =
-                    parts(text, "* reaches too few replicas to * * of the ring.")?;
+                    parts(text, "* cannot * * of the ring: too few replicas are in reach.")?;
                 let operations = operations_of(verb);
                 let side = (0..sides.len()).find(|side| {
                     let person = self.snapshot.ring.topology.sides[*side].person;
@@ -323,7 +323,15 @@ impl Claims<'_> {
             "In a partition, both sides write a key without seeing the other’s version." => {
                 !reads_meet && !writes_meet
             }
-            "Last write wins makes no siblings: it drops one side’s write." => {
+            "A client that cannot read does not write." => self.lab.workload().modify_share >= 1.0,
+            "The diamonds come from earlier writes, or from races on one side." => {
+                reads_meet && self.keys.census.conflicts > 0
+            }
+            _ if let Some([r]) = parts(text, "With R = *, the sides do not conflict.") => {
+                reads_meet && number(r) == u64::from(quorum.r())
+            }
+            "With shared keys, writes will be lost."
+            | "Last write wins makes no siblings: it drops one side’s write." => {
                 settings.order() == Order::LastWriteWins
             }
             _ if let Some([count, _]) = parts(text, "With shared keys, * key* in conflict.") => {
@@ -402,9 +410,8 @@ impl Claims<'_> {
             "With such faults, a request can also fail where no red arc is." => {
                 !self.lab.faults().is_empty()
             }
-            "Every write goes to all replicas, but a read can overtake it." => {
-                guarantee.overlap <= 0 && phase.stale > 0
-            }
+            "Every write goes to all replicas, but a read can overtake it."
+            | "A read can still overtake a new write." => guarantee.overlap <= 0 && phase.stale > 0,
             _ if text == guarantee.describe()
                 || Some(text) == self.lab.describe_overload().as_deref() =>
             {

@@ -1,6 +1,7 @@
 //! The legend: the counts of the marks, and the words that do not fit their arcs.
 
 use ringside_lab::NodeId;
+use ringside_lab::timeline::{Among, CaseKind};
 use ringside_lab::views::ring::all_keys::{FixKind, MAX_TRACKS};
 use ringside_language::{count, text};
 
@@ -9,6 +10,7 @@ use super::marks::{diamond, dot, fix_mark};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Paint, Rect, Scene, Text, TextStyle};
 use crate::format;
+use crate::views::cases::CaseMessage;
 
 const LINE_HEIGHT: f64 = 19.5;
 /// The width of the column of symbols.
@@ -189,6 +191,13 @@ impl AllKeysPicture<'_> {
                 .corner()
                 .moved(column as f64 * column_width, (*row as f64 + 0.5) * LINE_HEIGHT);
             *row += lines.len();
+            if entry.symbol == Symbol::Conflict {
+                let area = Rect::from_left(left, column_width, LINE_HEIGHT);
+                self.ring
+                    .scene
+                    .cases
+                    .push((area, CaseMessage::Show(CaseKind::Conflict, Among::All)));
+            }
             entry.symbol.draw(self.ring.scene, left.moved(SYMBOL_WIDTH / 2.0, 0.0));
             for (index, line) in lines.into_iter().enumerate() {
                 let text = Text::note(left.moved(SYMBOL_WIDTH, index as f64 * LINE_HEIGHT), line);
