@@ -50,10 +50,10 @@ const MOTIONS = [
     prepare: async (page) => {
       await page.keyboard.press('v');
       await button(page, 'Make a conflict').click();
-      await button(page, 'Replay the conflict').waitFor();
+      await button(page, 'Watch again').waitFor();
       await button(page, 'Pause').click();
     },
-    play: (page) => button(page, 'Replay the conflict').click(),
+    play: (page) => button(page, 'Watch again').click(),
   },
 ];
 
