@@ -91,5 +91,10 @@ pub fn moving_layer_with_keys(viewer: &Viewer, scene: &Scene) -> MovingLayer {
     if let Some(ring) = &scene.ring {
         takeover::carry_keys(&mut layer, ring, viewer.lab());
     }
+    // The dots of gossip would be taken for keys.
+    let snapshot = &viewer.model().snapshot;
+    let do_keys_move =
+        snapshot.frame.read_guarantee.are_ranges_moving || !snapshot.motions.is_empty();
+    layer.dots.take_if(|_| snapshot.takeover.is_some() && do_keys_move);
     layer
 }

@@ -84,10 +84,11 @@ impl Viewer {
     pub fn handle(&mut self, message: Message) {
         let is_work_due = matches!(message, Message::Browser(BrowserMessage::Timer(Timer::Work)));
         if message.is_action() {
-            self.session.end_motion();
             self.session.set_watched(true);
         }
-        self.session.post(message);
+        if !(message.is_action() && self.session.control_motion(&message)) {
+            self.session.post(message);
+        }
         self.dispatch();
         if is_work_due {
             self.work_in_background();
@@ -380,7 +381,8 @@ impl Viewer {
         if is_paused && self.is_any_feature_busy() {
             self.session.start_timer(Timer::Work, 0);
         }
-        if (!is_paused || self.motion_elapsed_ms().is_some()) && !self.animation.is_frame_requested
+        if (!is_paused || self.session.motion.playing.is_moving())
+            && !self.animation.is_frame_requested
         {
             self.animation.is_frame_requested = true;
             self.session.emit(Effect::RequestFrame);

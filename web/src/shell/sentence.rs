@@ -7,7 +7,7 @@ use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, Message, ViewModel, format};
+use ringside_viewer::{LayoutMessage, Message, TimeMessage, ViewModel, format};
 use yew::prelude::*;
 
 use crate::runtime::Runtime;
@@ -129,6 +129,9 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
                 }
             }
             <>{ for snapshot.offers.iter().zip(0..).map(offer) }</>
+            if model.can_watch_again() {
+                <button type="button" class="link" onclick={runtime.send_callback(TimeMessage::WatchAgain)}>{ text!("Watch again") }</button>
+            }
             if let Some(alert) = &snapshot.alert {
                 <button type="button" class="link offer-alert" onclick={runtime.callback(show_runbook)}>{ alert }</button>
             }

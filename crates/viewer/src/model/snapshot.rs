@@ -28,7 +28,7 @@ use crate::panels::why::Why;
 use crate::runs::share::ShareFrame;
 use crate::session::{Remark, Session, shown_values};
 use crate::state::layout::SidePanel;
-use crate::state::motion::Motions;
+use crate::state::motion::{Motion, Motions};
 use crate::state::offer::Offer;
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::selection::MenuSubject;
@@ -82,6 +82,8 @@ pub struct Snapshot {
     pub client_reads: Option<ClientReads>,
     /// What the picture explains by its motion now. A view may begin further motions.
     pub motions: Motions,
+    /// The explanations that "Watch again" plays. It is no offer, so a remote never takes it.
+    pub repeatable_motions: Vec<Motion>,
     /// Whether the run keeps up with the chosen speed.
     pub pace: Pace,
     /// Whether the run is too fast to watch. Changes then appear at once, because they would never finish easing in.
@@ -237,6 +239,7 @@ impl Snapshot {
             alert: session.alert(),
             client_reads,
             motions: session.motion.playing.clone(),
+            repeatable_motions: Vec::from_iter(session.repeatable_walk()),
             pace: session.pace(),
             is_too_fast: session.is_too_fast_to_watch(),
             skipped_time: session.skipped_time(),
@@ -309,6 +312,7 @@ impl Snapshot {
         session.first_view_offer = self.first_view_offer;
         session.value_marks = self.value_marks.clone();
         session.motion.playing = self.motions.clone();
+        session.motion.repeatable.clone_from(&self.repeatable_motions);
         session
             .selection
             .menu

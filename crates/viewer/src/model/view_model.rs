@@ -148,6 +148,19 @@ impl ViewModel {
         }
     }
 
+    /// Whether the main button reads Pause: the run plays, or an explanation does.
+    pub fn can_pause(&self) -> bool {
+        let motions = &self.snapshot.motions;
+        self.playing || (motions.has_explanation() && !motions.is_held())
+    }
+
+    /// Whether "Watch again" is offered.
+    pub fn can_watch_again(&self) -> bool {
+        !self.snapshot.repeatable_motions.is_empty()
+            && self.guide.allows_offers()
+            && self.guide.tour().is_none()
+    }
+
     /// Whether traffic changes the caption too often for a screen reader. The [`Announcer`](crate::Announcer) then speaks.
     pub fn is_caption_busy(&self) -> bool {
         self.playing

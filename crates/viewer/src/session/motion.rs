@@ -1,20 +1,27 @@
-//! When a [`Motion`] begins and ends. It issues no command, and any action of the user ends it.
+//! When a [`Motion`] begins and ends. It issues no command. Pause holds an explanation, and other actions end it.
 
 use ringside_lab::story::RingDetail;
 use ringside_lab::views::ring::AnswerFrame;
 use ringside_lab::{Command, MessageId, NodeId, RequestId};
 
 use super::{Playback, Session};
+use crate::message::{LayoutMessage, Message, Shortcut, TimeMessage};
 use crate::part::Part;
 use crate::state::motion::{Motion, Motions};
 
 #[derive(Default)]
 pub(crate) struct MotionState {
     pub(crate) playing: Motions,
+    /// The explanations that "Watch again" plays in the open picture.
+    pub(crate) repeatable: Vec<Motion>,
     /// Whether the user has seen the run come to this moment. After a seek or a link, nothing is explained.
     is_watched: bool,
     /// The votes of the last snapshot.
     shown_votes: Vec<(RequestId, NodeId)>,
+    /// Whether the run was playing when the explanation was held.
+    was_playing: bool,
+    /// The last walk, with its key and the number of commands after its cause.
+    last_walk: Option<(Motion, String, usize)>,
 }
 
 impl Session {
@@ -33,13 +40,88 @@ impl Session {
     /// Plays the walk, unless its end has to appear at once.
     pub(super) fn begin_walk(&mut self, motion: Motion) {
         self.end_motion();
-        if self.layout.shows_ring()
-            && !self.layout.shows_all_keys()
-            && self.selection.shown_key().is_some()
-            && self.parts.is_installed(Part::RingMotion)
-            && self.can_watch_motion()
-        {
+        self.motion.last_walk =
+            Some((motion, self.selection.key.clone(), self.lab().commands().len()));
+        if let Some(motion) = self.repeatable_walk().filter(|_| self.can_watch_motion()) {
             self.motion.playing.begin(motion);
+        }
+    }
+
+    /// Returns the walk that has led to the open picture, if one has.
+    pub(crate) fn repeatable_walk(&self) -> Option<Motion> {
+        let (motion, key, command_count) = self.motion.last_walk.as_ref()?;
+        let is_shown = self.layout.shows_ring()
+            && !self.layout.shows_all_keys()
+            && self.parts.is_installed(Part::RingMotion);
+        let is_latest = self.selection.shown_key() == Some(key)
+            && self.lab().commands().len() == *command_count;
+        (is_shown && is_latest).then(|| motion.clone())
+    }
+
+    /// Whether the user has just picked the key, so that the ring's caption is about its walk.
+    pub(crate) fn is_key_news(&self) -> bool {
+        self.repeatable_walk() == Some(Motion::NewKey)
+            && self.lab().faults().is_empty()
+            && self.guide.allows_offers()
+    }
+
+    /// Lets Pause, Play, Step and the remote control an explanation. Returns whether the message is used up by that.
+    /// Any other action ends the motions.
+    pub(crate) fn control_motion(&mut self, message: &Message) -> bool {
+        let is_held = self.motion.playing.is_held();
+        let plays = match message {
+            Message::Time(TimeMessage::Play(plays)) => Some(*plays),
+            Message::Shortcut(Shortcut::PlayOrPause) => Some(is_held),
+            _ => None,
+        };
+        match message {
+            _ if plays == Some(false) && self.motion.playing.has_explanation() => {
+                self.hold_motion();
+            }
+            _ if plays == Some(true) && is_held => {
+                self.motion.playing.release();
+                if self.environment.reduced_motion {
+                    self.end_motion();
+                }
+                self.set_playing(self.motion.was_playing);
+            }
+            Message::Time(TimeMessage::StepForward)
+            | Message::Shortcut(
+                Shortcut::Step { forward: true } | Shortcut::RemoteKey { forward: true },
+            ) if is_held => {
+                self.motion.playing.step(self.environment.reduced_motion);
+            }
+            Message::Time(TimeMessage::SetSpeed(_))
+            | Message::Layout(LayoutMessage::ToggleStage)
+            | Message::Shortcut(Shortcut::Faster | Shortcut::Slower | Shortcut::ToggleStage)
+                if is_held =>
+            {
+                return false;
+            }
+            _ => {
+                self.end_motion();
+                return false;
+            }
+        }
+        true
+    }
+
+    fn hold_motion(&mut self) {
+        if !self.motion.playing.is_held() {
+            self.motion.was_playing = self.is_playing();
+            self.motion.playing.hold();
+            self.set_playing(false);
+        }
+    }
+
+    /// Plays explanations again, one after the other. With reduced motion they are held, so that Step shows their beats.
+    pub(super) fn watch_again(&mut self) {
+        self.end_motion();
+        for motion in self.motion.repeatable.clone() {
+            self.motion.playing.queue(motion);
+        }
+        if self.environment.reduced_motion && !self.motion.playing.is_empty() {
+            self.hold_motion();
         }
     }
 

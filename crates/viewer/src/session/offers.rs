@@ -196,7 +196,6 @@ impl Session {
             }
             Offer::Merge => self.merge_read_siblings(),
             Offer::MakeConflict | Offer::UpdateTwice => self.post(VersionsMessage::MakeConflict),
-            Offer::ReplayConflict => return self.post(VersionsMessage::Replay),
             Offer::LoseWrite => self.post(MerkleMessage::LoseWrite),
             Offer::AddKeysAndLoseWrite => self.post(MerkleMessage::AddKeysAndLoseWrite),
             Offer::CompareTrees => self.post(MerkleMessage::Compare),

@@ -148,6 +148,8 @@ impl Session {
         let is_scripted = self.guide.pacer(&self.run.timeline) == Some(Pacer::Script);
         let narration = if is_scripted {
             Narration::WithoutRepairs
+        } else if self.is_key_news() {
+            Narration::WithoutChanges
         } else if self.guide.shows_times() {
             Narration::Everything
         } else {

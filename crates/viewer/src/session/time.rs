@@ -23,6 +23,7 @@ impl Session {
             TimeMessage::Play(should_play) => self.set_playing(should_play),
             TimeMessage::SetSpeed(speed) => self.set_speed(speed),
             TimeMessage::StepForward => self.step(true),
+            TimeMessage::WatchAgain => self.watch_again(),
             TimeMessage::StepBack => self.step(false),
             TimeMessage::ToMoment(at) => {
                 let at = at.min(self.run.timeline.furthest());

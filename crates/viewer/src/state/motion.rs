@@ -1,9 +1,31 @@
 //! The explanations that move. Each shows a step that takes no virtual time, and ends in the still picture.
+//!
+//! An explanation has *beats*, such as "the first replica" or "column A". The user can hold it, and play one beat at a
+//! time. The times of the beats are defined here, and the pictures take them from here.
 
 use ringside_lab::{Dot, NodeId, RequestId};
 
+use crate::drawing::scene::Beat;
+
 /// The most time that one frame adds to a motion, in milliseconds. A hidden tab gets no frames.
 const MAX_FRAME_MS: f64 = 100.0;
+
+/// The time in which something appears or vanishes.
+pub(crate) const FADE_MS: f64 = 150.0;
+/// The key waits before it flies to its hash, so that it flies only after a pause in the typing.
+pub(crate) const FLIGHT: Beat = Beat::new(450.0, 650.0);
+/// The time in which the walk passes all its tokens.
+const WALK_MS: f64 = 1_600.0;
+/// The arcs of new replicas grow.
+pub(crate) const GROWTH: Beat = Beat::new(300.0, 1_400.0);
+/// The other cards make room for a new version.
+pub(crate) const SHIFT: Beat = Beat::new(0.0, 400.0);
+/// The new card, or the counters of a merge, are on their way from the parents.
+pub(crate) const DESCENT: Beat = Beat::new(750.0, 950.0);
+/// The coordinator has stamped its counter, and leaves.
+pub(crate) const EXIT: Beat = Beat::new(2_600.0, 100.0);
+/// The columns of two clocks are compared, one after the other.
+pub(crate) const COLUMNS: Beat = Beat::new(100.0, 1_800.0);
 
 /// What a picture explains by its motion.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,11 +54,36 @@ impl Motion {
     /// Returns the real time that it takes at the default speed, in milliseconds.
     pub const fn duration_ms(&self) -> f64 {
         match self {
-            Self::NewKey => 3_000.0,
-            Self::Birth(_) | Self::Comparison => 2_600.0,
+            Self::NewKey | Self::Birth(_) => 3_000.0,
+            Self::Comparison => 2_600.0,
             Self::Walk | Self::WalkFrom(_) | Self::Takeover => 2_000.0,
             Self::Quorum(_) | Self::Ripple(_) => 1_400.0,
             Self::Vote(..) => 400.0,
+        }
+    }
+
+    /// Whether the user can hold it. Votes and ripples only accompany messages, which Step plays.
+    const fn is_explanation(&self) -> bool {
+        !matches!(self, Self::Vote(..) | Self::Quorum(_) | Self::Ripple(_))
+    }
+
+    /// Returns the beat in which a walk passes all its tokens.
+    pub(crate) const fn walk(&self) -> Beat {
+        Beat::new(if matches!(self, Self::NewKey) { FLIGHT.end_ms() } else { 100.0 }, WALK_MS)
+    }
+
+    /// Lists the times at which a held motion rests. A walk has `step_count` tokens, and a comparison as many columns.
+    fn rests_ms(&self, step_count: usize) -> Vec<f64> {
+        let ends =
+            |beat: Beat| (0..step_count).map(move |index| beat.part(index, step_count).end_ms());
+        match self {
+            Self::NewKey => [FLIGHT.end_ms()].into_iter().chain(ends(self.walk())).collect(),
+            Self::Walk | Self::WalkFrom(_) => ends(self.walk()).collect(),
+            Self::Takeover => vec![GROWTH.start_ms],
+            Self::Birth(_) => vec![DESCENT.start_ms, DESCENT.end_ms() + 1.0, EXIT.start_ms],
+            // The frame of a column is still there.
+            Self::Comparison => ends(COLUMNS).map(|end_ms| end_ms - FADE_MS).collect(),
+            Self::Vote(..) | Self::Quorum(_) | Self::Ripple(_) => Vec::new(),
         }
     }
 
@@ -59,6 +106,10 @@ pub struct Motions {
     playing: Vec<(Motion, f64)>,
     elapsed_ms: f64,
     last_frame_ms: Option<f64>,
+    /// The time up to which the motions play while they are held.
+    held_until_ms: Option<f64>,
+    /// The number of tokens that the walk passes, or of columns that are compared. The open view sets it.
+    pub(crate) step_count: usize,
 }
 
 impl Motions {
@@ -85,6 +136,46 @@ impl Motions {
         (!self.is_empty()).then_some(self.elapsed_ms)
     }
 
+    /// Whether an explanation plays or is held.
+    pub(crate) fn has_explanation(&self) -> bool {
+        self.playing.iter().any(|(motion, _)| motion.is_explanation())
+    }
+
+    pub const fn is_held(&self) -> bool {
+        self.held_until_ms.is_some()
+    }
+
+    /// Whether the next frame changes the picture.
+    pub(crate) fn is_moving(&self) -> bool {
+        !self.is_empty() && self.held_until_ms.is_none_or(|until_ms| self.elapsed_ms < until_ms)
+    }
+
+    /// Stops the motions where they are.
+    pub(crate) const fn hold(&mut self) {
+        self.held_until_ms = Some(self.elapsed_ms);
+    }
+
+    /// Lets the motions play to their end.
+    pub(crate) const fn release(&mut self) {
+        self.held_until_ms = None;
+        self.last_frame_ms = None;
+    }
+
+    /// Lets held motions play to the end of the next beat, or with `jumps` shows that end at once.
+    pub(crate) fn step(&mut self, jumps: bool) {
+        let from_ms = self.held_until_ms.unwrap_or(self.elapsed_ms);
+        let rests = self.playing.iter().flat_map(|(motion, start_ms)| {
+            motion
+                .rests_ms(self.step_count.max(1))
+                .into_iter()
+                .map(move |rest_ms| start_ms + rest_ms)
+        });
+        let until_ms = rests.filter(|rest_ms| *rest_ms > from_ms).fold(self.end_ms(), f64::min);
+        self.held_until_ms = Some(until_ms);
+        self.last_frame_ms = None;
+        self.move_to(if jumps { until_ms } else { from_ms });
+    }
+
     /// Begins a motion now. If it plays already, it begins again.
     pub(crate) fn begin(&mut self, motion: Motion) {
         self.playing.retain(|(other, _)| *other != motion);
@@ -99,7 +190,14 @@ impl Motions {
     /// Advances to the animation frame at `now_ms`. Returns whether a motion has ended.
     pub(crate) fn advance(&mut self, now_ms: f64, tempo: f64) -> bool {
         let last_frame_ms = self.last_frame_ms.replace(now_ms).unwrap_or(now_ms);
-        self.elapsed_ms += (now_ms - last_frame_ms).clamp(0.0, MAX_FRAME_MS) * tempo;
+        let elapsed_ms =
+            self.elapsed_ms + (now_ms - last_frame_ms).clamp(0.0, MAX_FRAME_MS) * tempo;
+        self.move_to(self.held_until_ms.map_or(elapsed_ms, |until_ms| elapsed_ms.min(until_ms)))
+    }
+
+    /// Sets the clock, and returns whether a motion has ended.
+    fn move_to(&mut self, elapsed_ms: f64) -> bool {
+        self.elapsed_ms = elapsed_ms;
         let count = self.playing.len();
         self.playing.retain(|(motion, start_ms)| self.elapsed_ms < start_ms + motion.duration_ms());
         if self.is_empty() {

@@ -43,8 +43,6 @@ pub enum Offer {
     Merge,
     /// Lets Ann and Ben write the key at the same moment.
     MakeConflict,
-    /// Shows again how the siblings were written. The run does not move.
-    ReplayConflict,
     /// Does as [`Offer::MakeConflict`] to a counter or a set, which has no conflicts.
     UpdateTwice,
     /// Loses one write on its way to a replica.
@@ -135,7 +133,6 @@ impl Offer {
             Self::BackToOwnRun => text!("Back to my run and the table"),
             Self::Merge => text!("Merge"),
             Self::MakeConflict => text!("Make a conflict"),
-            Self::ReplayConflict => text!("Replay the conflict"),
             Self::UpdateTwice => text!("Add at two replicas at once"),
             Self::LoseWrite => text!("Lose a write"),
             Self::AddKeysAndLoseWrite => text!("Add 200 keys and lose a write"),

@@ -303,10 +303,11 @@ fn hints_pile_up_while_a_node_is_down_and_clear_its_segments_at_once() {
 
 #[test]
 fn a_join_a_leave_and_a_larger_n_show_the_segments_that_are_fetched() {
-    let changes: [(&dyn Fn(&mut Tab), &str); 3] = [
-        (&|tab| tab.send(Message::AddNode), "F has joined, and is a replica for "),
-        (&|tab| tab.act_on(B, "Leave"), "B is gone, and other nodes have its ranges."),
-        (&|tab| tab.set_quorum(4, 1, 2), "N is now 4, so each key has 4 replicas."),
+    type Change = fn(&mut Tab);
+    let changes: [(Change, &str); 3] = [
+        (|tab| tab.send(Message::AddNode), "F has joined, and is a replica for "),
+        (|tab| tab.act_on(B, "Leave"), "B is gone, and other nodes have its ranges."),
+        (|tab| tab.set_quorum(4, 1, 2), "N is now 4, so each key has 4 replicas."),
     ];
     for (change, result) in changes {
         let mut tab = under_traffic(1, 1, 2);

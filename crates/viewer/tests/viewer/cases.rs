@@ -149,7 +149,9 @@ fn a_plot_opens_a_case_of_the_clicked_second_or_says_that_it_is_gone() {
     healed.play_for_ms(20_000);
     healed.send(Command::Heal);
     healed.play_for_ms(12_000);
-    for (mut tab, offer) in [(in_partition(2, 2, 30_000), FAILED), (healed, CONFLICT)] {
+    for (mut tab, offer) in
+        [(Box::new(in_partition(2, 2, 30_000)), FAILED), (Box::new(healed), CONFLICT)]
+    {
         tab.look(ViewKind::Staleness);
         let ViewFrame::Strips(strips) = tab.model().snapshot.view_frame.clone() else {
             panic!("no chart")

@@ -25,6 +25,7 @@ mod guide;
 mod harness;
 mod held_messages;
 mod homework;
+mod improvising;
 mod incidents;
 mod inspector;
 mod labels;

@@ -44,9 +44,9 @@ const GERMAN_VARIABLE: &str = "RINGSIDE_TEST_IN_GERMAN";
 fn check_ring(tab: &mut Tab, context: &str) {
     for shows_ranges in [true, false] {
         if shows_ranges {
-            tab.show_ranges()
+            tab.show_ranges();
         } else {
-            tab.show_one_key()
+            tab.show_one_key();
         }
         let check = |tab: &Tab, size: Size| {
             let context = format!("{context}, ranges {shows_ranges}, {size:?}");

@@ -101,7 +101,7 @@ fn a_remote_makes_a_conflict_and_merges_it() {
     tab.wait_until(|model| !model.playing);
     assert_says(tab.caption(), "The write of yellow replaces blue.");
     tab.send(Shortcut::RemoteKey { forward: true });
-    tab.wait_until(|model| model.snapshot.offers == [Offer::Merge, Offer::ReplayConflict]);
+    tab.wait_until(|model| model.snapshot.offers == [Offer::Merge]);
     tab.wait_ms(10_000);
     assert_says(tab.caption(), "Each vector clock is ahead somewhere");
     let scene = tab.scene();

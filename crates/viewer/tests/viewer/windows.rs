@@ -20,7 +20,7 @@ use crate::random_user::{check_one_write, every_view_caption_agrees_with_its_pic
 use crate::staleness::{chart, with_traffic};
 
 /// Returns the write that is shown, after checking its laws.
-fn shown_write(tab: &mut Tab) -> OneWrite {
+pub(crate) fn shown_write(tab: &mut Tab) -> OneWrite {
     tab.pause();
     tab.wait_until(|model| matches!(model.snapshot.view_frame, ViewFrame::OneWrite(Some(_))));
     check_one_write(tab);
@@ -164,7 +164,7 @@ fn a_click_on_a_second_opens_a_stale_read_of_that_second_however_old() {
     }
 }
 
-fn plot_with(tab: &mut Tab, r: u16, w: u16) -> Rc<WindowPlot> {
+pub(crate) fn plot_with(tab: &mut Tab, r: u16, w: u16) -> Rc<WindowPlot> {
     tab.set_quorum(3, r, w);
     tab.play_for_ms(10_000);
     tab.pause();

@@ -84,11 +84,11 @@ fn Requests(props: &RequestsProps) -> Html {
             <div class="requests-below">
                 <>{ for others.map(|person| other_side(&runtime, props, person)) }</>
                 { props.previous_key.as_deref().map(|key| previous_key_button(&runtime, key)) }
+                if !unusual.is_empty() {
+                    <small>{ unusual.join(" · ") }</small>
+                }
             </div>
             { traffic_switch(&runtime, props.traffic) }
-            if !unusual.is_empty() {
-                <small>{ unusual.join(" · ") }</small>
-            }
         </section>
     }
 }

@@ -18,7 +18,7 @@ use crate::widgets::{Picture, icon};
 pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
     let position = &snapshot.position;
-    let (picture, word) = if model.playing {
+    let (picture, word) = if model.can_pause() {
         (Picture::Pause, text!("Pause"))
     } else {
         (Picture::Play, text!("Play"))
@@ -29,7 +29,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
     html! {
         <footer class="line">
             <button type="button" class="primary play" aria-label={word} title={word}
-                onclick={runtime.send_callback(TimeMessage::Play(!model.playing))}>{ icon(picture) }</button>
+                onclick={runtime.send_callback(TimeMessage::Play(!model.can_pause()))}>{ icon(picture) }</button>
             <button type="button" class="line-step" onclick={runtime.send_callback(TimeMessage::StepForward)}>
                 { text!("Step") }
             </button>

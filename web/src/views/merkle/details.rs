@@ -87,10 +87,31 @@ fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
                 <p>{ text!("Sent later because of the rate limit: {keys}.", keys = count!(frame.deferred_key_count, "# key", "# keys")) }</p>
             }
             if frame.summary.is_some() {
+                { byte_bars(frame) }
                 { text_table(text!("Messages of the exchange"), &message_headings, frame.messages.iter().map(message_row).collect()) }
                 { fold(text!("How bytes are counted"), html! { <p>{ how_bytes_are_counted(frame) }</p> }) }
             }
         </>
+    }
+}
+
+/// Renders the bytes that the exchange has sent, beside those that sending all keys would take.
+fn byte_bars(frame: &ExchangeFrame) -> Html {
+    let bytes = &frame.bytes;
+    let most = bytes.sent.max(bytes.all_versions_bytes).to_string();
+    let bar = |name: String, value: u64| {
+        html! {
+            <div>
+                <dt>{ &name }</dt>
+                <dd><meter aria-label={name.clone()} max={most.clone()} value={value.to_string()} />{ " " }{ format::bytes(value) }</dd>
+            </div>
+        }
+    };
+    html! {
+        <dl class="facts">
+            { bar(text!("sent" in "bytes").to_owned(), bytes.sent) }
+            { bar(count!(bytes.key_count, "the # shared key", "all # shared keys"), bytes.all_versions_bytes) }
+        </dl>
     }
 }
 

@@ -11,34 +11,31 @@ use super::picture::{Tool, setting_tool};
 pub(super) use details::{details, pair_select};
 
 pub(super) fn tools(model: &ViewModel, frame: &MerkleFrame) -> Vec<Tool> {
-    let Some(line) = frame.exchange() else {
-        let in_force = model.snapshot.frame.settings.anti_entropy.depth;
-        let other = if in_force == SMALL_TREE_DEPTH {
-            model.scenario.store.anti_entropy.depth.max(SMALL_TREE_DEPTH + 1)
-        } else {
-            in_force
-        };
-        let tool = |depth: u8| {
-            let label = count!(1_u64 << depth, "# leaf", "# leaves");
-            setting_tool(model, &label, depth == in_force, &|settings| {
-                settings.anti_entropy.depth = depth;
-            })
-        };
-        return [SMALL_TREE_DEPTH, other].into_iter().filter_map(tool).collect();
+    let in_force = model.snapshot.frame.settings.anti_entropy.depth;
+    let large = if in_force == SMALL_TREE_DEPTH {
+        model.scenario.store.anti_entropy.depth.max(SMALL_TREE_DEPTH + 1)
+    } else {
+        in_force
     };
+    let depth_tool = |depth: u8| {
+        let label = count!(1_u64 << depth, "# leaf", "# leaves");
+        setting_tool(model, &label, depth == in_force, &|settings| {
+            settings.anti_entropy.depth = depth;
+        })
+    };
+    let depths = [SMALL_TREE_DEPTH, large].into_iter();
+    let Some(line) = frame.exchange() else { return depths.filter_map(depth_tool).collect() };
     let is_over = line.ended.is_some() && (line.has_repaired || line.differing_key_count == 0);
-    vec![
-        Tool::action(
-            text!("Previous"),
-            frame.is_compared().then(|| MerkleMessage::StepBack(line.id).into()),
-        ),
-        if is_over {
-            Tool::action(
-                text!("Watch again"),
-                Some(MerkleMessage::WatchAgain(line.id, line.began_at).into()),
-            )
-        } else {
-            Tool::action(text!("Next comparison"), Some(MerkleMessage::StepForward(line.id).into()))
-        },
-    ]
+    let previous = Tool::action(
+        text!("Previous"),
+        frame.is_compared().then(|| MerkleMessage::StepBack(line.id).into()),
+    );
+    if !is_over {
+        let forward = MerkleMessage::StepForward(line.id);
+        return vec![previous, Tool::action(text!("Next comparison"), Some(forward.into()))];
+    }
+    // After an exchange, other trees can be tried. The row has no room for a third button.
+    let other_trees = depths.filter(|depth| *depth != in_force).find_map(depth_tool);
+    let again = MerkleMessage::WatchAgain(line.id, line.began_at);
+    vec![other_trees.unwrap_or(previous), Tool::action(text!("Watch again"), Some(again.into()))]
 }

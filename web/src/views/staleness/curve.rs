@@ -29,7 +29,7 @@ pub(super) fn curve(model: &ViewModel, is_free: bool) -> Html {
     let previous =
         predictions.previous_curve.as_ref().map(|(quorum, forecast)| (name(*quorum), &**forecast));
     let previous = previous.as_ref().map(|(name, forecast)| (name.as_str(), *forecast));
-    let plot = Rc::new(freshness.plot(&name(shown), previous));
+    let plot = Rc::new(freshness.plot(&name(shown), previous, details.windows.as_deref()));
     let coordinator = details.model_parameters.as_ref().ok().map(|model| model.wars.coordinator());
     let line = match &predictions.curve {
         Some(Ok(_)) if exceptions(details, choice).is_empty() => {

@@ -74,6 +74,8 @@ pub enum Narration {
     WithoutRepairs,
     /// Everything but how long a request took, for a run in which time is not the point.
     WithoutTimes,
+    /// Requests and repairs only, because the user has picked the key after the last change.
+    WithoutChanges,
 }
 
 /// The kind of a caption's subject. The app receives this in place of the whole `CaptionSubject`.
@@ -165,7 +167,8 @@ pub(super) fn choose_subject<'run>(
     let change = last_change(lab, ended_at);
     // A later change to the cluster displaces the operation.
     let undisplaced_operation = operation.filter(|_| change.is_none());
-    let repair = if matches!(narration, Narration::Everything | Narration::WithoutTimes) {
+    let has_repairs = narration != Narration::WithoutRepairs;
+    let repair = if has_repairs {
         // `task` is the ID of the client request or of the background task that caused the repair.
         let is_relevant = |repair: &Repair| match undisplaced_operation {
             Some(operation) => {
@@ -192,6 +195,7 @@ pub(super) fn choose_subject<'run>(
             CaptionSubject::Operation(operation, repair)
         }
         (_, Some(repair), _) => CaptionSubject::Repair(repair),
+        _ if narration == Narration::WithoutChanges => CaptionSubject::Idle,
         (_, _, Some((_, Intervention::Join(node))))
             if let Some(join) = join_progress(lab, *node) =>
         {

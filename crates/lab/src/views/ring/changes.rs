@@ -6,13 +6,14 @@
 use ringside_language::{count, text};
 use ringside_sim::{Entry, EntryKind, Intervention};
 use ringside_store::settings::Order;
-use ringside_store::{Duration, NodeId};
+use ringside_store::{Duration, Key, NodeId};
 
 use super::caption::{Caption, list_nodes, list_sibling_values};
 use super::groups::group_caption;
 use super::holdings::ReplicaVersions;
 use super::join::{larger_n_caption, smaller_n_caption};
 use super::settings::settings_caption;
+use super::topology::{StepKind, walk};
 use crate::faults::{Aspect, Fault, Transition};
 use crate::format::short_key;
 use crate::format::{Person, capitalised, configured_duration, summarise_intervention};
@@ -282,6 +283,8 @@ pub(super) fn idle_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Cap
         text!("The walk clockwise picks its replicas by data centre: {nodes}.")
     } else if has_zones {
         text!("The walk clockwise picks its replicas by zone: {nodes}.")
+    } else if let Some(skipped) = first_skipped_node(lab, &replica_versions.key) {
+        text!("{skipped} is skipped: it already has a copy. The replicas are {nodes}.")
     } else if lab.tokens().len() > cluster.ring().nodes().len() {
         count!(
             replica_count,
@@ -296,6 +299,14 @@ pub(super) fn idle_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Cap
         )
     };
     Caption::new(text!("The key “{key}” hashes to a point on the ring."), detail)
+}
+
+/// Returns the first node that the walk meets again before it has all replicas.
+fn first_skipped_node(lab: &Lab, key: &Key) -> Option<NodeId> {
+    let steps = walk(lab, key, &[]);
+    let index = steps.iter().position(|step| step.kind == StepKind::Skipped)?;
+    let node = steps[index].token.node;
+    steps[..index].iter().any(|earlier| earlier.token.node == node).then_some(node)
 }
 
 /// Describes whether the other nodes suspect a crashed node. Returns `None` if they do not watch it, because gossip is off,

@@ -1,6 +1,6 @@
 //! Captions for a change of the store's settings.
 
-use ringside_language::text;
+use ringside_language::{count, text};
 use ringside_sim::{Entry, EntryKind, Intervention};
 use ringside_store::Settings;
 use ringside_store::settings::{Order, ReadRepair};
@@ -107,6 +107,10 @@ fn other_caption(previous: &Settings, settings: &Settings) -> Option<Caption> {
             detail,
         ));
     }
+    if settings.anti_entropy.depth != previous.anti_entropy.depth {
+        let headline = describe_depth(previous.anti_entropy.depth, settings.anti_entropy.depth);
+        return Some(Caption::new(headline, text!("It applies from now on.")));
+    }
     let groups = [
         (settings.versions != previous.versions, text!("Versions")),
         (settings.quorum != previous.quorum, text!("Quorum")),
@@ -119,4 +123,19 @@ fn other_caption(previous: &Settings, settings: &Settings) -> Option<Caption> {
     ];
     let (_, group) = groups.into_iter().find(|(has_changed, _)| *has_changed)?;
     Some(Caption::new(text!("{group}: a setting has changed."), text!("It applies from now on.")))
+}
+
+/// Says what another depth of the Merkle trees trades.
+fn describe_depth(old: u8, new: u8) -> String {
+    let number = 1_u32 << new;
+    if new > old {
+        return text!(
+            "The trees now have {number} leaves: more hashes to keep, fewer keys to send."
+        );
+    }
+    count!(
+        number,
+        "The trees now have # leaf: fewer hashes to keep, more keys to send.",
+        "The trees now have # leaves: fewer hashes to keep, more keys to send."
+    )
 }

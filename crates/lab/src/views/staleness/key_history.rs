@@ -32,7 +32,7 @@ pub(super) struct HoldingChange {
 #[derive(Clone, Debug)]
 pub(super) struct KeyRequest {
     pub(super) record: OperationRecord,
-    does_last_write_win: bool,
+    pub(super) does_last_write_win: bool,
     /// The time at which each node last read its disk for it.
     disk_reads: SortedMap<NodeId, Instant>,
     /// The same for the answers that counted.

@@ -12,6 +12,8 @@ use crate::observers::metrics::{RingsideStore, VersionSet};
 
 /// The most reads that are listed beside the selected one.
 const MAX_READS: usize = 60;
+/// The same for writes.
+const MAX_WRITES: usize = 60;
 
 /// The values of some versions. `None` is a tombstone.
 pub type Values = Vec<Option<String>>;
@@ -26,6 +28,10 @@ pub struct OneWrite {
     /// The time of the ok, or of the failure.
     pub ended: Option<Instant>,
     pub fate: Fate,
+    /// What has become of a lost write.
+    pub loss: Option<Loss>,
+    /// The key's other writes in the time that the lanes cover, oldest first.
+    pub other_writes: Vec<OtherWrite>,
     /// The replicas, and then the other nodes that took part.
     pub lanes: Vec<Lane>,
     /// The selected read.
@@ -43,7 +49,26 @@ pub enum Fate {
     /// Its window is open.
     Open,
     Converged(Instant),
+    /// From this moment, it could no longer win. Some node may have held it for longer.
     Lost(Instant),
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Loss {
+    /// The time at which its last copy went, or `None` if some node still holds it.
+    pub last_copy_gone: Option<Instant>,
+    pub holders: Vec<NodeId>,
+    /// The version that has won by its timestamp, if one has.
+    pub rival: Option<Values>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct OtherWrite {
+    pub request: RequestId,
+    pub value: Option<String>,
+    pub began: Instant,
+    pub ended: Option<Instant>,
+    pub has_failed: bool,
 }
 
 /// What has brought versions to a node.
@@ -85,6 +110,8 @@ pub struct Read {
     pub answers: Vec<(NodeId, Instant)>,
     /// Its age, if it is stale.
     pub age: Option<Duration>,
+    /// The acknowledged writes that it has missed, oldest first. Only the selected read has them.
+    pub missed: Vec<RequestId>,
 }
 
 impl Lane {
@@ -110,6 +137,15 @@ impl OneWrite {
             Fate::Open => Some([self.ended?, self.until]),
             Fate::Converged(at) | Fate::Lost(at) => Some([self.ended?, at]),
         }
+    }
+
+    /// Returns another write that was under way during the selected read.
+    pub fn overlapping_write(&self) -> Option<&OtherWrite> {
+        let read = self.read.as_ref()?;
+        self.other_writes.iter().rfind(|write| {
+            write.began < read.ended.unwrap_or(self.until)
+                && write.ended.is_none_or(|ended| ended > read.began)
+        })
     }
 
     /// Lists the replicas that lack the write in the end.
@@ -150,11 +186,13 @@ impl KeyHistory {
             None if write.ended().is_some() => Fate::Failed,
             None => Fate::Pending,
         };
-        let own_end = match fate {
-            Fate::Converged(at) | Fate::Lost(at) => at,
+        let loss = matches!(fate, Fate::Lost(_)).then(|| self.loss_of(write));
+        let own_end = match (fate, &loss) {
+            (Fate::Lost(at), Some(Loss { last_copy_gone: Some(gone), .. })) => at.max(*gone),
+            (Fate::Converged(at), _) => at,
             _ => lab.now(),
         };
-        let until = read.map_or(own_end, |read| own_end.max(read.ended().unwrap_or(lab.now())));
+        let until = read.map_or(own_end, |read| own_end.max(self.end_of_overlap(read, lab.now())));
         let began = record.invoked.at;
         let is_other_read = |other: &&KeyRequest| {
             other.record.read_result().is_some()
@@ -169,7 +207,7 @@ impl KeyHistory {
             .take(MAX_READS)
             .map(describe_read)
             .collect();
-        let read = read.map(describe_read);
+        let read = read.map(|read| Read { missed: self.missed_by(read), ..describe_read(read) });
         Some(OneWrite {
             key: self.key.name().to_owned(),
             request: record.request,
@@ -178,11 +216,91 @@ impl KeyHistory {
             began,
             ended: write.ended(),
             fate,
+            loss,
+            other_writes: self.other_writes(write, until),
             lanes: self.lanes(lab, write, read.as_ref(), until),
             read,
             other_reads,
             until,
         })
+    }
+
+    /// Returns the time by which a read has ended, and the writes that it overlaps have too.
+    fn end_of_overlap(&self, read: &KeyRequest, now: Instant) -> Instant {
+        let end = read.ended().unwrap_or(now);
+        let earlier = self
+            .requests
+            .iter()
+            .filter(|write| write.record.is_write() && write.record.invoked.at < end);
+        earlier.map(|write| write.ended().unwrap_or(now)).fold(end, Instant::max)
+    }
+
+    fn other_writes(&self, write: &KeyRequest, until: Instant) -> Vec<OtherWrite> {
+        let others = self.requests.iter().filter(|other| {
+            other.record.is_write()
+                && other.record.request != write.record.request
+                && other.record.invoked.at <= until
+                && other.ended().is_none_or(|ended| ended > write.record.invoked.at)
+        });
+        let describe = |other: &KeyRequest| OtherWrite {
+            request: other.record.request,
+            value: other.record.value.as_ref().map(|value| value.as_str().to_owned()),
+            began: other.record.invoked.at,
+            ended: other.ended().filter(|ended| *ended <= until),
+            has_failed: other.ended().is_some_and(|ended| ended <= until)
+                && !other.record.has_succeeded(),
+        };
+        let mut latest: Vec<OtherWrite> = others.rev().take(MAX_WRITES).map(describe).collect();
+        latest.reverse();
+        latest
+    }
+
+    fn missed_by(&self, read: &KeyRequest) -> Vec<RequestId> {
+        let Some((age, result)) = read.age.zip(read.record.read_result()) else {
+            return Vec::new();
+        };
+        let result = VersionSet::new(result.clone(), false);
+        let is_missed = |write: &&KeyRequest| {
+            write.record.precedes(&read.record)
+                && write.ended().is_some_and(|ok| ok + age >= read.record.invoked.at)
+                && (write.record.acknowledged_version())
+                    .is_some_and(|version| !RingsideStore::has(&result, write.as_write(version)))
+        };
+        self.requests.iter().filter(is_missed).map(|write| write.record.request).collect()
+    }
+
+    /// Reads off the disks when the copies of a lost write went, and what took their place.
+    fn loss_of(&self, write: &KeyRequest) -> Loss {
+        let holds = |change: &HoldingChange| {
+            change.holding.versions.iter().any(|version| Some(version.dot) == write.record.dot)
+        };
+        let mut holders = Vec::new();
+        let mut last_change: Option<&HoldingChange> = None;
+        for (node, changes) in &self.nodes {
+            match changes.iter().rposition(holds).map(|index| changes.get(index + 1)) {
+                Some(None) => holders.push(*node),
+                Some(Some(next)) if last_change.is_none_or(|last| last.at < next.at) => {
+                    last_change = Some(next);
+                }
+                _ => {}
+            }
+        }
+        let own = write.record.acknowledged_version().filter(|_| write.does_last_write_win);
+        let latest = self.nodes.values().flatten().filter(|change| !holds(change));
+        let rival = latest.filter(|change| {
+            own.is_some_and(|own| {
+                change.holding.versions.iter().any(|version| version.written >= own.written)
+            })
+        });
+        Loss {
+            last_copy_gone: holders
+                .is_empty()
+                .then(|| last_change.map_or(write.record.invoked.at, |change| change.at)),
+            holders,
+            rival: rival
+                .min_by_key(|change| change.at)
+                .map(|change| values_of(&change.holding.versions)),
+        }
     }
 
     fn write_before(&self, read: &KeyRequest) -> Option<&KeyRequest> {
@@ -275,5 +393,6 @@ fn describe_read(read: &KeyRequest) -> Read {
         values: read.record.read_result().map(values_of),
         answers: read.answers.iter().map(|(node, at)| (*node, *at)).collect(),
         age: read.age,
+        missed: Vec::new(),
     }
 }

@@ -10,6 +10,8 @@ pub struct Windows {
     /// The window of each write since the last change, the shortest first. It is `None` while it is open.
     pub lengths: Vec<Option<Duration>>,
     pub reads: Vec<ReadAfterWrite>,
+    /// The number of all stale reads since that change, including those whose writes are not listed.
+    pub stale_count: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -48,6 +50,7 @@ impl Windows {
         });
         Self {
             reads: reads.collect(),
+            stale_count: phase.stale,
             lengths: writes.iter().map(|write| Some(write.closed?.since(write.ok))).collect(),
         }
     }

@@ -16,7 +16,7 @@ use std::rc::Rc;
 use ringside_lab::{Contents, MessageId, NodeId};
 
 pub use moves::Pose;
-pub(crate) use moves::{Beat, Move};
+pub(crate) use moves::{Beat, GroupRole, Move};
 pub use shape::{Paint, Rect, Shape};
 pub use text::{Align, Text, TextColour, TextStyle};
 
@@ -57,6 +57,7 @@ pub struct ShapeGroup {
     pub is_faded: bool,
     /// Whether the group is seen only during a motion, and is no part of the still picture.
     pub is_passing: bool,
+    pub(crate) role: Option<GroupRole>,
     pub(crate) moves: Vec<(Move, Beat)>,
     /// The shapes, from back to front.
     pub shapes: Vec<Shape>,

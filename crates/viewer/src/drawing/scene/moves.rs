@@ -3,6 +3,8 @@
 //! A scene is always laid out as its still picture. A motion only adds moves to its groups, and some passing groups. Every
 //! move leads to the still picture, so each frame is a function of the scene and of the motion's progress.
 
+use ringside_lab::NodeId;
+
 use super::{Scene, ShapeGroup};
 use crate::drawing::Point;
 
@@ -30,6 +32,31 @@ impl Beat {
     pub(crate) const fn end_ms(self) -> f64 {
         self.start_ms + self.length_ms
     }
+
+    /// Returns one of `count` equal parts.
+    pub(crate) const fn part(self, index: usize, count: usize) -> Self {
+        let length_ms = self.length_ms / count as f64;
+        Self::new(self.start_ms + index as f64 * length_ms, length_ms)
+    }
+}
+
+/// What a group stands for, if a motion has to find it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum GroupRole {
+    Track,
+    /// The label of the selected key.
+    Key,
+    WalkArc,
+    WalkHead,
+    /// The arc from the last replica to the fallbacks.
+    WalkOn,
+    /// The number that the walk gives to a replica.
+    Count(NodeId),
+    Node(NodeId),
+    Card(NodeId),
+    /// Anything else that shows which nodes are the replicas.
+    OfReplicas,
+    MovedRanges,
 }
 
 /// What a group does during a beat. Before the beat, the group waits in the move's first pose.
@@ -42,7 +69,7 @@ pub(crate) enum Move {
     SlideFrom(Point),
     /// The group grows or shrinks from this scale, around its origin.
     ScaleFrom(f64),
-    /// The drawn part of its lines changes evenly from one length to another.
+    /// The drawn part of its lines changes evenly from one length to another. A later trace takes over when it begins.
     Trace([f64; 2]),
 }
 
@@ -72,6 +99,7 @@ impl ShapeGroup {
     /// Returns the group's pose after a motion has played for `elapsed_ms`, or `None` if the group does not move.
     pub fn pose_at(&self, elapsed_ms: f64) -> Option<Pose> {
         let mut pose = Pose::STILL;
+        let mut length = None;
         for (change, beat) in &self.moves {
             let share = ((elapsed_ms - beat.start_ms) / beat.length_ms).clamp(0.0, 1.0);
             let eased = share * share * (3.0 - 2.0 * share);
@@ -80,12 +108,17 @@ impl ShapeGroup {
                 Move::Vanish => pose.opacity *= 1.0 - eased,
                 Move::SlideFrom(offset) => pose.offset = offset.towards(Point::default(), eased),
                 Move::ScaleFrom(scale) => pose.scale = 1.0 + (scale - 1.0) * (1.0 - eased),
-                Move::Trace([from, to]) if share < 1.0 || self.is_passing => {
-                    pose.traced_length = Some(from + (to - from) * share);
+                Move::Trace([from, to]) if length.is_none() || elapsed_ms >= beat.start_ms => {
+                    length = Some(from + (to - from) * share);
                 }
                 Move::Trace(_) => {}
             }
         }
+        let is_tracing = |(change, beat): &(Move, Beat)| {
+            matches!(change, Move::Trace(_)) && elapsed_ms < beat.end_ms()
+        };
+        pose.traced_length =
+            length.filter(|_| self.is_passing || self.moves.iter().any(is_tracing));
         (!self.moves.is_empty()).then_some(pose)
     }
 }
@@ -108,6 +141,23 @@ impl Scene {
         self.current_group().moves.push((change, beat));
     }
 
+    /// Lets a motion find the group that is being drawn.
+    pub(crate) fn set_role(&mut self, role: GroupRole) {
+        self.current_group().role = Some(role);
+    }
+
+    /// Returns the group with a role. A small picture, or a question, leaves some out.
+    pub(crate) fn group_mut(&mut self, role: GroupRole) -> Option<&mut ShapeGroup> {
+        self.groups.iter_mut().find(|group| group.role == Some(role))
+    }
+
+    /// Adds a move to the group with a role, if the picture has it.
+    pub(crate) fn add_move_to(&mut self, role: GroupRole, change: Move, beat: Beat) {
+        if let Some(group) = self.group_mut(role) {
+            group.moves.push((change, beat));
+        }
+    }
+
     /// Moves the group that is being drawn behind the first group that `is_above` accepts.
     pub(crate) fn lower_group(&mut self, is_above: &dyn Fn(&ShapeGroup) -> bool) {
         if let Some(index) = self.groups.iter().position(is_above) {
@@ -115,8 +165,33 @@ impl Scene {
         }
     }
 
-    /// Lets the groups come from their places in an earlier picture. A group that looks different there changes halfway.
-    pub(crate) fn continue_from(&mut self, earlier: Self, beat: Beat) {
+    /// Lets the groups come from their places in an earlier picture. A group that looks different there changes halfway,
+    /// and one that has become pale fades during `fading`.
+    pub(crate) fn continue_from(&mut self, earlier: Self, beat: Beat, fading: Beat) {
+        let was_bright = |group: &ShapeGroup| {
+            earlier.groups.iter().any(|old| old.key == group.key && !old.is_faded)
+        };
+        let paled = self.groups.iter().filter(|group| group.is_faded && was_bright(group));
+        let paled: Vec<String> = paled.map(|group| group.key.clone()).collect();
+        self.slide_from(earlier, beat);
+        for key in paled {
+            let Some(index) = self.groups.iter().position(|group| group.key == key) else {
+                continue;
+            };
+            let pale = &mut self.groups[index];
+            let mut bright = ShapeGroup {
+                key: format!("bright {key}"),
+                is_faded: false,
+                is_passing: true,
+                ..pale.clone()
+            };
+            bright.moves.push((Move::Vanish, fading));
+            pale.moves.push((Move::Appear, Beat::at(fading.start_ms)));
+            self.groups.insert(index + 1, bright);
+        }
+    }
+
+    fn slide_from(&mut self, earlier: Self, beat: Beat) {
         let first_half = Beat::new(beat.start_ms, beat.length_ms / 2.0);
         let halfway = Beat::at(first_half.end_ms());
         for group in &mut self.groups {

@@ -6,6 +6,7 @@
 
 mod caption;
 mod cause;
+mod costs;
 mod lost_write;
 pub(crate) mod picture;
 mod ripple;
@@ -33,6 +34,7 @@ use crate::session::{Arrival, Change, Goal, Session};
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 pub use cause::Cause;
+use costs::Costs;
 use ripple::Ripples;
 
 /// How far ahead to search for the next step of an exchange, in virtual time.
@@ -60,6 +62,8 @@ pub struct MerkleFrame {
     pub chosen_exchange: Option<RequestId>,
     /// The latest exchanges, newest first.
     pub recent_exchanges: Vec<ExchangeSummary>,
+    /// The depth and the bytes of the last exchange that was shown with other trees.
+    pub cost_at_other_depth: Option<(u8, u64)>,
 }
 
 /// A write of the selected key.
@@ -111,6 +115,7 @@ pub struct Merkle {
     /// The journal entry of the last `sync` command whose two nodes were made the pair.
     last_sync: Option<u64>,
     ripples: Ripples,
+    costs: Costs,
 }
 
 impl Merkle {
@@ -397,6 +402,9 @@ impl Feature for Merkle {
             selected_key,
             pairs: snapshot.frame.key.as_ref().map(replica_pairs).unwrap_or_default(),
             chosen_exchange: self.chosen_exchange,
+            cost_at_other_depth: exchange_frame
+                .as_ref()
+                .and_then(|shown| self.costs.compare(shown)),
             exchange_frame,
             recent_exchanges,
         };

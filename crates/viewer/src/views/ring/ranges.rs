@@ -152,8 +152,11 @@ impl Feature for Ranges {
         };
         let caption = match &ring_frame.handover {
             Some(handover) => Some(handover_caption(handover, ring_frame.has_shares())),
-            None if snapshot.ring.topic == Topic::Cluster => share_caption(lab)
-                .or_else(|| Some(owner_caption(&key?.key, snapshot.ring.walk.first()?.token.node))),
+            None if snapshot.ring.topic == Topic::Cluster && !session.is_key_news() => {
+                share_caption(lab).or_else(|| {
+                    Some(owner_caption(&key?.key, snapshot.ring.walk.first()?.token.node))
+                })
+            }
             None => None,
         };
         // The caption of a handover is itself the outcome of a join or a leave, but not of a request at that moment.

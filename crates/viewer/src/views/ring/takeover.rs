@@ -4,7 +4,7 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use ringside_lab::views::ring::ranges::{Gain, MemberChange, gains, last_member_change};
-use ringside_lab::views::ring::{Join, join_progress};
+use ringside_lab::views::ring::{Join, StepKind, WalkStep, join_progress};
 
 use crate::model::{Feature, Snapshot};
 use crate::session::{Change, Session};
@@ -33,6 +33,11 @@ impl Feature for Takeovers {
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
+        if let Some((walk @ (Motion::NewKey | Motion::Walk | Motion::WalkFrom(_)), _)) =
+            snapshot.motions.list().first()
+        {
+            snapshot.motions.step_count = walk_step_count(walk, &snapshot.ring.walk);
+        }
         let lab = session.lab();
         let change = last_member_change(lab);
         let is_new = std::mem::replace(&mut self.known_change, change) != change;
@@ -51,8 +56,22 @@ impl Feature for Takeovers {
             self.cached_gains.get_or_insert_with(|| (member_count, gains(lab, change).into()));
         let join = if change.joins { join_progress(lab, change.node) } else { None };
         snapshot.takeover = Some(Rc::new(TakeoverFrame { change, gains: gains.clone(), join }));
+        if snapshot.repeatable_motions.is_empty() {
+            snapshot.repeatable_motions.push(Motion::Takeover);
+        }
         if is_new && session.may_explain() {
             snapshot.motions.begin(Motion::Takeover);
         }
     }
+}
+
+/// Counts the tokens that a walk passes, up to its last replica. After a change of N, it begins at the earlier replicas.
+fn walk_step_count(motion: &Motion, walk: &[WalkStep]) -> usize {
+    let earlier = if let Motion::WalkFrom(replicas) = motion { &replicas[..] } else { &[] };
+    let count_up_to = |is_last: &dyn Fn(&WalkStep) -> bool| {
+        walk.iter()
+            .rposition(|step| step.kind == StepKind::Replica && is_last(step))
+            .map_or(0, |index| index + 1)
+    };
+    count_up_to(&|_| true) - count_up_to(&|step| earlier.contains(&step.token.node))
 }

@@ -2,7 +2,8 @@
 
 use ringside_lab::faults::{Fault, Impact};
 use ringside_lab::format::first_few;
-use ringside_lab::settings::Order;
+use ringside_lab::guarantees::{Strength, read_guarantee};
+use ringside_lab::settings::{Ask, Order};
 use ringside_lab::slo::{Indicator, Sli};
 use ringside_lab::views::staleness::{ClusterChange, State, lasting_state};
 use ringside_lab::{Lab, Levels, NodeId};
@@ -44,9 +45,14 @@ fn can_cause(lab: &Lab, fault: Fault, indicator: Sli) -> bool {
             impact == Impact::Misdates && cluster.settings().order() == Order::LastWriteWins
         }
         (_, Impact::Misdates) => false,
-        // Clients avoid a node that is down, so it fails requests only by the votes that they lack.
+        // Clients avoid a node that is down, so it fails requests only by the votes that they lack. A read that
+        // asks only R replicas has no spare vote, and a lost message uses one up.
         (Sli::FailedRequests, _) if matches!(fault, Fault::Down(_)) => {
-            has_levels || lab.faults().nodes_with(Impact::Stops).len() > spare_replicas
+            let is_loss = |fault: &Fault| matches!(fault, Fault::Loss | Fault::LossyLink(..));
+            has_levels
+                || lab.faults().nodes_with(Impact::Stops).len() > spare_replicas
+                || cluster.settings().quorum.ask != Ask::All
+                || lab.faults().list().iter().any(is_loss)
         }
         (
             Sli::FailedRequests
@@ -57,7 +63,7 @@ fn can_cause(lab: &Lab, fault: Fault, indicator: Sli) -> bool {
         | (_, Impact::Blocks) => true,
         // A node that gives no answer gives no stale one, but its fallback can.
         (_, Impact::Stops(_)) => is_sloppy,
-        _ => is_sloppy || has_levels || quorum.r() + quorum.w() <= quorum.n(),
+        _ => read_guarantee(lab).strength_for_new_writes() != Strength::Kept,
     }
 }
 

@@ -9,13 +9,14 @@ use ringside_lab::fault_history::{former_quorums, settings_at};
 use ringside_lab::faults::{Aspect, Fault, Impact};
 use ringside_lab::format::{configured_duration, configured_duration_ms, first_few};
 use ringside_lab::frame::Frame;
+use ringside_lab::guarantees::{Strength, guarantee_under, read_guarantee};
 use ringside_lab::settings::Ask;
 use ringside_lab::story::Percentile;
 use ringside_lab::timeline::ChangeKind;
 use ringside_lab::views::staleness::{
     ClusterChange, OperationKind, Phase, RepairCounts, Subject, present_node_figures, repairs_since,
 };
-use ringside_lab::{Lab, Settings};
+use ringside_lab::{Lab, Levels, Quorum, Settings};
 use ringside_language::{count, text};
 
 use super::quantity::Quantity;
@@ -178,14 +179,13 @@ impl Experiment<'_> {
             ..Claim::new(quantities, Some(reason.to_owned()))
         };
         if old.quorum.sloppy != new.quorum.sloppy {
-            let quorum = self.frame.quorum;
             if is_healthy {
                 without_effect([Failed, Stale], text!("Without a fault, no fallback is needed."))
             } else if new.quorum.sloppy {
                 let reason = text!("Fallbacks vote, so a read can be stale although R + W > N.");
                 Claim::new(
                     [Failed, Stale],
-                    (self.has_outage() && quorum.r() + quorum.w() > quorum.n())
+                    (self.has_outage() && self.frame.read_guarantee.overlap > 0)
                         .then(|| reason.to_owned()),
                 )
             } else {
@@ -337,15 +337,17 @@ const fn median(kind: OperationKind) -> Quantity {
 
 /// Explains stale reads under overlapping quorums, if each has missed a write from before the quorums overlapped.
 pub(crate) fn blame_earlier_writes(lab: &Lab, now: &Phase) -> Option<String> {
-    let quorum = lab.cluster().quorum();
-    if now.stale == 0
-        || quorum.r() + quorum.w() <= quorum.n()
-        || lab.cluster().settings().quorum.sloppy
-    {
+    let guarantee = (now.stale > 0).then(|| read_guarantee(lab))?;
+    if guarantee.strength() == Strength::Absent || guarantee.is_sloppy {
         return None;
     }
-    let (until, old) =
-        former_quorums(lab).into_iter().rfind(|(_, old)| old.w() + quorum.r() <= quorum.n())?;
+    let quorum = lab.cluster().quorum();
+    let can_be_missed = |old: &Quorum| {
+        Quorum::new(quorum.n(), quorum.r(), old.w()).is_ok_and(|mixed| {
+            guarantee_under(lab, mixed, Levels::default()).strength() == Strength::Absent
+        })
+    };
+    let (until, old) = former_quorums(lab).into_iter().rfind(|(_, old)| can_be_missed(old))?;
     (now.stale_since <= until + lab.scenario().cluster.request_timeout).then(|| {
         text!("The stale reads missed earlier writes, for which W = {w} was enough.", w = old.w())
     })

@@ -46,7 +46,7 @@ use ringside_planning::compare::QuorumChoice;
 
 pub use nodes::{NodeCell, NodeColumn, NodeRow, NodeTable};
 pub(crate) use on_call::{chart_on_call, harm_chart, own_changes, page, table_on_call};
-pub use one_write::WriteChart;
+pub use one_write::{TimeScale, WriteChart};
 use phase_caption::Trends;
 use predictions::WorkerRequests;
 pub use predictions::{ForecastResult, Predictions, SELECTABLE_TIMES_MS, curve_times_ms};
@@ -195,7 +195,11 @@ impl Staleness {
             self.coordinators = coordinators;
             self.readings_inputs = Some(position);
             self.readings_taken_at_ms = now_ms;
-            let details = Some(take_readings(lab, coordinators, self.windows()));
+            let details = Some(take_readings(
+                lab,
+                coordinators,
+                WindowPlot::new(lab, self.windows(), self.predictions.curve()),
+            ));
             self.readings = Rc::new(StalenessReadings {
                 serial_number: self.readings.serial_number + 1,
                 details,
@@ -402,7 +406,7 @@ fn compared_choices(lab: &Lab) -> Vec<QuorumChoice> {
 fn take_readings(
     lab: &Lab,
     coordinators: CoordinatorChoice,
-    last_windows: Option<&WindowPlot>,
+    windows: Option<WindowPlot>,
 ) -> ReadingDetails {
     let guarantees = compared_choices(lab)
         .into_iter()
@@ -411,7 +415,7 @@ fn take_readings(
         measured: lab.measured(),
         runbook: Runbook::of(lab),
         curve: lab.curve(),
-        windows: WindowPlot::new(lab, last_windows).map(Rc::new),
+        windows: windows.map(Rc::new),
         has_fault_in_curve: lab.faults().list().iter().any(|fault| !fault.defeats_predictions()),
         guarantees: guarantees.collect(),
         model_parameters: staleness::model_parameters_with(lab, coordinators),

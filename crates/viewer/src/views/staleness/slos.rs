@@ -7,6 +7,7 @@ use ringside_lab::axis::{Tick, Unit};
 use ringside_lab::format::{
     capitalised, indicator_name, indicator_value, severity_name, share_beside_limit, standing_name,
 };
+use ringside_lab::guarantees::{Strength, read_guarantee};
 use ringside_lab::settings::Order;
 use ringside_lab::slo::{
     Indicator, Severity, Sli, SloStatusOf, SloTargetOf, Standing, TargetStatusOf,
@@ -292,17 +293,16 @@ pub(super) fn can_lose_only_deletes(lab: &Lab) -> bool {
 /// Whether reads are too stale although the chart has no fault, because their quorum need not overlap that of a write.
 fn are_quorums_to_blame(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips) -> bool {
     let cluster = lab.cluster();
-    let quorum = cluster.quorum();
     let is_too_stale = |status: &TargetStatusOf<Sli>| {
         matches!(
             status.objective.indicator,
             Sli::Staleness(Indicator::StaleReadRate | Indicator::StalenessAge { .. })
         ) && (status.state != Severity::Fine || is_met(status) == Some(false))
     };
-    quorum.r() + quorum.w() <= quorum.n()
-        && cluster.levels() == Levels::default()
+    cluster.levels() == Levels::default()
         && slos.objectives.iter().any(is_too_stale)
         && chart.faults.is_empty()
+        && read_guarantee(lab).strength() == Strength::Absent
 }
 
 /// Says how the window of the SLOs explains what the chart shows.

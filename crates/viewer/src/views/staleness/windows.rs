@@ -1,15 +1,18 @@
 //! The upper plot of "After a write", and its caption.
 
-use ringside_lab::Lab;
+use std::rc::Rc;
+
 use ringside_lab::axis::round_step;
 use ringside_lab::format::{rough_share_of, wait};
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::Strength;
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::staleness::windows::Windows;
+use ringside_lab::{Duration, Instant, Lab};
 use ringside_language::{count, text};
 
 use super::Finding;
+use super::forecast::Forecast;
 use crate::state::offer::Offer;
 
 /// The number of writes from which the caption gives figures.
@@ -22,12 +25,17 @@ pub struct WindowPlot {
     pub axis_ms: f64,
     /// The journal entry of the last change other than one of N, R and W. Until the next, the axis never shrinks.
     axis_since: Option<u64>,
+    /// The highest share of stale reads that was predicted since then. The lower plot's scale holds it.
+    pub highest_share: f64,
+    /// The windows before the last change of N, R or W.
+    pub earlier_lengths: Rc<[Option<Duration>]>,
+    phase_from: Instant,
 }
 
 impl WindowPlot {
     /// Returns the plot, or `None` without traffic.
-    pub(super) fn new(lab: &Lab, last: Option<&Self>) -> Option<Self> {
-        lab.traffic_phase()?;
+    pub(super) fn new(lab: &Lab, last: Option<&Self>, forecast: Option<&Forecast>) -> Option<Self> {
+        let phase_from = lab.traffic_phase()?.from;
         let windows = Windows::of(lab);
         let change = lab.interventions().rfind(|entry| !entry.kind.changes_quorums());
         let axis_since = change.map(|entry| entry.number);
@@ -37,13 +45,32 @@ impl WindowPlot {
         let delay_ms = lab.latency().mean_ms().filter(|ms| ms.is_finite()).unwrap_or_default();
         let needed_ms =
             closed.get(closed.len() * 9 / 10).copied().unwrap_or_default().max(2.0 * delay_ms);
-        let least_ms =
-            last.filter(|last| last.axis_since == axis_since).map_or(1.0, |last| last.axis_ms);
-        Some(Self { windows, axis_ms: round_step(needed_ms.max(least_ms)), axis_since })
+        let last =
+            last.filter(|last| last.axis_since == axis_since && last.phase_from <= phase_from);
+        let predicted = forecast
+            .iter()
+            .flat_map(|forecast| &forecast.fresh)
+            .map(|(_, fresh)| 1.0 - fresh.value);
+        let earlier_lengths = match last {
+            Some(last)
+                if last.phase_from < phase_from && last.windows.lengths.len() >= LEAST_WRITES =>
+            {
+                last.windows.lengths[..].into()
+            }
+            _ => last.map(|last| last.earlier_lengths.clone()).unwrap_or_default(),
+        };
+        Some(Self {
+            windows,
+            axis_ms: round_step(needed_ms.max(last.map_or(1.0, |last| last.axis_ms))),
+            axis_since,
+            highest_share: predicted.fold(last.map_or(0.0, |last| last.highest_share), f64::max),
+            earlier_lengths,
+            phase_from,
+        })
     }
 
     pub(super) fn finding(&self, frame: &Frame) -> Option<Finding> {
-        let Windows { lengths, reads } = &self.windows;
+        let Windows { lengths, reads, stale_count } = &self.windows;
         if lengths.len() < LEAST_WRITES {
             return None;
         }
@@ -60,12 +87,12 @@ impl WindowPlot {
         };
         let inside = reads.iter().filter(|read| self.windows.is_inside(read));
         let stale = inside.clone().filter(|read| read.is_stale).count();
-        let is_fresh = frame.read_guarantee.strength() != Strength::Absent
-            && reads.iter().all(|read| !read.is_stale);
+        let strength = frame.read_guarantee.strength();
+        let is_fresh = strength == Strength::Kept && *stale_count == 0;
         let waiting = count!(w, "The ok waits for # replica.", "The ok waits for # replicas.");
-        let detail = if nonempty.is_empty() {
+        let mut detail = if nonempty.is_empty() {
             format!("{waiting} {}", text!("Each ok came after all replicas had the write."))
-        } else if is_fresh && r + w > n {
+        } else if is_fresh {
             text!("No read is stale: with R + W > N, each meets a replica that has the write.")
                 .to_owned()
         } else {
@@ -74,7 +101,16 @@ impl WindowPlot {
                 text!("Reads inside a window: {stale} of {reads} stale.", reads = inside.count())
             )
         };
-        let offer = if w > 1 && r + w <= n && !is_fresh {
+        let plotted = reads.iter().filter(|read| read.is_stale).count() as u64;
+        if let unplotted @ 1.. = stale_count.saturating_sub(plotted) {
+            detail += " ";
+            detail += &count!(
+                unplotted,
+                "# other stale read missed a write that is not plotted.",
+                "# other stale reads missed writes that are not plotted."
+            );
+        }
+        let offer = if w > 1 && strength == Strength::Absent {
             Some(Offer::ChangeR(r, r + 1))
         } else {
             (w < n && !nonempty.is_empty()).then_some(Offer::ChangeW(w, w + 1))

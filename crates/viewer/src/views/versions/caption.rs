@@ -1,17 +1,17 @@
 //! The captions of Versions.
 
-use ringside_lab::Person;
 use ringside_lab::format::list;
 use ringside_lab::settings::Order;
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::versions::{Lineage, WriteOutcome};
+use ringside_lab::{Duration, Person};
 use ringside_language::text;
 
 use super::{MergeStage, VersionsFrame};
 use crate::format;
 
 /// Says how the living versions came to be.
-pub(super) fn of_versions(frame: &VersionsFrame) -> Caption {
+pub(super) fn of_versions(frame: &VersionsFrame, time_of_day: Duration) -> Caption {
     let lineage = &frame.lineage;
     let key = format::short_key(&lineage.key);
     match (lineage.current.as_slice(), frame.lost.last()) {
@@ -29,7 +29,9 @@ pub(super) fn of_versions(frame: &VersionsFrame) -> Caption {
             rank_rule(),
         ),
         ([winner, ..], Some(loser)) if lineage.order != Order::Dotted => {
-            lost_write(lineage, *winner, *loser)
+            let caption = lost_write(lineage, *winner, *loser);
+            let blame = blame_clock(lineage, [*winner, *loser], time_of_day);
+            Caption { detail: blame.unwrap_or(caption.detail), ..caption }
         }
         ([only], _) => one_version(lineage, *only),
         ([one, other], _) => two_siblings(lineage, *one, *other),
@@ -150,6 +152,37 @@ fn lost_write(lineage: &Lineage, winner: usize, loser: usize) -> Caption {
     Caption::new(point, detail)
 }
 
+/// Names the wrong clock, if the winner under last write wins was written first.
+fn blame_clock(lineage: &Lineage, pair: [usize; 2], time_of_day: Duration) -> Option<String> {
+    let [winner, loser] = pair.map(|version| {
+        let version = &lineage.versions[version];
+        let writer = version.writer?;
+        let skew_us = version.wall_time?.as_us().cast_signed()
+            - (writer.at + time_of_day).as_us().cast_signed();
+        Some((writer, skew_us))
+    });
+    let (winner, loser) = (winner?, loser?);
+    if lineage.order != Order::LastWriteWins || winner.0.at >= loser.0.at {
+        return None;
+    }
+    let value = name(lineage, pair[0]);
+    let time =
+        |skew_us: i64| format::configured_duration(Duration::from_us(skew_us.unsigned_abs()));
+    Some(if winner.1 >= -loser.1 {
+        text!(
+            "The write of {value} came first, but the clock of {node} was {time} ahead.",
+            node = winner.0.node,
+            time = time(winner.1)
+        )
+    } else {
+        // A clock that is far behind gives the timestamp zero, which does not tell how far.
+        text!(
+            "The write of {value} came first, but the clock of {node} was behind.",
+            node = loser.0.node
+        )
+    })
+}
+
 pub(super) fn of_merge(stage: &MergeStage, lineage: &Lineage) -> Caption {
     let rule = text!("A write replaces only the versions that its writer has seen.");
     let who = Person::FIRST.name();
@@ -160,6 +193,10 @@ pub(super) fn of_merge(stage: &MergeStage, lineage: &Lineage) -> Caption {
         MergeStage::Writing(_) => {
             Caption::new(text!("{who} has seen the siblings, and writes one value."), rule)
         }
+        MergeStage::Unseen(_) if are_siblings_spread(lineage) => Caption::new(
+            text!("Every replica has the siblings now, so merge again."),
+            text!("{who}’s read missed one, and a repair has spread them since."),
+        ),
         MergeStage::Unseen(dots) => {
             let unseen =
                 dots.iter().filter_map(|dot| lineage.find(*dot)).map(|index| name(lineage, index));
@@ -174,4 +211,10 @@ pub(super) fn of_merge(stage: &MergeStage, lineage: &Lineage) -> Caption {
             text!("It did not reach its quorum."),
         ),
     }
+}
+
+/// Whether every replica holds all current versions, so that any read returns them.
+pub(super) fn are_siblings_spread(lineage: &Lineage) -> bool {
+    let mut replicas = lineage.holders.iter().filter(|holder| holder.rank.is_some());
+    replicas.all(|replica| lineage.current.iter().all(|version| replica.versions.contains(version)))
 }

@@ -9,6 +9,8 @@ use ringside_language::text;
 
 /// The maximum number of versions of one generation that are drawn.
 pub(crate) const MAX_SIDE_BY_SIDE: usize = 3;
+/// The maximum number of clock entries that are drawn.
+pub(crate) const MAX_ENTRIES: usize = 4;
 /// The maximum number of versions in the history. There are as many shapes for their values.
 const MAX_HISTORY: usize = 8;
 

@@ -26,7 +26,7 @@ use ringside_lab::{
     Person, RequestId,
 };
 
-pub(crate) use frame::MAX_SIDE_BY_SIDE;
+pub(crate) use frame::{MAX_ENTRIES, MAX_SIDE_BY_SIDE};
 pub use frame::{VersionsFrame, value_name};
 pub use states::{Cell, StatesFrame, StatesRow};
 
@@ -164,6 +164,10 @@ impl Versions {
         let quorum = snapshot.frame.quorum;
         let remedy = if merge.is_under_way() {
             None
+        } else if matches!(merge.stage, MergeStage::Unseen(_))
+            && caption::are_siblings_spread(lineage)
+        {
+            Some(Offer::Merge)
         } else if !snapshot.frame.cuts.is_empty() {
             Some(Offer::Heal)
         } else {
@@ -193,9 +197,6 @@ impl Feature for Versions {
                 self.start_merge(session, |_| value);
             }
             VersionsMessage::MakeConflict => make_conflict(session),
-            VersionsMessage::Replay => {
-                self.shown.is_replay_wanted = !session.environment.reduced_motion;
-            }
         }
     }
 
@@ -261,12 +262,11 @@ impl Feature for Versions {
         let is_idle = !snapshot.offers.is_empty() || session.run.timeline.is_in_the_past();
         if session.may_offer() && is_idle && session.guide.tour().is_none() {
             let lacks_merge = frame.can_merge && !snapshot.offers.contains(&Offer::Merge);
-            let can_replay = frame.newest.len() > 1 && !session.environment.reduced_motion;
             snapshot.offers.extend(lacks_merge.then_some(Offer::Merge));
-            snapshot.offers.extend(can_replay.then_some(Offer::ReplayConflict));
         }
         snapshot.does_finding_lead = true;
         let frame = self.shown.explain(frame, &mut snapshot.motions, session.may_explain());
+        snapshot.repeatable_motions = motion::repeatable(&frame);
         snapshot.view_frame = ViewFrame::Versions(frame);
     }
 }
@@ -289,7 +289,7 @@ fn finding(
 ) -> (Caption, Vec<Offer>) {
     let lab = timeline.lab();
     let key = &frame.lineage.key;
-    let mut caption = caption::of_versions(frame);
+    let mut caption = caption::of_versions(frame, lab.cluster().time_of_day());
     let mut offers = default_offers(frame, snapshot);
     if frame.lineage.current.len() <= 1 {
         let of_traffic = cases::offers_beside_idle_key(timeline, key);

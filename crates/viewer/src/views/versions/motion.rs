@@ -3,8 +3,9 @@
 use std::rc::Rc;
 
 use ringside_lab::Dot;
+use ringside_lab::settings::Order;
 
-use super::VersionsFrame;
+use super::{MAX_ENTRIES, VersionsFrame};
 use crate::state::motion::{Motion, Motions};
 
 /// What the view has shown so far.
@@ -14,7 +15,6 @@ pub(super) struct Shown {
     pub(super) last: Option<Rc<VersionsFrame>>,
     /// The key and the versions that were last shown with their comparison.
     compared: (String, Vec<Dot>),
-    pub(super) is_replay_wanted: bool,
 }
 
 impl Shown {
@@ -53,20 +53,42 @@ impl Shown {
             }
             _ => *motions = Motions::default(),
         }
-        let is_replay = std::mem::take(&mut self.is_replay_wanted);
-        if is_replay {
-            newest.iter().for_each(|dot| motions.queue(Motion::Birth(*dot)));
-        }
         if frame.compares_clocks {
             let is_wanted = has_birth || is_opened || newest.iter().all(|dot| is_by_person(&dot));
             let subject = (lineage.key.clone(), newest);
-            if frame.newest.len() > 1
-                && (is_replay || (may_explain && is_wanted && subject != self.compared))
-            {
+            if frame.newest.len() > 1 && may_explain && is_wanted && subject != self.compared {
                 motions.queue(Motion::Comparison);
             }
             self.compared = subject;
         }
+        motions.step_count = compared_column_count(&frame);
         self.last.insert(Rc::new(frame)).clone()
     }
+}
+
+/// Lists the motions that explain the newest versions: the birth of each, and then their comparison.
+pub(super) fn repeatable(frame: &VersionsFrame) -> Vec<Motion> {
+    let is_by_person = |version: &usize| {
+        frame.lineage.versions[*version].writer.is_some_and(|writer| writer.client.is_user())
+    };
+    if frame.newest.len() < 2 && !frame.newest.iter().any(is_by_person) {
+        return Vec::new();
+    }
+    let births = frame.dots(&frame.newest).into_iter().map(Motion::Birth);
+    let is_compared = frame.compares_clocks && frame.newest.len() > 1;
+    births.chain(is_compared.then_some(Motion::Comparison)).collect()
+}
+
+/// Counts the columns in which the newest clocks are compared. Timestamps and clocks with a gap are compared as a whole.
+fn compared_column_count(frame: &VersionsFrame) -> usize {
+    let lineage = &frame.lineage;
+    let newest = || frame.newest.iter().map(|version| &lineage.versions[*version]);
+    if lineage.order == Order::LastWriteWins
+        || newest().filter(|version| !version.has_gap()).count() < 2
+    {
+        return 1;
+    }
+    let is_used =
+        |entry: &usize| newest().any(|version| version.clock_entries[*entry].latest() > 0);
+    (0..lineage.actors.len()).filter(is_used).count().min(MAX_ENTRIES)
 }

@@ -25,6 +25,4 @@ pub enum VersionsMessage {
     Replace(Option<String>),
     /// Lets Ann and Ben write the selected key at the same moment.
     MakeConflict,
-    /// Plays the writes of the siblings again, and then their comparison.
-    Replay,
 }

@@ -204,8 +204,12 @@ impl Tab {
         self.send(TimeMessage::Play(true));
     }
 
+    /// Stops time. A test that holds an explanation sends the message itself.
     pub(crate) fn pause(&mut self) {
         self.send(TimeMessage::Play(false));
+        if self.model().snapshot.motions.is_held() {
+            self.send(SelectionMessage::PointAt(None));
+        }
     }
 
     pub(crate) fn step(&mut self) {

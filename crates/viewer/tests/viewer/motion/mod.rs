@@ -1,5 +1,6 @@
 //! Motion that explains: when it plays, what each frame shows, and how it ends.
 
+mod holding;
 mod ring;
 mod versions;
 mod walk;
@@ -168,7 +169,7 @@ fn assert_appear_in_order(frames: &[Vec<Seen>], words: &[&str]) {
 }
 
 #[test]
-fn any_action_ends_a_motion_at_once_in_the_still_picture() {
+fn any_action_but_pause_ends_a_motion_at_once_in_the_still_picture() {
     let causes: [(ViewKind, Message); 5] = [
         (ViewKind::Ring, SelectionMessage::SetKey("pizza".to_owned()).into()),
         (ViewKind::Ring, Message::AddNode),

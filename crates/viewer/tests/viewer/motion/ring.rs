@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use ringside_lab::{Command, MessageKind, NodeId};
+use ringside_lab::views::ring::streamed_keys;
+use ringside_lab::{Command, Endpoint, MessageKind, NodeId};
 use ringside_viewer::Message;
 use ringside_viewer::drawing::scene::{Paint, Shape};
 use ringside_viewer::pictures::moving_layer_of;
@@ -91,15 +92,26 @@ fn count_carried_dots(tab: &mut Tab) -> usize {
             continue;
         }
         let layer = moving_layer_of(&tab.viewer, &tab.scene());
-        let loads =
-            layer.shapes.split(|shape| matches!(shape, Shape::Box(Paint::Sheet, ..))).skip(1);
-        for (message, dots) in layer
-            .messages
-            .iter()
-            .filter(|message| matches!(message.look, MessageLook::Clear))
-            .zip(loads)
+        let mut dots = layer.shapes.iter().filter_map(|shape| match shape {
+            Shape::Box(Paint::Ink, dot, _) => Some(*dot),
+            _ => None,
+        });
+        assert!(layer.dots.is_none(), "gossip is hidden");
+        for message in
+            layer.messages.iter().filter(|message| matches!(message.look, MessageLook::Clear))
         {
-            count += if seen.insert(message.flight.id) { dots.len() } else { 0 };
+            let ring = tab.scene().ring.expect("a ring");
+            let Endpoint::Node(receiver) = message.flight.to else { panic!("{message:?}") };
+            let disc = ring.node(receiver).expect("a node").disc;
+            let own: Vec<_> = dots
+                .by_ref()
+                .take(streamed_keys(tab.viewer.lab(), message.flight.id).len())
+                .collect();
+            assert!(
+                own.iter().all(|dot| dot.centre.distance(disc.centre) > disc.radius),
+                "a dot covers {receiver}"
+            );
+            count += if seen.insert(message.flight.id) { own.len() } else { 0 };
         }
     }
     count

@@ -7,7 +7,7 @@ use ringside_viewer::state::motion::Motion;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Message, Shortcut};
+use ringside_viewer::{Message, Shortcut, TimeMessage};
 
 use super::{Seen, assert_appear_in_order, film, first, motion, visible};
 use crate::harness::{A, Browser, Tab};
@@ -91,7 +91,7 @@ fn two_cards_are_born_together_and_a_merge_takes_the_larger_counters() {
             frames[frame].iter().filter(move |seen| seen.words == larger).map(|seen| seen.at.x)
         };
         let [early, midway, late] =
-            [11, 20, stamped - 1].map(|frame| places(frame).fold(0.0, f64::max));
+            [19, 28, stamped - 1].map(|frame| places(frame).fold(0.0, f64::max));
         assert!(early < midway && midway < late, "{larger}: {early}, {midway}, {late}");
     }
 }
@@ -106,7 +106,8 @@ fn an_earlier_conflict_is_compared_once_and_replayed_on_request() {
     tab.look(ViewKind::Ring);
     tab.look(ViewKind::Versions);
     assert_eq!(motion(&tab), None);
-    tab.take(Offer::ReplayConflict);
+    assert!(tab.model().can_watch_again());
+    tab.send(TimeMessage::WatchAgain);
     assert_appear_in_order(
         &film(&mut tab),
         &["green via C", "A 3 +1", "orange Ben via C", "C 2 +1", "concurrent"],

@@ -10,7 +10,7 @@ use super::{assert_motion_is_lawful, motion, texts};
 use crate::harness::{Browser, Tab};
 use crate::ring::free_play;
 
-/// Watches a motion to its end, and lists the cards and the passing texts in the order in which they appear.
+/// Watches a motion to its end, and lists the cards, the numbers and the passing texts in the order in which they appear.
 fn watch(tab: &mut Tab) -> Vec<String> {
     assert_motion_is_lawful(tab);
     let mut seen = Vec::new();
@@ -21,7 +21,9 @@ fn watch(tab: &mut Tab) -> Vec<String> {
             if is_hidden_at(0.0) && !is_hidden_at(elapsed_ms) && !keys.contains(&group.key) {
                 let card = group.key.split(" at ").next().filter(|name| name.starts_with("card"));
                 seen.extend(card.map(str::to_owned));
-                seen.extend(texts(&group).filter(|_| group.is_passing));
+                seen.extend(
+                    texts(&group).filter(|_| group.is_passing || group.key.starts_with("count")),
+                );
                 keys.push(group.key);
             }
         }
@@ -57,7 +59,7 @@ fn a_new_key_flies_to_its_hash_and_the_walk_counts_its_replicas() {
     let position = tab.cluster().key.expect("a key").position;
     let mut expected = vec![format!("hash: {:.0}%", 100.0 * position), "0%".to_owned()];
     for (name, number) in replica_names(&tab, "pasta").iter().zip(1..) {
-        expected.extend([format!("card {name}"), format!("{number}")]);
+        expected.extend([format!("{number}"), format!("card {name}")]);
     }
     assert_eq!(seen, expected);
 }
@@ -107,11 +109,16 @@ fn the_walk_goes_on_or_back_when_n_changes() {
     let [first, last] = traced(&tab);
     assert!(0.0 < first && first < last);
     let fourth = format!("card {}", replica_names(&tab, "colour")[3]);
-    assert_eq!(watch(&mut tab), ["1", "2", "3", &fourth, "4"]);
+    assert_eq!(watch(&mut tab), ["4", &fourth], "the other numbers stay");
     tab.set_quorum(2, 1, 2);
     let [first, last] = traced(&tab);
     assert!(first > last);
-    assert_eq!(watch(&mut tab), ["1", "2"]);
+    assert_eq!(watch(&mut tab), [""; 0]);
+    let numbers = tab.scene().groups.into_iter().filter(|group| group.key.starts_with("count"));
+    assert_eq!(
+        numbers.flat_map(|group| texts(&group).collect::<Vec<_>>()).collect::<Vec<_>>(),
+        ["1", "2"]
+    );
     tab.set_quorum(2, 2, 2);
     assert_eq!(motion(&tab), None);
 }

@@ -223,6 +223,13 @@ impl Claims<'_> {
         let replicas: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
         Some(if let Some([name]) = parts(text, "The key “*” hashes to a point on the ring.") {
             name == key.key
+        } else if let Some([skipped, nodes]) =
+            parts(text, "* is skipped: it already has a copy. The replicas are *.")
+        {
+            let is_replica = |name: &str| replicas.iter().any(|node| node.to_string() == name);
+            is_replica(skipped)
+                && items(nodes).iter().filter(|name| is_replica(name)).count()
+                    >= replicas.len().min(2)
         } else if let Some([count, nodes]) =
             parts(text, "The next * nodes clockwise are its replicas: *.")
                 .or(parts(text, "Nodes have several tokens. The next * distinct nodes are *."))
@@ -323,6 +330,8 @@ impl Claims<'_> {
         let frame = self.frame;
         Some(if text.starts_with("Traffic is o") {
             frame.workload.on != (text == "Traffic is off.")
+        } else if let Some([number, _]) = parts(text, "The trees now have * lea*") {
+            number.parse() == Ok(1_u32 << self.frame.settings.anti_entropy.depth)
         } else if text == "Anti-entropy: a setting has changed." {
             // Only "Add 200 keys" changes such a setting.
             frame.settings.anti_entropy.depth == 5

@@ -1,9 +1,13 @@
 //! The laws of the inconsistency window: what is drawn agrees with the oracle and the disks of a second run.
 
+use std::collections::BTreeMap;
+
 use ringside_lab::format::{rough_share_of, wait};
 use ringside_lab::views::staleness::one_write::{Fate, OneWrite, stale_replicas};
 use ringside_lab::views::staleness::windows::Windows;
-use ringside_lab::{Anomaly, Duration, Instant, Lab};
+use ringside_lab::{
+    Anomaly, Duration, EntryKind, Instant, Lab, NodeId, Operation, Outcome, Response,
+};
 use ringside_viewer::ViewFrame;
 use ringside_viewer::views::staleness::picture::Chart;
 
@@ -39,6 +43,61 @@ pub(crate) fn check_one_write(tab: &Tab) {
     }
     if !model.playing && model.snapshot.replay_progress.is_none() {
         check_against_a_second_run(tab.viewer.lab(), write);
+        check_requests_and_copies(tab.viewer.lab(), write);
+    }
+    let changes = write.lanes.iter().flat_map(|lane| &lane.segments).map(|segment| segment.from);
+    let others =
+        write.other_writes.iter().flat_map(|other| [Some(other.began), other.ended]).flatten();
+    for at in changes.chain(others).chain(chart.faults.iter().flat_map(|(ends, _)| *ends)) {
+        assert!(
+            chart.scale.folds().all(|[from, to]| at <= from || to <= at),
+            "{at:?} is in a fold"
+        );
+    }
+}
+
+/// Checks the ends of each bar against the journal, and the copies of a lost write against the disks.
+fn check_requests_and_copies(lab: &Lab, write: &OneWrite) {
+    let mut writes = BTreeMap::new();
+    let mut dot = None;
+    lab.at_start().advance_with(write.until, u64::MAX, &mut |entry| match &entry.kind {
+        _ if entry.number >= lab.entries_written() => {}
+        EntryKind::Invoked { request, operation, key, .. }
+            if *operation != Operation::Get && key.name() == write.key =>
+        {
+            writes.insert(*request, (entry.at, None));
+        }
+        EntryKind::Returned { request, outcome } => {
+            writes.entry(*request).and_modify(|(_, ended)| *ended = Some(entry.at));
+            if let (Outcome::Answered(Response::Stored { version }), true) =
+                (outcome, *request == write.request)
+            {
+                dot = Some(version.dot);
+            }
+        }
+        _ => {}
+    });
+    assert_eq!(writes.remove(&write.request), Some((write.began, write.ended)));
+    for other in &write.other_writes {
+        assert_eq!(writes.remove(&other.request), Some((other.began, other.ended)), "{other:?}");
+    }
+    // Only a write that has ended before, or began before the replay, may lack a bar.
+    let without_bar = writes.values().filter(|(began, _)| *began > write.began).count();
+    assert!(without_bar == 0 || write.other_writes.len() == 60, "{writes:?}");
+    let Some(loss) = &write.loss else { return };
+    let holders = |run: &Lab| -> Vec<NodeId> {
+        let key = run.key(&write.key);
+        let nodes = run.cluster().nodes().filter_map(|node| Some((node.id, node.disk.get(&key)?)));
+        nodes
+            .filter(|(_, held)| held.iter().any(|version| Some(version.dot) == dot))
+            .map(|(node, _)| node)
+            .collect()
+    };
+    assert!(holders(lab).iter().all(|node| loss.holders.contains(node)), "{loss:?}");
+    if let Some(gone) = loss.last_copy_gone.filter(|gone| *gone < lab.now()) {
+        let mut second = lab.at_start();
+        second.advance_to(gone);
+        assert_eq!(holders(&second), [], "{loss:?}");
     }
 }
 
@@ -117,6 +176,14 @@ pub(super) fn of_one_write(text: &str, write: Option<&OneWrite>) -> Option<bool>
     let is_inside = write.read.as_ref().zip(write.window()).is_some_and(|(read, [ok, closed])| {
         read.began >= ok && (read.began < closed || write.fate == Fate::Open)
     });
+    let gone = write.loss.as_ref().and_then(|loss| loss.last_copy_gone);
+    let missed_count = write.read.as_ref().map_or(0, |read| read.missed.len());
+    let overlaps_a_write = write.read.as_ref().is_some_and(|read| {
+        let mut others = write.other_writes.iter();
+        others.any(|other| {
+            Some(other.began) < read.ended && other.ended.is_none_or(|ok| ok > read.began)
+        })
+    });
     let claims = [
         ("A stale read: it began", is_inside && age.is_some_and(|age| text.contains(&wait(age)))),
         ("A stale read, although", !is_inside && age.is_some()),
@@ -127,17 +194,39 @@ pub(super) fn of_one_write(text: &str, write: Option<&OneWrite>) -> Option<bool>
         ("has no inconsistency window", has_closed && window == Some(Duration::ZERO)),
         ("has no ok yet", write.ended.is_none()),
         ("The write failed", write.fate == Fate::Failed),
-        ("The write was lost", matches!(write.fate, Fate::Lost(_))),
+        (
+            "The write was lost",
+            gone.zip(write.window()).is_some_and(|(gone, [_, lost])| gone <= lost),
+        ),
+        ("could no longer win", matches!(write.fate, Fate::Lost(_)) && text.contains(&time)),
+        (
+            "The last copy went",
+            gone.zip(write.ended).is_some_and(|(gone, ok)| text.contains(&wait(gone.since(ok)))),
+        ),
+        ("It is still on", write.loss.as_ref().is_some_and(|loss| !loss.holders.is_empty())),
+        (
+            "A stale read: it missed",
+            age.is_some() && text.contains(&format!("missed {missed_count} ")),
+        ),
+        ("The read overlaps", age.is_none() && overlaps_a_write),
     ];
     claims.into_iter().filter(|(words, _)| text.contains(words)).map(|(_, is_true)| is_true).min()
 }
 
 pub(super) fn of_windows(text: &str, windows: &Windows) -> Option<bool> {
+    let stale_count = windows.stale_count;
     let count = windows.lengths.iter().filter(|length| **length != Some(Duration::ZERO)).count();
     Some(if text.ends_with("no write leaves a window.") {
         count == 0
     } else if text.starts_with("No read is stale") {
-        windows.reads.iter().all(|read| !read.is_stale)
+        stale_count == 0
+    } else if text.starts_with("The ok waits") {
+        let plotted = windows.reads.iter().filter(|read| read.is_stale).count() as u64;
+        let others = text.split(" other stale read").next().filter(|start| *start != text);
+        let others = others
+            .and_then(|start| start.rsplit(' ').next())
+            .map(|number| number.replace('\u{202f}', ""));
+        others.map_or(Ok(0), |number| number.parse()) == Ok(stale_count.saturating_sub(plotted))
     } else {
         let [_, share, _] = parts(text, "*: * of the writes leave a window*.")?;
         share == rough_share_of(count as u64, windows.lengths.len() as u64)

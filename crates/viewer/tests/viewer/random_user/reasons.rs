@@ -20,7 +20,7 @@ const RULES: [(&str, &str); 21] = [
     ("A read leaves stale replicas as they are.", "repair is off"),
     ("Nodes exchange heartbeats, and suspect a node that falls silent.", "Gossip is on"),
     ("No node notices a failure.", "Gossip is off"),
-    ("It applies from now on.", "a setting has changed"),
+    ("It applies from now on.", ": "),
     ("The hint is delivered once its replica can be reached.", " hint"),
     ("They exchange only hashes, until they find the keys that differ.", "Merkle trees"),
     ("The store keeps them side by side until a write replaces them.", "gets siblings"),
@@ -388,6 +388,21 @@ impl Claims<'_> {
         })
     }
 
+    fn of_streaming(&self, text: &str) -> Option<bool> {
+        let is_on = self.frame.settings.streaming.on;
+        Some(match text {
+            "Streaming is complete." => {
+                self.in_run(|lab| ringside_lab::views::ring::ranges::fetches(lab).is_empty())
+            }
+            _ if text.starts_with("Streaming is off, so") => !is_on,
+            _ => {
+                let counts: [&str; 2] =
+                    parts(text, "Each key is streamed to its new replicas: * of * have arrived.")?;
+                is_on && counts[0].parse::<u32>().ok()? <= counts[1].parse().ok()?
+            }
+        })
+    }
+
     /// Checks a reason about the settings, the network or a join.
     fn of_conditions(&self, text: &str) -> Option<bool> {
         let frame = self.frame;
@@ -434,18 +449,7 @@ impl Claims<'_> {
                 replicas.filter(|node| node.up && !node.is_slow()).count()
                     >= frame.quorum.r().max(frame.quorum.w()).into()
             }
-            _ if let Some(counts) = parts::<2>(
-                text,
-                "Each key is streamed to its new replicas: * of * have arrived.",
-            ) =>
-            {
-                frame.settings.streaming.on
-                    && counts[0].parse::<u32>().ok()? <= counts[1].parse().ok()?
-            }
-            "Streaming is complete." => self
-                .lab
-                .is_none_or(|lab| ringside_lab::views::ring::ranges::fetches(lab).is_empty()),
-            _ if text.starts_with("Streaming is off, so") => !frame.settings.streaming.on,
+            _ if let Some(is_true) = self.of_streaming(text) => is_true,
             _ if let Some([arrived, _]) =
                 parts(text, "Streaming from their old replicas: * of * have arrived.") =>
             {

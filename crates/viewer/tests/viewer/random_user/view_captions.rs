@@ -175,6 +175,15 @@ fn of_versions(text: &str, frame: &VersionsFrame) -> Option<bool> {
             .filter(|version| version.outcome == WriteOutcome::Acknowledged)
             .count()
             <= 1
+    } else if let Some([value, _, _]) =
+        parts(text, "The write of * came first, but the clock of * was *.")
+    {
+        let time = |version: &LineageVersion| version.writer.map(|writer| writer.at);
+        is_version(value, current_versions[0])
+            && time(current_versions[0]) < time(&versions[*frame.lost.last()?])
+    } else if text.starts_with("Every replica has the siblings now") {
+        let mut replicas = frame.lineage.holders.iter().filter(|holder| holder.rank.is_some());
+        replicas.all(|replica| replica.version_count == current.len())
     } else if text.starts_with("A false conflict") {
         matches!(current[..], [one, other] if frame.lineage.descends(one, other) || frame.lineage.descends(other, one))
     } else if let Some(named) = parts(text, "Last write wins: * has a later timestamp than *.") {

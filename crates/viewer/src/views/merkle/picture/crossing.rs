@@ -6,23 +6,28 @@ use ringside_lab::Lab;
 use ringside_lab::views::merkle::{Cargo, Crossing, ExchangeFrame, Fate, ShownTrees, crossing};
 use ringside_language::{count, text};
 
-use super::layout::{BOX_HEIGHT, BOX_WIDTH};
+use super::layout::BOX_HEIGHT;
 use super::{draw_hash_box, draw_label, repair_path, values_of};
+use crate::drawing::Point;
 use crate::drawing::scene::{MovingLayer, Paint, Rect, Scene};
 use crate::drawing::values::ValueMarks;
-use crate::drawing::{Curve, Point};
 use crate::views::merkle::MerkleFrame;
 
 /// The distance from a hash that has crossed to its twin. The sign of their comparison stands between them.
 const TWIN_DISTANCE: f64 = BOX_HEIGHT + 20.0;
 /// The hashes that have arrived stay beside their twins until the next message has come this share of its way.
 const LINGER_SHARE: f64 = 0.5;
+/// The share of its time in which a hash leaves its row.
+const LIFT_SHARE: f64 = 0.15;
 
 /// The places of a node in the left tree and in the right tree.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct HashPlaces {
     pub(super) number: u32,
     pub(super) hashes: [Point; 2],
+    /// The width of its box, and the distance to the next row of boxes on the side on which a hash crosses.
+    pub(super) width: f64,
+    pub(super) row_height: f64,
     /// Where the values of its key would be drawn, if it were a leaf.
     pub(super) values: [Point; 2],
 }
@@ -30,7 +35,18 @@ pub(crate) struct HashPlaces {
 impl HashPlaces {
     /// Returns where a hash waits beside its twin on `side`. The roots have no room above them.
     fn beside_twin(&self, side: usize) -> Point {
-        self.hashes[side].moved(0.0, if self.number == 1 { TWIN_DISTANCE } else { -TWIN_DISTANCE })
+        let distance = TWIN_DISTANCE.min(self.row_height - BOX_HEIGHT - 1.0).max(BOX_HEIGHT + 1.0);
+        self.hashes[side].moved(0.0, if self.number == 1 { distance } else { -distance })
+    }
+
+    /// Returns the place of a hash that leaves its own row, and then crosses between the rows.
+    fn on_its_way(&self, from_side: usize, progress: f64) -> Point {
+        let lifted = self.beside_twin(from_side);
+        if progress < LIFT_SHARE {
+            return self.hashes[from_side].towards(lifted, progress / LIFT_SHARE);
+        }
+        lifted
+            .towards(self.beside_twin(1 - from_side), (progress - LIFT_SHARE) / (1.0 - LIFT_SHARE))
     }
 }
 
@@ -93,28 +109,36 @@ impl<'frame> Layer<'frame> {
         self.places.iter().filter_map(move |place| Some((place, key(place.number)?)))
     }
 
-    fn draw_copy(&mut self, hash: u64, at: Point) {
+    fn draw_copy(&mut self, hash: u64, place: &HashPlaces, at: Point) {
         draw_hash_box(
             &mut self.scene,
             Paint::Fallback,
-            Rect::new(at, BOX_WIDTH, BOX_HEIGHT),
+            Rect::new(at, place.width, BOX_HEIGHT),
             hash,
-            3,
+            if place.width < 31.0 { 2 } else { 3 },
         );
     }
 
-    /// Draws the hashes whose twins are in the picture, and returns their number.
+    /// Draws the hashes whose twins are in the picture, and returns their number. The two children of a node cross
+    /// together, and those with the longest way first, so that no pair passes another.
     fn draw_hashes(&mut self, hashes: &[(u32, u64)], from_side: usize, progress: f64) -> usize {
-        let mut drawn_count = 0;
-        for &(number, hash) in hashes {
-            let Some(place) = self.place(number) else { continue };
-            let from = place.hashes[from_side];
-            let to = place.beside_twin(1 - from_side);
-            let bend = Point::new(f64::midpoint(from.x, to.x), to.y);
-            self.draw_copy(hash, Curve([from, bend, to]).at(progress));
-            drawn_count += 1;
+        let mut drawn: Vec<_> = hashes
+            .iter()
+            .filter_map(|(number, hash)| Some((self.place(*number)?, *hash)))
+            .collect();
+        ringside_sorted::sort_few_by_key(&mut drawn, |(place, _)| place.number);
+        if from_side == 0 {
+            drawn.reverse();
         }
-        drawn_count
+        let pairs: Vec<_> =
+            drawn.chunk_by(|(one, _), (other, _)| one.number / 2 == other.number / 2).collect();
+        for (index, pair) in pairs.iter().enumerate() {
+            let Some(progress) = turn_of(index, pairs.len(), progress) else { break };
+            for (place, hash) in *pair {
+                self.draw_copy(*hash, place, place.on_its_way(from_side, progress));
+            }
+        }
+        drawn.len()
     }
 
     /// Draws the hashes that the node on `side` has just compared beside its own. The still picture has the results.
@@ -128,7 +152,7 @@ impl<'frame> Layer<'frame> {
         for node in nodes.filter(|node| Some(node.level) == message.level) {
             let Some(place) = self.place(node.number) else { continue };
             let hash = node.hashes[usize::from(message.from == ends[1])];
-            self.draw_copy(hash, place.beside_twin(side));
+            self.draw_copy(hash, place, place.beside_twin(side));
         }
     }
 
@@ -139,13 +163,18 @@ impl<'frame> Layer<'frame> {
         from_side: usize,
         progress: f64,
     ) -> usize {
-        let mut drawn_count = 0;
-        for (place, name) in self.leaves() {
-            let Some((_, digest)) = digests.iter().find(|(key, _)| key == name) else { continue };
-            self.draw_copy(*digest, repair_path(place.values, from_side).at(progress));
-            drawn_count += 1;
+        let digest_of =
+            |name| digests.iter().find(|(key, _)| key == name).map(|(_, digest)| *digest);
+        let drawn: Vec<_> =
+            self.leaves().filter_map(|(place, name)| Some((place, digest_of(name)?))).collect();
+        for (index, (place, digest)) in drawn.iter().enumerate() {
+            if let Some(progress) =
+                turn_of(index, drawn.len(), progress).filter(|progress| *progress < 1.0)
+            {
+                self.draw_copy(*digest, place, repair_path(place.values, from_side).at(progress));
+            }
         }
-        drawn_count
+        drawn.len()
     }
 
     fn draw_versions(&mut self, marks: &ValueMarks, from_side: usize, progress: f64) {
@@ -158,4 +187,10 @@ impl<'frame> Layer<'frame> {
             self.scene.values(marks, &values_of(sent), path.at(progress), 24.0);
         }
     }
+}
+
+/// Divides a message's flight among the things that it carries. Returns the progress of one, or `None` before its turn.
+fn turn_of(index: usize, count: usize, progress: f64) -> Option<f64> {
+    let own = progress * count as f64 - index as f64;
+    (own >= 0.0).then_some(own.min(1.0))
 }

@@ -32,6 +32,9 @@ const BOTTOM_MARGIN: f64 = 168.0;
 /// The distance from a leaf to the name of its key, and between the lines below it.
 const KEY_OFFSET: f64 = 25.0;
 const LINE_HEIGHT: f64 = 18.0;
+const BAR_PITCH: f64 = 22.0;
+/// The number of keys from which trees usually pay off.
+const MANY_KEYS: u64 = 50;
 
 /// The layout of the two replicas' trees for one range of the ring.
 struct Picture<'frame> {
@@ -110,6 +113,11 @@ impl Picture<'_> {
         HashPlaces {
             number: placed.node.number,
             hashes: [0, 1].map(|side| self.position(side, placed)),
+            width: self.hash_area(0, placed).width,
+            row_height: match placed.parent {
+                Some(parent) => placed.at.y - self.nodes[parent].at.y,
+                None => self.nodes.get(1).map_or(f64::MAX, |child| child.at.y),
+            },
             values: [0, 1].map(|side| self.value_position(side, placed)),
         }
     }
@@ -346,13 +354,37 @@ impl Picture<'_> {
         }
     }
 
+    /// Lists the costs that get a bar: the bytes that were sent, beside those of other trees or of all keys. While sending
+    /// all keys would be cheaper, the bars are only in Details.
+    fn bars(&self) -> Vec<(String, u64, Paint)> {
+        let bytes = &self.exchange.bytes;
+        let leaves = |depth: u8| count!(1_u64 << depth, "sent with # leaf", "sent with # leaves");
+        let summary = self.exchange.summary.as_ref();
+        if let Some((depth, earlier)) = self.frame.cost_at_other_depth {
+            let own = summary.map(|_| (leaves(self.trees.depth), bytes.sent, Paint::Ink));
+            return own.into_iter().chain([(leaves(depth), earlier, Paint::Shade)]).collect();
+        }
+        // With few keys, the bars would vanish again in the course of the exchange.
+        let is_settled =
+            summary.is_some_and(|summary| summary.ended.is_some() || bytes.key_count >= MANY_KEYS);
+        if !is_settled || bytes.sent > bytes.all_versions_bytes {
+            return Vec::new();
+        }
+        let all_keys = count!(bytes.key_count, "the # shared key", "all # shared keys");
+        vec![
+            (text!("sent" in "bytes").to_owned(), bytes.sent, Paint::Ink),
+            (all_keys, bytes.all_versions_bytes, Paint::Shade),
+        ]
+    }
+
     /// Says below the trees what an exchange has cost, or else which keys the trees have.
     fn draw_summary(&self, scene: &mut Scene) {
         let mut at = Point::new(scene.size.width / 2.0, scene.size.height - 12.0);
         let [one, other] = self.trees.root().key_counts;
+        let bars = self.bars();
+        draw_bytes(scene, &bars);
+        at.y -= BAR_PITCH * bars.len() as f64;
         let summary = if self.exchange.summary.is_some() {
-            draw_bytes(scene, self.exchange);
-            at.y -= 44.0;
             let compared =
                 self.trees.nodes.iter().filter(|node| node.differed.is_some()).count() as u32;
             let drawn =
@@ -437,29 +469,21 @@ fn draw_label(scene: &mut Scene, label: &str, paint: Paint, from_side: usize, pr
     }
 }
 
-/// Draws two bars: the bytes that the exchange has sent, and the bytes that sending all keys would take.
-fn draw_bytes(scene: &mut Scene, exchange: &ExchangeFrame) {
+/// Draws a bar for each number of bytes, at the bottom of the picture.
+fn draw_bytes(scene: &mut Scene, bars: &[(String, u64, Paint)]) {
     let Size { width, height } = scene.size;
     let max_length = (width - 380.0).clamp(60.0, 380.0);
     let left = (width - max_length) / 2.0;
-    let max_bytes = exchange.bytes.sent.max(exchange.bytes.all_versions_bytes).max(1) as f64;
-    let bars = [
-        (text!("sent" in "bytes").to_owned(), exchange.bytes.sent, Paint::Ink, height - 34.0),
-        (
-            count!(exchange.bytes.key_count, "the # shared key", "all # shared keys"),
-            exchange.bytes.all_versions_bytes,
-            Paint::Shade,
-            height - 12.0,
-        ),
-    ];
-    for (name, bytes, paint, y) in bars {
+    let max_bytes = bars.iter().map(|(_, bytes, _)| *bytes).fold(1, u64::max) as f64;
+    for (index, &(ref name, bytes, paint)) in bars.iter().enumerate() {
+        let y = height - 12.0 - BAR_PITCH * (bars.len() - 1 - index) as f64;
         let figures = format::bytes(bytes);
         let length = (bytes as f64 / max_bytes * max_length).max(3.0);
         let start = Point::new(left, y);
-        scene.text(Text::note(start.moved(-12.0, 0.0), &name).aligned(Align::End));
+        scene.text(Text::note(start.moved(-12.0, 0.0), name).aligned(Align::End));
         scene.rect(paint, Rect::from_left(start, length, 14.0), 3.0);
         scene.text(Text::note(start.moved(length + 10.0, 0.0), &figures).aligned(Align::Start));
-        scene.describe(&format!("{}: {figures}.", format::capitalised(&name)));
+        scene.describe(&format!("{}: {figures}.", format::capitalised(name)));
     }
 }
 

@@ -8,7 +8,7 @@ use ringside_language::text;
 
 use super::RingPicture;
 use crate::drawing::Point;
-use crate::drawing::scene::{Align, Paint, Rect, Text, TextStyle};
+use crate::drawing::scene::{Align, GroupRole, Paint, Rect, Text, TextStyle};
 use crate::format;
 
 pub(super) const ROW_HEIGHT: f64 = 22.0;
@@ -345,6 +345,11 @@ impl<'view> RingPicture<'view> {
     /// Draws a card whose top left corner is at `corner`.
     pub(super) fn draw_card(&mut self, card: &Card<'_>, style: CardStyle, corner: Point) {
         self.begin_group(&format!("card {}", format::joined(&card.nodes)), corner);
+        self.scene.set_role(if let [node] = card.nodes[..] {
+            GroupRole::Card(node)
+        } else {
+            GroupRole::OfReplicas
+        });
         let height = card.height(style);
         let paint = if card.votes.is_some() { Paint::Sign } else { Paint::Sheet };
         self.scene.rect(

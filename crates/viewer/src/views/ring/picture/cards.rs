@@ -12,7 +12,7 @@ use super::card::{Card, CardStyle, Density, ROW_HEIGHT};
 use super::geometry::{Span, spread};
 use super::votes::Ballot;
 use crate::drawing::Point;
-use crate::drawing::scene::{Paint, Rect, Size, Text};
+use crate::drawing::scene::{GroupRole, Paint, Rect, Size, Text};
 use crate::model::ViewModel;
 
 const COLUMN_WIDTH: f64 = 212.0;
@@ -164,7 +164,7 @@ impl<'view> RingPicture<'view> {
         if let Some(ballot) = ballot {
             self.draw_votes(&ballot);
         }
-        self.begin_layer("leaders");
+        self.begin_role("leaders", GroupRole::OfReplicas);
         for start in borders {
             self.scene.line(Paint::Broken, start, start.moved(room.width, 0.0));
         }

@@ -6,7 +6,7 @@ use ringside_language::text;
 use super::layout::KEY_RADIUS;
 use super::track::WALK_OFFSET;
 use super::{Circle, RingLayout, RingPicture};
-use crate::drawing::scene::{Paint, Rect, Text, TextStyle};
+use crate::drawing::scene::{GroupRole, Paint, Rect, Text, TextStyle};
 use crate::drawing::{Point, svg_point};
 
 const DOT_RADIUS: f64 = 4.0;
@@ -49,7 +49,7 @@ impl RingPicture<'_> {
         }
         self.scene.path(Paint::Plain, agreeing);
         self.scene.path(Paint::BadInk, disagreeing);
-        self.begin_layer("key");
+        self.begin_role("key", GroupRole::Key);
         if let Some(key) = selected {
             self.draw_selected_key(&key.key, key.position, key_number);
         }

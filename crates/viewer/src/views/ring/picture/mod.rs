@@ -44,7 +44,7 @@ pub use messages::{MessageLook, PlacedMessage};
 pub use people::{PERSON_OUTLINE, PlacedPerson};
 
 use crate::drawing::Point;
-use crate::drawing::scene::{Beat, Move, Rect, Scene, ShapeGroup, Size, Text};
+use crate::drawing::scene::{GroupRole, Rect, Scene, Size, Text};
 use crate::drawing::values::ValueMarks;
 use crate::model::ViewModel;
 use crate::state::layout::DisplayMode;
@@ -93,22 +93,6 @@ pub(crate) fn with_motion(mut scene: Scene, model: &ViewModel) -> Scene {
     walk::add_moves(&mut picture, model);
     picture.finish();
     scene
-}
-
-/// Whether a group has the name that [`RingPicture::begin_layer`] was given.
-fn is_layer(group: &ShapeGroup, name: &str) -> bool {
-    group.key.rsplit_once(" at ").is_some_and(|(own, _)| own == name)
-}
-
-fn layer<'scene>(scene: &'scene mut Scene, name: &str) -> Option<&'scene mut ShapeGroup> {
-    scene.groups.iter_mut().find(|group| is_layer(group, name))
-}
-
-/// Adds a move to a layer, if the picture has it.
-fn add_move(scene: &mut Scene, name: &str, change: Move, beat: Beat) {
-    if let Some(group) = layer(scene, name) {
-        group.moves.push((change, beat));
-    }
 }
 
 impl<'view> RingPicture<'view> {
@@ -177,8 +161,16 @@ impl<'view> RingPicture<'view> {
                 .concat(),
         );
         self.draw_people();
+        // On a band, the key's label would take the room of the numbers. The names of zones matter more than both.
+        let numbers_go_first = self.layout.has_band && self.frame.groups().is_empty();
+        if numbers_go_first {
+            self.number_replicas();
+        }
         self.draw_keys(&model.snapshot.key_sample, key_number);
         self.label_groups(model);
+        if !numbers_go_first {
+            self.number_replicas();
+        }
     }
 
     /// Draws the labels that are left out if there is no room.
@@ -197,6 +189,12 @@ impl<'view> RingPicture<'view> {
     /// Begins a group of shapes with the scene's own origin. The app redraws only the groups that have changed.
     pub(crate) fn begin_layer(&mut self, name: &str) {
         self.begin_group(name, Point::default());
+    }
+
+    /// Begins a layer that a motion can find.
+    fn begin_role(&mut self, name: &str, role: GroupRole) {
+        self.begin_layer(name);
+        self.scene.set_role(role);
     }
 
     fn begin_group(&mut self, name: &str, origin: Point) {

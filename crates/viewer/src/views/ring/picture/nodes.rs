@@ -8,7 +8,7 @@ use ringside_language::{count, text};
 use super::layout::HALO;
 use super::{Circle, PlacedNode, RingPicture};
 use crate::drawing::Point;
-use crate::drawing::scene::{Paint, Rect, Text, TextStyle};
+use crate::drawing::scene::{GroupRole, Paint, Rect, Text, TextStyle};
 use crate::format;
 use crate::model::ViewModel;
 
@@ -54,6 +54,7 @@ impl RingPicture<'_> {
         holder: Option<&HolderFrame>,
     ) {
         self.begin_group(&format!("node {}", node.node), node.disc.centre);
+        self.scene.set_role(GroupRole::Node(node.node));
         self.draw_disc(node, paint, holder);
     }
 

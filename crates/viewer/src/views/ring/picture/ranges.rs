@@ -8,7 +8,7 @@ use super::RingPicture;
 use super::cards::Rooms;
 use super::layout::BAND_REACH;
 use crate::drawing::Point;
-use crate::drawing::scene::{Paint, Scene, Size, Text, TextStyle};
+use crate::drawing::scene::{GroupRole, Paint, Scene, Size, Text, TextStyle};
 use crate::format;
 use crate::model::ViewModel;
 use crate::views::ring::ranges::{Range, RangesFrame};
@@ -72,7 +72,7 @@ impl RingPicture<'_> {
         let arcs = moved
             .iter()
             .map(|range| ring.arc(range.end.max(range.start + ring.turns(2.0)), range.start));
-        self.begin_layer("moved ranges");
+        self.begin_role("moved ranges", GroupRole::MovedRanges);
         self.scene.path(Paint::MarkedBand, arcs.collect());
         self.draw_walk();
         if !self.layout.has_band {

@@ -4,17 +4,16 @@ use std::f64::consts::TAU;
 
 use ringside_lab::views::ring::ranges::{Gain, KeyPoint};
 use ringside_lab::views::ring::streamed_keys;
-use ringside_lab::{Lab, MessageKind};
+use ringside_lab::{Endpoint, Lab, MessageKind};
 use ringside_language::{count, text};
 
-use super::{Circle, MessageLook, RingLayout, RingPicture, add_move, is_layer};
-use crate::drawing::Point;
-use crate::drawing::scene::{Beat, Move, MovingLayer, Paint, Rect, Shape, Text};
+use super::{Circle, MessageLook, PlacedNode, RingLayout, RingPicture};
+use crate::drawing::scene::{Beat, GroupRole, Move, MovingLayer, Paint, Rect, Shape, Text};
+use crate::drawing::{Curve, Point};
 use crate::model::ViewModel;
-use crate::state::motion::Motion;
+use crate::state::motion::{GROWTH, Motion};
 use crate::views::ring::takeover::TakeoverFrame;
 
-const GROWTH: Beat = Beat::new(300.0, 1_400.0);
 const FADE_MS: f64 = 250.0;
 /// The radius of the dot of a key that gets a new replica.
 const LIT_RADIUS: f64 = 6.5;
@@ -22,7 +21,6 @@ const LIT_RADIUS: f64 = 6.5;
 const MAX_NAMED_ARCS: usize = 5;
 /// A message with more keys than this shows their count.
 const MAX_CARRIED_DOTS: usize = 8;
-const DOTS_PER_ROW: usize = 4;
 
 impl RingPicture<'_> {
     pub(super) fn draw_takeover(&mut self, takeover: &TakeoverFrame, model: &ViewModel) {
@@ -44,21 +42,18 @@ impl RingPicture<'_> {
             if shows_ranges || self.layout.has_band { Paint::Strong } else { Paint::Written },
             gains.iter().map(|gain| circle.arc(gain.end, gain.start + gap(gain))).collect(),
         );
-        self.scene.lower_group(&|group| is_layer(group, "track"));
         if let Some(growth) = growth {
-            for (name, radius) in
-                [("takeover", circle.radius), ("moved ranges", self.layout.ring.radius)]
-            {
-                add_move(self.scene, name, Move::Trace([0.0, longest * TAU * radius]), growth);
-            }
+            let trace = |radius: f64| Move::Trace([0.0, longest * TAU * radius]);
+            self.scene.add_move(trace(circle.radius), growth);
+            self.scene.add_move_to(GroupRole::MovedRanges, trace(self.layout.ring.radius), growth);
             let entrance = Beat::new(growth.start_ms - GROWTH.start_ms, GROWTH.start_ms);
-            add_move(
-                self.scene,
-                &format!("node {}", takeover.change.node),
+            self.scene.add_move_to(
+                GroupRole::Node(takeover.change.node),
                 Move::ScaleFrom(1.8),
                 entrance,
             );
         }
+        self.scene.lower_group(&|group| group.role == Some(GroupRole::Track));
         for point in &model.snapshot.key_sample {
             let reach = |gain: &Gain| {
                 Some((gain.end - point.position).rem_euclid(1.0))
@@ -108,7 +103,7 @@ impl RingPicture<'_> {
                 } else {
                     text!("to {node}")
                 };
-                self.label_near(Text::note(at, words).strong(), 120.0);
+                self.label_near(Text::note(at, words).strong(), 200.0);
             }
         }
         // Ranges has this count among its figures.
@@ -127,41 +122,38 @@ impl RingPicture<'_> {
     }
 }
 
-/// Gives each message of a stream the dots of the keys that it really carries, and circles their places on the ring.
+/// Draws each message of a stream as the dots of the keys that it really carries. A dot sets out from its key's place on
+/// the ring, and stops before the receiver.
 pub(crate) fn carry_keys(layer: &mut MovingLayer, layout: &RingLayout, lab: &Lab) {
-    let pitch = 2.0 * LIT_RADIUS + 2.0;
     for message in
         layer.messages.iter_mut().filter(|message| message.flight.kind == MessageKind::StreamPart)
     {
         let turns = streamed_keys(lab, message.flight.id);
+        let Endpoint::Node(receiver) = message.flight.to else { continue };
+        let Some(disc) = layout.node(receiver).map(PlacedNode::outline) else { continue };
         if !(1..=MAX_CARRIED_DOTS).contains(&turns.len()) {
             continue;
         }
-        let [width, height] = [turns.len().min(DOTS_PER_ROW), turns.len().div_ceil(DOTS_PER_ROW)]
-            .map(|count| count as f64 * pitch);
-        // Dots hide little, so a moving stream keeps to its route, and does not step aside.
-        let route = layout
-            .route(message.flight.from, message.flight.to)
-            .filter(|_| message.flight.held.is_none());
-        let centre =
-            route.map_or(message.area.centre, |route| route.at(message.flight.progress(lab.now())));
-        let dots = Rect::new(centre, width, height);
-        message.area = dots.grown(5.0);
+        let centre = layout.ring.centre;
+        let clearance = disc.radius + 2.0 * LIT_RADIUS;
+        let goal = disc.centre.stepped(centre, clearance);
         message.look = MessageLook::Clear;
-        layer.shapes.push(Shape::Box(Paint::Sheet, message.area, 12.5));
-        for (index, turn) in turns.into_iter().enumerate() {
-            let [x, y] = [index % DOTS_PER_ROW, index / DOTS_PER_ROW]
-                .map(|place| (place as f64 + 0.5) * pitch);
+        for turn in turns {
             let home = layout.key_circle().at(turn);
+            let way = Curve([home, home.towards(goal, 0.5).towards(centre, 0.6), goal]);
+            let on_way = way.at(message.flight.progress(lab.now()));
+            // A dot whose way crosses the receiver goes round it.
+            let at = disc.centre.stepped(on_way, clearance.max(on_way.distance(disc.centre)));
             if layout.space.covers_nothing(Rect::square(home, 1.0)) {
-                layer.shapes.insert(0, Shape::Box(Paint::Strong, Rect::square(home, 24.0), 12.0));
+                layer.shapes.push(Shape::Box(Paint::Strong, Rect::square(home, 24.0), 12.0));
             }
-            let at = dots.corner().moved(x, y);
+            layer.shapes.push(Shape::Path(Paint::Dotted, way.path()));
             layer.shapes.push(Shape::Box(
                 Paint::Ink,
                 Rect::square(at, 2.0 * LIT_RADIUS),
                 LIT_RADIUS,
             ));
+            message.area = Rect::square(at, 24.0);
         }
     }
 }

@@ -7,8 +7,8 @@ use ringside_language::text;
 use super::geometry::{Span, spread};
 use super::layout::{BAND_REACH, KEY_RADIUS};
 use super::{Circle, RingPicture};
-use crate::drawing::scene::{Paint, Rect, Scene, Text, TextStyle};
-use crate::drawing::{Curve, svg_point};
+use crate::drawing::scene::{GroupRole, Paint, Rect, Scene, Text, TextStyle};
+use crate::drawing::{Curve, Point, svg_point};
 use crate::format;
 
 /// The distance of the walk and the keys from the middle of the band.
@@ -19,11 +19,13 @@ const MAX_STEPS_WITH_SKIPS: usize = 10;
 const TOKEN_HEIGHT: f64 = 21.0;
 /// The greatest width of the name in a token's label.
 const MAX_TOKEN_WIDTH: f64 = 46.0;
+/// The radius of the number of a replica, and of the cross on a skipped token.
+pub(super) const COUNT_RADIUS: f64 = 11.0;
 
 impl RingPicture<'_> {
     /// Draws the ring without its tokens.
     pub(crate) fn draw_track(&mut self) {
-        self.begin_layer("track");
+        self.begin_role("track", GroupRole::Track);
         self.draw_group_arcs();
         self.scene.path(Paint::Track, self.layout.ring.arc(0.0, 1.0));
     }
@@ -90,11 +92,11 @@ impl RingPicture<'_> {
             return;
         };
         let end = self.ring.walk.last().and_then(|step| place_of(&step.token.node));
-        self.begin_layer("walk on");
+        self.begin_role("walk on", GroupRole::WalkOn);
         if let Some(end) = end.filter(|end| end.turn > last.turn) {
             self.scene.path(Paint::WalkOn, ring.arc(last.turn, end.turn));
         }
-        self.begin_layer("walk arc");
+        self.begin_role("walk arc", GroupRole::WalkArc);
         self.scene.path(Paint::Walk, ring.arc(start, last.turn));
         // Only the first step has an arrow, because arrows from node to node would look like chain replication.
         self.draw_arrow(ring, start, first.turn - ring.turns(first.outline().radius), 10.0);
@@ -110,9 +112,47 @@ impl RingPicture<'_> {
                 circle.tick(base, half_width, half_width),
                 svg_point(circle.at(tip))
             );
-            self.begin_layer("walk head");
+            self.begin_role("walk head", GroupRole::WalkHead);
             self.scene.path(Paint::Ink, head);
         }
+    }
+
+    /// Numbers the replicas in the order in which the walk has found them.
+    pub(super) fn number_replicas(&mut self) {
+        let replicas = self.ring.walk.iter().filter(|step| step.kind == StepKind::Replica);
+        for (step, number) in replicas.zip(1..).filter(|_| !self.holders.is_empty()) {
+            let node = step.token.node;
+            let Some(at) = self.place_beside_step(step) else { continue };
+            self.begin_role(&format!("count of {node}"), GroupRole::Count(node));
+            self.scene.circle(Paint::Ink, at, COUNT_RADIUS);
+            self.scene.text(Text::note(at, format!("{number}")).strong().inverse_if(true));
+        }
+    }
+
+    /// Finds and takes the room for a mark beside a token of the walk or its node.
+    pub(super) fn place_beside_step(&mut self, step: &WalkStep) -> Option<Point> {
+        let ring = self.layout.ring;
+        let free_area = |offset: f64, turn: f64, reach: f64| {
+            let ideal = Rect::square(ring.grown(offset).at(turn), 2.0 * COUNT_RADIUS);
+            self.layout.space.nearest(ideal, reach, &|_| true)
+        };
+        let node = self.layout.node(step.token.node).filter(|node| node.has_disc());
+        let area = if !self.layout.has_band {
+            free_area(-node?.outline().radius - COUNT_RADIUS - 3.0, node?.turn, 30.0)?
+        } else if step.kind == StepKind::Replica {
+            let mut drawn = self.layout.walk_tokens.iter().map(|(drawn, _)| drawn.token);
+            let turn = drawn.find(|token| token.node == step.token.node)?.turn;
+            let inside = -BAND_REACH - COUNT_RADIUS - 3.0;
+            // The nodes stand close to the inside of the band.
+            free_area(inside, turn, 12.0)
+                .or_else(|| free_area(WALK_OFFSET + COUNT_RADIUS + 7.0, turn, 12.0))
+                .or_else(|| free_area(inside, turn, 60.0))?
+        } else {
+            // The arrow keeps its way free.
+            return Some(ring.grown(BAND_REACH + COUNT_RADIUS).at(step.token.turn));
+        };
+        self.layout.space.take(area);
+        Some(area.centre)
     }
 
     /// Marks the true position of each token whose disc had to make room.
@@ -160,9 +200,9 @@ impl RingPicture<'_> {
         let ends = last_replica.zip(steps.last());
         if let Some((last_replica, last)) = ends {
             let tip = last_replica.token.turn + outside.turns(8.0);
-            self.begin_layer("walk arc");
+            self.begin_role("walk arc", GroupRole::WalkArc);
             self.draw_arrow(outside, start, tip, 7.0);
-            self.begin_layer("walk on");
+            self.begin_role("walk on", GroupRole::WalkOn);
             if last.token.turn > tip {
                 self.scene.path(Paint::Read, outside.arc(tip, last.token.turn));
             }
@@ -222,7 +262,7 @@ impl RingPicture<'_> {
 
     /// Draws a dotted line from each replica's token to its node.
     fn join_tokens_to_nodes(&mut self, steps: &[WalkStep]) {
-        self.begin_layer("links");
+        self.begin_role("links", GroupRole::OfReplicas);
         let ring = self.layout.ring;
         let line = |step: &WalkStep| {
             let node =

@@ -8,7 +8,7 @@ use ringside_language::text;
 use super::RingPicture;
 use super::card::{Card, CardStyle, PADDING, Row, describe_values};
 use super::nodes::fit_name;
-use crate::drawing::scene::{Align, Beat, Move, Paint, Rect, Text, TextStyle};
+use crate::drawing::scene::{Align, Beat, GroupRole, Move, Paint, Rect, Text, TextStyle};
 use crate::drawing::{Point, svg_point};
 use crate::format;
 use crate::state::motion::{Motion, Motions};
@@ -105,11 +105,13 @@ impl RingPicture<'_> {
             .start_of(&Motion::Quorum(request))
             .map(|start_ms| LIGHT.delayed(start_ms));
         self.begin_group("votes heading", origin);
+        self.scene.set_role(GroupRole::OfReplicas);
         let rest = self.draw_heading(ballot, votes.counted.len() >= votes.needed);
         if let Some(light) = light {
             self.scene.add_move(Move::Appear, Beat::at(light.end_ms()));
         }
         self.begin_group("votes", origin);
+        self.scene.set_role(GroupRole::OfReplicas);
         self.draw_timeout_bar(style, style.votes_height());
         let second_row = Row { left: PADDING, right: style.width - PADDING, y: rest.y + 25.0 };
         let line = self.draw_slots(
@@ -283,6 +285,7 @@ impl RingPicture<'_> {
             self.scene.rect(if is_counted { Paint::Dashed } else { Paint::Sheet }, slot, 6.0);
         }
         self.begin_group(&format!("vote of {}", vote.node), centre);
+        self.scene.set_role(GroupRole::OfReplicas);
         self.draw_vote(vote, slot, is_counted);
         if let Some((flight, node)) = flight.zip(self.layout.node(ballot.coordinator)) {
             let head_start =
@@ -293,6 +296,7 @@ impl RingPicture<'_> {
         }
         let Some(time) = time else { return };
         self.begin_group(&format!("vote time of {}", vote.node), ballot.origin);
+        self.scene.set_role(GroupRole::OfReplicas);
         self.scene.text(time);
         if let Some(flight) = flight {
             self.scene.add_move(Move::Appear, Beat::at(flight.end_ms()));

@@ -8,20 +8,14 @@ use ringside_lab::NodeId;
 use ringside_lab::views::ring::{StepKind, WalkStep};
 use ringside_language::text;
 
-use super::layout::BAND_REACH;
-use super::track::draw_token;
-use super::{Circle, PlacedNode, RingLayout, RingPicture, add_move, is_layer, layer};
+use super::track::{COUNT_RADIUS, draw_token};
+use super::{Circle, PlacedNode, RingLayout, RingPicture};
 use crate::drawing::Point;
-use crate::drawing::scene::{Beat, Move, Paint, Rect, Scene, Shape, ShapeGroup, Text, TextStyle};
+use crate::drawing::scene::{Beat, GroupRole, Move, Paint, Rect, Scene, Shape, ShapeGroup, Text};
 use crate::format::whole_percent;
 use crate::model::ViewModel;
-use crate::state::motion::Motion;
+use crate::state::motion::{FADE_MS, FLIGHT, Motion};
 
-/// The key waits before it flies, so that it flies only after a pause in the typing.
-const FLIGHT: Beat = Beat::new(450.0, 650.0);
-const WALK_MS: f64 = 1_400.0;
-/// The time in which something appears or vanishes.
-const FADE_MS: f64 = 200.0;
 /// The size of a node's disc at the moment at which the walk counts it, or gives it up.
 const COUNTED_SCALE: f64 = 1.25;
 /// The free room in which the key's label begins, with its dot on any side.
@@ -35,21 +29,32 @@ struct Stop {
     label: Option<Rect>,
 }
 
-/// The way of the walk's head, which moves evenly.
+/// The way of the walk's head. It has a beat for each token: it goes there, and the token is counted.
 struct Way {
     circle: Circle,
     key_turn: f64,
-    /// The turns at which the head begins and ends.
-    turns: [f64; 2],
+    /// The turn at which the head begins, and those at which it stops.
+    turns: Vec<f64>,
     beat: Beat,
 }
 
 impl Way {
-    /// Returns the beat that begins when the head passes a turn.
+    fn ends(&self) -> [f64; 2] {
+        [self.turns[0], self.turns[self.turns.len() - 1]]
+    }
+
+    /// Returns the times of the move to a stop, and of its counting.
+    fn leg(&self, index: usize) -> [Beat; 2] {
+        let whole = self.beat.part(index, self.turns.len() - 1);
+        let counting_ms = FADE_MS.min(whole.length_ms / 2.0);
+        let moving = Beat::new(whole.start_ms, whole.length_ms - counting_ms);
+        [moving, Beat::new(moving.end_ms(), counting_ms)]
+    }
+
+    /// Returns the beat that begins when the head has reached a turn.
     fn at(&self, turn: f64) -> Beat {
-        let [from, to] = self.turns;
-        let share = if (to - from).abs() > 0.0 { (turn - from) / (to - from) } else { 1.0 };
-        Beat::new(self.beat.start_ms + share.clamp(0.0, 1.0) * self.beat.length_ms, FADE_MS)
+        let index = self.turns[1..].iter().position(|stop| *stop >= turn);
+        self.leg(index.unwrap_or(self.turns.len() - 2))[1]
     }
 
     fn length_to(&self, turn: f64) -> f64 {
@@ -68,15 +73,13 @@ pub(super) fn add_moves(picture: &mut RingPicture<'_>, model: &ViewModel) {
     let layout = picture.layout.clone();
     let scene = &mut *picture.scene;
     let ending = Beat::new(motion.duration_ms() - FADE_MS, FADE_MS);
-    let mut walk_start_ms = FADE_MS / 2.0;
     if *motion == Motion::NewKey {
         // With Ranges, the label of a key has its number.
         let hash = (!model.layout.shows_ranges()).then_some(key.position);
         fly_key(scene, &layout, hash, ending);
-        walk_start_ms = FLIGHT.end_ms();
     }
     // A question may hide the walk.
-    if layer(scene, "walk arc").is_none() {
+    if scene.group_mut(GroupRole::WalkArc).is_none() {
         return;
     }
     let stops = stops(&layout, &snapshot.ring.walk);
@@ -85,18 +88,17 @@ pub(super) fn add_moves(picture: &mut RingPicture<'_>, model: &ViewModel) {
     let earlier = if let Motion::WalkFrom(replicas) = motion { &replicas[..] } else { &[] };
     let turn_of = |node: &NodeId| earlier_turn(&layout, model, &stops, *node, key.position);
     let start = earlier.iter().filter_map(turn_of).fold(key.position, f64::max);
-    let way = Way {
-        circle: layout.key_circle(),
-        key_turn: key.position,
-        turns: [start, end],
-        beat: Beat::new(walk_start_ms, WALK_MS),
-    };
+    let passed =
+        stops.iter().map(|stop| stop.step.token.turn).filter(|turn| *turn > start && *turn < end);
+    let turns = [start].into_iter().chain(passed).chain([end]).collect();
+    let way =
+        Way { circle: layout.key_circle(), key_turn: key.position, turns, beat: motion.walk() };
     if start > end {
         walk_back(scene, &layout, &way, earlier, &snapshot.ring.walk);
     } else {
         walk_on(scene, &layout, &way, &stops, earlier);
     }
-    count_stops(scene, &layout, &way, &stops, ending);
+    count_stops(picture, &way, &stops, ending);
     for Stop { step, .. } in &stops {
         if step.kind != StepKind::Skipped && !earlier.contains(&step.token.node) {
             grow_node(picture, step.token.node, way.at(step.token.turn));
@@ -110,9 +112,12 @@ fn grow_node(picture: &mut RingPicture<'_>, node: NodeId, beat: Beat) {
     let other = picture.layout.nodes.iter().find(|other| other.has_disc() && !other.is_large);
     let radius = other.map_or(0.62 * placed.disc.radius, |other| other.disc.radius);
     let small = PlacedNode { disc: Circle { radius, ..placed.disc }, is_large: false, ..*placed };
-    let name = format!("node {node}");
-    add_move(picture.scene, &name, Move::Appear, Beat::at(beat.start_ms));
-    add_move(picture.scene, &name, Move::ScaleFrom(COUNTED_SCALE), beat);
+    picture.scene.add_move_to(GroupRole::Node(node), Move::Appear, Beat::at(beat.start_ms));
+    picture.scene.add_move_to(
+        GroupRole::Node(node),
+        Move::ScaleFrom(COUNTED_SCALE),
+        Beat::new(beat.start_ms, FADE_MS),
+    );
     picture
         .scene
         .begin_passing_group(small.disc.centre, vec![(Move::Vanish, Beat::at(beat.start_ms))]);
@@ -129,7 +134,7 @@ fn fly_key(scene: &mut Scene, layout: &RingLayout, hash: Option<f64>, ending: Be
     let middle = Rect::new(layout.ring.centre, START_WIDTH, START_HEIGHT);
     let start =
         layout.space.nearest(middle, layout.ring.radius, &|_| true).unwrap_or(middle).centre;
-    let Some(key) = layer(scene, "key") else { return };
+    let Some(key) = scene.group_mut(GroupRole::Key) else { return };
     let label = key.shapes.iter().rev().find_map(|shape| match shape {
         Shape::Box(_, area, _) => Some(area.centre),
         _ => None,
@@ -187,13 +192,16 @@ fn earlier_turn(
 
 /// Draws the arc, and makes each node a replica when the arc reaches it.
 fn walk_on(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop], earlier: &[NodeId]) {
-    let end = way.at(way.turns[1]);
-    add_move(scene, "walk arc", Move::Trace(way.turns.map(|turn| way.length_to(turn))), way.beat);
-    add_move(scene, "walk on", Move::Appear, end);
+    let end = way.at(way.ends()[1]);
+    for (index, leg) in way.turns.windows(2).enumerate() {
+        let lengths = [leg[0], leg[1]].map(|turn| way.length_to(turn));
+        scene.add_move_to(GroupRole::WalkArc, Move::Trace(lengths), way.leg(index)[0]);
+    }
+    scene.add_move_to(GroupRole::WalkOn, Move::Appear, end);
     if layout.has_band {
-        add_move(scene, "walk head", Move::Appear, end);
+        scene.add_move_to(GroupRole::WalkHead, Move::Appear, end);
     } else if let Some(first) = stops.first().filter(|_| earlier.is_empty()) {
-        add_move(scene, "walk head", Move::Appear, way.at(first.step.token.turn));
+        scene.add_move_to(GroupRole::WalkHead, Move::Appear, way.at(first.step.token.turn));
     }
     for Stop { step, label } in stops {
         let node = step.token.node;
@@ -201,7 +209,7 @@ fn walk_on(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop], ea
             continue;
         }
         let beat = way.at(step.token.turn);
-        add_move(scene, &format!("card {node}"), Move::Appear, beat);
+        scene.add_move_to(GroupRole::Card(node), Move::Appear, beat);
         if let Some(label) = label {
             scene.begin_passing_group(Point::default(), vec![(Move::Vanish, beat)]);
             draw_token(scene, &WalkStep { kind: StepKind::Skipped, ..*step }, *label);
@@ -210,9 +218,14 @@ fn walk_on(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop], ea
     // What else points at the replicas waits for the end, unless most of it was there before.
     if earlier.is_empty() {
         // Even an arc without a length would be drawn as a dot.
-        add_move(scene, "walk arc", Move::Appear, Beat::new(way.beat.start_ms - 50.0, 50.0));
-        let names = ["card ", "leaders ", "links ", "vote"];
-        let waits = |group: &&mut ShapeGroup| names.iter().any(|name| group.key.starts_with(name));
+        scene.add_move_to(
+            GroupRole::WalkArc,
+            Move::Appear,
+            Beat::new(way.beat.start_ms - 50.0, 50.0),
+        );
+        let waits = |group: &&mut ShapeGroup| {
+            matches!(group.role, Some(GroupRole::Card(_) | GroupRole::OfReplicas))
+        };
         for group in scene.groups.iter_mut().filter(waits).filter(|group| group.moves.is_empty()) {
             group.moves.push((Move::Appear, end));
         }
@@ -227,46 +240,45 @@ fn walk_back(
     earlier: &[NodeId],
     walk: &[WalkStep],
 ) {
-    let [start, end] = way.turns;
+    let [start, end] = way.ends();
     let length = way.length_to(start) - way.length_to(end);
-    let beats = vec![(Move::Trace([length, 0.0]), way.beat), (Move::Vanish, way.at(end))];
+    let beats = vec![(Move::Trace([length, 0.0]), way.leg(0)[0]), (Move::Vanish, way.at(end))];
     scene.begin_passing_group(Point::default(), beats);
     let paint = if layout.has_band { Paint::Written } else { Paint::Walk };
     scene.path(paint, way.circle.arc(end, start));
     // The arc lies under the nodes, like the rest of the walk.
-    scene.lower_group(&|group| is_layer(group, "walk arc"));
+    scene.lower_group(&|group| group.role == Some(GroupRole::WalkArc));
     let is_replica =
         |node| walk.iter().any(|step| step.token.node == node && step.kind != StepKind::Skipped);
     for node in earlier.iter().filter(|node| !is_replica(**node)) {
-        let turn =
-            layout.node(*node).filter(|_| !layout.has_band).map_or(start, |placed| placed.turn);
-        add_move(scene, &format!("node {node}"), Move::ScaleFrom(COUNTED_SCALE), way.at(turn));
+        scene.add_move_to(GroupRole::Node(*node), Move::ScaleFrom(COUNTED_SCALE), way.at(end));
     }
 }
 
-/// Numbers the replicas as the walk reaches them, and crosses out the tokens that it skips.
-fn count_stops(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop], ending: Beat) {
-    let [start, end] = way.turns;
-    let mut count = 0;
-    for Stop { step, label } in stops.iter().filter(|stop| stop.step.token.turn <= end) {
-        let turn = step.token.turn;
-        let (radius, style, inset) = match (label, layout.node(step.token.node)) {
-            (None, Some(node)) => (17.0, TextStyle::Big, node.outline().radius),
-            _ => (11.0, TextStyle::StrongNote, BAND_REACH),
-        };
-        let at = layout.ring.grown(-inset - radius - 3.0).at(turn);
-        let appearance = if turn <= start { Beat::new(0.0, FADE_MS) } else { way.at(turn) };
-        scene.begin_passing_group(
-            Point::default(),
-            vec![(Move::Appear, appearance), (Move::Vanish, ending)],
-        );
+/// Lets the numbers of the replicas appear as the walk reaches them, and crosses out the tokens that it skips.
+fn count_stops(picture: &mut RingPicture<'_>, way: &Way, stops: &[Stop], ending: Beat) {
+    let [start, end] = way.ends();
+    for Stop { step, .. } in
+        stops.iter().filter(|stop| (start..=end).contains(&stop.step.token.turn))
+    {
+        let appearance = way.at(step.token.turn);
         if step.kind == StepKind::Replica {
-            count += 1;
-            scene.circle(Paint::Ink, at, radius);
-            scene.text(Text::new(style, at, count.to_string()).inverse_if(true));
-        } else {
-            scene.circle(Paint::Warning, at, radius);
-            scene.text(Text::new(style, at, "×").bad_if(true));
+            // After a change of N, the walk begins at a replica that has its number.
+            if step.token.turn > start || start <= way.key_turn {
+                picture.scene.add_move_to(
+                    GroupRole::Count(step.token.node),
+                    Move::Appear,
+                    appearance,
+                );
+            }
+        } else if let Some(at) = picture.place_beside_step(step) {
+            let scene = &mut *picture.scene;
+            scene.begin_passing_group(
+                Point::default(),
+                vec![(Move::Appear, appearance), (Move::Vanish, ending)],
+            );
+            scene.circle(Paint::Warning, at, COUNT_RADIUS);
+            scene.text(Text::note(at, "×").strong().bad_if(true));
         }
     }
 }

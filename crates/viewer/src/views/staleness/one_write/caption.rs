@@ -1,9 +1,9 @@
 //! The caption of "One write".
 
 use ringside_lab::faults::{Fault, Impact};
-use ringside_lab::format::{capitalised, wait};
+use ringside_lab::format::{capitalised, short_value, wait};
 use ringside_lab::views::ring::Caption;
-use ringside_lab::views::staleness::one_write::{Fate, OneWrite, Read, Route};
+use ringside_lab::views::staleness::one_write::{Fate, Loss, OneWrite, Read, Route};
 use ringside_lab::{ClientId, Endpoint, Instant, Lab, NodeId, Person, RequestId};
 use ringside_language::text;
 
@@ -28,7 +28,16 @@ pub(crate) fn route_name(route: Route, write: RequestId) -> Option<&'static str>
 }
 
 pub(super) fn finding(lab: &Lab, write: &OneWrite) -> Finding {
-    let of_window = describe_fate(lab, write);
+    let mut of_window = describe_fate(lab, write);
+    // The sentence on a read that missed several writes names the first of them itself.
+    let is_named = write.read.as_ref().is_some_and(|read| read.missed.len() > 1)
+        && write.window().is_some()
+        && !has_quorum_changed(lab, write.began);
+    if !write.other_writes.is_empty() && !is_named {
+        let sentence = &of_window.caption.headline;
+        of_window.caption.headline =
+            text!("{write}: {sentence}", write = capitalised(&name_write(write.value.as_deref())));
+    }
     let (Some(read), Some([_, closed])) =
         (write.read.as_ref().filter(|read| read.values.is_some()), write.window())
     else {
@@ -37,6 +46,23 @@ pub(super) fn finding(lab: &Lab, write: &OneWrite) -> Finding {
     let is_inside = read.began < closed || write.fate == Fate::Open;
     let [with, without] = [true, false].map(|has_write| answers(write, read, has_write));
     let (headline, reason) = match read.age {
+        Some(age) if read.missed.len() > 1 => {
+            let first = name_write(write.value.as_deref());
+            (
+                describe_misses(read),
+                Some(text!(
+                    "Its age, {age}, counts from the ok of the first: {first}.",
+                    age = wait(age)
+                )),
+            )
+        }
+        None if let Some(other) = write.overlapping_write() => {
+            let other = name_write(other.value.as_deref());
+            let headline = text!("The read overlaps {other}, so either value is fresh.");
+            let detail =
+                text!("A read must see only the writes that got their ok before it began.");
+            return Finding { caption: Caption::new(headline, detail), offer: of_window.offer };
+        }
         Some(age) => (
             if is_inside {
                 text!(
@@ -66,6 +92,49 @@ pub(super) fn finding(lab: &Lab, write: &OneWrite) -> Finding {
         caption: Caption::new(headline, detail.join(" ")),
         offer: of_window.offer.or(Some(Offer::ShowWindows)),
     }
+}
+
+fn name_write(value: Option<&str>) -> String {
+    value.map_or_else(
+        || text!("the delete").to_owned(),
+        |value| text!("the write of {value}", value = short_value(value)),
+    )
+}
+
+fn describe_misses(read: &Read) -> String {
+    let number = read.missed.len();
+    let reader = Person::of(ClientId::of(read.request));
+    match reader
+        .filter(|_| read.missed.iter().all(|write| Person::of(ClientId::of(*write)) == reader))
+    {
+        Some(person) => {
+            text!("A stale read: it missed {number} of {who}’s own writes.", who = person.name())
+        }
+        None => text!("A stale read: it missed {number} writes."),
+    }
+}
+
+/// Gives both moments of a lost write: when it could no longer win, and when its last copy went.
+fn describe_loss(write: &OneWrite, loss: &Loss) -> Caption {
+    let [ok, decided] = write.window().unwrap_or([write.began; 2]);
+    let time = wait(decided.since(ok));
+    let mut sentences = Vec::new();
+    if let Some([Some(value)]) = loss.rival.as_deref() {
+        sentences.push(text!("The timestamp of {value} wins.", value = short_value(value)));
+    }
+    let headline = match loss.last_copy_gone {
+        Some(gone) if gone <= decided => text!("The write was lost {time} after its ok."),
+        gone => {
+            sentences.push(match gone {
+                Some(gone) => {
+                    text!("The last copy went after {time}.", time = wait(gone.since(ok)))
+                }
+                None => text!("It is still on {nodes}.", nodes = name_nodes(&loss.holders)),
+            });
+            text!("The write could no longer win {time} after its ok.")
+        }
+    };
+    Caption::new(headline, sentences.join(" "))
 }
 
 fn has_quorum_changed(lab: &Lab, since: Instant) -> bool {
@@ -107,7 +176,9 @@ fn describe_fate(lab: &Lab, write: &OneWrite) -> Finding {
                 text!("It stays on {nodes} all the same.", nodes = name_nodes(&holders))
             },
         ),
-        Fate::Lost(_) => Caption::new(text!("The write was lost {time} after its ok."), ""),
+        Fate::Lost(_) => {
+            write.loss.as_ref().map(|loss| describe_loss(write, loss)).unwrap_or_default()
+        }
         Fate::Converged(at) if Some(at) == write.ended => Caption::new(
             text!("This write has no inconsistency window."),
             text!("All replicas had it before the ok."),

@@ -17,7 +17,7 @@ use ringside_lab::{Instant, Operation, RequestId};
 use ringside_language::text;
 
 pub(super) use caption::{client_name, route_name};
-pub(super) use time_scale::TimeScale;
+pub use time_scale::TimeScale;
 
 use crate::environment::Deadline;
 use crate::format::short_key;
@@ -33,7 +33,8 @@ const MAX_SMALL_LANES: usize = 5;
 pub struct WriteChart {
     pub write: OneWrite,
     /// The times in which faults held, each with their name.
-    pub(super) faults: Vec<([Instant; 2], String)>,
+    pub faults: Vec<([Instant; 2], String)>,
+    pub scale: TimeScale,
 }
 
 /// Keeps the write of the selection up to date, while the chart or its tile shows it.
@@ -109,8 +110,9 @@ impl WriteFollower {
             return vec![Offer::Write];
         };
         let segments = write.lanes.iter().flat_map(|lane| lane.segments.iter().take(3));
-        let values =
-            std::iter::once(&write.value).chain(segments.flat_map(|segment| &segment.values));
+        let written = std::iter::once(&write.value)
+            .chain(write.other_writes.iter().rev().take(3).map(|other| &other.value));
+        let values = written.chain(segments.flat_map(|segment| &segment.values));
         snapshot.assign_value_marks(&values.filter_map(Option::as_deref).collect::<Vec<_>>());
         let spans =
             faults_since(lab, write.began).into_iter().filter(|span| span.from <= write.until);
@@ -124,10 +126,10 @@ impl WriteFollower {
                 .collect();
             ([from, span.until.unwrap_or(Instant::from_us(u64::MAX))], first_few(&names, 2))
         });
-        snapshot.view_frame = ViewFrame::OneWrite(Some(Rc::new(WriteChart {
-            write: write.clone(),
-            faults: faults.collect(),
-        })));
+        let faults: Vec<_> = faults.collect();
+        let scale = TimeScale::of(write, faults.iter().flat_map(|(ends, _)| *ends));
+        snapshot.view_frame =
+            ViewFrame::OneWrite(Some(Rc::new(WriteChart { write: write.clone(), faults, scale })));
         let finding = caption::finding(lab, write);
         snapshot.caption = finding.caption;
         snapshot.does_finding_lead = true;
@@ -146,7 +148,7 @@ impl WriteFollower {
         let tile =
             snapshot.tiles.iter_mut().find(|tile| matches!(tile.miniature, Miniature::Reads(_)));
         let (Some(tile), Some(write)) = (tile, self.write()) else { return };
-        let scale = TimeScale::of(write);
+        let scale = TimeScale::of(write, std::iter::empty());
         let lanes = &write.lanes[..write.lanes.len().min(MAX_SMALL_LANES)];
         let small_lane = |lane: &Lane| {
             scale

@@ -8,29 +8,50 @@ use ringside_lab::{Duration, Instant};
 const LONG_WAIT: Duration = Duration::from_ms(250);
 /// The shares of the width that show the values before the write, and after the last moment.
 const MARGIN: f64 = 0.13;
+/// The share of the remaining width that one fold takes, and that all of them take at most.
+const FOLD_SHARE: f64 = 0.2;
+const MOST_FOLDED: f64 = 0.55;
+/// Up to this number, the other reads are moments too. With more, those inside a fold are left out.
+const MAX_TIMED_READS: usize = 6;
 /// The least time that the axis has room for while the write spreads, in milliseconds.
 const LEAST_GROWING_MS: f64 = 50.0;
 
-/// The moments that matter, each with its place as a share of the width.
-pub(crate) struct TimeScale {
+/// The moments at which something is drawn, each with its place as a share of the width.
+#[derive(Debug, PartialEq)]
+pub struct TimeScale {
     pub(crate) moments: Vec<(Instant, f64)>,
     /// The place at which the lanes end.
     pub(crate) end: f64,
 }
 
 impl TimeScale {
-    pub(crate) fn of(write: &OneWrite) -> Self {
+    /// Lays out the moments of a write, and those at which `faults` began or ended.
+    pub(crate) fn of(write: &OneWrite, faults: impl Iterator<Item = Instant>) -> Self {
         let mut times = vec![write.began, write.until];
-        times.extend(write.ended);
+        times.extend(write.ended.into_iter().chain(faults));
         times.extend(write.window().into_iter().flatten());
-        times.extend(write.lanes.iter().filter_map(|lane| Some(lane.arrival()?.from)));
-        times.extend(write.read.iter().flat_map(|read| [Some(read.began), read.ended]).flatten());
-        ringside_sorted::sort_few(&mut times);
+        times
+            .extend(write.lanes.iter().flat_map(|lane| &lane.segments).map(|segment| segment.from));
+        times.extend(
+            write.other_writes.iter().flat_map(|other| [Some(other.began), other.ended]).flatten(),
+        );
+        if let Some(read) = &write.read {
+            times.extend(
+                read.answers.iter().map(|(_, at)| *at).chain([read.began]).chain(read.ended),
+            );
+        }
+        if write.other_reads.len() <= MAX_TIMED_READS {
+            times.extend(write.other_reads.iter().map(|read| read.began));
+        }
+        times.retain(|at| (write.began..=write.until).contains(at));
+        ringside_sorted::sort_by_key(&mut times, |at| *at);
         times.dedup();
         let gaps = || times.windows(2).map(|pair| pair[1].since(pair[0]));
         let even_ms: f64 = gaps().filter(|gap| *gap <= LONG_WAIT).map(Duration::as_ms).sum();
-        let length =
-            |gap: Duration| if gap > LONG_WAIT { (0.6 * even_ms).max(0.001) } else { gap.as_ms() };
+        let fold_count = gaps().filter(|gap| *gap > LONG_WAIT).count().max(1) as f64;
+        let folded = (FOLD_SHARE * fold_count).min(MOST_FOLDED);
+        let fold_ms = (even_ms * folded / (1.0 - folded) / fold_count).max(0.001);
+        let length = |gap: Duration| if gap > LONG_WAIT { fold_ms } else { gap.as_ms() };
         let mut whole = gaps().map(length).sum::<f64>().max(0.001);
         let is_growing = matches!(write.fate, Fate::Pending | Fate::Open);
         if is_growing && write.read.is_none() && gaps().all(|gap| gap <= LONG_WAIT) {
@@ -62,10 +83,14 @@ impl TimeScale {
         Some([ok, if write.fate == Fate::Open { self.end } else { closed }])
     }
 
-    /// Lists the middles of the folded times.
-    pub(crate) fn folds(&self) -> impl Iterator<Item = f64> {
-        let folded = self.moments.windows(2).filter(|pair| pair[1].0.since(pair[0].0) > LONG_WAIT);
-        folded.map(|pair| f64::midpoint(pair[0].1, pair[1].1))
+    /// Lists the beginning and the end of each folded time.
+    pub fn folds(&self) -> impl Iterator<Item = [Instant; 2]> {
+        let gaps = self.moments.windows(2).map(|pair| [pair[0].0, pair[1].0]);
+        gaps.filter(|[from, to]| to.since(*from) > LONG_WAIT)
+    }
+
+    pub(crate) fn is_folded(&self, at: Instant) -> bool {
+        self.folds().any(|[from, to]| from < at && at < to)
     }
 
     /// Lists the segments of a lane, each with the places of its ends.

@@ -3,8 +3,8 @@
 //! stale reads.
 
 use crate::format;
-use crate::views::staleness::SELECTABLE_TIMES_MS;
 use crate::views::staleness::forecast::Forecast;
+use crate::views::staleness::{SELECTABLE_TIMES_MS, WindowPlot};
 use ringside_lab::axis::{Axis, round_step};
 use ringside_lab::pbs::{Coordinator, Share};
 use ringside_lab::plot::{Line, Plot, Point, PointSeries, Stroke, Table};
@@ -117,8 +117,14 @@ impl Freshness<'_> {
 
     /// Builds the plot of stale reads. `name` labels the forecast's line. `previous_forecast` is an earlier forecast
     /// with its own label, which is drawn in grey.
-    /// Both axes fit the predictions, or the measurements if there are none. One point stands for all later reads.
-    pub fn plot(&self, name: &str, previous_forecast: Option<(&str, &Forecast)>) -> Plot {
+    /// Both axes fit the predictions, or the measurements if there are none. Below a plot of `windows`, the time axis is
+    /// that plot's. One point stands for all later reads.
+    pub fn plot(
+        &self,
+        name: &str,
+        previous_forecast: Option<(&str, &Forecast)>,
+        windows: Option<&WindowPlot>,
+    ) -> Plot {
         let forecasts =
             self.forecast.into_iter().chain(previous_forecast.map(|(_, forecast)| forecast));
         let predicted = forecasts
@@ -134,9 +140,17 @@ impl Freshness<'_> {
             all.filter(|(_, stale)| *stale > highest / 50.0).map(|(at, _)| at).reduce(f64::max);
         // Round up to 1, 2 or 5 times a power of ten. The axis ends no later than the last time that the user can
         // select.
-        let axis_end_ms = round_step(last_visible_ms.unwrap_or(FLAT_CURVE_MS).max(1.0))
+        let own_end_ms = round_step(last_visible_ms.unwrap_or(FLAT_CURVE_MS).max(1.0))
             .min(SELECTABLE_TIMES_MS[SELECTABLE_TIMES_MS.len() - 1]);
-        let mut y_axis = Axis::shares(text!("Stale reads"), highest.max(0.01));
+        let x_axis = match windows {
+            Some(windows) => super::windows::time_axis(windows.axis_ms),
+            None => {
+                Axis::linear_then_log(text!("time since the write"), own_end_ms / 10.0, own_end_ms)
+            }
+        };
+        let axis_end_ms = x_axis.to;
+        let least_top = windows.map_or(0.0, |windows| windows.highest_share).max(0.01);
+        let mut y_axis = Axis::shares(text!("Stale reads"), highest.max(least_top));
         // A curve at zero must not look like the edge of the plot.
         y_axis.from = -0.06 * y_axis.to;
         let visible_points = |forecast: &Forecast| -> Vec<(f64, Share)> {
@@ -175,8 +189,6 @@ impl Freshness<'_> {
             label: Some(text!("later: {share}", share = format_chance(1.0 - later.fresh.value))),
             ..stale_point(&later, y_axis.to)
         }));
-        let x_axis =
-            Axis::linear_then_log(text!("time since the write"), axis_end_ms / 10.0, axis_end_ms);
         Plot {
             band: predicted.iter().map(|(_, share)| (1.0 - share.high, 1.0 - share.low)).collect(),
             point_series: vec![PointSeries {
@@ -400,7 +412,7 @@ mod tests {
             point(4e3, 0.2),
         ];
         let curve = Freshness { forecast: Some(&forecast()), measured: &measured };
-        let plot = curve.plot("", None);
+        let plot = curve.plot("", None, None);
         let [dot, later] = &plot.point_series[0].points[..] else { panic!("{plot:?}") };
         assert!((dot.at - 3.5).abs() < 1e-9 && (dot.value - 0.3).abs() < 1e-9);
         assert!(
@@ -408,7 +420,7 @@ mod tests {
             "30 reads are too few for this axis, and 80 are not"
         );
         assert_eq!(later.label.as_deref(), Some("later: 40%"));
-        assert_eq!(plot.x_axis, Freshness { measured: &[], ..curve }.plot("", None).x_axis);
+        assert_eq!(plot.x_axis, Freshness { measured: &[], ..curve }.plot("", None, None).x_axis);
         assert_eq!(curve.reads_outside(&plot), 0);
     }
 
@@ -416,14 +428,18 @@ mod tests {
     fn the_axes_hold_still_and_the_previous_curve_is_grey() {
         let forecast = forecast();
         let measured = [point(4.0, 0.7)];
-        let before = Freshness { forecast: Some(&forecast), measured: &measured }.plot("R 1", None);
+        let before =
+            Freshness { forecast: Some(&forecast), measured: &measured }.plot("R 1", None, None);
         assert!((before.point_series[0].points[0].value - 0.3).abs() < 1e-9);
         assert_eq!(before.lines[0].values.len(), before.band.len());
 
         let fresh = curve_times_ms().into_iter().map(|ms| (ms, share(1.0))).collect();
         let strict = Forecast { fresh, ..Forecast::default() };
-        let after = Freshness { forecast: Some(&strict), measured: &[] }
-            .plot("R 2", Some(("R 1", &forecast)));
+        let after = Freshness { forecast: Some(&strict), measured: &[] }.plot(
+            "R 2",
+            Some(("R 1", &forecast)),
+            None,
+        );
         assert_eq!((&after.x_axis, &after.y_axis), (&before.x_axis, &before.y_axis));
         assert_eq!(
             after.lines[1],
@@ -434,6 +450,6 @@ mod tests {
             }
         );
         assert_eq!(after.lines[0].name, "now: R 2, predicted 0%");
-        assert!(Freshness { forecast: None, measured: &[] }.plot("", None).is_empty());
+        assert!(Freshness { forecast: None, measured: &[] }.plot("", None, None).is_empty());
     }
 }

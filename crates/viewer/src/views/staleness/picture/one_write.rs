@@ -1,14 +1,14 @@
 //! The layout of "One write": the writer, a lane for each replica, and the readers, under the inconsistency window.
 
 use ringside_lab::format::{capitalised, first_few, wait};
-use ringside_lab::views::staleness::one_write::{Fate, Lane, OneWrite, Read, Segment};
+use ringside_lab::views::staleness::one_write::{Fate, Lane, OneWrite, OtherWrite, Read, Segment};
 use ringside_lab::{Instant, Operation};
 use ringside_language::text;
 
 use super::{Chart, GAP, LINE};
+use crate::drawing::Point;
 use crate::drawing::scene::{Align, Paint, Rect, Scene, Size, Text, TextStyle};
 use crate::drawing::values::ValueMarks;
-use crate::drawing::{Point, svg_point};
 use crate::format::short_key;
 use crate::views::staleness::WriteChart;
 use crate::views::staleness::one_write::{TimeScale, client_name, route_name};
@@ -19,6 +19,9 @@ const LEFT: f64 = 62.0;
 const WINDOW_TOP: f64 = 26.0;
 const WRITER: f64 = 64.0;
 const BAR: f64 = 12.0;
+/// The height of the row of the other writes.
+const OTHER_WRITES: f64 = WRITER + 22.0;
+const FOLD_WIDTH: f64 = 10.0;
 const LEAST_LANE_PITCH: f64 = 30.0;
 const MAX_LANES: usize = 6;
 /// The most values that are named in one lane.
@@ -28,7 +31,7 @@ struct Picture<'chart> {
     scene: &'chart mut Scene,
     write: &'chart OneWrite,
     marks: &'chart ValueMarks,
-    scale: TimeScale,
+    scale: &'chart TimeScale,
     /// The heights of the readers' bar and of the time axis.
     reader: f64,
     axis: f64,
@@ -51,7 +54,7 @@ impl Row<'_> {
 impl Chart {
     pub fn of_one_write(data: Option<&WriteChart>, marks: &ValueMarks, size: Size) -> Self {
         let mut chart = Self::new(size);
-        let Some(WriteChart { write, faults }) = data else {
+        let Some(WriteChart { write, faults, scale }) = data else {
             for y in [-60.0, 0.0, 60.0] {
                 chart.scene.rect(
                     Paint::Absent,
@@ -63,18 +66,19 @@ impl Chart {
             return chart;
         };
         let axis = size.height - if faults.is_empty() { 26.0 } else { 46.0 };
-        let mut picture = Picture {
-            scene: &mut chart.scene,
-            write,
-            marks,
-            scale: TimeScale::of(write),
-            reader: axis - 38.0,
-            axis,
-        };
+        let mut picture =
+            Picture { scene: &mut chart.scene, write, marks, scale, reader: axis - 38.0, axis };
         let rows = picture.rows();
         picture.draw_window();
+        picture.scene.line(
+            Paint::Line,
+            Point::new(LEFT, axis),
+            Point::new(picture.x_of(1.0), axis),
+        );
         picture.draw_writer();
+        picture.draw_other_writes();
         rows.iter().for_each(|row| picture.draw_lane(row));
+        picture.draw_folds(&rows);
         picture.draw_reads(&rows);
         rows.iter().for_each(|row| picture.label_lane(row));
         picture.draw_axis(faults);
@@ -112,7 +116,8 @@ impl<'chart> Picture<'chart> {
 
     /// Gives lanes to the nodes that answered the read or lag most. The slowest of the others stands for them all.
     fn rows(&self) -> Vec<Row<'chart>> {
-        let [top, bottom] = [WRITER + 14.0, self.reader - 26.0];
+        let top = if self.write.other_writes.is_empty() { WRITER } else { OTHER_WRITES } + 14.0;
+        let bottom = self.reader - 26.0;
         let max_count = (((bottom - top) / LEAST_LANE_PITCH) as usize).clamp(3, MAX_LANES);
         let mut lanes: Vec<&Lane> = self.write.lanes.iter().collect();
         let hidden_count = lanes.len().saturating_sub(max_count);
@@ -155,8 +160,11 @@ impl<'chart> Picture<'chart> {
         };
         let [left, right] = places.map(|place| self.x_of(place));
         let time = wait(closed.since(ok));
+        let gone = self.write.loss.as_ref().map(|loss| loss.last_copy_gone);
+        let outlives_loss = gone.is_some_and(|gone| gone.is_none_or(|gone| gone > closed));
         let (title, ending) = match self.write.fate {
             Fate::Open => (text!("inconsistency window: {time} so far"), None),
+            Fate::Lost(_) if outlives_loss => (text!("cannot win after {time}"), None),
             Fate::Lost(_) => (text!("lost after {time}"), Some(text!("lost"))),
             _ if ok == closed => (text!("no window").to_owned(), None),
             _ => (text!("inconsistency window: {time}"), Some(text!("converged"))),
@@ -171,7 +179,11 @@ impl<'chart> Picture<'chart> {
             Text::word(Point::new(f64::midpoint(left, right), 11.0), &title).bad_if(right > left),
         );
         self.scene.describe(&format!("{}.", capitalised(&title)));
-        if let Some(ending) = ending {
+        let last_copy = gone.flatten().filter(|_| outlives_loss);
+        let ending = last_copy
+            .map(|at| (self.x(at), text!("last copy gone")))
+            .or(ending.map(|word| (right, word)));
+        if let Some((right, ending)) = ending {
             self.scene.line(
                 Paint::Broken,
                 Point::new(right, WINDOW_TOP),
@@ -234,6 +246,52 @@ impl<'chart> Picture<'chart> {
                     .aligned(Align::Start)
                     .bad_if(has_failed),
             );
+        }
+    }
+
+    /// Draws a bar for each other write, with its value beside it.
+    fn draw_other_writes(&mut self) {
+        let others = &self.write.other_writes;
+        let Some(first) = others.first() else { return };
+        let who = client_name(first.request);
+        let is_one_writer = others.iter().all(|other| client_name(other.request) == who);
+        self.name_row(if is_one_writer { &who } else { text!("others") }, OTHER_WRITES);
+        let bar = |picture: &mut Self, other: &OtherWrite| {
+            let paint = if other.has_failed { Paint::BadInk } else { Paint::Ink };
+            let ends = picture.draw_bar(paint, other.began, other.ended, OTHER_WRITES);
+            picture.scene.reserve(Rect::between(ends, [OTHER_WRITES - 1.0, OTHER_WRITES + 1.0]));
+            ends
+        };
+        let bars: Vec<[f64; 2]> = others.iter().map(|other| bar(self, other)).collect();
+        for (other, [left, right]) in others.iter().zip(bars).rev().take(MAX_NAMED_VALUES) {
+            let value = name_values(std::slice::from_ref(&other.value));
+            let note =
+                |x, align| Text::note(Point::new(x, OTHER_WRITES), &value).strong().aligned(align);
+            _ = self.scene.try_text(note(right + BAR, Align::Start))
+                || self.scene.try_text(note(left - BAR, Align::End));
+            self.scene.describe(&text!(
+                "Another write of {value} begins at {time}.",
+                time = self.name_time(other.began)
+            ));
+        }
+    }
+
+    /// Cuts through all lanes and the axis where time is folded.
+    fn draw_folds(&mut self, rows: &[Row<'chart>]) {
+        for [from, to] in self.scale.folds() {
+            let x = f64::midpoint(self.x(from), self.x(to));
+            let width = FOLD_WIDTH.min((self.x(to) - self.x(from)) / 2.0);
+            let cuts = rows.iter().map(Row::edges).chain([[self.axis - 2.0, self.axis + 2.0]]);
+            for [top, bottom] in cuts {
+                let cut =
+                    Rect::between([x - width / 2.0, x + width / 2.0], [top - 3.0, bottom + 3.0]);
+                self.scene.rect(Paint::Paper, cut, 0.0);
+                self.scene.reserve(Rect { height: bottom - top, ..cut });
+                for side in [-0.5, 0.5] {
+                    let edge = |y: f64, slant: f64| Point::new(x + side * width + slant, y);
+                    self.scene.line(Paint::Strong, edge(top - 3.0, 2.0), edge(bottom + 3.0, -2.0));
+                }
+            }
         }
     }
 
@@ -365,7 +423,7 @@ impl<'chart> Picture<'chart> {
 
     fn draw_reads(&mut self, rows: &[Row<'chart>]) {
         let write = self.write;
-        for read in &write.other_reads {
+        for read in write.other_reads.iter().filter(|read| !self.scale.is_folded(read.began)) {
             let (paint, height) =
                 if read.age.is_some() { (Paint::BadInk, 14.0) } else { (Paint::Ink, 5.0) };
             self.scene.rect(
@@ -447,22 +505,22 @@ impl<'chart> Picture<'chart> {
 
     fn draw_axis(&mut self, faults: &[([Instant; 2], String)]) {
         let y = self.axis;
-        self.scene.line(Paint::Line, Point::new(LEFT, y), Point::new(self.x_of(1.0), y));
-        for x in self.scale.folds().map(|place| self.x_of(place)).collect::<Vec<_>>() {
-            self.scene.rect(Paint::Paper, Rect::new(Point::new(x, y), 9.0, 4.0), 0.0);
-            self.scene.path(
-                Paint::Strong,
-                format!("M{}m-7 5l5-10m4 10l5-10", svg_point(Point::new(x, y))),
-            );
-        }
         let moments: Vec<Instant> = self.scale.moments.iter().map(|(at, _)| *at).collect();
-        for at in self.write.window().into_iter().flatten().chain(moments) {
+        let changes =
+            self.write.lanes.iter().flat_map(|lane| &lane.segments).map(|segment| segment.from);
+        let last_copy = self.write.loss.iter().filter_map(|loss| loss.last_copy_gone);
+        let most_needed = self.write.window().into_iter().flatten().chain(last_copy).chain(changes);
+        for at in most_needed.filter(|at| *at >= self.write.began).chain(moments) {
             let foot = Point::new(self.x(at), y);
             let tick = Text::note(foot.moved(0.0, 15.0), self.name_time(at));
             if self.scene.is_free(Rect { width: tick.area().width + BAR, ..tick.area() }) {
                 self.scene.text(tick);
                 self.scene.line(Paint::Line, foot, foot.moved(0.0, 5.0));
             }
+        }
+        for [from, to] in self.scale.folds() {
+            let middle = Point::new(f64::midpoint(self.x(from), self.x(to)), y - 15.0);
+            self.scene.try_text(Text::note(middle, format!("+{}", wait(to.since(from)))));
         }
         for (ends, name) in faults {
             let [left, right] = ends.map(|at| self.x(at));

@@ -6,19 +6,31 @@ use super::{Chart, Field, Form, GAP, Ink, LINE, Trace, margin_for, wrap};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Size, Text, TextStyle};
 
+/// Returns the left and the right edge that leave room for a plot's ticks, and for the names at the ends of its lines.
+pub(super) fn plot_edges(plot: &Plot, size: Size) -> [f64; 2] {
+    let lines = plot.lines.iter().filter(|_| plot.band.is_empty()).map(|line| &line.name);
+    let points = plot.point_series.iter().flat_map(|series| &series.points);
+    let names = lines.chain(points.filter_map(|point| point.label.as_ref()));
+    [
+        margin_for(plot.y_axis.ticks.iter().map(|tick| &tick.text)),
+        size.width - margin_for(names).max(2.0 * LINE),
+    ]
+}
+
 impl Chart {
     /// Lays out a plot. The `legend` stands in its upper right corner.
     pub fn of_plot(plot: &Plot, legend: &[String], description: &str, size: Size) -> Self {
-        Self::new(size).with_plot(plot, legend, description, 0.0)
+        Self::new(size).with_plot(plot, legend, description, 0.0, plot_edges(plot, size))
     }
 
-    /// Adds a plot that reaches from the height `top` to the bottom.
+    /// Adds a plot that reaches from the height `top` to the bottom, between its left and its right edge.
     pub(super) fn with_plot(
         self,
         plot: &Plot,
         legend: &[String],
         description: &str,
         top: f64,
+        [left, right]: [f64; 2],
     ) -> Self {
         let size = self.scene.size;
         let mut chart = self;
@@ -26,19 +38,18 @@ impl Chart {
         let points = || plot.point_series.iter().flat_map(|series| &series.points);
         // Forecasts meet at their ends, so their names stand where they begin.
         let has_forecast = !plot.band.is_empty();
-        let names = plot
-            .lines
-            .iter()
-            .filter(|_| !has_forecast)
-            .map(|line| &line.name)
-            .chain(points().filter_map(|point| point.label.as_ref()));
+        let legend: Vec<String> =
+            legend.iter().flat_map(|line| wrap(line, 0.75 * (right - left))).collect();
+        // Below another plot, the legend stands above the grid.
+        let is_stacked = top > 0.0;
+        let head_rows = if is_stacked { legend.len() as f64 + 0.3 } else { 0.0 };
         let field = Field {
             stretch: None,
             across: &plot.x_axis,
             up: &plot.y_axis,
-            left: margin_for(plot.y_axis.ticks.iter().map(|tick| &tick.text)),
-            right: size.width - margin_for(names).max(2.0 * LINE),
-            top: top + 1.7 * LINE,
+            left,
+            right,
+            top: top + head_rows.max(1.7) * LINE,
             bottom: size.height - 2.5 * LINE,
         };
         chart.scene.try_text(
@@ -50,17 +61,17 @@ impl Chart {
         );
         chart.grid(&field);
         chart.ticks_below(&field);
-        let legend: Vec<String> =
-            legend.iter().flat_map(|line| wrap(line, 0.75 * (field.right - field.left))).collect();
+        let end_aligned =
+            |y: f64| Text::note(Point::new(field.right - GAP, y), "").aligned(Align::End);
+        let has_legend = is_stacked && chart.try_lines(&end_aligned(top + LINE / 2.0), &legend);
         for line in plot.lines.iter().filter(|_| has_forecast) {
             chart.name_forecast(&field, line);
         }
-        // Below another plot, the curve is flat, so the legend begins above it.
-        let first_row = if top > 0.0 { -1 } else { 1 };
-        (first_row..6).any(|row| {
-            let corner = Point::new(field.right - GAP, field.top + f64::from(row) * LINE);
-            chart.try_lines(&Text::note(corner, "").aligned(Align::End), &legend)
-        });
+        if !has_legend {
+            (1..6).any(|row| {
+                chart.try_lines(&end_aligned(field.top + f64::from(row) * LINE), &legend)
+            });
+        }
         chart.confidence_band(&field, plot);
         for threshold in &plot.thresholds {
             chart.trace(Ink::Muted, Form::Dashed(1.0), field.level(threshold.value));

@@ -1,11 +1,13 @@
 //! The layout of "After a write" under traffic: a row for each write's window, above the staleness curve.
 
+use ringside_lab::Duration;
 use ringside_lab::axis::{Axis, Scale, Tick, Unit};
 use ringside_lab::format::configured_duration_ms;
 use ringside_lab::plot::Plot;
 use ringside_lab::views::staleness::windows::ReadAfterWrite;
 use ringside_language::{count, text};
 
+use super::plot::plot_edges;
 use super::{Chart, Field, Form, GAP, Ink, LINE, Trace};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Rect, Size, Text, TextStyle};
@@ -17,6 +19,10 @@ const UPPER_SHARE: f64 = 0.56;
 const AREA_OPACITY: f64 = 0.26;
 const FRESH: Form = Form::Dots(2.2);
 const STALE: Form = Form::Dots(5.0);
+/// The outline of the windows before the last change.
+const EARLIER: Form = Form::Line(2.0);
+/// The room on the right of both plots, for a label such as "later: 0.5%".
+const LABEL_ROOM: f64 = 95.0;
 
 impl Chart {
     pub fn of_windows(
@@ -28,33 +34,41 @@ impl Chart {
     ) -> Self {
         let mut chart = Self::new(size);
         let height = UPPER_SHARE * size.height;
-        chart.windows(upper, height);
+        let [left, right] = plot_edges(plot, size);
+        let names_width =
+            row_names().iter().map(|name| TextStyle::Note.width(name)).fold(0.0, f64::max);
+        // The right edge must not move when the lower plot gets a label there.
+        let edges = [left.max(names_width + 2.0 * GAP), right.min(size.width - LABEL_ROOM)];
+        chart.windows(upper, height, edges);
         // A small plot has room only for the names of the line and the dots.
         let is_small = size.height - height < 11.0 * LINE || size.width < 30.0 * LINE;
         let legend = if is_small { &legend[..legend.len().min(2)] } else { legend };
-        chart.with_plot(plot, legend, description, height)
+        chart.with_plot(plot, legend, description, height, edges)
     }
 
-    fn windows(&mut self, plot: &WindowPlot, height: f64) {
+    fn windows(&mut self, plot: &WindowPlot, height: f64, [left, right]: [f64; 2]) {
         let WindowPlot { windows, axis_ms, .. } = plot;
         let time = time_axis(*axis_ms);
-        let title = count!(windows.lengths.len() as u64, "The last # write", "The last # writes");
+        let title = count!(
+            windows.lengths.len() as u64,
+            "The last # write",
+            "The last # writes, one in each row"
+        );
         self.scene
             .text(Text::note(Point::new(1.0, LINE / 2.0), &title).strong().aligned(Align::Start));
-        let top = self.window_legend(TextStyle::StrongNote.width(&title)) + LINE;
-        let names = [text!("shortest"), text!("longest")];
-        let left =
-            names.iter().map(|name| TextStyle::Note.width(name)).fold(0.0, f64::max) + 2.0 * GAP;
+        let top = self
+            .window_legend(TextStyle::StrongNote.width(&title), !plot.earlier_lengths.is_empty())
+            + LINE;
         let field = Field {
             across: &time,
             up: &time,
             left,
-            right: self.scene.size.width - 2.0 * LINE,
+            right,
             top,
             bottom: height - 2.0 * LINE,
             stretch: None,
         };
-        for (name, y) in names.into_iter().zip([field.top + GAP, field.bottom - GAP]) {
+        for (name, y) in row_names().into_iter().zip([field.top + GAP, field.bottom - GAP]) {
             self.scene.try_text(Text::note(Point::new(1.0, y), name).aligned(Align::Start));
         }
         self.ticks_below(&field);
@@ -62,18 +76,14 @@ impl Chart {
             field.top + (field.bottom - field.top) * row / windows.lengths.len().max(1) as f64
         };
         let edge = [field.bottom, field.top].map(|y| Point::new(left, y));
-        let mut outline = edge.to_vec();
-        for (length, row) in windows.lengths.iter().zip(0..) {
-            let on_axis = length.filter(|length| length.as_ms() <= *axis_ms);
-            let x = on_axis.map_or(self.scene.size.width, |length| field.x(length.as_ms()));
-            outline.extend([row, row + 1].map(|row| Point::new(x, y(f64::from(row)))));
-        }
+        let width = self.scene.size.width;
         self.traces.push(Trace {
             ink: Ink::Bad,
             opacity: AREA_OPACITY,
             form: Form::Area,
-            points: outline,
+            points: [edge.to_vec(), outline(&windows.lengths, &field, width)].concat(),
         });
+        self.trace(Ink::Muted, EARLIER, outline(&plot.earlier_lengths, &field, width));
         self.trace(Ink::Data, Form::Dashed(2.0), edge.into());
         // A stale read beyond the axis stands in the margin.
         let place = |read: &ReadAfterWrite| {
@@ -104,12 +114,13 @@ impl Chart {
     }
 
     /// Explains the area and the dots, beside the title or below it. Returns the height of that line.
-    fn window_legend(&mut self, title_width: f64) -> f64 {
-        let entries = [
+    fn window_legend(&mut self, title_width: f64, has_earlier: bool) -> f64 {
+        let mut entries = vec![
             (text!("a replica lacks it"), Ink::Bad, Form::Area),
             (text!("fresh read"), Ink::Muted, FRESH),
             (text!("stale read" in "legend"), Ink::Bad, STALE),
         ];
+        entries.extend(has_earlier.then_some((text!("before"), Ink::Muted, EARLIER)));
         let width = |name: &str| TextStyle::Note.width(name) + LINE + GAP;
         let mut x = (self.scene.size.width
             - entries.iter().map(|(name, ..)| width(name)).sum::<f64>())
@@ -118,6 +129,8 @@ impl Chart {
         for (name, ink, form) in entries {
             if form == Form::Area {
                 self.fill(ink, AREA_OPACITY, [x, x + 14.0], [y - 7.0, y + 7.0]);
+            } else if form == EARLIER {
+                self.trace(ink, form, vec![Point::new(x, y), Point::new(x + 14.0, y)]);
             } else {
                 self.trace(ink, form, vec![Point::new(x + 7.0, y)]);
             }
@@ -128,7 +141,25 @@ impl Chart {
     }
 }
 
-fn time_axis(axis_ms: f64) -> Axis {
+/// Returns the line along the ends of some windows. A window beyond the axis reaches the edge of the chart.
+fn outline(lengths: &[Option<Duration>], field: &Field<'_>, chart_width: f64) -> Vec<Point> {
+    let row_height = (field.bottom - field.top) / lengths.len() as f64;
+    let mut points = Vec::new();
+    for (length, row) in lengths.iter().zip(0..) {
+        let on_axis = length.filter(|length| length.as_ms() <= field.across.to);
+        let x = on_axis.map_or(chart_width, |length| field.x(length.as_ms()));
+        points.extend(
+            [row, row + 1].map(|row| Point::new(x, field.top + f64::from(row) * row_height)),
+        );
+    }
+    points
+}
+
+fn row_names() -> [&'static str; 2] {
+    [text!("shortest"), text!("longest")]
+}
+
+pub(super) fn time_axis(axis_ms: f64) -> Axis {
     let tick = |fifth: u8| {
         let value = axis_ms * f64::from(fifth) / 5.0;
         Tick {
@@ -137,7 +168,7 @@ fn time_axis(axis_ms: f64) -> Axis {
         }
     };
     Axis {
-        name: String::new(),
+        name: text!("time since the write").to_owned(),
         scale: Scale::Linear,
         unit: Unit::Ms,
         from: 0.0,

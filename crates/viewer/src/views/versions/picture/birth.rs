@@ -8,18 +8,15 @@ use super::layout::{CLOCK_HEIGHT, Cards};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Beat, Move, Paint, Rect, Scene, Text, TextStyle};
 use crate::drawing::values::ValueMarks;
-use crate::state::motion::{Motion, Motions};
+use crate::state::motion::{DESCENT, EXIT, FADE_MS, Motion, Motions, SHIFT};
 
-/// The other cards make room.
-const SHIFT: Beat = Beat::new(0.0, 400.0);
-const ENTRANCE: Beat = Beat::new(SHIFT.end_ms(), 150.0);
-/// The card, or the counters of a merge, are on their way from the parents.
-const DESCENT: Beat = Beat::new(450.0, 950.0);
+const ENTRANCE: Beat = Beat::new(DESCENT.start_ms - FADE_MS, FADE_MS);
 const JOINING: Beat = Beat::new(DESCENT.end_ms() - 300.0, 300.0);
 /// The coordinator comes to its column.
 const APPROACH: Beat = Beat::new(DESCENT.end_ms(), 350.0);
 const STAMP: Beat = Beat::at(APPROACH.end_ms());
-const EXIT: Beat = Beat::new(2_350.0, 100.0);
+/// The parents become pale.
+const FADING: Beat = Beat::new(EXIT.end_ms(), 300.0);
 
 /// A version that is being born.
 struct Birth {
@@ -55,7 +52,11 @@ impl Cards<'_> {
         let births: Vec<Birth> = self.positions.iter().filter_map(birth).collect();
         if let (Some(earlier), Some(first)) = (&self.frame.earlier, births.first()) {
             let earlier = super::draw(earlier, &Motions::default(), marks, scene.size);
-            scene.continue_from(earlier, SHIFT.delayed(first.start_ms));
+            scene.continue_from(
+                earlier,
+                SHIFT.delayed(first.start_ms),
+                FADING.delayed(first.start_ms),
+            );
         }
         for birth in &births {
             self.add_birth(scene, birth);
@@ -89,7 +90,7 @@ impl Cards<'_> {
         }
         for (column, entry) in self.entry_indices.iter().enumerate() {
             let cell = self.cell(index, column).moved(birth.centre);
-            let counter = version.clock_entries[*entry].upto;
+            let counter = version.clock_entries[*entry].latest();
             let is_stamped = lineage.actors[*entry] == version.dot.actor.to_string();
             let seen = if is_stamped { self.seen_counter(index, *entry) } else { counter };
             let arrival = self.fly_counter(scene, birth, column, seen);
@@ -107,13 +108,13 @@ impl Cards<'_> {
                 cell.centre,
                 birth.entering(&[(Move::Appear, arrival), (Move::Vanish, STAMP)]),
             );
-            self.draw_entry(scene, column, Some(seen), false);
+            self.draw_entry(scene, self.actor(column), Some(seen), false);
             lower_to_card(scene);
             scene.begin_passing_group(
                 cell.centre,
                 vec![birth.at(Move::Appear, STAMP), birth.at(Move::Vanish, EXIT)],
             );
-            self.draw_entry(scene, column, Some(counter), true);
+            self.draw_entry(scene, self.actor(column), Some(counter), true);
             if counter == seen + 1 {
                 let beside = coordinator_area(&version.dot.actor.node.to_string());
                 scene.text(
@@ -129,7 +130,9 @@ impl Cards<'_> {
     fn seen_counter(&self, version: usize, entry: usize) -> u64 {
         let lineage = &self.frame.lineage;
         let counter = |version: usize| lineage.versions[version].clock_entries[entry].upto;
-        if lineage.order == Order::Dotted {
+        if lineage.versions[version].has_gap() {
+            return counter(version);
+        } else if lineage.order == Order::Dotted {
             // With any other counter, the clock would have a gap.
             return counter(version).saturating_sub(1);
         }
@@ -158,14 +161,14 @@ impl Cards<'_> {
         let from = self.cell(*parent, column).moved(*centre);
         let to = self.cell(birth.version, column).moved(birth.centre).centre;
         scene.begin_passing_group(to, birth.entering(&[(Move::Vanish, arrival)]));
-        self.draw_entry(scene, column, None, false);
+        self.draw_entry(scene, self.actor(column), None, false);
         scene.begin_passing_group(Point::default(), birth.entering(&[(Move::Vanish, EXIT)]));
         scene.rect(Paint::Written, from, 8.0);
         scene.begin_passing_group(
             to,
             birth.entering(&[(Move::slide(from.centre, to), flight), (Move::Vanish, arrival)]),
         );
-        self.draw_entry(scene, column, Some(counter), true);
+        self.draw_entry(scene, self.actor(column), Some(counter), true);
         arrival
     }
 

@@ -10,12 +10,10 @@ use super::layout::{CARD_HEIGHT, CLOCK_HEIGHT, Cards};
 use super::{Piece, holders};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Beat, Move, Paint, Rect, Scene, Text, TextStyle};
+use crate::state::motion::{COLUMNS, FADE_MS};
 use crate::views::versions::value_name;
 
-/// The time in which all columns are compared, one after the other.
-const COLUMNS: Beat = Beat::new(100.0, 1_800.0);
 const VERDICT: Beat = Beat::new(COLUMNS.end_ms(), 300.0);
-const FADE_MS: f64 = 150.0;
 
 /// Two cards, one above the other.
 struct Pair {
@@ -73,6 +71,7 @@ impl Cards<'_> {
             let is_known = frame.dots(&pair.versions).iter().all(|dot| known.contains(dot));
             self.draw_comparison(scene, &pair, start_ms.filter(|_| !is_known));
         }
+        self.draw_outer_verdict(scene, start_ms);
         let Some(start_ms) = start_ms else { return };
         let struck = earlier.map(|earlier| earlier.dots(&earlier.lost)).unwrap_or_default();
         for lost in
@@ -82,6 +81,28 @@ impl Cards<'_> {
             let moves =
                 [(Move::Appear, beat), (Move::Trace([0.0, self.width() + self.height()]), beat)];
             self.add_moves(scene, *lost, Piece::Strike, &moves);
+        }
+    }
+
+    /// Joins the first and the last of three siblings by a bracket, and says that they are concurrent too.
+    fn draw_outer_verdict(&self, scene: &mut Scene, start_ms: Option<f64>) {
+        let lineage = &self.frame.lineage;
+        let [first, _, last] = self.generations[self.generations.len() - 1][..] else { return };
+        let (Some(top), Some(bottom)) = (self.centre(first), self.centre(last)) else { return };
+        if lineage.descends(first, last) || lineage.descends(last, first) {
+            return;
+        }
+        let names = list(&[first, last].map(|version| value_name(lineage, version)));
+        scene.describe(&format!("{names}: {}.", text!("concurrent")));
+        let origin = top.towards(bottom, 0.5).moved(self.width() / 2.0, 0.0);
+        scene.begin_group("outer verdict".to_owned(), origin, false);
+        if let Some(start_ms) = start_ms {
+            scene.add_move(Move::Appear, VERDICT.delayed(start_ms));
+        }
+        let verdict = Text::word(Point::new(22.0, 0.0), text!("concurrent")).aligned(Align::Start);
+        if scene.try_text(verdict.bad_if(true)) {
+            let reach = origin.y - top.y;
+            scene.path(Paint::Bad, format!("M4 {:.1}h10V{reach:.1}h-10", -reach));
         }
     }
 
@@ -126,7 +147,11 @@ impl Cards<'_> {
         }
         let verdict = |y, words| Text::word(Point::new(0.0, y), words).aligned(align).bad_if(true);
         if has_gap || !(one.covers_as_plain_vector(other) || other.covers_as_plain_vector(one)) {
-            return scene.try_text_over_lines(verdict(0.0, text!("concurrent")));
+            // Between three cards, the holders of the lower one may be in the way.
+            let mut places = [0.0, -14.0].into_iter().map(|y| verdict(y, text!("concurrent")));
+            let free = places.find(|text| scene.is_free(text.area()));
+            return scene
+                .try_text_over_lines(free.unwrap_or_else(|| verdict(0.0, text!("concurrent"))));
         }
         // A plain version vector can order concurrent writes, and the label must not contradict the signs beside it.
         scene.describe(text!("The writes are concurrent, but their clocks are ordered."));
@@ -160,7 +185,6 @@ impl Cards<'_> {
     fn draw_signs(&self, scene: &mut Scene, pair: &Pair, start_ms: Option<f64>) {
         let lineage = &self.frame.lineage;
         let reach = pair.middle.y - pair.centres[0].y - CARD_HEIGHT / 2.0 - 6.0;
-        let column_ms = COLUMNS.length_ms / self.entry_indices.len() as f64;
         let mut comparisons = Vec::new();
         for (column, entry) in self.entry_indices.iter().enumerate() {
             let [one, other] =
@@ -191,13 +215,17 @@ impl Cards<'_> {
             }
             comparisons.push(format!("{actor} {label}"));
             if let Some(start_ms) = start_ms {
-                let beat =
-                    Beat::new(start_ms + COLUMNS.start_ms + column as f64 * column_ms, column_ms);
+                let beat = COLUMNS.delayed(start_ms).part(column, self.entry_indices.len());
                 scene.add_move(Move::Appear, Beat::new(beat.start_ms + FADE_MS, FADE_MS));
-                let [top, bottom] =
-                    pair.centres.map(|centre| self.cell(pair.versions[0], column).moved(centre));
                 begin_highlight(scene, beat);
-                scene.rect(Paint::Bad, top.union(bottom).grown(3.0), 10.0);
+                // One frame around both cells would cross the name of the lower card.
+                for centre in pair.centres {
+                    scene.rect(
+                        Paint::Bad,
+                        self.cell(pair.versions[0], column).moved(centre).grown(3.0),
+                        10.0,
+                    );
+                }
             }
         }
         let names = list(&pair.versions.map(|version| value_name(lineage, version)));

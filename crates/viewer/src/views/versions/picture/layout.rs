@@ -5,7 +5,7 @@ use ringside_lab::views::versions::ClockEntry;
 
 use crate::drawing::Point;
 use crate::drawing::scene::{Size, TextStyle};
-use crate::views::versions::{MAX_SIDE_BY_SIDE, VersionsFrame, value_name};
+use crate::views::versions::{MAX_ENTRIES, MAX_SIDE_BY_SIDE, VersionsFrame, value_name};
 
 /// The height of a card that has its clock beside its value.
 pub(super) const CARD_HEIGHT: f64 = 74.0;
@@ -13,8 +13,7 @@ pub(super) const CLOCK_HEIGHT: f64 = 54.0;
 /// The least height of a picture whose cards are upright from the start. They then keep their form as the history grows.
 const TALL: f64 = 395.0;
 const TIMESTAMP_WIDTH: f64 = 150.0;
-/// The maximum number of clock entries that are drawn.
-const MAX_ENTRIES: usize = 4;
+const VERDICT_WIDTH: f64 = 130.0;
 /// The minimum gap between two generations.
 const GAP: f64 = 36.0;
 /// The width to which a long value may be wrapped, to make room for another generation.
@@ -83,7 +82,20 @@ impl<'frame> Cards<'frame> {
         for index in generations.iter().flatten() {
             value_width =
                 value_width.max(TextStyle::Word.width(&value_name(lineage, *index)) + 24.0);
-            if let Some([_, seen]) = super::lines_of_gap(&lineage.versions[*index]) {
+            let version = &lineage.versions[*index];
+            if super::has_columns(frame, *index) {
+                let headings = entry_indices
+                    .iter()
+                    .filter(|entry| !version.clock_entries[**entry].beyond.is_empty());
+                for entry in headings {
+                    let heading = super::column_heading(
+                        &lineage.actors[*entry],
+                        &version.clock_entries[*entry],
+                    );
+                    clock_width = clock_width
+                        .max(entry_indices.len() as f64 * (TextStyle::Note.width(&heading) + 12.0));
+                }
+            } else if let Some([_, seen]) = super::lines_of_gap(version) {
                 clock_width = clock_width.max((TextStyle::Note.width(seen) + 16.0).min(200.0));
             }
         }
@@ -139,10 +151,15 @@ impl<'frame> Cards<'frame> {
             .moved((column as f64 + 0.5) * self.entry_width() - self.clock_width / 2.0, 0.0)
     }
 
+    /// Returns the room that three siblings need on their right, for the verdict on the outer two.
+    fn verdict_width(&self) -> f64 {
+        if self.frame.newest.len() > 2 { VERDICT_WIDTH } else { 0.0 }
+    }
+
     /// Returns the width that each column could gain. It is negative if the cards must shrink.
     fn spare_width(&self, size: Size) -> f64 {
         // Each column is counted with one gap after it, which the last column does not need.
-        let room = size.width - 16.0 + GAP;
+        let room = size.width - 16.0 - self.verdict_width() + GAP;
         room / self.generations.len() as f64 - GAP - self.width()
     }
 
@@ -168,7 +185,8 @@ impl<'frame> Cards<'frame> {
         self.gap += (spare * column_count / (column_count + 1.0)).clamp(0.0, 58.0);
         let column_pitch = self.width() + self.gap;
         let whole_width = column_count * column_pitch - self.gap;
-        let left = (size.width - whole_width) / 2.0;
+        let spare_width = size.width - whole_width;
+        let left = ((spare_width - self.verdict_width()) / 2.0).max(spare_width.min(16.0) / 2.0);
         let middle = size.height / 2.0;
         for (column, versions) in self.generations.iter().enumerate().rev() {
             let x = left + column as f64 * column_pitch + self.width() / 2.0;

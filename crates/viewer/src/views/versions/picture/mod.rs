@@ -16,7 +16,7 @@ mod layout;
 pub(crate) mod states;
 
 use ringside_lab::settings::Order;
-use ringside_lab::views::versions::{Lineage, LineageVersion, WriteOutcome};
+use ringside_lab::views::versions::{ClockEntry, Lineage, LineageVersion, WriteOutcome};
 use ringside_lab::{NodeId, Person};
 use ringside_language::text;
 
@@ -103,8 +103,11 @@ impl Cards<'_> {
     }
 
     fn has_columns(&self, version: usize) -> bool {
-        self.frame.lineage.order != Order::LastWriteWins
-            && lines_of_gap(&self.frame.lineage.versions[version]).is_none()
+        has_columns(self.frame, version)
+    }
+
+    fn actor(&self, column: usize) -> &str {
+        &self.frame.lineage.actors[self.entry_indices[column]]
     }
 
     /// Returns the area of a [`Piece::Cell`], measured from the centre of its card.
@@ -316,18 +319,18 @@ impl Cards<'_> {
             let actor = &lineage.actors[*entry];
             let is_highlighted =
                 is_sibling && self.frame.compares_clocks && *actor == version.dot.actor.to_string();
-            let counter = version.clock_entries[*entry].upto;
+            let counter = version.clock_entries[*entry].latest();
+            let heading = column_heading(actor, &version.clock_entries[*entry]);
             self.begin_piece(scene, version_index, Piece::Cell(column), centre);
-            self.draw_entry(scene, column, Some(counter), is_highlighted);
-            descriptions.push(format!("{actor} {counter}"));
+            self.draw_entry(scene, &heading, Some(counter), is_highlighted);
+            descriptions.push(format!("{actor} {counter}{}", &heading[actor.len()..]));
         }
         text!("vector clock {entries}", entries = descriptions.join(", "))
     }
 
     /// Draws one column of a clock around the origin.
-    fn draw_entry(&self, scene: &mut Scene, column: usize, counter: Option<u64>, is_on_ink: bool) {
+    fn draw_entry(&self, scene: &mut Scene, actor: &str, counter: Option<u64>, is_on_ink: bool) {
         let width = self.entry_width();
-        let actor = &self.frame.lineage.actors[self.entry_indices[column]];
         let paint = if is_on_ink { Paint::Ink } else { Paint::Shade };
         scene.rect(paint, Rect::new(Point::default(), width - 6.0, CLOCK_HEIGHT), 8.0);
         scene.text(
@@ -405,6 +408,27 @@ impl Cards<'_> {
             }
         }
     }
+}
+
+/// Whether a clock is drawn in columns. A clock with a gap is drawn in words, unless it is one of three siblings and its
+/// own write is all that lies beyond the gap.
+fn has_columns(frame: &VersionsFrame, version: usize) -> bool {
+    let version = &frame.lineage.versions[version];
+    let beyond_count: usize = version.clock_entries.iter().map(|entry| entry.beyond.len()).sum();
+    let has_own_gap =
+        version.clock_entries.iter().zip(&frame.lineage.actors).any(|(entry, actor)| {
+            *actor == version.dot.actor.to_string() && entry.beyond == [version.dot.counter]
+        });
+    frame.lineage.order != Order::LastWriteWins
+        && (beyond_count == 0 || (frame.newest.len() > 2 && beyond_count == 1 && has_own_gap))
+}
+
+/// Names a column's actor. Above a gap, it adds the last counter that the writer had seen.
+fn column_heading(actor: &str, entry: &ClockEntry) -> String {
+    if entry.beyond.is_empty() {
+        return actor.to_owned();
+    }
+    format!("{actor}, {}", text!("saw {counter}", counter = entry.upto))
 }
 
 /// Breaks a clock with a gap after its write: `A:3,` and `saw A:1`. Returns `None` for any other clock.

@@ -271,22 +271,20 @@ impl Claims<'_> {
 
     /// Checks `Healed 8 s ago` or `B came back just now` against the commands.
     fn has_recovered(&self, event: &str) -> Option<bool> {
-        let (what, seconds) = match parts(event, "* just now") {
-            Some([what]) => (what, Some(0)),
-            None => {
-                let time_from = event.find(|letter: char| letter.is_ascii_digit())?;
-                let seconds = event[time_from..]
-                    .strip_suffix(" s ago")
-                    .and_then(|number| number.parse().ok());
-                (event[..time_from].trim_end(), seconds)
-            }
+        let (what, seconds) = if let Some([what]) = parts(event, "* just now") {
+            (what, Some(0))
+        } else {
+            let time_from = event.find(|letter: char| letter.is_ascii_digit())?;
+            let seconds =
+                event[time_from..].strip_suffix(" s ago").and_then(|number| number.parse().ok());
+            (event[..time_from].trim_end(), seconds)
         };
         let is_it = |command: &Command| match (command, parts(what, "* came back")) {
-            (Command::Plan(_) | Command::Chaos(_), _) => true,
+            (Command::Plan(_) | Command::Chaos(_), _)
+            | (Command::Heal | Command::HealLinks(_), None) => true,
             (Command::Restart(node) | Command::Resume(node), Some([name])) => {
                 self.node(name) == *node
             }
-            (Command::Heal | Command::HealLinks(_), None) => true,
             (Command::Unclog(_), None) => what == "The fault ended",
             _ => false,
         };
@@ -364,9 +362,8 @@ impl Claims<'_> {
                 settings.anti_entropy.on
             }
             "No repair is on, so a key stays stale until it is written again." => {
-                !has_read_repair
-                    && !settings.anti_entropy.on
-                    && !(settings.hints.on && self.held_hints() > 0)
+                let has_hints = settings.hints.on && self.held_hints() > 0;
+                !(has_read_repair || settings.anti_entropy.on || has_hints)
             }
             "Read repair fixes only the keys that are read." => has_read_repair,
             "Read repair fixes only the keys that are read: hot keys at once, others slowly." => {

@@ -6,8 +6,10 @@ use std::collections::BTreeMap;
 
 use ringside_lab::faults::Fault;
 use ringside_lab::scenario::LatencyModel;
+use ringside_lab::scenario::Service;
 use ringside_lab::settings::{Ask, Order};
 use ringside_lab::views::ring::all_keys::MAX_TRACKS;
+use ringside_lab::views::ring::all_keys::Spot;
 use ringside_lab::views::ring::ranges::last_member_change;
 use ringside_lab::views::staleness::Outcomes;
 use ringside_lab::{
@@ -90,7 +92,7 @@ pub(crate) fn check_all_keys(tab: &Tab) {
     assert!(model.guide.allows_all_keys(), "the picture could give an answer away");
     let requests = requests(lab);
     if keys.census.bin_width.is_none() || !model.playing {
-        let ticks: u32 = keys.census.spots.iter().map(|spot| spot.stale_count()).sum();
+        let ticks: u32 = keys.census.spots.iter().map(Spot::stale_count).sum();
         assert_eq!(
             [ticks.into(), keys.stale_count],
             [lab.backlog(); 2],
@@ -229,7 +231,7 @@ fn a_diamond_stands_where_the_disks_have_siblings(lab: &Lab, keys: &AllKeysFrame
         let replicas = lab.cluster().preference_list(&spot.key);
         let disks =
             replicas.iter().filter_map(|node| lab.cluster().node(*node)?.disk.get(&spot.key));
-        let versions: Vec<_> = disks.flat_map(|held| held.iter()).collect();
+        let versions: Vec<_> = disks.flat_map(|held| held.iter().cloned()).collect();
         let mut newest: Vec<Dot> = versions.iter().map(|version| version.dot).collect();
         newest.retain(|dot| {
             !versions.iter().any(|other| other.dot != *dot && other.past.contains(*dot))
@@ -319,7 +321,7 @@ fn is_plain(lab: &Lab) -> bool {
     is_quick
         && lab.legs().is_none()
         && lab.cluster().channels().regions.is_none()
-        && *lab.service() == Default::default()
+        && *lab.service() == Service::default()
         && lab.faults().list().iter().all(is_plain_fault)
         && !has_handled_messages
         && !settings.quorum.sloppy
