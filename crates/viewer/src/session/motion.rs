@@ -91,6 +91,12 @@ impl Session {
             ) if is_held => {
                 self.motion.playing.step(self.environment.reduced_motion);
             }
+            Message::Time(TimeMessage::StepBack)
+            | Message::Shortcut(
+                Shortcut::Step { forward: false } | Shortcut::RemoteKey { forward: false },
+            ) if is_held => {
+                self.motion.playing.step_back();
+            }
             Message::Time(TimeMessage::SetSpeed(_))
             | Message::Layout(LayoutMessage::ToggleStage)
             | Message::Shortcut(Shortcut::Faster | Shortcut::Slower | Shortcut::ToggleStage)

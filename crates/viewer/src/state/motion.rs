@@ -104,6 +104,8 @@ impl Motion {
 pub struct Motions {
     /// Each motion with its start on that clock.
     playing: Vec<(Motion, f64)>,
+    /// The explanations that have ended while a later one plays. A step back may return to them.
+    ended: Vec<(Motion, f64)>,
     elapsed_ms: f64,
     last_frame_ms: Option<f64>,
     /// The time up to which the motions play while they are held.
@@ -164,16 +166,28 @@ impl Motions {
     /// Lets held motions play to the end of the next beat, or with `jumps` shows that end at once.
     pub(crate) fn step(&mut self, jumps: bool) {
         let from_ms = self.held_until_ms.unwrap_or(self.elapsed_ms);
-        let rests = self.playing.iter().flat_map(|(motion, start_ms)| {
-            motion
-                .rests_ms(self.step_count.max(1))
-                .into_iter()
-                .map(move |rest_ms| start_ms + rest_ms)
-        });
-        let until_ms = rests.filter(|rest_ms| *rest_ms > from_ms).fold(self.end_ms(), f64::min);
+        let later = self.rests_ms().filter(|rest_ms| *rest_ms > from_ms);
+        let until_ms = later.fold(self.end_ms(), f64::min);
         self.held_until_ms = Some(until_ms);
         self.last_frame_ms = None;
         self.move_to(if jumps { until_ms } else { from_ms });
+    }
+
+    /// Shows the end of the previous beat of held motions, or else their beginning.
+    pub(crate) fn step_back(&mut self) {
+        self.playing.splice(..0, std::mem::take(&mut self.ended));
+        let from_ms = self.held_until_ms.unwrap_or(self.elapsed_ms);
+        let earlier = self.rests_ms().filter(|rest_ms| *rest_ms < from_ms);
+        let until_ms = earlier.fold(0.0, f64::max);
+        self.held_until_ms = Some(until_ms);
+        self.move_to(until_ms);
+    }
+
+    fn rests_ms(&self) -> impl Iterator<Item = f64> {
+        self.playing.iter().flat_map(|(motion, start_ms)| {
+            let rests = motion.rests_ms(self.step_count.max(1)).into_iter();
+            rests.map(move |rest_ms| start_ms + rest_ms)
+        })
     }
 
     /// Begins a motion now. If it plays already, it begins again.
@@ -199,7 +213,10 @@ impl Motions {
     fn move_to(&mut self, elapsed_ms: f64) -> bool {
         self.elapsed_ms = elapsed_ms;
         let count = self.playing.len();
-        self.playing.retain(|(motion, start_ms)| self.elapsed_ms < start_ms + motion.duration_ms());
+        let has_ended =
+            |(motion, start_ms): &mut (Motion, f64)| elapsed_ms >= *start_ms + motion.duration_ms();
+        let ended = self.playing.extract_if(.., has_ended);
+        self.ended.extend(ended.filter(|(motion, _)| motion.is_explanation()));
         if self.is_empty() {
             *self = Self::default();
         }

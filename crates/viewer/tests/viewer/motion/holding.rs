@@ -93,6 +93,29 @@ fn a_conflict_is_stepped_through_with_and_without_reduced_motion() {
 }
 
 #[test]
+fn the_remote_goes_back_through_the_same_beats() {
+    let mut tab = written_on_both_sides();
+    tab.pause();
+    tab.look(ViewKind::Versions);
+    tab.send(TimeMessage::WatchAgain);
+    tab.send(TimeMessage::Play(false));
+    let before = tab.moment();
+    let words = |tab: &Tab| visible(tab).into_iter().map(|seen| seen.words).collect::<Vec<_>>();
+    let mut pictures = Vec::new();
+    while !words(&tab).iter().any(|words| words.contains("3>2")) {
+        pictures.push(words(&tab));
+        tab.send(REMOTE);
+        tab.wait_ms(3_500);
+    }
+    assert!(pictures.len() > 4, "it passes two births");
+    for picture in pictures.iter().rev() {
+        tab.send(Shortcut::RemoteKey { forward: false });
+        assert_eq!(&words(&tab), picture);
+    }
+    assert_eq!(tab.moment(), before, "the run has not moved");
+}
+
+#[test]
 fn with_reduced_motion_the_walk_ends_at_once_and_watch_again_shows_each_beat() {
     let mut tab = free_play();
     tab.deliver(BrowserMessage::ReducedMotion(true));
