@@ -108,13 +108,13 @@ impl Cards<'_> {
                 cell.centre,
                 birth.entering(&[(Move::Appear, arrival), (Move::Vanish, STAMP)]),
             );
-            self.draw_entry(scene, self.actor(column), Some(seen), false);
+            self.draw_entry(scene, self.actor(column), seen, false);
             lower_to_card(scene);
             scene.begin_passing_group(
                 cell.centre,
                 vec![birth.at(Move::Appear, STAMP), birth.at(Move::Vanish, EXIT)],
             );
-            self.draw_entry(scene, self.actor(column), Some(counter), true);
+            self.draw_entry(scene, self.actor(column), counter, true);
             if counter == seen + 1 {
                 let beside = coordinator_area(&version.dot.actor.node.to_string());
                 scene.text(
@@ -155,20 +155,22 @@ impl Cards<'_> {
             return Beat::at(0.0);
         };
         let lag_ms = DESCENT.length_ms * 0.35;
-        let turn = column as f64 / (self.entry_indices.len() - 1).max(1) as f64;
+        // The farthest column goes first, so that no counter passes over one that has arrived.
+        let last = self.entry_indices.len() - 1;
+        let turn = (last - column) as f64 / last.max(1) as f64;
         let flight = Beat::new(DESCENT.start_ms + turn * lag_ms, DESCENT.length_ms - lag_ms);
         let arrival = Beat::at(flight.end_ms());
         let from = self.cell(*parent, column).moved(*centre);
         let to = self.cell(birth.version, column).moved(birth.centre).centre;
         scene.begin_passing_group(to, birth.entering(&[(Move::Vanish, arrival)]));
-        self.draw_entry(scene, self.actor(column), None, false);
+        scene.rect(Paint::Shade, Rect { centre: Point::default(), ..from }, 8.0);
         scene.begin_passing_group(Point::default(), birth.entering(&[(Move::Vanish, EXIT)]));
         scene.rect(Paint::Written, from, 8.0);
         scene.begin_passing_group(
             to,
             birth.entering(&[(Move::slide(from.centre, to), flight), (Move::Vanish, arrival)]),
         );
-        self.draw_entry(scene, self.actor(column), Some(counter), true);
+        self.draw_entry(scene, self.actor(column), counter, true);
         arrival
     }
 

@@ -322,14 +322,14 @@ impl Cards<'_> {
             let counter = version.clock_entries[*entry].latest();
             let heading = column_heading(actor, &version.clock_entries[*entry]);
             self.begin_piece(scene, version_index, Piece::Cell(column), centre);
-            self.draw_entry(scene, &heading, Some(counter), is_highlighted);
+            self.draw_entry(scene, &heading, counter, is_highlighted);
             descriptions.push(format!("{actor} {counter}{}", &heading[actor.len()..]));
         }
         text!("vector clock {entries}", entries = descriptions.join(", "))
     }
 
     /// Draws one column of a clock around the origin.
-    fn draw_entry(&self, scene: &mut Scene, actor: &str, counter: Option<u64>, is_on_ink: bool) {
+    fn draw_entry(&self, scene: &mut Scene, actor: &str, counter: u64, is_on_ink: bool) {
         let width = self.entry_width();
         let paint = if is_on_ink { Paint::Ink } else { Paint::Shade };
         scene.rect(paint, Rect::new(Point::default(), width - 6.0, CLOCK_HEIGHT), 8.0);
@@ -337,7 +337,7 @@ impl Cards<'_> {
             Text::note(Point::new(0.0, -14.0), TextStyle::Note.fit(actor, width))
                 .inverse_if(is_on_ink),
         );
-        let Some(counter) = counter.map(|counter| counter.to_string()) else { return };
+        let counter = counter.to_string();
         let fitting = [TextStyle::Big, TextStyle::Word]
             .into_iter()
             .find(|style| style.width(&counter) < width - 6.0);
