@@ -4,7 +4,7 @@ use ringside_lab::scenario::{Clock, Skew};
 use ringside_lab::settings::{Ask, Order};
 use ringside_lab::views::staleness::one_write::Fate;
 use ringside_lab::{Command, Duration};
-use ringside_viewer::drawing::scene::{Paint, Rect, Shape, Size};
+use ringside_viewer::drawing::scene::{Paint, Rect, Scene, Shape, Size};
 use ringside_viewer::pictures::moving_layer_of;
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::StalenessChart;
@@ -23,11 +23,15 @@ use crate::ring::free_play;
 use crate::versions::{after_the_opening_and_a_write, written_on_both_sides};
 use crate::windows::{plot_with, shown_write};
 
-fn texts_of_one_write(tab: &Tab) -> String {
+fn scene_of_one_write(tab: &Tab) -> Scene {
     let snapshot = &tab.model().snapshot;
     let ViewFrame::OneWrite(Some(chart)) = &snapshot.view_frame else { panic!("no write") };
     let size = Size { width: 860.0, height: 480.0 };
-    scene_texts(&Chart::of_one_write(Some(chart), &snapshot.value_marks, size).scene).join("|")
+    Chart::of_one_write(Some(chart), &snapshot.value_marks, size).scene
+}
+
+fn texts_of_one_write(tab: &Tab) -> String {
+    scene_texts(&scene_of_one_write(tab)).join("|")
 }
 
 #[test]
@@ -40,7 +44,7 @@ fn a_wrong_clock_is_blamed_and_its_victim_has_both_moments() {
     tab.look(ViewKind::Versions);
     tab.take(Offer::MakeConflict);
     tab.wait_ms(20_000);
-    assert_says(tab.caption(), "came first, but the clock of A was 1 min ahead.");
+    assert_says(tab.caption(), "came later, but the clock of A was 1 min ahead.");
     every_view_caption_agrees_with_its_picture(&tab.model());
     tab.look(ViewKind::Staleness);
     let write = shown_write(&mut tab);
@@ -49,6 +53,26 @@ fn a_wrong_clock_is_blamed_and_its_victim_has_both_moments() {
     assert_says(tab.caption(), "The write could no longer win ");
     assert_says(tab.caption(), "The timestamp of violet wins. The last copy went after ");
     assert_says(texts_of_one_write(&tab), "last copy gone");
+}
+
+#[test]
+fn a_fault_that_is_older_than_the_write_begins_at_the_edge() {
+    let mut tab = after_the_opening_and_a_write();
+    tab.wait_ms(8_000);
+    tab.look(ViewKind::Staleness);
+    tab.send(Command::Crash(A));
+    tab.play_for_ms(3_000);
+    tab.click_write();
+    tab.wait_ms(15_000);
+    let scene = scene_of_one_write(&tab);
+    let left_of = |words: &str| {
+        let mut shapes = scene.groups.iter().flat_map(|group| &group.shapes);
+        shapes.find_map(|shape| match shape {
+            Shape::Text(text) if text.content.starts_with(words) => Some(text.at.x),
+            _ => None,
+        })
+    };
+    assert!(left_of("A down").expect("the fault") + 50.0 < left_of("writes").expect("the write"));
 }
 
 #[test]
@@ -126,6 +150,21 @@ fn both_plots_share_their_time_axis_and_a_larger_w_shrinks_no_scale() {
         lower.y_axis.to
     });
     assert!(tops.is_sorted() && tops[0] > 0.2, "{tops:?}");
+}
+
+#[test]
+fn the_windows_of_the_last_w_never_stand_under_the_name_of_the_next() {
+    let mut tab = free_play();
+    tab.look(ViewKind::Staleness);
+    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+    tab.send(Message::SwitchTraffic(true));
+    assert!(plot_with(&mut tab, 1, 1).windows.lengths.len() > 100);
+    tab.play();
+    tab.frame();
+    tab.set_quorum(3, 1, 2);
+    let readings = &tab.model().snapshot.staleness_readings;
+    let plot = readings.details.as_ref().and_then(|details| details.windows.clone());
+    assert!(plot.expect("the upper plot").windows.lengths.len() < 20);
 }
 
 #[test]

@@ -40,7 +40,7 @@ use ringside_lab::views::staleness::runbook::Runbook;
 use ringside_lab::views::staleness::{
     self, CurvePoint, Measured, ModelError, ModelParameters, SECOND_US,
 };
-use ringside_lab::{CoordinatorChoice, Lab, NodeId};
+use ringside_lab::{CoordinatorChoice, Lab, NodeId, Quorum};
 use ringside_language::text;
 use ringside_planning::compare::QuorumChoice;
 
@@ -157,6 +157,8 @@ pub struct Staleness {
     readings_inputs: Option<Position>,
     /// The coordinators that the latest readings assume.
     coordinators: CoordinatorChoice,
+    /// The N, R and W of the latest readings. Older figures must not stand under the name of a new choice.
+    quorum: Option<Quorum>,
     /// The real time of the latest readings, in milliseconds.
     readings_taken_at_ms: f64,
     worker_requests: WorkerRequests,
@@ -191,8 +193,10 @@ impl Staleness {
         } else {
             lab.cluster().coordinator()
         };
-        if is_due || coordinators != self.coordinators {
+        let quorum = Some(lab.cluster().quorum());
+        if is_due || coordinators != self.coordinators || quorum != self.quorum {
             self.coordinators = coordinators;
+            self.quorum = quorum;
             self.readings_inputs = Some(position);
             self.readings_taken_at_ms = now_ms;
             let details = Some(take_readings(

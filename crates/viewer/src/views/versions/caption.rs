@@ -165,19 +165,19 @@ fn blame_clock(lineage: &Lineage, pair: [usize; 2], time_of_day: Duration) -> Op
     if lineage.order != Order::LastWriteWins || winner.0.at >= loser.0.at {
         return None;
     }
-    let value = name(lineage, pair[0]);
+    let value = name(lineage, pair[1]);
     let time =
         |skew_us: i64| format::configured_duration(Duration::from_us(skew_us.unsigned_abs()));
     Some(if winner.1 >= -loser.1 {
         text!(
-            "The write of {value} came first, but the clock of {node} was {time} ahead.",
+            "The write of {value} came later, but the clock of {node} was {time} ahead.",
             node = winner.0.node,
             time = time(winner.1)
         )
     } else {
         // A clock that is far behind gives the timestamp zero, which does not tell how far.
         text!(
-            "The write of {value} came first, but the clock of {node} was behind.",
+            "The write of {value} came later, but the clock of {node} was behind.",
             node = loser.0.node
         )
     })

@@ -176,11 +176,11 @@ fn of_versions(text: &str, frame: &VersionsFrame) -> Option<bool> {
             .count()
             <= 1
     } else if let Some([value, _, _]) =
-        parts(text, "The write of * came first, but the clock of * was *.")
+        parts(text, "The write of * came later, but the clock of * was *.")
     {
         let time = |version: &LineageVersion| version.writer.map(|writer| writer.at);
-        is_version(value, current_versions[0])
-            && time(current_versions[0]) < time(&versions[*frame.lost.last()?])
+        let loser = &versions[*frame.lost.last()?];
+        is_version(value, loser) && time(current_versions[0]) < time(loser)
     } else if text.starts_with("Every replica has the siblings now") {
         let mut replicas = frame.lineage.holders.iter().filter(|holder| holder.rank.is_some());
         replicas.all(|replica| replica.version_count == current.len())

@@ -117,14 +117,13 @@ impl WriteFollower {
         let spans =
             faults_since(lab, write.began).into_iter().filter(|span| span.from <= write.until);
         let faults = spans.map(|span| {
-            let from = span.from.max(write.began);
-            let states = lasting_state(lab, &[], from);
+            let states = lasting_state(lab, &[], span.from.max(write.began));
             let names: Vec<String> = states
                 .iter()
                 .filter(|state| !state.is_side_effect)
                 .map(ClusterChange::label)
                 .collect();
-            ([from, span.until.unwrap_or(Instant::from_us(u64::MAX))], first_few(&names, 2))
+            ([span.from, span.until.unwrap_or(Instant::from_us(u64::MAX))], first_few(&names, 2))
         });
         let faults: Vec<_> = faults.collect();
         let scale = TimeScale::of(write, faults.iter().flat_map(|(ends, _)| *ends));

@@ -72,6 +72,7 @@ impl TimeScale {
             (Some((from, left)), Some((to, right))) => {
                 left + (right - left) * at.since(from).as_ms() / to.since(from).as_ms()
             }
+            (None, Some((began, _))) if at < *began => 0.0,
             (None, _) => MARGIN,
             (_, None) => self.end,
         }
