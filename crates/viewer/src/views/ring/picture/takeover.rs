@@ -155,5 +155,9 @@ pub(crate) fn carry_keys(layer: &mut MovingLayer, layout: &RingLayout, lab: &Lab
             ));
             message.area = Rect::square(at, 24.0);
         }
+        // As for any message, there is no word where it has no room.
+        if !layout.space.covers_nothing(message.area) {
+            message.word.clear();
+        }
     }
 }
