@@ -140,16 +140,16 @@ fn a_tick_stands_where_a_disk_lacks_a_write(
     requests: &BTreeMap<RequestId, Request>,
 ) {
     let lab = tab.viewer.lab();
-    let mut acknowledged: BTreeMap<&str, Vec<Dot>> = BTreeMap::new();
+    let mut acknowledged: BTreeMap<&str, Vec<_>> = BTreeMap::new();
     for request in requests.values() {
         if let Some((_, Outcome::Answered(Response::Stored { version }))) = &request.end {
-            acknowledged.entry(&request.key).or_default().push(version.dot);
+            acknowledged.entry(&request.key).or_default().push(version);
         }
     }
     let has_one_track = keys.census.n > MAX_TRACKS;
     let mut expected = Vec::new();
     let mut stale_nodes = Vec::new();
-    for (name, dots) in acknowledged {
+    for (name, writes) in acknowledged {
         let key = lab.key(name);
         for (place, node) in lab.cluster().preference_list(&key).into_iter().enumerate() {
             let held = lab
@@ -157,10 +157,13 @@ fn a_tick_stands_where_a_disk_lacks_a_write(
                 .node(node)
                 .and_then(|view| view.disk.get(&key).cloned())
                 .unwrap_or_default();
-            let has = |dot: &Dot| {
-                held.iter().any(|version| version.dot == *dot || version.past.contains(*dot))
+            // An empty disk gives the right answer for a write that an acknowledged delete has removed.
+            let deletes = writes.iter().copied().filter(|write| write.is_tombstone());
+            let versions = || held.iter().chain(deletes.clone().filter(|_| held.is_empty()));
+            let has = |dot: Dot| {
+                versions().any(|version| version.dot == dot || version.past.contains(dot))
             };
-            if !dots.iter().all(has) {
+            if !writes.iter().all(|write| has(write.dot)) {
                 expected.push((name.to_owned(), if has_one_track { 0 } else { place }));
                 stale_nodes.push(node.to_string());
             }
