@@ -1,6 +1,6 @@
 // The ring's picture "All keys". Its figures and captions are tested natively, in crates/viewer/tests/viewer/all_keys.rs.
 import { violations, violationsInBothThemes } from './axe.mjs';
-import { expect, runFor, runUntilText, test } from './clock.mjs';
+import { expect, runFor, runUntilText, runUntilVisible, test } from './clock.mjs';
 import { Ringside } from './ringside.mjs';
 
 /** Opens the first screen, starts the traffic, and lets a partition last for some seconds. */
@@ -51,7 +51,10 @@ test('the keys of the app and of a remote still work after a picture was chosen'
 });
 
 test('a click on an arc opens a failed request, and one more returns to the running traffic', async ({ page }) => {
+  await page.addInitScript(() => localStorage.removeItem('ringside.speed'));
   const ringside = await partitionUnderTraffic(page);
+  await runUntilVisible(ringside.button('Show a failed request'));
+  await runFor(page, 5_000);
   const arc = await ringside.picture.locator('textPath').first().evaluate((text) => {
     const { x, y } = text.getStartPositionOfChar(8).matrixTransform(text.getScreenCTM());
     return { x, y };

@@ -1,5 +1,5 @@
 // Each control acts on the running cluster, and can be used without a mouse.
-import { expect, test } from './clock.mjs';
+import { expect, runUntilVisible, test } from './clock.mjs';
 import { Ringside, show } from './ringside.mjs';
 
 const size = (page, name) => page.getByRole('spinbutton', { name, exact: true });
@@ -114,7 +114,8 @@ test('Space plays and pauses, but not while typing', async ({ page }) => {
   await expect(ringside.button('Play')).toBeVisible();
   await page.getByRole('textbox', { name: 'Key', exact: true }).fill('two');
   await page.keyboard.press('Space');
-  await expect(ringside.button('Play')).toBeVisible();
+  // The button reads Pause only while the walk of the new key plays.
+  await runUntilVisible(ringside.button('Play'));
   await expect(page.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('two ');
 });
 

@@ -90,11 +90,11 @@ test('a remote alone gives the tour on Stage, and all of the side column stays i
   await ringside.button('Runs').click(SLOWLY);
   await page.getByRole('link', { name: 'The ten-minute tour' }).click();
   const next = page.getByRole('group', { name: 'Next' });
-  await expect(next).toContainText('Part 1 of 9');
+  await expect(next).toContainText('Part 1 of 10');
   await ringside.click('Stage');
 
   const endings = [];
-  while (await next.getByText(/^Part \d of 9/).isVisible()) {
+  while (await next.getByText(/^Part \d+ of 10/).isVisible()) {
     const before = await next.innerText();
     if (/Reset for part|End the tour/.test(before)) {
       endings.push(await ringside.sentence.innerText());
@@ -105,6 +105,6 @@ test('a remote alone gives the tour on Stage, and all of the side column stays i
     await page.keyboard.press('PageDown');
     await runUntil(page, async () => (await page.locator('.offers').innerText()) !== before, { timeout: 10_000 });
   }
-  const ends = [/after the quorum/, /Ben’s write fails/, /One version/, /Read repair/, /Hinted handoff/, /fallback D/, /A had the newer/, /of 16 keys/, /network is healed/];
+  const ends = [/after the quorum/, /Ben’s write fails/, /One version/, /Read repair/, /Hinted handoff/, /fallback D/, /A had the newer/, /of 16 keys/, /network is healed/, /Healed /];
   expect(endings).toEqual(ends.map((end) => expect.stringMatching(end)));
 });

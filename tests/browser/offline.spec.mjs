@@ -102,7 +102,7 @@ test('the saved copy has the text, the search and the drawings of the manual, bu
   site.isDown = true;
   await page.goto(`${site.address}manual/#?search=quorums`);
   await page.getByRole('main').getByRole('link', { name: 'Quorums', exact: true }).click();
-  await expect(page.getByRole('img')).not.toHaveJSProperty('naturalWidth', 0);
+  await expect(page.getByRole('img', { name: 'C has the old price' })).not.toHaveJSProperty('naturalWidth', 0);
   expect(await page.evaluate(async () => Boolean(await caches.match('../pictures/ring.png')))).toBe(false);
 });
 

@@ -1,6 +1,6 @@
 // Stage mode: large letters, the ring and Write on one screen, one key in and out, and a presenter's remote.
 import { violations } from './axe.mjs';
-import { expect, runUntilText, settle, test } from './clock.mjs';
+import { expect, runFor, runUntilText, settle, test } from './clock.mjs';
 import { VIEW_KEYS, coveredParts, openFirstQuestion, tabPlaces } from './placement.mjs';
 import { Ringside, openRun, show } from './ringside.mjs';
 
@@ -88,6 +88,8 @@ test('a presenter’s remote goes through the story in stage mode', async ({ pag
   await page.keyboard.press('F5');
   const said = page.getByRole('status', { name: 'What happens' });
   await runUntilText(said, 'Step 1 of 5');
+  // The walk must end first, or the remote would hold it and play its beats.
+  await runFor(page, 3_200);
   await page.keyboard.press('b');
   await expect(ringside.button('Play')).toBeVisible();
   await page.getByRole('textbox', { name: 'Value' }).focus();
