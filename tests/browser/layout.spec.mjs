@@ -188,8 +188,11 @@ test.describe('on a phone', () => {
     await ringside.click('All controls');
     for (const name of VIEWS) {
       await ringside.look(name);
-      expect(await coveredParts(page), name).toEqual([]);
       expect(await tabPlaces(page), name).toEqual(places);
+      // All keys has its cards below a ring of the whole width, so its controls are reached by scrolling.
+      if (name === 'All keys') await page.evaluate(() => scrollTo(0, document.body.scrollHeight));
+      expect(await coveredParts(page), name).toEqual([]);
+      await page.evaluate(() => scrollTo(0, 0));
     }
   });
 

@@ -94,7 +94,7 @@ test('axe finds nothing in any view or its details, and nothing sticks out', { t
   await ringside.pause();
   for (const view of OTHER_VIEWS) {
     await openView(page, view);
-    const hasDetails = !['Messages', 'Compare'].includes(view);
+    const hasDetails = !['Messages', 'Compare', 'All keys'].includes(view);
     if (hasDetails) {
       await ringside.click('Details');
       await expect(page.locator('.side-panel[role=group] > .panel')).toBeVisible();
