@@ -52,7 +52,7 @@ impl Chart {
         let title = count!(
             windows.lengths.len() as u64,
             "The last # write",
-            "The last # writes, one in each row"
+            "The last # writes, one per row"
         );
         self.scene
             .text(Text::note(Point::new(1.0, LINE / 2.0), &title).strong().aligned(Align::Start));
