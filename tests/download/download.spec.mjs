@@ -6,7 +6,7 @@ import { expect, runFor, runUntil, runUntilText, settle, test } from '../browser
 import { DIST, answerFrom, fileFor } from '../browser/server.mjs';
 
 /** The limits, in KiB of brotli. */
-const UNTOUCHED = 685;
+const UNTOUCHED = 683;
 const AFTER_FIRST_STEPS = 900;
 
 test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1366, height: 768 } });
