@@ -2,7 +2,7 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 use proptest::prelude::*;
-use ringside_lab::{Command, Lab};
+use ringside_lab::{Command, Interest, Lab};
 use ringside_store::{Duration, Instant, NodeId};
 use ringside_test_size::size;
 use ringside_tests::swarm::plan::Plan;
@@ -25,6 +25,35 @@ proptest! {
 fn the_laws_hold_for_failed_writes_dropped_tombstones_and_keys_that_move() {
     for seed in [1_389, 3_874, 4_564, 5_787, 7_014, 9_403, 9_549, 15_013] {
         assert_eq!(swarm::run(seed, true, &mut |_| {}).failure, None, "seed {seed}");
+    }
+}
+
+/// Runs for ten virtual seconds. Returns the events that were handled, and the longest queue at a whole second.
+fn count_work(lab: &mut Lab) -> [u64; 2] {
+    let handled_before = lab.cluster().handled();
+    let mut longest_queue = 0;
+    for _ in 0..10 {
+        lab.advance_to(lab.now() + Duration::from_secs(1));
+        longest_queue = longest_queue.max(lab.cluster().queued() as u64);
+    }
+    [lab.cluster().handled() - handled_before, longest_queue]
+}
+
+#[test]
+fn under_steady_traffic_the_queue_and_the_events_of_a_second_stay_level() {
+    for seed in 0..size(12, 100) {
+        let mut lab = Lab::open(Plan::draw(seed).scenario).unwrap().for_interest(Interest::Journal);
+        if seed % 2 == 1 {
+            lab.command(Command::Crash(NodeId(0))).unwrap();
+        }
+        lab.advance_to(Instant::from_us(10_000_000));
+        let [early_events, early_queue] = count_work(&mut lab);
+        lab.advance_to(Instant::from_us(90_000_000));
+        let [late_events, late_queue] = count_work(&mut lab);
+        assert!(
+            2 * late_events <= 3 * early_events && late_queue <= 2 * early_queue + 20,
+            "seed {seed}: {early_events} and then {late_events} events, {early_queue} and then {late_queue} queued"
+        );
     }
 }
 

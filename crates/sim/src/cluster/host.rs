@@ -3,6 +3,7 @@
 use std::ops::{Index, IndexMut};
 use std::sync::Arc;
 
+use ringside_sorted::SortedSet;
 use ringside_store::{Clock, Disk, Duration, Instant, Node, NodeId, Ring};
 
 use super::mailbox::Mailbox;
@@ -19,9 +20,12 @@ pub(super) enum State {
 #[derive(Clone, Debug)]
 pub(super) struct Host {
     pub(super) state: State,
-    /// The earliest time for which a call of the node's timeout handler is queued. Remembering this time avoids
-    /// queueing the same call twice.
+    /// The time of the node's next timeout, as it was when a wake-up was last scheduled. A later timeout needs no
+    /// wake-up of its own yet.
     pub(super) next_wake: Option<Instant>,
+    /// The times of all wake-ups in the queue. Each wake-up schedules the next one, so two for the same time would
+    /// double the work for the rest of the run.
+    pub(super) queued_wakes: SortedSet<Instant>,
     /// The messages that have reached the node and are not handled yet. Pausing the node pauses its mailbox.
     pub(super) mailbox: Mailbox<Packet>,
     /// The extra time that the node takes to handle each message.
@@ -120,6 +124,7 @@ impl Host {
         Self {
             state: State::Up(Box::new(node)),
             next_wake: None,
+            queued_wakes: SortedSet::new(),
             mailbox: Mailbox::default(),
             slow_by: Duration::ZERO,
             reads_until: Instant::ZERO,

@@ -284,6 +284,11 @@ impl Cluster {
         self.events_handled
     }
 
+    /// The number of events that wait to be handled.
+    pub fn queued(&self) -> usize {
+        self.queue.iter().count()
+    }
+
     /// The journal.
     pub const fn journal(&self) -> &Journal {
         &self.journal
@@ -407,6 +412,7 @@ impl Cluster {
             QueuedEvent::Wake(node) => {
                 let host = &mut self.hosts[node];
                 host.next_wake = None;
+                host.queued_wakes.remove(&at);
                 // A paused node handles its timeouts when it resumes.
                 if host.is_responsive() {
                     self.call_node(node, Node::handle_timeout);
@@ -463,7 +469,9 @@ impl Cluster {
         let Some(at) = node.poll_timeout().map(|at| at.max(self.now)) else { return };
         if host.next_wake.is_none_or(|queued| at < queued) {
             host.next_wake = Some(at);
-            self.queue.push(at, QueuedEvent::Wake(id));
+            if host.queued_wakes.insert(at) {
+                self.queue.push(at, QueuedEvent::Wake(id));
+            }
         }
     }
 
