@@ -286,6 +286,7 @@ impl Node {
         let own_id = self.replica.id;
         let config = &self.config;
         let settings = &config.settings;
+        let options = operation.options;
         let Coordination { request, key, tally, spare, core: Core::Get(get), .. } = operation
         else {
             debug_assert!(false, "only a get writes back, but {:?} is a put", operation.request);
@@ -311,7 +312,7 @@ impl Node {
             }
             (config.needed(Operation::Put, own_id), extra_targets)
         } else if settings.read_repair == ReadRepair::Blocking {
-            (config.needed(Operation::Get, own_id), PreferenceList::new())
+            (self.needed_answers(Operation::Get, options), PreferenceList::new())
         } else {
             return true;
         };

@@ -28,7 +28,7 @@ impl Node {
         options: RequestOptions,
         cause: UnavailableReason,
     ) {
-        let needed = self.config.needed(client_request.operation(), self.replica.id).total();
+        let needed = self.needed_answers(client_request.operation(), options).total();
         let response = Response::Unavailable { cause, answered: 0, needed, asked: 0 };
         self.replica.respond(request_id, options.forwarder, response);
     }
