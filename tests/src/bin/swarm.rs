@@ -17,10 +17,12 @@ mod sweep {
     use std::path::{Path, PathBuf};
     use std::process::ExitCode;
     use std::sync::Mutex;
+    use std::sync::atomic::Ordering;
     use std::time::Instant;
 
     use clap::Parser;
     use indicatif::{ProgressBar, ProgressStyle};
+    use ringside_tests::swarm::checkers::EARLIER_READS_BLAMED;
     use ringside_tests::swarm::in_force::InForceCounts;
     use ringside_tests::swarm::membership;
     use ringside_tests::swarm::sometimes::CaseCounts;
@@ -190,6 +192,10 @@ mod sweep {
             unreached_cases += usize::from(count == 0);
         }
         println!("{:>10}  a run that ended with a split cluster", results.case_counts.split_runs);
+        let excuses = EARLIER_READS_BLAMED.load(Ordering::Relaxed);
+        println!(
+            "{excuses:>10}  a violation that was blamed on an earlier read without the guarantee"
+        );
         for (when, counts, exempt) in [
             (
                 "during a change of membership with a fault",

@@ -4,6 +4,8 @@
 //! the invariant was not guaranteed at the time, for example because R + W ≤ N. The app and the command line report the
 //! same anomalies.
 
+use std::sync::atomic::{AtomicU64, Ordering};
+
 use anyhow::{Context, Result, bail, ensure};
 use ringside_lab::checker::sessions::{self, Guarantee, GuaranteeVerdict};
 use ringside_lab::checker::{Datum, read, updates};
@@ -211,20 +213,28 @@ pub(super) fn check_guarantees(lab: &mut Lab, statuses: &[InvariantStatus]) -> R
     check_none_was_guaranteed(lab, first_violations.chain(marked_violations).collect())
 }
 
+/// How often, on all threads, the audit has excused a violation only because an earlier read lacked the guarantee. That
+/// excuse could hide a bug, so it should stay rare.
+pub static EARLIER_READS_BLAMED: AtomicU64 = AtomicU64::new(0);
+
 /// Checks that no invariant broke while it was guaranteed.
 pub(super) fn check_none_was_guaranteed(
     lab: &mut Lab,
     violations: Vec<(Invariant, Violation)>,
 ) -> Result<()> {
-    let bug = violations
-        .into_iter()
-        .find(|(invariant, violation)| audit(lab, *invariant, violation) == Coverage::Given);
-    if let Some((invariant, Violation { at, why, .. })) = bug {
-        bail!(
-            "{}: it was guaranteed until it broke at {at}: {why} #{}",
-            invariant.name(),
-            lab.link()
-        );
+    for (invariant, violation) in violations {
+        match audit(lab, invariant, &violation) {
+            Coverage::Withdrawn { blames_earlier_read, .. } => {
+                EARLIER_READS_BLAMED.fetch_add(u64::from(blames_earlier_read), Ordering::Relaxed);
+            }
+            Coverage::Given => bail!(
+                "{}: it was guaranteed until it broke at {}: {} #{}",
+                invariant.name(),
+                violation.at,
+                violation.why,
+                lab.link()
+            ),
+        }
     }
     Ok(())
 }

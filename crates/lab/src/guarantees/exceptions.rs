@@ -7,7 +7,7 @@ use ringside_store::settings::Order;
 use crate::format::list;
 use crate::lab::Lab;
 use crate::observers::hazards::{
-    Cause, Facts, Hazard, MAX_LISTED, MissedChange, Setup, missed_change,
+    Cause, Facts, Hazard, MAX_LISTED, MissedChange, Setup, is_change_stalled, missed_change,
 };
 
 /// A reason why a guarantee is not given although R + W > N.
@@ -48,13 +48,16 @@ pub(super) fn open_hazards(lab: &Lab, setup: &Setup) -> Vec<Exception> {
     found
 }
 
-/// Adds the hazard of a stranded write, which takes a look at every key. It withholds only agreement, which no operation
-/// can break, so it needs no record.
+/// Adds the hazards of a stalled change and of a stranded write, which takes a look at every key. They withhold only
+/// agreement, which no operation can break, so they need no record.
 pub(super) fn hazards_of_invariants(lab: &Lab, setup: &Setup) -> Vec<Exception> {
     let mut found = open_hazards(lab, setup);
     let facts = || Facts::new(lab.cluster(), &lab.checker.metrics, setup, &lab.hazards);
     if !found.is_empty() && facts().is_any_key_exposed(Hazard::Stranded) {
         found.push(Exception::Open(Hazard::Stranded));
+    }
+    if is_change_stalled(lab.cluster()) {
+        found.push(Exception::Open(Hazard::StalledChange));
     }
     found
 }
@@ -159,6 +162,15 @@ fn describe_hazard(hazard: Hazard) -> String {
             "{cause}: a register may have ranked a write below an older one.",
             cause = describe_cause(cause)
         ),
+        Hazard::WrongRanks(cause) => &text!(
+            "{cause}: a register may have ranked a write below an older one, and no repair restores the order.",
+            cause = describe_cause(cause)
+        ),
+        Hazard::StalledChange => {
+            text!(
+                "Gossip is off, so the nodes cannot finish a change of members, and may disagree about the replicas."
+            )
+        }
         Hazard::RanksLost => text!(
             "A rank is gone for good with a disk, a hint or a tombstone, so a register may rank a new write below an older one."
         ),
@@ -178,6 +190,8 @@ fn describe_cause(cause: Cause) -> String {
         Cause::OwnQuorum => text!("A request has chosen its own R or W"),
         Cause::DiskLost(node) => &text!("The disk of {node} was lost"),
         Cause::OtherCentre => text!("A client has used another data centre"),
+        Cause::HeldRequest => text!("A request was held during a change of members"),
+        Cause::Siblings => text!("Keys may have had siblings when they became registers"),
         Cause::Members => text!("The members have changed"),
         Cause::RingsDiffered => text!("A node may have missed a change of the ring"),
     };

@@ -17,6 +17,8 @@ pub enum Coverage {
         at: Instant,
         /// The reason that was given then.
         reason: String,
+        /// Whether the offending operation is an earlier read, and not the one that revealed the violation.
+        blames_earlier_read: bool,
     },
     /// The guarantee was given, so the store or the table of guarantees has a bug.
     Given,
@@ -50,8 +52,12 @@ fn audit_earlier_reads(lab: &Lab, violation: &Violation) -> Option<Coverage> {
                 request: Some(read.request),
                 ..violation.clone()
             };
-            Some(audit_operation(lab, Invariant::Linearizable, &earlier))
-                .filter(|coverage| *coverage != Coverage::Given)
+            match audit_operation(lab, Invariant::Linearizable, &earlier) {
+                Coverage::Withdrawn { at, reason, .. } => {
+                    Some(Coverage::Withdrawn { at, reason, blames_earlier_read: true })
+                }
+                Coverage::Given => None,
+            }
         })
     })?
 }
@@ -74,7 +80,7 @@ fn audit_operation(lab: &Lab, invariant: Invariant, violation: &Violation) -> Co
         let hazards = period.hazards.iter().filter(|_| period.start.at < at || at == violation.at);
         let hazards: Vec<_> = hazards.copied().map(Exception::Open).collect();
         if let Some(reason) = why_not_guaranteed(invariant, kind, &period.setup, &hazards) {
-            return Coverage::Withdrawn { at, reason };
+            return Coverage::Withdrawn { at, reason, blames_earlier_read: false };
         }
         at = period.start.at;
         if !is_with_loss(at)

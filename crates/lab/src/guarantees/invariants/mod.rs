@@ -248,7 +248,7 @@ impl InvariantStatus {
                 "It broke while it was guaranteed, so Ringside has a bug. Please report it, with the link to this run."
             ),
             Some(reason) => return text!("Not guaranteed here. {reason}"),
-            _ if let Some(Coverage::Withdrawn { at, reason }) = &self.coverage => {
+            _ if let Some(Coverage::Withdrawn { at, reason, .. }) = &self.coverage => {
                 return text!("Guaranteed now, but not at {at}: “{reason}”", at = moment(*at));
             }
             None if self.invariant == Invariant::Agreement => {

@@ -80,7 +80,7 @@ pub(crate) fn tolerates(invariant: Invariant, kind: KeyKind, hazard: Hazard) -> 
         // A hint can expire, and neither reads nor anti-entropy find it. Nor do they find a write across a split.
         H::Fallbacks | H::Split => needs_only_contexts,
         // Anti-entropy compares only replicas. `FewReplicas` covers the reads.
-        H::Stranded => invariant != I::Agreement,
+        H::Stranded | H::StalledChange => invariant != I::Agreement,
         // Replicas may keep different winners. A counter or a set merges without any order.
         H::OtherOrder => is_crdt,
         // Replicas can agree on a wrong or an old value.
@@ -92,7 +92,7 @@ pub(crate) fn tolerates(invariant: Invariant, kind: KeyKind, hazard: Hazard) -> 
         // A version that is gone cannot hide a later write.
         H::SeenVersionLost if invariant == I::Durable => true,
         // These concern what a read has returned, and not which writes were acknowledged.
-        H::UnstableReads(_) | H::SeenVersionLost | H::StaleRanks(_) => {
+        H::UnstableReads(_) | H::SeenVersionLost | H::StaleRanks(_) | H::WrongRanks(_) => {
             needs_only_acknowledged_writes
         }
         // `FewReplicas` covers the reads of a lost write. A register also needs the ranks on those disks.

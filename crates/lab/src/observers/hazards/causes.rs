@@ -38,10 +38,15 @@ pub enum Hazard {
     RanksEnded,
     /// A register has ranked a write after a read that may have been stale.
     StaleRanks(Cause),
+    /// The same, but the read may have missed even an acknowledged write. A client may have seen the write with the
+    /// lower rank, and the higher rank may return from anywhere.
+    WrongRanks(Cause),
     /// A register may have lost its highest rank.
     RanksLost,
     /// An acknowledged write is only on nodes that are not its replicas.
     Stranded,
+    /// Gossip is off while the members change, so their rings may differ for good.
+    StalledChange,
     /// Running nodes have removed each other, and form separate clusters.
     Split,
 }
@@ -75,6 +80,10 @@ pub enum Cause {
     RingsDiffered,
     /// A request was coordinated outside the clients' data centre.
     OtherCentre,
+    /// A request's messages were held during a change of members.
+    HeldRequest,
+    /// Keys may have had siblings when they became registers.
+    Siblings,
 }
 
 impl Hazards {
@@ -143,7 +152,8 @@ impl Hazards {
 
     fn on_event(&mut self, node: NodeId, event: &Event, cluster: &Cluster) {
         let is_for_client = event.request().is_some_and(|id| !ClientId::of(id).is_background());
-        if is_for_client || matches!(event, Event::Exchanged { .. } | Event::Streamed { .. }) {
+        // Whatever touches a key may merge its versions under the new setup.
+        if is_for_client || event.key().is_some() || matches!(event, Event::Streamed { .. }) {
             self.use_setup();
         }
         let has_fallbacks = self.used.is_sloppy() || self.is_open(Hazard::Fallbacks);
@@ -162,8 +172,17 @@ impl Hazards {
                     self.open(Hazard::FewReplicas(Cause::RingsDiffered));
                 }
             }
-            Event::Ranked { request, .. } if let Some(cause) = self.why_read_can_miss(*request) => {
-                self.open(Hazard::StaleRanks(cause));
+            Event::Ranked { request, .. } if let Some(hazard) = self.hazard_of_rank(*request) => {
+                self.open(hazard);
+            }
+            // A change waits for one request timeout, so that no request goes by the old ring. A held request has none.
+            Event::MemberChanged { .. }
+                if self
+                    .requests
+                    .keys()
+                    .any(|request| cluster.is_waiting_for_delivery(*request)) =>
+            {
+                self.open(Hazard::FewReplicas(Cause::HeldRequest));
             }
             Event::Truncated { .. } => self.open(Hazard::InexactVectors),
             // A delete that arrives after its grace period is acknowledged, and leaves nothing.
@@ -175,21 +194,26 @@ impl Hazards {
         }
     }
 
-    /// Returns the reason why the read of a request may have missed a write, at any time since the request began.
-    fn why_read_can_miss(&self, request: RequestId) -> Option<Cause> {
+    /// Returns the hazard of a register's write whose read may have missed a version, at any time since the request began.
+    fn hazard_of_rank(&self, request: RequestId) -> Option<Hazard> {
         let later_periods = self
             .periods
             .iter()
             .rev()
             .take_while(|period| period.earlier_requests.contains(&request));
-        self.periods.iter().rev().take(later_periods.count() + 1).find_map(|period| {
+        let periods = self.periods.iter().rev().take(later_periods.count() + 1);
+        let hazards = periods.flat_map(|period| {
             let lacks_overlap = period.setup.is_sloppy() || period.setup.overlap() <= 0;
-            let mut causes = period.hazards.iter().filter_map(|hazard| match hazard {
-                Hazard::FewReplicas(cause) | Hazard::UnstableReads(cause) => Some(*cause),
+            let hazards = period.hazards.iter().filter_map(|hazard| match *hazard {
+                // Joins and leaves must not end the guarantees of registers for good.
+                Hazard::FewReplicas(cause @ (Cause::Members | Cause::RingsDiffered))
+                | Hazard::UnstableReads(cause) => Some(Hazard::StaleRanks(cause)),
+                Hazard::FewReplicas(cause) => Some(Hazard::WrongRanks(cause)),
                 _ => None,
             });
-            causes.next().or(lacks_overlap.then_some(Cause::OtherQuorums))
-        })
+            hazards.chain(lacks_overlap.then_some(Hazard::WrongRanks(Cause::OtherQuorums)))
+        });
+        hazards.min_by_key(|hazard| !matches!(hazard, Hazard::WrongRanks(_)))
     }
 
     fn on_intervention(&mut self, intervention: &Intervention, cluster: &Cluster) {
@@ -228,6 +252,10 @@ impl Hazards {
                 self.counted_nodes.retain(|other| *other != node);
                 self.use_setup();
                 self.open(Hazard::UnstableReads(Cause::Members));
+                // As a member, a removed node may keep its higher ranks for any time before it hands them over.
+                if self.used.settings.quorum.register && self.removed_nodes.contains(&node) {
+                    self.open(Hazard::WrongRanks(Cause::DiskLost(node)));
+                }
             }
             _ => {}
         }
@@ -298,6 +326,10 @@ impl Hazards {
                 has_other_order
                     && new.settings.order() == Order::LastWriteWins
                     && self.may_have_siblings,
+            ),
+            (
+                Hazard::WrongRanks(Cause::Siblings),
+                is_ranked && !was_ranked && self.may_have_siblings,
             ),
             (Hazard::OtherOrder, has_other_order),
             (Hazard::InexactVectors, has_other_order && either_orders_by(Order::Plain)),

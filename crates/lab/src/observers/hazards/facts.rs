@@ -82,9 +82,12 @@ impl<'a> Facts<'a> {
 
     /// Whether a hazard is over for a key. If it `has_older_work`, a message from before its cause may still arrive.
     fn is_safe(&self, key: &Status<'_>, hazard: Hazard, has_older_work: bool) -> bool {
-        let Setup { quorum, replicas, read_needs, wrong_clocks, .. } = self.setup;
-        // A review examines the hazards before its setup knows that a node has left.
-        let replicas = (*replicas).min(self.rings[0].nodes().len() as u16);
+        let Setup { quorum, read_needs, wrong_clocks, .. } = self.setup;
+        // The ring, or one data centre, may have fewer nodes than replicas.
+        let replicas = || {
+            let list = self.rings[0].preference_list(key.key().position(), quorum.n());
+            self.setup.replicas.min(list.len() as u16)
+        };
         let held = || self.cluster.nodes().filter_map(|view| view.disk.get(key.key()));
         let is_in_order = || key.is_settled() && !key.has_hidden_write();
         match hazard {
@@ -95,7 +98,7 @@ impl<'a> Facts<'a> {
             // At most N − W replicas lack a write, as if it had just been acknowledged.
             Hazard::BelowW | Hazard::Fallbacks => !self.can_miss(
                 key,
-                &[Needed::Any(replicas.saturating_sub(quorum.w()) + 1)],
+                &[Needed::Any(replicas().saturating_sub(quorum.w()) + 1)],
                 has_older_work,
             ),
             // All reads return the same, whichever replicas answer.
@@ -123,11 +126,12 @@ impl<'a> Facts<'a> {
             Hazard::Stranded => {
                 key.debtors_by_write().all(|debtors| debtors.count() < key.replicas().count())
             }
-            // It does not depend on the keys.
-            Hazard::Split => true,
+            // These do not depend on the keys.
+            Hazard::Split | Hazard::StalledChange => true,
             // No repair restores what the cluster has forgotten, or takes the rank from a version.
             Hazard::SeenVersionLost
             | Hazard::InexactVectors
+            | Hazard::WrongRanks(_)
             | Hazard::RanksLost
             | Hazard::RanksEnded => false,
         }

@@ -19,7 +19,7 @@ pub use centres::CentresGuarantee;
 pub(crate) use centres::guarantee_between_centres;
 pub(crate) use facts::Facts;
 pub use rings::MissedChange;
-pub(crate) use rings::{MAX_LISTED, are_ranges_moving, missed_change};
+pub(crate) use rings::{MAX_LISTED, are_ranges_moving, is_change_stalled, missed_change};
 pub(crate) use setup::Setup;
 
 use super::metrics::MetricsObserver;

@@ -5,7 +5,7 @@
 //! others have gone on without it.
 
 use ringside_language::{count, text};
-use ringside_sim::Cluster;
+use ringside_sim::{Cluster, NodeView};
 use ringside_store::{Member, Node, NodeId, Ring, Status};
 
 use crate::format::list;
@@ -116,4 +116,17 @@ pub(crate) fn are_ranges_moving(cluster: &Cluster) -> bool {
         let fetches = streams && view.node.is_some_and(|node| node.fetching() > 0);
         view.disk.status().is_moving() || fetches
     })
+}
+
+/// Whether gossip is off, although some member has yet to learn how a join, a leave or a removal has ended.
+pub(crate) fn is_change_stalled(cluster: &Cluster) -> bool {
+    let is_outdated = |member: NodeView<'_>| {
+        cluster.nodes().any(|other| {
+            let status = member.disk.member(other.id).map(|entry| entry.status);
+            status.is_some_and(Status::is_moving)
+                || status.is_none_or(Status::is_gone) != cluster.is_gone(other.id)
+        })
+    };
+    !cluster.settings().gossip.on
+        && cluster.nodes().filter(|view| !cluster.is_gone(view.id)).any(is_outdated)
 }
