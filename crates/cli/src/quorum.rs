@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use anyhow::{Context as _, Result, anyhow, bail};
 use clap::Args;
 use ringside_lab::format::{Reason, count, percent};
-use ringside_lab::guarantees::{QuorumFacts, Tolerance, p_stale_at_once};
+use ringside_lab::guarantees::{QuorumFacts, Tolerance, p_stale_at_once, read_guarantee};
 use ringside_lab::model_checking::ModelSetup;
 use ringside_lab::pbs::Wars;
-use ringside_lab::{Lab, Level, MAX_NODES, Operation, Scenario, Settings};
+use ringside_lab::{Lab, Level, MAX_NODES, Placement, Scenario, Settings};
 use ringside_planning::latencies::Model;
 use serde::Serialize;
 
@@ -95,7 +95,7 @@ pub(crate) fn quorum(arguments: &QuorumArguments) -> Result<()> {
     let n = arguments.n;
     let r = arguments.r;
     let w = arguments.w;
-    let mut facts = QuorumFacts::new(n, r, w).map_err(|error| anyhow!("--{error}"))?;
+    let facts = QuorumFacts::new(n, r, w).map_err(|error| anyhow!("--{error}"))?;
     arguments.cluster.check(n)?;
     if arguments.link {
         let base = facts.scenario()?;
@@ -105,16 +105,15 @@ pub(crate) fn quorum(arguments: &QuorumArguments) -> Result<()> {
             .for_each(|warning| warn(warning));
         return print_scenario_link(scenario);
     }
+    let lab = Lab::open(scenario_for_model_checking(&facts, arguments)?).context("--set")?;
+    let facts = facts.with_levels_of(&lab);
     let p_stale_by_model = p_stale_by_latency_model(&facts, arguments)?;
     let max_p_stale = p_stale_by_model.iter().copied().reduce(f64::max);
     let min_p_stale =
         p_stale_by_model.iter().copied().reduce(f64::min).filter(|_| p_stale_by_model.len() > 1);
-    let scenario = scenario_for_model_checking(&facts, arguments)?;
-    // A sloppy quorum uses fallbacks only for replicas that are suspected to be down, and suspicion needs gossip.
-    let level_lines = apply_levels(&mut facts, &scenario)?;
-    let is_sloppy = scenario.store.quorum.sloppy && scenario.store.gossip.on;
     // Model checking answers one question for each kind of anomaly: can the anomaly occur?
-    let model_check_answers = model_check_setup(scenario, arguments)?
+    let model_check_answers = ModelSetup::of_run(&lab)
+        .and_then(|setup| setup.with_faults(arguments.model_check.faults()))
         .map(|setup| arguments.model_check.check_all_questions(&setup));
     if arguments.json {
         let model_check = model_check_answers.as_deref().ok().map(model_checking::summaries);
@@ -127,7 +126,7 @@ pub(crate) fn quorum(arguments: &QuorumArguments) -> Result<()> {
             model_check_refusal,
         });
     }
-    let mut lines = fact_lines(&facts, is_sloppy);
+    let mut lines = fact_lines(&facts, read_guarantee(&lab).is_sloppy);
     lines.extend(max_p_stale.map(|max_p_stale| {
         let range_start = min_p_stale
             .map_or_else(String::new, |min_p_stale| format!("{} to ", percent(min_p_stale)));
@@ -136,7 +135,7 @@ pub(crate) fn quorum(arguments: &QuorumArguments) -> Result<()> {
             percent(max_p_stale)
         )
     }));
-    lines.extend(level_lines);
+    lines.extend(lab.cluster().placement().into_iter().flat_map(level_lines));
     lines.push(String::new());
     match model_check_answers {
         Ok(model_check_answers) => {
@@ -148,20 +147,13 @@ pub(crate) fn quorum(arguments: &QuorumArguments) -> Result<()> {
     print_wrapped(&lines.join("\n"))
 }
 
-/// Corrects the replicas that may fail for the scenario's consistency levels. With data centres, it returns a row for each level.
-fn apply_levels(facts: &mut QuorumFacts, scenario: &Scenario) -> Result<Vec<String>> {
-    let cluster = &scenario.cluster;
-    let Some(placement) = &cluster.placement else { return Ok(Vec::new()) };
-    let quorum = cluster.quorum_in_force()?;
-    let tolerated =
-        |operation| Tolerance::of(operation, quorum, cluster.levels(), Some(placement)).count;
-    facts.max_down_for_reads = tolerated(Operation::Get);
-    facts.max_down_for_writes = tolerated(Operation::Put);
+/// Returns a row for each consistency level.
+fn level_lines(placement: &Placement) -> Vec<String> {
     let mut lines = vec![String::new(), "Replicas that may fail at each level:".to_owned()];
     lines.extend(Level::ALL.map(|level| {
         format!("{:<28} {}", level.name(), Tolerance::of_level(level, &placement.replicas))
     }));
-    Ok(lines)
+    lines
 }
 
 /// Returns the lines that say whether the quorums overlap, and how many replicas may be down while reads and writes
@@ -178,7 +170,7 @@ fn fact_lines(facts: &QuorumFacts, is_sloppy: bool) -> Vec<String> {
         writes_overlap,
         ..
     } = *facts;
-    // `overlap` is R + W - N, which can be negative. The conversion then fails, and the last arm applies.
+    // `overlap` can be negative. The conversion then fails, and the last arm applies.
     let overlap_text = match u32::try_from(overlap) {
         Ok(1..) if is_sloppy => {
             "not always: during a partition, fallbacks answer for replicas".to_owned()
@@ -187,7 +179,10 @@ fn fact_lines(facts: &QuorumFacts, is_sloppy: bool) -> Vec<String> {
         _ => "not always: they may have no replica in common".to_owned(),
     };
     vec![
-        format!("N = {n}, R = {r}, W = {w}: R + W - N = {overlap}"),
+        format!(
+            "N = {n}, R = {r}, W = {w}: R + W - N = {}",
+            i32::from(r) + i32::from(w) - i32::from(n)
+        ),
         String::new(),
         format!("reads overlap writes         {overlap_text}"),
         format!(
@@ -211,7 +206,12 @@ fn with_settings(base: &Scenario, settings: &[String]) -> Result<Scenario> {
     // `--set` must not change N, R or W, because the rest of the output uses the values of `-n`, `-r` and `-w`.
     let quorum = scenario.cluster.quorum_in_force().context("--set")?;
     if [quorum.n(), quorum.r(), quorum.w()] != [base.cluster.n, base.cluster.r, base.cluster.w] {
-        bail!("--set: give N, R and W with -n, -r and -w");
+        bail!(
+            "--set: give N, R and W with -n, -r and -w; these settings need -n {} -r {} -w {}",
+            quorum.n(),
+            quorum.r(),
+            quorum.w()
+        );
     }
     Ok(scenario)
 }
@@ -238,18 +238,6 @@ fn scenario_for_model_checking(
     Ok(scenario)
 }
 
-/// Returns the configuration to model check. The outer error means that `--set` made the scenario invalid. The inner
-/// error means that the scenario is valid, but model checking does not support it.
-fn model_check_setup(
-    scenario: Scenario,
-    arguments: &QuorumArguments,
-) -> Result<Result<ModelSetup>> {
-    let lab = Lab::open(scenario).context("--set")?;
-    Ok(ModelSetup::of_run(&lab)
-        .and_then(|setup| setup.with_faults(arguments.model_check.faults()))
-        .map_err(anyhow::Error::from))
-}
-
 /// Returns the chance that a read right after the write is stale, for each latency model. There is one model for each
 /// way to split the measured round trips into one-way delays. Returns an empty list without `--latency`.
 fn p_stale_by_latency_model(facts: &QuorumFacts, arguments: &QuorumArguments) -> Result<Vec<f64>> {
@@ -272,7 +260,9 @@ fn p_stale_by_latency_model(facts: &QuorumFacts, arguments: &QuorumArguments) ->
                 .map_err(|error| {
                     anyhow!("--latency {}: {}", chosen_latencies.name, error.reason())
                 })?;
-        Ok(p_stale_at_once(arguments.cluster.apply(wars)?, TRIALS))
+        let wars = arguments.cluster.apply(wars)?;
+        // PBS knows only the sizes of the quorums, but levels can overlap with smaller ones.
+        Ok(if facts.overlap > 0 { 0.0 } else { p_stale_at_once(wars, TRIALS) })
     };
     chosen_latencies.models.all.iter().cloned().map(p_stale_of).collect()
 }

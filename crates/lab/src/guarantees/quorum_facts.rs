@@ -2,9 +2,11 @@
 
 use ringside_language::label;
 use ringside_staleness::pbs::{Prediction, Wars, k_staleness};
-use ringside_store::Quorum;
+use ringside_store::{Needed, Operation, Quorum};
 use serde::{Deserialize, Serialize};
 
+use super::{Tolerance, read_guarantee};
+use crate::lab::Lab;
 use crate::scenario::ScenarioError;
 use crate::scenario::check::checked_quorum;
 use crate::scenario::{BuiltIn, Scenario};
@@ -21,8 +23,8 @@ pub struct QuorumFacts {
     pub r: u16,
     /// The number of acknowledgements that a write needs.
     pub w: u16,
-    /// The least number of replicas that a read shares with an acknowledged write: R + W - N. If it is not positive,
-    /// they need not share any.
+    /// The least number of replicas that a read shares with an acknowledged write: R + W - N, unless levels
+    /// say more. If it is not positive, they need not share any.
     pub overlap: i32,
     /// Whether two acknowledged writes always share a replica: 2 W > N.
     pub writes_overlap: bool,
@@ -57,6 +59,39 @@ impl QuorumFacts {
         })
     }
 
+    /// Corrects the facts for the consistency levels of a run, which say in which data centres the answers must be.
+    #[must_use]
+    pub fn with_levels_of(self, lab: &Lab) -> Self {
+        let cluster = lab.cluster();
+        let Some(placement) = cluster.placement() else { return self };
+        let tolerated = |operation| {
+            Tolerance::of(operation, cluster.quorum(), cluster.levels(), Some(placement)).count
+        };
+        let replicas = &placement.replicas[..];
+        let is_used = |centre: &u16| cluster.home_centre().is_none_or(|home| home == *centre);
+        let needs = |operation| -> Vec<Needed> {
+            let centres = (0..replicas.len() as u16).filter(is_used);
+            let levels = cluster.levels();
+            centres
+                .map(|centre| levels.needed(operation, cluster.quorum(), Some(placement), centre))
+                .collect()
+        };
+        let reads = needs(Operation::Get);
+        let writes = needs(Operation::Put);
+        let meets_all = |one: &Needed| writes.iter().all(|other| one.overlap(other, replicas) > 0);
+        let chances = reads
+            .iter()
+            .flat_map(|read| writes.iter().map(|write| chance_to_miss(read, write, replicas)));
+        Self {
+            overlap: read_guarantee(lab).overlap,
+            writes_overlap: writes.iter().all(meets_all),
+            max_down_for_reads: tolerated(Operation::Get),
+            max_down_for_writes: tolerated(Operation::Put),
+            p_miss: chances.fold(0.0, f64::max),
+            ..self
+        }
+    }
+
     /// Returns a scenario with this choice: a healthy cluster under load, whose stale reads are counted.
     ///
     /// # Errors
@@ -78,6 +113,16 @@ impl QuorumFacts {
     }
 }
 
+/// Returns the chance that a read shares no replica with a write, if both choose at random among those that count.
+fn chance_to_miss(read: &Needed, write: &Needed, replicas: &[u16]) -> f64 {
+    let (Needed::OfCentres(reads), Needed::OfCentres(writes)) = (read, write) else {
+        return k_staleness(replicas.iter().sum(), read.total(), write.total(), 1);
+    };
+    let centres = replicas.iter().zip(reads.iter().zip(writes));
+    let shared = centres.filter(|(_, (r, w))| **r > 0 && **w > 0);
+    shared.map(|(n, (r, w))| k_staleness(*n, *r, *w, 1)).product()
+}
+
 /// Predicts the chance that a read is stale that begins when a write is acknowledged, from a number of trials.
 pub fn p_stale_at_once(wars: Wars, trials: u32) -> f64 {
     let Ok(mut prediction) = Prediction::new(wars, &[], 1) else { return 0.0 };
@@ -88,8 +133,8 @@ pub fn p_stale_at_once(wars: Wars, trials: u32) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::Lab;
-    use ringside_store::Instant;
+    use ringside_sim::Regions;
+    use ringside_store::{Duration, Instant, Level, Placement};
 
     fn facts(n: u16, r: u16, w: u16) -> QuorumFacts {
         QuorumFacts::new(n, r, w).expect("a quorum")
@@ -106,6 +151,37 @@ mod tests {
         assert_eq!((facts(10, 1, 8).overlap, facts(5, 3, 3).max_down_for_reads), (-1, 2));
         assert!(facts(5, 3, 3).writes_overlap && !facts(4, 3, 2).writes_overlap);
         assert_eq!(QuorumFacts::new(3, 4, 1).expect_err("r is too large").field(), Some("r"));
+    }
+
+    #[test]
+    fn at_all_levels_a_read_can_miss_a_write_exactly_if_overlap_is_not_guaranteed() {
+        let with_levels = |replicas: &[u16], read, write, home| {
+            let mut scenario = Scenario::default();
+            scenario.cluster.nodes = 9;
+            scenario.cluster.n = replicas.iter().sum();
+            scenario.cluster.placement =
+                Some(Placement { replicas: replicas.to_vec(), racks: Vec::new() });
+            scenario.cluster.read_level = Some(read);
+            scenario.cluster.write_level = Some(write);
+            scenario.network.regions =
+                Some(Regions { count: replicas.len() as u16, apart: Duration::from_ms(40) });
+            scenario.clients.centre = home;
+            let lab = Lab::open(scenario).expect("a run");
+            let sizes = lab.cluster().quorum();
+            facts(sizes.n(), sizes.r(), sizes.w()).with_levels_of(&lab)
+        };
+        for replicas in [&[3, 3][..], &[3, 3, 3], &[3, 2, 1]] {
+            for (read, write) in
+                Level::ALL.into_iter().flat_map(|read| Level::ALL.map(|write| (read, write)))
+            {
+                let facts = with_levels(replicas, read, write, None);
+                assert_eq!(facts.p_miss > 0.0, facts.overlap <= 0, "{read} {write}: {facts:?}");
+            }
+        }
+        assert_eq!(with_levels(&[3, 3], Level::LocalQuorum, Level::EachQuorum, None).overlap, 1);
+        assert!(with_levels(&[3, 3], Level::LocalQuorum, Level::LocalQuorum, None).p_miss >= 1.0);
+        let at_home = with_levels(&[3, 3], Level::LocalQuorum, Level::LocalQuorum, Some(1));
+        assert!(at_home.overlap == 1 && at_home.writes_overlap && at_home.p_miss <= 0.0);
     }
 
     #[test]
