@@ -1,7 +1,7 @@
 //! The measured table: its known answers.
 
 use ringside_lab::present::scenario_under_traffic;
-use ringside_lab::scenario::{Distribution, LatencyModel, Shape};
+use ringside_lab::scenario::{Distribution, LatencyModel, Link, Shape};
 use ringside_lab::story::opening;
 use ringside_lab::{Command, Lab, Scenario};
 use ringside_planning::compare::Situation::{Healthy, Node, Partition, Zone};
@@ -12,7 +12,7 @@ use ringside_planning::latencies::network::with_median_and_p99;
 use ringside_planning::report::choices_report;
 use ringside_sim::EntryKind;
 use ringside_store::settings::Ask;
-use ringside_store::{Duration, Instant, Placement};
+use ringside_store::{Duration, Instant, NodeId, Placement};
 
 /// Returns the settings of a first visit, with another shape.
 pub(crate) fn cluster(nodes: u16, centres: u16, zones: u16) -> Scenario {
@@ -242,6 +242,7 @@ fn reads_that_ask_only_a_quorum_survive_a_node_with_speculation_and_are_blamed_w
     assert!(answer.caption.detail.contains("Reads ask only R replicas"), "{answer:?}");
     assert!(choices_report(&table, Survival::default(), "").contains("median 1.5 ms, p99 12 ms"));
     scenario.store.gossip.on = true;
+    assert!(measure(scenario.clone(), "node").1.caption.detail.contains("Try speculative reads."));
     for quantile in [0.95, 0.99] {
         scenario.store.quorum.speculation = Some(quantile);
         assert_eq!(measure_cell(&scenario, "R 2, W 2", Node).lines(), ["✓"]);
@@ -257,4 +258,105 @@ fn traffic_that_would_exhaust_the_memory_is_not_run() {
         measure(scenario, "none").1.caption.headline,
         "This traffic is too heavy to be measured."
     );
+}
+
+fn lossy_link(scenario: &mut Scenario, [one, other]: [u16; 2]) {
+    scenario.store.hints.on = true;
+    scenario.network.links = Vec::from([[one, other], [other, one]].map(|[from, to]| Link {
+        from: NodeId(from),
+        to: NodeId(to),
+        latency: None,
+        loss: Some(0.05),
+    }));
+}
+
+#[test]
+fn a_lossy_link_on_any_pair_of_three_nodes_misses_without_the_third() {
+    for (pair, third) in [([0, 1], 2), ([0, 2], 1), ([1, 2], 0)] {
+        let mut scenario = with_quick_network(cluster(3, 1, 1));
+        lossy_link(&mut scenario, pair);
+        let mut table = Table::new(scenario).expect("valid");
+        let place = Place { choice: choice(&table, "R 2, W 2"), situation: Node };
+        table.set_present(place.choice);
+        table.insert(place, Measurement::new(&table, place).finish());
+        assert!(cell(&table, "R 2, W 2", Node).misses(Harm::FailedRequests), "{pair:?}");
+        assert_eq!(table.columns()[1].nodes, [NodeId(third)]);
+        let (lab, _) = Lab::open_link(&table.link_of(place).expect("a link")).expect("valid");
+        let last = lab.scenario().events.last().map(|event| &event.command);
+        assert_eq!(last, Some(&Command::Restart(NodeId(third))));
+    }
+}
+
+#[test]
+#[ignore = "measures many cells"]
+fn two_down_is_tried_for_each_pair() {
+    // The three nodes that remain need the lossy link, unless one of its ends is down.
+    for pair in [[0, 1], [1, 3], [2, 4]] {
+        let mut scenario = with_quick_network(cluster(5, 1, 1));
+        scenario.cluster.n = 5;
+        lossy_link(&mut scenario, pair);
+        assert_eq!(measure_cell(&scenario, "R 3, W 3", Zone).verdict, Verdict::Misses, "{pair:?}");
+    }
+}
+
+#[test]
+#[ignore = "measures many cells"]
+fn twelve_nodes_with_service_times_keep_their_tick_but_too_many_victims_are_not_measured() {
+    let with_service_times = |nodes| {
+        let mut scenario = with_quick_network(cluster(nodes, 1, 1));
+        scenario.cluster.service.time = Some(LatencyModel::Constant(Duration::from_us(100)));
+        scenario
+    };
+    let (table, answer) = measure(with_service_times(12), "node");
+    assert_eq!(answer.recommended, Some(choice(&table, "R 2, W 2")));
+    let mut scenario = with_service_times(60);
+    scenario.slo.objectives.clear();
+    assert_eq!(measure_cell(&scenario, "R 1, W 1", Zone).lines(), ["not measured"]);
+}
+
+#[test]
+#[ignore = "spends a whole budget"]
+fn with_loss_a_few_writes_earn_no_tick_for_convergence() {
+    let mut scenario = with_quick_network(cluster(5, 1, 1));
+    scenario.seed = 21;
+    scenario.workload.read_share = 0.99;
+    scenario.workload.keys = 40_000;
+    scenario.workload.distribution = Distribution::Uniform;
+    scenario.request_slo.success = 0.99;
+    assert_eq!(measure_cell(&scenario, "R 2, W 2", Healthy).verdict, Verdict::Meets);
+    scenario.network.loss = 0.002;
+    assert_ne!(measure_cell(&scenario, "R 2, W 2", Healthy).verdict, Verdict::Meets);
+}
+
+#[test]
+#[ignore = "measures many cells"]
+fn a_choice_whose_rare_writes_fail_ranks_last_and_is_named() {
+    // With the second share, the runs have almost no write.
+    for read_share in [0.995, 0.999_99] {
+        let mut scenario = with_quick_network(cluster(3, 1, 1));
+        scenario.workload.read_share = read_share;
+        scenario.request_slo.success = 0.99;
+        let (table, answer) = measure(scenario, "node");
+        assert_eq!(answer.recommended, Some(choice(&table, "R 2, W 2")));
+        let detail = &answer.caption.detail;
+        assert!(detail.contains("R 1, W 3 meets the SLOs, but "), "{detail}");
+        assert!(
+            detail.ends_with("% of its writes fail with a node down.") && !detail.contains("W = 1"),
+            "{detail}"
+        );
+        assert!(cell(&table, "R 1, W 3", Node).lines()[1].ends_with("% of writes fail"));
+        assert_eq!(cell(&table, "R 2, W 2", Node).lines(), ["✓"]);
+    }
+}
+
+#[test]
+#[ignore = "measures many cells"]
+fn a_local_level_has_the_w_of_the_clients_centre() {
+    let mut scenario = with_quick_network(cluster(6, 2, 1));
+    scenario.cluster.n = 4;
+    scenario.cluster.placement = Some(Placement { replicas: vec![3, 1], racks: Vec::new() });
+    scenario.clients.centre = Some(0);
+    let (table, answer) = measure(scenario, "node");
+    assert_eq!(answer.recommended, Some(choice(&table, "LOCAL_QUORUM")));
+    assert!(!answer.caption.detail.contains("W = 1"), "{answer:?}");
 }

@@ -100,8 +100,7 @@ impl Scope {
             clauses.push(text!("the time to live of scheduled writes").to_owned());
         }
         let network = &scenario.network;
-        let is_lossy = network.links.iter().any(|link| link.loss.is_some_and(|loss| loss > 0.0));
-        if is_lossy || network.loss > 0.0 || network.duplication > 0.0 {
+        if network.has_loss() || network.duplication > 0.0 {
             clauses.push(text!("the network’s rates of loss and duplication").to_owned());
         }
         // Put the scenario's omissions before the general omissions.

@@ -209,6 +209,13 @@ pub struct Network {
     pub links: Vec<Link>,
 }
 
+impl Network {
+    /// Whether the network, or one of its links, loses messages at random.
+    pub fn has_loss(&self) -> bool {
+        self.loss > 0.0 || self.links.iter().any(|link| link.loss.is_some_and(|loss| loss > 0.0))
+    }
+}
+
 /// The network link from one node to another, in one direction, with its own latency or loss rate.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

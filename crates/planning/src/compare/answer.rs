@@ -3,9 +3,10 @@
 use ringside_lab::format::{configured_duration, list};
 use ringside_lab::views::ring::Caption;
 use ringside_language::text;
+use ringside_store::Operation;
 use ringside_store::settings::Ask;
 
-use super::cell::share_text;
+use super::cell::{OneSidedFailures, share_text};
 use super::{Cell, Column, Harm, QuorumChoice, Situation, Survival, Table, Verdict};
 
 /// The factor by which a median wait must change to be named. A smaller change may be chance.
@@ -14,7 +15,8 @@ const NAMED_CHANGE: f64 = 1.15;
 /// The answer to "which R and W?".
 #[derive(Clone, Debug, PartialEq)]
 pub struct Answer {
-    /// The choice with the shortest mean wait among those that meet the SLOs. It has W = 1 only if no other qualifies.
+    /// The choice with the shortest mean wait among those that meet the SLOs. Those with W = 1 rank lower, and those
+    /// whose writes or reads alone fail too often rank last.
     pub recommended: Option<QuorumChoice>,
     /// The answer in words.
     pub caption: Caption,
@@ -23,6 +25,8 @@ pub struct Answer {
 /// A choice with its cells in the columns that count. The first is the healthy cluster.
 struct Candidate<'a> {
     choice: QuorumChoice,
+    /// Whether the clients' writes can be on only one disk.
+    has_one_ack: bool,
     cells: Vec<(&'a Column, &'a Cell)>,
 }
 
@@ -50,6 +54,23 @@ impl Candidate<'_> {
         format!("{} {}", list(&cell.describe_verdict()), column.phrase())
     }
 
+    /// Returns the first column in which the tick hides failures, with these.
+    fn hidden_failures(&self) -> Option<(&Column, OneSidedFailures)> {
+        self.cells.iter().find_map(|(column, cell)| Some((*column, cell.hidden_failures?)))
+    }
+
+    fn describe_hidden_failures(&self) -> Option<String> {
+        let (column, failures) = self.hidden_failures()?;
+        let choice = self.choice.label();
+        let share = share_text(failures.share);
+        let situation = column.phrase();
+        Some(if failures.are_writes {
+            text!("{choice} meets the SLOs, but {share} of its writes fail {situation}.")
+        } else {
+            text!("{choice} meets the SLOs, but {share} of its reads fail {situation}.")
+        })
+    }
+
     /// Returns how many answers R and W lie from two majorities.
     fn distance_from_majority(&self) -> u16 {
         let quorum = self.choice.quorum;
@@ -65,7 +86,8 @@ impl Table {
         let candidate = |choice| {
             let cells =
                 columns().map(|column| Some((column, self.cell(choice, column.situation)?)));
-            Some(Candidate { choice, cells: cells.collect::<Option<_>>()? })
+            let has_one_ack = self.acks_of(choice) == 1;
+            Some(Candidate { choice, has_one_ack, cells: cells.collect::<Option<_>>()? })
         };
         let candidates: Vec<Candidate<'_>> =
             self.choices().into_iter().map(candidate).collect::<Option<_>>()?;
@@ -92,13 +114,7 @@ impl Table {
             text!("{claim}, also {faults}.", faults = list(&faults))
         };
         let mut sentences = describe_change(&candidate(self.present())?, best);
-        if best.choice.quorum.w() == 1 {
-            sentences.push(text!("With W = 1, one lost disk can lose a write.").to_owned());
-        } else if candidates.iter().any(|row| meets(row) && row.wait_ms() < best.wait_ms()) {
-            sentences.push(
-                text!("W = 1 is quicker, but one lost disk can then lose a write.").to_owned(),
-            );
-        }
+        sentences.extend(describe_risks(&candidates, best, self.present()));
         let store = &self.scenario().store;
         if store.quorum.sloppy && store.gossip.on && !faults.is_empty() {
             sentences.push(text!("A fallback can make a read stale.").to_owned());
@@ -108,17 +124,52 @@ impl Table {
             caption: Caption::new(headline, sentences.join(" ")),
         })
     }
+
+    /// Returns the W of the clients' data centre, or else the smallest of all centres.
+    fn acks_of(&self, choice: QuorumChoice) -> u16 {
+        let scenario = self.scenario();
+        let placement = scenario.cluster.placement.as_ref();
+        scenario.clients.centre.map_or(choice.quorum.w(), |centre| {
+            choice.levels.needed(Operation::Put, choice.quorum, placement, centre).total()
+        })
+    }
 }
 
-/// Returns the quickest of the rows that qualify. It has W = 1 only if all of them have.
+/// Returns the quickest of the rows that qualify and have the least risk.
 fn best_of<'a>(
     rows: &'a [Candidate<'a>],
     qualifies: impl Fn(&Candidate<'_>) -> bool,
 ) -> Option<&'a Candidate<'a>> {
-    let is_risky = |row: &Candidate<'_>| row.choice.quorum.w() == 1;
+    let risk = |row: &Candidate<'_>| (row.hidden_failures().is_some(), row.has_one_ack);
     rows.iter().filter(|row| qualifies(row)).min_by(|one, other| {
-        is_risky(one).cmp(&is_risky(other)).then(one.wait_ms().total_cmp(&other.wait_ms()))
+        risk(one).cmp(&risk(other)).then(one.wait_ms().total_cmp(&other.wait_ms()))
     })
+}
+
+/// Names the risks of the best choice, and those for which a quicker or the present choice has lost.
+fn describe_risks(
+    rows: &[Candidate<'_>],
+    best: &Candidate<'_>,
+    present: QuorumChoice,
+) -> Vec<String> {
+    let qualified = || rows.iter().filter(|row| row.verdict() == Verdict::Meets);
+    let quicker = || qualified().filter(|row| row.wait_ms() < best.wait_ms());
+    let mut sentences = Vec::new();
+    if best.has_one_ack {
+        sentences.push(text!("With W = 1, one lost disk can lose a write.").to_owned());
+    } else if quicker().any(|row| row.has_one_ack) {
+        sentences
+            .push(text!("W = 1 is quicker, but one lost disk can then lose a write.").to_owned());
+    }
+    let in_use = qualified().filter(|row| row.choice == present);
+    sentences.extend(
+        [best]
+            .into_iter()
+            .chain(in_use)
+            .chain(quicker())
+            .find_map(Candidate::describe_hidden_failures),
+    );
+    sentences
 }
 
 /// Lists what the best choice gains and costs, compared with the present one.
@@ -159,12 +210,17 @@ impl Table {
         let store = &self.scenario().store;
         let do_only_reads_fail = cell.misses(Harm::FailedRequests)
             && cell.phases.iter().all(|phase| 10 * phase.failed_writes <= phase.failed_reads);
-        let has_loss = self.scenario().network.loss > 0.0;
+        let has_loss = self.scenario().network.has_loss();
         if store.quorum.ask == Ask::Quorum
             && do_only_reads_fail
             && (has_loss || situation != Situation::Healthy)
         {
             Some(match store.quorum.speculation {
+                None if store.gossip.on => {
+                    text!(
+                        "Reads ask only R replicas, and wait for a silent one. Try speculative reads."
+                    )
+                }
                 None => text!(
                     "Reads ask only R replicas, and wait for a silent one. Try speculative reads and gossip."
                 ),

@@ -5,9 +5,10 @@ use ringside_lab::format::{
 };
 use ringside_language::text;
 use ringside_staleness::slo::Sli;
+use ringside_store::Operation;
 use serde::{Deserialize, Serialize};
 
-use super::{Evidence, Harm};
+use super::{Column, Evidence, Harm};
 
 /// Whether runs meet their SLOs. A later variant is worse.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -74,12 +75,33 @@ impl PhaseFigures {
             }
             Harm::ReadLatency => text!("{share} of reads slow"),
             Harm::FailedRequests if self.failed_reads == 0 => {
-                text!("{share} of writes fail", share = share_text(ratio(miss.bad, self.writes)))
+                OneSidedFailures { are_writes: true, share: ratio(miss.bad, self.writes) }
+                    .describe()
             }
             Harm::FailedRequests if self.failed_writes == 0 => {
-                text!("{share} of reads fail", share = share_text(ratio(miss.bad, self.reads)))
+                OneSidedFailures { are_writes: false, share: ratio(miss.bad, self.reads) }
+                    .describe()
             }
             Harm::FailedRequests => text!("{share} fail"),
+        }
+    }
+}
+
+/// The failures of writes alone, or of reads alone.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct OneSidedFailures {
+    pub(super) are_writes: bool,
+    /// The share of those reads or writes that fail.
+    pub(super) share: f64,
+}
+
+impl OneSidedFailures {
+    fn describe(self) -> String {
+        let share = share_text(self.share);
+        if self.are_writes {
+            text!("{share} of writes fail")
+        } else {
+            text!("{share} of reads fail")
         }
     }
 }
@@ -107,6 +129,10 @@ pub struct Cell {
     pub mean_wait_ms: Option<f64>,
     /// The fault and the recovery, or the single phase of a healthy cluster.
     pub phases: Vec<PhaseFigures>,
+    /// The victim of these runs.
+    pub(super) column: Option<Column>,
+    /// The failures that a tick would hide, because they are too few to miss the SLO on all requests.
+    pub(super) hidden_failures: Option<OneSidedFailures>,
 }
 
 impl Cell {
@@ -133,11 +159,30 @@ impl Cell {
             .fold(Verdict::Meets, Verdict::max)
     }
 
-    /// Returns the lines of the cell: its verdict, and the skipped writes if they are more than 1%.
+    /// Returns the largest part of an error budget that the runs have used. Above 1, they were beyond a limit.
+    pub(super) fn burn_rate(&self) -> f64 {
+        let slos = self.phases.iter().flat_map(|phase| &phase.slos);
+        slos.filter(|slo| slo.bad > 0).map(|slo| slo.share() / slo.error_budget).fold(0.0, f64::max)
+    }
+
+    /// Judges the writes alone, or the reads alone, of the first phase by the error budget of all requests.
+    pub(super) fn failures_of(&self, operation: Operation, error_budget: f64) -> Evidence {
+        let phase = &self.phases[0];
+        let mut evidence = Evidence::new(Harm::FailedRequests, error_budget);
+        if operation == Operation::Get {
+            evidence.add_run(phase.reads, phase.failed_reads, false);
+        } else {
+            evidence.add_run(phase.writes, phase.failed_writes, false);
+        }
+        evidence
+    }
+
+    /// Returns the lines of the cell: its verdict, the failures that a tick would hide, and the skipped writes if they are more than 1%.
     pub fn lines(&self) -> Vec<String> {
         let writes: u64 = self.phases.iter().map(|phase| phase.writes).sum();
         let skipped = ratio(self.skipped_writes, writes + self.skipped_writes);
         let mut lines = self.describe_verdict();
+        lines.extend(self.hidden_failures.map(OneSidedFailures::describe));
         lines.extend(
             (skipped > 0.01)
                 .then(|| text!("{share} of writes skipped", share = share_text(skipped))),

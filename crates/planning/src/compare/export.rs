@@ -113,6 +113,10 @@ impl Table {
     fn cell_json(&self, place: Place, app_url: &str) -> Value {
         let Some(cell) = self.cell(place.choice, place.situation) else { return Value::Null };
         let mut fields = json!(cell);
+        if let Some(fields) = fields.as_object_mut() {
+            // These are in `nodes` and `text`.
+            fields.retain(|name, _| !["column", "hidden_failures"].contains(&name.as_str()));
+        }
         fields["nodes"] = json!(self.column_of(place).map(|column| &column.nodes));
         fields["text"] = cell.lines().join(", ").into();
         fields["link"] = self.link_of(place).map(|link| format!("{app_url}{link}")).into();

@@ -1,121 +1,37 @@
-//! Measures one cell: runs its scenario with one seed after another, until the verdict is clear or the budget is spent.
+//! Measures one cell: runs each victim once, and then the worst until its verdict is clear or the budget is spent.
 
-use ringside_lab::guarantees::{ReadGuarantee, Strength, read_guarantee};
-use ringside_lab::views::staleness::{SECOND_US, Sample};
-use ringside_lab::{Interest, Lab, Scenario};
-use ringside_sim::EntryKind;
-use ringside_staleness::slo::{RequestEnd, Sli, SloCounter};
-use ringside_staleness::{Finding, Latencies, OperationKind};
-use ringside_store::{Duration, Instant};
+use ringside_store::Operation;
 
-use super::{Cell, Evidence, Harm, PhaseFigures, Place, Situation, Table, Verdict};
+use super::cell::OneSidedFailures;
+use super::series::{Run, RunState, Series, has_reads, has_writes};
+use super::{Cell, Column, Place, Table, Verdict};
 
-/// The journal entries of one call of [`Measurement::advance`].
-const ENTRIES_PER_SLICE: u64 = 5_000;
-/// The journal entries after which a cell begins no further run.
+/// The journal entries of the runs against the worst victims, after which a cell begins no further run.
 const ENTRY_BUDGET: u64 = 3_000_000;
-/// The journal entries after which a cell gives up, even within its first run.
-const ENTRY_LIMIT: u64 = 100_000_000;
-/// The same for a run that has long been waiting for its writes to converge.
-const TAIL_ENTRY_LIMIT: u64 = 10_000_000;
-/// Opening a run costs about as much as this many entries for each node, and one for each [`KEYS_PER_ENTRY`] keys.
-const ENTRIES_PER_NODE: u64 = 50;
-const KEYS_PER_ENTRY: u64 = 50;
-/// The runs that a tick needs, if the budget allows.
-const RUNS_MIN: u64 = 3;
-/// The requests that the figures of a cell need, if the budget allows.
-const REQUESTS_MIN: u64 = 1_000;
-/// The steps in which a run waits for the requests that are open at its end.
-const TAIL_STEP: Duration = Duration::from_ms(50);
+/// The journal entries that one run against each of the other victims may need in all.
+const VICTIMS_BUDGET: u64 = 50_000_000;
 
 /// The unfinished work on one cell.
 #[derive(Debug)]
 pub struct Measurement {
-    /// The scenario of the first run.
-    scenario: Scenario,
-    /// The beginning of the first phase.
-    start: Instant,
-    phase_length: Duration,
-    /// Whether a run fits into the memory.
-    does_fit: bool,
-    /// The SLOs that apply, each with its limit.
-    limits: Vec<(Sli, f64)>,
-    cell: Cell,
-    /// The latencies of each phase, and their sum in the first.
-    latencies: [Latencies; 2],
-    waited_us: u64,
-    spent_entries: u64,
+    table: Table,
+    place: Place,
+    /// The victims that a tick needs, beginning with the ring's worst.
+    victims: Vec<Column>,
+    /// The runs against each victim that was tried.
+    series: Vec<Series>,
+    /// The index of the series that `run` belongs to.
+    current: usize,
     run: Run,
-}
-
-#[derive(Debug)]
-struct Run {
-    lab: Lab,
-    /// For each phase, a counter for each SLO.
-    counters: Vec<Vec<SloCounter>>,
-    /// The requests that began in a phase, and have not ended.
-    open_requests: u64,
-    /// The time that the run is advancing to.
-    until: Instant,
-}
-
-impl Run {
-    fn open(scenario: Scenario, limits: &[(Sli, f64)], phase_count: usize, until: Instant) -> Self {
-        let Ok(lab) = Lab::open_valid(scenario) else {
-            unreachable!("the table has checked its scenario")
-        };
-        let mut lab = lab.for_interest(Interest::Operations);
-        lab.keep_samples();
-        let counters = limits.iter().map(|(sli, limit)| SloCounter::new(*sli, *limit)).collect();
-        Self { lab, counters: vec![counters; phase_count], open_requests: 0, until }
-    }
 }
 
 impl Measurement {
     /// Prepares the first run of a cell.
     pub fn new(table: &Table, place: Place) -> Self {
-        let scenario = table.scenario_of(place);
-        let is_healthy = place.situation == Situation::Healthy;
-        let mut limits = scenario.slo_limits();
-        // While a replica cannot be reached, no write converges, whatever R and W are.
-        limits.retain(|(sli, _)| is_healthy || Harm::of(*sli) != Harm::Convergence);
-        let start = Instant::ZERO + table.warm_up();
-        let run = Run::open(scenario.clone(), &limits, if is_healthy { 1 } else { 2 }, start);
-        let slos = limits
-            .iter()
-            .zip(&run.counters[0])
-            .map(|((sli, _), counter)| Evidence::new(Harm::of(*sli), counter.error_budget()));
-        let phase = PhaseFigures { slos: slos.collect(), ..PhaseFigures::default() };
-        let guarantee = guarantee_during_fault(table, place);
-        let never_stale = guarantee.strength() == Strength::Kept && !guarantee.is_sloppy;
-        // With one node down, at most one answer is that of an empty fallback.
-        let outvotes_fallback = place.situation == Situation::Node
-            && guarantee.is_sloppy
-            && guarantee.overlap > 0
-            && place.choice.quorum.r() > 1;
-        let limits_staleness = limits
-            .iter()
-            .any(|(sli, _)| matches!(Harm::of(*sli), Harm::StaleReads | Harm::StalenessAge));
-        let cell = Cell {
-            never_stale,
-            longer_outage_may_miss: limits_staleness
-                && has_reads(&scenario)
-                && !(is_healthy || never_stale || outvotes_fallback),
-            phases: vec![phase; run.counters.len()],
-            ..Cell::default()
-        };
-        Self {
-            scenario,
-            start,
-            phase_length: table.phase_length(),
-            does_fit: table.cells_that_fit() > 0,
-            limits,
-            cell,
-            latencies: Default::default(),
-            waited_us: 0,
-            spent_entries: 0,
-            run,
-        }
+        let victims = table.victims_of(place);
+        let first = Series::new(table, place.choice, victims[0].clone());
+        let run = first.open_run();
+        Self { table: table.clone(), place, victims, series: vec![first], current: 0, run }
     }
 
     /// Does all remaining work, and returns the cell.
@@ -127,193 +43,127 @@ impl Measurement {
         }
     }
 
-    /// Returns how far the first run has come, from 0 to 1. Only a cell with short runs gets more than a few.
+    /// Returns how far the first run of each victim has come, from 0 to 1. Only a cell with short runs gets many more.
     pub fn progress(&self) -> f64 {
-        if self.cell.runs > 0 {
-            return 1.0;
-        }
-        (self.run.lab.now().as_ms() / self.scenario.duration.as_ms()).min(1.0)
+        let last = &self.series[self.series.len() - 1];
+        let of_last = if last.cell.runs > 0 { 1.0 } else { last.progress(&self.run) };
+        ((self.series.len() - 1) as f64 + of_last) / self.victims.len() as f64
     }
 
     /// Does a few milliseconds of work. Call it until it returns the cell.
     pub fn advance(&mut self) -> Option<Cell> {
-        if !self.does_fit || self.run.lab.entries_written() > ENTRY_LIMIT {
-            return Some(self.cell.clone());
+        if self.table.cells_that_fit() == 0 {
+            return Some(self.result(Verdict::NotMeasured));
         }
-        let counted = self.start..Instant::ZERO + self.scenario.duration;
-        let Run { lab, open_requests, until, .. } = &mut self.run;
-        let skipped = lab.cluster().skipped_writes();
-        let has_arrived = lab.advance_with(*until, ENTRIES_PER_SLICE, &mut |entry| {
-            *open_requests += u64::from(
-                counted.contains(&entry.at) && matches!(entry.kind, EntryKind::Invoked { .. }),
-            );
-        });
-        if *until == counted.end {
-            self.cell.skipped_writes += lab.cluster().skipped_writes() - skipped;
+        match self.series[self.current].advance(&mut self.run) {
+            RunState::Unfinished => return None,
+            RunState::GivenUp => return Some(self.result(Verdict::NotMeasured)),
+            RunState::Finished => {}
         }
-        for (at, sample) in lab.take_samples() {
-            self.count(at, sample);
+        let is_complete = self.series.len() == self.victims.len();
+        let misses = self.series[self.current].cell.verdict == Verdict::Misses;
+        if !is_complete && !misses && self.can_afford_all_victims() {
+            let victim = self.victims[self.series.len()].clone();
+            self.current = self.series.len();
+            self.series.push(Series::new(&self.table, self.place.choice, victim));
+        } else if let Some(index) = self.next_in_doubt() {
+            self.current = index;
+        } else {
+            return Some(self.result(if is_complete {
+                Verdict::Meets
+            } else {
+                Verdict::NotMeasured
+            }));
         }
-        if !has_arrived {
-            return None;
-        }
-        if self.run.until < counted.end
-            || self.run.open_requests > 0
-            || !self.count_pending_writes(counted.end)
-        {
-            // A limit far beyond the phase must not take the run beyond its budget.
-            if self.run.until > counted.end + self.phase_length
-                && self.run.lab.entries_written() > TAIL_ENTRY_LIMIT
-            {
-                return Some(Cell {
-                    verdict: self.cell.verdict.max(Verdict::NotMeasured),
-                    ..self.cell.clone()
-                });
-            }
-            self.run.until = counted.end.max(self.run.until + TAIL_STEP);
-            return None;
-        }
-        self.add_run();
-        if self.is_settled() || self.spent_entries >= ENTRY_BUDGET {
-            return Some(self.cell.clone());
-        }
-        let seed = self.scenario.seed.wrapping_add(self.cell.runs);
-        self.run = Run::open(
-            Scenario { seed, ..self.scenario.clone() },
-            &self.limits,
-            self.cell.phases.len(),
-            self.start,
-        );
+        self.run = self.series[self.current].open_run();
         None
     }
 
-    /// Counts a sample in the phase in which its request began, or its converged write was acknowledged.
-    fn count(&mut self, at: Instant, sample: Sample) {
-        let waited_us = match sample {
-            Sample::Request(request) => request.latency_us,
-            Sample::Finding(Finding::Read(read)) => read.latency_us,
-            Sample::Finding(Finding::Write(write)) => write.latency_us,
-            Sample::Finding(Finding::Converged { took_us }) => took_us,
-            Sample::Finding(_) => 0,
-        };
-        let Some(since_start_us) = (at.as_us() - waited_us).checked_sub(self.start.as_us()) else {
-            return;
-        };
-        let phase = (since_start_us / self.phase_length.as_us()) as usize;
-        let Some(counters) = self.run.counters.get_mut(phase) else { return };
-        match sample {
-            Sample::Finding(finding) => {
-                counters.iter_mut().for_each(|counter| counter.count_finding(&finding));
-                let is_stale = matches!(finding, Finding::Read(read) if read.is_stale());
-                self.cell.phases[phase].stale_reads += u64::from(is_stale);
-            }
-            Sample::Request(request) => {
-                counters.iter_mut().for_each(|counter| counter.count_request(request));
-                self.count_request(phase, request);
-            }
-        }
+    /// Estimates from the first victim whether the budget has room for the others.
+    fn can_afford_all_victims(&self) -> bool {
+        let first = &self.series[0];
+        first.spent_entries / first.cell.runs * (self.victims.len() as u64 - 1) <= VICTIMS_BUDGET
     }
 
-    fn count_request(&mut self, phase: usize, request: RequestEnd) {
-        self.run.open_requests -= 1;
-        let figures = &mut self.cell.phases[phase];
-        let (all, failed) = match request.kind {
-            OperationKind::Read => (&mut figures.reads, &mut figures.failed_reads),
-            OperationKind::Write => (&mut figures.writes, &mut figures.failed_writes),
+    /// Returns the index of the series that gets another run, if one needs it and the budget allows it.
+    fn next_in_doubt(&self) -> Option<usize> {
+        let current = &self.series[self.current];
+        let index = if current.cell.verdict == Verdict::Misses {
+            (!current.is_settled()).then_some(self.current)?
+        } else if current.cell.runs > 1 && !current.is_settled() {
+            self.current
+        } else {
+            // After the worst victim, only those whose run was above a limit get more runs.
+            let has_verdict = self.series.iter().any(Series::is_settled);
+            self.worst(|series| {
+                !series.is_settled() && (!has_verdict || series.cell.burn_rate() > 1.0)
+            })?
         };
-        *all += 1;
-        *failed += u64::from(request.has_failed);
-        self.latencies[phase].record(request);
-        if phase == 0 {
-            self.waited_us += request.latency_us;
-        }
+        let repeated = self
+            .series
+            .iter()
+            .enumerate()
+            .filter(|(other, series)| *other == index || series.cell.runs > 1);
+        (repeated.map(|(_, series)| series.spent_entries).sum::<u64>() < ENTRY_BUDGET)
+            .then_some(index)
     }
 
-    /// Counts the writes of the phase that have not converged as late. Returns `false`, and counts none, while they have
-    /// not had the whole limit.
-    fn count_pending_writes(&mut self, end: Instant) -> bool {
-        let Run { lab, counters, until, .. } = &mut self.run;
-        let limits = self.limits.iter().filter(|(sli, _)| Harm::of(*sli) == Harm::Convergence);
-        let Some(limit_ms) = limits.map(|(_, limit)| *limit).reduce(f64::max) else { return true };
-        // Pending writes are kept by the second.
-        let second = Instant::from_us(until.as_us() / SECOND_US * SECOND_US);
-        let pending_since = |from: Instant| lab.pending_within(second.since(from).as_ms(), second);
-        let pending = pending_since(self.start) - pending_since(end);
-        if pending > 0 && until.since(end).as_ms() < limit_ms {
-            return false;
-        }
-        for counter in &mut counters[0] {
-            (0..pending)
-                .for_each(|_| counter.count_finding(&Finding::Converged { took_us: u64::MAX }));
-        }
-        true
+    /// Returns the index of the worst series that counts. Among equals, it is the first.
+    fn worst(&self, counts: impl Fn(&Series) -> bool) -> Option<usize> {
+        let candidates = self.series.iter().enumerate().filter(|(_, series)| counts(series));
+        let worst = candidates.min_by(|(_, one), (_, other)| {
+            let rank = |cell: &Cell| (cell.verdict == Verdict::Misses, cell.longer_outage_may_miss);
+            let by_burn_rate = other.cell.burn_rate().total_cmp(&one.cell.burn_rate());
+            rank(&other.cell).cmp(&rank(&one.cell)).then(by_burn_rate)
+        });
+        worst.map(|(index, _)| index)
     }
 
-    /// Adds the finished run to the cell.
-    fn add_run(&mut self) {
-        let Scenario { cluster, workload, .. } = &self.scenario;
-        self.spent_entries += self.run.lab.entries_written()
-            + u64::from(cluster.nodes) * ENTRIES_PER_NODE
-            + u64::from(workload.keys) / KEYS_PER_ENTRY;
-        let has_no_reads = !has_reads(&self.scenario);
-        let cell = &mut self.cell;
-        cell.runs += 1;
-        for ((phase, counters), latencies) in
-            cell.phases.iter_mut().zip(&self.run.counters).zip(&self.latencies)
-        {
-            if let Some((sli, limit)) =
-                self.limits.iter().find(|(sli, _)| Harm::of(*sli) == Harm::ReadLatency)
-            {
-                phase.read_tail_ms = sli
-                    .quantile()
-                    .and_then(|quantile| latencies.quantile_ms(OperationKind::Read, quantile));
-                phase.read_limit_ms = *limit;
-            }
-            for (slo, counter) in phase.slos.iter_mut().zip(counters) {
-                let is_presumed = match slo.harm {
-                    Harm::Convergence | Harm::LostWrites => true,
-                    Harm::StaleReads | Harm::StalenessAge => cell.never_stale || has_no_reads,
-                    Harm::ReadLatency => has_no_reads,
-                    Harm::FailedRequests => false,
-                };
-                slo.add_run(counter.events(), counter.bad(), is_presumed);
-            }
-        }
-        cell.verdict = match cell.verdict_of_runs() {
-            Verdict::Meets | Verdict::TooClose if cell.longer_outage_may_miss => {
-                Verdict::NotMeasured
-            }
-            verdict => verdict,
+    /// Returns the cell of the worst victim, with a verdict that is not better than `best`.
+    fn result(&self, best: Verdict) -> Cell {
+        // A single run has often too few requests for a tick, so it counts only if it speaks against one.
+        let counts = |series: &Series| {
+            series.cell.runs > 1
+                || series.cell.burn_rate() > 1.0
+                || series.cell.longer_outage_may_miss
         };
-        cell.read_p99_ms = self.latencies[0].quantile_ms(OperationKind::Read, 0.99);
-        let requests = cell.phases[0].reads + cell.phases[0].writes;
-        cell.read_median_ms = self.latencies[0].quantile_ms(OperationKind::Read, 0.5);
-        cell.write_median_ms = self.latencies[0].quantile_ms(OperationKind::Write, 0.5);
-        cell.mean_wait_ms = self.waited_us.checked_div(requests).map(|us| us as f64 / 1e3);
+        let verdict = self
+            .series
+            .iter()
+            .filter(|series| counts(series))
+            .map(|series| series.cell.verdict)
+            .max();
+        let index = self.worst(|series| {
+            verdict.is_none_or(|verdict| counts(series) && series.cell.verdict == verdict)
+        });
+        let mut cell = self.series[index.unwrap_or(self.current)].cell.clone();
+        cell.verdict = cell.verdict.max(best);
+        if cell.verdict == Verdict::Meets {
+            let scenario = self.table.scenario();
+            let kinds =
+                [(Operation::Put, has_writes(scenario)), (Operation::Get, has_reads(scenario))];
+            cell.hidden_failures = kinds
+                .into_iter()
+                .filter(|(_, occurs)| *occurs)
+                .find_map(|(operation, _)| self.hidden_failures(&cell, operation));
+        }
+        cell
     }
 
-    fn is_settled(&self) -> bool {
-        let is_decided = match self.cell.verdict_of_runs() {
-            Verdict::Meets => self.cell.runs >= RUNS_MIN,
-            Verdict::Misses => true,
-            Verdict::NotMeasured | Verdict::TooClose => false,
+    /// Returns the failures of one kind of request, if that kind alone clearly misses the SLO on success.
+    fn hidden_failures(&self, worst: &Cell, operation: Operation) -> Option<OneSidedFailures> {
+        let error_budget = 1.0 - self.table.scenario().request_slo.success;
+        let cells = [worst].into_iter().chain(self.series.iter().map(|series| &series.cell));
+        let mut evidence = cells.map(|cell| cell.failures_of(operation, error_budget));
+        let share = match evidence.find(|evidence| evidence.verdict == Verdict::Misses) {
+            Some(miss) => miss.share(),
+            None if worst.failures_of(operation, error_budget).verdict == Verdict::Meets => {
+                return None;
+            }
+            // The runs had too few of these requests, but the ring shows whether they lose their quorum.
+            None => self.table.share_without_quorum(self.place, operation)?,
         };
-        is_decided && self.cell.phases[0].reads + self.cell.phases[0].writes >= REQUESTS_MIN
+        (share > error_budget)
+            .then_some(OneSidedFailures { are_writes: operation != Operation::Get, share })
     }
-}
-
-fn has_reads(scenario: &Scenario) -> bool {
-    scenario.workload.read_share > 0.0 || scenario.workload.modify_share > 0.0
-}
-
-fn guarantee_during_fault(table: &Table, place: Place) -> ReadGuarantee {
-    let mut scenario = table.scenario_of(place);
-    scenario.workload.on = false;
-    scenario.events.retain(|event| event.at == table.warm_up());
-    scenario.events.iter_mut().for_each(|event| event.at = Duration::ZERO);
-    let Ok(mut lab) = Lab::open_valid(scenario) else {
-        unreachable!("the table has checked its scenario")
-    };
-    lab.advance_to(Instant::ZERO);
-    read_guarantee(&lab)
 }

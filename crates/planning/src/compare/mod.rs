@@ -24,6 +24,7 @@ mod column;
 mod evidence;
 mod export;
 mod measurement;
+mod series;
 mod table;
 mod victim;
 

@@ -11,10 +11,11 @@ use ringside_lab::scenario::{Event, MAX_DURATION, Tokens, Workload};
 use ringside_lab::{Command, Scenario, ScenarioError};
 use ringside_language::text;
 use ringside_sim::CoordinatorChoice;
-use ringside_store::{Duration, Levels};
+use ringside_sorted::sort_by_key;
+use ringside_store::{Duration, Levels, Operation};
 use serde::{Deserialize, Serialize};
 
-use super::victim::Victim;
+use super::victim::{self, Victim};
 use super::{Cell, Column, Harm, QuorumChoice, Situation, Survival};
 
 /// The least length of a phase, in seconds and in request timeouts.
@@ -117,21 +118,53 @@ impl Table {
         }
         choice.apply_to(&mut self.scenario);
         self.present = choice;
+        self.update_columns();
+    }
+
+    fn update_columns(&mut self) {
         let situations = [Situation::Healthy].into_iter().chain(Situation::FAULTS);
         self.columns = situations
-            .filter_map(|situation| self.column_of(Place { choice, situation }).cloned())
+            .filter_map(|situation| {
+                self.column_of(Place { choice: self.present, situation }).cloned()
+            })
             .collect();
     }
 
-    /// Returns the column of a cell, with the nodes whose fault hurts its row most.
+    /// Returns the column of a cell, with the nodes whose fault has hurt its row most. Until the cell is measured, these
+    /// are the ring's worst.
     pub fn column_of(&self, place: Place) -> Option<&Column> {
+        let measured =
+            self.cell(place.choice, place.situation).and_then(|cell| cell.column.as_ref());
+        measured.or_else(|| Some(&self.by_harm(place).first()?.column))
+    }
+
+    /// Lists the victims of a cell's fault: first the one without which the most requests lose their quorum.
+    fn by_harm(&self, place: Place) -> Vec<&Victim> {
         let victims =
             self.victims.iter().filter(|victim| victim.column.situation == place.situation);
-        Some(
-            &victims
-                .min_by_key(|victim| Reverse(victim.harm(&self.scenario, place.choice)))?
-                .column,
-        )
+        let mut harms: Vec<_> =
+            victims.map(|victim| (victim, victim.harm(&self.scenario, place.choice))).collect();
+        sort_by_key(&mut harms, |(_, harm)| Reverse(*harm));
+        harms.into_iter().map(|(victim, _)| victim).collect()
+    }
+
+    /// Lists the victims that a tick in a cell needs, beginning with the ring's worst.
+    pub(super) fn victims_of(&self, place: Place) -> Vec<Column> {
+        let listed = self.by_harm(place).into_iter().map(|victim| victim.column.clone());
+        victim::needed_for_tick(&self.scenario, listed.collect())
+    }
+
+    /// Returns the largest share of one kind of request that a victim leaves without its quorum, or `None` if fallbacks
+    /// may stand in.
+    pub(super) fn share_without_quorum(&self, place: Place, operation: Operation) -> Option<f64> {
+        let store = &self.scenario.store;
+        if store.quorum.sloppy && store.gossip.on {
+            return None;
+        }
+        let victims = self.by_harm(place).into_iter();
+        victims
+            .map(|victim| victim.lost_share(&self.scenario, place.choice, operation))
+            .reduce(f64::max)
     }
 
     /// Names the nodes that a column's fault hits, if they are the same in all rows.
@@ -164,6 +197,7 @@ impl Table {
     /// Stores a measured cell.
     pub fn insert(&mut self, place: Place, cell: Cell) {
         self.cells.push((place, cell));
+        self.update_columns();
     }
 
     /// Lists the cells that are missing: those of the present row, and then the others column by column.
@@ -200,22 +234,25 @@ impl Table {
     ///
     /// Panics if the table has no such column.
     pub fn scenario_of(&self, place: Place) -> Scenario {
-        let column = self.column_of(place).expect("the table has the column");
+        self.scenario_with(place.choice, self.column_of(place).expect("the table has the column"))
+    }
+
+    /// Returns the scenario of the first run of a choice against a victim.
+    pub(super) fn scenario_with(&self, choice: QuorumChoice, column: &Column) -> Scenario {
         let warm_up = self.warm_up();
         let length = self.phase_length();
         let mut scenario = self.scenario.clone();
-        place.choice.apply_to(&mut scenario);
-        scenario.title = format!("{}: {}", place.choice.label(), column.title());
+        choice.apply_to(&mut scenario);
+        scenario.title = format!("{}: {}", choice.label(), column.title());
         scenario.description.clear();
         let first_end = Duration::from_us(warm_up.as_us() + length.as_us());
         scenario.duration = first_end;
         if scenario.cluster.coordinator == CoordinatorChoice::Fixed {
-            let worst_node = self
-                .column_of(Place { situation: Situation::Node, ..place })
-                .map(|column| column.nodes[0]);
+            let victims = self.by_harm(Place { choice, situation: Situation::Node });
+            let worst_node = victims.first().map(|victim| victim.column.nodes[0]);
             scenario.clients.first_node = column.nodes.first().copied().or(worst_node);
         }
-        if place.situation != Situation::Healthy {
+        if column.situation != Situation::Healthy {
             scenario.duration += length;
         }
         for (at, commands) in [warm_up, first_end].into_iter().zip(column.commands()) {
@@ -274,7 +311,8 @@ impl Table {
         let mut sentences = vec![
             text!("Each fault lasts {length}, and so does the recovery. A cell shows the worse of the two. A request that waits until the fault ends can still succeed. Convergence counts only when healthy."),
             text!("Traffic runs for {time} first. It does not count, nor do the requests that are open when the fault begins.", time = configured_duration(self.warm_up())),
-            text!("A fault hits the nodes that hurt a row most. If an SLO limits staleness, a ✓ under a fault also needs quorums that rule out stale reads, because a longer outage leaves more stale replicas.").to_owned(),
+            text!("A ✓ needs a run without each zone or data centre. With data centres, links, service times or wrong clocks, it also needs one without each node or pair. Otherwise a fault hits the nodes without which the most requests lose their quorum. A cell shows the worst case.").to_owned(),
+            text!("If an SLO limits staleness, a ✓ under a fault also needs quorums that rule out stale reads, because a longer outage leaves more stale replicas. Only a sloppy quorum with R + W > N and R above 1 gets a ✓ from its runs alone, and only with one node down.").to_owned(),
             text!("A client that still waits for a write of a key writes another key, or skips the write. So fewer writes than reads may fail.").to_owned(),
             text!("A cell runs with more seeds until its verdict is clear. If its budget ends first, it says “too close to call” or “not measured”.").to_owned(),
         ];

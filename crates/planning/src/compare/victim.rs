@@ -1,4 +1,4 @@
-//! Finds the nodes whose fault hurts a choice most, by counting on the ring the requests that would lose their quorum.
+//! Lists the victims of each fault, and counts on the ring the requests that would lose their quorum.
 
 use std::cmp::Reverse;
 
@@ -38,7 +38,7 @@ struct Requests {
 }
 
 impl Victim {
-    /// Lists every victim of each fault that suits the cluster: first those in the clients' data centre, the busiest first.
+    /// Lists the victims of each fault that suits the cluster: first those in the clients' data centre, the busiest first.
     pub(super) fn list(scenario: &Scenario) -> Result<Vec<Self>, ScenarioError> {
         let mut sample = scenario.clone();
         sample.workload.rate = SAMPLED_REQUESTS;
@@ -122,24 +122,67 @@ impl Victim {
 
     /// Returns the weight of the requests that lose their quorum, in millionths.
     pub(super) fn harm(&self, scenario: &Scenario, choice: QuorumChoice) -> Weight {
-        let reads = (scenario.workload.read_share * 1e6) as u64;
+        let read_share = (scenario.workload.read_share * 1e6) as u64;
+        let reads = self.lost(scenario, choice, Operation::Get);
+        let writes = self.lost(scenario, choice, Operation::Put);
+        [0, 1].map(|part| {
+            (read_share * reads[part] + (1_000_000 - read_share) * writes[part])
+                / self.coordinator_count
+        })
+    }
+
+    /// Returns the share of the sampled requests that would lose their quorum, if all were of this kind.
+    pub(super) fn lost_share(
+        &self,
+        scenario: &Scenario,
+        choice: QuorumChoice,
+        operation: Operation,
+    ) -> f64 {
+        let all: u64 = self.requests.iter().map(|requests| requests.weight[0]).sum();
+        self.lost(scenario, choice, operation)[0] as f64 / all.max(1) as f64
+    }
+
+    fn lost(&self, scenario: &Scenario, choice: QuorumChoice, operation: Operation) -> Weight {
+        let placement = scenario.cluster.placement.as_ref();
         let mut lost = [0; 2];
         for Requests { centre, reachable, weight } in &self.requests {
-            for (operation, share) in [(Operation::Get, reads), (Operation::Put, 1_000_000 - reads)]
+            if !choice
+                .levels
+                .needed(operation, choice.quorum, placement, *centre)
+                .is_met_by(reachable)
             {
-                let needed = choice.levels.needed(
-                    operation,
-                    choice.quorum,
-                    scenario.cluster.placement.as_ref(),
-                    *centre,
-                );
-                if !needed.is_met_by(reachable) {
-                    lost = [0, 1].map(|part| lost[part] + share * weight[part]);
-                }
+                lost = [0, 1].map(|part| lost[part] + weight[part]);
             }
         }
-        lost.map(|part| part / self.coordinator_count)
+        lost
     }
+}
+
+/// Whether nodes differ only in their keys, so that the ring shows whose fault is the worst.
+fn are_nodes_alike(scenario: &Scenario) -> bool {
+    scenario.shape().centres == 1
+        && scenario.regions().is_none()
+        && scenario.network.links.is_empty()
+        && scenario.cluster.service.time.is_none()
+        && scenario.cluster.clocks.is_empty()
+}
+
+/// Returns the victims that a tick needs, from those of one fault in the order of their harm on the ring.
+pub(super) fn needed_for_tick(scenario: &Scenario, mut listed: Vec<Column>) -> Vec<Column> {
+    let Column { situation, group: None, ref nodes } = listed[0] else { return listed };
+    if are_nodes_alike(scenario) {
+        listed.truncate(1);
+    } else if nodes.len() == 2 {
+        // The list has only each node's closest partner.
+        let pairs_with = |last| (0..last).map(move |first| vec![NodeId(first), NodeId(last)]);
+        let others: Vec<Column> = (0..scenario.cluster.nodes)
+            .flat_map(pairs_with)
+            .map(|nodes| Column { situation, nodes, group: None })
+            .filter(|column| !listed.contains(column))
+            .collect();
+        listed.extend(others);
+    }
+    listed
 }
 
 /// Returns a node's data centre, or else its zone, with all its nodes. The whole cluster does not count.
