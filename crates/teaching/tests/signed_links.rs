@@ -92,6 +92,9 @@ proptest! {
         let mut files = std::collections::BTreeMap::<_, String>::new();
         let mut expected = Vec::new();
         for (name, (attempt, path, wrapping, width)) in names.into_iter().zip(ways) {
+            // In this layout, a second line is a second student.
+            let is_two_rows = layout == Layout::Row && wrapping.starts_with("First try");
+            let wrapping = if is_two_rows { "LINK\n" } else { wrapping };
             let link = link(name, attempt);
             let pieces: Vec<_> = link.as_bytes().chunks(width).map(String::from_utf8_lossy).collect();
             *files.entry(path).or_default() += &wrapping.replace("LINK", &link).replace("WRAPPED", &pieces.join("\n> "));
@@ -117,9 +120,50 @@ fn a_note_lists_the_lines_that_were_not_used() {
 #[test]
 fn links_with_one_name_share_a_row_which_is_in_doubt_if_their_verdicts_differ() {
     let text = [link("Mia", 1), link("Tom", 0), link(" mia ", 2), link("Tom", 1)].join("\n");
-    for layout in Layout::ALL {
+    for layout in [Layout::Auto, Layout::File, Layout::Folder] {
         assert_eq!(rows(&pasted(&text), layout), ["Mia: pass", "Tom: pass?"]);
     }
+    assert_eq!(
+        rows(&pasted(&text), Layout::Row),
+        ["Mia: pass?", "Tom (row 2): fail?", "Tom (row 4): pass?", "mia: pass?"]
+    );
+}
+
+#[test]
+fn equal_signatures_in_different_files_are_named_and_a_layout_keeps_them_apart() {
+    let signers =
+        [("kim", "Alex"), ("ruiz", "Alex"), ("ben", "Mia"), ("mia", "Mia"), ("tom", "Tom")];
+    for (layout, ending) in [(Layout::File, ".txt"), (Layout::Folder, "/a.txt")] {
+        let files =
+            signers.map(|(path, name)| file(&format!("all/{path}{ending}"), &link(name, 1)));
+        let items = Item::tree(files.into());
+        assert_eq!(rows(&items, Layout::Auto), ["Alex: pass?", "Mia: pass?", "Tom: pass"]);
+        let class = Class::read(&items, Layout::Auto).expect("a class");
+        let alex = class.submissions.iter().find(|row| row.name == "Alex").expect("a row");
+        let doubt = alex.doubt.as_ref().expect("a doubt");
+        assert!(doubt.contains("kim") && doubt.contains("ruiz"), "{doubt}");
+
+        let apart = rows(&items, layout);
+        assert_eq!(apart.len(), 5, "{apart:?}");
+        assert!(apart[2].starts_with("Mia (all") && apart[2].contains("ben"), "{apart:?}");
+    }
+    let own_files = vec![
+        file("all/mia/a.txt", &link("Mia", 1)),
+        file("all/mia/b.txt", &link("Mia", 2)),
+        file("all/tom/a.txt", &link("Tom", 1)),
+    ];
+    assert_eq!(rows(&Item::tree(own_files), Layout::Folder), ["Mia: pass", "Tom: pass"]);
+}
+
+#[test]
+fn a_line_that_names_somebody_else_than_its_signature_is_not_lost_silently() {
+    let signed = link("Mia Stone", 1);
+    let text = format!("Ben Ode {signed}\nTom {}", link("Tom", 1));
+    let notes = Class::read(&pasted(&text), Layout::Auto).expect("a class").notes;
+    assert_eq!(notes, ["text: `Ben Ode` is not read as a student"]);
+    let text = format!("{text}\nMia Stone {signed}");
+    assert_eq!(rows(&pasted(&text), Layout::Auto), ["Mia Stone: pass?", "Tom: pass"]);
+    assert_eq!(rows(&pasted(&text), Layout::Row).len(), 3);
 }
 
 #[test]

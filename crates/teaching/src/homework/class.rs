@@ -1,6 +1,6 @@
 //! Collects one submission for each student from links, class lists, single files and folders.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use ringside_lab::format::shortened;
@@ -101,6 +101,7 @@ pub struct Class {
     /// The index of the submission of each student whom a platform or an account identifies.
     indices: BTreeMap<String, usize>,
     is_from_canvas: bool,
+    layout: Layout,
     /// The doubt about the file or folder that is being read.
     doubt: Option<String>,
 }
@@ -112,7 +113,7 @@ impl Class {
     ///
     /// Fails if the only item is a file that cannot be read, and may be the list of the whole class.
     pub fn read(items: &[Item], layout: Layout) -> Result<Self, UnreadableFile> {
-        let mut class = Self { is_from_canvas: is_from_canvas(items), ..Self::default() };
+        let mut class = Self { is_from_canvas: is_from_canvas(items), layout, ..Self::default() };
         let neighbours = Neighbours::of(items);
         let has_one_folder = items.iter().filter(|item| item.is_folder()).count() == 1;
         for item in class.without_index(items) {
@@ -132,7 +133,7 @@ impl Class {
                         class.add_folders(item, has_one_folder || is_archive(&item.path));
                     }
                 }
-                (_, Layout::File | Layout::Row) => class.add_files(item, layout),
+                (_, Layout::File | Layout::Row) => class.add_files(item),
             }
         }
         class.submissions = signatures::assign_by_name(class.submissions);
@@ -145,10 +146,12 @@ impl Class {
         Ok(class)
     }
 
-    fn add_files(&mut self, item: &Item, layout: Layout) {
+    fn add_files(&mut self, item: &Item) {
         for file in item.files() {
             match &file.content {
-                Content::Text { list, .. } if layout == Layout::Row && !list.entries.is_empty() => {
+                Content::Text { list, .. }
+                    if self.layout == Layout::Row && !list.entries.is_empty() =>
+                {
                     self.add_list(file, list);
                 }
                 _ => self.add_whole(None, file),
@@ -173,7 +176,12 @@ impl Class {
         if item.has_several_signers() && !self.is_from_platform(item) {
             self.add_several(item, &Neighbours::of(&[]));
         } else {
-            self.add(identity, self.named_submission(item));
+            let submission = Submission {
+                is_declared: true,
+                origins: BTreeSet::from([item.label()]),
+                ..self.named_submission(item)
+            };
+            self.add(identity, submission);
         }
     }
 
@@ -340,16 +348,44 @@ impl Class {
             loose_rows::students(&list.entries)
         };
         for remark in list.remarks.iter().chain(&unused) {
-            let remark = shortened(remark, MAX_REMARK_CHARACTERS);
-            self.notes
-                .push(text!("{name}: `{remark}` is not read as a student", name = file.label()));
+            self.note_unused(file, remark);
         }
         for entry in entries {
+            if !list.has_header && signatures::replace_name(&entry.links, &entry.name) {
+                self.note_unused(file, &entry.name);
+            }
             self.add_row(file, list, entry);
         }
     }
 
+    fn note_unused(&mut self, file: &Item, words: &str) {
+        let remark = shortened(words, MAX_REMARK_CHARACTERS);
+        self.notes.push(text!("{name}: `{remark}` is not read as a student", name = file.label()));
+    }
+
+    /// Says where the signed links of a row come from, if it has any: from a line that names somebody else than their
+    /// signature does, or just from its file.
+    fn origin_of(&self, file: &Item, entry: &StudentEntry) -> Option<String> {
+        let signers = signatures::signers(&entry.links);
+        if signers.is_empty() {
+            return None;
+        }
+        let is_named = names::names_person(&entry.name);
+        Some(
+            if is_named
+                && (self.layout == Layout::Row || !signers.contains(&entry.name.to_lowercase()))
+            {
+                text!("the line “{name}”", name = entry.name)
+            } else if self.layout == Layout::Row {
+                text!("row {number}", number = self.submissions.len() + 1)
+            } else {
+                file.label()
+            },
+        )
+    }
+
     fn add_row(&mut self, file: &Item, list: &ClassList, entry: StudentEntry) {
+        let origins = self.origin_of(file, &entry).into_iter().collect();
         let StudentEntry { name, links, account, id, email, text, doubt } = entry;
         let detail = account.clone().or_else(|| (list.entries.len() == 1).then(|| file.label()));
         let account = account.map(|account| account.to_lowercase());
@@ -388,6 +424,8 @@ impl Class {
             files: vec![file.label()],
             texts: vec![text],
             is_in_table: list.has_header,
+            is_declared: self.layout == Layout::Row,
+            origins,
             ..Submission::default()
         };
         self.add(account.or(label), submission);

@@ -13,7 +13,7 @@ const LABEL_WORDS: &str = "answer assignment attempt backup best better bonus ch
     three try two update url version abgabe antwort aufgabe blatt danke erster hallo lektion lösung mein meine neu \
     teil versuch zweiter";
 /// Further words in the names of files that belong to no person.
-const FILE_WORDS: &str = "explanation group lab late reason report screenshot sheet student team text week why work gruppe woche";
+const FILE_WORDS: &str = "again explanation group lab late reason report screenshot sheet student team text week why work gruppe woche";
 /// A number with fewer digits counts tasks or attempts, and a longer number can be a student's.
 const MIN_STUDENT_NUMBER_DIGITS: usize = 3;
 
@@ -62,6 +62,11 @@ pub(super) fn person_in(label: &str) -> Option<String> {
     let rest: Vec<&str> =
         words(label).filter(|word| !is_label_word(word) && !is_counter(word)).collect();
     (!rest.is_empty()).then(|| rest.join(" ").to_lowercase())
+}
+
+/// Whether a label could name a person, and has more than common words.
+pub(super) fn names_person(label: &str) -> bool {
+    person_in(label).is_some() && !personal_words(label).is_empty()
 }
 
 /// Whether a label is an email address, or has a first and a last name.

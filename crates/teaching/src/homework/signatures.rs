@@ -5,11 +5,16 @@ use std::mem;
 
 use percent_encoding::percent_decode_str;
 use ringside_lab::clean_link;
+use ringside_lab::format::first_few;
 use ringside_language::text;
 
 use super::Submission;
 use super::links::{assignment_name, is_homework_link};
+use super::names::{names_person, personal_words};
 use super::submission::Source;
+
+/// The number of files or lines that a doubt names.
+const MAX_NAMED_ORIGINS: usize = 10;
 
 /// Returns the name in a signed link. The homework must follow the name, which shows that the name is whole.
 pub(super) fn signature(link: &str) -> Option<String> {
@@ -35,7 +40,18 @@ pub(super) fn is_unsigned_homework(link: &str) -> bool {
     is_homework_link(link) && link.contains(char::is_alphanumeric) && signature(link).is_none()
 }
 
-/// Moves each signed link to the row of its name. The students of a platform or a table keep their links.
+/// Whether the signatures of some links leave no row for the person whom their line names.
+pub(super) fn replace_name(links: &[String], name: &str) -> bool {
+    let words = personal_words(name);
+    let signers = signers(links);
+    names_person(name)
+        && !signers.is_empty()
+        && !links.iter().any(|link| is_unsigned_homework(link))
+        && signers.iter().all(|signer| personal_words(signer).is_disjoint(&words))
+}
+
+/// Moves each signed link to the row of its name. The students of a platform or a table keep their links, and the rows
+/// of the teacher's layout stay apart.
 pub(super) fn assign_by_name(mut rows: Vec<Submission>) -> Vec<Submission> {
     mark_cut_links(&mut rows);
     mark_shared_signatures(&mut rows);
@@ -51,7 +67,7 @@ pub(super) fn assign_by_name(mut rows: Vec<Submission>) -> Vec<Submission> {
         listed_rows.into_iter().map(|(name, indices)| (name, indices[0])).collect();
     let mut merged = BTreeSet::new();
     for index in 0..rows.len() {
-        if rows[index].source != Source::Signature {
+        if rows[index].source != Source::Signature || rows[index].is_declared {
             continue;
         }
         let home = *homes.entry(rows[index].name.to_lowercase()).or_insert(index);
@@ -63,35 +79,72 @@ pub(super) fn assign_by_name(mut rows: Vec<Submission>) -> Vec<Submission> {
         }
     }
     let kept = rows.into_iter().enumerate().filter(|(index, _)| !merged.contains(index));
-    kept.map(|(_, row)| row).collect()
+    let mut rows: Vec<Submission> = kept.map(|(_, row)| row).collect();
+    mark_several_origins(&mut rows);
+    rows
 }
 
-/// Splits a row into one for each signed link, and one for whatever may be somebody else's.
+/// Marks the rows whose signature is found in several files or named lines, which may be those of several students.
+fn mark_several_origins(rows: &mut [Submission]) {
+    let mut namesakes: BTreeMap<String, Vec<&mut Submission>> = BTreeMap::new();
+    for row in
+        rows.iter_mut().filter(|row| row.source == Source::Signature || row.is_joined_by_name)
+    {
+        namesakes.entry(row.name.to_lowercase()).or_default().push(row);
+    }
+    for rows in namesakes.into_values() {
+        let origins: BTreeSet<&String> = rows.iter().flat_map(|row| &row.origins).collect();
+        if origins.len() < 2 {
+            continue;
+        }
+        let origins = first_few(&Vec::from_iter(origins), MAX_NAMED_ORIGINS);
+        let doubt =
+            text!("links with this name come from {origins}, and may be from different students");
+        for row in rows {
+            // With `doubt`, the teacher is asked what one student is.
+            row.doubt = Some(doubt.clone());
+            row.signature_doubt = Some(doubt.clone());
+        }
+    }
+}
+
+/// Splits a row into one for each signature, and one for whatever may be somebody else's.
 fn split(mut row: Submission) -> Vec<Submission> {
-    let signer_count = signers(&row.links).len();
-    if row.is_listed() || signer_count == 0 {
+    if row.is_listed() || signers(&row.links).is_empty() {
         return vec![row];
     }
-    let signed_row = |link: &String| {
-        Some(Submission {
-            name: signature(link)?,
+    let mut signed_rows: Vec<Submission> = Vec::new();
+    let mut indices = BTreeMap::new();
+    for link in &row.links {
+        let Some(name) = signature(link) else { continue };
+        let index = *indices.entry(name.to_lowercase()).or_insert(signed_rows.len());
+        if let Some(earlier) = signed_rows.get_mut(index) {
+            earlier.links.push(link.clone());
+            earlier.link_count += 1;
+            earlier.is_joined_by_name = true;
+            continue;
+        }
+        signed_rows.push(Submission {
+            longer_name: row.origins.first().map(|origin| format!("{name} ({origin})")),
+            name,
             links: vec![link.clone()],
             link_count: 1,
             files: row.files.clone(),
+            origins: row.origins.clone(),
+            is_declared: row.is_declared,
             source: Source::Signature,
             ..Submission::default()
-        })
-    };
-    let mut rows: Vec<Submission> = row.links.iter().filter_map(signed_row).collect();
+        });
+    }
     row.links.retain(|link| is_unsigned_homework(link));
     if !row.links.is_empty() {
-        rows.push(Submission { link_count: row.links.len(), ..row });
-    } else if signer_count == 1 {
-        rows[0].texts = row.texts;
-        rows[0].unread = row.unread;
-        rows[0].email = row.email;
+        signed_rows.push(Submission { link_count: row.links.len(), ..row });
+    } else if let [only] = &mut signed_rows[..] {
+        only.texts = row.texts;
+        only.unread = row.unread;
+        only.email = row.email;
     }
-    rows
+    signed_rows
 }
 
 /// Returns, for each name, the indices of the rows of platforms and tables that have it.

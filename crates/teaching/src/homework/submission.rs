@@ -1,9 +1,11 @@
 //! What one student has handed in.
 
+use std::collections::BTreeSet;
 use std::mem;
 
 use super::files::{Content, Item, UnreadableFile};
 use super::links;
+use super::signatures::signers;
 
 /// What one student has handed in.
 #[derive(Clone, Debug, Default)]
@@ -29,6 +31,10 @@ pub struct Submission {
     pub(super) source: Source,
     /// Whether it is a row of a list with a header.
     pub(super) is_in_table: bool,
+    /// Whether the teacher's layout says that it is one student.
+    pub(super) is_declared: bool,
+    /// The files or named lines that its signed links come from.
+    pub(super) origins: BTreeSet<String>,
     /// Whether only their signatures tie some of its links together.
     pub(super) is_joined_by_name: bool,
     /// A doubt about its signature. No layout settles that, so only the grade has it as its `doubt`.
@@ -63,6 +69,9 @@ impl Submission {
                 Content::Text { links, excerpt, .. } => {
                     submission.links.extend_from_slice(links);
                     submission.texts.push(excerpt.clone());
+                    if !signers(links).is_empty() {
+                        submission.origins.insert(file.label());
+                    }
                 }
                 Content::Link(link) => submission.links.push(link.clone()),
                 Content::Unreadable(error) => submission.unread.push(error.clone()),
@@ -94,6 +103,7 @@ impl Submission {
         self.id = self.id.take().or(other.id);
         self.email = self.email.take().or(other.email);
         self.doubt = self.doubt.take().or(other.doubt);
+        self.origins.extend(other.origins);
         self.unread.extend(other.unread);
         self.texts.extend(other.texts);
         self.link_count += other.link_count;

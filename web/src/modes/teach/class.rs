@@ -64,7 +64,7 @@ pub(super) fn class(runtime: &Runtime, catalogue: &Catalogue, class: &ClassFrame
             }
             <p class="teach-small">
                 { text!("Nothing is uploaded or stored. Closing or reloading this tab forgets the class. A link does not prove who has solved the task.") }
-                { " " }{ manual_link("teaching/index.html#homework", text!("How homework works")) }
+                { " " }{ manual_link("teaching/homework.html", text!("How homework works")) }
             </p>
         </>
     }

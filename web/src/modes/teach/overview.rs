@@ -127,7 +127,7 @@ fn cards(runtime: &Runtime) -> Html {
             text!("Grade homework"),
             text!("Students hand in a link. Their work stays on your computer."),
             Some(button("", text!("Grade a class"), go_to(runtime, GRADE))),
-            manual_link("teaching/index.html#homework", text!("How homework works")),
+            manual_link("teaching/homework.html", text!("How homework works")),
         ),
         card(
             text!("Take it with you"),
