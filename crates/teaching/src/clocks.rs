@@ -40,6 +40,8 @@ pub struct Clocks {
     /// The node names, in order of first appearance. A name's index is its `NodeId`.
     names: Vec<String>,
     vectors: [VersionVector; 2],
+    /// Whether each clock was typed as a single number.
+    are_plain_numbers: bool,
 }
 
 /// The relation of the first clock to the second.
@@ -105,11 +107,19 @@ impl Clocks {
             parse_clock(text, &mut names).map_err(|reason| ClockError { is_second, reason })
         };
         let vectors = [parse_one(first, false)?, parse_one(second, true)?];
-        Ok(Self { names, vectors })
+        let are_plain_numbers =
+            [first, second].iter().all(|text| text.trim().parse::<u64>().is_ok());
+        Ok(Self { names, vectors, are_plain_numbers })
     }
 
-    /// Warns about the first name that is no plain word.
+    /// Warns about clocks that may be Lamport timestamps, or about the first name that is no plain word.
     pub fn warning(&self) -> Option<String> {
+        if self.are_plain_numbers {
+            let warning = text!(
+                "These numbers are read as vectors of one entry. Two Lamport timestamps cannot show that one event happened before another."
+            );
+            return Some(warning.to_owned());
+        }
         // Unlike a process, a node has only one word.
         self.names
             .iter()
@@ -487,6 +497,13 @@ mod tests {
 
     fn relation(first: &str, second: &str) -> Relation {
         Clocks::parse(first, second).expect("two clocks").relation()
+    }
+
+    #[test]
+    fn two_plain_numbers_may_be_lamport_timestamps() {
+        let warning = |first, second| Clocks::parse(first, second).expect("two clocks").warning();
+        assert!(warning("10", " 15").is_some_and(|warning| warning.contains("Lamport")));
+        assert_eq!([warning("[10]", "[15]"), warning("A:10", "A:15")], [None, None]);
     }
 
     #[test]

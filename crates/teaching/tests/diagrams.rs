@@ -58,6 +58,7 @@ fn a_mistake_names_its_line() {
         ("P: z\nQ: a\na -> a\na -> z", 3, "cycle: a → a."),
         ("P: a\nQ: b\na -> c", 3, "“c”: No process lists"),
         ("P: a\nQ: A\na -> a", 2, "Another event has this name"),
+        ("P: send(m)\nQ: recv(m)\nR: recv(m)", 3, "as in “recv1(m)” and “recv2(m)”"),
         ("P: a\nQ: b\na and A?", 3, "two different events"),
         ("P: a\nQ: b\na -> b\nm: b -> a", 4, "either “m: b a” or “b -> a”"),
         ("P: a\nQ: b\na -> b\na and b", 4, "For example: a and d?"),

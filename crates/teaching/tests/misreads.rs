@@ -95,6 +95,31 @@ fn the_advice_for_an_operators_cure_works() {
 }
 
 #[test]
+fn the_advice_for_a_position_or_a_removal_is_about_that() {
+    for (text, advice) in [
+        ("ring 360\nnodes A at 200.5, B at 290.7", "nodes A at 10, B at 40"),
+        ("ring 360\nnodes A B C\njoin D at 0.5", "join F at 25"),
+        ("nodes S1 S2\nS2 removes S1", "“leave S1”"),
+    ] {
+        let error = compile(text).expect_err(text).to_string();
+        assert!(error.contains(advice), "{error}");
+    }
+}
+
+#[test]
+fn blocking_read_repair_waits_only_for_a_reads_own_r() {
+    for lines in [
+        "Ann writes x = new, lost to C / Ben reads x only from C at ONE",
+        "crash A / crash B / Ben reads x, R=1",
+    ] {
+        let answer = last(&format!("with blocking read repair / x = old / {lines}"));
+        assert!(answer.starts_with("old | "), "{lines}: {answer}");
+    }
+    let larger = "with blocking read repair / R=1 / x = old / Ann writes x = new, lost to C / Ben reads x, R=3 / Cy reads x only from C";
+    assert!(last(larger).starts_with("new | "), "{}", last(larger));
+}
+
+#[test]
 fn an_answer_says_where_cassandra_differs() {
     let hints = "with hints at the coordinator, last write wins, tombstones kept for 1min / x = old / crash C / Ann writes x = new via A";
     let read = "restart C / deliver hints / Ben reads x only from C, R=1";

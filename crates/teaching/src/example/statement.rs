@@ -357,7 +357,7 @@ fn parse_keyword_statement(
         "nodes" => {
             let mut nodes = Vec::new();
             while nodes.is_empty() || cursor.peek(0).is_some_and(Token::is_text) {
-                nodes.push(parse_new_node(cursor)?);
+                nodes.push(parse_new_node(cursor, "nodes A at 10, B at 40")?);
                 cursor.skip_separators();
             }
             Statement::Nodes(nodes)
@@ -378,7 +378,7 @@ fn parse_keyword_statement(
         "crash" => Statement::Fault(Fault::Crash, cursor.take_node_names()?),
         "restart" => Statement::Fault(Fault::Restart, cursor.take_node_names()?),
         "wipe" => Statement::Fault(Fault::Wipe, cursor.take_node_names()?),
-        "join" => Statement::Join(parse_new_node(cursor)?),
+        "join" => Statement::Join(parse_new_node(cursor, "join F at 25")?),
         "leave" => Statement::Leave(cursor.take_node_name()?),
         "clock" => Statement::Clock(cursor.take_node_name()?, cursor.take_time()?),
         "deliver" if cursor.take_any_keyword("hints hint").is_some() => Statement::DeliverHints,
@@ -442,10 +442,14 @@ fn parse_show(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
     Ok(Statement::ShowClocks(key))
 }
 
-fn parse_new_node(cursor: &mut TokenCursor<'_>) -> Result<NewNode, ExampleError> {
+fn parse_new_node(
+    cursor: &mut TokenCursor<'_>,
+    sample_with_position: &'static str,
+) -> Result<NewNode, ExampleError> {
     let name = cursor.take_node_name()?;
     let mut positions = Vec::new();
     if cursor.take_any_keyword("at").is_some() {
+        cursor.sample_line = sample_with_position;
         positions.push(cursor.take_ring_number()?);
         cursor.skip_separators();
         // In `1 at 8 and 2 at 20`, the 2 is the name of the next node.

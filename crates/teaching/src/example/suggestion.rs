@@ -124,8 +124,6 @@ impl Correction<'_> {
         if first_word(self.typed) == first_word(self.corrected) {
             return true;
         }
-        let is_label =
-            |name: &Token| name.text.chars().count() == 1 || name.text.contains(char::is_numeric);
         match &parsed.statement {
             Statement::Nodes(nodes) => {
                 nodes.iter().all(|node| is_label(&node.name))
@@ -195,4 +193,9 @@ pub(super) fn is_keyword(word: &Token) -> bool {
         || word.is_any_keyword(CLAUSE_WORDS)
         || keyword_and_sample(word).is_some()
         || operation_for_verb(word).is_some()
+}
+
+/// Whether a word looks like the name of a node, such as `B` or `S1`.
+pub(super) fn is_label(word: &Token) -> bool {
+    word.text.chars().count() == 1 || word.text.contains(char::is_numeric)
 }

@@ -28,10 +28,13 @@ pub(super) fn sends_named_message(event_name: &str) -> bool {
     message_name(event_name, &SEND_VERBS).is_some()
 }
 
+pub(super) fn receives_named_message(event_name: &str) -> bool {
+    message_name(event_name, &RECEIVE_VERBS).is_some()
+}
+
 /// Returns the warning for an event that is neither a plain word nor like `send(m)`.
 pub(super) fn why_name_is_doubtful(event_name: &str) -> Option<&'static str> {
-    let names_message =
-        sends_named_message(event_name) || message_name(event_name, &RECEIVE_VERBS).is_some();
+    let names_message = sends_named_message(event_name) || receives_named_message(event_name);
     why_not_plain(event_name).filter(|_| !names_message)
 }
 

@@ -210,8 +210,13 @@ fn add_events(
     let mut previous_process = None;
     for (index, event) in diagram.events.iter_mut().enumerate() {
         if indices.insert(event.name.to_lowercase(), index).is_some() {
-            let reason =
-                text!("Another event has this name. Letter case does not matter in names.");
+            let reason = if named_messages::receives_named_message(&event.name) {
+                text!(
+                    "Another event has this name. Number the receivers of one message, as in “recv1(m)” and “recv2(m)”, or draw arrows."
+                )
+            } else {
+                text!("Another event has this name. Letter case does not matter in names.")
+            };
             let as_remark = named_messages::why_name_is_doubtful(&event.name);
             return Err(refusal(event.line, &event.name, as_remark.unwrap_or(reason)));
         }

@@ -7,6 +7,7 @@
 //! the?               an optional phrase
 //! $word:via/from     one of these phrases, which the replacement can use as $word
 //! $name $key $value  one word
+//! $label $label2     one word that looks like the name of a node, such as "B" or "S1"
 //! $number $time      a number; a number with a unit
 //! $node $node2       one node, also as "node B" or "B's"
 //! $nodes $others     a list of nodes
@@ -16,7 +17,7 @@
 //! ```
 
 use crate::example::line::{Token, TokenKind};
-use crate::example::suggestion::is_keyword;
+use crate::example::suggestion::{is_keyword, is_label};
 
 /// The words that may stand before the name of a node.
 const NODE_WORDS: &str = "the both node nodes server servers replica replicas";
@@ -105,6 +106,7 @@ impl<'line> Matcher<'line> {
                 first.is_text().then(|| whole().trim_end_matches(':').to_owned())
             }
             ("name" | "key", [word]) => is_name(word).then(whole),
+            ("label", [word]) => (is_name(word) && is_label(word)).then(whole),
             ("value", [word]) => word.is_text().then(whole),
             ("number", [word]) => word.is_number().then(whole),
             ("time", [one, unit]) if one.is_any_keyword("a an one") => {

@@ -237,6 +237,7 @@ pub(super) const WORDINGS: &[(&str, &str)] = &[
         "$name writes $key = $value via $node OR $name writes $key = $value, only to $node",
     ),
     ("$name puts $value in/into $key", "$name writes $key = $value OR $name adds $value to $key"),
+    ("$label removes $label2", "leave $label2 OR $label deletes $label2"),
     ("$name removes $key", "$name deletes $key OR $name removes $key from …"),
     ("remove $name", "leave $name OR Ann deletes $name"),
     ("$node is/becomes unreachable/unavailable", "crash $node OR partition others | $node"),
