@@ -95,12 +95,14 @@ impl<'a> Facts<'a> {
             Hazard::FewReplicas(_) => !self.can_miss(key, read_needs, has_older_work),
             // What has survived is on all replicas, and a later write has replaced what has not.
             Hazard::DisksLost(..) => key.is_settled() && !key.is_lost(),
-            // At most N − W replicas lack a write, as if it had just been acknowledged.
-            Hazard::BelowW | Hazard::Fallbacks => !self.can_miss(
-                key,
-                &[Needed::Any(replicas().saturating_sub(quorum.w()) + 1)],
-                has_older_work,
-            ),
+            // At most N − W replicas lack a write, as if it had just been acknowledged. With levels, it also matters
+            // in which data centres these are.
+            Hazard::BelowW | Hazard::Fallbacks => {
+                let too_many = Needed::Any(replicas().saturating_sub(quorum.w()) + 1);
+                let has_level_overlap = self.setup.centres.is_some() && self.setup.overlap() > 0;
+                !(self.can_miss(key, &[too_many], has_older_work)
+                    || (has_level_overlap && self.can_miss(key, read_needs, has_older_work)))
+            }
             // All reads return the same, whichever replicas answer.
             Hazard::UnstableReads(_) => key.is_settled(),
             // A single version needs no order, and the next write builds on it.

@@ -271,8 +271,10 @@ impl<S: StoreModel> KeyState<S> {
         // This is the earliest time at which the write, or a write that replaces it, vanishes.
         let earliest_vanishing =
             self.frontier.add(request.into(), write.write, versions, write.vanishes_at);
-        // A new value replaces a lost value, but an update of a counter or a set replaces no other update.
-        self.has_unrecovered_loss &= self.updates.is_some();
+        // A new value replaces a lost value. A delayed write may be older than that value, and an update of a counter
+        // or a set replaces no other update.
+        let is_delayed = write.invoked_at < self.history.latest_invoked_at;
+        self.has_unrecovered_loss &= is_delayed || self.updates.is_some();
         // A delete can be wiped while its acknowledgement is on the way.
         self.lost_delete = (write.vanishes_at != NEVER)
             .then(|| self.needed_delete_among(write.acknowledged_at, versions))
