@@ -83,6 +83,9 @@ impl Viewer {
     /// Handles a message, and builds one new view model.
     pub fn handle(&mut self, message: Message) {
         let is_work_due = matches!(message, Message::Browser(BrowserMessage::Timer(Timer::Work)));
+        // Saving the URL changes nothing on screen, so a playing run needs no extra snapshot for it.
+        let is_routine_save = self.session.is_playing()
+            && matches!(message, Message::Browser(BrowserMessage::Timer(Timer::SaveUrl)));
         if message.is_action() {
             self.session.set_watched(true);
         }
@@ -92,7 +95,7 @@ impl Viewer {
         self.dispatch();
         if is_work_due {
             self.work_in_background();
-        } else {
+        } else if !is_routine_save {
             self.rebuild_model();
             self.paint();
         }

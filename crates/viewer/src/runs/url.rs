@@ -97,6 +97,10 @@ fn leave_empty_url(session: &mut Session, fragment: String) {
 pub(crate) fn replace_url(session: &mut Session, fragment: String) {
     session.url_state.fragment = Some(fragment.clone());
     session.emit(Effect::History(HistoryEffect::Replace(session.url_state.entry, fragment)));
+    // A program that has stopped stores nothing when the tab is left, and an older copy would win over this URL.
+    if session.environment.storage.fragment_of(session.url_state.entry).is_some() {
+        session.save_in_browser(StorageKey::Run, "");
+    }
     session.mark_url_saved();
 }
 

@@ -22,6 +22,10 @@ use crate::views::twins::spec::CompareWith;
 /// because browsers limit how often an app may change its URL.
 const SAVE_AFTER_MS: u32 = 700;
 
+/// The time after which the URL of a playing run is outdated, in milliseconds. If the program stops, a reload loses
+/// little more than this.
+const FOLLOW_EVERY_MS: f64 = 3_000.0;
+
 /// The state of the URL and of the tab's history.
 pub(crate) struct UrlState {
     /// The history entry that shows the run.
@@ -33,6 +37,8 @@ pub(crate) struct UrlState {
     /// The view parameters and the furthest moment that the run had reached, as last saved in the URL. `None` forces a
     /// new save, for example after a new command or when another run is opened.
     saved: Option<(ViewParams, Instant)>,
+    /// The real time at which `saved` was set, in milliseconds.
+    saved_at_ms: f64,
     /// The real times at which the URL was recently written, in milliseconds, oldest first. They are used to stay below
     /// the browser's rate limit.
     pub(crate) write_times_ms: Vec<f64>,
@@ -70,6 +76,7 @@ impl UrlState {
             fragment: environment.fragment.clone(),
             next_language: None,
             saved: None,
+            saved_at_ms: 0.0,
             write_times_ms: Vec::new(),
             previous: None,
             has_warned_of_length: false,
@@ -182,6 +189,7 @@ impl Session {
     pub(crate) fn mark_url_saved(&mut self) {
         let view_params = ViewParams { position: Some(self.run.position()), ..self.view_params() };
         self.url_state.saved = Some((view_params, self.run.timeline.furthest()));
+        self.url_state.saved_at_ms = self.now_ms();
     }
 
     /// Whether the URL has no fragment and needs none: the run is still the scripted demo that an empty URL opens.
@@ -189,8 +197,8 @@ impl Session {
         self.url_state.fragment.is_none() && self.is_untouched_demo()
     }
 
-    /// Whether the URL has to be written again. The position in time, and a selection that moves with the run, count
-    /// only while the run is paused, so that the URL is not rewritten constantly during playback.
+    /// Whether the URL has to be written again. During playback, the position in time and a selection that moves with
+    /// the run count only every few seconds, because browsers limit how often the URL may change.
     pub(crate) fn is_url_outdated(&self) -> bool {
         // The second window only mirrors the first, so it saves nothing.
         if self.matches_empty_url() || self.embedding() == Some(Embedding::SecondWindow) {
@@ -198,7 +206,9 @@ impl Session {
         }
         let Some((saved, furthest)) = &self.url_state.saved else { return true };
         let mut current = ViewParams { position: saved.position, ..self.view_params() };
-        if self.playback.is_paused() {
+        let is_due = self.now_ms() - self.url_state.saved_at_ms >= FOLLOW_EVERY_MS
+            && !self.url_state.has_warned_of_length;
+        if self.playback.is_paused() || is_due {
             return *saved != current
                 || saved.position != Some(self.run.position())
                 || *furthest != self.run.timeline.furthest();

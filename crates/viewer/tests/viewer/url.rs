@@ -66,16 +66,22 @@ fn a_reload_while_time_runs_loses_nothing_and_neither_does_one_in_the_past() {
 }
 
 #[test]
-fn following_a_playing_run_does_not_rewrite_the_url() {
+fn the_url_follows_a_playing_run_every_few_seconds() {
     let mut tab = Tab::scenario("healthy");
     tab.set_speed("1");
     tab.play();
     tab.wait_ms(4_000);
-    let fragment = tab.fragment();
     let followed = tab.operation().request;
-    tab.wait_ms(7_000);
+    let mut fragments = Vec::new();
+    for _ in 0..120 {
+        tab.wait_ms(100);
+        fragments.push(tab.fragment());
+    }
+    fragments.dedup();
     assert_ne!(tab.operation().request, followed);
-    assert_eq!(tab.fragment(), fragment);
+    assert!((3..=5).contains(&fragments.len()), "{} URLs in 12 s", fragments.len());
+    let behind = tab.now().since(Browser::default().open(&tab.fragment()).now());
+    assert!(behind.as_ms() < 5_000.0, "{behind}");
     tab.pause();
     tab.wait_ms(800);
     assert_eq!(Browser::default().open(&tab.fragment()).moment(), tab.moment());
