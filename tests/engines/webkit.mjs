@@ -33,6 +33,8 @@ export class WebKit extends WebDriver {
     this.#launch(program, [`--port=${port}`, '--host=127.0.0.1'], {
       DISPLAY: `:${number}`,
       GDK_BACKEND: 'x11',
+      // Before 2.52.6, the signals of WebKitGTK's compiler threads can overwrite the stack of running WebAssembly.
+      JSC_useConcurrentJIT: '0',
       LIBGL_ALWAYS_SOFTWARE: '1',
       NO_AT_BRIDGE: '1',
       XDG_CACHE_HOME: this.#folder,

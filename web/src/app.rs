@@ -3,6 +3,7 @@
 mod dialogs;
 mod panels;
 mod parts;
+mod stopped;
 mod view;
 
 use ringside_language::text;
@@ -47,6 +48,7 @@ pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
     html! {
         <ContextProvider<Runtime> context={runtime.clone()}>
             { view::view(runtime, &model) }
+            { stopped::stopped_alert() }
             { loaded(Part::Overlays) }
             { loaded(Part::Host) }
             if model.embedding.is_none() { { loaded(Part::SecondWindow) } }

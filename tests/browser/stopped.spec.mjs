@@ -1,0 +1,55 @@
+// What the user gets if the program stops in mid-run.
+import { expect, runFor, test } from './clock.mjs';
+import { Ringside } from './ringside.mjs';
+
+/** Runs in the browser, and makes the program's next look at the clock end in a WebAssembly trap. */
+function armTrap() {
+  // A module that exports one function, `t`, whose only instruction is `unreachable`.
+  const bytes = [0, 97, 115, 109, 1, 0, 0, 0, 1, 4, 1, 96, 0, 0, 3, 2, 1, 0, 7, 5, 1, 1, 116, 0, 0, 10, 5, 1, 3, 0, 0, 11];
+  const trap = new WebAssembly.Instance(new WebAssembly.Module(Uint8Array.from(bytes))).exports.t;
+  const now = performance.now;
+  performance.now = () => {
+    if (!new Error().stack.includes('wasm')) return now();
+    performance.now = now;
+    return trap();
+  };
+}
+
+async function forceTrap(page) {
+  const box = await page.getByRole('tab').last().boundingBox();
+  await page.evaluate(armTrap);
+  await page.mouse.click(box.x + 5, box.y + 5);
+}
+
+const secondsOn = async (ringside) => Number.parseFloat(await ringside.clock.innerText());
+
+test('after a trap an alert says so, and Reload restores the run of a few seconds ago', async ({ page }) => {
+  await Ringside.open(page, { quiet: false, fragment: '#?scenario=healthy&lens=versions&speed=1' });
+  await runFor(page, 5_000);
+  // This leaves a copy of the run in the tab's storage, which must not win over the later address.
+  await page.reload();
+  const ringside = new Ringside(page);
+  await ringside.click('Play');
+  await runFor(page, 15_000);
+  const before = await secondsOn(ringside);
+  expect(before).toBeGreaterThan(15);
+
+  await forceTrap(page);
+  const dialog = page.getByRole('dialog', { name: 'Ringside has stopped' });
+  await expect(dialog.getByRole('alert')).toContainText('Reload to go on with your run');
+  await expect(dialog).toContainText(/report this.*unreachable/s);
+  await page.keyboard.press('Escape');
+  await expect(dialog).toBeVisible();
+
+  await dialog.getByRole('button', { name: 'Reload' }).click();
+  await expect(dialog).toBeHidden();
+  await expect.poll(() => secondsOn(ringside)).toBeGreaterThan(before - 5);
+  await expect(page.getByRole('tab', { name: 'Versions' })).toHaveAttribute('aria-selected', 'true');
+});
+
+test('the alert is in the language of the app', async ({ page }) => {
+  await Ringside.open(page, { fragment: '#?scenario=healthy&lang=de' });
+  await forceTrap(page);
+  await expect(page.getByRole('alert').filter({ hasText: 'Ringside wurde unerwartet beendet' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Neu laden' })).toBeVisible();
+});
