@@ -9,7 +9,7 @@ import { clickByName, measureLayout, rejectedRules } from './measure.mjs';
 import { test } from './other.mjs';
 import { CLOSE, walks } from './screens.mjs';
 
-const SIZES = { laptop: { width: 1366, height: 768 }, tablet: { width: 820, height: 1180 } };
+const SIZES = { laptop: { width: 1366, height: 768 }, tablet: { width: 820, height: 1180 }, phone: { width: 390, height: 844 } };
 
 /** The share by which a box may differ from Chromium's. */
 const TOLERANCE = 0.2;
@@ -52,9 +52,9 @@ async function take(driver, step) {
   }
 }
 
-/** Lists the faults that only the other engine has, and the parts that have another size or place there. */
+/** Lists the faults of either engine, and the parts that have another size or place in the other one. */
 function differences(reference, seen, viewport) {
-  const faults = seen.faults.filter((fault) => !reference.faults.includes(fault));
+  const faults = [...new Set([...reference.faults, ...seen.faults])];
   for (const [part, expected] of Object.entries(reference.boxes)) {
     const box = seen.boxes[part];
     const scales = { ...expected, left: viewport.width, top: Math.max(viewport.height, Math.abs(expected.top)) };

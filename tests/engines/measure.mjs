@@ -27,9 +27,13 @@ export function measureLayout() {
   if (front !== document.body && Math.min(edges.left, edges.top, innerWidth - edges.right, innerHeight - edges.bottom) < -1) {
     faults.push(`${nameOf(front)} leaves the window`);
   }
-  for (const element of elements.filter((shown) => shown instanceof HTMLElement && !shown.matches('input, select, textarea'))) {
+  for (const element of elements.filter((shown) => shown instanceof HTMLElement && !shown.matches('input, select, textarea, pre'))) {
     const isShortened = getComputedStyle(element).textOverflow === 'ellipsis';
-    if (!isShortened && element.clientWidth > 1 && element.scrollWidth > element.clientWidth + 6) faults.push(`${nameOf(element)} overflows`);
+    const excess = element.scrollWidth - element.clientWidth - 6;
+    if (isShortened || element.clientWidth <= 1 || excess <= 0) continue;
+    // A negative margin reaches into the padding around the element on purpose.
+    const reaches = (inner) => -parseFloat(getComputedStyle(inner).marginRight) >= excess;
+    if (![...element.querySelectorAll('*')].some(reaches)) faults.push(`${nameOf(element)} overflows`);
   }
 
   // A line or a picture counts only as far as the panels around it show it.
@@ -45,20 +49,26 @@ export function measureLayout() {
     const clips = getComputedStyle(element).overflow !== 'visible';
     return clipped(clips ? common(box, element.getBoundingClientRect()) : box, element.parentElement);
   };
-  const lines = elements.flatMap((element) =>
+  // The text of a closed `details` has boxes, but is not drawn.
+  const lines = elements.filter((element) => !element.matches('details:not([open])')).flatMap((element) =>
     [...element.childNodes].filter((node) => node instanceof Text && node.data.trim()).flatMap((node) => {
       const range = new Range();
       range.selectNode(node);
       return [...range.getClientRects()].map((box) => ({ element, name: `“${node.data.trim().slice(0, 30)}”`, box: clipped(box, element) }));
     }),
   );
+  // A picture that lies under the texts of its parent is their background.
+  const isBackground = (picture, text) => picture.matches('svg:not([class])') && picture.parentElement.contains(text);
   const pictures = elements
     .filter((element) => element.matches('svg:not(.scene *)'))
     .map((element) => ({ element, name: nameOf(element), box: clipped(element.getBoundingClientRect(), element) }));
+  // What scrolls beneath a sticky bar is hidden, and not overlapped.
+  const barOf = (element) => element && (/sticky|fixed/.test(getComputedStyle(element).position) ? element : barOf(element.parentElement));
   for (const [index, line] of lines.entries()) {
     for (const other of [...lines.slice(0, index), ...pictures]) {
       const covers = area(common(line.box, other.box)) > 0.4 * Math.min(area(line.box), area(other.box));
-      if (covers && !other.element.contains(line.element)) faults.push(`${other.name} covers ${line.name}`);
+      if (!covers || other.element.contains(line.element) || isBackground(other.element, line.element)) continue;
+      if (barOf(line.element) === barOf(other.element)) faults.push(`${other.name} covers ${line.name}`);
     }
   }
   const isBusy =
