@@ -59,9 +59,7 @@ function outline(element, depth, lines) {
     const states = ['checked', 'expanded', 'pressed', 'selected'].filter((it) => element.getAttribute(`aria-${it}`) === 'true');
     const more = [(element.disabled || element.ariaDisabled === 'true') && 'disabled', ...states, keys && `keys ${keys}`].filter(Boolean);
     const described = description && description !== name ? ` (${description})` : '';
-    // A live region with a name of its own says its content as well.
-    const content = element.matches('[role=status][aria-label]') ? clean(contentOf(element)) : '';
-    lines.push(`${'  '.repeat(depth)}${role} "${name}"${content && `: ${content}`}${described}${more.length > 0 ? ` [${more.join(', ')}]` : ''}`);
+    lines.push(`${'  '.repeat(depth)}${role} "${name}"${described}${more.length > 0 ? ` [${more.join(', ')}]` : ''}`);
   }
   if (!BY_CONTENT.includes(role)) {
     for (const child of element.children) outline(child, depth + (isPlain ? 0 : 1), lines);
@@ -93,7 +91,6 @@ new MutationObserver((changes) => {
   const regions = new Set(changes.map(around));
   for (const region of regions) {
     if (!region || region.getAttribute('aria-live') === 'off' || panel.contains(region)) continue;
-    // Its own name is not repeated with each message.
     const text = clean(contentOf(region));
     if (!text || last.get(region) === text) continue;
     last.set(region, text);

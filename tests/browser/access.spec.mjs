@@ -226,7 +226,7 @@ for (const [words, viewport, questions] of [
 
 test('steps are announced politely, and nothing is while time runs', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  const announced = page.getByRole('status', { name: 'Last step' });
+  const announced = page.getByRole('region', { name: 'Last step' }).getByRole('status');
   await ringside.ask('Write', { value: 'blue' });
   await runFor(page, 600);
   await expect(announced).toBeEmpty();

@@ -84,14 +84,14 @@ test('skip links are short, the focus stays, and a partition under traffic is he
   await runFor(page, 6_000);
   await expect(page.locator('.caption:focus-within')).toHaveCount(1);
 
-  const heard = page.getByRole('status', { name: 'Last action' });
+  const heard = page.getByRole('region', { name: 'Last action' }).getByRole('status');
   await expect(heard).toContainText('of the reads are stale');
   await press(page, 'x');
   await runUntilText(heard, /^Partition: .*[Ss]tale reads rose/, { timeout: 8_000 });
   await expect(ringside.picture).toHaveAccessibleName(/Stale reads: [\d.]+% \(R 1, W 1\), then [\d.]+% \(partition\)/);
   await ringside.click('Pause');
   await runFor(page, 1_000);
-  await expect(page.getByRole('status', { name: 'Last step' })).toBeEmpty();
+  await expect(page.getByRole('region', { name: 'Last step' }).getByRole('status')).toBeEmpty();
 });
 
 test('Share, Markdown and a hand-in copy within their click', async ({ page }) => {

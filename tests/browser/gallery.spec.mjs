@@ -35,14 +35,14 @@ test('the gallery opens by keyboard, and a card tells the story of its run', { t
   await gallery.getByRole('searchbox').fill('Partition');
   await gallery.getByRole('link', { name: 'A partition', exact: true }).press('Enter');
   await expect(gallery).toBeHidden();
-  const story = page.getByRole('status', { name: 'What happens' });
+  const story = page.getByRole('group', { name: 'What happens' }).getByRole('status');
   await runUntilText(story, 'Each key has three replicas.');
 });
 
 test('a demo plays with all controls at hand, and opens as text', async ({ page }) => {
   await page.goto('./#?lesson=handoff.demo');
   await page.getByRole('button', { name: 'Crash B and C' }).click();
-  await runUntilText(page.getByRole('status', { name: 'What happens' }), 'This store has a sloppy quorum');
+  await runUntilText(page.getByRole('group', { name: 'What happens' }).getByRole('status'), 'This store has a sloppy quorum');
   await expect(page.getByRole('button', { name: 'Partition', exact: true })).toBeEnabled();
   expect(await violationsInBothThemes(page)).toEqual([]);
   await page.getByRole('button', { name: 'Edit as text' }).click();

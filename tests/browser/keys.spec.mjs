@@ -23,7 +23,7 @@ async function state(ringside) {
     await page.locator('.line-runs').innerText(),
     await page.getByText(/^cut: /).count(),
     await role('region', { name: 'Your requests' }).textContent(),
-    await role('status', { name: 'What happens' }).innerText(),
+    await role('group', { name: 'What happens' }).getByRole('status').innerText(),
   ]);
 }
 
@@ -67,7 +67,7 @@ test('the listed keys reach the app, and none does when switched off', async ({ 
     await ringside.rewindTo(0);
     await ringside.step(3);
     await ringside.choose('E');
-    await page.getByRole('status', { name: 'What happens' }).click();
+    await page.getByRole('group', { name: 'What happens' }).getByRole('status').click();
   };
   // Native tests check the message of every key, and what it does.
   for (const [printed] of byGroup) {
@@ -107,7 +107,7 @@ test('the listed keys reach the app, and none does when switched off', async ({ 
 test('a presenter’s remote steps, on request also where the app can scroll', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue' });
-  await page.getByRole('status', { name: 'What happens' }).click();
+  await page.getByRole('group', { name: 'What happens' }).getByRole('status').click();
   const first = await ringside.digestText();
   await page.keyboard.press('PageDown');
   await show(page, 'Log');
@@ -189,7 +189,7 @@ test('every control can be reached by Tab, and shows its focus', async ({ page }
       document.activeElement?.blur();
       getSelection().removeAllRanges();
     });
-    await page.getByRole('status', { name: 'What happens' }).click();
+    await page.getByRole('group', { name: 'What happens' }).getByRole('status').click();
     const reached = new Set();
     const unseen = [];
     for (let press = 0; press < expected.length + 60 && reached.size < expected.length; press += 1) {

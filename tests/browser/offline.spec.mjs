@@ -89,7 +89,7 @@ test('the second visit works without a network, with all parts of the app', asyn
   await page.goto('about:blank');
   await page.goto(site.address);
   await page.getByRole('button', { name: 'Write', exact: true }).click();
-  await expect(page.getByRole('status', { name: 'What happens' })).toContainText('Ann writes');
+  await expect(page.getByRole('group', { name: 'What happens' }).getByRole('status')).toContainText('Ann writes');
   await page.getByRole('button', { name: 'Runs', exact: true }).click();
   await expect(page.getByRole('link', { name: 'A partition', exact: true })).toBeVisible();
   await page.keyboard.press('Escape');

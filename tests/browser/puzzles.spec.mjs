@@ -106,7 +106,7 @@ for (const address of ['through-the-wall', 'amnesia&lang=de', 'the-fallback']) {
 test('a teacher sees the verdict while typing, and plays her puzzle', async ({ page }) => {
   await page.goto('./#?example=0');
   await page.getByRole('textbox', { name: 'The text of the example' }).fill('puzzle <i>Mine\nR=1 W=1\nx = <b>\nMia reads x via A -> <b>');
-  await expect(page.getByRole('status', { name: 'What happens' })).toContainText('It can be done in 1 move.');
+  await expect(page.getByRole('group', { name: 'What happens' }).getByRole('status')).toContainText('It can be done in 1 move.');
   await page.locator('.example-buttons').getByRole('button', { name: 'Play' }).click();
   await expect(page.locator('.bar-title')).toHaveText('<i>Mine');
   await button(page, 'Mia: Read').click();

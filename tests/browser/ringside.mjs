@@ -87,7 +87,7 @@ export class Ringside {
     this.page = page;
     this.why = page.getByRole('group', { name: 'Why?', exact: true });
     this.votes = this.why.getByRole('region', { name: 'Votes' });
-    this.sentence = page.getByRole('status', { name: 'What happens' });
+    this.sentence = page.getByRole('group', { name: 'What happens' }).getByRole('status');
     this.ring = page.getByRole('img', { name: /^A ring of/ });
     this.picture = page.locator('.scene').getByRole('img').first();
     this.details = page.getByRole('region', { name: 'Details', exact: true });

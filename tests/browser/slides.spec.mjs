@@ -29,7 +29,7 @@ const deck = (frame) => `<style>${asset('reveal.css')}</style>
   <div class="reveal"><div class="slides"><section>Before</section><section>${frame}</section><section>After</section></div></div>
   <script>${asset('reveal.js')}</script><script>Reveal.initialize({ transition: 'none', hash: true })</script>`;
 const embed = (baseURL, fragment) => `<iframe src="${baseURL}?embed=1#${fragment}" width="640" height="400" title="Ringside"></iframe>`;
-const caption = (page) => page.frameLocator('iframe').getByRole('status', { name: 'What happens' });
+const caption = (page) => page.frameLocator('iframe').getByRole('group', { name: 'What happens' }).getByRole('status');
 const slide = (page) => page.evaluate(() => Reveal.getIndices().h);
 const frameOf = (page) => page.frames()[1];
 

@@ -86,7 +86,7 @@ test('a presenter’s remote goes through the story in stage mode', async ({ pag
   await ringside.click('Stage');
   // A remote's key for the first slide would reload the app otherwise.
   await page.keyboard.press('F5');
-  const said = page.getByRole('status', { name: 'What happens' });
+  const said = page.getByRole('group', { name: 'What happens' }).getByRole('status');
   await runUntilText(said, 'Step 1 of 5');
   // The walk must end first, or the remote would hold it and play its beats.
   await runFor(page, 3_200);
@@ -113,7 +113,7 @@ test('letters are as large in the views to which stories lead', async ({ page })
     await test.step(scenario, async () => {
       await page.goto('about:blank');
       await page.goto(`./#?scenario=${scenario}&speed=auto`);
-      const said = page.getByRole('status', { name: 'What happens' });
+      const said = page.getByRole('group', { name: 'What happens' }).getByRole('status');
       await expect(page.getByRole('main')).toBeVisible();
       await runUntilText(said, 'Step 1 of', { timeout: 20_000 });
       // The tab stays on Stage.

@@ -10,7 +10,7 @@ class Told extends Time {
   constructor(page) {
     super(page);
     this.story = this.button('Close the story');
-    this.said = page.getByRole('status', { name: 'What happens' });
+    this.said = page.getByRole('group', { name: 'What happens' }).getByRole('status');
     this.key = page.getByRole('textbox', { name: 'Key', exact: true });
   }
 

@@ -27,7 +27,7 @@ test('a first visit downloads only what it uses', async ({ page }) => {
     await page.goto(`http://127.0.0.1:${server.address().port}/`);
     const requests = page.getByRole('region', { name: 'Your requests' });
     await expect(requests).toBeVisible({ timeout: 60_000 });
-    await runUntilText(page.getByRole('status', { name: 'What happens' }), 'a stale value', { timeout: 60_000 });
+    await runUntilText(page.getByRole('group', { name: 'What happens' }).getByRole('status'), 'a stale value', { timeout: 60_000 });
     await settle(page);
     const untouched = downloaded();
 

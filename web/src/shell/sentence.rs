@@ -35,8 +35,10 @@ pub(crate) fn sentence_with(
     html! {
         <div class="caption">
             <div class="caption-room" aria-hidden="true" data-longest={longest.map(str::to_owned)} />
-            <div class="caption-text" role="status" aria-label={text!("What happens")}
-                aria-live={if model.is_caption_busy() { "off" } else { "polite" }}>{ content }</div>
+            // A screen reader may speak the label of a live region in place of its text, so a wrapper has the label.
+            <div class="caption-text" role="group" aria-label={text!("What happens")}>
+                <div role="status" aria-live={if model.is_caption_busy() { "off" } else { "polite" }}>{ content }</div>
+            </div>
             <div class="caption-acts">
                 { below }
                 <div id={CHOICES} />

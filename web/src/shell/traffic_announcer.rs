@@ -25,5 +25,9 @@ pub(crate) fn TrafficAnnouncer(_: &TrafficAnnouncerProps) -> Html {
     if news.is_some() || !model.is_caption_busy() {
         announced.replace(news.unwrap_or_default());
     }
-    html! { <p class="visually-hidden" role="status" aria-label={text!("Last action")}>{ announced.borrow().clone() }</p> }
+    html! {
+        <section class="visually-hidden" aria-label={text!("Last action")}>
+            <p role="status">{ announced.borrow().clone() }</p>
+        </section>
+    }
 }

@@ -64,9 +64,9 @@ fn body(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
     Some(html! {
         <>
             <StartAtTop place={format!("{}, reviewed: {}", lesson.name, screen.review.is_some())} />
-            <p class="incident-caption" role="status" aria-label={text!("What happens")}>
-                <b>{ &screen.caption.headline }</b>{ " " }{ &screen.caption.detail }
-            </p>
+            <div class="incident-caption" role="group" aria-label={text!("What happens")}>
+                <p role="status"><b>{ &screen.caption.headline }</b>{ " " }{ &screen.caption.detail }</p>
+            </div>
             if let Some(shown) = page {
                 <h2 class="visually-hidden">{ &frame.title }</h2>
                 <div class="view-tools review-pages">{ buttons(runtime, ReviewPage::ALL.map(|page| {

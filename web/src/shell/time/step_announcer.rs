@@ -66,9 +66,9 @@ pub(crate) fn StepAnnouncer(props: &StepAnnouncerProps) -> Html {
         });
     }
     html! {
-        <p class="visually-hidden" role="status" aria-label={text!("Last step")} aria-live="polite">
-            { &*announced }
-        </p>
+        <section class="visually-hidden" aria-label={text!("Last step")}>
+            <p role="status" aria-live="polite">{ &*announced }</p>
+        </section>
     }
 }
 
