@@ -3,6 +3,8 @@
 //! It can also generate a scenario in which the store really writes two versions with these clocks. The scenario comes
 //! with a story, which is a list of *steps*. Each step shows a caption when the run reaches a certain event.
 
+mod parse;
+
 use std::fmt::{self, Display};
 
 use ringside_language::{Label, label, text};
@@ -20,13 +22,10 @@ use ringside_lab::story::{Look, OperationFilter, Step, Story, Trigger, View};
 use ringside_lab::{BuiltIn, Scenario};
 
 use crate::plain_word::why_not_plain;
+use parse::{ClockMistake, parse_clock};
 
 /// The maximum number of writes in a scenario that the calculator generates.
 const MAX_WRITES: u64 = 60;
-/// The maximum number of distinct node names in the two clocks together.
-const MAX_NAMES: usize = 26;
-/// The brackets that may enclose a clock. The last two are the mathematical angle brackets.
-const BRACKETS: &str = "{}()[]<>⟨⟩";
 /// The time between two commands of a generated scenario.
 const COMMAND_INTERVAL: Duration = Duration::from_ms(200);
 /// The key that a generated scenario reads and writes.
@@ -77,21 +76,6 @@ pub struct ClockError {
     /// Whether the error is in the second clock rather than the first.
     is_second: bool,
     reason: ClockMistake,
-}
-
-/// The mistake in the text of one clock.
-#[derive(Clone, Debug, PartialEq, Eq, Error)]
-enum ClockMistake {
-    #[error("{}", text!("it is empty; write an empty clock as {empty}", empty = "{}"))]
-    Empty,
-    #[error("{}", text!("“{entry}” is not a valid entry: write a name and a counter, as in A:2"))]
-    InvalidEntry { entry: String },
-    #[error("{}", text!("“{entry}” has no name before its counter"))]
-    MissingName { entry: String },
-    #[error("{}", text!("more than {most} names", most = MAX_NAMES))]
-    TooManyNames,
-    #[error("{}", text!("{name} appears twice"))]
-    RepeatedName { name: String },
 }
 
 impl Clocks {
@@ -397,93 +381,6 @@ fn counters(clock: &VersionVector) -> impl Iterator<Item = (NodeId, u64)> {
 
 const fn actor_of(node: NodeId) -> Actor {
     Actor { node, generation: 0 }
-}
-
-/// Rewrites each bracketed pair of a name and a counter with a colon, so that `(A,2)` and `[A,2]` become `A:2`.
-fn pairs_with_colons(text: &str) -> String {
-    let mut rewritten = String::new();
-    for piece in text.split_inclusive([')', ']']) {
-        let pair = piece.strip_suffix([')', ']']).and_then(|piece| piece.rsplit_once(['(', '[']));
-        let pair = pair.and_then(|(before, pair)| Some((before, pair.split_once(',')?)));
-        match pair {
-            // Rewrite only a name followed by a number. `(2,7)` and `(A:2,7)` are whole clocks, and stay as they are.
-            Some((before, (name, counter)))
-                if !name.contains([':', '='])
-                    && !before.trim_end().ends_with(char::is_alphanumeric)
-                    && name.trim().parse::<u64>().is_err()
-                    && counter.trim().parse::<u64>().is_ok() =>
-            {
-                // The user may leave out the comma between pairs, as in `(A,2)(B,7)`. Insert it in that case.
-                let comma =
-                    if rewritten.is_empty() || before.contains([',', ';']) { "" } else { "," };
-                rewritten.extend([before, comma, name, ":", counter]);
-            }
-            _ => rewritten.push_str(piece),
-        }
-    }
-    rewritten
-}
-
-/// Removes the name that figure 3 of the Dynamo paper puts before a list of pairs: the `D1` of `D1([Sx,1])`.
-/// Also removes the label before a list of counters without names: the `V1 =` of `V1 = 1, 2, 0`.
-fn without_version_name(text: &str) -> &str {
-    if let Some((label, counters)) = text.split_once(['=', ':'])
-        && label.trim().chars().all(char::is_alphanumeric)
-        && counters.contains(',')
-        && (text.contains('=') || counters.trim_start().starts_with(['(', '[']))
-        && !counters.contains(['=', ':'])
-        && !counters.contains(char::is_alphabetic)
-    {
-        return counters;
-    }
-    let clock = text.trim_start().trim_start_matches(char::is_alphanumeric).trim_start();
-    let is_list = clock
-        .strip_prefix(['(', '['])
-        .is_some_and(|rest| rest.trim_start().starts_with(['(', '[']));
-    if is_list { clock } else { text }
-}
-
-/// Parses one clock, and appends any new node names to `names`.
-fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, ClockMistake> {
-    let is_padding = |character: char| character.is_whitespace() || BRACKETS.contains(character);
-    let with_colons = pairs_with_colons(without_version_name(text));
-    let inner = with_colons.trim_matches(is_padding);
-    let mut clock = VersionVector::new();
-    if inner.is_empty() {
-        return if text.trim().is_empty() { Err(ClockMistake::Empty) } else { Ok(clock) };
-    }
-    // The clock itself cannot tell which names have appeared, because it does not store a counter of 0.
-    let mut seen_indices = Vec::new();
-    for (index, entry) in inner.split([',', ';']).map(str::trim).enumerate() {
-        let (name, counter) = match entry.split_once([':', '=']) {
-            Some((name, counter)) => {
-                (name.trim().trim_matches(['"', '\'']).to_owned(), counter.trim())
-            }
-            None => (NodeId(index as u16).to_string(), entry),
-        };
-        let counter: u64 =
-            counter.parse().map_err(|_| ClockMistake::InvalidEntry { entry: entry.to_owned() })?;
-        if name.contains(|character| BRACKETS.contains(character)) {
-            return Err(ClockMistake::InvalidEntry { entry: entry.to_owned() });
-        }
-        if name.is_empty() {
-            return Err(ClockMistake::MissingName { entry: entry.to_owned() });
-        }
-        let node_index =
-            names.iter().position(|known_name| *known_name == name).unwrap_or_else(|| {
-                names.push(name.clone());
-                names.len() - 1
-            });
-        if node_index >= MAX_NAMES {
-            return Err(ClockMistake::TooManyNames);
-        }
-        if seen_indices.contains(&node_index) {
-            return Err(ClockMistake::RepeatedName { name });
-        }
-        seen_indices.push(node_index);
-        clock.raise(actor_of(NodeId(node_index as u16)), counter);
-    }
-    Ok(clock)
 }
 
 #[cfg(test)]
