@@ -69,11 +69,8 @@ impl Measurement {
         } else if let Some(index) = self.next_in_doubt() {
             self.current = index;
         } else {
-            return Some(self.result(if is_complete {
-                Verdict::Meets
-            } else {
-                Verdict::NotMeasured
-            }));
+            let best = if is_complete { Verdict::Meets } else { Verdict::NotMeasured };
+            return Some(self.result(best));
         }
         self.run = self.series[self.current].open_run();
         None
@@ -99,13 +96,10 @@ impl Measurement {
                 !series.is_settled() && (!has_verdict || series.cell.burn_rate() > 1.0)
             })?
         };
-        let repeated = self
-            .series
-            .iter()
-            .enumerate()
-            .filter(|(other, series)| *other == index || series.cell.runs > 1);
-        (repeated.map(|(_, series)| series.spent_entries).sum::<u64>() < ENTRY_BUDGET)
-            .then_some(index)
+        let all = self.series.iter().enumerate();
+        let repeated = all.filter(|(other, series)| *other == index || series.cell.runs > 1);
+        let spent_entries: u64 = repeated.map(|(_, series)| series.spent_entries).sum();
+        (spent_entries < ENTRY_BUDGET).then_some(index)
     }
 
     /// Returns the index of the worst series that counts. Among equals, it is the first.
@@ -121,7 +115,7 @@ impl Measurement {
 
     /// Returns the cell of the worst victim, with a verdict that is not better than `best`.
     fn result(&self, best: Verdict) -> Cell {
-        // A single run has often too few requests for a tick, so it counts only if it speaks against one.
+        // A single run often has too few requests for a tick, so it counts only if it speaks against one.
         let counts = |series: &Series| {
             series.cell.runs > 1
                 || series.cell.burn_rate() > 1.0

@@ -351,7 +351,7 @@ impl Class {
             self.note_unused(file, remark);
         }
         for entry in entries {
-            if !list.has_header && signatures::replace_name(&entry.links, &entry.name) {
+            if !list.has_header && signatures::replaces_name(&entry.links, &entry.name) {
                 self.note_unused(file, &entry.name);
             }
             self.add_row(file, list, entry);
@@ -363,25 +363,23 @@ impl Class {
         self.notes.push(text!("{name}: `{remark}` is not read as a student", name = file.label()));
     }
 
-    /// Says where the signed links of a row come from, if it has any: from a line that names somebody else than their
-    /// signature does, or just from its file.
+    /// Says where the signed links of a row come from, if it has any: from the row itself if it is one student or
+    /// has another name than the signature, or else from its file.
     fn origin_of(&self, file: &Item, entry: &StudentEntry) -> Option<String> {
         let signers = signatures::signers(&entry.links);
         if signers.is_empty() {
             return None;
         }
-        let is_named = names::names_person(&entry.name);
-        Some(
-            if is_named
-                && (self.layout == Layout::Row || !signers.contains(&entry.name.to_lowercase()))
-            {
-                text!("the line “{name}”", name = entry.name)
-            } else if self.layout == Layout::Row {
-                text!("row {number}", number = self.submissions.len() + 1)
-            } else {
-                file.label()
-            },
-        )
+        let is_student = self.layout == Layout::Row;
+        let differs = !signers.contains(&entry.name.to_lowercase());
+        let origin = if names::names_person(&entry.name) && (is_student || differs) {
+            text!("the line “{name}”", name = entry.name)
+        } else if is_student {
+            text!("row {number}", number = self.submissions.len() + 1)
+        } else {
+            file.label()
+        };
+        Some(origin)
     }
 
     fn add_row(&mut self, file: &Item, list: &ClassList, entry: StudentEntry) {

@@ -41,7 +41,7 @@ pub(super) fn is_unsigned_homework(link: &str) -> bool {
 }
 
 /// Whether the signatures of some links leave no row for the person whom their line names.
-pub(super) fn replace_name(links: &[String], name: &str) -> bool {
+pub(super) fn replaces_name(links: &[String], name: &str) -> bool {
     let words = personal_words(name);
     let signers = signers(links);
     names_person(name)
