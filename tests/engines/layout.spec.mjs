@@ -10,6 +10,8 @@ import { test } from './other.mjs';
 import { CLOSE, walks } from './screens.mjs';
 
 const SIZES = { laptop: { width: 1366, height: 768 }, tablet: { width: 820, height: 1180 }, phone: { width: 390, height: 844 } };
+/** The toolbar of WebKitGTK's browser allows no narrower window. */
+const WEBKIT_MIN_PX = 460;
 
 /** The share by which a box may differ from Chromium's. */
 const TOLERANCE = 0.2;
@@ -73,10 +75,11 @@ async function compare(drivers, viewport) {
   return look();
 }
 
-for (const [size, viewport] of Object.entries(SIZES)) {
-  for (const [name, address, steps] of await walks(size === 'laptop')) {
+for (const [size, { width, height }] of Object.entries(SIZES)) {
+  for (const [name, address, steps] of await walks(size)) {
     test(`${name} on a ${size}: nothing overflows, overlaps or differs from Chromium`, async ({ page, other, baseURL }, { project }) => {
       test.setTimeout(600_000);
+      const viewport = { width: project.name === 'webkit' ? Math.max(width, WEBKIT_MIN_PX) : width, height };
       const drivers = [new Chromium(page), other];
       await Promise.all(drivers.map((driver) => driver.resize(viewport)));
       await Promise.all(drivers.map((driver) => driver.open(baseURL + address)));

@@ -9,8 +9,11 @@ const MORE = '.view-bar > button';
 const link = async (...parameters) => (await ringside('run', ...parameters, '--link')).trim();
 const inMenu = (menu, entries) => entries.map((entry) => [menu, entry]);
 
-/** Returns the walks: a name, an address, and the steps. A step is one name or selector to click, a `text` to paste, or a list of them. */
-export async function walks(hasStage) {
+/**
+ * Returns the walks for a laptop, a tablet or a phone: a name, an address, and the steps. A step is one name or selector to
+ * click, a `text` to paste, or a list of them.
+ */
+export async function walks(size) {
   const run = await link('partition', '--until', '12s', '--set', 'load.on=true', '--set', 'store.gossip.on=true');
   const centres = await link('local-quorum', '--until', '1s');
   return [
@@ -25,9 +28,10 @@ export async function walks(hasStage) {
       [MORE, 'Guarantees'], '.invariants-find',
     ]],
     ['menus', `${run}?lens=ring`, [
-      '.line-speed', [CLOSE, MORE], [CLOSE, 'Menu'], 'Shortcuts', [CLOSE, 'Menu', 'Edit or open a scenario'], [CLOSE, 'Runs'],
+      '.line-speed', [CLOSE, MORE], [CLOSE, 'Menu'], ...(size === 'phone' ? [] : ['Shortcuts']),
+      [CLOSE, 'Menu', 'Edit or open a scenario'], [CLOSE, 'Runs'],
       [CLOSE, 'Share', 'Dismiss'], 'Show a QR code', [CLOSE, 'Share', 'Dismiss', 'Export a report or a file'],
-      ...(hasStage ? [[CLOSE, 'Stage'], 'Staleness'] : []),
+      ...(size === 'laptop' ? [[CLOSE, 'Stage'], 'Staleness'] : []),
     ]],
     ['data centres', `${centres}?lens=ring`, ['.scene [popovertarget]']],
     ['example', '#?example=0', []],
