@@ -16,7 +16,7 @@ use ringside_lab::views::ring::ShownMessage;
 
 use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Environment};
-use crate::message::{BrowserMessage, Message, RunMessage};
+use crate::message::{BrowserMessage, Message, RunMessage, UrlMessage};
 use crate::model::{Feature, LoadedFeature, Snapshot, ViewModel};
 use crate::panels::readings;
 use crate::part::{Loading, Part};
@@ -83,9 +83,6 @@ impl Viewer {
     /// Handles a message, and builds one new view model.
     pub fn handle(&mut self, message: Message) {
         let is_work_due = matches!(message, Message::Browser(BrowserMessage::Timer(Timer::Work)));
-        // Saving the URL changes nothing on screen, so a playing run needs no extra snapshot for it.
-        let is_routine_save = self.session.is_playing()
-            && matches!(message, Message::Browser(BrowserMessage::Timer(Timer::SaveUrl)));
         if message.is_action() {
             self.session.set_watched(true);
         }
@@ -95,7 +92,7 @@ impl Viewer {
         self.dispatch();
         if is_work_due {
             self.work_in_background();
-        } else if !is_routine_save {
+        } else {
             self.rebuild_model();
             self.paint();
         }
@@ -136,6 +133,11 @@ impl Viewer {
         }
         let should_build_snapshot = is_snapshot_due || self.session.is_view_model_outdated;
         if should_build_snapshot {
+            // A timer for this would cost the playing run another snapshot.
+            if self.session.is_url_behind() && self.session.is_url_outdated() {
+                self.session.post(UrlMessage::Save);
+                self.dispatch();
+            }
             self.rebuild_model();
         }
         if self.is_paint_due(now_ms, should_build_snapshot) {

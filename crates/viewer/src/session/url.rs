@@ -206,9 +206,7 @@ impl Session {
         }
         let Some((saved, furthest)) = &self.url_state.saved else { return true };
         let mut current = ViewParams { position: saved.position, ..self.view_params() };
-        let is_due = self.now_ms() - self.url_state.saved_at_ms >= FOLLOW_EVERY_MS
-            && !self.url_state.has_warned_of_length;
-        if self.playback.is_paused() || is_due {
+        if self.playback.is_paused() || self.is_url_behind() {
             return *saved != current
                 || saved.position != Some(self.run.position())
                 || *furthest != self.run.timeline.furthest();
@@ -218,6 +216,12 @@ impl Session {
             current.key.clone_from(&saved.key);
         }
         *saved != current
+    }
+
+    /// Whether the URL was saved so long ago that it should follow a playing run.
+    pub(crate) fn is_url_behind(&self) -> bool {
+        let UrlState { saved, saved_at_ms, has_warned_of_length, .. } = &self.url_state;
+        saved.is_some() && !has_warned_of_length && self.now_ms() - saved_at_ms >= FOLLOW_EVERY_MS
     }
 
     /// Starts the timer that saves the URL, if the URL is outdated.
