@@ -174,7 +174,11 @@ fn a_reload_keeps_the_run(before: &Before, action: &Action, tab: &Tab) {
 }
 
 fn a_paused_viewer_asks_for_no_frame(before: &Before, action: &Action, tab: &Tab) {
-    if !is_paused(&tab.model()) || !tab.model().snapshot.motions.is_empty() {
+    let model = tab.model();
+    if is_paused(&model) && model.snapshot.motions.is_held() {
+        // A held motion needs frames only while Step plays a beat.
+        assert!(!(matches!(action, Action::Settle) && tab.wants_frame), "a frame at rest");
+    } else if !is_paused(&model) || !model.snapshot.motions.is_empty() {
         assert!(tab.wants_frame, "the run or the motion would never move");
     } else if before.was_paused && matches!(action, Action::Wait(_) | Action::Settle) {
         assert!(!tab.wants_frame, "a frame in a pause");

@@ -301,7 +301,9 @@ impl Claims<'_> {
             is_it(command)
                 && (is_delayed
                     || seconds.is_none_or(|seconds| {
-                        self.lab.now().since(at).as_us() / 1_000_000 == seconds
+                        // Without events, the run's time can be ahead of the snapshot although their digests agree.
+                        let age_us = self.snapshot.frame.now.as_us().checked_sub(at.as_us());
+                        age_us.is_some_and(|age_us| age_us / 1_000_000 == seconds)
                     }))
         }))
     }
