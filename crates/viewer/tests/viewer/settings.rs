@@ -160,7 +160,7 @@ impl Choice {
             (self, other),
             (Self::Panel(Delay | Mean, _) | Self::File, Self::Panel(Median | P99, _))
                 | (Self::Panel(Delay, _), Self::File)
-                | (Self::Panel(Preset, _), Self::Panel(Reads | Popularity, _))
+                | (Self::Panel(Preset, _), Self::Panel(Preset | Reads | Popularity, _))
                 | (Self::Panel(Nodes, _), Self::AddNode)
                 | (Self::R, Self::Level)
                 | (Self::File, Self::Coordinator)
