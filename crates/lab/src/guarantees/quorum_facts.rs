@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Tolerance, read_guarantee};
 use crate::lab::Lab;
+use crate::observers::hazards::needed_by_centre;
 use crate::scenario::ScenarioError;
 use crate::scenario::check::checked_quorum;
 use crate::scenario::{BuiltIn, Scenario};
@@ -68,13 +69,13 @@ impl QuorumFacts {
             Tolerance::of(operation, cluster.quorum(), cluster.levels(), Some(placement)).count
         };
         let replicas = &placement.replicas[..];
-        let is_used = |centre: &u16| cluster.home_centre().is_none_or(|home| home == *centre);
-        let needs = |operation| -> Vec<Needed> {
-            let centres = (0..replicas.len() as u16).filter(is_used);
-            let levels = cluster.levels();
-            centres
-                .map(|centre| levels.needed(operation, cluster.quorum(), Some(placement), centre))
-                .collect()
+        let needs = |operation| {
+            let by_centre =
+                needed_by_centre(cluster.quorum(), cluster.levels(), placement, operation);
+            match cluster.home_centre() {
+                Some(home) => vec![by_centre[usize::from(home)].clone()],
+                None => by_centre,
+            }
         };
         let reads = needs(Operation::Get);
         let writes = needs(Operation::Put);

@@ -165,7 +165,7 @@ impl Cell {
         slos.filter(|slo| slo.bad > 0).map(|slo| slo.share() / slo.error_budget).fold(0.0, f64::max)
     }
 
-    /// Judges the writes alone, or the reads alone, of the first phase by the error budget of all requests.
+    /// Checks the writes alone, or the reads alone, of the first phase against the error budget of all requests.
     pub(super) fn failures_of(&self, operation: Operation, error_budget: f64) -> Evidence {
         let phase = &self.phases[0];
         let mut evidence = Evidence::new(Harm::FailedRequests, error_budget);

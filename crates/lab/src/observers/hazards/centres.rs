@@ -48,7 +48,7 @@ impl CentresGuarantee {
 }
 
 /// Returns, for each data centre, the answers that an operation needs if it is coordinated there.
-pub(super) fn needed_by_centre(
+pub(crate) fn needed_by_centre(
     quorum: Quorum,
     levels: Levels,
     placement: &Placement,

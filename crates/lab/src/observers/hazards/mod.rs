@@ -16,7 +16,7 @@ use ringside_store::{HashTable, Instant, NodeId, RequestId};
 
 pub use causes::{Cause, Hazard};
 pub use centres::CentresGuarantee;
-pub(crate) use centres::guarantee_between_centres;
+pub(crate) use centres::{guarantee_between_centres, needed_by_centre};
 pub(crate) use facts::Facts;
 pub use rings::MissedChange;
 pub(crate) use rings::{MAX_LISTED, are_ranges_moving, is_change_stalled, missed_change};
