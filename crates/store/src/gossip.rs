@@ -34,7 +34,7 @@ impl Node {
 
     /// Starts or stops gossip, as the settings say.
     pub(crate) fn start_or_stop_gossip(&mut self, now: Instant) {
-        if !(self.config.settings.gossip.on && self.config.settings.quorum.sloppy) {
+        if !self.config.settings.uses_fallbacks() {
             self.cluster_view.probes.clear();
         }
         if !self.config.settings.gossip.on {

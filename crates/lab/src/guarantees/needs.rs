@@ -102,7 +102,7 @@ pub fn unmet_dependencies(
                 ),
                 text!("Set R and W to a majority"),
             ),
-            S::Register if rules.register && rules.sloppy && gossip.on => (
+            S::Register if rules.register && settings.uses_fallbacks() => (
                 text!(
                     "Keys are not linearizable with a sloppy quorum: fallback nodes may not have the last write."
                 ),

@@ -236,10 +236,9 @@ impl ModelSetup {
         [self.cluster.n, self.cluster.r, self.cluster.w]
     }
 
-    /// Whether fallbacks answer for replicas. Without gossip no node is suspected, so a sloppy quorum acts as a strict
-    /// quorum.
+    /// Whether fallbacks answer for replicas.
     pub const fn is_sloppy(&self) -> bool {
-        self.store.quorum.sloppy && self.store.gossip.on
+        self.store.uses_fallbacks()
     }
 
     /// Whether the clocks differ, and the store compares their times.

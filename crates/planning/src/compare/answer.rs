@@ -115,8 +115,7 @@ impl Table {
         };
         let mut sentences = describe_change(&candidate(self.present())?, best);
         sentences.extend(describe_risks(&candidates, best, self.present()));
-        let store = &self.scenario().store;
-        if store.quorum.sloppy && store.gossip.on && !faults.is_empty() {
+        if self.scenario().store.uses_fallbacks() && !faults.is_empty() {
             sentences.push(text!("A fallback can make a read stale.").to_owned());
         }
         Some(Answer {

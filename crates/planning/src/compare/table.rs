@@ -157,8 +157,7 @@ impl Table {
     /// Returns the largest share of one kind of request that a victim leaves without its quorum, or `None` if fallbacks
     /// may stand in.
     pub(super) fn share_without_quorum(&self, place: Place, operation: Operation) -> Option<f64> {
-        let store = &self.scenario.store;
-        if store.quorum.sloppy && store.gossip.on {
+        if self.scenario.store.uses_fallbacks() {
             return None;
         }
         let victims = self.by_harm(place).into_iter();

@@ -44,6 +44,12 @@ impl Settings {
     pub const fn order(&self) -> Order {
         if self.quorum.register { Order::LastWriteWins } else { self.versions.order }
     }
+
+    /// Whether fallbacks can answer for replicas. Without gossip no node is suspected, so a sloppy quorum acts as a
+    /// strict quorum.
+    pub const fn uses_fallbacks(&self) -> bool {
+        self.quorum.sloppy && self.gossip.on
+    }
 }
 
 /// How versions are compared, and how their vector clocks are truncated.

@@ -83,9 +83,9 @@ impl Setup {
         self.overlap_at_home.or(self.centres.map(|centres| centres.shared())).unwrap_or(by_sizes)
     }
 
-    /// Whether fallbacks can vote. Without gossip no node is ever suspected, so none is used.
+    /// Whether fallbacks can vote.
     pub(crate) const fn is_sloppy(&self) -> bool {
-        self.settings.quorum.sloppy && self.settings.gossip.on
+        self.settings.uses_fallbacks()
     }
 
     pub(crate) fn orders_by(&self, order: Order) -> bool {

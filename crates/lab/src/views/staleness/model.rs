@@ -309,10 +309,7 @@ fn store_caveats(settings: &Settings) -> Vec<String> {
         ),
         (settings.anti_entropy.on, text!("Anti-entropy repairs replicas.")),
         (settings.hints.on, text!("Hints deliver the writes that replicas missed.")),
-        (
-            quorum_settings.sloppy && settings.gossip.on,
-            text!("Fallback nodes answer in place of suspected nodes."),
-        ),
+        (settings.uses_fallbacks(), text!("Fallback nodes answer in place of suspected nodes.")),
         (
             quorum_settings.register,
             text!("Reads write back, and writes read first: keys are registers."),

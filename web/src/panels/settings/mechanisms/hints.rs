@@ -37,8 +37,7 @@ const HOLDERS: &[DescribedChoice<Holder>] = &[
 fn summary(in_force: &InForce) -> String {
     let hints = &in_force.settings.hints;
     if !hints.on {
-        let uses_fallbacks = in_force.settings.quorum.sloppy && in_force.settings.gossip.on;
-        let kept = if uses_fallbacks {
+        let kept = if in_force.settings.uses_fallbacks() {
             text!("fallback nodes keep writes, but never deliver them")
         } else {
             text!("no write is kept for a replica that is down")
