@@ -2,22 +2,23 @@
 import { expect, runFor, test } from './clock.mjs';
 import { Ringside } from './ringside.mjs';
 
-/** Runs in the browser, and makes the program's next look at the clock end in a WebAssembly trap. */
-function armTrap() {
+/** Runs in the browser, and makes the program's next look at a clock, `performance` or `Date`, end in a WebAssembly trap. */
+function armTrap(clockName) {
   // A module that exports one function, `t`, whose only instruction is `unreachable`.
   const bytes = [0, 97, 115, 109, 1, 0, 0, 0, 1, 4, 1, 96, 0, 0, 3, 2, 1, 0, 7, 5, 1, 1, 116, 0, 0, 10, 5, 1, 3, 0, 0, 11];
   const trap = new WebAssembly.Instance(new WebAssembly.Module(Uint8Array.from(bytes))).exports.t;
-  const now = performance.now;
-  performance.now = () => {
+  const clock = globalThis[clockName];
+  const now = clock.now;
+  clock.now = () => {
     if (!new Error().stack.includes('wasm')) return now();
-    performance.now = now;
+    clock.now = now;
     return trap();
   };
 }
 
 async function forceTrap(page) {
   const box = await page.getByRole('tab').last().boundingBox();
-  await page.evaluate(armTrap);
+  await page.evaluate(armTrap, 'performance');
   await page.mouse.click(box.x + 5, box.y + 5);
 }
 
@@ -45,6 +46,13 @@ test('after a trap an alert says so, and Reload restores the run of a few second
   await expect(dialog).toBeHidden();
   await expect.poll(() => secondsOn(ringside)).toBeGreaterThan(before - 5);
   await expect(page.getByRole('tab', { name: 'Versions' })).toHaveAttribute('aria-selected', 'true');
+});
+
+test('a trap in a worker opens the alert too', async ({ page }) => {
+  const ringside = await Ringside.open(page, { fragment: '#?scenario=healthy' });
+  const starting = page.waitForEvent('worker', (worker) => worker.url().includes('#comparer'));
+  await Promise.all([starting.then((worker) => worker.evaluate(armTrap, 'Date')), ringside.look('Compare')]);
+  await expect(page.getByRole('dialog', { name: 'Ringside has stopped' })).toContainText('unreachable');
 });
 
 test('the alert is in the language of the app', async ({ page }) => {
