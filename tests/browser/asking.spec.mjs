@@ -47,7 +47,7 @@ test('Space pauses after a click on Write, and writes nothing', async ({ page })
 
 test('keys write, read, partition and heal', async ({ page }) => {
   const time = await Time.open(page);
-  await page.getByRole('group', { name: 'What happens' }).getByRole('status').click();
+  await time.sentence.click();
   await page.keyboard.press('p');
   await expect(await time.explain()).toContainText('write colour = blue');
   await show(page, null);

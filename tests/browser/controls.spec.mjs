@@ -107,7 +107,7 @@ test('a message can be held, dropped and delivered by keyboard', async ({ page }
 
 test('Space plays and pauses, but not while typing', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await page.getByRole('group', { name: 'What happens' }).getByRole('status').click();
+  await ringside.sentence.click();
   await page.keyboard.press('Space');
   await expect(ringside.button('Pause')).toBeVisible();
   await page.keyboard.press('Space');

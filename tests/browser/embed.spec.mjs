@@ -2,6 +2,7 @@
 import { createServer } from 'node:http';
 import { violationsInBothThemes } from './axe.mjs';
 import { expect, runUntilText, runUntilVisible, test } from './clock.mjs';
+import { sentenceIn } from './ringside.mjs';
 
 /** Serves a page that contains only `body`, under a policy that allows it nothing but this frame. */
 async function serve(body, frame) {
@@ -35,7 +36,7 @@ test('a frame for watching tells a story in one view, and has no way to act', as
   await page.setViewportSize({ width: 480, height: 320 });
   await page.goto('./?embed=1&readonly=1#?scenario=versions-d1-d5&speed=auto~4');
   await expect(page.getByRole('main')).toBeVisible();
-  await runUntilText(page.getByRole('group', { name: 'What happens' }).getByRole('status'), 'Step 1 of 6');
+  await runUntilText(sentenceIn(page), 'Step 1 of 6');
   await expect(page.getByRole('region', { name: /Versions/ })).toBeVisible();
   for (const name of ['Write', 'Read', 'Crash', 'Runs']) {
     await expect(page.getByRole('button', { name, exact: true })).toHaveCount(0);

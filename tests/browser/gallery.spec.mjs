@@ -1,6 +1,7 @@
 // The gallery: its demos have miniatures, and its scenarios tell their stories.
 import { violationsInBothThemes } from './axe.mjs';
 import { expect, runUntilText, settle, test } from './clock.mjs';
+import { sentenceIn } from './ringside.mjs';
 
 // A first visit: the automatic pace is in force.
 test.use({ storageState: { cookies: [], origins: [] } });
@@ -35,14 +36,14 @@ test('the gallery opens by keyboard, and a card tells the story of its run', { t
   await gallery.getByRole('searchbox').fill('Partition');
   await gallery.getByRole('link', { name: 'A partition', exact: true }).press('Enter');
   await expect(gallery).toBeHidden();
-  const story = page.getByRole('group', { name: 'What happens' }).getByRole('status');
+  const story = sentenceIn(page);
   await runUntilText(story, 'Each key has three replicas.');
 });
 
 test('a demo plays with all controls at hand, and opens as text', async ({ page }) => {
   await page.goto('./#?lesson=handoff.demo');
   await page.getByRole('button', { name: 'Crash B and C' }).click();
-  await runUntilText(page.getByRole('group', { name: 'What happens' }).getByRole('status'), 'This store has a sloppy quorum');
+  await runUntilText(sentenceIn(page), 'This store has a sloppy quorum');
   await expect(page.getByRole('button', { name: 'Partition', exact: true })).toBeEnabled();
   expect(await violationsInBothThemes(page)).toEqual([]);
   await page.getByRole('button', { name: 'Edit as text' }).click();

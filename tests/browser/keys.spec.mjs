@@ -1,6 +1,6 @@
 // The keys: the help lists what they do, they can be switched off, and all controls can be reached.
 import { expect, runFor, runUntil, test } from './clock.mjs';
-import { Ringside, show } from './ringside.mjs';
+import { Ringside, sentenceIn, show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
 const map = (page) => page.getByRole('dialog', { name: 'Shortcuts', exact: true });
@@ -23,7 +23,7 @@ async function state(ringside) {
     await page.locator('.line-runs').innerText(),
     await page.getByText(/^cut: /).count(),
     await role('region', { name: 'Your requests' }).textContent(),
-    await role('group', { name: 'What happens' }).getByRole('status').innerText(),
+    await sentenceIn(page).innerText(),
   ]);
 }
 
@@ -67,7 +67,7 @@ test('the listed keys reach the app, and none does when switched off', async ({ 
     await ringside.rewindTo(0);
     await ringside.step(3);
     await ringside.choose('E');
-    await page.getByRole('group', { name: 'What happens' }).getByRole('status').click();
+    await ringside.sentence.click();
   };
   // Native tests check the message of every key, and what it does.
   for (const [printed] of byGroup) {
@@ -107,7 +107,7 @@ test('the listed keys reach the app, and none does when switched off', async ({ 
 test('a presenter’s remote steps, on request also where the app can scroll', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue' });
-  await page.getByRole('group', { name: 'What happens' }).getByRole('status').click();
+  await ringside.sentence.click();
   const first = await ringside.digestText();
   await page.keyboard.press('PageDown');
   await show(page, 'Log');
@@ -189,7 +189,7 @@ test('every control can be reached by Tab, and shows its focus', async ({ page }
       document.activeElement?.blur();
       getSelection().removeAllRanges();
     });
-    await page.getByRole('group', { name: 'What happens' }).getByRole('status').click();
+    await ringside.sentence.click();
     const reached = new Set();
     const unseen = [];
     for (let press = 0; press < expected.length + 60 && reached.size < expected.length; press += 1) {

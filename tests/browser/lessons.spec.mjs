@@ -3,6 +3,7 @@ import { expectNoViolations, violationsInBothThemes } from './axe.mjs';
 import { expect, runFor, runUntilText, test } from './clock.mjs';
 import { ringside } from './command.mjs';
 import { goOnTo } from './placement.mjs';
+import { sentenceIn } from './ringside.mjs';
 
 /** The app while a lesson is given. */
 class Lesson {
@@ -58,7 +59,7 @@ test('a term explains itself, and Escape closes the menu', async ({ page }) => {
   const lesson = await Lesson.open(page, 'replicas');
   await lesson.next.click();
   await runUntilText(page.locator('[aria-current=step]'), 'Put milk into the cart');
-  await page.getByRole('group', { name: 'What happens' }).getByRole('status').getByText('nodes', { exact: true }).click();
+  await sentenceIn(page).getByText('nodes', { exact: true }).click();
   await expect(page.getByRole('tooltip')).toContainText('One of the computers that make up the store.');
   await page.getByRole('button', { name: 'Menu' }).click();
   await expect(page.locator(':popover-open')).toHaveCount(1);
@@ -80,7 +81,7 @@ test('"Learn" leads to the second step of a lesson in a browser that refuses sto
   await page.getByRole('button', { name: /A write takes time to travel/ }).click();
   const lesson = new Lesson(page);
   await lesson.next.click();
-  const caption = page.getByRole('group', { name: 'What happens' }).getByRole('status');
+  const caption = sentenceIn(page);
   await runUntilText(caption, 'A book costs 10');
   await page.keyboard.press('PageDown');
   await runUntilText(caption, 'C took the request');

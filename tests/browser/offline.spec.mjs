@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Chromium } from '../engines/chromium.mjs';
 import { play } from '../engines/story.mjs';
 import { expect, runFor, settle, test as base } from './clock.mjs';
-import { Ringside, show } from './ringside.mjs';
+import { Ringside, sentenceIn, show } from './ringside.mjs';
 import { DIST, SUB_PATH, answerFrom, fileFor } from './server.mjs';
 import { Time } from './time.mjs';
 
@@ -89,7 +89,7 @@ test('the second visit works without a network, with all parts of the app', asyn
   await page.goto('about:blank');
   await page.goto(site.address);
   await page.getByRole('button', { name: 'Write', exact: true }).click();
-  await expect(page.getByRole('group', { name: 'What happens' }).getByRole('status')).toContainText('Ann writes');
+  await expect(sentenceIn(page)).toContainText('Ann writes');
   await page.getByRole('button', { name: 'Runs', exact: true }).click();
   await expect(page.getByRole('link', { name: 'A partition', exact: true })).toBeVisible();
   await page.keyboard.press('Escape');

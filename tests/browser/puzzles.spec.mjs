@@ -1,6 +1,7 @@
 // The puzzles: by keyboard, on a phone, and in German.
 import { expectNoViolations } from './axe.mjs';
 import { expect, idle, runUntilText, runUntilVisible, settle, test } from './clock.mjs';
+import { sentenceIn } from './ringside.mjs';
 
 const button = (page, name) => page.getByRole('button', { name });
 const caption = (page) => page.locator('.puzzle-caption');
@@ -106,7 +107,7 @@ for (const address of ['through-the-wall', 'amnesia&lang=de', 'the-fallback']) {
 test('a teacher sees the verdict while typing, and plays her puzzle', async ({ page }) => {
   await page.goto('./#?example=0');
   await page.getByRole('textbox', { name: 'The text of the example' }).fill('puzzle <i>Mine\nR=1 W=1\nx = <b>\nMia reads x via A -> <b>');
-  await expect(page.getByRole('group', { name: 'What happens' }).getByRole('status')).toContainText('It can be done in 1 move.');
+  await expect(sentenceIn(page)).toContainText('It can be done in 1 move.');
   await page.locator('.example-buttons').getByRole('button', { name: 'Play' }).click();
   await expect(page.locator('.bar-title')).toHaveText('<i>Mine');
   await button(page, 'Mia: Read').click();

@@ -81,13 +81,16 @@ async function quietLink() {
   return linkWithoutWorkload.trim();
 }
 
+/** Returns the caption's live region in a page or a frame. */
+export const sentenceIn = (scope) => scope.getByRole('group', { name: 'What happens' }).getByRole('status');
+
 /** The app, with names for its parts. */
 export class Ringside {
   constructor(page) {
     this.page = page;
     this.why = page.getByRole('group', { name: 'Why?', exact: true });
     this.votes = this.why.getByRole('region', { name: 'Votes' });
-    this.sentence = page.getByRole('group', { name: 'What happens' }).getByRole('status');
+    this.sentence = sentenceIn(page);
     this.ring = page.getByRole('img', { name: /^A ring of/ });
     this.picture = page.locator('.scene').getByRole('img').first();
     this.details = page.getByRole('region', { name: 'Details', exact: true });

@@ -5,6 +5,7 @@ import { createServer } from 'node:http';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { expect, runFor, runUntilText, settle, test as base } from './clock.mjs';
+import { sentenceIn } from './ringside.mjs';
 
 /** The tests' user has chosen a fixed speed, at which a scenario would play without its story. */
 const STORY = '?scenario=versions-d1-d5&speed=auto';
@@ -29,7 +30,7 @@ const deck = (frame) => `<style>${asset('reveal.css')}</style>
   <div class="reveal"><div class="slides"><section>Before</section><section>${frame}</section><section>After</section></div></div>
   <script>${asset('reveal.js')}</script><script>Reveal.initialize({ transition: 'none', hash: true })</script>`;
 const embed = (baseURL, fragment) => `<iframe src="${baseURL}?embed=1#${fragment}" width="640" height="400" title="Ringside"></iframe>`;
-const caption = (page) => page.frameLocator('iframe').getByRole('group', { name: 'What happens' }).getByRole('status');
+const caption = (page) => sentenceIn(page.frameLocator('iframe'));
 const slide = (page) => page.evaluate(() => Reveal.getIndices().h);
 const frameOf = (page) => page.frames()[1];
 

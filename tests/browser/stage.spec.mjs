@@ -2,7 +2,7 @@
 import { violations } from './axe.mjs';
 import { expect, runFor, runUntilText, settle, test } from './clock.mjs';
 import { VIEW_KEYS, coveredParts, openFirstQuestion, tabPlaces } from './placement.mjs';
-import { Ringside, openRun, show } from './ringside.mjs';
+import { Ringside, openRun, sentenceIn, show } from './ringside.mjs';
 
 /** The least size of a letter, in pixels. */
 const LEAST_PX = 18;
@@ -86,7 +86,7 @@ test('a presenter’s remote goes through the story in stage mode', async ({ pag
   await ringside.click('Stage');
   // A remote's key for the first slide would reload the app otherwise.
   await page.keyboard.press('F5');
-  const said = page.getByRole('group', { name: 'What happens' }).getByRole('status');
+  const said = ringside.sentence;
   await runUntilText(said, 'Step 1 of 5');
   // The walk must end first, or the remote would hold it and play its beats.
   await runFor(page, 3_200);
@@ -113,7 +113,7 @@ test('letters are as large in the views to which stories lead', async ({ page })
     await test.step(scenario, async () => {
       await page.goto('about:blank');
       await page.goto(`./#?scenario=${scenario}&speed=auto`);
-      const said = page.getByRole('group', { name: 'What happens' }).getByRole('status');
+      const said = sentenceIn(page);
       await expect(page.getByRole('main')).toBeVisible();
       await runUntilText(said, 'Step 1 of', { timeout: 20_000 });
       // The tab stays on Stage.

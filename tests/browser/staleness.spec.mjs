@@ -217,7 +217,7 @@ test('Compare predicts the time that a client waits, and a click on a row applie
 
 test('a key opens the view, Escape closes it, and the focus follows', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await page.getByRole('group', { name: 'What happens' }).getByRole('status').click();
+  await ringside.sentence.click();
   await page.keyboard.press('s');
   const shown = (name) => page.getByRole('tabpanel', { name, exact: true });
   await expect(shown('Staleness')).toBeFocused();

@@ -10,7 +10,6 @@ class Told extends Time {
   constructor(page) {
     super(page);
     this.story = this.button('Close the story');
-    this.said = page.getByRole('group', { name: 'What happens' }).getByRole('status');
     this.key = page.getByRole('textbox', { name: 'Key', exact: true });
   }
 
@@ -30,8 +29,8 @@ class Told extends Time {
   /** Waits for a step, and returns its caption. */
   async caption(step, steps) {
     const begin = `Step ${step} of ${steps}: `;
-    await runUntilText(this.said, begin);
-    return (await this.said.textContent()).slice(begin.length);
+    await runUntilText(this.sentence, begin);
+    return (await this.sentence.textContent()).slice(begin.length);
   }
 }
 
@@ -82,8 +81,8 @@ for (const [scenario, idles] of Object.entries(STORIES)) {
     await page.addInitScript(watch);
     await page.goto(`./#?scenario=${scenario}&speed=auto~4`);
     const told = new Told(page);
-    await told.said.waitFor();
-    await runUntilText(told.said, /^The end\./, { timeout: 120_000 });
+    await told.sentence.waitFor();
+    await runUntilText(told.sentence, /^The end\./, { timeout: 120_000 });
     if (idles) expect(await page.evaluate(() => globalThis.jumped), 'a jump was shown').toBe(true);
     const seen = await compare(page, scenario);
     for (const step of seen) expect(step.size).toBeGreaterThanOrEqual(18);
@@ -102,6 +101,6 @@ test('axe finds nothing in a story', async ({ page }) => {
   await told.caption(1, 6);
   await check('.caption');
   while (await told.button('Next step').isEnabled()) await told.click('Next step');
-  await expect(told.said).toContainText('The end.');
+  await expect(told.sentence).toContainText('The end.');
   await check('.caption');
 });

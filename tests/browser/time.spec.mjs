@@ -31,7 +31,7 @@ test('keys go back and forth as well, but not while typing', async ({ page }) =>
   await time.stepToTheEnd();
   await time.actOn('E', 'Crash');
   await expect(time.node('E')).toHaveAccessibleName(/down/);
-  await page.getByRole('group', { name: 'What happens' }).getByRole('status').click();
+  await time.sentence.click();
   const last = await time.now();
   await page.keyboard.press('ArrowLeft');
   await show(page, 'Log');

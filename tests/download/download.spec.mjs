@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import { brotliCompressSync } from 'node:zlib';
 import { expect, runFor, runUntil, runUntilText, settle, test } from '../browser/clock.mjs';
 import { DIST, answerFrom, fileFor } from '../browser/server.mjs';
+import { sentenceIn } from '../browser/ringside.mjs';
 
 /** The limits, in KiB of brotli. */
 const UNTOUCHED = 683;
@@ -27,7 +28,7 @@ test('a first visit downloads only what it uses', async ({ page }) => {
     await page.goto(`http://127.0.0.1:${server.address().port}/`);
     const requests = page.getByRole('region', { name: 'Your requests' });
     await expect(requests).toBeVisible({ timeout: 60_000 });
-    await runUntilText(page.getByRole('group', { name: 'What happens' }).getByRole('status'), 'a stale value', { timeout: 60_000 });
+    await runUntilText(sentenceIn(page), 'a stale value', { timeout: 60_000 });
     await settle(page);
     const untouched = downloaded();
 
