@@ -456,7 +456,13 @@ impl Cluster {
             (Some(follow_up_put), Outcome::Answered(Response::Found { siblings, .. })) => {
                 Some(put_after_read(id, pending.request.key(), siblings, follow_up_put))
             }
-            _ => None,
+            (Some(_), _) => {
+                if let Some(observations) = &mut self.observations {
+                    observations.reads_without_write.push(id);
+                }
+                None
+            }
+            (None, _) => None,
         };
         if let Outcome::Answered(response) = &outcome {
             let client = ClientId::of(id);

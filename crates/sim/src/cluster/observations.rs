@@ -124,6 +124,7 @@ pub enum ObservationKind {
 #[derive(Clone, Debug)]
 pub(super) struct Observations {
     pending: Vec<Observation>,
+    pub(super) reads_without_write: Vec<RequestId>,
     /// The failure detector that is watched.
     pub(super) detector: Option<WatchedDetector>,
     /// The number of keys visited so far to measure the buckets of Merkle trees. A measurement is skipped if it would
@@ -141,11 +142,14 @@ impl Cluster {
     pub fn watch(&mut self) {
         let ring = Arc::clone(self.ring());
         let n = self.config.quorum.n();
-        let pending = Vec::new();
-        let detector = None;
-        let keys_visited = 0;
-        let mut observations =
-            Observations { pending, detector, keys_visited, ring: Arc::clone(&ring), n };
+        let mut observations = Observations {
+            pending: Vec::new(),
+            reads_without_write: Vec::new(),
+            detector: None,
+            keys_visited: 0,
+            ring: Arc::clone(&ring),
+            n,
+        };
         observations.push(self.journal.written(), self.now, ObservationKind::Ring { ring, n });
         self.observations = Some(observations);
         // `people` are the hidden nodes that coordinate the requests of named clients, such as Ann.
@@ -158,10 +162,19 @@ impl Cluster {
 
     /// Takes the observations made since the last call, in the order in which they were made.
     pub fn take_observations(&mut self) -> Vec<Observation> {
-        let Some(Observations { pending, .. }) = &mut self.observations else { return Vec::new() };
+        let Some(Observations { pending, reads_without_write, .. }) = &mut self.observations else {
+            return Vec::new();
+        };
+        reads_without_write.clear();
         // The next batch is likely to be about as large, and growing a vector step by step is slow.
         let next_batch = Vec::with_capacity(2 * pending.len());
         std::mem::replace(pending, next_batch)
+    }
+
+    /// Lists the reads of read-modify-writes that have failed since the last [`Self::take_observations`]. Their writes
+    /// were never sent, so the journal does not have them.
+    pub fn reads_without_write(&self) -> &[RequestId] {
+        self.observations.as_ref().map_or(&[], |observations| &observations.reads_without_write)
     }
 
     /// Records what has changed in a node. Call this after the node has handled an input, and before its outputs are
