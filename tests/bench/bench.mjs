@@ -195,7 +195,7 @@ async function allKeys(browser, base) {
   const [small, large] = [500, 100_000].map(storeOf);
   const scenes = [
     { view: 'One key in a partition, with 500 stored keys', picture: 'One key', fragment: small },
-    { view: 'All keys in a partition, with 500 stored keys', picture: 'All keys', fragment: small, most: 1.5 },
+    { view: 'All keys in a partition, with 500 stored keys', picture: 'All keys', fragment: small, most: 1.2 },
     { view: 'All keys in a partition, with 100,000 stored keys', picture: 'All keys', fragment: large, most: 2 },
   ].map((scene) => ({ ...scene, turns: [] }));
   for (const scene of [...scenes, ...scenes.toReversed()]) scene.turns.push(await ringFrames(browser, base, scene.picture, scene.fragment));

@@ -1,6 +1,6 @@
 // The ring's picture "All keys". Its figures and captions are tested natively, in crates/viewer/tests/viewer/all_keys.rs.
 import { violations, violationsInBothThemes } from './axe.mjs';
-import { expect, runFor, runUntilText, runUntilVisible, test } from './clock.mjs';
+import { expect, runFor, runUntilText, test } from './clock.mjs';
 import { Ringside } from './ringside.mjs';
 
 /** Opens the first screen, starts the traffic, and lets a partition last for some seconds. */
@@ -16,10 +16,17 @@ async function partitionUnderTraffic(page) {
   return ringside;
 }
 
-test('a screen reader gets the arcs and the cards, and axe finds nothing', async ({ page }) => {
+/** Returns a point of the band's words on the screen. */
+const placeOfWords = (ringside, words) =>
+  ringside.picture.locator('textPath', { hasText: words }).first().evaluate((text) => {
+    const { x, y } = text.getStartPositionOfChar(8).matrixTransform(text.getScreenCTM());
+    return { x, y };
+  });
+
+test('a screen reader gets the band and the cards, and axe finds nothing', async ({ page }) => {
   const ringside = await partitionUnderTraffic(page);
   await ringside.pause();
-  await expect(ringside.picture).toHaveAccessibleName(/Ben reaches 0 of 3/);
+  await expect(ringside.picture).toHaveAccessibleName(/On 20% of the ring: only Ann’s side/);
   await expect(ringside.picture).toHaveAccessibleName(/Ann’s side.*stale/);
   await expect(ringside.picture.locator('textPath').first()).toBeVisible();
   expect(await violationsInBothThemes(page)).toEqual([]);
@@ -29,14 +36,25 @@ test('a screen reader gets the arcs and the cards, and axe finds nothing', async
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
 });
 
-test('a node with the focus has its segments outlined, and her own request returns to One key', async ({ page }) => {
+test('the pointer and the keyboard get the counts of a range, and her own request returns to One key', async ({ page }) => {
   const ringside = await partitionUnderTraffic(page);
   await ringside.pause();
-  const outlines = ringside.picture.locator('.as-strong');
-  const before = await outlines.count();
-  await ringside.node('B').focus();
-  // B has a segment on each of the three tracks.
-  await expect(outlines).toHaveCount(before + 3);
+  const { x, y } = await placeOfWords(ringside, 'only Ann’s side');
+  await page.mouse.move(x, y);
+  await expect(ringside.picture).toContainText('Ben reaches 0 of 3');
+  await page.mouse.move(0, 0);
+  await expect(ringside.picture).not.toContainText('reaches');
+
+  const slider = page.getByRole('slider', { name: 'Range of the ring' });
+  const described = new Set();
+  for (let range = 0; range < 5; range += 1) {
+    await slider.press(range === 0 ? 'Home' : 'ArrowRight');
+    await expect(slider).toHaveValue(`${range}`);
+    await expect(ringside.picture).toContainText('reaches');
+    described.add(await slider.getAttribute('aria-valuetext'));
+  }
+  expect(described.size).toBe(5);
+  expect(await violations(page)).toEqual([]);
   await ringside.click('Read');
   await expect(ringside.ringPicture('One key')).toBeChecked();
 });
@@ -50,20 +68,19 @@ test('the keys of the app and of a remote still work after a picture was chosen'
   await expect(ringside.ringPicture('Ranges')).toBeChecked();
 });
 
-test('a click on an arc opens a failed request, and one more returns to the running traffic', async ({ page }) => {
+test('a range and a bar open a failed request, and one more click returns to the running traffic', async ({ page }) => {
   await page.addInitScript(() => localStorage.removeItem('ringside.speed'));
   const ringside = await partitionUnderTraffic(page);
-  await runUntilVisible(ringside.button('Show a failed request'));
   await runFor(page, 5_000);
-  const arc = await ringside.picture.locator('textPath').first().evaluate((text) => {
-    const { x, y } = text.getStartPositionOfChar(8).matrixTransform(text.getScreenCTM());
-    return { x, y };
-  });
-  await page.mouse.click(arc.x, arc.y);
+  const { x, y } = await placeOfWords(ringside, 'only Ann’s side');
+  await page.mouse.click(x, y);
   await runUntilText(ringside.sentence, /^Key “k\d+”: The (read|write) fails/);
   await expect(ringside.ringPicture('One key')).toBeChecked();
   expect(await violations(page)).toEqual([]);
   await ringside.click('Back to the traffic');
   await expect(ringside.ringPicture('All keys')).toBeChecked();
   await expect(ringside.button('Pause')).toBeVisible();
+  await runFor(page, 1_000);
+  await page.getByRole('button', { name: /^Show a failed request \(Ben’s side.*Writes/ }).press('Enter');
+  await runUntilText(ringside.sentence, /^Key “k\d+”: The write fails/);
 });

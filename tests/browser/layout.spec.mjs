@@ -1,5 +1,5 @@
 // The layout: what is on one screen together, what stays in its place, and what is large enough to read.
-import { expect, settle, test } from './clock.mjs';
+import { expect, runFor, settle, test } from './clock.mjs';
 import { legibilityFaults } from './legibility.mjs';
 import { coveredParts, openFirstQuestion, tabPlaces } from './placement.mjs';
 import { Ringside, VIEWS, show } from './ringside.mjs';
@@ -189,12 +189,24 @@ test.describe('on a phone', () => {
     for (const name of VIEWS) {
       await ringside.look(name);
       expect(await tabPlaces(page), name).toEqual(places);
-      // All keys has its cards below a ring of the whole width, so its controls are reached by scrolling.
-      if (name === 'All keys') await page.evaluate(() => scrollTo(0, document.body.scrollHeight));
       expect(await coveredParts(page), name).toEqual([]);
-      await page.evaluate(() => scrollTo(0, 0));
     }
   });
+
+  for (const language of ['English', 'Deutsch']) {
+    test(`All keys leaves N, R, W and Heal on the screen in a partition: ${language}`, async ({ page }) => {
+      await page.goto('./');
+      const ringside = new Ringside(page);
+      await ringside.click('All controls');
+      if (language === 'Deutsch') await ringside.click(language);
+      await ringside.switch(language === 'Deutsch' ? 'Last' : 'Traffic').click();
+      await runFor(page, 3_000);
+      await page.keyboard.press('x');
+      await runFor(page, 8_000);
+      await expect(page.locator('.has-all-keys textPath')).toHaveCount(5);
+      expect(await coveredParts(page)).toEqual([]);
+    });
+  }
 
   for (const lesson of ['crdts', 'merkle']) {
     test(`the first question of ${lesson} covers nothing, and its button is on the screen`, async ({ page }) => {

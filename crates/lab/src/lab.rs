@@ -414,6 +414,7 @@ impl Lab {
     fn observe(&mut self, sink: &mut dyn FnMut(&Entry)) {
         // Take the journal out of the run, so that the observers can be mutated while the journal is borrowed.
         let mut journal = std::mem::take(self.run.cluster.journal_mut());
+        let reads_without_write = self.run.cluster.reads_without_write().to_vec();
         let mut observations = self.run.cluster.take_observations().into_iter();
         let has_details = self.interest.has_details();
         for entry in journal.since(self.observed_entry_count) {
@@ -434,7 +435,9 @@ impl Lab {
                     EntryKind::Intervention(_) => {
                         phases.on_intervention(entry, &self.checker.metrics);
                     }
-                    EntryKind::Returned { .. } => phases.on_return(entry, &self.checker),
+                    EntryKind::Returned { .. } => {
+                        phases.on_return(entry, &self.checker, &reads_without_write);
+                    }
                     _ => {}
                 }
                 self.hazards.on_entry(entry, &self.run.cluster);

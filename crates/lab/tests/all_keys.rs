@@ -58,9 +58,9 @@ fn check_for_a_second(lab: &mut Lab) -> u32 {
                     let centre = lab.cluster().placement().map(|placement| placement.centre(*node));
                     *is_named =
                         reach.range_at(*turn).expect("a range").outages.iter().any(|outage| {
-                            outage.side == side
+                            outage.coordinators.side == side
                                 && outage.stops.includes(*operation)
-                                && (outage.centre.is_none() || outage.centre == centre)
+                                && outage.coordinators.centre.is_none_or(|own| Some(own) == centre)
                         });
                 }
                 EntryKind::Returned { request, outcome }
@@ -89,9 +89,15 @@ fn under_traffic(name: &str, is_sloppy: bool) -> Lab {
 
 #[test]
 fn a_partition_has_outages_that_requests_meet() {
-    let mut lab = under_traffic("healthy", false);
-    lab.command(Command::Partition(vec![NodeId(0), NodeId(1)])).expect("it is possible");
-    assert!(check_for_a_second(&mut lab) > 10);
+    // Without gossip, a sloppy quorum has no fallbacks.
+    for is_sloppy in [false, true] {
+        let mut lab = under_traffic("healthy", is_sloppy);
+        let mut settings = lab.cluster().settings().clone();
+        settings.gossip.on = !is_sloppy;
+        lab.command(Command::Settings(Box::new(settings))).expect("it is possible");
+        lab.command(Command::Partition(vec![NodeId(0), NodeId(1)])).expect("it is possible");
+        assert!(check_for_a_second(&mut lab) > 10);
+    }
 }
 
 proptest! {

@@ -65,6 +65,12 @@ pub fn moving_layer_of(viewer: &Viewer, scene: &Scene) -> MovingLayer {
                 .unwrap_or_default()
         }
         ViewFrame::Gossip(frame) => gossip::picture::moving_layer(frame, viewer.lab(), scene),
+        ViewFrame::AllKeys(frame) => {
+            let mut layer = moving_layer_of_ring(viewer, scene);
+            let has_hints = snapshot.frame.nodes.iter().any(|node| !node.hints.is_empty());
+            layer.dots.take_if(|_| has_hints || !frame.transfers.is_empty());
+            layer
+        }
         _ => moving_layer_with_keys(viewer, scene),
     }
 }

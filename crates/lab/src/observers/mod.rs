@@ -16,6 +16,7 @@ pub(crate) mod merkle;
 pub(crate) mod metrics;
 mod operation_log;
 mod operations;
+mod outcomes;
 mod own_reads;
 mod phases;
 pub(crate) mod ring;
@@ -34,8 +35,9 @@ pub use mechanisms::{
     ReadStrategyCounters, RepairCounters, SiblingCounters, StreamCounters, TombstoneCounters,
 };
 pub(crate) use operation_log::{OperationRecord, VersionRule};
+pub use outcomes::Outcomes;
 use phases::Phases;
-pub use phases::{LastCase, Outcomes, Phase};
+pub use phases::{LastCase, Phase};
 pub(crate) use run_checker::RunChecker;
 
 use ringside_sim::{Cluster, Entry, Observation};

@@ -1,15 +1,14 @@
 //! The phases of a run: the requests between one change of the cluster or the workload and the next.
 
-use std::ops::AddAssign;
 use std::sync::Arc;
 
 use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Outcome};
-use ringside_sorted::SortedMap;
 use ringside_staleness::slo::RequestEnd;
 use ringside_staleness::{Latencies, LatencySeries};
-use ringside_store::{Duration, HashTable, Instant, NodeId, Operation, RequestId, Response};
+use ringside_store::{Duration, HashTable, Instant, Operation, RequestId, Response};
 
 use super::metrics::{MetricsObserver, RepairCounts, request_end};
+use super::outcomes::{Outcomes, RecentOutcomes};
 use super::{Anomalies, Anomaly, Observer, RunChecker};
 use crate::faults::{ActiveFaults, Transition};
 
@@ -69,53 +68,6 @@ pub struct LastCase {
     pub whole: u64,
 }
 
-/// What the clients of some coordinators have got in a phase.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Outcomes {
-    /// The number of reads that were answered.
-    pub reads: u64,
-    /// The number of these that were stale.
-    pub stale: u64,
-    /// The number of answered reads that returned siblings.
-    pub conflicts: u64,
-    /// The number of these that were also stale.
-    pub stale_conflicts: u64,
-    pub failed_reads: u64,
-    /// The number of writes that were acknowledged.
-    pub writes: u64,
-    pub failed_writes: u64,
-}
-
-impl Outcomes {
-    fn of(operation: Operation, outcome: &Outcome, is_stale: bool) -> Self {
-        let none = Self::default();
-        match outcome {
-            Outcome::Answered(Response::Found { siblings, .. }) => Self {
-                reads: 1,
-                stale: is_stale.into(),
-                conflicts: (siblings.len() > 1).into(),
-                stale_conflicts: (is_stale && siblings.len() > 1).into(),
-                ..none
-            },
-            _ if outcome.is_ok() => Self { writes: 1, ..none },
-            _ if operation == Operation::Get => Self { failed_reads: 1, ..none },
-            _ => Self { failed_writes: 1, ..none },
-        }
-    }
-}
-
-impl AddAssign for Outcomes {
-    fn add_assign(&mut self, other: Self) {
-        self.reads += other.reads;
-        self.stale += other.stale;
-        self.conflicts += other.conflicts;
-        self.stale_conflicts += other.stale_conflicts;
-        self.failed_reads += other.failed_reads;
-        self.writes += other.writes;
-        self.failed_writes += other.failed_writes;
-    }
-}
-
 /// The latest phases, oldest first. There is always at least one.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Phases {
@@ -127,8 +79,7 @@ pub(crate) struct Phases {
     pub(crate) ages: Vec<Arc<Latencies>>,
     /// The latencies of all requests, including those that straddle a change.
     pub(crate) series: LatencySeries,
-    /// The requests of the last phase by their coordinator. A request that has reached no node has none.
-    pub(crate) by_coordinator: SortedMap<Option<NodeId>, Outcomes>,
+    pub(crate) recent: RecentOutcomes,
     pub(crate) last_failure: Instant,
     pub(crate) last_stale_read: Instant,
     open: HashTable<RequestId, OpenRequest>,
@@ -166,7 +117,7 @@ impl Phases {
                 repairs_before: RepairCounts::sum(&meter.current.totals),
                 ..Phase::default()
             });
-            self.by_coordinator.clear();
+            self.recent = RecentOutcomes::new(entry.at);
             self.ages.push(Arc::default());
             self.past_latencies.push(Arc::new(std::mem::take(&mut self.latencies)));
         }
@@ -179,14 +130,35 @@ impl Phases {
         phase.faults = faults.list().len();
     }
 
-    /// Counts the request that ends with an entry, which the metrics have read.
-    pub(crate) fn on_return(&mut self, entry: &Entry, checker: &RunChecker) {
-        if let EntryKind::Returned { request, outcome } = &entry.kind
-            && let Some(open) = self.open.swap_remove(request)
-        {
-            let age = checker.anomalies.for_request(*request).iter().find_map(Anomaly::age);
+    /// Counts the request that ends with an entry, which the metrics have read. `reads_without_write` has the failed
+    /// reads whose clients would have written next.
+    pub(crate) fn on_return(
+        &mut self,
+        entry: &Entry,
+        checker: &RunChecker,
+        reads_without_write: &[RequestId],
+    ) {
+        let EntryKind::Returned { request, outcome } = &entry.kind else { return };
+        let Some(open) = self.open.swap_remove(request) else { return };
+        let age = checker.anomalies.for_request(*request).iter().find_map(Anomaly::age);
+        self.count(entry.at, open, outcome, age);
+        if self.list.last().is_some_and(|phase| phase.first_entry <= open.entry_number) {
+            let failed = u64::from(!outcome.is_ok());
+            let outcomes = if open.operation == Operation::Get {
+                let untried = u64::from(failed > 0 && reads_without_write.contains(request));
+                Outcomes {
+                    reads: 1,
+                    failed_reads: failed,
+                    stale_reads: age.is_some().into(),
+                    writes: untried,
+                    failed_writes: 0,
+                    untried_writes: untried,
+                }
+            } else {
+                Outcomes { writes: 1, failed_writes: failed, ..Outcomes::default() }
+            };
             let ended = checker.metrics.node_meter.last_ended;
-            self.count(entry.at, open, ended.and_then(|ended| ended.coordinator), outcome, age);
+            self.recent.record(entry.at, ended.and_then(|ended| ended.coordinator), outcomes);
         }
     }
 
@@ -195,7 +167,6 @@ impl Phases {
         &mut self,
         at: Instant,
         request: OpenRequest,
-        coordinator: Option<NodeId>,
         outcome: &Outcome,
         age: Option<Duration>,
     ) {
@@ -214,10 +185,6 @@ impl Phases {
         }
         let index = touched.rev().max_by_key(|index| self.list[*index].faults).unwrap_or(0);
         self.past_latencies.get_mut(index).map_or(&mut self.latencies, Arc::make_mut).record(end);
-        if index + 1 == self.list.len() {
-            *self.by_coordinator.entry(coordinator).or_default() +=
-                Outcomes::of(request.operation, outcome, age.is_some());
-        }
         let phase = &mut self.list[index];
         phase.requests += 1;
         if end.has_failed {

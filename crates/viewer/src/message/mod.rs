@@ -278,8 +278,8 @@ pub enum SelectionMessage {
     ToggleNode(NodeId),
     /// Opens the panel of a node.
     InspectNode(NodeId),
-    /// Says which node has the pointer or the focus in "All keys", which outlines its segments.
-    PointAt(Option<NodeId>),
+    /// Says which range has the pointer or the focus in "All keys", by its index.
+    PointAt(Option<usize>),
     /// Deselects all nodes, and closes the open menu.
     ClearNodes,
     /// Chooses the lines of the log.

@@ -217,7 +217,7 @@ impl Session {
         while has_time {
             self.follow_schedule();
             let request = self.selection.operation.or(self.shown_operation());
-            // "All keys" slows down for no single key, but for the keys that a new node receives.
+            // "All keys" slows down for no key.
             let (key, request) = if self.layout.shows_all_keys() {
                 (String::new(), None)
             } else {

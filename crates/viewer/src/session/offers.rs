@@ -182,7 +182,7 @@ impl Session {
             Offer::ChangeW(_, w) => self.set_r_and_w(quorum.r(), w),
             Offer::UseMajorities(size) => self.set_r_and_w(size, size),
             Offer::Use(choice) => _ = self.execute_user_command(choice.command()),
-            Offer::WatchLive => self.watch_live(StalenessChart::OverTime),
+            Offer::WatchLive | Offer::ShowOverTime => self.watch_live(StalenessChart::OverTime),
             Offer::ChangeSlos => self.show_settings(Some(SettingsGroup::Slos)),
             Offer::BackToOwnRun => return self.post(RunMessage::Undo),
             Offer::RewindWithW(w) => self.repeat_with_w(w),

@@ -44,7 +44,7 @@ impl Session {
                 let subject = MenuSubject::Arrow(message);
                 self.selection.menu = (self.selection.menu != Some(subject)).then_some(subject);
             }
-            SelectionMessage::PointAt(node) => self.selection.pointed = node,
+            SelectionMessage::PointAt(range) => self.selection.pointed_range = range,
             SelectionMessage::ClearNodes => self.selection.clear_nodes(),
         }
     }

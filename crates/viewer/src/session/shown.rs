@@ -80,7 +80,7 @@ impl Session {
         if !self.guide.allows_all_keys() {
             self.layout.leave_all_keys();
         }
-        self.selection.pointed.take_if(|_| !self.layout.shows_all_keys());
+        self.selection.pointed_range.take_if(|_| !self.layout.shows_all_keys());
         self.update_is_too_fast();
     }
 
@@ -240,7 +240,8 @@ impl Session {
                 (flight.request, flight.kind) != (*request, MessageKind::Reply)
             });
         }
-        if self.is_fast_forwarding() && self.lab().workload().on {
+        let are_all_dots = self.layout.shows_all_keys() && !self.are_messages_too_fast();
+        if are_all_dots || (self.is_fast_forwarding() && self.lab().workload().on) {
             for message in messages.iter_mut().filter(|message| message.flight.held.is_none()) {
                 message.contents = None;
             }

@@ -21,6 +21,8 @@ pub enum Offer {
     Use(QuorumChoice),
     /// Opens the live chart, with traffic.
     WatchLive,
+    /// Opens the live chart, whose caption the picture shows.
+    ShowOverTime,
     /// Opens the limits of the SLOs.
     ChangeSlos,
     /// Leaves the run of a cell of Compare.
@@ -129,6 +131,7 @@ impl Offer {
             Self::Read => text!("Read" in "button"),
             Self::Use(choice) => return text!("Use {choice}", choice = choice.label()),
             Self::WatchLive => text!("Watch it live"),
+            Self::ShowOverTime => text!("Show it over time"),
             Self::ChangeSlos => text!("Change the SLOs"),
             Self::BackToOwnRun => text!("Back to my run and the table"),
             Self::Merge => text!("Merge"),

@@ -35,8 +35,8 @@ pub struct Selection {
     pub(crate) pair: Option<[NodeId; 2]>,
     /// The node whose panel is open.
     pub inspected: Option<NodeId>,
-    /// The node that has the pointer or the focus in "All keys".
-    pub pointed: Option<NodeId>,
+    /// The index of the range that has the pointer or the focus in "All keys".
+    pub pointed_range: Option<usize>,
     /// The subject of the open menu, if any.
     pub menu: Option<MenuSubject>,
     /// The nodes that the caption of a story names.
@@ -59,7 +59,7 @@ impl Default for Selection {
             nodes: Rc::default(),
             pair: None,
             inspected: None,
-            pointed: None,
+            pointed_range: None,
             menu: None,
             highlighted: Rc::default(),
             hidden: Vec::new(),

@@ -14,7 +14,7 @@ use ringside_viewer::views::cases::CaseMessage;
 use ringside_viewer::views::staleness::picture::Chart;
 use ringside_viewer::{Message, ViewFrame};
 
-use crate::all_keys::{all_keys, under_traffic, watch};
+use crate::all_keys::{census, under_traffic, watch};
 use crate::harness::{A, Browser, D, Tab, assert_says};
 use crate::random_user::every_view_caption_agrees_with_its_picture;
 
@@ -79,7 +79,8 @@ fn a_conflict_opens_in_versions_even_if_the_log_has_lost_its_history() {
     tab.take(Offer::Heal);
     for wait_ms in [500, 40_000] {
         tab.play_for_ms(wait_ms);
-        tab.take(CONFLICT);
+        // With one writer for each key, "All keys" does not offer its conflicts.
+        tab.send(CONFLICT);
         assert_eq!(sibling_count(&tab), 2);
         assert!(tab.viewer.motion_elapsed_ms().is_some(), "the clocks are compared");
         assert_says(tab.caption(), "Failed writes made these conflicts");
@@ -90,18 +91,21 @@ fn a_conflict_opens_in_versions_even_if_the_log_has_lost_its_history() {
 }
 
 #[test]
-fn each_mark_arc_and_card_opens_a_case_of_its_own() {
-    let mut tab = in_partition(1, 2, 12_000);
+fn each_mark_range_and_bar_opens_a_case_of_its_own() {
+    let mut tab = in_partition(1, 2, 0);
+    tab.send(Offer::ShareKeys);
+    tab.play_for_ms(12_000);
     let sides = tab.model().snapshot.sides.clone();
     let scene = tab.scene();
-    let mut cases: Vec<_> = scene.cases.iter().collect();
-    cases.dedup_by_key(|(_, message)| message);
+    assert!(scene.cases.iter().all(|(area, _)| scene.case_at(area.centre).is_some()));
+    let mut cases: Vec<_> = scene.cases.iter().map(|(_, message)| message).collect();
+    cases.extend(scene.case_buttons.iter().map(|button| &button.message));
+    cases.dedup();
     let mut opened = [0; 5];
-    for (index, (area, message)) in cases.into_iter().enumerate() {
+    for (index, message) in cases.into_iter().enumerate() {
         if !matches!(message, CaseMessage::Show(..)) && index % 10 > 0 {
             continue;
         }
-        assert!(scene.case_at(area.centre).is_some());
         tab.send(message.clone());
         let model = tab.model();
         if model.layout.shows_all_keys() {
@@ -118,10 +122,11 @@ fn each_mark_arc_and_card_opens_a_case_of_its_own() {
                 assert!(sibling_count(&tab) > 1);
                 opened[1] += 1;
             }
-            CaseMessage::Show(kind, Among::Phase { turns, sides: Some([side, _]), is_read }) => {
+            CaseMessage::Show(kind, Among::Phase { turns, sides: chosen, is_read }) => {
                 let request = tab.operation();
                 let position = model.snapshot.frame.key.as_ref().expect("a key").position;
-                assert!(sides[*side].contains(&request.coordinator.expect("a coordinator")));
+                let coordinator = request.coordinator.expect("a coordinator");
+                assert!(chosen.is_none_or(|[side, _]| sides[side].contains(&coordinator)));
                 assert!(
                     turns.is_none_or(
                         |[start, end]| (position - start).rem_euclid(1.0) <= end - start
@@ -248,8 +253,8 @@ fn the_line_beside_traffic_gives_failures_and_stale_reads() {
 /// Returns the share of the reads with siblings before a partition of 20 s, and in the five seconds after it.
 fn shares_of_siblings(tab: &mut Tab) -> [f64; 2] {
     let share = |tab: &Tab| {
-        let outcomes = all_keys(tab).cards[0].outcomes;
-        outcomes.conflicts as f64 / outcomes.reads as f64
+        let phase = tab.viewer.lab().traffic_phase().expect("traffic runs");
+        phase.conflicts as f64 / phase.reads as f64
     };
     tab.open_panel(SidePanel::Settings);
     tab.send(SettingsMessage::Set(Control::Preset, "shared keys".to_owned()));
@@ -299,7 +304,11 @@ fn a_sloppy_quorum_makes_the_conflicts_again_and_last_write_wins_hides_them() {
     let mut tab = under_traffic(1, 1, 1);
     tab.change_settings(|settings| settings.versions.order = Order::LastWriteWins);
     assert!(shares_of_siblings(&mut tab)[1] < f64::EPSILON);
+    let lost = tab.viewer.lab().measured().convergence_ms.lost;
+    assert!(lost > 20);
+    assert_says(tab.caption(), &format!("Healed 5 s ago: {lost} writes have been lost so far."));
     assert_says(tab.caption(), "it drops one side’s write.");
+    assert_says(tab.scene().description, &format!("{lost} lost writes."));
     assert!(!offers(&tab).contains(&CONFLICT));
 }
 
@@ -310,6 +319,6 @@ fn a_partition_in_which_both_sides_can_write_offers_shared_keys() {
     let traffic = tab.viewer.lab().workload().clone();
     assert!(traffic.on && traffic.shared_keys && traffic.keys == 500 && tab.model().playing);
     watch(&mut tab, 10_000);
-    assert!(all_keys(&tab).census.conflicts > 10 && !offers(&tab).contains(&Offer::ShareKeys));
+    assert!(census(&tab).conflicts > 10 && !offers(&tab).contains(&Offer::ShareKeys));
     assert!(!offers(&in_partition(2, 2, 0)).contains(&Offer::ShareKeys));
 }

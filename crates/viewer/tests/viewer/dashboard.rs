@@ -222,7 +222,7 @@ fn hints_repair_a_third_of_a_long_outage() {
     assert_eq!(labels[1..4], ["C down", "hint window for C over", "C back"]);
     let note = shown.strips[3].note.as_ref().expect("the repairs");
     let counts: Vec<f64> = note.split(' ').filter_map(|word| word.parse().ok()).collect();
-    assert!(note.ends_with("by hints") && (1.6..2.4).contains(&(counts[0] / counts[1])), "{note}");
+    assert!(note.contains("by hints, ") && (1.6..2.4).contains(&(counts[0] / counts[1])), "{note}");
 }
 
 #[test]

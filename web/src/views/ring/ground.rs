@@ -10,7 +10,7 @@ use ringside_viewer::{Message, SelectionMessage, format};
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::runtime::use_runtime;
+use crate::runtime::{Runtime, use_runtime};
 use crate::views::picture::DrawnScene;
 
 /// The minimum length of a dragged line that partitions the ring, in scene units. Shorter drags count as clicks.
@@ -47,10 +47,17 @@ pub(super) fn Ground(GroundProps { layout, drawn }: &GroundProps) -> Html {
                 ("pointerdown", _) if event.button() == 0 => {
                     let _ = ground.set_pointer_capture(event.pointer_id());
                     runtime.send(SelectionMessage::ClearNodes);
+                    point_at_range(&runtime, &scene, pointer);
                     dragged_line.set(Some([pointer; 2]));
                 }
                 ("pointermove", Some([from, _])) => dragged_line.set(Some([from, pointer])),
-                ("pointermove", None) => title.set(title_at(&scene, &layout, pointer)),
+                ("pointermove", None) => {
+                    title.set(title_at(&scene, &layout, pointer));
+                    point_at_range(&runtime, &scene, pointer);
+                }
+                // A finger leaves as soon as it is lifted.
+                ("pointerleave", _) if event.pointer_type() == "touch" => {}
+                ("pointerleave", _) => point_at_range(&runtime, &scene, Point::default()),
                 ("pointerup", Some([from, _])) => {
                     dragged_line.set(None);
                     if let Some(message) = gesture(&scene, &layout, from, pointer) {
@@ -63,12 +70,22 @@ pub(super) fn Ground(GroundProps { layout, drawn }: &GroundProps) -> Html {
     };
     html! {
         <div class="ring-ground" aria-hidden="true" title={(*title).clone()}
-            onpointerdown={&on_pointer} onpointermove={&on_pointer} onpointerup={&on_pointer} onpointercancel={&on_pointer}>
+            onpointerdown={&on_pointer} onpointermove={&on_pointer} onpointerup={&on_pointer} onpointercancel={&on_pointer}
+            onpointerleave={&on_pointer}>
             if let Some([from, to]) = *dragged_line {
                 <svg><path class="as-broken" transform={format!("scale({unit_px:.3})")}
                     d={format!("M{}L{}", svg_point(from), svg_point(to))} /></svg>
             }
         </div>
+    }
+}
+
+/// Tells "All keys" which range lies under the pointer, if that is another one.
+fn point_at_range(runtime: &Runtime, scene: &Scene, pointer: Point) {
+    let Some((band, reach)) = &scene.band else { return };
+    let range = band.turn_at(pointer).map(|turn| reach.index_at(turn));
+    if range != runtime.model().selection.pointed_range {
+        runtime.send(SelectionMessage::PointAt(range));
     }
 }
 

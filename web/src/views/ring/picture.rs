@@ -20,27 +20,18 @@ use yew::prelude::*;
 use super::FlyingMessages;
 use super::ground::Ground;
 use super::node_name::describe_node;
-use crate::browser::styles;
 use crate::runtime::{Runtime, use_runtime};
 use crate::views::picture::{DrawnScene, SceneSource, Tool, buttons, details_button, use_scene};
 use crate::widgets::{Choice, Segments, Select, group_button};
 
-const ALL_KEYS_STYLES: &str = include_str!("../../../../static/styles/all-keys.css");
-
 /// Renders the picture "One key".
 pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
-    ring_view(runtime, model, SceneSource::RING, Html::default())
+    ring_view(runtime, model, SceneSource::RING, Html::default(), Overlay::default())
 }
 
 /// Like [`ring`], but the picture can also play the walk.
 pub(crate) fn moving_ring(runtime: &Runtime, model: &ViewModel) -> Html {
-    ring_view(runtime, model, SceneSource::MOVING_RING, Html::default())
-}
-
-/// Renders the picture "All keys".
-pub(crate) fn ring_with_all_keys(runtime: &Runtime, model: &ViewModel) -> Html {
-    styles::add(ALL_KEYS_STYLES);
-    ring_view(runtime, model, SceneSource::ANY_VIEW, Html::default())
+    ring_view(runtime, model, SceneSource::MOVING_RING, Html::default(), Overlay::default())
 }
 
 /// Renders the Ring view with its ranges, and with the buttons that belong to them.
@@ -66,7 +57,7 @@ pub(crate) fn ring_with_ranges(runtime: &Runtime, model: &ViewModel) -> Html {
             { details_button(runtime, model, SidePanel::Details) }
         </>
     };
-    ring_view(runtime, model, SceneSource::ANY_VIEW, tools)
+    ring_view(runtime, model, SceneSource::ANY_VIEW, tools, Overlay::default())
 }
 
 /// Renders the number of nodes, as a list of the usual numbers.
@@ -121,7 +112,24 @@ fn picture_choice(runtime: &Runtime, model: &ViewModel) -> Html {
     html! { <Segments label={text!("Picture")} {choices} value={model.layout.ring_picture.name()} {on_choose} /> }
 }
 
-fn ring_view(runtime: &Runtime, model: &ViewModel, source: SceneSource, more_tools: Html) -> Html {
+/// Renders the controls that a picture lays over its scene. It is a value, so that its code is loaded with that picture.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Overlay(pub(super) Option<fn(&Runtime, &DrawnScene) -> Html>);
+
+/// Only one picture has an overlay.
+impl PartialEq for Overlay {
+    fn eq(&self, other: &Self) -> bool {
+        self.0.is_some() == other.0.is_some()
+    }
+}
+
+pub(super) fn ring_view(
+    runtime: &Runtime,
+    model: &ViewModel,
+    source: SceneSource,
+    more_tools: Html,
+    overlay: Overlay,
+) -> Html {
     let topology = &model.snapshot.ring.topology;
     let shows_ranges = model.layout.shows_ranges();
     let shows_all_keys = model.layout.shows_all_keys();
@@ -140,7 +148,7 @@ fn ring_view(runtime: &Runtime, model: &ViewModel, source: SceneSource, more_too
                     }
                 </div>
             }
-            <RingScene {source} snapshot={model.snapshot.clone()} />
+            <RingScene {source} {overlay} snapshot={model.snapshot.clone()} />
         </section>
     }
 }
@@ -148,17 +156,19 @@ fn ring_view(runtime: &Runtime, model: &ViewModel, source: SceneSource, more_too
 #[derive(PartialEq, Properties)]
 struct RingSceneProps {
     source: SceneSource,
+    overlay: Overlay,
     snapshot: Rc<Snapshot>,
 }
 
 #[component]
-fn RingScene(RingSceneProps { source, .. }: &RingSceneProps) -> Html {
+fn RingScene(RingSceneProps { source, overlay, .. }: &RingSceneProps) -> Html {
     let runtime = use_runtime();
     let (room, drawn) = use_scene(*source, false);
     let content = drawn
         .as_ref()
         .and_then(|drawn| Some(layers(&runtime, *source, drawn, drawn.scene.ring.as_ref()?)));
-    html! { <div ref={room} class="scene">{ content }</div> }
+    let controls = overlay.0.zip(drawn.as_ref()).map(|(render, drawn)| render(&runtime, drawn));
+    html! { <div ref={room} class="scene">{ content }{ controls }</div> }
 }
 
 /// Renders the scene, and everything that lies over it.
@@ -179,7 +189,7 @@ fn layers(
         let name = describe_node(&model.snapshot.frame, state_of(node)?, shows_replicas);
         Some(html! {
             <NodeButton key={node.0} {node} {name} style={drawn.style_over(placed.disc.bounds())}
-                is_selected={model.selection.nodes.contains(&node)} {is_read_only} has_segments={model.layout.shows_all_keys()} />
+                is_selected={model.selection.nodes.contains(&node)} {is_read_only} />
         })
     };
     let by_number = model.snapshot.members.iter().filter_map(|node| layout.node(*node));
@@ -211,8 +221,6 @@ struct NodeButtonProps {
     style: String,
     is_selected: bool,
     is_read_only: bool,
-    /// Whether the picture outlines the node's segments while the button has the pointer or the focus.
-    has_segments: bool,
 }
 
 /// The invisible button that covers a node. A click opens the node's panel. With Shift, it selects the node
@@ -221,16 +229,6 @@ struct NodeButtonProps {
 fn NodeButton(props: &NodeButtonProps) -> Html {
     let runtime = use_runtime();
     let node = props.node;
-    let [point, leave] = [Some(node), None].map(|pointed| {
-        let runtime = runtime.clone();
-        props
-            .has_segments
-            .then(|| Callback::from(move |()| runtime.send(SelectionMessage::PointAt(pointed))))
-    });
-    let onpointerenter = point.as_ref().map(|point| point.reform(|_| ()));
-    let onpointerleave = leave.as_ref().map(|leave| leave.reform(|_| ()));
-    let onfocus = point.map(|point| point.reform(|_| ()));
-    let onblur = leave.map(|leave| leave.reform(|_| ()));
     let onclick = move |event: MouseEvent| {
         if event.shift_key() {
             runtime.send(SelectionMessage::ToggleNode(node));
@@ -240,6 +238,6 @@ fn NodeButton(props: &NodeButtonProps) -> Html {
     };
     html! {
         <button type="button" class="over handle" style={props.style.clone()} disabled={props.is_read_only} {onclick}
-            {onpointerenter} {onpointerleave} {onfocus} {onblur} aria-label={props.name.clone()} aria-pressed={props.is_selected.to_string()} />
+            aria-label={props.name.clone()} aria-pressed={props.is_selected.to_string()} />
     }
 }

@@ -3,6 +3,7 @@
 use ringside_sim::{Entry, EntryKind, Intervention, Observation, ObservationKind};
 use ringside_store::{Event, Instant};
 
+use super::recovery::Recovery;
 use super::store_adapter::Replicas;
 use super::{MetricsObserver, Sample};
 use crate::faults::{Fault, Transition};
@@ -14,7 +15,14 @@ impl MetricsObserver {
         match observation.kind {
             ObservationKind::Copy { node, key, siblings } => {
                 let version_set = self.oracle_rules.version_set(siblings);
+                let was_stale = self.node_meter.recovery.as_ref().is_some_and(|recovery| {
+                    recovery.stale_replicas(self.monitor.oracle(), &key).contains(&node)
+                });
                 self.feed_oracle(at, |oracle, at| oracle.holds(at, node, &key, &version_set));
+                if let Some(recovery) = &mut self.node_meter.recovery {
+                    let oracle = self.monitor.oracle();
+                    recovery.on_change(oracle, observation.before, node, &key, was_stale);
+                }
             }
             ObservationKind::Hinted { node, key, siblings } => {
                 let version_set = self.oracle_rules.version_set(siblings);
@@ -22,6 +30,9 @@ impl MetricsObserver {
             }
             ObservationKind::Named { request, key, dot } => {
                 self.feed_oracle(at, |oracle, _| oracle.named(request, &key, dot));
+                if let Some(recovery) = &mut self.node_meter.recovery {
+                    recovery.on_new_write(self.monitor.oracle(), &key);
+                }
             }
             ObservationKind::Basis { request, siblings } => {
                 let versions = self.oracle_rules.version_set(siblings);
@@ -37,11 +48,9 @@ impl MetricsObserver {
                 self.true_values.attempt(request, key, update);
             }
             ObservationKind::Wiped(node) => {
-                let lost =
-                    |metrics: &Self| metrics.monitor.measured(at.as_us()).convergence_ms.lost;
-                let lost_before = lost(self);
+                let lost_before = self.lost_writes;
                 self.feed_oracle(at, |oracle, at| oracle.wiped(at, node));
-                self.wiped_writes += lost(self) - lost_before;
+                self.wiped_writes += self.lost_writes - lost_before;
             }
             ObservationKind::Hints { node, held, bytes, oldest, .. } => {
                 let oldest = oldest.map(Instant::as_us);
@@ -49,6 +58,7 @@ impl MetricsObserver {
             }
             ObservationKind::Ring { ring, n } => {
                 self.n = n;
+                self.node_meter.has_ring_changed |= at > Instant::ZERO;
                 self.follow(at, Transition::Ring(ring.nodes()));
                 self.feed_oracle(at, |oracle, at| oracle.assigned(at, Replicas { ring, n }));
             }
@@ -119,6 +129,10 @@ impl MetricsObserver {
 
     /// Updates the faults, and pauses or restarts the measurements that depend on them.
     fn follow(&mut self, at: Instant, transition: Transition<'_>) {
+        let has_held = transition.fault().is_some_and(|fault| self.faults.holds(fault));
+        if has_held && transition.begun_fault().is_none() {
+            self.node_meter.recovery = Some(Recovery::begin(at, self.monitor.oracle()));
+        }
         self.faults.apply(transition);
         let abandoned = self.faults.abandoned_nodes();
         self.feed_oracle(at, |oracle, at| oracle.abandoned(at, abandoned));

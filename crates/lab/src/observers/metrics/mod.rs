@@ -9,6 +9,7 @@ mod alert_metrics;
 mod feed;
 mod nodes;
 mod operations;
+mod recovery;
 mod store_adapter;
 mod summary;
 mod truth;
@@ -19,6 +20,7 @@ pub use alert_metrics::{AlertMetrics, Buckets};
 pub(crate) use nodes::{CoordinatedRequest, KEPT_SECONDS, request_end};
 pub use nodes::{NodeTotals, RepairCounts};
 pub(crate) use operations::OracleRules;
+pub use recovery::RepairTally;
 pub(crate) use store_adapter::{Replicas, RingsideStore, VersionSet, Write};
 pub use summary::{
     MessageReport, OperationReport, OutcomeCounts, Quantiles, RingReport, Summary, SummaryReport,
@@ -60,7 +62,9 @@ pub(crate) struct MetricsObserver {
     read_time_us: u64,
     /// The number of reads that were answered, but took longer.
     pub(crate) slow_reads: u64,
-    /// The acknowledged writes that were lost at the moment of a wipe.
+    /// The number of acknowledged writes that were lost.
+    pub(crate) lost_writes: u64,
+    /// The number of these that were lost at the moment of a wipe.
     pub(crate) wiped_writes: u64,
     pub(crate) node_meter: nodes::NodeMeter,
     pub(crate) windows: windows::RecentWindows,
@@ -128,6 +132,7 @@ impl MetricsObserver {
             request_watch: RequestWatch::new(targets, &scenario.slo, COMPRESSION),
             read_time_us: (targets.read_time_ms * 1e3) as u64,
             slow_reads: 0,
+            lost_writes: 0,
             wiped_writes: 0,
             node_meter: nodes::NodeMeter::default(),
             windows: windows::RecentWindows::default(),
@@ -157,6 +162,7 @@ impl MetricsObserver {
         let Self {
             monitor,
             stale_reads,
+            lost_writes,
             anomalies,
             alert_metrics,
             samples,
@@ -185,6 +191,7 @@ impl MetricsObserver {
                         }));
                     }
                     Finding::Lost { request, .. } => {
+                        *lost_writes += 1;
                         let request = Some(RequestId(*request));
                         let anomaly = Anomaly::Lost { at };
                         anomalies.push(FoundAnomaly { at, request, anomaly });

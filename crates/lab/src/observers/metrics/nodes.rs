@@ -7,11 +7,12 @@ use ringside_sim::{Endpoint, Entry, EntryKind, MessageKind, Outcome};
 use ringside_staleness::OperationKind;
 use ringside_staleness::slo::RequestEnd;
 use ringside_store::{
-    Duration, Event, HashTable, Instant, NodeId, Operation, Position, RequestId, Response,
+    Duration, Event, HashTable, Instant, Key, NodeId, Operation, Position, RequestId, Response,
     UnavailableReason,
 };
 use serde::Serialize;
 
+use super::recovery::{Recovery, RepairCause};
 use super::windows::EndedRequest;
 
 /// The number of the latest seconds for which each node's figures are kept.
@@ -90,8 +91,11 @@ pub(crate) struct NodeMeter {
     pub(crate) past: VecDeque<Arc<NodeSecond>>,
     pub(crate) current: NodeSecond,
     pub(crate) last_ended: Option<EndedRequest>,
+    pub(crate) recovery: Option<Recovery>,
+    /// Whether keys may have got other replicas. Until then, only fallbacks have keys to hand over.
+    pub(super) has_ring_changed: bool,
     open: HashTable<RequestId, OpenRequest>,
-    /// The handoffs in flight that carry no hint. Their receiver cannot tell.
+    /// The handoffs in flight that carry a moved key. Their receiver cannot tell it from a hint.
     moved_keys: Vec<RequestId>,
 }
 
@@ -159,20 +163,37 @@ impl NodeMeter {
                 self.totals(target).hints_expired += u64::from(dropped);
             }
             Event::HintRefused { target, .. } => self.totals(target).hints_refused += 1,
-            Event::Repaired { changed: true, .. } => self.totals(node).repaired.reads += 1,
-            Event::Exchanged { changed: true, .. } => self.totals(node).repaired.anti_entropy += 1,
+            Event::Repaired { ref key, changed: true, .. } => {
+                self.totals(node).repaired.reads += 1;
+                self.credit(RepairCause::Read, node, Some(key));
+            }
+            Event::Exchanged { ref key, changed: true, .. } => {
+                self.totals(node).repaired.anti_entropy += 1;
+                self.credit(RepairCause::AntiEntropy, node, Some(key));
+            }
             Event::Streamed { changed, .. } => {
                 self.totals(node).repaired.streaming += u64::from(changed);
+                self.credit(RepairCause::Streaming, node, None);
             }
-            Event::HandingOff { cause, hint: false, .. } => self.moved_keys.push(cause),
-            Event::AcceptedHandoff { cause, changed, .. } => {
+            Event::HandingOff { cause, hint: false, .. } if self.has_ring_changed => {
+                self.moved_keys.push(cause);
+            }
+            Event::AcceptedHandoff { cause, ref key, changed, .. } => {
                 if self.take_moved_key(cause) {
                     self.totals(node).repaired.streaming += u64::from(changed);
+                    self.credit(RepairCause::Streaming, node, Some(key));
                 } else {
                     self.totals(node).repaired.hints += u64::from(changed);
+                    self.credit(RepairCause::Hint, node, Some(key));
                 }
             }
             _ => {}
+        }
+    }
+
+    fn credit(&mut self, cause: RepairCause, node: NodeId, key: Option<&Key>) {
+        if let Some(recovery) = &mut self.recovery {
+            recovery.credit(cause, node, key);
         }
     }
 

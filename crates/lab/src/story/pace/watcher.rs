@@ -18,7 +18,7 @@ const READING_SPEED: f64 = 30.0;
 const SKIPPING_SPEED: f64 = 2_000.0;
 /// The virtual time after the last command from which nothing is waited for any more.
 const PATIENCE: Duration = Duration::from_ms(60_000);
-/// The number of keys that a new node receives in slow motion. The rest of them are skipped.
+/// The number of keys that a new node receives in slow motion, if a key is watched. The rest of them are skipped.
 const WATCHED_KEYS: u32 = 60;
 
 /// What a run does that concerns a key.
@@ -107,7 +107,7 @@ fn activity(lab: &Lab, key: &str, request: Option<RequestId>) -> Activity {
             (matches!(contents, Contents::Keys(_)) && flight.held.is_none()).then_some(flight)
         });
         return match pace_for_messages(lab, parts, |_| MIN_FLIGHT_MS) {
-            Some(stretch) if newcomer.disk.live_keys() < WATCHED_KEYS => {
+            Some(stretch) if !key.is_empty() && newcomer.disk.live_keys() < WATCHED_KEYS => {
                 Activity::Streaming(stretch)
             }
             _ => Activity::Waiting,

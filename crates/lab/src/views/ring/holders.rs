@@ -155,7 +155,7 @@ fn role_of_other_node(
     }
     let operation = operation
         .filter(|operation| operation.replicas.iter().any(|asked| asked.node == view.id))?;
-    let is_sloppy_read = lab.cluster().settings().quorum.sloppy && view.disk.get(key).is_none();
+    let is_sloppy_read = lab.cluster().settings().uses_fallbacks() && view.disk.get(key).is_none();
     let is_fallback = operation.is_fallback(view.id) || is_sloppy_read;
     Some(if is_fallback { Role::Fallback } else { Role::FormerReplica })
 }

@@ -13,7 +13,7 @@ pub mod windows;
 
 pub use crate::observers::metrics::{
     AlertMetrics, Buckets, COMPRESSION, MessageReport, NodeTotals, OperationReport, Quantiles,
-    RepairCounts, RingReport, SECOND_US, Sample, Summary, SummaryReport, Updates,
+    RepairCounts, RepairTally, RingReport, SECOND_US, Sample, Summary, SummaryReport, Updates,
 };
 pub use crate::observers::{LastCase, Outcomes, Phase};
 pub use changes::{ClusterChange, Subject, changes, lasting_state, resulting_state};
@@ -22,7 +22,8 @@ pub use model::{
     ModelError, ModelParameters, model_level, model_parameters, model_parameters_with,
 };
 pub use nodes::{
-    NodeFigures, RECENT_SECONDS, lagging_nodes, node_figures, present_node_figures, repairs_since,
+    NodeFigures, RECENT_SECONDS, has_fault_ended, lagging_nodes, node_figures,
+    present_node_figures, repair_tally,
 };
 pub use ringside_staleness::{
     Ages, Backlog, ClientSessions, Conflicts, Convergence, CurvePoint, HintQueue, Lags, Latencies,
@@ -68,6 +69,11 @@ impl Lab {
         self.checker.metrics.monitor.gauges().debt
     }
 
+    /// Lists the nodes that have ever been stale, each with its share of [`Self::backlog`].
+    pub fn backlog_by_node(&self) -> &[(NodeId, u64)] {
+        self.checker.metrics.monitor.oracle().backlog_by_node()
+    }
+
     /// Lists the latest phases, oldest first. The last one is not over.
     pub fn phases(&self) -> &[Phase] {
         &self.observers.phases.list
@@ -106,6 +112,11 @@ impl Lab {
     /// Counts the reads that were answered later than their SLO allows.
     pub const fn slow_reads(&self) -> u64 {
         self.checker.metrics.slow_reads
+    }
+
+    /// Counts the acknowledged writes that were lost.
+    pub const fn lost_writes(&self) -> u64 {
+        self.checker.metrics.lost_writes
     }
 
     /// Counts the acknowledged writes that were lost because their last disk was wiped.
@@ -163,21 +174,14 @@ impl Lab {
     }
 }
 
-/// Adds up what clients have got in the present phase from the coordinators that `is_counted` accepts. A request that
-/// has reached no node has no coordinator.
-pub fn present_outcomes(lab: &Lab, is_counted: &dyn Fn(Option<NodeId>) -> bool) -> Outcomes {
-    let mut sum = Outcomes::default();
-    for (coordinator, outcomes) in &lab.observers.phases.by_coordinator {
-        if is_counted(*coordinator) {
-            sum += *outcomes;
-        }
-    }
-    sum
+/// Adds up what clients have got in the last seconds from the coordinators that `is_counted` accepts. A request that
+/// has reached no node has no coordinator. Returns `None` in the first second after a change.
+pub fn recent_outcomes(lab: &Lab, is_counted: &dyn Fn(Option<NodeId>) -> bool) -> Option<Outcomes> {
+    lab.observers.phases.recent.sum(lab.now(), is_counted)
 }
 
-/// Whether only failed writes can have made the traffic's conflicts. A client that has always owned its keys conflicts
-/// only with a write of its own that has failed.
-pub fn are_conflicts_from_failed_writes(lab: &Lab) -> bool {
+/// Whether each key of the traffic has always had one writer, whose writes replace all her earlier ones.
+pub fn has_one_writer_for_each_key(lab: &Lab) -> bool {
     let later = lab.interventions().filter_map(|entry| match &entry.kind {
         EntryKind::Intervention(Intervention::Load(workload)) => workload.clone(),
         _ => None,
@@ -185,10 +189,19 @@ pub fn are_conflicts_from_failed_writes(lab: &Lab) -> bool {
     let mut workloads: Vec<_> = lab.scenario().workload.to_sim().into_iter().chain(later).collect();
     // Writes of new keys meet no other version.
     workloads.retain(|workload| workload.insert_share < 1.0);
-    let has_one_writer = workloads.iter().all(|workload| {
-        !workload.shared_keys && workload.blind == 0.0 && workload.clients == workloads[0].clients
-    });
-    has_one_writer && lab.phases().iter().any(|phase| phase.failed > phase.own_failed_reads)
+    // A blind write replaces nothing, and a read-modify-write only what its read has returned, which may be stale.
+    workloads.iter().all(|workload| {
+        !workload.shared_keys
+            && workload.blind == 0.0
+            && workload.modify_share == 0.0
+            && workload.clients == workloads[0].clients
+    })
+}
+
+/// Whether only failed writes can have made the traffic's conflicts.
+pub fn are_conflicts_from_failed_writes(lab: &Lab) -> bool {
+    lab.phases().iter().any(|phase| phase.failed > phase.own_failed_reads)
+        && has_one_writer_for_each_key(lab)
 }
 
 /// Returns the median age of the stale reads of the phase with this index.

@@ -11,7 +11,7 @@ use ringside_staleness::slo::RequestEnd;
 use ringside_store::{Instant, NodeId};
 use serde::Serialize;
 
-use super::{Phase, RepairCounts};
+use super::{Phase, RepairCounts, RepairTally};
 use crate::lab::Lab;
 use crate::observers::metrics::{CoordinatedRequest, NodeTotals, SECOND_US};
 use crate::views::ring::ranges::lagging_copy_counts;
@@ -89,16 +89,28 @@ pub fn lagging_nodes(lab: &Lab) -> Vec<NodeFigures> {
     lagging
 }
 
-/// Counts the repairs on all nodes since a phase began.
-pub fn repairs_since(lab: &Lab, phase: &Phase) -> RepairCounts {
-    let now = RepairCounts::sum(&lab.checker.metrics.node_meter.current.totals);
+/// Counts the repairs of the replicas that were stale when the last fault ended, each once. Streaming, and every
+/// mechanism until a fault has ended, count all the keys that they have changed since `phase` began.
+pub fn repair_tally(lab: &Lab, phase: &Phase) -> RepairTally {
+    let meter = &lab.checker.metrics.node_meter;
+    let now = RepairCounts::sum(&meter.current.totals);
     let before = phase.repairs_before;
-    RepairCounts {
-        hints: now.hints - before.hints,
-        reads: now.reads - before.reads,
-        anti_entropy: now.anti_entropy - before.anti_entropy,
-        streaming: now.streaming - before.streaming,
+    let streaming = now.streaming - before.streaming;
+    match &meter.recovery {
+        Some(recovery) => RepairTally { streaming, ..recovery.tally },
+        None => RepairTally {
+            hints: now.hints - before.hints,
+            reads: now.reads - before.reads,
+            anti_entropy: now.anti_entropy - before.anti_entropy,
+            streaming,
+            ..RepairTally::default()
+        },
     }
+}
+
+/// Whether a fault has ended, so that [`repair_tally`] is about its backlog.
+pub const fn has_fault_ended(lab: &Lab) -> bool {
+    lab.checker.metrics.node_meter.recovery.is_some()
 }
 
 /// Returns the figures of all nodes for some seconds of the last minute. The seconds are numbered from zero.

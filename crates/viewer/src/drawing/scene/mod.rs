@@ -13,6 +13,7 @@ mod text;
 
 use std::rc::Rc;
 
+use ringside_lab::views::ring::all_keys::Reach;
 use ringside_lab::{Contents, MessageId, NodeId};
 
 pub use moves::Pose;
@@ -24,6 +25,7 @@ use super::values::ValueMarks;
 use super::{Point, svg_point};
 use crate::views::cases::CaseMessage;
 use crate::views::merkle::picture::HashPlaces;
+use crate::views::ring::picture::all_keys::Band;
 use crate::views::ring::picture::{PlacedMessage, RingLayout};
 
 /// The size of a scene.
@@ -111,6 +113,17 @@ pub struct ArrowButton {
     pub label: String,
 }
 
+/// An invisible button over a figure, which opens one of its cases.
+#[derive(Clone, Debug, PartialEq)]
+pub struct CaseButton {
+    pub area: Rect,
+    /// The name for a screen reader.
+    pub label: String,
+    /// The explanation of a surprising figure.
+    pub reason: Option<&'static str>,
+    pub message: CaseMessage,
+}
+
 /// A picture, as shapes that are ready to draw.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scene {
@@ -128,6 +141,9 @@ pub struct Scene {
     pub hashes: Vec<(u32, Rect)>,
     /// The areas in which a click opens a request or a key of the traffic.
     pub cases: Vec<(Rect, CaseMessage)>,
+    pub case_buttons: Vec<CaseButton>,
+    /// The band of "All keys", with its ranges.
+    pub band: Option<(Band, Rc<Reach>)>,
     /// The nodes of two Merkle trees, between which the messages of an exchange cross.
     pub(crate) hash_places: Vec<HashPlaces>,
     /// The ring on which the app animates messages, if the scene has one.
@@ -159,9 +175,10 @@ impl Scene {
             size,
             groups: vec![ShapeGroup::default()],
             description: String::new(),
-
             event_buttons: Vec::new(),
             cases: Vec::new(),
+            case_buttons: Vec::new(),
+            band: None,
             arrow_buttons: Vec::new(),
             hashes: Vec::new(),
             hash_places: Vec::new(),

@@ -90,28 +90,35 @@ pub enum Paint {
     BadInk,
     /// A pale red fill.
     BadShade,
-    /// The tint of the first side of a partition, which is paper.
+    /// Paper without an outline.
+    Surface,
+    /// The faint lines of the band of "All keys".
+    BandLine,
+    /// The tints of the two sides of a partition.
     FirstSide,
-    /// The tint of the second side.
     SecondSide,
-    /// The tint of all further sides.
-    OtherSides,
-    /// The lines over a segment whose node does not answer.
-    Hatching,
-    /// Tiny dots at the points of a path: the stored keys.
-    KeyDots,
-    /// The large dots of the hot keys.
-    HotDots,
-    /// An amber line: a stale replica.
-    StaleTick,
-    /// A dashed amber line, along which hints were delivered.
-    Delivery,
-    /// A dashed outline in ink: a segment that is being fetched.
-    Fetching,
+    /// Their paler tints, for a range that the other side can use in part.
+    PaleFirstSide,
+    PaleSecondSide,
+    /// Their dark lines.
+    FirstSideEdge,
+    SecondSideEdge,
+    /// A grey fill: a range that some clients cannot use.
+    Excluded,
     /// A pale red fill with a thin red outline: what fails.
     Failing,
-    /// A thin red line.
-    ThinBad,
+    /// Tiny dots at the points of a path: the stored keys.
+    KeyDots,
+    /// An amber line: a stale replica.
+    StaleTick,
+    /// The same line, which fades away.
+    RepairedTick,
+    /// A pale amber fill with an amber outline.
+    StaleSign,
+    /// A dashed line in ink, along which keys have moved.
+    Transfer,
+    /// A dashed outline in ink: a replica that is being fetched.
+    Fetching,
     /// A pale fill in the colour of a value.
     Tint(Hue),
 }
@@ -153,17 +160,22 @@ impl Paint {
             Self::Down => "as-down",
             Self::BadInk => "as-bad-ink",
             Self::BadShade => "as-bad-shade",
+            Self::Surface => "as-surface",
+            Self::BandLine => "as-band-line",
             Self::FirstSide => "as-first-side",
             Self::SecondSide => "as-second-side",
-            Self::OtherSides => "as-other-sides",
-            Self::Hatching => "as-hatching",
-            Self::KeyDots => "as-key-dots",
-            Self::HotDots => "as-hot-dots",
-            Self::StaleTick => "as-stale-tick",
-            Self::Delivery => "as-delivery",
-            Self::Fetching => "as-fetching",
+            Self::PaleFirstSide => "as-pale-first-side",
+            Self::PaleSecondSide => "as-pale-second-side",
+            Self::FirstSideEdge => "as-first-side-edge",
+            Self::SecondSideEdge => "as-second-side-edge",
+            Self::Excluded => "as-excluded",
             Self::Failing => "as-failing",
-            Self::ThinBad => "as-thin-bad",
+            Self::KeyDots => "as-key-dots",
+            Self::StaleTick => "as-stale-tick",
+            Self::RepairedTick => "as-repaired-tick",
+            Self::StaleSign => "as-stale-sign",
+            Self::Transfer => "as-transfer",
+            Self::Fetching => "as-fetching",
             Self::Tint(_) => "as-tint",
         }
     }

@@ -42,7 +42,7 @@ impl PartitionEffect {
             return None;
         }
         let quorum = cluster.quorum();
-        let is_majority = |size: u16| 2 * size > quorum.n() && !settings.quorum.sloppy;
+        let is_majority = |size: u16| 2 * size > quorum.n() && !settings.uses_fallbacks();
         Some(if is_majority(quorum.r()) {
             Self::OneSideWrites
         } else if settings.order() == Order::LastWriteWins {

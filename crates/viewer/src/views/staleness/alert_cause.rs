@@ -38,7 +38,7 @@ fn can_cause(lab: &Lab, fault: Fault, indicator: Sli) -> bool {
     let cluster = lab.cluster();
     let quorum = cluster.quorum();
     let has_levels = cluster.levels() != Levels::default();
-    let is_sloppy = cluster.settings().quorum.sloppy;
+    let is_sloppy = cluster.settings().uses_fallbacks();
     let spare_replicas = usize::from(quorum.n() - quorum.r().max(quorum.w()));
     match (indicator, fault.impact()) {
         (Sli::Staleness(Indicator::LostWrites), impact) => {

@@ -14,7 +14,8 @@ use ringside_lab::settings::Ask;
 use ringside_lab::story::Percentile;
 use ringside_lab::timeline::ChangeKind;
 use ringside_lab::views::staleness::{
-    ClusterChange, OperationKind, Phase, RepairCounts, Subject, present_node_figures, repairs_since,
+    ClusterChange, OperationKind, Phase, RepairTally, Subject, has_fault_ended,
+    present_node_figures, repair_tally,
 };
 use ringside_lab::{Lab, Levels, Quorum, Settings};
 use ringside_language::{count, text};
@@ -181,7 +182,7 @@ impl Experiment<'_> {
         if old.quorum.sloppy != new.quorum.sloppy {
             if is_healthy {
                 without_effect([Failed, Stale], text!("Without a fault, no fallback is needed."))
-            } else if new.quorum.sloppy {
+            } else if new.uses_fallbacks() {
                 let reason = text!("Fallbacks vote, so a read can be stale although R + W > N.");
                 Claim::new(
                     [Failed, Stale],
@@ -289,17 +290,13 @@ impl Experiment<'_> {
         let can_spare = stopped.len() <= spare_replicas
             || (spare_replicas > 0
                 && !self.present.is_brief()
-                && !self.frame.settings.quorum.sloppy);
+                && !self.frame.settings.uses_fallbacks());
         let nodes = first_few(&stopped, 4);
         Some(match (now.own_failed_reads, now.own_failed_writes) {
             _ if stopped.is_empty() || !faults.is_empty() => return None,
             (0, 0) if !can_spare => return None,
             (0, 0) if now.failed == 0 => text!("The other replicas make a quorum without {nodes}."),
-            (0, 0) => count!(
-                now.failed,
-                "Only # request failed, which was already under way.",
-                "Only # requests failed, which were already under way."
-            ),
+            (0, 0) => describe_earlier_failures(now.failed),
             (0, _) if now.requests == now.reads + now.failed => {
                 text!("Without {nodes}, all writes fail, but new reads do not.")
             }
@@ -312,14 +309,13 @@ impl Experiment<'_> {
     /// Says what repairs the stale copies, and how soon they were gone.
     fn describe_repair(&self) -> Option<String> {
         let settings = &self.frame.settings;
-        let repairs = repairs_since(self.lab, &self.present.counts);
+        let repairs = repair_tally(self.lab, &self.present.counts);
         if self.is_a_replica_out_of_reach() {
             Some(text!("No repair reaches a replica while it is stopped or cut off.").to_owned())
         } else if let Some(ms) = self.present.convergence_ms {
             Some(describe_convergence(settings, repairs, ms))
         } else if settings.hints.on || settings.anti_entropy.on || repairs.streaming > 0 {
-            list_repairs(repairs, &|mechanism| mechanism.is_on(settings))
-                .map(|counts| text!("Repaired since then: {counts}."))
+            describe_repairs(self.lab, repairs, &|mechanism| mechanism.is_on(settings))
         } else if Mechanism::ReadRepair.is_on(settings) {
             Some(text!("Read repair fixes only the keys that are read.").to_owned())
         } else {
@@ -333,6 +329,15 @@ impl Experiment<'_> {
 
 const fn median(kind: OperationKind) -> Quantity {
     Wait(kind, Percentile::Median)
+}
+
+/// Says that the failures of a phase belong to requests from before its change.
+pub(crate) fn describe_earlier_failures(failed: u64) -> String {
+    count!(
+        failed,
+        "Only # request failed, which was already under way.",
+        "Only # requests failed, which were already under way."
+    )
 }
 
 /// Explains stale reads under overlapping quorums, if each has missed a write from before the quorums overlapped.
@@ -353,17 +358,35 @@ pub(crate) fn blame_earlier_writes(lab: &Lab, now: &Phase) -> Option<String> {
     })
 }
 
-/// Counts the repairs of each mechanism that has repaired something, or is expected to.
-pub(crate) fn list_repairs(
-    repairs: RepairCounts,
+/// Gives [`list_repairs`] as a sentence.
+pub(crate) fn describe_repairs(
+    lab: &Lab,
+    repairs: RepairTally,
     is_expected: &dyn Fn(Mechanism) -> bool,
 ) -> Option<String> {
-    let RepairCounts { hints, reads, anti_entropy, streaming } = repairs;
+    let counts = list_repairs(repairs, is_expected)?;
+    Some(if has_fault_ended(lab) {
+        text!("Repaired since the fault: {counts}.")
+    } else {
+        text!("Repaired since then: {counts}.")
+    })
+}
+
+/// Counts the repairs of each mechanism that has repaired something, or is expected to.
+pub(super) fn list_repairs(
+    repairs: RepairTally,
+    is_expected: &dyn Fn(Mechanism) -> bool,
+) -> Option<String> {
+    let RepairTally { hints, reads, anti_entropy, streaming, new_writes, late_writes } = repairs;
+    // A few writes are always on their way. They matter only if they are most of the backlog, as after a pause.
+    let are_most_late = late_writes > hints + reads + anti_entropy + new_writes;
     let parts = [
         (anti_entropy > 0 || is_expected(Mechanism::AntiEntropy))
             .then(|| text!("{anti_entropy} by anti-entropy")),
         (hints > 0 || is_expected(Mechanism::HintedHandoff)).then(|| text!("{hints} by hints")),
         (reads > 0 || is_expected(Mechanism::ReadRepair)).then(|| text!("{reads} by reads")),
+        (new_writes > 0).then(|| text!("{new_writes} by new writes")),
+        are_most_late.then(|| text!("{late_writes} by writes that arrived late")),
         (streaming > 0).then(|| text!("{streaming} by streaming")),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
@@ -371,7 +394,7 @@ pub(crate) fn list_repairs(
 }
 
 /// Says how soon a phase has converged, with the setting of the background repair that has done most of the work.
-fn describe_convergence(settings: &Settings, repairs: RepairCounts, ms: f64) -> String {
+fn describe_convergence(settings: &Settings, repairs: RepairTally, ms: f64) -> String {
     let time = configured_duration_ms(ms);
     if repairs.anti_entropy > repairs.hints {
         text!(

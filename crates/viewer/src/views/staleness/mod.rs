@@ -47,7 +47,8 @@ use ringside_planning::compare::QuorumChoice;
 pub use nodes::{NodeCell, NodeColumn, NodeRow, NodeTable};
 pub(crate) use on_call::{chart_on_call, harm_chart, own_changes, page, table_on_call};
 pub use one_write::{TimeScale, WriteChart};
-use phase_caption::Trends;
+pub(crate) use over_time::caption_of_over_time;
+pub(crate) use phase_caption::Trends;
 use predictions::WorkerRequests;
 pub use predictions::{ForecastResult, Predictions, SELECTABLE_TIMES_MS, curve_times_ms};
 pub use slos::describe_slo;
@@ -122,9 +123,9 @@ impl ReadingDetails {
 
 /// What a chart shows, and what the user can do about it.
 #[derive(Debug)]
-struct Finding {
-    caption: Caption,
-    offer: Option<Offer>,
+pub(crate) struct Finding {
+    pub(crate) caption: Caption,
+    pub(crate) offer: Option<Offer>,
 }
 
 /// A cached live chart with its caption, and the inputs that it was built from.

@@ -6,7 +6,7 @@ use ringside_lab::frame::Frame;
 use ringside_lab::story::Percentile;
 use ringside_lab::timeline::CaseKind;
 use ringside_lab::views::staleness::{
-    Limits, OperationKind, Window, are_conflicts_from_failed_writes, repairs_since,
+    Limits, OperationKind, Window, are_conflicts_from_failed_writes, repair_tally,
 };
 use ringside_language::text;
 
@@ -26,7 +26,31 @@ pub(super) fn chart(
     is_paused: bool,
     trends: &mut Trends,
 ) -> (Strips, Finding) {
-    let (mut chart, mut seconds) = empty_chart(lab, choice.span);
+    let (mut chart, seconds) = with_compared_phases(lab, choice.span, is_paused);
+    let (mut finding, subjects) = phase_finding(lab, frame, &chart, choice.percentile, trends);
+    let [present, _] = chart.compared_phases();
+    if finding.caption.detail.is_empty() && present.is_some_and(|phase| !phase.is_measured()) {
+        text!("Each point is one second of requests.").clone_into(&mut finding.caption.detail);
+    }
+    chart.strips = strips(lab, &chart, &seconds, &subjects, choice.percentile);
+    (chart, finding)
+}
+
+/// Returns the caption for a picture without the chart, and the kinds of case that it is about.
+pub(crate) fn caption_of_over_time(
+    lab: &Lab,
+    frame: &Frame,
+    is_paused: bool,
+    trends: &mut Trends,
+) -> (Finding, Vec<CaseKind>) {
+    let (chart, _) = with_compared_phases(lab, ChartSpan::LastMinute, is_paused);
+    let (finding, subjects) = phase_finding(lab, frame, &chart, None, trends);
+    (finding, subjects.into_iter().filter_map(Quantity::case).collect())
+}
+
+/// Returns a chart without strips, in which the two phases of the caption are marked, and the seconds that it shows.
+fn with_compared_phases(lab: &Lab, span: ChartSpan, is_paused: bool) -> (Strips, Vec<Window>) {
+    let (mut chart, mut seconds) = empty_chart(lab, span);
     let traffic_end_ms = chart
         .phases
         .last()
@@ -39,7 +63,7 @@ pub(super) fn chart(
     if let (Some(last), Some(present)) = (seconds.last_mut(), chart.phases.last_mut()) {
         if is_paused || !lab.workload().on {
             last.debt = lab.backlog();
-        } else if choice.span == ChartSpan::LastMinute {
+        } else if span == ChartSpan::LastMinute {
             present.backlog = last.debt;
         }
     }
@@ -52,9 +76,7 @@ pub(super) fn chart(
             }
         }
     }
-    let (finding, subjects) = phase_finding(lab, frame, &chart, choice.percentile, trends);
-    chart.strips = strips(lab, &chart, &seconds, &subjects, choice.percentile);
-    (chart, finding)
+    (chart, seconds)
 }
 
 /// Builds a strip for each quantity. The `subjects` get the tall strips, and give the percentile of the latency unless
@@ -81,12 +103,7 @@ pub(super) fn strips(
     let strip = |title, quantity, unit, least_top| Strip {
         is_subject: subjects.contains(&quantity),
         folding: folding(quantity, &chart.phases),
-        case: match quantity {
-            Quantity::Stale => Some(CaseKind::StaleRead),
-            Quantity::Failed => Some(CaseKind::FailedRequest),
-            Quantity::Conflicts => Some(CaseKind::Conflict),
-            _ => None,
-        },
+        case: Quantity::case(quantity),
         ..Strip::new(title, unit, least_top, vec![line(quantity, "")])
     };
     let mut stale = strip(text!("Stale reads"), Quantity::Stale, Unit::Share, 0.05);
@@ -110,7 +127,7 @@ pub(super) fn strips(
     let mut backlog = strip(text!("Stale replicas"), Quantity::Backlog, Unit::Count, 20.0);
     backlog.note = phases()
         .find(|phase| phase.span.to_ms >= chart.time.from)
-        .and_then(|first| list_repairs(repairs_since(lab, &first.counts), &|_| false))
+        .and_then(|first| list_repairs(repair_tally(lab, &first.counts), &|_| false))
         .map(|counts| text!("repaired: {counts}"));
     if !lab.workload().on {
         let at_ms = chart.marks.last().map_or(chart.time.from, |mark| mark.at_ms);

@@ -42,7 +42,7 @@ const BY_IMPORTANCE: [Quantity; 7] = [
 
 /// What the caption has said of its quantities. It keeps to that while it is true, so that noise changes no word.
 #[derive(Debug, Default)]
-pub(super) struct Trends {
+pub(crate) struct Trends {
     phase_from: Instant,
     said: Vec<(Quantity, Trend)>,
     lead: Option<Quantity>,
@@ -85,9 +85,7 @@ pub(super) fn phase_finding(
     let mut offer = claim.next_step;
     let strain = lab.describe_overload().or_else(|| lab.describe_removal());
     if !present.is_measured() {
-        let detail =
-            strain.unwrap_or_else(|| text!("Each point is one second of requests.").to_owned());
-        let caption = Caption::new(text!("Measuring …"), detail);
+        let caption = Caption::new(text!("Measuring …"), strain.unwrap_or_default());
         return (Finding { caption, offer }, claim.quantities);
     }
     if trends.phase_from != present.counts.from {

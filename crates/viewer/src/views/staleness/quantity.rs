@@ -2,6 +2,7 @@
 
 use ringside_lab::format::{measured_duration_ms, percent, share_beside_limit};
 use ringside_lab::story::Percentile;
+use ringside_lab::timeline::CaseKind;
 use ringside_lab::views::staleness::{Limits, OperationKind, Phase, Window};
 use ringside_language::text;
 
@@ -47,6 +48,16 @@ impl Quantity {
             Self::Failed => Some(limits.failed_share),
             Self::READ_P99 => Some(limits.read_ms),
             _ => None,
+        }
+    }
+
+    /// Returns the kind of request that it counts.
+    pub(super) const fn case(self) -> Option<CaseKind> {
+        match self {
+            Self::Stale => Some(CaseKind::StaleRead),
+            Self::Failed => Some(CaseKind::FailedRequest),
+            Self::Conflicts => Some(CaseKind::Conflict),
+            Self::Wait(..) | Self::Backlog => None,
         }
     }
 

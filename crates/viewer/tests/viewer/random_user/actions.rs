@@ -3,8 +3,9 @@
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::strategy::Union;
+use ringside_lab::settings::Order;
 use ringside_lab::twins::TwinSetting;
-use ringside_lab::{Command, Duration, Instant, NodeId, Person, Planned};
+use ringside_lab::{Command, Duration, Instant, Level, NodeId, Person, Planned, Settings};
 use ringside_teaching::lesson::LESSONS;
 use ringside_viewer::WindowMessage;
 use ringside_viewer::guide::StoryPosition;
@@ -53,8 +54,9 @@ const VALUES: [&str; 10] = [
 pub(super) enum Action {
     Send(Message),
     ClickPartition,
+    ChangeStore(fn(&mut Settings)),
     TakeOffer(Index),
-    /// Clicks a mark, an arc or a card of "All keys".
+    /// Clicks a mark, a range or a bar of "All keys".
     ClickCase(Index),
     /// Partitions the nodes whose bits are set.
     DrawPartition(u8),
@@ -86,11 +88,15 @@ impl Action {
         let message: Option<Message> = match self {
             Self::Send(message) => Some(message.clone()),
             Self::ClickPartition => snapshot.partition_command.clone().map(Message::from),
+            Self::ChangeStore(change) => return tab.change_settings(change),
             Self::TakeOffer(index) => pick(*index, &snapshot.offers).map(Message::from),
             Self::ClickCase(index) => {
-                let cases =
-                    if model.layout.shows_all_keys() { tab.scene().cases } else { Vec::new() };
-                (!cases.is_empty()).then(|| index.get(&cases).1.clone().into())
+                let scene = model.layout.shows_all_keys().then(|| tab.scene());
+                let cases = scene.into_iter().flat_map(|scene| {
+                    let bars = scene.case_buttons.into_iter().map(|button| button.message);
+                    scene.cases.into_iter().map(|(_, message)| message).chain(bars)
+                });
+                pick(*index, &cases.collect::<Vec<_>>()).map(Message::from)
             }
             Self::DrawPartition(bits) => {
                 let side = (0..5).filter(|node| bits & (1 << node) != 0).map(NodeId);
@@ -222,6 +228,26 @@ fn changes() -> BoxedStrategy<Action> {
     .boxed()
 }
 
+/// Chooses a store in which "All keys" has other things to say than in the usual one.
+pub(super) fn other_store() -> impl Strategy<Value = Action> {
+    select(vec![
+        Action::ChangeStore(|settings| {
+            settings.quorum.sloppy = true;
+            settings.gossip.on = false;
+        }),
+        Action::ChangeStore(|settings| settings.versions.order = Order::LastWriteWins),
+        Action::Send(SettingsMessage::Set(Control::Centres, "2".to_owned()).into()),
+        Action::Send(SettingsMessage::Set(Control::Preset, "shared keys".to_owned()).into()),
+        Action::Send(
+            Command::Levels { read: Some(Level::LocalQuorum), write: Some(Level::LocalQuorum) }
+                .into(),
+        ),
+        Action::Send(
+            Command::Levels { read: Some(Level::LocalOne), write: Some(Level::EachQuorum) }.into(),
+        ),
+    ])
+}
+
 fn settings() -> BoxedStrategy<Action> {
     let others = [
         (Control::Delay, "my own"),
@@ -233,6 +259,7 @@ fn settings() -> BoxedStrategy<Action> {
     prop_oneof![
         1 => one_of([LayoutMessage::ShowPanel(Some(SidePanel::Settings))]),
         2 => (any::<Index>(), select(&GroupAction::ALL)).prop_map(|(group, action)| Action::ActOnGroup(group, action)),
+        2 => other_store(),
         6 => one_of(values.map(|(control, text)| SettingsMessage::Set(control, text.to_owned()))),
     ]
     .boxed()

@@ -2,6 +2,7 @@
 
 use ringside_lab::format::{short_key, short_value};
 use ringside_lab::frame::{Frame, KeyFrame, OperationFrame, VersionFrame};
+use ringside_lab::settings::Order;
 use ringside_lab::views::ring::{Caption, Topic};
 use ringside_lab::views::versions::lineage;
 use ringside_lab::{Anomaly, Lab, NodeId, Operation, Person, Status};
@@ -330,6 +331,10 @@ impl Claims<'_> {
         let frame = self.frame;
         Some(if text.starts_with("Traffic is o") {
             frame.workload.on != (text == "Traffic is off.")
+        } else if text == "The last write wins." {
+            frame.settings.order() == Order::LastWriteWins
+        } else if text == "Vector clocks order the versions." {
+            frame.settings.order() == Order::Dotted
         } else if let Some([number, _]) = parts(text, "The trees now have * lea*") {
             number.parse() == Ok(1_u32 << self.frame.settings.anti_entropy.depth)
         } else if text == "Anti-entropy: a setting has changed." {

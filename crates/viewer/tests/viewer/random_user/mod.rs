@@ -24,7 +24,7 @@ use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 use ringside_viewer::{LayoutMessage, Message};
 
 use crate::harness::Browser;
-use actions::{Action, action};
+use actions::{Action, action, other_store};
 pub(crate) use all_keys::check_all_keys;
 pub(crate) use charts::{check_chart, compared_figures};
 use laws::Laws;
@@ -83,7 +83,12 @@ proptest! {
     }
 
     #[test]
-    fn with_all_keys(actions in prop::collection::vec(action(), 1..12)) {
+    fn with_all_keys(
+        store in prop::collection::vec(other_store(), 0..4),
+        is_partitioned: bool,
+        mut actions in prop::collection::vec(action(), 1..12),
+    ) {
+        actions.splice(..0, store.into_iter().chain(is_partitioned.then_some(Action::ClickPartition)));
         let show = Action::Send(LayoutMessage::ShowRing(RingPictureKind::AllKeys).into());
         let watch = |action| [action, show.clone(), Action::Wait(1_500), Action::Settle];
         let play = Action::Send(Message::SwitchTraffic(true));

@@ -1,4 +1,4 @@
-//! A count of all stored keys by their place on the ring: their replicas, the stale ones, and the conflicts.
+//! A count of all stored keys by their place on the ring: their stale replicas and their conflicts.
 
 use ringside_sim::Workload;
 use ringside_staleness::oracle::KeyStatus;
@@ -9,73 +9,41 @@ use crate::lab::Lab;
 use crate::observers::metrics::RingsideStore;
 use crate::scenario::Command;
 use crate::views::ring::ranges::is_overdue;
+use crate::views::staleness::has_one_writer_for_each_key;
 
-/// The greatest N at which each replica has a track of its own. Above it, all replicas share the first track.
-pub const MAX_TRACKS: usize = 5;
-/// Up to this number of keys, each key has a spot of its own. Above it, a spot is a bin of keys.
-const MAX_SINGLE_KEYS: usize = 1_000;
-/// The number of bins around the ring.
-const BINS: usize = 240;
+/// The number of bins around the ring. On a laptop, a bin is less than two pixels wide.
+pub const BINS: usize = 720;
 const HOT_KEY_COUNT: usize = 10;
+/// The keys are called hot only among at least this many. Ten of twenty equally popular keys get half the requests too.
+const LEAST_KEYS_WITH_HOT_ONES: usize = 3 * HOT_KEY_COUNT;
 
-/// One stored key, or a bin of neighbouring keys.
+/// The stored keys in one bin.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Spot {
-    /// The turn of the key, or of the middle of the bin.
-    pub turn: f64,
-    /// The key. For a bin, it is a key in conflict, or else one with a stale replica, if there is any.
+    /// The key with the most stale replicas, or else the first.
     pub key: Key,
-    /// The number of replicas that each track stands for.
-    pub replicas: u32,
-    /// For each track, the number of these replicas that hold a version.
-    pub held: [u32; MAX_TRACKS],
-    /// For each track, the number of these replicas that lack an acknowledged write.
-    pub stale: [u32; MAX_TRACKS],
-    /// The number of keys whose versions are siblings.
-    pub conflicts: u32,
+    /// The number of that key's replicas that lack an acknowledged write.
+    pub stale: usize,
+    /// Whether a replica has been stale for longer than the request timeout.
+    pub is_overdue: bool,
+    /// A key that is among [`Census::conflicts`].
+    pub conflict: Option<Key>,
 }
 
 impl Spot {
-    fn of(status: &KeyStatus<'_, RingsideStore>, has_one_track: bool) -> Self {
-        let mut spot = Self {
-            turn: status.key().position() as f64 / FULL_TURN,
-            key: status.key().clone(),
-            replicas: if has_one_track { status.replicas().count() as u32 } else { 1 },
-            held: [0; MAX_TRACKS],
-            stale: [0; MAX_TRACKS],
-            conflicts: status.has_siblings().into(),
-        };
-        for (place, (node, is_held)) in status.replicas().zip(status.are_held()).enumerate() {
-            let track = if has_one_track { 0 } else { place };
-            spot.held[track] += u32::from(is_held);
-            spot.stale[track] += u32::from(status.debtors().any(|(debtor, _)| debtor == node));
-        }
-        spot
+    pub fn turn(&self) -> f64 {
+        turn_of(&self.key)
     }
+}
 
-    pub fn stale_count(&self) -> u32 {
-        self.stale.iter().sum()
-    }
-
-    fn add(&mut self, other: Self) {
-        let interest = |spot: &Self| (spot.conflicts > 0, spot.stale_count() > 0);
-        if interest(&other) > interest(self) {
-            self.key = other.key;
-        }
-        self.replicas += other.replicas;
-        self.conflicts += other.conflicts;
-        for track in 0..MAX_TRACKS {
-            self.held[track] += other.held[track];
-            self.stale[track] += other.stale[track];
-        }
-    }
+fn turn_of(key: &Key) -> f64 {
+    key.position() as f64 / FULL_TURN
 }
 
 /// The ten keys that have had the most requests.
 #[derive(Clone, Debug, PartialEq)]
 pub struct HotKeys {
-    /// Each key with its turn.
-    pub keys: Vec<(Key, f64)>,
+    pub turns: Vec<f64>,
     /// Their share of all requests of the run.
     pub share: f64,
 }
@@ -83,19 +51,15 @@ pub struct HotKeys {
 /// The result of one pass over all keys.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Census {
-    pub spots: Vec<Spot>,
-    /// The width of a bin in turns, or `None` if each spot is one key.
-    pub bin_width: Option<f64>,
-    /// The N that the spots were counted for.
-    pub n: usize,
+    /// The [`BINS`], clockwise. A bin without a stored key is `None`.
+    pub bins: Vec<Option<Spot>>,
     /// The number of keys that some replica holds.
     pub stored: u64,
     /// The number of stale replicas that have been stale for longer than the request timeout.
     pub overdue: u64,
-    /// The number of keys whose versions are siblings.
+    /// The number of keys whose versions are siblings. A key of the traffic with only one writer is left out, because
+    /// its siblings are a side effect of a failed write.
     pub conflicts: u64,
-    /// Whether a person may have written one of these keys.
-    pub has_personal_conflict: bool,
     /// The hot keys, if they are a small part of the keys and get most requests.
     pub hot: Option<HotKeys>,
 }
@@ -121,88 +85,91 @@ pub struct CensusPass {
     census: Census,
     /// The index of the next key, in the order of first use.
     next: usize,
-    bins: Vec<Option<Spot>>,
     /// The keys with the most requests so far, the hottest first.
     hottest: Vec<(u32, Key)>,
     request_count: u64,
+    has_one_writer_for_each_key: bool,
     /// The keys of the traffic that a person has written too.
     personal_keys: Vec<String>,
 }
 
 impl CensusPass {
     pub fn new(lab: &Lab) -> Self {
-        let has_bins = lab.checker.metrics.monitor.oracle().used_key_count() > MAX_SINGLE_KEYS;
         Self {
-            census: Census {
-                bin_width: has_bins.then_some(1.0 / BINS as f64),
-                n: lab.cluster().quorum().n().into(),
-                ..Census::default()
-            },
+            census: Census { bins: vec![None; BINS], ..Census::default() },
             next: 0,
-            bins: vec![None; if has_bins { BINS } else { 0 }],
             hottest: Vec::new(),
             request_count: 0,
+            has_one_writer_for_each_key: has_one_writer_for_each_key(lab),
             personal_keys: traffic_keys_written_by_people(lab).map(str::to_owned).collect(),
         }
     }
 
-    /// Counts up to `max_keys` further keys. Returns the census once all keys are counted, and begins a new pass.
+    /// Counts up to `max_keys` further keys. Returns the census once all keys are counted, which ends the pass.
     pub fn advance(&mut self, lab: &Lab, max_keys: usize) -> Option<Census> {
-        if self.next == 0 || self.census.n != usize::from(lab.cluster().quorum().n()) {
-            *self = Self::new(lab);
-        }
         let oracle = lab.checker.metrics.monitor.oracle();
         let end = oracle.used_key_count().min(self.next.saturating_add(max_keys));
         for status in (self.next..end).filter_map(|index| oracle.key_status_at(index)) {
-            self.count(lab, &status);
+            self.count_requests(&status);
+            self.count_replicas(lab, &status);
         }
         self.next = end;
         (end == oracle.used_key_count()).then(|| self.finish())
     }
 
-    fn count(&mut self, lab: &Lab, status: &KeyStatus<'_, RingsideStore>) {
-        let key = status.key();
+    fn count_requests(&mut self, status: &KeyStatus<'_, RingsideStore>) {
         self.request_count += u64::from(status.asked());
         let rank = self.hottest.partition_point(|(asked, _)| *asked >= status.asked());
         if rank < HOT_KEY_COUNT {
-            self.hottest.insert(rank, (status.asked(), key.clone()));
+            self.hottest.insert(rank, (status.asked(), status.key().clone()));
             self.hottest.truncate(HOT_KEY_COUNT);
-        }
-        let is_stored = status.is_held();
-        if !is_stored && status.debtors().next().is_none() {
-            return;
-        }
-        let spot = Spot::of(status, self.census.n > MAX_TRACKS);
-        let census = &mut self.census;
-        census.stored += u64::from(is_stored);
-        census.overdue +=
-            status.debtors().filter(|(_, since)| is_overdue(lab, *since)).count() as u64;
-        census.conflicts += u64::from(spot.conflicts);
-        census.has_personal_conflict |= spot.conflicts > 0
-            && (Workload::key_number(key).is_none()
-                || self.personal_keys.iter().any(|name| name == key.name()));
-        let index = ((spot.turn * BINS as f64) as usize).min(BINS - 1);
-        match self.bins.get_mut(index) {
-            Some(Some(bin)) => bin.add(spot),
-            Some(empty) => *empty = Some(Spot { turn: (index as f64 + 0.5) / BINS as f64, ..spot }),
-            None => census.spots.push(spot),
         }
     }
 
+    fn count_replicas(&mut self, lab: &Lab, status: &KeyStatus<'_, RingsideStore>) {
+        let key = status.key();
+        let is_stored = status.is_held();
+        let stale = status.debtors().count();
+        if !is_stored && stale == 0 {
+            return;
+        }
+        let overdue = status.debtors().filter(|(_, since)| is_overdue(lab, *since)).count();
+        let is_in_conflict = self.may_have_several_writers(key) && status.has_siblings();
+        let census = &mut self.census;
+        census.stored += u64::from(is_stored);
+        census.overdue += overdue as u64;
+        census.conflicts += u64::from(is_in_conflict);
+        let bin = &mut census.bins[((turn_of(key) * BINS as f64) as usize).min(BINS - 1)];
+        let spot = bin.get_or_insert_with(|| Spot {
+            key: key.clone(),
+            stale,
+            is_overdue: false,
+            conflict: None,
+        });
+        if stale > spot.stale {
+            spot.key = key.clone();
+            spot.stale = stale;
+        }
+        spot.is_overdue |= overdue > 0;
+        if is_in_conflict {
+            spot.conflict = Some(key.clone());
+        }
+    }
+
+    fn may_have_several_writers(&self, key: &Key) -> bool {
+        !self.has_one_writer_for_each_key
+            || Workload::key_number(key).is_none()
+            || self.personal_keys.iter().any(|name| name == key.name())
+    }
+
     fn finish(&mut self) -> Census {
-        let mut census = std::mem::take(&mut self.census);
-        census.spots.extend(self.bins.drain(..).flatten());
         let hot_requests: u64 = self.hottest.iter().map(|(asked, _)| u64::from(*asked)).sum();
         let share = hot_requests as f64 / self.request_count.max(1) as f64;
-        // Ten of twenty keys that are equally popular get half the requests too.
-        let are_few = self.next >= 3 * HOT_KEY_COUNT;
-        let with_turn = |(_, key): (u32, Key)| {
-            let turn = key.position() as f64 / FULL_TURN;
-            (key, turn)
-        };
-        census.hot = (are_few && share > 0.5)
-            .then(|| HotKeys { keys: self.hottest.drain(..).map(with_turn).collect(), share });
-        self.next = 0;
-        census
+        let turns = self.hottest.iter().map(|(_, key)| turn_of(key)).collect();
+        let are_hot = self.next >= LEAST_KEYS_WITH_HOT_ONES && share > 0.5;
+        Census {
+            hot: are_hot.then_some(HotKeys { turns, share }),
+            ..std::mem::take(&mut self.census)
+        }
     }
 }

@@ -1,13 +1,17 @@
 //! Which ranges of the ring each side can use.
 //!
-//! An [`Outage`] is certain: no request that it names can succeed. With other faults than crashes and a partition,
-//! requests can also fail in a range that has no outage.
+//! An [`Outage`] is certain: no request that it names can succeed. The other requests are sure of their quorum only
+//! if the [`Reach`] is exact.
 
 use ringside_sorted::SortedSet;
+use ringside_store::settings::Ask;
 use ringside_store::{Level, Levels, Needed, NodeId, Operation, PreferenceList, Quorum};
 
+use super::Access;
+use crate::faults::Fault;
 use crate::frame::FULL_TURN;
 use crate::lab::Lab;
+use crate::observers::hazards::are_ranges_moving;
 
 /// The kinds of request that an outage stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,6 +22,15 @@ pub enum Stops {
 }
 
 impl Stops {
+    pub(super) const fn of(can_read: bool, can_write: bool) -> Option<Self> {
+        match (can_read, can_write) {
+            (true, true) => None,
+            (false, true) => Some(Self::Reads),
+            (true, false) => Some(Self::Writes),
+            (false, false) => Some(Self::Both),
+        }
+    }
+
     pub const fn includes(self, operation: Operation) -> bool {
         matches!(
             (self, matches!(operation, Operation::Get)),
@@ -26,15 +39,21 @@ impl Stops {
     }
 }
 
-/// The coordinators of one side reach too few replicas of a range.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Outage {
+/// The running nodes of one side that need the same answers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Coordinators {
     /// The index of the side, which is zero without a partition.
     pub side: usize,
-    /// The data centre of the coordinators, if a local level makes that matter.
+    /// Their data centre, if a local level makes that matter.
     pub centre: Option<u16>,
+}
+
+/// Some coordinators reach too few replicas of a range.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Outage {
+    pub coordinators: Coordinators,
     pub stops: Stops,
-    /// The most replicas that one of these coordinators reaches. Under a sloppy quorum, every node counts.
+    /// The most replicas that one of these coordinators reaches. While fallbacks are used, every node counts.
     pub reached: usize,
 }
 
@@ -47,6 +66,7 @@ pub struct KeyRange {
     pub end: f64,
     pub replicas: PreferenceList,
     pub outages: Vec<Outage>,
+    pub access: Access,
 }
 
 impl KeyRange {
@@ -67,7 +87,9 @@ pub struct ReachInputs {
     ring_nodes: Vec<NodeId>,
     quorum: Quorum,
     levels: Levels,
-    is_sloppy: bool,
+    uses_fallbacks: bool,
+    /// Whether a request fails only if too few of its replicas run on its side.
+    is_plain: bool,
     /// The members that are neither down nor paused.
     running: Vec<NodeId>,
     /// The running members whose ring is not the cluster's, so that they may ask other nodes.
@@ -84,15 +106,29 @@ impl ReachInputs {
         let running: Vec<_> = views.filter_map(|view| view.node).collect();
         let ring_nodes = cluster.ring().nodes();
         let with_other_ring = running.iter().filter(|node| node.ring().nodes() != ring_nodes);
+        let sides = lab.sides();
+        let is_plain_fault = |fault: Fault| match fault {
+            Fault::Down(_) | Fault::WrongClock(_) => true,
+            Fault::Cuts => !sides.is_empty(),
+            _ => false,
+        };
+        let settings = cluster.settings();
+        // A register needs a second round, and a read that asks only R replicas may ask the wrong ones.
+        let is_plain = !settings.uses_fallbacks()
+            && !settings.quorum.register
+            && settings.quorum.ask == Ask::All
+            && !are_ranges_moving(cluster)
+            && lab.faults().list().into_iter().all(is_plain_fault);
         Self {
             ring_nodes: ring_nodes.to_vec(),
             quorum: cluster.quorum(),
             levels: cluster.levels(),
-            is_sloppy: cluster.settings().quorum.sloppy,
+            uses_fallbacks: settings.uses_fallbacks(),
+            is_plain,
             running: running.iter().map(|node| node.id()).collect(),
             with_other_ring: with_other_ring.map(|node| node.id()).collect(),
             cuts: cluster.cuts().clone(),
-            sides: lab.sides(),
+            sides,
         }
     }
 
@@ -105,10 +141,9 @@ impl ReachInputs {
     }
 }
 
-/// Coordinators that need the same answers, and stand on one side.
-struct Coordinators {
-    side: usize,
-    centre: Option<u16>,
+/// What some coordinators need, and whom they reach.
+struct Outlook {
+    coordinators: Coordinators,
     for_reads: Needed,
     for_writes: Needed,
     /// The sorted lists of the nodes that they reach. There is only one list, unless single links are cut.
@@ -116,7 +151,7 @@ struct Coordinators {
     is_ring_known: bool,
 }
 
-impl Coordinators {
+impl Outlook {
     fn list(lab: &Lab, inputs: &ReachInputs) -> Vec<Self> {
         let placement = lab.cluster().placement();
         let is_local =
@@ -126,8 +161,7 @@ impl Coordinators {
                 inputs.levels.needed(operation, inputs.quorum, placement, centre.unwrap_or(0))
             };
             Self {
-                side,
-                centre,
+                coordinators: Coordinators { side, centre },
                 for_reads: needed(Operation::Get),
                 for_writes: needed(Operation::Put),
                 reached_nodes: Vec::new(),
@@ -139,7 +173,7 @@ impl Coordinators {
             let side = inputs.sides.iter().position(|side| side.contains(&node)).unwrap_or(0);
             let centre = placement.filter(|_| is_local).map(|placement| placement.centre(node));
             let known =
-                groups.iter().position(|group| (group.side, group.centre) == (side, centre));
+                groups.iter().position(|group| group.coordinators == Coordinators { side, centre });
             let index = known.unwrap_or_else(|| {
                 groups.push(new_group(side, centre));
                 groups.len() - 1
@@ -154,29 +188,25 @@ impl Coordinators {
         if groups.is_empty() {
             groups.push(Self { reached_nodes: vec![Vec::new()], ..new_group(0, None) });
         }
-        ringside_sorted::sort_by_key(&mut groups, |group| (group.side, group.centre));
+        ringside_sorted::sort_by_key(&mut groups, |group| group.coordinators);
         groups
     }
 
-    fn outage(&self, replicas: &[NodeId], is_sloppy: bool) -> Option<Outage> {
+    fn outage(&self, replicas: &[NodeId], uses_fallbacks: bool) -> Option<Outage> {
         let mut can_read = false;
         let mut can_write = false;
         let mut most_reached = 0;
         for nodes in &self.reached_nodes {
             let reached: PreferenceList =
                 replicas.iter().copied().filter(|node| nodes.binary_search(node).is_ok()).collect();
-            let voters = if is_sloppy { &nodes[..] } else { &reached[..] };
+            let voters = if uses_fallbacks { &nodes[..] } else { &reached[..] };
             can_read |= self.for_reads.is_met_by(voters);
             can_write |= self.for_writes.is_met_by(voters);
             most_reached = most_reached.max(voters.len());
         }
-        let stops = match (can_read, can_write) {
-            (true, true) => return None,
-            (false, true) => Stops::Reads,
-            (true, false) => Stops::Writes,
-            (false, false) => Stops::Both,
-        };
-        Some(Outage { side: self.side, centre: self.centre, stops, reached: most_reached })
+        // Coordinators with another ring may ask other nodes, so their outage would be a guess.
+        let stops = Stops::of(can_read, can_write).filter(|_| self.is_ring_known)?;
+        Some(Outage { coordinators: self.coordinators, stops, reached: most_reached })
     }
 }
 
@@ -185,35 +215,42 @@ impl Coordinators {
 pub struct Reach {
     /// The ranges, clockwise.
     pub ranges: Vec<KeyRange>,
-    /// Whether every side knows the cluster's ring. A side that does not has no outages, because they would be guesses.
-    pub is_ring_known: bool,
+    /// Whether every request without an outage finds its quorum.
+    pub is_exact: bool,
 }
 
 impl Reach {
     /// Computes the outages. `inputs` must be those of the run's present moment.
     pub fn new(lab: &Lab, inputs: &ReachInputs) -> Self {
-        let mut groups = Coordinators::list(lab, inputs);
-        let is_ring_known = groups.iter().all(|group| group.is_ring_known);
-        groups.retain(|group| group.is_ring_known);
+        let outlooks = Outlook::list(lab, inputs);
+        let groups: Vec<Coordinators> =
+            outlooks.iter().map(|outlook| outlook.coordinators).collect();
+        let is_exact = inputs.is_plain && inputs.with_other_ring.is_empty();
         let arcs = lab.cluster().ring().arcs(inputs.quorum.n());
         let ranges = arcs.into_iter().map(|(arc, replicas)| {
             let end = arc.end as f64 / FULL_TURN;
-            let outages =
-                groups.iter().filter_map(|group| group.outage(&replicas, inputs.is_sloppy));
+            let outage = |outlook: &Outlook| outlook.outage(&replicas, inputs.uses_fallbacks);
+            let outages: Vec<Outage> = outlooks.iter().filter_map(outage).collect();
             KeyRange {
                 start: end - arc.width() as f64 / FULL_TURN,
                 end,
-                outages: outages.collect(),
+                access: Access::of(&outages, &groups, inputs.sides.len(), is_exact),
+                outages,
                 replicas,
             }
         });
-        Self { ranges: ranges.collect(), is_ring_known }
+        Self { ranges: ranges.collect(), is_exact }
+    }
+
+    /// Returns the index of the range that contains a turn.
+    pub fn index_at(&self, turn: f64) -> usize {
+        let index = self.ranges.partition_point(|range| range.end < turn.rem_euclid(1.0));
+        if index == self.ranges.len() { 0 } else { index }
     }
 
     /// Returns the range that contains a turn, or `None` if the ring has no tokens.
     pub fn range_at(&self, turn: f64) -> Option<&KeyRange> {
-        let index = self.ranges.partition_point(|range| range.end < turn.rem_euclid(1.0));
-        self.ranges.get(index).or(self.ranges.first())
+        self.ranges.get(self.index_at(turn))
     }
 
     /// Returns the share of the ring whose ranges `is_counted` accepts.

@@ -1,54 +1,73 @@
 //! The picture "All keys" of the ring: the whole store under traffic.
 
 mod caption;
-pub(crate) mod outages;
+mod words;
 
-pub(crate) use caption::ring_share;
+pub use words::RangeWords;
+pub(crate) use words::rough_percent;
 
+use std::cmp::Reverse;
 use std::convert::Infallible;
 use std::rc::Rc;
 
-use ringside_lab::views::ring::all_keys::{Census, CensusPass, Reach, ReachInputs, RecentRepairs};
-use ringside_lab::views::ring::ranges::{FetchFrame, fetches};
-use ringside_lab::views::staleness::{
-    Limits, Outcomes, are_conflicts_from_failed_writes, present_outcomes,
+use ringside_lab::settings::Order;
+use ringside_lab::views::ring::all_keys::{
+    Census, CensusPass, Reach, ReachInputs, RecentTransfers, Spot, Transfer,
 };
+use ringside_lab::views::ring::ranges::{FetchFrame, fetches};
+use ringside_lab::views::staleness::{Outcomes, recent_outcomes};
 use ringside_lab::{Duration, Lab, NodeId};
+use ringside_sorted::sort_by_key;
 
 use crate::environment::Deadline;
 use crate::model::{Feature, Snapshot, ViewFrame};
 use crate::session::{Change, Session};
 use crate::state::speed::Speed;
 use crate::state::view_params::Position;
+use crate::views::staleness::Trends;
 
 /// The number of keys that are counted in one frame. A store with more keys is counted over several frames.
 const KEYS_PER_FRAME: usize = 2_000;
-/// The real time for which a repair is shown, in milliseconds.
-const REPAIR_SHOWN_MS: f64 = 2_000.0;
+/// The real time for which a transfer is shown, in milliseconds.
+const TRANSFER_SHOWN_MS: f64 = 2_000.0;
+/// The real time in which the stylesheet fades a repaired tick, in milliseconds.
+const FADE_MS: f64 = 1_000.0;
 
 /// The data of "All keys".
 #[derive(Clone, Debug)]
 pub struct AllKeysFrame {
     pub reach: Rc<Reach>,
-    /// The last complete count of the keys. In a large store, it is a little older than the rest while time runs.
-    pub census: Rc<Census>,
+    /// The last complete count of the keys. In a large store, it takes some frames, and is a little older than the rest
+    /// while time runs.
+    pub census: Option<Rc<Census>>,
     /// The number of stale replicas, as in the chart.
     pub stale_count: u64,
-    pub are_conflicts_from_failed_writes: bool,
-    pub repairs: RecentRepairs,
-    /// The ranges that are being streamed, or were a moment ago.
+    /// The nodes with stale replicas and their numbers, the most first.
+    pub stale_nodes: Vec<(NodeId, u64)>,
+    /// The number of lost writes, under last write wins.
+    pub lost_writes: Option<u64>,
+    pub repaired_ticks: Vec<RepairedTicks>,
+    pub transfers: Vec<Transfer>,
+    /// The ranges that are being streamed.
     pub fetches: Vec<FetchFrame>,
     /// What clients get: on each side, or in the whole cluster. There is no card without traffic.
     pub cards: Vec<ClientCard>,
-    /// The limits of the SLOs, which decide how exactly a share is written.
-    pub limits: Limits,
 }
 
-/// What the clients of some coordinators have got in the present phase.
+/// The ticks that have gone between two counts of the keys, after they had stood for longer than a request takes.
+#[derive(Clone, Debug)]
+pub struct RepairedTicks {
+    /// The real time of the second count.
+    pub at_ms: f64,
+    pub spots: Vec<Spot>,
+}
+
+/// What the clients of some coordinators have got in the last seconds.
 #[derive(Clone, Debug)]
 pub struct ClientCard {
     pub clients: Clients,
-    pub outcomes: Outcomes,
+    /// It is `None` in the first second after a change.
+    pub outcomes: Option<Outcomes>,
 }
 
 /// The clients of a card, by their coordinators.
@@ -65,26 +84,34 @@ pub enum Clients {
 #[derive(Debug, Default)]
 pub struct AllKeys {
     reach: Option<(ReachInputs, Rc<Reach>)>,
-    census: Rc<Census>,
+    census: Option<Rc<Census>>,
     /// The position of the run at which the pass of `census` began.
     census_from: Option<Position>,
     /// The unfinished pass, with the position at which it began.
     pass: Option<(CensusPass, Position)>,
-    repairs: RecentRepairs,
+    repaired_ticks: Vec<RepairedTicks>,
+    transfers: RecentTransfers,
+    trends: Trends,
 }
 
 impl AllKeys {
     /// Counts the next keys, unless the census is that of the present moment.
-    fn count_keys(&mut self, lab: &Lab, position: Position) {
+    fn count_keys(&mut self, session: &Session) {
+        let lab = session.lab();
+        let position = session.run.position();
         if self.census_from == Some(position) {
             return;
         }
         let (pass, from) = self.pass.get_or_insert_with(|| (CensusPass::new(lab), position));
-        if let Some(census) = pass.advance(lab, KEYS_PER_FRAME) {
-            self.census = Rc::new(census);
-            self.census_from = Some(*from);
-            self.pass = None;
+        let Some(census) = pass.advance(lab, KEYS_PER_FRAME) else { return };
+        self.census_from = Some(*from);
+        self.pass = None;
+        let spots =
+            self.census.as_ref().map(|old| repaired_spots(old, &census)).unwrap_or_default();
+        if !spots.is_empty() {
+            self.repaired_ticks.push(RepairedTicks { at_ms: session.now_ms(), spots });
         }
+        self.census = Some(Rc::new(census));
     }
 
     fn reach(&mut self, lab: &Lab) -> Rc<Reach> {
@@ -106,14 +133,13 @@ impl Feature for AllKeys {
     }
 
     fn work(&mut self, session: &mut Session, deadline: &Deadline) {
-        let position = session.run.position();
         if self.is_busy(session) {
             deadline.repeat_until(&mut || {
-                self.count_keys(session.lab(), position);
-                self.census_from == Some(position)
+                self.count_keys(session);
+                self.census_from == Some(session.run.position())
             });
         } else if self.pass.is_some() {
-            self.count_keys(session.lab(), position);
+            self.count_keys(session);
         }
     }
 
@@ -129,24 +155,33 @@ impl Feature for AllKeys {
             return *self = Self::default();
         }
         let lab = session.lab();
-        self.count_keys(lab, session.run.position());
+        let settings = lab.cluster().settings();
+        self.count_keys(session);
+        self.repaired_ticks
+            .retain(|ticks| session.is_playing() && session.now_ms() - ticks.at_ms < FADE_MS);
         let speed = session.speed.fixed_speed().map_or(session.speed.tempo.factor(), Speed::ratio);
-        self.repairs.update(lab, Duration::from_us((REPAIR_SHOWN_MS * 1e3 * speed) as u64));
+        self.transfers.update(lab, Duration::from_us((TRANSFER_SHOWN_MS * 1e3 * speed) as u64));
+        let mut stale_nodes = lab.backlog_by_node().to_vec();
+        stale_nodes.retain(|(_, count)| *count > 0);
+        sort_by_key(&mut stale_nodes, |(node, count)| (Reverse(*count), *node));
         let frame = AllKeysFrame {
             reach: self.reach(lab),
             census: self.census.clone(),
             stale_count: lab.backlog(),
-            are_conflicts_from_failed_writes: self.census.conflicts > 0
-                && !self.census.has_personal_conflict
-                && are_conflicts_from_failed_writes(lab),
-            fetches: shown_fetches(lab, &self.repairs),
-            repairs: self.repairs.clone(),
+            stale_nodes,
+            lost_writes: (settings.order() == Order::LastWriteWins).then(|| lab.lost_writes()),
+            repaired_ticks: self.repaired_ticks.clone(),
+            transfers: self.transfers.list.clone(),
+            fetches: if settings.streaming.on { fetches(lab) } else { Vec::new() },
             cards: cards(lab, &snapshot.sides),
-            limits: Limits::of(lab),
         };
-        let is_counted = self.census_from.is_some();
-        let (caption, offers) =
-            caption::finding(&session.run.timeline, snapshot, &frame, is_counted);
+        let (caption, offers) = caption::finding(
+            &session.run.timeline,
+            snapshot,
+            &frame,
+            session.playback.is_paused(),
+            &mut self.trends,
+        );
         snapshot.caption = caption;
         // The outcome in the ring's caption is about one key.
         snapshot.action_at = None;
@@ -155,15 +190,13 @@ impl Feature for AllKeys {
     }
 }
 
-fn shown_fetches(lab: &Lab, repairs: &RecentRepairs) -> Vec<FetchFrame> {
-    let mut shown = if lab.cluster().settings().streaming.on { fetches(lab) } else { Vec::new() };
-    let is_over = |recent: &&FetchFrame| {
-        !shown.iter().any(|open| (open.to, open.start) == (recent.to, recent.start))
+fn repaired_spots(old: &Census, new: &Census) -> Vec<Spot> {
+    let is_repaired = |(old, new): &(&Option<Spot>, &Option<Spot>)| {
+        old.as_ref().is_some_and(|old| {
+            old.is_overdue && new.as_ref().is_none_or(|new| new.stale < old.stale)
+        })
     };
-    let streams = repairs.streams.iter().map(|(_, fetch)| fetch);
-    let ended: Vec<FetchFrame> = streams.filter(is_over).copied().collect();
-    shown.extend(ended);
-    shown
+    old.bins.iter().zip(&new.bins).filter(is_repaired).filter_map(|(old, _)| old.clone()).collect()
 }
 
 fn cards(lab: &Lab, sides: &[Vec<NodeId>]) -> Vec<ClientCard> {
@@ -183,7 +216,7 @@ fn cards(lab: &Lab, sides: &[Vec<NodeId>]) -> Vec<ClientCard> {
                 Clients::OfOtherSides => side > Some(0),
             }
         };
-        ClientCard { clients, outcomes: present_outcomes(lab, &is_counted) }
+        ClientCard { clients, outcomes: recent_outcomes(lab, &is_counted) }
     };
     all_clients.iter().map(card).collect()
 }

@@ -79,8 +79,11 @@ fn side_number(at: Point, side: usize) -> Text {
 impl RingLayout {
     /// Returns the ends of a partition's line. It separates nodes and not tokens, so it ends inside a band unless a person
     /// stands outside.
-    fn ends_of(&self, boundary: Boundary) -> [Point; 2] {
-        if self.has_band && self.people.iter().all(|person| self.ring.contains(person.area)) {
+    pub(super) fn ends_of(&self, boundary: Boundary) -> [Point; 2] {
+        if self.has_wide_band {
+            boundary.ends(&|area| self.ring.grown(-8.0).contains(area))
+        } else if self.has_band && self.people.iter().all(|person| self.ring.contains(person.area))
+        {
             boundary.ends(&|area| self.ring.grown(-6.0).contains(area))
         } else {
             boundary.ends(&|area| self.space.room().contains(area))
@@ -97,7 +100,7 @@ impl RingPicture<'_> {
         if let Some(boundary) = layout.boundary() {
             let [from, to] = layout.ends_of(boundary);
             self.scene.line(Paint::Bad, from, to);
-        } else {
+        } else if layout.has_numbered_sides() {
             let cuts =
                 layout.borders().into_iter().map(|turn| layout.node_circle.tick(turn, 14.0, 14.0));
             self.scene.path(Paint::Bad, cuts.collect());

@@ -69,6 +69,7 @@ pub struct RingLayout {
     /// The circle on which the nodes stand. It is the ring itself unless there is a band.
     pub(super) node_circle: Circle,
     pub(super) has_band: bool,
+    pub(super) has_wide_band: bool,
     pub(super) has_large_names: bool,
     pub(super) space: Space,
 }
@@ -87,8 +88,8 @@ pub(crate) struct LayoutInput<'view> {
     pub(crate) key_turn: Option<f64>,
     /// Whether virtual nodes get a band.
     pub(crate) shows_tokens: bool,
-    /// The radius within which the nodes stand, if the tracks of "All keys" surround them.
-    pub(crate) hub_radius: Option<f64>,
+    /// Whether the ring is the wide band of "All keys", which has larger nodes and tints two sides.
+    pub(crate) has_wide_band: bool,
     /// Whether the names must be read from the back of a room.
     pub(crate) has_large_names: bool,
     /// Two points on the line that the user has drawn, as [`RingLayout::cut_along`] returns them.
@@ -115,7 +116,7 @@ impl<'view> LayoutInput<'view> {
             named_nodes: &[],
             key_turn: None,
             shows_tokens: false,
-            hub_radius: None,
+            has_wide_band: false,
             has_large_names: false,
             dragged_line: None,
             person: None,
@@ -148,25 +149,16 @@ impl PlacedNode {
 impl RingLayout {
     pub(crate) fn new(input: &LayoutInput<'_>) -> Self {
         let members = &input.ring.topology.members;
-        let has_band = input.hub_radius.is_some()
-            || (input.shows_tokens && members.iter().any(|member| member.turn.is_none()));
+        let has_band = input.shows_tokens && members.iter().any(|member| member.turn.is_none());
         let reach = input.room.width.min(input.room.height) / 2.0 - 1.0;
         let large_radius = large_radius(input, reach, has_band);
         let outer = Circle { centre: input.room.centre, radius: reach, top: input.top };
-        let (ring, node_circle) = match input.hub_radius {
-            Some(radius) => {
-                let hub = Circle { radius, ..outer };
-                let node_radius = (0.55 * large_radius).max(name_radius(input));
-                (hub.grown(BAND_REACH), hub.grown(-node_radius - 4.0))
-            }
-            None if has_band => {
-                let ring = outer.grown(-BAND_MARGIN);
-                (ring, ring.grown(-BAND_REACH - large_radius - HALO))
-            }
-            None => {
-                let ring = outer.grown(-large_radius - HALO - 2.0);
-                (ring, ring)
-            }
+        let (ring, node_circle) = if has_band {
+            let ring = outer.grown(-BAND_MARGIN);
+            (ring, ring.grown(-BAND_REACH - large_radius - HALO))
+        } else {
+            let ring = outer.grown(-large_radius - HALO - 2.0);
+            (ring, ring)
         };
         let mut layout = Self {
             ring,
@@ -177,6 +169,7 @@ impl RingLayout {
             walk_tokens: Vec::new(),
             node_circle,
             has_band,
+            has_wide_band: input.has_wide_band,
             has_large_names: input.has_large_names,
             space: Space::new(input.room),
         };
@@ -205,9 +198,10 @@ impl RingLayout {
         self.space.boundary
     }
 
-    /// Whether there is a partition whose sides no straight line separates.
+    /// Whether there is a partition whose sides neither a straight line nor their tints tell apart.
     pub fn has_numbered_sides(&self) -> bool {
-        self.boundary().is_none() && self.nodes.iter().any(|node| node.side > 0)
+        let tinted_count = if self.has_wide_band { 2 } else { 1 };
+        self.boundary().is_none() && self.nodes.iter().any(|node| node.side >= tinted_count)
     }
 
     /// Returns the nodes on the smaller side of a line, and the line relative to the ring, so that it fits a ring of any
@@ -299,9 +293,10 @@ impl RingLayout {
         let name_radius = name_radius(input);
         // Names of two letters, such as AW, are never shortened.
         let least_radius = if self.nodes.len() > 26 { LEAST_RADIUS + 2.5 } else { LEAST_RADIUS };
+        let small_share = if self.has_wide_band && !self.has_band { 0.75 } else { 0.55 };
         loop {
             let small_radius =
-                (0.55 * large_radius).max(name_radius).min(large_radius).max(least_radius);
+                (small_share * large_radius).max(name_radius).min(large_radius).max(least_radius);
             let mut spans = Vec::new();
             for node in &mut self.nodes {
                 node.is_large =

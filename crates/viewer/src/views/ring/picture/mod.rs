@@ -7,7 +7,7 @@
 //! [`RingLayout`] decides where the nodes and the people stand. Labels then take the space that is left. Ring, Gossip
 //! and Twins share this picture. While time runs, `web` draws the dots of its traffic on a canvas.
 
-pub(crate) mod all_keys;
+pub mod all_keys;
 mod boundary;
 mod card;
 mod cards;

@@ -1,13 +1,14 @@
 //! The claim of each sentence in the caption of "All keys". An unknown sentence fails.
+//!
+//! The band has its own law, so a sentence about a quorum counts the replicas that a coordinator reaches.
 
 use std::collections::BTreeMap;
 
-use ringside_lab::format::percent;
 use ringside_lab::settings::Order;
 use ringside_lab::views::staleness::Phase;
-use ringside_lab::{Command, Instant, Lab, Levels, NodeId, Operation, Person, RequestId};
-use ringside_planning::compare::QuorumChoice;
+use ringside_lab::{Command, Instant, Lab, NodeId, Operation, Person, RequestId};
 use ringside_viewer::Snapshot;
+use ringside_viewer::state::offer::Offer;
 use ringside_viewer::views::ring::all_keys::AllKeysFrame;
 
 use super::{Request, of_present_phase};
@@ -36,15 +37,28 @@ pub(super) fn check(
     let phase = *lab.phases().last().expect("a run has a phase");
     let claims = Claims { lab, snapshot, keys, requests, phase, ranges: ranges.collect() };
     let caption = &snapshot.caption;
-    let sentences = caption.detail.split_inclusive(". ").map(str::trim_end);
-    for sentence in [caption.headline.as_str()].into_iter().chain(sentences) {
-        let holds = (claims.of_partition(sentence))
+    let of_picture = |sentence: &str| {
+        (claims.of_partition(sentence))
+            .or_else(|| claims.of_excluded(sentence))
             .or_else(|| claims.of_crash(sentence))
             .or_else(|| claims.of_members(sentence))
             .or_else(|| claims.of_shared_keys(sentence))
             .or_else(|| claims.of_repairs(sentence))
-            .or_else(|| claims.of_clients(sentence));
-        assert_eq!(holds, Some(true), "{sentence:?} in {caption:?} is unknown or untrue");
+            .or_else(|| claims.of_clients(sentence))
+    };
+    if let Some(holds) = claims.of_over_time(&caption.headline) {
+        let has_offers =
+            snapshot.offers.iter().any(|offer| matches!(offer, Offer::Show(_) | Offer::Partition));
+        assert!(snapshot.offers.contains(&Offer::ShowOverTime) || !has_offers, "{caption:?}");
+        return assert!(holds && !caption.detail.contains("point"), "{caption:?} is untrue");
+    }
+    let sentences = caption.detail.split_inclusive(". ").map(str::trim_end);
+    for sentence in [caption.headline.as_str()].into_iter().chain(sentences) {
+        assert_eq!(
+            of_picture(sentence),
+            Some(true),
+            "{sentence:?} in {caption:?} is unknown or untrue"
+        );
     }
 }
 
@@ -72,11 +86,10 @@ impl Claims<'_> {
         nodes.find(|node| node.to_string() == name).expect("the caption names a node")
     }
 
-    /// Whether a coordinator has too few replicas of a range, or too few nodes under a sloppy quorum.
+    /// Whether a coordinator has too few replicas of a range.
     fn lacks_quorum(&self, coordinator: NodeId, replicas: &[NodeId], operation: Operation) -> bool {
         let cluster = self.lab.cluster();
-        let mut voters =
-            if cluster.settings().quorum.sloppy { self.lab.members() } else { replicas.to_vec() };
+        let mut voters = replicas.to_vec();
         voters.retain(|node| self.is_up(*node) && !cluster.cuts().contains(&(coordinator, *node)));
         let centre = cluster.placement().map_or(0, |placement| placement.centre(coordinator));
         !cluster
@@ -93,61 +106,124 @@ impl Claims<'_> {
         self.ranges.iter().filter(|(_, replicas)| is_lost(replicas)).map(|(share, _)| share).sum()
     }
 
-    fn is_divided(&self) -> bool {
-        let [one, other] = &self.lab.sides()[..] else { return false };
-        let works =
-            |side: &[NodeId], replicas, operation| !self.lacks_quorum(side[0], replicas, operation);
+    /// Lists a running node of each side, and of each data centre there.
+    fn coordinators(&self) -> Vec<NodeId> {
+        super::band::coordinators(self.lab).into_iter().map(|(_, node)| node).collect()
+    }
+
+    /// Whether exactly one side has a quorum for each range, and the same side for all these operations.
+    fn is_divided(&self, operations: &[Operation]) -> bool {
+        let sides = self.lab.sides();
         self.ranges.iter().all(|(_, replicas)| {
-            let [reads, writes] = [Operation::Get, Operation::Put]
-                .map(|operation| [one, other].map(|side| works(side, replicas, operation)));
-            reads == writes && reads[0] != reads[1]
+            let serves = |node: &NodeId| {
+                operations.iter().any(|operation| !self.lacks_quorum(*node, replicas, *operation))
+            };
+            let serves_all = |node: &NodeId| {
+                operations.iter().all(|operation| !self.lacks_quorum(*node, replicas, *operation))
+            };
+            let serving = sides
+                .iter()
+                .filter(|side| side.iter().any(|node| self.is_up(*node) && serves(node)));
+            serving.count() == 1 && self.coordinators().iter().any(serves_all)
         })
+    }
+
+    /// Returns the share of the ring on which no coordinator has a quorum for any of the operations.
+    fn share_of_nobody(&self, operations: &[Operation]) -> f64 {
+        let coordinators = self.coordinators();
+        let is_lost = |replicas: &[NodeId]| {
+            let lacks = |node: &NodeId| {
+                operations.iter().all(|kind| self.lacks_quorum(*node, replicas, *kind))
+            };
+            coordinators.iter().all(lacks)
+        };
+        self.ranges.iter().filter(|(_, replicas)| is_lost(replicas)).map(|(share, _)| share).sum()
     }
 
     fn of_partition(&self, text: &str) -> Option<bool> {
         let sides = self.lab.sides();
         let quorum = self.lab.cluster().quorum();
-        Some(match text {
-            "No read is stale, but each key works on only one side." => {
-                self.is_divided() && self.phase.stale == 0
+        let is_rule = |n: &str, need: &str| {
+            number(n) == u64::from(quorum.n())
+                && number(need) == u64::from(quorum.r().max(quorum.w()))
+        };
+        let holds = match text {
+            "Each key works on only one side, so no read is stale." => {
+                self.is_divided(operations_of("use")) && self.phase.stale == 0
             }
-            "Each key works on only one side of the partition." => self.is_divided(),
+            "Each key works on only one side of the partition."
+            | "A range works on the side that has a quorum of its replicas." => {
+                self.is_divided(operations_of("use"))
+            }
+            "Each key can be written on only one side." => self.is_divided(operations_of("write")),
+            "Where the other side can still read it, it may get a stale value." => {
+                !self.is_divided(operations_of("read"))
+            }
             "Writes cannot cross the partition, so the replicas drift apart." => {
-                !sides.is_empty() && self.lab.backlog() > 0
+                self.lab.backlog() > 0
             }
-            "No message crosses the partition." => !sides.is_empty(),
+            "No message crosses the partition." => true,
             "Each side reaches enough replicas of every key." => {
-                let mut running = sides.iter().flatten().filter(|node| self.is_up(**node));
-                running.all(|node| {
+                self.coordinators().iter().all(|node| {
                     [Operation::Get, Operation::Put]
                         .iter()
                         .all(|kind| self.lost_share(*node, &[*kind]) == 0.0)
                 })
             }
             _ if let Some([need, n]) =
-                parts(text, "A request needs * of the key’s * replicas on its own side.") =>
+                parts(text, "A range works on the side that has * of its * replicas.") =>
             {
-                let needs = [quorum.r().to_string(), format!("R {}, W {}", quorum.r(), quorum.w())];
-                number(n) == u64::from(quorum.n())
-                    && (self.lab.cluster().levels() != Levels::default()
-                        || need == needs[usize::from(quorum.r() != quorum.w())])
+                is_rule(n, need)
+            }
+            _ if let Some([n]) =
+                parts(text, "A range’s replicas are the next * nodes clockwise.") =>
+            {
+                let owners: Vec<NodeId> =
+                    self.lab.tokens().iter().map(|token| token.node).collect();
+                self.ranges.iter().all(|(_, replicas)| {
+                    let next = owners.iter().cycle().skip_while(|node| **node != replicas[0]);
+                    next.take(number(n) as usize).eq(replicas)
+                })
+            }
+            _ if let Some([need]) = parts(text, "It works on the side that has * of them.") => {
+                is_rule(&quorum.n().to_string(), need)
+            }
+            _ if text.starts_with("No side reaches enough replicas") => {
+                self.share_of_nobody(&[Operation::Get]) + self.share_of_nobody(&[Operation::Put])
+                    > 0.0
             }
             _ => {
-                let [clients, verb, share] =
-                    parts(text, "* cannot * * of the ring: too few replicas are in reach.")?;
-                let operations = operations_of(verb);
-                let side = (0..sides.len()).find(|side| {
-                    let person = self.snapshot.ring.topology.sides[*side].person;
-                    clients.starts_with(&person.map_or(format!("Side {}", side + 1), Person::name))
-                });
-                let nodes = side.map_or(self.lab.members(), |side| sides[side].clone());
-                nodes.iter().any(|node| is_fraction(share, self.lost_share(*node, operations)))
+                let [nobody, rest] = parts(text, "* side can *.")?;
+                let (verb, share) = match rest.strip_suffix(" any key") {
+                    Some(verb) => (verb, "100%"),
+                    None => parts(rest, "* the keys on * of the ring")?.into(),
+                };
+                (nobody == "Neither") == (sides.len() == 2)
+                    && is_fraction(share, self.share_of_nobody(operations_of(verb)))
             }
-        })
+        };
+        Some(holds && !sides.is_empty())
+    }
+
+    /// Checks a sentence that names the clients without a quorum.
+    fn of_excluded(&self, text: &str) -> Option<bool> {
+        let [clients, verb, keys] = parts(text, "* cannot * *: too few replicas are in reach.")?;
+        let share = if keys == "any key" { "100%" } else { keys.strip_suffix(" of the ring")? };
+        let sides = self.lab.sides();
+        let side = (0..sides.len()).find(|side| {
+            let person = self.snapshot.ring.topology.sides[*side].person;
+            clients.starts_with(&person.map_or(format!("Side {}", side + 1), Person::name))
+        });
+        let nodes = side.map_or(self.lab.members(), |side| sides[side].clone());
+        Some(
+            nodes
+                .iter()
+                .any(|node| is_fraction(share, self.lost_share(*node, operations_of(verb)))),
+        )
     }
 
     fn of_crash(&self, text: &str) -> Option<bool> {
-        if let Some([up, n]) = parts(text, "Every key still has * of * replicas.") {
+        if let Some([up, n]) = parts(text, "Every key still has at least * of * replicas.") {
             let up_counts = self
                 .ranges
                 .iter()
@@ -157,30 +233,33 @@ impl Claims<'_> {
                     && number(n) == u64::from(self.lab.cluster().quorum().n()),
             );
         }
-        if let Some([inside, all, share]) =
-            parts(text, "* of the * hot keys are among them, so * fail.")
+        let has_new_failure =
+            of_present_phase(self.requests).any(|(_, request)| request.has_failed());
+        if let Some([failed, _]) = parts(text, "Only * request* already under way.") {
+            return Some(!has_new_failure && number(failed) == self.phase.failed);
+        }
+        if let Some([inside, all, _, share]) =
+            parts(text, "* of the * hot keys * among them, so * fail.")
         {
             return Some(self.are_hot_keys_lost(number(inside), number(all), share));
         }
         let [nodes, rest] = parts(text, "* is down*")
             .or(parts(text, "* are down*"))
             .filter(|_| !text.contains(':'))?;
-        let coordinator =
-            self.lab.members().into_iter().find(|node| self.is_up(*node)).unwrap_or(NodeId(0));
-        let has_new_failure =
-            of_present_phase(self.lab, self.requests).any(|(_, request)| request.has_failed());
         let holds = match rest {
             "." => true,
             ", and no new request fails." => !has_new_failure && self.lab.workload().on,
             ", so some requests fail." => {
-                self.keys.reach.ranges.iter().any(|range| !range.outages.is_empty())
-            }
-            _ if let Some([share]) = parts(rest, ", and * of requests fail.") => {
-                is_share(share, self.phase.failed, self.phase.requests)
+                let mut coordinators = self.coordinators().into_iter();
+                coordinators.any(|node| {
+                    self.lost_share(node, &[Operation::Get])
+                        + self.lost_share(node, &[Operation::Put])
+                        > 0.0
+                })
             }
             _ => {
                 let [kind, share] = parts(rest, ", so * fail on * of the ring.")?;
-                is_fraction(share, self.lost_share(coordinator, operations_of(kind)))
+                is_fraction(share, self.share_of_nobody(operations_of(kind)))
             }
         };
         Some(
@@ -190,24 +269,23 @@ impl Claims<'_> {
 
     /// Checks how many of the most requested keys lack a quorum, and the share of requests that fail.
     fn are_hot_keys_lost(&self, inside: u64, all: u64, share: &str) -> bool {
-        let hot = &self.keys.census.hot.as_ref().expect("the picture has hot keys").keys;
-        let is_hot = |request: &&Request| hot.iter().any(|(key, _)| key.name() == request.key);
-        let coordinator =
-            self.lab.members().into_iter().find(|node| self.is_up(*node)).unwrap_or(NodeId(0));
+        let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+        for request in self.requests.values() {
+            *counts.entry(&request.key).or_default() += 1;
+        }
+        let mut hot: Vec<(&str, usize)> = counts.into_iter().collect();
+        hot.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
+        hot.truncate(all as usize);
+        let coordinator = self.coordinators().first().copied().unwrap_or(NodeId(0));
         let lost_counts = [Operation::Get, Operation::Put].map(|operation| {
-            let replicas = hot.iter().map(|(key, _)| self.lab.cluster().preference_list(key));
+            let replicas =
+                hot.iter().map(|(key, _)| self.lab.cluster().preference_list(&self.lab.key(key)));
             replicas.filter(|replicas| self.lacks_quorum(coordinator, replicas, operation)).count()
                 as u64
         });
-        let card = self.keys.cards[0].outcomes;
-        let shares = [
-            [self.phase.failed, self.phase.requests],
-            [card.failed_reads, card.failed_reads + card.reads],
-            [card.failed_writes, card.failed_writes + card.writes],
-        ];
-        // The count of requests leaves out those that are still open.
-        100 * self.requests.values().filter(is_hot).count() > 45 * self.requests.len()
-            && all == hot.len() as u64
+        let card = self.keys.cards[0].outcomes.unwrap_or_default();
+        let shares = [[card.failed_reads, card.reads], [card.failed_writes, card.writes]];
+        2 * hot.iter().map(|(_, count)| count).sum::<usize>() > self.requests.len()
             && lost_counts.contains(&inside)
             && shares.into_iter().any(|[part, whole]| is_share(share, part, whole))
     }
@@ -217,16 +295,7 @@ impl Claims<'_> {
         let is_replica = |name| cluster.ring().nodes().contains(&self.node(name));
         let is_member = |name| self.lab.members().contains(&self.node(name));
         Some(match text {
-            "Streaming copies the keys into each dashed segment." => !self.keys.fetches.is_empty(),
             "Streaming is off, so a new replica starts empty." => !cluster.settings().streaming.on,
-            "Fallbacks take the place of the replicas that a coordinator suspects." => {
-                cluster.settings().quorum.sloppy
-            }
-            "Ranges are moving, so a request can also fail where no red arc is." => {
-                let mut nodes = cluster.nodes().filter_map(|view| view.node);
-                self.snapshot.frame.read_guarantee.are_ranges_moving
-                    || nodes.any(|node| node.ring().nodes() != cluster.ring().nodes())
-            }
             _ if let Some([node, share]) =
                 parts(text, "* has joined, and is a replica for * of the ring.") =>
             {
@@ -250,17 +319,24 @@ impl Claims<'_> {
                     && self.ranges.iter().all(|(_, nodes)| nodes.len() as u64 == number(count))
             }
             _ => {
-                number(parts::<2>(text, "Streaming has copied * key*")?[0])
-                    <= self.total_repairs(&|counts| counts.streaming)
+                let [count, _] =
+                    parts(text, "Streaming has copied * key*").or(parts(text, "So far, * key*"))?;
+                number(count) <= self.total_repairs("streaming")
             }
         })
     }
 
-    fn total_repairs(
-        &self,
-        kind: &dyn Fn(ringside_lab::views::staleness::RepairCounts) -> u64,
-    ) -> u64 {
-        kind(ringside_lab::views::staleness::repairs_since(self.lab, &self.lab.phases()[0]))
+    /// Counts the keys that a mechanism has changed on all nodes.
+    fn total_repairs(&self, mechanism: &str) -> u64 {
+        let figures = ringside_lab::views::staleness::present_node_figures(self.lab);
+        let counts = figures.iter().map(|node| match mechanism {
+            "hints" => node.totals.repaired.hints,
+            "reads" => node.totals.repaired.reads,
+            "anti-entropy" => node.totals.repaired.anti_entropy,
+            "streaming" => node.totals.repaired.streaming,
+            _ => self.requests.len() as u64,
+        });
+        counts.sum()
     }
 
     fn held_hints(&self) -> u64 {
@@ -311,8 +387,9 @@ impl Claims<'_> {
     fn of_shared_keys(&self, text: &str) -> Option<bool> {
         let quorum = self.lab.cluster().quorum();
         let settings = self.lab.cluster().settings();
-        let [reads_meet, writes_meet] =
-            [quorum.r(), quorum.w()].map(|size| 2 * size > quorum.n() && !settings.quorum.sloppy);
+        let [reads_meet, writes_meet] = [quorum.r(), quorum.w()]
+            .map(|size| 2 * size > quorum.n() && !(settings.quorum.sloppy && settings.gossip.on));
+        let conflicts = self.keys.census.as_ref().map(|census| census.conflicts);
         let holds = match text {
             "A client that cannot read does not write, so only one side writes each key." => {
                 reads_meet
@@ -325,7 +402,7 @@ impl Claims<'_> {
             }
             "A client that cannot read does not write." => self.lab.workload().modify_share >= 1.0,
             "The diamonds come from earlier writes, or from races on one side." => {
-                reads_meet && self.keys.census.conflicts > 0
+                reads_meet && conflicts > Some(0)
             }
             _ if let Some([r]) = parts(text, "With R = *, the sides do not conflict.") => {
                 reads_meet && number(r) == u64::from(quorum.r())
@@ -335,14 +412,11 @@ impl Claims<'_> {
                 settings.order() == Order::LastWriteWins
             }
             _ if let Some([count, _]) = parts(text, "With shared keys, * key* in conflict.") => {
-                number(count)
-                    == self
-                        .keys
-                        .census
-                        .spots
-                        .iter()
-                        .map(|spot| u64::from(spot.conflicts))
-                        .sum::<u64>()
+                Some(number(count)) == conflicts
+            }
+            _ if let Some([event, lost, _]) = parts(text, "*: * write* been lost so far.") => {
+                self.has_recovered(event)?
+                    && number(lost) == self.lab.measured().convergence_ms.lost
             }
             _ => {
                 let [event, share] = parts(text, "*: * of the reads return siblings.")?;
@@ -369,21 +443,12 @@ impl Claims<'_> {
             }
             "Read repair fixes only the keys that are read." => has_read_repair,
             "Read repair fixes only the keys that are read: hot keys at once, others slowly." => {
-                has_read_repair && self.keys.census.hot.is_some()
+                has_read_repair && self.keys.census.as_ref()?.hot.is_some()
             }
-            _ if let Some([hints, _]) = parts(text, "Other nodes hold * hint*") => {
-                number(hints) == self.held_hints()
-            }
-            _ if let Some([counts]) = parts(text, "Repaired since then: *.") => {
+            _ if let Some([counts]) = parts(text, "Repaired since the fault: *.") => {
                 counts.split(", ").all(|count| {
                     let (count, by) = count.split_once(" by ").expect("a count");
-                    number(count)
-                        <= self.total_repairs(&|counts| match by {
-                            "hints" => counts.hints,
-                            "reads" => counts.reads,
-                            "anti-entropy" => counts.anti_entropy,
-                            _ => counts.streaming,
-                        })
+                    number(count) <= self.total_repairs(by)
                 })
             }
             _ if let Some([event]) = parts(text, "*: the replicas have caught up.") => {
@@ -398,23 +463,12 @@ impl Claims<'_> {
     }
 
     fn of_clients(&self, text: &str) -> Option<bool> {
-        let guarantee = &self.snapshot.frame.read_guarantee;
         let phase = &self.phase;
         Some(match text {
-            "Counting the keys …" => self.keys.census.spots.is_empty(),
+            "Counting the keys …" => self.keys.census.is_none(),
             "Start traffic to see what clients get." => !self.lab.workload().on,
             "Those keys have too few replicas up for a quorum." => {
                 !self.lab.members_down().is_empty()
-            }
-            "With such faults, a request can also fail where no red arc is." => {
-                !self.lab.faults().is_empty()
-            }
-            "Every write goes to all replicas, but a read can overtake it."
-            | "A read can still overtake a new write." => guarantee.overlap <= 0 && phase.stale > 0,
-            _ if text == guarantee.describe()
-                || Some(text) == self.lab.describe_overload().as_deref() =>
-            {
-                true
             }
             _ if let Some([w]) = parts(
                 text,
@@ -439,31 +493,34 @@ impl Claims<'_> {
                     self.requests.values().map(|request| &request.key).collect();
                 names.into_iter().filter(is_stored).count() as u64 == number(count)
             }
-            _ => {
-                let (subject, harm) = text.split_once(": ").unwrap_or((text, ""));
-                let is_subject = subject == QuorumChoice::in_force(self.lab).label()
-                    || !self.lab.faults().is_empty();
-                is_subject && self.of_harm(harm)?
-            }
+            _ => return None,
         })
     }
 
-    fn of_harm(&self, text: &str) -> Option<bool> {
+    /// Checks the present figure in a headline of "Over time". The chart's own law checks the rest of that caption.
+    fn of_over_time(&self, headline: &str) -> Option<bool> {
         let phase = &self.phase;
-        let is_stale = |share| share != percent(0.0) && is_share(share, phase.stale, phase.reads);
-        let fails = |share| share != percent(0.0) && is_share(share, phase.failed, phase.requests);
-        Some(match text {
-            "" => !self.lab.workload().on,
-            "no read has been answered yet." => phase.reads == 0,
-            "no read is stale, and no request fails." => phase.stale + phase.failed == 0,
-            _ if let Some([stale, failed]) =
-                parts(text, "* of the reads are stale, and * of requests fail.") =>
-            {
-                is_stale(stale) && fails(failed)
-            }
-            _ if let Some([stale]) = parts(text, "* of the reads are stale.") => is_stale(stale),
-            _ => fails(parts::<1>(text, "* of requests fail.")?[0]),
-        })
+        if headline == "Measuring …" {
+            return Some(phase.reads < 100);
+        }
+        let (_, claim) = headline.rsplit_once(": ")?;
+        if let Some([share]) = parts(claim, "* of the reads are stale.") {
+            return Some(is_share(share, phase.stale, phase.reads));
+        }
+        if let Some([name, _, _, new]) =
+            parts(claim, "* * from * to *.").filter(|_| !claim.contains(" after "))
+        {
+            return Some(match name {
+                "failed" => is_share(new, phase.failed, phase.requests),
+                "stale" if claim.starts_with("stale reads") => {
+                    is_share(new, phase.stale, phase.reads)
+                }
+                _ => true,
+            });
+        }
+        let others =
+            [" to 0% after ", " stayed at ", " did not clearly change", "no read gets an answer"];
+        others.iter().any(|words| claim.contains(words)).then_some(self.lab.workload().on)
     }
 }
 

@@ -1,34 +1,33 @@
-//! The laws of "All keys". They replay the run, and compare the picture with its journal and with the nodes' disks.
+//! The laws of "All keys". They replay the run, and compare the picture with its journal, with the nodes' disks, and
+//! with trial requests.
 
+mod band;
 mod captions;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_lab::faults::Fault;
-use ringside_lab::scenario::LatencyModel;
-use ringside_lab::scenario::Service;
-use ringside_lab::settings::{Ask, Order};
-use ringside_lab::views::ring::all_keys::MAX_TRACKS;
-use ringside_lab::views::ring::all_keys::Spot;
-use ringside_lab::views::ring::ranges::last_member_change;
+use ringside_lab::settings::Order;
+use ringside_lab::views::ring::all_keys::{BINS, Census};
 use ringside_lab::views::staleness::Outcomes;
 use ringside_lab::{
-    Anomaly, Command, Dot, Endpoint, EntryKind, Event, Instant, Lab, MessageKind, NodeId,
-    Operation, Outcome, RequestId, Response,
+    Anomaly, ClientId, Command, Dot, Endpoint, EntryKind, Event, Instant, Key, Lab, MessageKind,
+    NodeId, Operation, Outcome, RequestId, Response,
 };
 use ringside_viewer::ViewFrame;
-use ringside_viewer::drawing::Point;
-use ringside_viewer::drawing::scene::{Scene, Shape};
+use ringside_viewer::drawing::scene::{Paint, Scene, Shape};
 use ringside_viewer::views::ring::all_keys::{AllKeysFrame, Clients};
 
 use crate::harness::Tab;
+
+const SECOND_US: u64 = 1_000_000;
 
 /// A request as the journal tells it.
 #[derive(Debug)]
 struct Request {
     key: String,
     operation: Operation,
-    began: Instant,
+    /// Whether it has begun after the last change.
+    is_of_phase: bool,
     coordinator: Option<NodeId>,
     end: Option<(Instant, Outcome)>,
 }
@@ -42,6 +41,8 @@ impl Request {
 /// Replays the run up to its present moment, and returns all its requests.
 fn requests(lab: &Lab) -> BTreeMap<RequestId, Request> {
     let mut requests: BTreeMap<RequestId, Request> = BTreeMap::new();
+    let phase_from = lab.phases().last().expect("a run has a phase").from;
+    let mut has_phase_begun = phase_from == Instant::ZERO;
     lab.at_start().advance_with(lab.now(), u64::MAX, &mut |entry| {
         let mut asked = |request: &RequestId, node: NodeId| {
             if let Some(open) = requests.get_mut(request).filter(|open| open.end.is_none()) {
@@ -56,6 +57,7 @@ fn requests(lab: &Lab) -> BTreeMap<RequestId, Request> {
             } => {
                 asked(request, *node);
             }
+            EntryKind::Intervention(_) => has_phase_begun |= entry.at == phase_from,
             EntryKind::Queued { message, .. } | EntryKind::Lost { message, .. } => {
                 if let (MessageKind::Request, Endpoint::Node(node)) = (message.kind, message.to) {
                     asked(&message.request, node);
@@ -66,7 +68,7 @@ fn requests(lab: &Lab) -> BTreeMap<RequestId, Request> {
                 let new = Request {
                     key,
                     operation: *operation,
-                    began: entry.at,
+                    is_of_phase: has_phase_begun,
                     coordinator: None,
                     end: None,
                 };
@@ -91,20 +93,17 @@ pub(crate) fn check_all_keys(tab: &Tab) {
     }
     assert!(model.guide.allows_all_keys(), "the picture could give an answer away");
     let requests = requests(lab);
-    if keys.census.bin_width.is_none() || !model.playing {
-        let ticks: u32 = keys.census.spots.iter().map(Spot::stale_count).sum();
-        assert_eq!(
-            [ticks.into(), keys.stale_count],
-            [lab.backlog(); 2],
-            "the legend and the chart"
-        );
+    assert_eq!(keys.stale_count, lab.backlog(), "the count and the chart");
+    // A large store is counted over several frames.
+    let is_counted = !model.playing || requests.len() < 2_000;
+    if let Some(census) =
+        keys.census.as_deref().filter(|_| is_counted && has_only_plain_versions(lab))
+    {
+        a_tick_stands_where_a_disk_lacks_a_write(lab, keys, &tab.scene(), &requests);
+        a_diamond_stands_where_the_disks_have_siblings(lab, census, &requests);
     }
-    if keys.census.bin_width.is_none() && has_only_plain_versions(lab) {
-        a_tick_stands_where_a_disk_lacks_a_write(tab, keys, &requests);
-        a_diamond_stands_where_the_disks_have_siblings(lab, keys);
-    }
-    the_cards_count_the_phase_by_coordinator(lab, keys, &requests);
-    the_arcs_say_what_fails(lab, keys, &requests);
+    the_cards_count_the_last_seconds(lab, keys, &requests, model.snapshot.frame.now);
+    band::check(lab, keys);
     captions::check(lab, &model.snapshot, keys, &requests);
 }
 
@@ -135,23 +134,23 @@ fn has_only_plain_versions(lab: &Lab) -> bool {
 }
 
 fn a_tick_stands_where_a_disk_lacks_a_write(
-    tab: &Tab,
+    lab: &Lab,
     keys: &AllKeysFrame,
+    scene: &Scene,
     requests: &BTreeMap<RequestId, Request>,
 ) {
-    let lab = tab.viewer.lab();
     let mut acknowledged: BTreeMap<&str, Vec<_>> = BTreeMap::new();
     for request in requests.values() {
         if let Some((_, Outcome::Answered(Response::Stored { version }))) = &request.end {
             acknowledged.entry(&request.key).or_default().push(version);
         }
     }
-    let has_one_track = keys.census.n > MAX_TRACKS;
-    let mut expected = Vec::new();
-    let mut stale_nodes = Vec::new();
+    let mut stacks = vec![0; BINS];
+    let mut by_node: BTreeMap<NodeId, u64> = BTreeMap::new();
     for (name, writes) in acknowledged {
         let key = lab.key(name);
-        for (place, node) in lab.cluster().preference_list(&key).into_iter().enumerate() {
+        let mut stale = 0;
+        for node in lab.cluster().preference_list(&key) {
             let held = lab
                 .cluster()
                 .node(node)
@@ -164,206 +163,118 @@ fn a_tick_stands_where_a_disk_lacks_a_write(
                 versions().any(|version| version.dot == dot || version.past.contains(dot))
             };
             if !writes.iter().all(|write| has(write.dot)) {
-                expected.push((name.to_owned(), if has_one_track { 0 } else { place }));
-                stale_nodes.push(node.to_string());
+                stale += 1;
+                *by_node.entry(node).or_default() += 1;
             }
         }
+        stacks[bin_of(&key)] = stale.max(stacks[bin_of(&key)]);
     }
-    let mut marked = Vec::new();
-    for spot in &keys.census.spots {
-        for (track, count) in spot.stale.into_iter().enumerate() {
-            marked.extend((0..count).map(|_| (spot.key.name().to_owned(), track)));
-        }
-    }
-    marked.sort();
-    assert_eq!(marked, expected, "the ticks");
-    if let Some(mut drawn) = nodes_of_ticks(&tab.scene(), keys) {
-        drawn.sort();
-        stale_nodes.sort();
-        assert_eq!(drawn, stale_nodes, "the segments in which the ticks are drawn");
-    }
+    let bins = &keys.census.as_ref().expect("the keys are counted").bins;
+    let marked: Vec<usize> =
+        bins.iter().map(|bin| bin.as_ref().map_or(0, |spot| spot.stale)).collect();
+    assert_eq!(marked, stacks, "the ticks");
+    assert_eq!(keys.stale_nodes.iter().copied().collect::<BTreeMap<_, _>>(), by_node);
+    let layer = scene.groups.iter().filter(|group| group.key.starts_with("stale replicas"));
+    let drawn = layer.flat_map(|group| &group.shapes).map(|shape| match shape {
+        Shape::Path(Paint::StaleTick, path) => path.matches('M').count(),
+        _ => 0,
+    });
+    assert_eq!(drawn.sum::<usize>(), stacks.iter().sum::<usize>(), "the drawn ticks");
 }
 
-fn shapes_of<'scene>(scene: &'scene Scene, layer: &str) -> impl Iterator<Item = &'scene Shape> {
-    let prefix = format!("{layer} at ");
-    scene
-        .groups
-        .iter()
-        .filter(move |group| group.key.starts_with(&prefix))
-        .flat_map(|group| &group.shapes)
+fn bin_of(key: &Key) -> usize {
+    ((u128::from(key.position()) * BINS as u128) >> 64) as usize
 }
 
-/// Reads each tick as a student does: it belongs to the next letter clockwise on its track. Returns `None` unless every
-/// segment has its letter.
-fn nodes_of_ticks(scene: &Scene, keys: &AllKeysFrame) -> Option<Vec<String>> {
-    let centre = scene.ring.as_ref()?.ring.centre;
-    let polar = |at: Point| (at.distance(centre), (at.x - centre.x).atan2(centre.y - at.y));
-    let letters: Vec<_> = shapes_of(scene, "letters")
-        .filter_map(|shape| {
-            if let Shape::Text(text) = shape { Some((polar(text.at), &text.content)) } else { None }
-        })
-        .collect();
-    let segments: usize = keys.reach.ranges.iter().map(|range| range.replicas.len()).sum();
-    if letters.len() != segments || letters.iter().any(|(_, name)| name.chars().count() > 1) {
-        return None;
-    }
-    let mut nodes = Vec::new();
-    for shape in shapes_of(scene, "stale replicas") {
-        let Shape::Path(_, path) = shape else { continue };
-        for tick in path.split('M').skip(1) {
-            let numbers: Vec<f64> =
-                tick.split([' ', 'L']).map(|number| number.parse().expect("a number")).collect();
-            let (radius, angle) = polar(
-                Point::new(numbers[0], numbers[1]).towards(Point::new(numbers[2], numbers[3]), 0.5),
-            );
-            let ahead =
-                |letter_angle: f64| (letter_angle - angle).rem_euclid(std::f64::consts::TAU);
-            let on_track = letters
-                .iter()
-                .filter(|((letter_radius, _), _)| (letter_radius - radius).abs() < 3.0);
-            let next = on_track
-                .min_by(|((_, one), _), ((_, other), _)| ahead(*one).total_cmp(&ahead(*other)));
-            nodes.push(next.expect("the tick is on a track").1.clone());
-        }
-    }
-    Some(nodes)
-}
-
-fn a_diamond_stands_where_the_disks_have_siblings(lab: &Lab, keys: &AllKeysFrame) {
-    for spot in &keys.census.spots {
-        let replicas = lab.cluster().preference_list(&spot.key);
-        let disks =
-            replicas.iter().filter_map(|node| lab.cluster().node(*node)?.disk.get(&spot.key));
+/// Every diamond has siblings. Siblings have a diamond if a person has written their key, or the traffic shares it.
+fn a_diamond_stands_where_the_disks_have_siblings(
+    lab: &Lab,
+    census: &Census,
+    requests: &BTreeMap<RequestId, Request>,
+) {
+    let has_siblings = |key: &Key| {
+        let replicas = lab.cluster().preference_list(key);
+        let disks = replicas.iter().filter_map(|node| lab.cluster().node(*node)?.disk.get(key));
         let versions: Vec<_> = disks.flat_map(|held| held.iter().cloned()).collect();
-        let mut newest: Vec<Dot> = versions.iter().map(|version| version.dot).collect();
-        newest.retain(|dot| {
-            !versions.iter().any(|other| other.dot != *dot && other.past.contains(*dot))
-        });
-        newest.sort();
-        newest.dedup();
-        assert_eq!(spot.conflicts > 0, newest.len() > 1, "the diamond of {:?}", spot.key);
+        let is_replaced =
+            |dot: Dot| versions.iter().any(|other| other.dot != dot && other.past.contains(dot));
+        let dots = versions.iter().map(|version| version.dot);
+        dots.filter(|dot| !is_replaced(*dot)).collect::<BTreeSet<_>>().len() > 1
+    };
+    for key in census.bins.iter().flatten().filter_map(|spot| spot.conflict.as_ref()) {
+        assert!(has_siblings(key), "the diamond of {key:?}");
+    }
+    let is_shared = lab.workload().on && lab.workload().shared_keys;
+    let writes = requests.iter().filter(|(id, request)| {
+        request.operation != Operation::Get && (is_shared || ClientId::of(**id).is_user())
+    });
+    for name in writes.map(|(_, write)| &write.key).collect::<BTreeSet<_>>() {
+        let key = lab.key(name);
+        let spot = census.bins[bin_of(&key)].as_ref();
+        let has_diamond = spot.is_some_and(|spot| spot.conflict.is_some());
+        assert!(has_diamond || !has_siblings(&key), "{key:?} has no diamond");
     }
 }
 
 /// Lists the requests that have begun and ended in the present phase.
-fn of_present_phase<'run>(
-    lab: &Lab,
-    requests: &'run BTreeMap<RequestId, Request>,
-) -> impl Iterator<Item = (&'run RequestId, &'run Request)> {
-    let from = lab.phases().last().expect("a run has a phase").from;
-    requests.iter().filter(move |(_, request)| request.began > from && request.end.is_some())
+fn of_present_phase(
+    requests: &BTreeMap<RequestId, Request>,
+) -> impl Iterator<Item = (&RequestId, &Request)> {
+    requests.iter().filter(|(_, request)| request.is_of_phase && request.end.is_some())
 }
 
-fn side_of(sides: &[Vec<NodeId>], coordinator: Option<NodeId>) -> Option<usize> {
-    sides.iter().position(|side| coordinator.is_some_and(|node| side.contains(&node)))
-}
-
-fn the_cards_count_the_phase_by_coordinator(
+/// The cards count the last three whole seconds of the phase, or more until they have 200 requests.
+fn the_cards_count_the_last_seconds(
     lab: &Lab,
     keys: &AllKeysFrame,
     requests: &BTreeMap<RequestId, Request>,
+    now: Instant,
 ) {
     assert_eq!(keys.cards.is_empty(), !lab.workload().on);
-    let Some(phase) = lab.traffic_phase().filter(|_| lab.workload().on) else { return };
-    let sides = lab.sides();
-    // A request of the phase's first instant may count in it, and so may a failure that began earlier.
-    let doubtful = |request: &&Request| {
-        let has_ended_since = request.end.as_ref().is_some_and(|(at, _)| *at >= phase.from);
-        request.began == phase.from
-            || (request.began < phase.from && request.has_failed() && has_ended_since)
+    let from = lab.phases().last().expect("a run has a phase").from;
+    let second_of = |at: Instant| at.since(from).as_us() / SECOND_US;
+    let ended_from = |first: u64| {
+        of_present_phase(requests).filter(move |(_, request)| {
+            request
+                .end
+                .as_ref()
+                .is_some_and(|(at, _)| (first..second_of(now)).contains(&second_of(*at)))
+        })
     };
-    let slack = requests.values().filter(doubtful).count() as u64;
-    let mut sum = Outcomes::default();
+    let mut first = second_of(now).saturating_sub(3);
+    while first > 0 && ended_from(first).count() < 200 {
+        first -= 1;
+    }
+    let sides = lab.sides();
     for card in &keys.cards {
-        let own = of_present_phase(lab, requests).filter(|(_, request)| {
-            let side = side_of(&sides, request.coordinator);
+        assert_eq!(card.outcomes.is_some(), second_of(now) > 0);
+        let Some(shown) = card.outcomes else { continue };
+        let own = ended_from(first).filter(|(_, request)| {
+            let has_it =
+                |side: &Vec<NodeId>| request.coordinator.is_some_and(|node| side.contains(&node));
             match card.clients {
                 Clients::All => sides.is_empty(),
-                Clients::OfSide(index) => side == Some(index),
-                Clients::OfOtherSides => side > Some(0),
+                Clients::OfSide(index) => has_it(&sides[index]),
+                Clients::OfOtherSides => sides[1..].iter().any(has_it),
             }
         });
-        let mut counts = [0; 4];
-        for (_, request) in own {
-            counts[2 * usize::from(request.operation != Operation::Get)
-                + usize::from(request.has_failed())] += 1;
+        // The journal does not have the writes that were never sent.
+        let untried_writes = shown.untried_writes;
+        let mut counted =
+            Outcomes { writes: untried_writes, untried_writes, ..Outcomes::default() };
+        for (id, request) in own {
+            if request.operation == Operation::Get {
+                counted.reads += 1;
+                counted.failed_reads += u64::from(request.has_failed());
+                let is_stale = lab.anomalies(*id).iter().any(|found| Anomaly::age(found).is_some());
+                counted.stale_reads += u64::from(is_stale);
+            } else {
+                counted.writes += 1;
+                counted.failed_writes += u64::from(request.has_failed());
+            }
         }
-        let Outcomes { reads, failed_reads, writes, failed_writes, .. } = card.outcomes;
-        for (shown, count) in [reads, failed_reads, writes, failed_writes].into_iter().zip(counts) {
-            assert!((count..=count + slack).contains(&shown), "{card:?} beside {counts:?}");
-        }
-        sum += card.outcomes;
-    }
-    let is_on_no_side =
-        |request: &Request| !sides.is_empty() && side_of(&sides, request.coordinator).is_none();
-    if !requests.values().any(|request| request.end.is_some() && is_on_no_side(request)) {
-        assert_eq!(
-            [sum.reads, sum.stale, sum.conflicts, sum.failed_reads + sum.failed_writes],
-            [phase.reads, phase.stale, phase.conflicts, phase.failed],
-            "the cards, and the phase of the chart and the tile"
-        );
-        assert_eq!(sum.reads + sum.writes + phase.failed, phase.requests);
-    }
-    let is_stale =
-        |id: &RequestId| lab.anomalies(*id).iter().any(|anomaly| Anomaly::age(anomaly).is_some());
-    let known_stale = of_present_phase(lab, requests).filter(|(id, _)| is_stale(id)).count() as u64;
-    assert!(known_stale <= phase.stale, "{known_stale} reads were stale");
-}
-
-/// Whether requests can fail only because too few replicas are up on their side.
-fn is_plain(lab: &Lab) -> bool {
-    let settings = lab.cluster().settings();
-    let timeout = lab.scenario().cluster.request_timeout;
-    let is_quick = matches!(lab.latency(), LatencyModel::Uniform { max, .. } if 4 * max.as_us() <= timeout.as_us());
-    let is_plain_fault = |fault: &Fault| {
-        matches!(fault, Fault::Down(_)) || (*fault == Fault::Cuts && !lab.sides().is_empty())
-    };
-    let has_handled_messages = lab.commands().iter().any(|(_, command)| {
-        matches!(command, Command::Hold(_) | Command::Drop(_) | Command::Delay { .. })
-    });
-    is_quick
-        && lab.legs().is_none()
-        && lab.cluster().channels().regions.is_none()
-        && *lab.service() == Service::default()
-        && lab.faults().list().iter().all(is_plain_fault)
-        && !has_handled_messages
-        && !settings.quorum.sloppy
-        && !settings.quorum.register
-        && settings.quorum.ask == Ask::All
-}
-
-/// The lab's tests check the arcs while the members change.
-fn the_arcs_say_what_fails(
-    lab: &Lab,
-    keys: &AllKeysFrame,
-    requests: &BTreeMap<RequestId, Request>,
-) {
-    if last_member_change(lab).is_some() {
-        return;
-    }
-    let sides = lab.sides();
-    for (id, request) in of_present_phase(lab, requests) {
-        let turn = lab.key(&request.key).position() as f64 / u64::MAX as f64;
-        let range = keys.reach.range_at(turn).expect("the ring has ranges");
-        let side = side_of(&sides, request.coordinator).unwrap_or_default();
-        let centre = lab
-            .cluster()
-            .placement()
-            .zip(request.coordinator)
-            .map(|(placement, node)| placement.centre(node));
-        let is_refused = matches!(request.end, Some((_, Outcome::Refused)));
-        let is_named = range.outages.iter().any(|outage| {
-            outage.stops.includes(request.operation)
-                && (is_refused
-                    || (outage.side == side && outage.centre.is_none_or(|own| Some(own) == centre)))
-        });
-        // A person who insists on a crashed coordinator is refused for any key.
-        let may_fail_anyway =
-            !is_plain(lab) || (is_refused && ringside_lab::ClientId::of(*id).is_user());
-        assert!(request.has_failed() || !is_named, "{request:?} has succeeded in {range:?}");
-        assert!(
-            !request.has_failed() || is_named || may_fail_anyway,
-            "{request:?} has failed in {range:?}"
-        );
+        assert_eq!(shown, counted, "{card:?}");
+        assert!(untried_writes <= counted.failed_reads);
+        assert!(untried_writes == 0 || lab.workload().modify_share > 0.0);
     }
 }

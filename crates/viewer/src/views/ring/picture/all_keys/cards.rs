@@ -1,283 +1,232 @@
-//! The cards, which show what the clients of each side get.
+//! The cards, which show what the clients of each side have got in the last seconds.
 
-use ringside_lab::format::share_beside_limit;
 use ringside_lab::timeline::{Among, CaseKind};
-use ringside_lab::views::staleness::{Limits, Outcomes};
+use ringside_lab::views::ring::all_keys::Stops;
+use ringside_lab::views::staleness::Outcomes;
 use ringside_language::text;
 
-use super::marks::diamond;
-use super::{AllKeysPicture, Areas, side_paint};
-use crate::drawing::scene::{Align, Paint, Rect, Text, TextStyle};
-use crate::drawing::{Point, svg_point};
+use super::{AllKeysPicture, Areas};
+use crate::drawing::Point;
+use crate::drawing::scene::{Align, CaseButton, Paint, Rect, Text, TextStyle};
 use crate::format;
+use crate::state::offer::Offer;
 use crate::views::cases::CaseMessage;
-use crate::views::ring::all_keys::{ClientCard, Clients};
+use crate::views::ring::all_keys::{ClientCard, Clients, rough_percent};
 
-const PADDING: f64 = 9.0;
-const LINE_HEIGHT: f64 = 19.0;
+const PADDING: f64 = 8.0;
+const GAP: f64 = 5.0;
+const TITLE_HEIGHT: f64 = 26.0;
+/// The width of the title of a card that is one row.
+const TITLE_WIDTH: f64 = 62.0;
+const ROW_HEIGHT: f64 = 38.0;
+/// The height from which a column has room for a gap between a card's rows.
+const TALL_COLUMN: f64 = 420.0;
 const BAR_HEIGHT: f64 = 11.0;
-/// The hundred marks stand in this many rows.
-const MARK_ROWS: u64 = 5;
-const MARK_PITCH: f64 = 10.0;
-const GAP: f64 = 6.0;
-/// The height that the legend needs below cards with marks.
-const LEGEND_HEIGHT: f64 = 100.0;
+/// A card names the writes that were not tried if they are more than this share.
+const NOTABLE_UNTRIED: f64 = 0.01;
+
+/// A part of a bar.
+#[derive(Clone, Copy, PartialEq)]
+enum Harm {
+    Failed,
+    Stale,
+    Untried,
+}
 
 /// The reads or the writes of a card.
 struct Row {
     name: &'static str,
-    /// The figures, such as `37% fail`. Without any harm, there is one that says so.
-    figures: Vec<String>,
-    /// The per cents of all its requests that failed, were stale, and were fresh but had siblings.
-    marks: [u64; 3],
-    has_requests: bool,
-}
-
-/// Rounds a share to whole per cents. Any share above zero gets one.
-fn per_cent(part: u64, whole: u64) -> u64 {
-    if part == 0 { 0 } else { ((200 * part + whole) / (2 * whole)).max(1) }
+    is_read: bool,
+    /// The parts of its bar, each with its share of all requests of the row.
+    parts: Vec<(Harm, f64)>,
+    /// The shares in words, or else a word for their absence.
+    figures: String,
 }
 
 impl Row {
-    fn of_reads(outcomes: Outcomes, limits: Limits) -> Self {
-        let Outcomes { reads, stale, conflicts, failed_reads, .. } = outcomes;
-        let all = reads + failed_reads;
-        let figures = [
-            failures(failed_reads, all, limits),
-            (stale > 0).then(|| {
-                text!("{share} stale", share = share_beside_limit(stale, reads, limits.stale_share))
-            }),
-            (conflicts > 0).then(|| {
-                text!("{share} siblings", share = share_beside_limit(conflicts, reads, 0.0))
-            }),
-        ];
-        let parts = [failed_reads, stale, conflicts - outcomes.stale_conflicts];
-        Self::new(
-            text!("Reads"),
-            figures.into_iter().flatten().collect(),
-            parts,
-            all,
-            text!("all fresh"),
-        )
-    }
-
-    fn of_writes(outcomes: Outcomes, limits: Limits) -> Self {
-        let all = outcomes.writes + outcomes.failed_writes;
-        let figures = Vec::from_iter(failures(outcomes.failed_writes, all, limits));
-        Self::new(text!("Writes"), figures, [outcomes.failed_writes, 0, 0], all, text!("all ok"))
-    }
-
-    fn new(
-        name: &'static str,
-        mut figures: Vec<String>,
-        parts: [u64; 3],
-        all: u64,
-        fine: &str,
-    ) -> Self {
-        if figures.is_empty() {
-            figures.push(if all == 0 { text!("none yet") } else { fine }.to_owned());
-        }
-        let mut marks = parts.map(|part| per_cent(part, all));
-        let excess = marks.iter().sum::<u64>().saturating_sub(100);
-        if let Some(largest) = marks.iter_mut().max() {
-            *largest -= excess;
-        }
-        Self { name, figures, marks, has_requests: all > 0 }
-    }
-
-    /// Joins the figures into lines. The first line also holds the row's name.
-    fn lines(&self, width: f64) -> Vec<String> {
-        let mut room = width - TextStyle::Note.width(self.name) - 6.0;
-        let mut lines = vec![String::new()];
-        for figure in &self.figures {
-            let last = lines.len() - 1;
-            let joined = if lines[last].is_empty() {
-                figure.clone()
-            } else {
-                format!("{}, {figure}", lines[last])
-            };
-            if TextStyle::StrongNote.width(&joined) <= room {
-                lines[last] = joined;
-            } else {
-                lines.push(TextStyle::StrongNote.fit(figure, width));
-                room = width;
+    fn new(is_read: bool, outcomes: Option<Outcomes>) -> Self {
+        let counted = outcomes.unwrap_or_default();
+        let (all, counts) = if is_read {
+            (
+                counted.reads,
+                [(Harm::Failed, counted.failed_reads), (Harm::Stale, counted.stale_reads)],
+            )
+        } else {
+            (
+                counted.writes,
+                [(Harm::Failed, counted.failed_writes), (Harm::Untried, counted.untried_writes)],
+            )
+        };
+        let mut parts =
+            Vec::from(counts.map(|(harm, count)| (harm, count as f64 / all.max(1) as f64)));
+        parts.retain(|(harm, share)| {
+            *share > if *harm == Harm::Untried { NOTABLE_UNTRIED } else { 0.0 }
+        });
+        let figure = |&(harm, share): &(Harm, f64)| {
+            let share = rough_percent(share);
+            match harm {
+                Harm::Failed => text!("{share} fail" in "card"),
+                Harm::Stale => text!("{share} stale"),
+                Harm::Untried => text!("{share} not tried"),
             }
-        }
-        lines
+        };
+        let figures = match outcomes {
+            None => text!("counting …").to_owned(),
+            Some(_) if all == 0 => text!("none yet").to_owned(),
+            Some(_) if parts.is_empty() => text!("all ok").to_owned(),
+            Some(_) => parts.iter().map(figure).collect::<Vec<_>>().join(", "),
+        };
+        let name = if is_read { text!("Reads" in "card") } else { text!("Writes" in "card") };
+        Self { name, is_read, parts, figures }
     }
-}
 
-fn failures(failed: u64, all: u64, limits: Limits) -> Option<String> {
-    (failed > 0).then(|| {
-        text!("{share} fail", share = share_beside_limit(failed, all, limits.failed_share))
-    })
-}
-
-fn height_of_marks(has_marks: bool) -> f64 {
-    if has_marks { MARK_ROWS as f64 * MARK_PITCH } else { BAR_HEIGHT }
-}
-
-fn card_height(rows: &[Row; 2], width: f64, has_marks: bool) -> f64 {
-    let line_count: usize = rows.iter().map(|row| row.lines(width - 2.0 * PADDING).len()).sum();
-    (1 + line_count) as f64 * LINE_HEIGHT + 2.0 * (height_of_marks(has_marks) + 3.0) + 10.0
+    fn share(&self, wanted: Harm) -> f64 {
+        self.parts.iter().find(|(harm, _)| *harm == wanted).map_or(0.0, |(_, share)| *share)
+    }
 }
 
 impl AllKeysPicture<'_> {
     /// Draws the cards, and returns the room that is left below them.
-    pub(super) fn draw_cards(&mut self, areas: &Areas) -> Rect {
-        let room = areas.cards;
-        let cards = &self.keys.cards;
-        let limits = self.keys.limits;
-        let rows_of = |card: &ClientCard| {
-            [Row::of_reads(card.outcomes, limits), Row::of_writes(card.outcomes, limits)]
-        };
-        let count = cards.len().max(1) as f64;
-        let width = if areas.is_stacked { (room.width + GAP) / count - GAP } else { room.width };
-        // The choice does not depend on the figures, so that a card keeps its form while they change.
-        let usual_height = 3.0 * LINE_HEIGHT + 2.0 * height_of_marks(true) + 16.0 + GAP;
-        let spare = if areas.legend.is_some() { 4.0 * LINE_HEIGHT } else { LEGEND_HEIGHT };
-        let has_marks = !areas.is_stacked && count * usual_height + spare <= room.height;
-        let mut corner = room.corner().moved(0.0, 1.0);
-        let mut bottom = corner.y;
-        for (index, card) in cards.iter().enumerate() {
-            let rows = rows_of(card);
-            let height = card_height(&rows, width, has_marks);
-            let area = Rect::new(corner.moved(width / 2.0, height / 2.0), width, height);
+    pub(super) fn draw_cards(&mut self, areas: Areas) -> Rect {
+        let corner = areas.cards.corner();
+        let ends = [corner.x, corner.x + areas.cards.width];
+        let row_gap = if areas.cards.height >= TALL_COLUMN { 2.0 * GAP } else { 2.0 };
+        let height =
+            if areas.is_stacked { ROW_HEIGHT } else { TITLE_HEIGHT + 2.0 * (ROW_HEIGHT + row_gap) };
+        let mut top = corner.y + 1.0;
+        for (index, card) in self.keys.cards.iter().enumerate() {
             self.ring.begin_layer(&format!("card {index}"));
-            self.draw_card(card.clients, &rows, area, has_marks);
-            bottom = bottom.max(corner.y + height + GAP);
-            corner = if areas.is_stacked {
-                corner.moved(width + GAP, 0.0)
-            } else {
-                corner.moved(0.0, height + GAP)
-            };
+            self.draw_card(card, Rect::between(ends, [top, top + height]), areas.is_stacked);
+            top += height + if areas.is_stacked { 2.0 } else { GAP };
         }
-        let top_left = room.corner();
-        Rect::between([top_left.x, top_left.x + room.width], [bottom, top_left.y + room.height])
+        Rect::between(ends, [top, corner.y + areas.cards.height])
     }
 
-    fn draw_card(&mut self, clients: Clients, rows: &[Row; 2], area: Rect, has_marks: bool) {
+    /// Draws a card with its title above its rows, or with all three side by side.
+    fn draw_card(&mut self, card: &ClientCard, area: Rect, is_one_row: bool) {
+        let Point { x: left, y: top } = area.corner();
+        let right = left + area.width;
+        let (title_area, row_areas) = if is_one_row {
+            let start = left + if card.clients == Clients::All { 0.0 } else { TITLE_WIDTH };
+            let part = |ends| Rect::between(ends, [top, top + area.height]);
+            let middle = start.midpoint(right);
+            (part([left, start]), [part([start, middle]), part([middle, right])])
+        } else {
+            let part =
+                |from: f64, height| Rect::between([left, right], [top + from, top + from + height]);
+            let pitch = (area.height - TITLE_HEIGHT) / 2.0;
+            let first = TITLE_HEIGHT + (pitch - ROW_HEIGHT) / 2.0;
+            let rows = [first, first + pitch].map(|from| part(from, ROW_HEIGHT));
+            (part(0.0, TITLE_HEIGHT), rows)
+        };
         self.ring.scene.rect(Paint::Sheet, area, 10.0);
-        let width = area.width - 2.0 * PADDING;
-        let mut left = area.corner().moved(PADDING, 4.0 + LINE_HEIGHT / 2.0);
-        let title = self.draw_title(clients, left, width);
-        let sentences =
-            rows.each_ref().map(|row| format!("{}: {}.", row.name, row.figures.join(", ")));
+        let title = self.draw_title(card.clients, title_area);
+        let rows = [true, false].map(|is_read| Row::new(is_read, card.outcomes));
+        let sentences = rows.each_ref().map(|row| format!("{}: {}.", row.name, row.figures));
         self.ring.scene.describe(&format!("{title}. {}", sentences.join(" ")));
-        for (row, is_read) in rows.iter().zip([true, false]) {
-            let is_harmed = row.marks != [0; 3];
-            let scene = &mut *self.ring.scene;
-            scene.text(Text::note(left.moved(0.0, LINE_HEIGHT), row.name).aligned(Align::Start));
-            for line in row.lines(width) {
-                left.y += LINE_HEIGHT;
-                let figures = Text::note(left.moved(width, 0.0), line).aligned(Align::End);
-                let is_bad = row.marks[0] + row.marks[1] > 0;
-                scene.text(if is_harmed { figures.strong().bad_if(is_bad) } else { figures });
-            }
-            let height = height_of_marks(has_marks);
-            let marks =
-                Rect::from_left(left.moved(0.0, f64::midpoint(LINE_HEIGHT, height)), width, height);
-            if has_marks {
-                self.draw_marks(row, marks);
-            } else {
-                self.draw_bar(row, marks);
-            }
-            self.lead_to_cases(clients, is_read, row.marks, marks);
-            left.y += height + 3.0;
+        let reason = self.explain_writes(&rows);
+        if let Some(reason) = reason {
+            self.ring.scene.describe(reason);
+        }
+        let name_width = rows.iter().map(|row| TextStyle::Note.width(row.name)).fold(0.0, f64::max);
+        for (row, area) in rows.iter().zip(row_areas) {
+            self.draw_row(row, area, name_width);
+            self.add_buttons(card.clients, &title, row, area, reason);
         }
     }
 
-    /// Lets a click on a row's marks show such a request of the card's clients.
-    fn lead_to_cases(&mut self, clients: Clients, is_read: bool, marks: [u64; 3], area: Rect) {
+    /// Says why fewer writes fail than reads, if they do although a write needs at least as many replicas.
+    fn explain_writes(&self, [reads, writes]: &[Row; 2]) -> Option<&'static str> {
+        let mut outages = self.keys.reach.ranges.iter().flat_map(|range| &range.outages);
+        if writes.share(Harm::Untried) > 0.0 {
+            Some(text!("A client that cannot read does not write."))
+        } else if writes.share(Harm::Failed) < 0.75 * reads.share(Harm::Failed)
+            && !self.ring.frame.workload.shared_keys
+            && self.keys.reach.is_exact
+            && outages.all(|outage| outage.stops != Stops::Reads)
+        {
+            Some(text!(
+                "While a client waits for its write of a key, it writes another key, so fewer writes fail than reads."
+            ))
+        } else {
+            None
+        }
+    }
+
+    /// Draws the name of a card's clients on the tint of their side. Returns the name with the side's nodes.
+    fn draw_title(&mut self, clients: Clients, area: Rect) -> String {
+        let forms = match clients {
+            Clients::All => vec![text!("What clients get").to_owned()],
+            Clients::OfOtherSides => {
+                [text!("The other sides"), text!("Others")].map(str::to_owned).into()
+            }
+            Clients::OfSide(side) => {
+                self.ring.scene.rect(self.fill_of_side(side), area.grown(-1.0), 9.0);
+                let name = self.words.side_name(side);
+                let nodes = format::first_few(&self.words.sides[side].nodes, 8);
+                vec![format!("{name}: {nodes}"), name, self.words.person_name(side)]
+            }
+        };
+        let fits = |form: &&String| TextStyle::StrongNote.width(form) <= area.width - PADDING;
+        let left = area.centre.moved(PADDING - area.width / 2.0, 0.0);
+        if let Some(title) = forms.iter().find(fits) {
+            self.ring.scene.text(Text::note(left, title).strong().aligned(Align::Start));
+        }
+        forms[0].clone()
+    }
+
+    /// Draws a row's name and its bar, with the figures below them.
+    fn draw_row(&mut self, row: &Row, area: Rect, name_width: f64) {
+        let scene = &mut *self.ring.scene;
+        let left = area.corner().moved(PADDING, 10.5);
+        let width = area.width - 2.0 * PADDING;
+        scene.text(Text::note(left, row.name).aligned(Align::Start));
+        let mut start = left.moved(name_width + GAP, 0.0);
+        let bar_width = width - name_width - GAP;
+        scene.rect(Paint::Shade, Rect::from_left(start, bar_width, BAR_HEIGHT), 3.0);
+        for (harm, share) in &row.parts {
+            let paint = match harm {
+                Harm::Failed => Paint::BadInk,
+                Harm::Stale => Paint::Failing,
+                Harm::Untried => Paint::Absent,
+            };
+            scene.rect(paint, Rect::from_left(start, share * bar_width, BAR_HEIGHT), 2.0);
+            start.x += share * bar_width;
+        }
+        let figures = TextStyle::StrongNote.fit(&row.figures, area.width - 1.0);
+        let overhang = (TextStyle::StrongNote.width(&figures) - area.width + PADDING).max(0.0);
+        let text = Text::note(left.moved(width + overhang, 17.0), figures).aligned(Align::End);
+        scene.text(if row.parts.is_empty() { text } else { text.strong().bad_if(true) });
+    }
+
+    /// Lets each part of a bar open such a request of the card's clients.
+    fn add_buttons(
+        &mut self,
+        clients: Clients,
+        title: &str,
+        row: &Row,
+        area: Rect,
+        reason: Option<&'static str>,
+    ) {
         let sides = match clients {
             Clients::All => None,
             Clients::OfSide(side) => Some([side, side]),
             Clients::OfOtherSides => Some([1, usize::MAX]),
         };
-        let among = Among::Phase { turns: None, sides, is_read: Some(is_read) };
-        let kinds = [CaseKind::FailedRequest, CaseKind::StaleRead, CaseKind::Conflict];
-        let mut left = area.centre.moved(-area.width / 2.0, 0.0);
-        for (kind, per_cent) in kinds.into_iter().zip(marks).filter(|(_, per_cent)| *per_cent > 0) {
-            let width = area.width * per_cent as f64 / 100.0;
-            let marks = Rect::from_left(left, width.max(MARK_PITCH), area.height.max(LINE_HEIGHT));
-            self.ring.scene.cases.push((marks, CaseMessage::Show(kind, among)));
-            left.x += width;
-        }
-    }
-
-    /// Draws the name of a card's clients, with the tint and the nodes of their side. Returns all that in words.
-    fn draw_title(&mut self, clients: Clients, mut left: Point, mut width: f64) -> String {
-        let sides = self.words.sides;
-        let (name, side) = match clients {
-            Clients::All => (text!("What clients get").to_owned(), None),
-            Clients::OfSide(side) => (self.words.side_name(side), Some(side)),
-            Clients::OfOtherSides => (text!("The other sides").to_owned(), None),
-        };
-        let scene = &mut *self.ring.scene;
-        if let Some(side) = side {
-            for paint in [side_paint(side), Paint::Strong] {
-                scene.circle(paint, left.moved(7.0, 0.0), 6.5);
-            }
-            left.x += 19.0;
-            width -= 19.0;
-        }
-        let nodes = side.map(|side| &sides[side].nodes);
-        let with_nodes =
-            |most| nodes.map(|nodes| format!("{name}: {}", format::first_few(nodes, most)));
-        let fitting = with_nodes(6).filter(|title| TextStyle::StrongNote.width(title) <= width);
-        let title = fitting.unwrap_or_else(|| TextStyle::StrongNote.fit(&name, width));
-        scene.text(Text::note(left, title).strong().aligned(Align::Start));
-        with_nodes(8).unwrap_or(name)
-    }
-
-    /// Draws a mark for each per cent, column by column.
-    fn draw_marks(&mut self, row: &Row, area: Rect) {
-        let pitch = area.width / (100 / MARK_ROWS) as f64;
-        let [failed, stale, siblings] = row.marks;
-        let mut paths = [const { String::new() }; 5];
-        let [boxes, crosses, discs, diamonds, fine] = &mut paths;
-        for index in (0..100).filter(|_| row.has_requests) {
-            let [column, line] =
-                [index / MARK_ROWS, index % MARK_ROWS].map(|place| place as f64 + 0.5);
-            let at = area.corner().moved(column * pitch, line * MARK_PITCH);
-            let point = svg_point(at);
-            if index < failed {
-                boxes.extend(["M", &point, "m-4.5-4.5h9v9h-9z"]);
-                crosses.extend(["M", &point, "m-2.5-2.5l5 5m0-5l-5 5"]);
-            } else if index < failed + stale {
-                discs.extend(["M", &point, "m-4 0a4 4 0 0 0 8 0a4 4 0 0 0-8 0"]);
-            } else if index < failed + stale + siblings {
-                *diamonds += &diamond(at);
-            } else {
-                fine.extend(["M", &point, "m-2.5 0l2 2l3-4"]);
-            }
-        }
-        let paints = [Paint::BadShade, Paint::ThinBad, Paint::BadInk, Paint::Ink, Paint::Hatching];
-        for (paint, path) in paints.into_iter().zip(paths) {
-            self.ring.scene.path(paint, path);
-        }
-    }
-
-    /// Draws the same shares as one bar. Crosses mark the part that fails.
-    fn draw_bar(&mut self, row: &Row, area: Rect) {
-        let scene = &mut *self.ring.scene;
-        scene.rect(Paint::Shade, area, 2.0);
-        let mut left = area.centre.moved(-area.width / 2.0, 0.0);
-        for (paint, per_cent) in
-            [Paint::Failing, Paint::BadInk, Paint::Ink].into_iter().zip(row.marks)
-        {
-            let width = area.width * per_cent as f64 / 100.0;
-            if per_cent > 0 {
-                scene.rect(paint, Rect::from_left(left, width, area.height), 1.0);
-            }
-            if paint == Paint::Failing {
-                let places = (0..(width / MARK_PITCH) as u32)
-                    .map(|index| (f64::from(index) + 0.5) * MARK_PITCH);
-                let crosses = places
-                    .map(|x| format!("M{}m-2.5-2.5l5 5m0-5l-5 5", svg_point(left.moved(x, 0.0))));
-                scene.path(Paint::ThinBad, crosses.collect());
-            }
-            left.x += width;
+        let width = area.width / row.parts.len().max(1) as f64;
+        for (index, (harm, _)) in row.parts.iter().enumerate() {
+            let kind =
+                if *harm == Harm::Stale { CaseKind::StaleRead } else { CaseKind::FailedRequest };
+            // A write that was not tried leads to the read that has failed before it.
+            let is_read = Some(row.is_read || *harm == Harm::Untried);
+            let name = if *harm == Harm::Untried { text!("not tried") } else { row.name };
+            let left = area.centre.moved(index as f64 * width - area.width / 2.0, 0.0);
+            self.ring.scene.case_buttons.push(CaseButton {
+                area: Rect::from_left(left, width, area.height),
+                label: format!("{} ({title}; {name})", Offer::Show(kind).label()),
+                reason,
+                message: CaseMessage::Show(kind, Among::Phase { turns: None, sides, is_read }),
+            });
         }
     }
 }

@@ -1,16 +1,16 @@
-//! The legend: the counts of the marks, and the words that do not fit their arcs.
+//! The counts of the marks, and the legend for what the picture has no room to name.
 
-use ringside_lab::NodeId;
 use ringside_lab::timeline::{Among, CaseKind};
-use ringside_lab::views::ring::all_keys::{FixKind, MAX_TRACKS};
+use ringside_lab::views::ring::all_keys::Access;
 use ringside_language::{count, text};
 
-use super::AllKeysPicture;
-use super::marks::{diamond, dot, fix_mark};
+use super::marks::diamond;
+use super::{AllKeysPicture, Band, word_count};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Paint, Rect, Scene, Text, TextStyle};
 use crate::format;
 use crate::views::cases::CaseMessage;
+use crate::views::ring::picture::Circle;
 
 const LINE_HEIGHT: f64 = 19.5;
 /// The width of the column of symbols.
@@ -18,34 +18,34 @@ const SYMBOL_WIDTH: f64 = 26.0;
 /// A room of this width has two columns.
 const TWO_COLUMNS_WIDTH: f64 = 420.0;
 
-/// What an entry explains.
+/// What a count or an entry explains.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Symbol {
-    Outage,
-    Exchange,
     Stale,
     Conflict,
-    Fix(FixKind),
-    Delivery,
-    Fetch,
-    HotKey,
-    StoredKey,
+    Band(Access),
+    Replica,
+    Transfer,
+    Outline,
     None,
 }
 
 impl Symbol {
     fn draw(self, scene: &mut Scene, at: Point) {
-        let swatch = Rect::new(at, 17.0, 11.0);
         match self {
-            Self::Outage => scene.rect(Paint::Failing, swatch, 2.0),
-            Self::Exchange => scene.rect(Paint::Strong, swatch, 2.0),
-            Self::Fetch => scene.rect(Paint::Fetching, swatch, 2.0),
-            Self::Stale => scene.line(Paint::StaleTick, at.moved(0.0, -8.0), at.moved(0.0, 8.0)),
-            Self::Delivery => scene.line(Paint::Delivery, at.moved(-9.0, 0.0), at.moved(9.0, 0.0)),
+            Self::Stale => scene.line(Paint::StaleTick, at.moved(0.0, -10.0), at.moved(0.0, 10.0)),
             Self::Conflict => scene.path(Paint::Ink, diamond(at)),
-            Self::Fix(kind) => scene.path(Paint::Sign, fix_mark(kind, at)),
-            Self::HotKey => scene.path(Paint::HotDots, dot(at)),
-            Self::StoredKey => scene.path(Paint::KeyDots, dot(at)),
+            Self::Band(access) => {
+                // A swatch is the top of a band that is so large that it looks straight.
+                let circle = Circle::new(at.moved(0.0, 300.0), 300.0);
+                let band = Band { circle, width: 14.0, lane_width: 0.0 };
+                let ends = [[-circle.turns(9.0), circle.turns(9.0)]];
+                scene.path(Paint::Plain, band.sectors(&ends));
+                band.draw(scene, access, &ends);
+            }
+            Self::Replica => scene.circle(Paint::Plain, at, 7.5),
+            Self::Transfer => scene.line(Paint::Transfer, at.moved(-9.0, 0.0), at.moved(9.0, 0.0)),
+            Self::Outline => scene.rect(Paint::Strong, Rect::new(at, 18.0, 12.0), 0.0),
             Self::None => {}
         }
     }
@@ -53,19 +53,13 @@ impl Symbol {
 
 /// An entry of the legend.
 pub(super) struct Entry {
-    symbol: Symbol,
-    /// Its wordings, from the longest to the shortest.
-    forms: Vec<String>,
-    is_strong: bool,
+    pub(super) symbol: Symbol,
+    pub(super) words: String,
 }
 
 impl Entry {
-    pub(super) const fn plain(symbol: Symbol, forms: Vec<String>) -> Self {
-        Self { symbol, forms, is_strong: false }
-    }
-
-    pub(super) const fn strong(symbol: Symbol, forms: Vec<String>) -> Self {
-        Self { symbol, forms, is_strong: true }
+    pub(super) fn of_replica() -> Self {
+        Self { symbol: Symbol::Replica, words: text!("a replica of that range").to_owned() }
     }
 }
 
@@ -77,132 +71,89 @@ fn lines_of(text: &str, width: f64) -> Option<Vec<&str>> {
     lines.iter().all(|line| TextStyle::Note.width(line) <= width).then_some(lines)
 }
 
+fn column_count(room: Rect) -> usize {
+    if room.width >= TWO_COLUMNS_WIDTH { 2 } else { 1 }
+}
+
 impl AllKeysPicture<'_> {
-    /// Lists the counts, which stand first and keep their places.
-    fn counts(&self) -> Vec<Entry> {
+    /// Lists the counts, each with its number and its text.
+    fn counts(&self) -> Vec<(u64, Entry)> {
         let keys = self.keys;
-        let stale = count!(keys.stale_count, "# stale replica", "# stale replicas");
-        let mut entries = vec![Entry {
-            is_strong: keys.stale_count > 0,
-            ..Entry::plain(Symbol::Stale, vec![stale])
-        }];
-        if keys.census.conflicts > 0 {
-            let conflicts =
-                count!(keys.census.conflicts, "# key in conflict", "# keys in conflict");
-            let cause = keys
-                .are_conflicts_from_failed_writes
-                .then(|| text!("{conflicts}, from failed writes"));
-            entries.push(Entry::strong(
-                Symbol::Conflict,
-                cause.into_iter().chain([conflicts]).collect(),
-            ));
+        let words = count!(keys.stale_count, "# stale replica", "# stale replicas");
+        let mut counts = vec![(keys.stale_count, Entry { symbol: Symbol::Stale, words })];
+        let workload = &self.ring.frame.workload;
+        let is_shared = workload.on && workload.shared_keys;
+        let conflicts = keys.census.as_ref().map(|census| census.conflicts);
+        if let Some(lost) = keys.lost_writes.filter(|lost| is_shared || *lost > 0) {
+            let words = count!(lost, "# lost write", "# lost writes");
+            counts.push((lost, Entry { symbol: Symbol::None, words }));
+        } else if let Some(conflicts) = conflicts.filter(|conflicts| is_shared || *conflicts > 0) {
+            let words = count!(conflicts, "# key in conflict", "# keys in conflict");
+            counts.push((conflicts, Entry { symbol: Symbol::Conflict, words }));
         }
-        entries
+        counts
     }
 
-    /// Lists what the repairs are doing.
-    fn repairs(&self) -> Vec<Entry> {
-        let keys = self.keys;
-        let mut entries = Vec::new();
-        let hints = || self.ring.frame.nodes.iter().flat_map(|node| &node.hints);
-        let held: u32 = hints().map(|(_, count)| count).sum();
-        if held > 0 {
-            let mut targets: Vec<NodeId> = hints().map(|(target, _)| *target).collect();
-            ringside_sorted::sort_by_key(&mut targets, |node| *node);
-            targets.dedup();
-            let nodes = format::first_few(&targets, 3);
-            let forms = vec![count!(held, "# hint held for {nodes}", "# hints held for {nodes}")];
-            entries.push(Entry::strong(Symbol::None, forms));
-        }
-        let delivered: u32 = keys.repairs.deliveries.iter().map(|delivery| delivery.count).sum();
-        if delivered > 0 {
-            let forms = vec![count!(delivered, "# hint delivered", "# hints delivered")];
-            entries.push(Entry::strong(Symbol::Delivery, forms));
-        }
-        if !keys.fetches.is_empty() {
-            let mut nodes: Vec<NodeId> = keys.fetches.iter().map(|fetch| fetch.to).collect();
-            ringside_sorted::sort_by_key(&mut nodes, |node| *node);
-            nodes.dedup();
-            let forms = vec![text!("streamed to {nodes}", nodes = format::first_few(&nodes, 5))];
-            entries.push(Entry::strong(Symbol::Fetch, forms));
-        }
-        for (kind, by) in [
-            (FixKind::AntiEntropy, text!("by anti-entropy")),
-            (FixKind::Hint, text!("by hints")),
-            (FixKind::ReadRepair, text!("by read repair")),
-        ] {
-            if keys.repairs.fixes.iter().any(|fix| fix.kind == kind) {
-                entries.push(Entry::plain(
-                    Symbol::Fix(kind),
-                    vec![text!("just fixed {by}"), text!("fixed {by}")],
-                ));
+    /// Draws the counts with large figures, and returns the room that is left below them.
+    pub(super) fn draw_counts(&mut self, room: Rect, is_stacked: bool) -> Rect {
+        self.ring.begin_layer("counts");
+        let columns = column_count(room);
+        let width = room.width / columns as f64;
+        let counts = self.counts();
+        let height = if is_stacked { 36.0 } else { 42.0 };
+        for (index, (number, Entry { symbol, words })) in counts.iter().enumerate() {
+            let scene = &mut *self.ring.scene;
+            scene.describe(&format!("{words}."));
+            let [column, row] = [index % columns, index / columns].map(|place| place as f64);
+            let left = room.corner().moved(column * width, (row + 0.5) * height);
+            symbol.draw(scene, left.moved(SYMBOL_WIDTH / 2.0, 0.0));
+            if *symbol == Symbol::Conflict && *number > 0 {
+                let message = CaseMessage::Show(CaseKind::Conflict, Among::All);
+                scene.cases.push((Rect::from_left(left, width, height), message));
+            }
+            let figure = format::thousands(*number);
+            let style = if *number < 10_000 { TextStyle::Huge } else { TextStyle::Big };
+            let noun = words.replacen(&figure, "", 1);
+            let indent = SYMBOL_WIDTH + style.width(&figure) + 5.0;
+            scene.text(
+                Text::new(style, left.moved(SYMBOL_WIDTH, 0.0), figure).aligned(Align::Start),
+            );
+            let lines = lines_of(noun.trim(), width - indent).unwrap_or_default();
+            for (line_index, line) in lines.iter().enumerate() {
+                let y = 16.0 * (line_index as f64 - (lines.len() - 1) as f64 / 2.0);
+                scene.text(Text::note(left.moved(indent, y), *line).strong().aligned(Align::Start));
             }
         }
-        entries
+        let corner = room.corner();
+        let top = corner.y + counts.len().div_ceil(columns) as f64 * height;
+        Rect::between([corner.x, corner.x + room.width], [top, corner.y + room.height])
     }
 
-    /// Lists the entries that only explain the picture.
-    fn explanations(&self) -> Vec<Entry> {
-        let census = &self.keys.census;
-        let mut entries = Vec::new();
-        if let Some(hot) = &census.hot {
-            let number = hot.keys.len();
-            let share = format::whole_percent(hot.share);
-            let forms =
-                vec![text!("{number} hot keys: {share} of requests"), text!("{number} hot keys")];
-            entries.push(Entry::plain(Symbol::HotKey, forms));
-        }
-        let stored = count!(census.stored, "# stored key", "# stored keys");
-        entries.push(Entry::plain(Symbol::StoredKey, vec![stored]));
-        let track =
-            if usize::from(self.ring.frame.quorum.n()) > MAX_TRACKS || census.bin_width.is_some() {
-                text!("Longer tick: more are stale.")
-            } else {
-                text!("A track is one replica.")
-            };
-        entries.push(Entry::plain(Symbol::None, vec![track.to_owned()]));
-        entries
-    }
-
-    /// Draws as many entries as fit. Those `of_arcs` are in the description already.
-    pub(super) fn draw_legend(&mut self, room: Rect, of_arcs: Vec<Entry>) {
+    /// Draws as many entries as fit.
+    pub(super) fn draw_legend(&mut self, room: Rect, entries: &[Entry]) {
         self.ring.begin_layer("legend");
-        let [counts, repairs, explanations] = [self.counts(), self.repairs(), self.explanations()];
-        for entry in counts.iter().chain(&repairs).chain(&explanations[..explanations.len() - 1]) {
-            self.ring.scene.describe(&format!("{}.", format::capitalised(&entry.forms[0])));
-        }
-        let column_count = if room.width >= TWO_COLUMNS_WIDTH { 2 } else { 1 };
-        let column_width = room.width / f64::from(column_count);
+        let mut used_rows = vec![0; column_count(room)];
+        let column_width = room.width / used_rows.len() as f64;
         let rows_per_column = (room.height / LINE_HEIGHT) as usize;
-        let mut used_rows = vec![0; column_count as usize];
-        for entry in [counts, of_arcs, repairs, explanations].into_iter().flatten() {
+        for Entry { symbol, words } in entries {
             let (column, row) = used_rows
                 .iter_mut()
                 .enumerate()
                 .min_by_key(|(_, rows)| **rows)
                 .expect("there is a column");
-            let wordings = entry.forms.iter().filter(|form| self.has_words_for(form, 0));
-            let mut wrapped =
-                wordings.filter_map(|form| lines_of(form, column_width - SYMBOL_WIDTH));
-            let Some(lines) = wrapped.find(|lines| *row + lines.len() <= rows_per_column) else {
+            let Some(lines) = lines_of(words, column_width - SYMBOL_WIDTH).filter(|lines| {
+                *row + lines.len() <= rows_per_column && word_count(words) <= self.spare_words()
+            }) else {
                 continue;
             };
             let left = room
                 .corner()
                 .moved(column as f64 * column_width, (*row as f64 + 0.5) * LINE_HEIGHT);
             *row += lines.len();
-            if entry.symbol == Symbol::Conflict {
-                let area = Rect::from_left(left, column_width, LINE_HEIGHT);
-                self.ring
-                    .scene
-                    .cases
-                    .push((area, CaseMessage::Show(CaseKind::Conflict, Among::All)));
-            }
-            entry.symbol.draw(self.ring.scene, left.moved(SYMBOL_WIDTH / 2.0, 0.0));
+            symbol.draw(self.ring.scene, left.moved(SYMBOL_WIDTH / 2.0, 0.0));
             for (index, line) in lines.into_iter().enumerate() {
                 let text = Text::note(left.moved(SYMBOL_WIDTH, index as f64 * LINE_HEIGHT), line);
-                let text = text.aligned(Align::Start).bad_if(entry.symbol == Symbol::Outage);
-                self.ring.scene.text(if entry.is_strong { text.strong() } else { text });
+                self.ring.scene.text(text.aligned(Align::Start));
             }
         }
     }
