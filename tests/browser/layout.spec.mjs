@@ -1,5 +1,5 @@
 // The layout: what is on one screen together, what stays in its place, and what is large enough to read.
-import { expect, runFor, settle, test } from './clock.mjs';
+import { expect, runFor, runUntilVisible, settle, test } from './clock.mjs';
 import { legibilityFaults } from './legibility.mjs';
 import { coveredParts, openFirstQuestion, tabPlaces } from './placement.mjs';
 import { Ringside, VIEWS, show } from './ringside.mjs';
@@ -175,6 +175,39 @@ for (const [words, width, height, share] of [
     expect(covered / height).toBeLessThan(share);
   });
 }
+
+for (const language of ['English', 'Deutsch']) {
+  test(`the first five minutes have one filled button, and their offers take one line: ${language}`, async ({ page }) => {
+    test.setTimeout(120_000);
+    await page.setViewportSize({ width: 1366, height: 768 });
+    await page.goto('./');
+    const ringside = new Ringside(page);
+    if (language === 'Deutsch') await ringside.click(language);
+    const next = page.locator('.offers .primary');
+    for (let step = 0; step <= 16; step += 1) {
+      if (step > 0) await next.click();
+      await runUntilVisible(next, { timeout: 30_000 });
+      await expect(page.locator('button.primary:visible')).toHaveCount(1);
+      expect(await page.locator('.offers button').count()).toBeLessThanOrEqual(3);
+      expect((await box(page.locator('.offers'))).height, await next.innerText()).toBeLessThan(1.5 * (await box(next)).height);
+    }
+    await expect(next).toHaveText(/first lesson|erste Lektion/i);
+  });
+}
+
+test('no view has more than one filled button or two links in a partition under traffic', async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 768 });
+  await page.goto('./');
+  const ringside = new Ringside(page);
+  await ringside.workload.click();
+  await ringside.click('Partition');
+  await runFor(page, 8_000);
+  for (const name of VIEWS) {
+    await ringside.look(name);
+    expect(await page.locator('button.primary:visible').count(), name).toBeLessThanOrEqual(1);
+    expect(await page.locator('.offers .link').count(), name).toBeLessThanOrEqual(2);
+  }
+});
 
 test.describe('on a phone', () => {
   test.use({ viewport: { width: 390, height: 844 }, hasTouch: true });

@@ -66,8 +66,10 @@ impl Viewer {
     /// [`Part::Navigation`] is installed.
     pub fn new(environment: Environment, clock: Clock) -> Self {
         let mut session = Session::new(environment, clock);
-        let snapshot = Rc::new(Snapshot::new(&mut session));
-        let model = Rc::new(ViewModel::new(&session, snapshot));
+        let mut snapshot = Snapshot::new(&mut session);
+        snapshot.arrange_offers(&session);
+        snapshot.report_to(&mut session);
+        let model = Rc::new(ViewModel::new(&session, Rc::new(snapshot)));
         let mut viewer = Self {
             session,
             features: Vec::new(),
@@ -351,7 +353,7 @@ impl Viewer {
                 feature.state.show(&self.session, &mut snapshot);
                 self.session.effects.extend(feature.state.poll_effect());
             }
-            snapshot.arrange_offers();
+            snapshot.arrange_offers(&self.session);
             snapshot.report_to(&mut self.session);
             Rc::new(snapshot)
         };

@@ -1,14 +1,10 @@
 //! The panels beside the picture.
 
-use ringside_lab::guarantees::Strength;
-use ringside_lab::model_checking::Question;
 use ringside_viewer::ViewModel;
-use ringside_viewer::state::layout::DisplayMode;
 use yew::prelude::*;
 
 use crate::browser::styles;
 use crate::modes::lesson::lesson_panel;
-use crate::panels::guarantees::model_checking::Proof;
 use crate::panels::guarantees::{self, InvariantsPanel};
 use crate::panels::log::LogPanel;
 use crate::panels::run::RunPanel;
@@ -34,7 +30,7 @@ pub(super) fn guarantees(_: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
     html! {
         <InvariantsPanel list={snapshot.invariant_statuses.clone()} selected={model.selection.key.clone()}
-            proofs={snapshot.model_check_results.clone()} quorum={snapshot.frame.quorum} />
+            proofs={snapshot.model_check_results.clone()} quorum={snapshot.frame.quorum} guarantee={snapshot.frame.read_guarantee.clone()} />
     }
 }
 
@@ -55,16 +51,4 @@ pub(super) fn lesson(runtime: &Runtime, model: &ViewModel) -> Html {
         .as_ref()
         .map(|frame| lesson_panel(runtime, model, frame))
         .unwrap_or_default()
-}
-
-/// Renders what the guarantee of N, R and W rests on. In a lesson it would give answers away.
-pub(super) fn proof(_: &Runtime, model: &ViewModel) -> Html {
-    let frame = &model.snapshot.frame;
-    let answer = model.snapshot.model_check_results.get(frame.quorum, Question::StaleRead);
-    let is_excepted = frame.read_guarantee.strength() != Strength::Kept;
-    html! {
-        if !model.is_lesson_shown() && model.presentation != DisplayMode::Stage {
-            <Proof answer={answer.cloned()} question={Question::StaleRead} is_brief=true {is_excepted} />
-        }
-    }
 }

@@ -57,7 +57,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Overlays => lazy!(input: PartCode = components(dialogs::overlays)),
         Part::RingMotion => lazy!(input: PartCode = both::<Takeovers>(moving_ring)),
         Part::Readings => lazy!(input: PartCode = feature::<Readings>()),
-        Part::ModelCheckingResults => lazy!(input: PartCode = both::<Proofs>(panels::proof)),
+        Part::ModelCheckingResults => lazy!(input: PartCode = feature::<Proofs>()),
         Part::Navigation => lazy!(navigation: PartCode = feature::<Navigation>()),
         Part::SecondWindow => lazy!(share: PartCode = components(second_window)),
         Part::Inspector => lazy!(operation: PartCode = both::<Inspector>(message_card)),

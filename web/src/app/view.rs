@@ -149,9 +149,7 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
             <QuorumPanel quorum={frame.quorum} guarantee={frame.read_guarantee.clone()} levels={frame.levels}
                 centres={frame.centres_guarantee} ring={snapshot.ring.clone()}
                 replicas={frame.placement.as_ref().map(|placement| placement.replicas.clone()).unwrap_or_default()} can_restart={model.offers_settings()}
-                nodes={snapshot.members.len().max(1)} {is_locked}>
-                { runtime.render(Part::ModelCheckingResults, model) }
-            </QuorumPanel>
+                nodes={snapshot.members.len().max(1)} {is_locked} />
             if !model.is_lesson_shown() {
                 { fault_buttons(runtime, snapshot) }
                 if panel != Some(SidePanel::Settings) { { switches(runtime, &frame.settings) } }

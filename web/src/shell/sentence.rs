@@ -2,12 +2,9 @@
 
 use ringside_language::text;
 use ringside_viewer::guide::ShownCaption;
-use ringside_viewer::state::layout::{SidePanel, StalenessChart};
-
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::offer::Offer;
-use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, Message, TimeMessage, ViewModel, format};
+use ringside_viewer::{Message, ViewModel, format};
 use yew::prelude::*;
 
 use crate::runtime::Runtime;
@@ -107,42 +104,27 @@ fn choice_list(choices: &[(String, u32)]) -> Html {
 /// Renders the actions that the caption offers, with the words that lead to them.
 fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
-    let offer = |(offer, index): (&Offer, u8)| {
-        let is_main = index == 0
-            && !matches!(offer, Offer::SkipAhead | Offer::SkipToSuspicion | Offer::Measure);
-        html! {
-            <button type="button" class={if is_main { "primary" } else { "link" }} onclick={runtime.send_callback(*offer)}>
-                { offer.label() }
-            </button>
-        }
+    let offer = |(index, offer): (usize, &Offer)| {
+        let class = match offer {
+            _ if index == 0 && snapshot.has_filled_offer => "primary",
+            Offer::ShowAlert => "link offer-alert",
+            _ => "link",
+        };
+        html! { <button type="button" {class} onclick={runtime.send_callback(*offer)}>{ snapshot.label_of(*offer) }</button> }
     };
-    let tour = model.guide.tour();
+    let is_in_tour = model.guide.tour_part().is_some();
     let reached_mark = model.reached_mark.filter(|_| model.embedding.is_none());
     html! {
         <div class="offers" role="group" aria-label={text!("Next")}>
-            if let Some(prompt) = model.guide.prompt(&snapshot.offers) {
-                <span class={classes!(tour.is_some().then_some("tour-part"))}>{ prompt }</span>
+            if let Some(prompt) = model.prompt() {
+                <span class={classes!(is_in_tour.then_some("tour-part"))}>{ prompt }</span>
             } else if let Some(mark) = reached_mark {
                 <span role="status">
                     { text!("{what} at {at}", what = format::capitalised(mark.kind.name()), at = format::moment(mark.at)) }
                 </span>
-                if let Some(request) = mark.request {
-                    <button type="button" class="link" onclick={runtime.send_callback(Message::Explain(request))}>{ text!("Why?") }</button>
-                }
             }
-            <>{ for snapshot.offers.iter().zip(0..).map(offer) }</>
-            if model.can_watch_again() {
-                <button type="button" class="link" onclick={runtime.send_callback(TimeMessage::WatchAgain)}>{ text!("Watch again") }</button>
-            }
-            if let Some(alert) = &snapshot.alert {
-                <button type="button" class="link offer-alert" onclick={runtime.callback(show_runbook)}>{ alert }</button>
-            }
-            if let Some(tour) = tour {
-                if tour.has_user_deviated() {
-                    <button type="button" class="link" onclick={runtime.send_callback(Offer::TourPart(tour.part()))}>
-                        { text!("Back to the tour") }
-                    </button>
-                }
+            <>{ for snapshot.offers.iter().enumerate().map(offer) }</>
+            if is_in_tour {
                 <button type="button" class="icon-button" aria-label={text!("Leave the tour")}
                     title={text!("Leave the tour")} onclick={runtime.send_callback(Message::CloseTour)}>
                     { icon(Picture::Close) }
@@ -150,10 +132,4 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
             }
         </div>
     }
-}
-
-fn show_runbook(runtime: &Runtime) {
-    runtime.send(LayoutMessage::ShowView(ViewKind::Staleness));
-    runtime.send(LayoutMessage::ShowChart(StalenessChart::Slos));
-    runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Measurements)));
 }

@@ -85,9 +85,7 @@ fn Tab(TabProps { view, is_chosen, tile, marks }: &TabProps) -> Html {
         </button>
     };
     if *view == ViewKind::Compare {
-        return html! {
-            <div class="tile is-plain">{ button }<small aria-hidden="true">{ text!("Which R and W?") }</small></div>
-        };
+        return html! { <div class="tile is-plain">{ button }</div> };
     }
     let Some(tile) = tile else { return button };
     let scene = tiles::draw(&tile.miniature, marks);

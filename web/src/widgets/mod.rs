@@ -46,7 +46,7 @@ pub(crate) use segments::Segments;
 pub(crate) use select::Select;
 pub(crate) use shapes::{Group, miniature, shapes};
 pub(crate) use stepper::Stepper;
-pub(crate) use switch::{Switch, named_switch};
+pub(crate) use switch::{Switch, described_switch, named_switch};
 pub(crate) use term::{Explained, label_text};
 pub(crate) use text_table::text_table;
 pub(crate) use value_text::{set_marks, value_mark, value_text};

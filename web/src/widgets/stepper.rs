@@ -18,7 +18,7 @@ pub(crate) struct StepperProps {
     pub(crate) term: Option<Term>,
     /// The meaning of the number, in a few words.
     pub(crate) meaning: AttrValue,
-    /// Another name of the number, such as QUORUM.
+    /// Another name of the number, such as QUORUM, for the tooltip and for screen readers.
     #[prop_or_default]
     pub(crate) alias: Option<&'static str>,
     /// The number in force.
@@ -77,7 +77,7 @@ pub(crate) fn Stepper(props: &StepperProps) -> Html {
         })
     };
     html! {
-        <div class="stepper" title={fixed.clone()}>
+        <div class="stepper" title={fixed.clone().or(alias.map(AttrValue::Static))}>
             <label for={id.clone()}>{ label_text(name, *term) }</label>
             <div class="stepper-row">
                 { button(text!("Decrease {name}"), "\u{2212}", (value > 1).then(|| value - 1)) }
@@ -86,7 +86,7 @@ pub(crate) fn Stepper(props: &StepperProps) -> Html {
                     disabled={fixed.is_some()} onchange={on_change} />
                 { button(text!("Increase {name}"), "+", (value < most).then(|| value + 1)) }
             </div>
-            <span id={meaning_id} class="stepper-meaning">{ meaning }{ " " }<b>{ *alias }</b></span>
+            <span id={meaning_id} class="stepper-meaning">{ meaning }{ " " }<span class="visually-hidden">{ *alias }</span></span>
         </div>
     }
 }

@@ -33,8 +33,18 @@ pub(crate) fn Switch(props: &SwitchProps) -> Html {
 
 /// Renders a switch with its name beside it.
 pub(crate) fn named_switch(name: &'static str, is_on: bool, onclick: Callback<MouseEvent>) -> Html {
+    described_switch(name, None, is_on, onclick)
+}
+
+/// Like [`named_switch`], with a tooltip that screen readers speak as the description.
+pub(crate) fn described_switch(
+    name: &'static str,
+    title: Option<&'static str>,
+    is_on: bool,
+    onclick: Callback<MouseEvent>,
+) -> Html {
     html! {
-        <button type="button" class="switch" role="switch" aria-checked={is_on.to_string()} {onclick}>
+        <button type="button" class="switch" role="switch" aria-checked={is_on.to_string()} {title} {onclick}>
             <span class="switch-track"><span class="switch-thumb" /></span>
             { name }
         </button>

@@ -8,6 +8,7 @@ use ringside_language::{Label, label};
 use ringside_sim::ClientId;
 use ringside_store::{Duration, Instant, NodeId, Operation, Quorum, Settings};
 
+use super::RingDetail;
 use super::pace::{Attention, Stretch};
 use crate::format::Person;
 use crate::lab::Lab;
@@ -63,8 +64,13 @@ const WRITE_COORDINATOR: NodeId = NodeId(0);
 const READ_COORDINATOR: NodeId = NodeId(2);
 /// The number of rounds. The limit ensures that a forgotten browser tab becomes idle, and that its link stays short.
 const ROUNDS: usize = 30;
-/// The real time for which each of the two captions before the first write is shown, in milliseconds.
-const CAPTION_MS: f64 = 4_500.0;
+/// The real time in which a word of a caption is read, in milliseconds.
+const WORD_MS: f64 = 250.0;
+/// The real time from the start until the key appears, and until its replicas get their cards, in milliseconds.
+const KEY_FROM_MS: f64 = 5_250.0;
+const CARDS_FROM_MS: f64 = 8_000.0;
+/// The real time from the start until the first write, in milliseconds. A longer caption delays it.
+const WRITE_FROM_MS: f64 = 10_000.0;
 /// The real time for which the opening waits before a later write, in milliseconds.
 const WAIT_BEFORE_WRITE_MS: f64 = 2_400.0;
 /// The real time for which the opening waits between a write and its read, in milliseconds.
@@ -160,6 +166,8 @@ pub enum OpeningStage {
     #[default]
     Introduction,
     /// The caption says where the key lives.
+    Key,
+    /// The same caption stays, and the replicas have their cards.
     BeforeFirstRound,
     /// The first write or the first read is being shown.
     FirstRound,
@@ -167,6 +175,16 @@ pub enum OpeningStage {
     Answered,
     /// The second round or a later round is being shown.
     LaterRounds,
+}
+
+impl OpeningStage {
+    /// Lists the details of the ring that no caption has explained yet.
+    pub const fn hidden_details(self) -> &'static [RingDetail] {
+        match self {
+            Self::Introduction => &[RingDetail::Walk, RingDetail::Clocks],
+            _ => &[RingDetail::Clocks],
+        }
+    }
 }
 
 /// Tracks the progress of the opening, and decides what happens next.
@@ -179,6 +197,8 @@ pub struct Opening {
     last_operation_start: Instant,
     /// The real time since the last operation ended, in milliseconds.
     idle_ms: f64,
+    /// The real time that the user still needs to read the caption, in milliseconds.
+    unread_ms: f64,
     /// N, R and W at the beginning of the present round.
     round_quorum: Option<Quorum>,
     /// N, R and W of the last round after which the run has stopped.
@@ -191,9 +211,20 @@ impl Opening {
         self.stage
     }
 
+    /// Whether the run stands at an answer that was given under this quorum.
+    pub fn is_answered(&self, quorum: Quorum) -> bool {
+        self.stage == OpeningStage::Answered && self.shown_quorum == Some(quorum)
+    }
+
     /// Adds real time that has passed, in milliseconds.
     pub fn add_elapsed(&mut self, real_ms: f64) {
         self.idle_ms += real_ms;
+        self.unread_ms -= real_ms;
+    }
+
+    /// Holds the next caption back until a new one with this many words has been read.
+    pub fn allow_reading(&mut self, word_count: usize) {
+        self.unread_ms = WORD_MS * word_count as f64;
     }
 
     /// Returns the instruction for the present moment of the run.
@@ -216,7 +247,14 @@ impl Opening {
             return OpeningCue::Run(pace(lab, Attention::Secondary(running_request)));
         }
         match (self.stage, self.planned_count) {
-            (OpeningStage::Introduction, _) if self.idle_ms >= CAPTION_MS => {
+            (OpeningStage::Introduction, _) => {
+                if self.idle_ms >= KEY_FROM_MS && self.unread_ms <= 0.0 {
+                    self.stage = OpeningStage::Key;
+                    self.idle_ms = KEY_FROM_MS;
+                }
+                return OpeningCue::Run(Stretch::paused(now));
+            }
+            (OpeningStage::Key, _) if self.idle_ms >= CARDS_FROM_MS => {
                 self.stage = OpeningStage::BeforeFirstRound;
             }
             // A write and its read have both ended.
@@ -235,11 +273,11 @@ impl Opening {
         }
         let is_write_next = self.planned_count.is_multiple_of(2);
         let wait_ms = match self.planned_count {
-            0 => 2.0 * CAPTION_MS,
+            0 => WRITE_FROM_MS,
             _ if is_write_next => WAIT_BEFORE_WRITE_MS,
             _ => WAIT_BEFORE_READ_MS,
         };
-        if self.idle_ms < wait_ms {
+        if self.idle_ms < wait_ms || self.unread_ms > 0.0 {
             return OpeningCue::Run(Stretch::paused(now));
         }
         // Before the next write, let the remaining messages of the previous round arrive.

@@ -8,6 +8,7 @@
 use ringside_sim::{Entry, EntryKind};
 use ringside_store::{Event, Instant, NodeId, RequestId};
 
+use super::Drawn;
 use super::{EntrySeek, Timeline};
 use crate::lab::{JOURNAL_CAPACITY, Lab};
 use crate::panels::why;
@@ -26,6 +27,8 @@ pub enum Landmark {
     Exchange,
     /// The anti-entropy exchange with this ID compares hashes or keys, sends versions, or ends.
     ExchangeStep(RequestId),
+    /// A picture changes.
+    Drawn(Drawn),
 }
 
 impl Landmark {
@@ -46,6 +49,7 @@ impl Landmark {
             Self::End(wanted_id) => {
                 matches!(&entry.kind, EntryKind::Returned { request, .. } if *request == wanted_id)
             }
+            Self::Drawn(drawn) => drawn.includes(entry),
             Self::AnyEnd => matches!(entry.kind, EntryKind::Returned { .. }),
             Self::Exchange => {
                 matches!(entry.kind, EntryKind::Node { event: Event::ExchangeBegan { .. }, .. })
@@ -66,7 +70,7 @@ impl Landmark {
             Self::Message(wanted_id) | Self::End(wanted_id) => {
                 matches!(&entry.kind, EntryKind::Invoked { request, .. } if *request == wanted_id)
             }
-            Self::AnyEnd | Self::Exchange => entry.number == 0,
+            Self::AnyEnd | Self::Exchange | Self::Drawn(_) => entry.number == 0,
             Self::ExchangeStep(wanted_id) => match &entry.kind {
                 EntryKind::Node { event: Event::ExchangeBegan { exchange, .. }, .. } => {
                     *exchange == wanted_id

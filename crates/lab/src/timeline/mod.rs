@@ -9,6 +9,7 @@
 
 mod cases;
 mod checkpoints;
+mod drawn;
 mod landmarks;
 mod messages;
 mod verdicts;
@@ -16,6 +17,7 @@ mod write_replay;
 
 pub use crate::observers::{ChangeKind, Column, Mark, MarkKind};
 pub use cases::{Among, Case, CaseKind};
+pub use drawn::Drawn;
 pub use landmarks::{Landmark, SearchBack, SearchForward};
 pub use write_replay::WriteReplay;
 

@@ -1,6 +1,7 @@
 //! What the user's actions do to the open mode.
 
 use ringside_lab::story::opening::Opening;
+use ringside_lab::timeline::Timeline;
 
 use super::{Guide, Phase, State, TourPosition};
 use crate::state::offer::Offer;
@@ -53,10 +54,11 @@ impl Guide {
                 State::Opening(_),
                 Event::Command { is_takeover: true } | Event::Seek | Event::Measurement,
             )
-            | (State::Tour(_), Event::Measurement | Event::BranchSwitch) => {
+            | (State::Tour(_), Event::Measurement | Event::BranchSwitch)
+            | (State::Tour(TourPosition { part: None, .. }), Event::UserAction) => {
                 self.state = State::Free;
             }
-            (State::Tour(tour), Event::UserAction) => tour.deviate(),
+            (State::Tour(tour), Event::UserAction) => tour.has_user_deviated = true,
             (State::Story(story), _) => story.handle(event),
             (State::Lesson(lesson), _) => match (&mut lesson.story, event) {
                 // A story that has finished is not suspended, because the lesson continues from the story's end.
@@ -94,19 +96,26 @@ impl Guide {
     }
 
     /// Returns the progress after the user has taken an offer, or `None` if the offer is not the mode's next step.
-    pub(crate) fn bookmark_after(&self, offer: Offer) -> Option<Bookmark> {
-        self.tour()?.after(offer).map(Bookmark::Tour)
+    pub(crate) fn bookmark_after(&self, offer: Offer, timeline: &Timeline) -> Option<Bookmark> {
+        self.position(timeline)?.after(offer, timeline.now()).map(Bookmark::Tour)
     }
 
-    /// Goes to a bookmark. An opening that an action has ended begins again, but a tour that was closed stays closed.
+    /// Returns the progress before the user took an offer, or `None` if the offer was not the mode's last step.
+    pub(crate) fn bookmark_before(&self, offer: Offer) -> Option<Bookmark> {
+        let State::Tour(tour) = self.state else { return None };
+        tour.before(offer).map(Bookmark::Tour)
+    }
+
+    /// Goes to a bookmark. The opening and the first five minutes begin again after an action has ended them, but a tour
+    /// that was closed stays closed.
     pub(crate) fn go_to(&mut self, bookmark: Bookmark) {
-        self.state = match (&self.state, bookmark) {
-            (State::Free | State::Opening(_), Bookmark::Opening(opening)) => {
-                State::Opening(opening)
-            }
-            (State::Tour(_), Bookmark::Tour(tour)) => State::Tour(tour),
-            (State::Opening(_) | State::Tour(_), _) => State::Free,
-            _ => return,
+        if !matches!(self.state, State::Free | State::Opening(_) | State::Tour(_)) {
+            return;
+        }
+        self.state = match bookmark {
+            Bookmark::Opening(opening) => State::Opening(opening),
+            Bookmark::Tour(tour) if tour.part == self.tour_part() => State::Tour(tour),
+            _ => State::Free,
         };
     }
 }

@@ -16,6 +16,7 @@ mod caption;
 mod commands;
 mod events;
 mod example;
+mod first_minutes;
 mod incident;
 mod lesson;
 mod opening;
@@ -38,11 +39,11 @@ pub(crate) use pace::{Cue, Pacer};
 pub(crate) use slide::Slide;
 pub(crate) use steps::{RemoteAction, Situation};
 pub use story::{Phase, PreparedStory, StoryState, story_of};
-pub use tour::TourPosition;
 
 use crate::state::layout::CompareTable;
 use lesson::OpenLesson;
 use puzzle::OpenPuzzle;
+use tour::TourPosition;
 
 /// The open mode, with its data.
 #[derive(Clone, Debug, Default)]
@@ -70,7 +71,7 @@ enum State {
 pub enum Mode {
     /// The scripted write and read that the app plays on a first visit.
     Opening,
-    /// The tour.
+    /// The tour, or the first five minutes.
     Tour,
     /// A story.
     Story,
@@ -99,7 +100,7 @@ impl Guide {
                 let stage = self.opening_stage(timeline)?;
                 (stage != OpeningStage::LaterRounds).then_some(Mode::Opening)
             }
-            State::Tour(tour) => (!tour.has_user_deviated()).then_some(Mode::Tour),
+            State::Tour(tour) => (!tour.has_user_deviated).then_some(Mode::Tour),
             State::Story(_) => Some(Mode::Story),
             State::Lesson(_)
                 if self.is_lesson_shown()
@@ -116,7 +117,9 @@ impl Guide {
     /// puzzles have no SLOs to measure.
     pub fn compare_table(&self, chosen: Option<CompareTable>) -> CompareTable {
         match self.state {
-            State::Free | State::Opening(_) => chosen.unwrap_or(CompareTable::Measured),
+            State::Free | State::Opening(_) | State::Tour(TourPosition { part: None, .. }) => {
+                chosen.unwrap_or(CompareTable::Measured)
+            }
             State::Story(_) | State::Tour(_) => chosen.unwrap_or(CompareTable::Predicted),
             State::Lesson(_) | State::Example(_) | State::Puzzle(_) => CompareTable::Predicted,
         }

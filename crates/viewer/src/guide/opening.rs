@@ -24,12 +24,27 @@ impl Guide {
         }
     }
 
+    /// Lets the opening wait until a new caption with this many words has been read.
+    pub(crate) fn allow_reading(&mut self, word_count: usize) {
+        if let State::Opening(opening) = &mut self.state {
+            opening.allow_reading(word_count);
+        }
+    }
+
+    /// Whether the opening stands at an answer, and the user has changed nothing since.
+    pub(super) fn is_answered(&self, timeline: &Timeline) -> bool {
+        let quorum = timeline.lab().cluster().quorum();
+        matches!(self.state, State::Opening(opening) if opening.is_answered(quorum))
+            && !timeline.is_in_the_past()
+    }
+
     /// Whether the opening has yet to reach the answer of its first read.
     pub(crate) fn is_before_first_answer(&self, timeline: &Timeline) -> bool {
         matches!(
             self.opening_stage(timeline),
             Some(
                 OpeningStage::Introduction
+                    | OpeningStage::Key
                     | OpeningStage::BeforeFirstRound
                     | OpeningStage::FirstRound
             )

@@ -1,11 +1,10 @@
 //! The next step of the open mode: what a presenter's remote does, and what the caption offers.
 
-use ringside_lab::story::opening::OpeningStage;
+use ringside_lab::Instant;
 use ringside_lab::timeline::Timeline;
-use ringside_lab::views::ring::RingFrame;
 use ringside_language::text;
 
-use super::{Guide, Mode, State, TourPosition};
+use super::{Guide, Mode, State, TourPosition, first_minutes};
 use crate::message::{ExampleMessage, LessonMessage, Message, RunMessage, StoryMessage};
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
@@ -28,15 +27,16 @@ pub(crate) enum RemoteAction {
 pub(crate) struct Situation<'shown> {
     pub(crate) timeline: &'shown Timeline,
     pub(crate) view: ViewKind,
-    pub(crate) ring: &'shown RingFrame,
-    /// The R of the shown quorum.
-    pub(crate) r: u16,
+    /// Whether the shown answer is a stale one.
+    pub(crate) is_answer_stale: bool,
+    /// Whether Write would write the opening's key as Ann, through any node.
+    pub(crate) is_form_unchanged: bool,
     /// Whether the app is a part of another page.
     pub(crate) is_embedded: bool,
     /// Whether the browser has stored some progress in the course.
     pub(crate) has_begun_course: bool,
-    /// Finds out whether nothing more will happen to the shown key unless the user acts.
-    pub(crate) is_at_rest: &'shown dyn Fn() -> bool,
+    /// Finds out whether the user has seen all effects of the step that was taken at this time.
+    pub(crate) has_seen_step: &'shown dyn Fn(Instant) -> bool,
 }
 
 impl Guide {
@@ -59,7 +59,7 @@ impl Guide {
             Some(Mode::Lesson | Mode::Story) => RemoteAction::Send(StoryMessage::Previous.into()),
             Some(Mode::Example) => RemoteAction::Send(ExampleMessage::Previous.into()),
             Some(Mode::Tour) => {
-                let message = self.tour().and_then(TourPosition::way_back);
+                let message = self.position(timeline).and_then(TourPosition::way_back);
                 message.map_or(RemoteAction::Nothing, RemoteAction::Send)
             }
             Some(Mode::Opening) => RemoteAction::Nothing,
@@ -83,37 +83,64 @@ impl Guide {
             && !self.is_in_control()
     }
 
-    /// Returns the mode's own offers, or `None` if the state of the run decides what is offered.
-    pub(crate) fn offers(&self, situation: &Situation) -> Option<Vec<Offer>> {
-        match self.state {
-            _ if !self.allows_offers() => Some(Vec::new()),
-            State::Tour(tour) if !tour.has_user_deviated() => {
-                Some(vec![if (situation.is_at_rest)() { tour.next() } else { Offer::SkipAhead }])
-            }
-            // If the first read of the opening is stale, offer a larger R, and after that traffic. From that read on, offer the course.
-            State::Opening(_) if situation.view == ViewKind::Ring => {
-                let stage = self.opening_stage(situation.timeline)?;
-                let answer = situation.ring.answer.as_ref();
-                let is_stale = answer.is_some_and(|answer| answer.is_warning);
-                let mut offers = Vec::new();
-                if stage == OpeningStage::Answered
-                    && is_stale
-                    && situation.r < situation.timeline.lab().cluster().quorum().n()
-                {
-                    offers.push(Offer::ChangeR(situation.r, situation.r + 1));
-                } else if stage == OpeningStage::Answered && !situation.is_embedded {
-                    offers.push(Offer::StartTraffic);
-                }
-                let way_to_learn = if situation.has_begun_course {
-                    Some(Offer::ContinueCourse)
-                } else {
-                    (!self.is_before_first_answer(situation.timeline)).then_some(Offer::FirstLesson)
-                };
-                offers.extend(way_to_learn.filter(|_| !situation.is_embedded));
-                Some(offers)
-            }
-            _ => None,
+    /// Returns the position in the list of steps that leads the user. The first five minutes begin at the opening's
+    /// second answer.
+    pub(super) fn position(&self, timeline: &Timeline) -> Option<TourPosition> {
+        if let State::Tour(tour) = self.state {
+            return Some(tour).filter(|tour| !tour.has_user_deviated);
         }
+        let quorum = timeline.lab().cluster().quorum();
+        let is_ready = self.is_answered(timeline)
+            && [quorum.n(), quorum.r(), quorum.w()] == first_minutes::QUORUM;
+        is_ready.then(|| TourPosition::start(None))
+    }
+
+    /// Returns the time at which the user took the last step of a list.
+    pub(crate) fn step_began(&self, timeline: &Timeline) -> Option<Instant> {
+        Some(self.position(timeline)?.step_began)
+    }
+
+    /// Returns the offers that take the place of all others, or `None` if the run and the view decide what is offered.
+    pub(crate) fn offers(&self, situation: &Situation) -> Option<Vec<Offer>> {
+        let Situation { timeline, view, is_embedded, .. } = *situation;
+        let step = |position: TourPosition| {
+            let has_seen = (situation.has_seen_step)(position.step_began);
+            if has_seen { position.next() } else { Some(Offer::SkipAhead) }
+        };
+        let course = if situation.has_begun_course {
+            Some(Offer::ContinueCourse)
+        } else {
+            (!self.is_before_first_answer(timeline)).then_some(Offer::FirstLesson)
+        };
+        let next = match self.state {
+            State::Tour(TourPosition { part: Some(_), .. }) => {
+                return Some(Vec::from_iter(step(self.position(timeline)?)));
+            }
+            State::Tour(position)
+                if position.view().map(ViewKind::from) == Some(view)
+                    && situation.is_form_unchanged
+                    && !timeline.is_in_the_past() =>
+            {
+                step(position)
+            }
+            State::Opening(_) if view == ViewKind::Ring && !timeline.is_in_the_past() => {
+                self.offer_after_answer(situation).filter(|_| self.is_answered(timeline))
+            }
+            _ => return None,
+        };
+        Some(next.into_iter().chain(course.filter(|_| !is_embedded)).collect())
+    }
+
+    /// Returns what follows an answer in the opening: a larger R if it was stale, and then the first five minutes.
+    fn offer_after_answer(&self, situation: &Situation) -> Option<Offer> {
+        let quorum = situation.timeline.lab().cluster().quorum();
+        if situation.is_answer_stale && quorum.r() < quorum.n() {
+            return Some(Offer::ChangeR(quorum.r(), quorum.r() + 1));
+        }
+        let position = self.position(situation.timeline).filter(|_| situation.is_form_unchanged);
+        position
+            .map_or(Some(Offer::StartTraffic), TourPosition::next)
+            .filter(|_| !situation.is_embedded)
     }
 
     /// Whether the caption has a row for offers. A lesson and a typed example have buttons of their own instead.
@@ -121,18 +148,22 @@ impl Guide {
         !self.has_lesson_card() && self.example().is_none()
     }
 
-    /// Returns the words that lead to the offers, if the mode has any.
-    pub fn prompt(&self, offers: &[Offer]) -> Option<String> {
-        match (&self.state, offers) {
-            (State::Tour(tour), _) => Some(tour.title()),
-            (State::Opening(_), [Offer::ChangeR(..), ..]) => {
-                Some(text!("What if one more replica had to answer?").to_owned())
+    /// Returns the words that lead to the filled button, or in the tour to any offer.
+    pub(crate) fn prompt(&self, button: Option<Offer>) -> Option<String> {
+        let position = match (&self.state, button) {
+            (State::Tour(tour), _) if tour.part.is_some() => *tour,
+            (State::Tour(tour), Some(offer)) if offer.opens_course() || tour.next() == button => {
+                *tour
             }
-            (State::Opening(_), [Offer::StartTraffic, ..]) => {
-                Some(text!("What happens with many keys and clients?").to_owned())
+            (State::Opening(_), Some(Offer::Partition)) => TourPosition::start(None),
+            (State::Opening(_), Some(Offer::ChangeR(..))) => {
+                return Some(text!("What if one more replica had to answer?").to_owned());
             }
-            (_, [Offer::FirstLesson]) => Some(text!("New to this?").to_owned()),
-            _ => None,
-        }
+            (State::Opening(_), Some(Offer::StartTraffic)) => {
+                return Some(text!("What happens with many keys and clients?").to_owned());
+            }
+            _ => return None,
+        };
+        Some(position.prompt())
     }
 }

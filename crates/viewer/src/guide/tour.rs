@@ -1,10 +1,13 @@
-//! The ten-minute tour: the classic demonstrations as lists of ordinary actions.
+//! The ten-minute tour: the classic demonstrations as lists of ordinary actions. The first five minutes are one more such
+//! list, outside the tour's numbered parts.
 //!
 //! The tour only chooses the next action. The store decides what follows, and the usual captions explain it.
 
-use ringside_lab::NodeId;
+use ringside_lab::story::View;
+use ringside_lab::{Instant, NodeId};
 use ringside_language::{Label, label, text};
 
+use super::first_minutes::STEPS;
 use super::{Guide, State};
 use crate::message::{Message, RunMessage};
 use crate::state::mechanism::Mechanism::{AntiEntropy, HintedHandoff, SloppyQuorum};
@@ -48,39 +51,35 @@ const PARTS: [(Label, &[Offer]); 10] = [
 /// The index of the one part that does not begin on the ring.
 const STALENESS_PART: usize = 8;
 
-/// A position in the tour.
+/// A position in the tour or in the first five minutes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TourPosition {
-    part: usize,
-    /// The number of the part's steps that are done.
+pub(crate) struct TourPosition {
+    /// The index of the tour's part, or `None` in the first five minutes.
+    pub(super) part: Option<usize>,
+    /// The number of steps that are done.
     steps_done: usize,
-    has_user_deviated: bool,
+    /// The time at which the last of them was taken.
+    pub(super) step_began: Instant,
+    /// Whether the user has acted on her own since the part began.
+    pub(super) has_user_deviated: bool,
 }
 
 impl TourPosition {
-    /// Returns the view in which the part begins.
-    pub(crate) fn view(self) -> ViewKind {
-        if self.part == STALENESS_PART { ViewKind::Staleness } else { ViewKind::Ring }
-    }
-
-    /// Returns the index of the part.
-    pub const fn part(self) -> usize {
-        self.part
-    }
-
-    /// Whether the user has acted on her own since the part began.
-    pub const fn has_user_deviated(self) -> bool {
-        self.has_user_deviated
-    }
-
-    pub(super) const fn deviate(&mut self) {
-        self.has_user_deviated = true;
+    pub(super) const fn start(part: Option<usize>) -> Self {
+        Self { part, steps_done: 0, step_began: Instant::ZERO, has_user_deviated: false }
     }
 
     /// Returns the position after an offer was taken, or `None` if the offer is not the next step.
-    pub(super) fn after(self, offer: Offer) -> Option<Self> {
-        let is_next_step = !self.has_user_deviated && self.next() == offer;
-        is_next_step.then_some(Self { steps_done: self.steps_done + 1, ..self })
+    pub(super) fn after(self, offer: Offer, now: Instant) -> Option<Self> {
+        let is_next_step = !self.has_user_deviated && self.next() == Some(offer);
+        is_next_step.then_some(Self { steps_done: self.steps_done + 1, step_began: now, ..self })
+    }
+
+    /// Returns the position before an offer was taken, or `None` if the offer was not the last step.
+    pub(super) fn before(self, offer: Offer) -> Option<Self> {
+        let steps_done = self.steps_done.checked_sub(1)?;
+        let before = Self { steps_done, step_began: Instant::ZERO, ..self };
+        (!self.has_user_deviated && before.next() == Some(offer)).then_some(before)
     }
 
     /// Returns the message that undoes the last step. If no step of this part is done, it opens the previous part.
@@ -88,47 +87,76 @@ impl TourPosition {
         if self.steps_done > 0 {
             return Some(Message::Undo);
         }
-        Some(RunMessage::OpenTour(self.part.checked_sub(1)?).into())
+        Some(RunMessage::OpenTour(self.part?.checked_sub(1)?).into())
     }
 
-    /// Returns the next step.
-    pub(super) fn next(self) -> Offer {
-        match PARTS[self.part].1.get(self.steps_done) {
+    /// Returns the next step, or `None` after the first five minutes.
+    pub(super) fn next(self) -> Option<Offer> {
+        let Some(part) = self.part else {
+            return STEPS.get(self.steps_done).map(|step| step.offer);
+        };
+        Some(match PARTS[part].1.get(self.steps_done) {
             Some(step) => *step,
-            None if self.part + 1 < PARTS.len() => Offer::TourPart(self.part + 1),
+            None if part + 1 < PARTS.len() => Offer::TourPart(part + 1),
             None => Offer::EndTour,
-        }
+        })
     }
 
-    /// Returns the part's title with its number in the tour.
-    pub(super) fn title(self) -> String {
-        text!(
-            "Part {part} of {parts}: {title}",
-            part = self.part + 1,
-            parts = PARTS.len(),
-            title = PARTS[self.part].0.text()
-        )
+    /// Returns the view that shows the last step of the first five minutes. The tour's parts leave the view alone.
+    pub(super) fn view(self) -> Option<View> {
+        let last = self.steps_done.checked_sub(1).filter(|_| self.part.is_none())?;
+        Some(STEPS[last].view)
+    }
+
+    /// Returns the part's title with its number in the tour, or the question that the next step answers.
+    pub(super) fn prompt(self) -> String {
+        match self.part {
+            Some(part) => text!(
+                "Part {part} of {parts}: {title}",
+                part = part + 1,
+                parts = PARTS.len(),
+                title = PARTS[part].0.text()
+            ),
+            None => STEPS
+                .get(self.steps_done)
+                .map_or(text!("Would you like to know more?"), |step| step.question.text())
+                .to_owned(),
+        }
     }
 }
 
 impl Guide {
-    /// Returns the position in the tour, if the tour is open.
-    pub const fn tour(&self) -> Option<TourPosition> {
+    /// Returns the index of the tour's part, if the tour is open.
+    pub const fn tour_part(&self) -> Option<usize> {
         match self.state {
-            State::Tour(tour) => Some(tour),
+            State::Tour(tour) => tour.part,
             _ => None,
         }
     }
 
-    /// Begins the part with this index, or the last part if there is no such part. The run must be that of a first
-    /// visit.
-    pub(crate) fn begin_tour(&mut self, part: usize) {
+    /// Returns the view of the step at which the first five minutes stand, if they lead the user.
+    pub(crate) fn view_of_step(&self) -> Option<View> {
+        match self.state {
+            State::Tour(tour) => tour.view(),
+            _ => None,
+        }
+    }
+
+    /// Whether the first five minutes have no step left.
+    pub(crate) fn has_shown_all(&self) -> bool {
+        matches!(self.state, State::Tour(tour) if tour.next().is_none())
+    }
+
+    /// Begins the part with this index, or the last part if there is no such part, and returns the view in which it
+    /// begins. The run must be that of a first visit.
+    pub(crate) fn begin_tour(&mut self, part: usize) -> ViewKind {
         let part = part.min(PARTS.len() - 1);
-        self.state = State::Tour(TourPosition { part, steps_done: 0, has_user_deviated: false });
+        self.state = State::Tour(TourPosition::start(Some(part)));
+        if part == STALENESS_PART { ViewKind::Staleness } else { ViewKind::Ring }
     }
 
     pub(crate) fn end_tour(&mut self) {
-        if self.tour().is_some() {
+        if self.tour_part().is_some() {
             self.state = State::Free;
         }
     }

@@ -336,8 +336,6 @@ pub enum TimeMessage {
     SetSpeed(SpeedChoice),
     /// Steps forward by one event, or by one beat of a held explanation.
     StepForward,
-    /// Plays the open picture's explanation again. The run does not move.
-    WatchAgain,
     /// Steps back by one event.
     StepBack,
     /// Seeks to this moment, or to the furthest moment that the run has reached if that is earlier.

@@ -13,6 +13,7 @@ use ringside_lab::views::ring::{AnswerFrame, Caption, RingFrame, without_key};
 use ringside_lab::views::tiles::Tile;
 use ringside_lab::{Command, CoordinatorChoice, Instant, NodeId};
 
+use super::OfferRow;
 use crate::drawing::Point;
 use crate::drawing::values::ValueMarks;
 use crate::modes::example::{DiagramFrame, ExampleFrame, HistoryFrame};
@@ -70,19 +71,24 @@ pub struct Snapshot {
     pub dragged_partition_line: Option<[Point; 2]>,
     /// The command that the Partition button executes, or `None` if one side would be empty.
     pub partition_command: Option<Command>,
-    /// The actions that the caption offers, the likeliest first.
+    /// The actions that the caption offers, the likeliest first. Features propose any number, and
+    /// [`Self::arrange_offers`] leaves those of the row.
     pub offers: Vec<Offer>,
+    /// Whether the first offer is the filled button. All others are links.
+    pub has_filled_offer: bool,
     /// The shapes and colours of the values of the selected key.
     pub value_marks: Rc<ValueMarks>,
     /// The stage of the scripted write and read that a first visit shows, or `None` once the user has taken over.
     pub opening: Option<OpeningStage>,
+    /// That stage until the user acts. The ring then shows only what the opening has explained.
+    pub(crate) introduced: Option<OpeningStage>,
     /// The words of the link to the SLOs, while an alert fires under traffic.
     pub alert: Option<String>,
     /// The reads of the selected key by the person chosen in the request form, while that form is open.
     pub client_reads: Option<ClientReads>,
     /// What the picture explains by its motion now. A view may begin further motions.
     pub motions: Motions,
-    /// The explanations that "Watch again" plays. It is no offer, so a remote never takes it.
+    /// The explanations that "Watch again" plays.
     pub repeatable_motions: Vec<Motion>,
     /// Whether the run keeps up with the chosen speed.
     pub pace: Pace,
@@ -131,7 +137,6 @@ pub struct Snapshot {
     /// Whether that outcome is still news in the open view.
     is_outcome_news: bool,
     remark: Option<Remark>,
-    first_view_offer: Option<Offer>,
     /// The offers that go before those of the view, whichever feature adds its offers first.
     pub(crate) leading_offers: Vec<Offer>,
     /// The editor in which the user types an example script, while it is open.
@@ -214,13 +219,13 @@ impl Snapshot {
         let replay = session.playback.replay();
         Self {
             offers: session.offers(&frame, &ring),
+            has_filled_offer: false,
             caption: ring.caption.clone(),
             line_caption: None,
             does_finding_lead: false,
             is_outcome_news,
             action_at: ring.action_at.filter(|_| session.guide.example().is_none()),
             remark: session.remark().cloned(),
-            first_view_offer: None,
             leading_offers: Vec::new(),
             tiles,
             partition_command: session.partition_command(&frame, &ring.topology),
@@ -236,6 +241,7 @@ impl Snapshot {
             sides,
             frame,
             opening: session.guide.opening_stage(&session.run.timeline),
+            introduced: session.introduced(),
             alert: session.alert(),
             client_reads,
             motions: session.motion.playing.clone(),
@@ -287,7 +293,6 @@ impl Snapshot {
     /// Adds the open view's offers to the caption, unless the caption already has an offer, such as a step of the tour.
     pub(crate) fn add_offers(&mut self, session: &Session, offers: Vec<Offer>) {
         if session.may_offer() && self.offers.is_empty() && !session.run.timeline.is_in_the_past() {
-            self.first_view_offer = offers.first().copied();
             self.offers = offers;
         }
     }
@@ -295,21 +300,43 @@ impl Snapshot {
     /// Puts these offers in place of all others.
     pub(crate) fn replace_offers(&mut self, session: &Session, offers: Vec<Offer>) {
         if !session.is_read_only() {
-            self.first_view_offer = offers.first().copied();
             self.offers = offers;
         }
     }
 
-    /// Completes the offers, once all features have added theirs.
-    pub(crate) fn arrange_offers(&mut self) {
-        self.first_view_offer = self.leading_offers.first().copied().or(self.first_view_offer);
-        self.offers.retain(|offer| !self.leading_offers.contains(offer));
-        self.offers.splice(..0, self.leading_offers.drain(..));
+    /// Chooses the offers to show, once all features have proposed theirs.
+    pub(crate) fn arrange_offers(&mut self, session: &Session) {
+        let mut proposed = std::mem::take(&mut self.leading_offers);
+        if let Some(step) = session.offers_of_step(self) {
+            proposed.extend(step);
+        } else {
+            proposed.append(&mut self.offers);
+            let request = session.reached_mark.and_then(|mark| mark.request);
+            proposed.extend(request.filter(|_| session.embedding().is_none()).map(Offer::Explain));
+            let can_repeat = !self.repeatable_motions.is_empty() && session.guide.allows_offers();
+            proposed.extend(can_repeat.then_some(Offer::WatchAgain));
+            proposed.extend(self.alert.as_ref().map(|_| Offer::ShowAlert));
+            proposed.extend(session.guide.tour_part().map(Offer::BackToTour));
+        }
+        let row = OfferRow::new(&proposed, self.restartable_node(), session.guide.has_shown_all());
+        self.has_filled_offer = row.button.is_some();
+        self.offers = row.button.into_iter().chain(row.links).collect();
+    }
+
+    /// Returns the node that the side panel offers to restart.
+    pub fn restartable_node(&self) -> Option<NodeId> {
+        let mut nodes = self.frame.nodes.iter();
+        nodes.find(|node| !node.up && self.members.contains(&node.id)).map(|node| node.id)
+    }
+
+    /// Returns the words on an offer.
+    pub fn label_of(&self, offer: Offer) -> String {
+        self.alert.clone().filter(|_| offer == Offer::ShowAlert).unwrap_or_else(|| offer.label())
     }
 
     /// Tells the session what the features have shown.
     pub(crate) fn report_to(&self, session: &mut Session) {
-        session.first_view_offer = self.first_view_offer;
+        session.first_offer = self.offers.first().copied();
         session.value_marks = self.value_marks.clone();
         session.motion.playing = self.motions.clone();
         session.motion.repeatable.clone_from(&self.repeatable_motions);

@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use ringside_lab::scenario::Shape;
-use ringside_lab::story::opening::{OWN_TITLE, is_opening_scenario};
+use ringside_lab::story::opening::{OWN_TITLE, OpeningStage, is_opening_scenario};
 use ringside_lab::timeline::Mark;
 use ringside_lab::{Instant, Scenario};
 use ringside_language::{text, translated};
@@ -116,6 +116,8 @@ impl ViewModel {
             }
             None => translated(&session.run.scenario.title).to_owned(),
         };
+        let mut selection = session.selection.clone();
+        selection.hidden.extend(snapshot.introduced.map_or(&[][..], OpeningStage::hidden_details));
         Self {
             caption: session.guide.caption(snapshot.shown_caption(), &title),
             title,
@@ -134,7 +136,7 @@ impl ViewModel {
             seeking: session.is_seeking().then(|| session.lab().now()),
             reached_mark: session.reached_mark,
             step_count: session.step_count,
-            selection: session.selection.clone(),
+            selection,
             form: session.request_form(),
             layout: session.layout,
             presentation: session.presentation(),
@@ -154,11 +156,10 @@ impl ViewModel {
         self.playing || (motions.has_explanation() && !motions.is_held())
     }
 
-    /// Whether "Watch again" is offered.
-    pub fn can_watch_again(&self) -> bool {
-        !self.snapshot.repeatable_motions.is_empty()
-            && self.guide.allows_offers()
-            && self.guide.tour().is_none()
+    /// Returns the words that lead to the offers, if the guide has any.
+    pub fn prompt(&self) -> Option<String> {
+        let Snapshot { offers, has_filled_offer, .. } = &*self.snapshot;
+        self.guide.prompt(offers.first().copied().filter(|_| *has_filled_offer))
     }
 
     /// Whether traffic changes the caption too often for a screen reader. The [`Announcer`](crate::Announcer) then speaks.
@@ -173,12 +174,13 @@ impl ViewModel {
         self.layout.tabs == TabStyle::Tiles && !self.snapshot.tiles.is_empty()
     }
 
-    /// Returns the line of the Staleness tile, which stands in the footer where there are no tiles. That view has its own counts.
+    /// Returns the line of the Staleness tile, which stands in the footer where there are no tiles. That view has its own
+    /// counts, and so has "All keys", which on Stage is enough.
     pub fn stale_count(&self) -> Option<&str> {
         let place = ViewKind::ALL.iter().position(|view| *view == ViewKind::Staleness)?;
-        let tile =
-            self.snapshot.tiles.get(place).filter(|_| self.layout.view != ViewKind::Staleness)?;
-        Some(&tile.line)
+        let is_in_picture = self.layout.view == ViewKind::Staleness
+            || (self.presentation == DisplayMode::Stage && self.layout.shows_all_keys());
+        Some(&self.snapshot.tiles.get(place).filter(|_| !is_in_picture)?.line)
     }
 
     /// Returns the controls that a phone leaves out until the user asks for them.

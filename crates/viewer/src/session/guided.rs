@@ -1,5 +1,7 @@
 //! Carries out the decisions of the guide, whatever its mode.
 
+use ringside_language::text;
+
 use super::{Playback, Session};
 use crate::environment::Deadline;
 use crate::guide::{Cue, Event, Mode, Pacer, RemoteAction};
@@ -77,15 +79,22 @@ impl Session {
 
     /// Does what the forward or the back key of a presenter's remote stands for.
     pub(super) fn press_remote_key(&mut self, forward: bool) {
+        let has_explained = std::mem::take(&mut self.motion.has_explained);
         let timeline = &self.run.timeline;
         match if forward { self.guide.next(timeline) } else { self.guide.previous(timeline) } {
             RemoteAction::Send(message) => self.post(message),
             RemoteAction::SkipToFirstAnswer => self.skip_to_first_answer(),
-            RemoteAction::TakeOfferOrStep => {
-                if !self.take_first_offer() {
-                    self.step(true);
+            RemoteAction::TakeOfferOrStep => match self.offer_for_remote() {
+                // The press that ends an explanation must not begin something new. A list of steps waits for its motions.
+                Some(offer) if has_explained && self.leading_mode().is_none() => {
+                    self.notify_no_effect(text!(
+                        "That was the end. Press the key again for “{offer}”.",
+                        offer = offer.label()
+                    ));
                 }
-            }
+                Some(offer) => self.take_offer(offer),
+                None => self.step(true),
+            },
             RemoteAction::StepBack => self.step(false),
             RemoteAction::Nothing => {}
         }

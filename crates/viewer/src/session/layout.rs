@@ -213,8 +213,9 @@ impl Session {
         }
         // Once the user has moved the pointer or pressed a key, preload the parts that are likely to be needed soon.
         if self.has_user_interacted {
-            parts.extend([Part::Url, Part::Overlays, Part::ModelCheckingResults, Part::RingMotion]);
+            parts.extend([Part::Url, Part::Overlays, Part::RingMotion]);
         }
+        parts.extend(self.guide.is_in_challenge().then_some(Part::ModelCheckingResults));
         if self.guide.lesson().is_some() {
             parts.extend([
                 Part::Lessons,

@@ -25,6 +25,7 @@ mod selection;
 mod shortcuts;
 mod shown;
 mod sides;
+mod steps;
 mod story;
 mod switches;
 mod tiles;
@@ -121,9 +122,8 @@ pub struct Session {
     slow_tiles: Option<tiles::SlowTiles>,
     remark: Option<remarks::DatedRemark>,
     headline: headline::Headline,
-    /// The first action that the open view offered below its caption in the last snapshot. A presenter's remote
-    /// control triggers this action.
-    pub(crate) first_view_offer: Option<Offer>,
+    /// The first offer of the last snapshot, which a presenter's remote takes.
+    pub(crate) first_offer: Option<Offer>,
 
     /// Whether a second window shows the run.
     pub(crate) has_second_window: bool,
@@ -167,7 +167,7 @@ impl Session {
             slow_tiles: None,
             remark: None,
             headline: headline::Headline::default(),
-            first_view_offer: None,
+            first_offer: None,
             has_second_window: false,
             has_user_interacted: false,
             parts: Parts::default(),

@@ -14,6 +14,8 @@ pub(crate) struct MotionState {
     pub(crate) playing: Motions,
     /// The explanations that "Watch again" plays in the open picture.
     pub(crate) repeatable: Vec<Motion>,
+    /// Whether an explanation has played since the user's last action, not counting a remote's forward key.
+    pub(super) has_explained: bool,
     /// Whether the user has seen the run come to this moment. After a seek or a link, nothing is explained.
     is_watched: bool,
     /// The votes of the last snapshot.
@@ -69,6 +71,9 @@ impl Session {
     /// Any other action ends the motions.
     pub(crate) fn control_motion(&mut self, message: &Message) -> bool {
         let is_held = self.motion.playing.is_held();
+        let is_remote = matches!(message, Message::Shortcut(Shortcut::RemoteKey { forward: true }));
+        self.motion.has_explained =
+            is_remote && (self.motion.has_explained || self.motion.playing.has_explanation());
         let plays = match message {
             Message::Time(TimeMessage::Play(plays)) => Some(*plays),
             Message::Shortcut(Shortcut::PlayOrPause) => Some(is_held),
@@ -189,6 +194,7 @@ impl Session {
     /// Advances the motions to the animation frame at `now_ms`.
     pub(crate) fn advance_motion(&mut self, now_ms: f64) {
         let tempo = if self.speed.is_automatic { self.speed.tempo.factor() } else { 1.0 };
+        self.motion.has_explained |= self.motion.playing.has_explanation();
         self.is_view_model_outdated |= self.motion.playing.advance(now_ms, tempo);
     }
 

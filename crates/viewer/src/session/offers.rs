@@ -1,7 +1,6 @@
 //! Offers: the buttons below the caption that suggest the user's next action, such as "Heal" or "Read".
 //!
-//! The offers depend on the state of the run, unless the *guide* has offers of its own. The guide leads the user
-//! through a run, as in a story, a lesson or the tour.
+//! These offers depend on the state of the run. The views add theirs, and the guide's steps take the place of all.
 
 use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_lab::pace::next_change_before_rest;
@@ -13,17 +12,15 @@ use ringside_lab::views::ring::{RingFrame, Topic};
 use ringside_lab::{Command, Duration, Endpoint, Lab, NodeId, Operation, Person};
 use ringside_teaching::lesson::LESSONS;
 
+use super::Session;
 use super::advance::has_reads;
-use super::{MAX_SKIP, Session};
-use crate::guide::Situation;
 use crate::message::{LessonMessage, PuzzleMessage, RunMessage};
 use crate::state::embedding::Embedding;
 use crate::state::layout::{ChartChooser, SettingsGroup, SidePanel, StalenessChart};
 use crate::state::offer::Offer;
 use crate::state::proposals::merge_values;
 use crate::state::request_form::{RequestForm, Verb};
-use crate::state::storage::StorageKey;
-use crate::state::view::ViewKind;
+use crate::state::view::{RingPictureKind, ViewKind};
 use crate::views::cases::spec::CaseMessage;
 use crate::views::merkle::spec::MerkleMessage;
 use crate::views::versions::spec::VersionsMessage;
@@ -32,26 +29,10 @@ use crate::views::versions::spec::VersionsMessage;
 const BRIEF_HEALING: Duration = Duration::from_secs(2);
 
 impl Session {
-    /// Lists the actions that the caption offers now, the likeliest first.
+    /// Lists the actions that suit the state of the run, the likeliest first.
     pub(crate) fn offers(&self, frame: &Frame, ring: &RingFrame) -> Vec<Offer> {
-        if self.is_read_only() {
+        if !self.may_offer() {
             return Vec::new();
-        }
-        let situation = Situation {
-            timeline: &self.run.timeline,
-            view: self.layout.view,
-            ring,
-            r: frame.quorum.r(),
-            is_embedded: self.embedding().is_some(),
-            has_begun_course: self
-                .environment
-                .storage
-                .get(StorageKey::Course)
-                .is_some_and(|text| !text.is_empty()),
-            is_at_rest: &|| self.is_at_rest(frame),
-        };
-        if let Some(offers) = self.guide.offers(&situation) {
-            return offers;
         }
         if self.layout.view == ViewKind::Staleness && !has_reads(self.lab().workload()) {
             let start =
@@ -153,24 +134,25 @@ impl Session {
         }
     }
 
-    /// Performs the first offered action, for a presenter's remote control. Returns `false` if nothing is offered.
-    pub(super) fn take_first_offer(&mut self) -> bool {
-        self.complete_seek();
-        let first = self.first_view_offer.or_else(|| {
-            let (frame, ring) = self.build_and_record_frames();
-            self.offers(&frame, &ring).first().copied()
-        });
-        // A teacher must not leave her demo by a key of the remote.
-        let first = first.filter(|offer| {
-            !matches!(offer, Offer::ContinueCourse | Offer::FirstLesson | Offer::Measure)
-        });
-        first.inspect(|offer| self.take_offer(*offer)).is_some()
+    /// Returns the offer that a presenter's remote takes. A teacher must not leave her demo by one of its keys.
+    pub(super) fn offer_for_remote(&self) -> Option<Offer> {
+        self.first_offer.filter(|offer| {
+            let leads_away = matches!(
+                offer,
+                Offer::Measure
+                    | Offer::WatchAgain
+                    | Offer::Explain(_)
+                    | Offer::ShowAlert
+                    | Offer::BackToTour(_)
+            );
+            !leads_away && !offer.opens_course()
+        })
     }
 
     /// Performs an offered action. If the action is the guide's next step, the guide advances.
     pub(super) fn take_offer(&mut self, offer: Offer) {
         self.complete_seek();
-        let next_bookmark = self.guide.bookmark_after(offer);
+        let next_bookmark = self.guide.bookmark_after(offer, &self.run.timeline);
         if matches!(offer, Offer::StartTraffic | Offer::StartReads | Offer::Measure)
             && self.layout.shows_one_write()
         {
@@ -225,15 +207,29 @@ impl Session {
             Offer::ShowTrees => self.show_merkle_trees(),
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
             Offer::SkipAhead => self.skip_ahead(),
-            Offer::TourPart(part) => return self.post(RunMessage::OpenTour(part)),
+            Offer::CompareClocks => self.set_view(ViewKind::Versions),
+            Offer::ShowAllKeys => self.set_picture(ViewKind::Ring, RingPictureKind::AllKeys),
+            Offer::ShowAlert => self.show_runbook(),
+            Offer::WatchAgain => self.watch_again(),
+            Offer::TourPart(part) | Offer::BackToTour(part) => {
+                return self.post(RunMessage::OpenTour(part));
+            }
             Offer::FirstLesson => return self.post(LessonMessage::Open(LESSONS[0].to_owned())),
             Offer::Measure => return self.start_measurement(),
             Offer::ContinueCourse => return self.post(PuzzleMessage::ContinueCourse),
             Offer::EndTour => return self.guide.end_tour(),
         }
         if let Some(bookmark) = next_bookmark {
-            self.guide.go_to(bookmark);
+            self.go_to_step(bookmark);
+            if self.guide.view_of_step().is_some() {
+                self.set_playing(true);
+            }
         }
+    }
+
+    fn show_runbook(&mut self) {
+        self.layout.show_chart(StalenessChart::Slos, ChartChooser::User);
+        self.show_panel(Some(SidePanel::Measurements));
     }
 
     fn set_r_and_w(&mut self, r: u16, w: u16) {
@@ -294,18 +290,6 @@ impl Session {
         // The view chooses two replicas that differ.
         self.selection.pair = None;
         self.show_view(ViewKind::Merkle);
-    }
-
-    /// Advances the run until it is at rest, but by at most `MAX_SKIP`.
-    fn skip_ahead(&mut self) {
-        let key = self.selection.shown_key().unwrap_or_default().to_owned();
-        let request = self.selected_operation().map(|operation| operation.request);
-        let limit = self.run.timeline.now() + MAX_SKIP;
-        while let Some(next_time) = next_change_before_rest(self.lab(), &key, request)
-            .filter(|next_time| *next_time <= limit)
-        {
-            self.run.timeline.advance_to(next_time);
-        }
     }
 }
 

@@ -1,7 +1,7 @@
 //! The opening: the scripted write and read of a first visit.
 
 use ringside_lab::frame::planned_request_numbers;
-use ringside_lab::story::opening::{self, PROPOSED_VALUES, SHOWN_FROM};
+use ringside_lab::story::opening::{self, OpeningStage, PROPOSED_VALUES, SHOWN_FROM};
 use ringside_lab::{ClientId, Command, Instant};
 
 use super::{Playback, Session};
@@ -44,6 +44,11 @@ impl Session {
         };
         self.guide.has_opening()
             && self.lab().commands().iter().all(|(_, command)| is_scripted(command))
+    }
+
+    /// Returns the stage of the opening, unless the user has acted.
+    pub(crate) fn introduced(&self) -> Option<OpeningStage> {
+        self.guide.opening_stage(&self.run.timeline).filter(|_| self.is_untouched_demo())
     }
 
     /// Lets the scripted requests that are on their way finish, and cancels the next one.

@@ -121,6 +121,7 @@ impl Session {
         self.set_playback(Playback::Paused);
         self.guide.handle(Event::Seek);
         self.reached_mark = None;
+        self.first_offer = None;
         self.set_playback(Playback::Seeking(Box::new(Seek {
             goal,
             arrival,

@@ -36,6 +36,8 @@ pub(super) struct LastShown {
     operation: Option<RequestId>,
     /// The last scheduled command that was refused.
     refusal: Option<Refusal>,
+    /// The first line of the ring's caption.
+    headline: String,
 }
 
 impl LastShown {
@@ -86,13 +88,24 @@ impl Session {
 
     /// Builds the frame of the selected key and operation, and the data of the Ring view. Records both as shown.
     pub(crate) fn build_and_record_frames(&mut self) -> (Frame, RingFrame) {
-        // Forget the action that the open view offered in the last snapshot. `add_offers` records the next one.
-        self.first_view_offer = None;
         let frame = self.selected_frame();
         let ring = self.ring_frame(&frame);
         self.record_shown(&frame, &ring);
+        self.wait_for_reader(&ring.caption);
         self.land_new_votes(ring.answer.as_ref());
         (frame, ring)
+    }
+
+    /// Gives the user time to read a new caption. A caption whose first line stays only grows, and needs none.
+    fn wait_for_reader(&mut self, caption: &Caption) {
+        if self.last_shown.headline != caption.headline {
+            self.last_shown.headline.clone_from(&caption.headline);
+            if self.is_playing() {
+                let words =
+                    [&caption.headline, &caption.detail].map(|line| line.split(' ').count());
+                self.guide.allow_reading(words.iter().sum());
+            }
+        }
     }
 
     /// Whether the outcome in the ring's caption still leads the caption of the open view.
@@ -107,10 +120,11 @@ impl Session {
         lead != Lead::Over
     }
 
-    /// Names the SLOs whose harm goes on, for a link to them. Without traffic, beside a story, or on Stage,
-    /// an alert would only distract.
+    /// Names the SLOs whose harm goes on, for a link to them. In another view, without traffic, beside a story,
+    /// or on Stage, an alert would only distract.
     pub(crate) fn alert(&self) -> Option<String> {
-        if !self.lab().workload().on
+        if self.layout.view != ViewKind::Staleness
+            || !self.lab().workload().on
             || self.shows_alerts()
             || self.presentation() == DisplayMode::Stage
             || !self.may_offer()
@@ -123,8 +137,7 @@ impl Session {
         let harmful: Vec<_> =
             firing.clone().filter(|slo| calm_seconds(self.lab(), slo).is_none()).collect();
         let Some(worst) = harmful.iter().rev().max_by_key(|slo| slo.state) else {
-            return (firing.count() > 0 && self.layout.view == ViewKind::Staleness)
-                .then(|| text!("Alert about earlier requests").to_owned());
+            return (firing.count() > 0).then(|| text!("Alert about earlier requests").to_owned());
         };
         let name = indicator_name(worst.objective.indicator);
         Some(match harmful.len() - 1 {
@@ -157,9 +170,7 @@ impl Session {
         };
         let mut ring = ring::ring_frame(self.lab(), frame, narration);
         // A visitor who has already changed N, R or W gets the caption of that change.
-        if self.guide.opening_stage(&self.run.timeline) == Some(OpeningStage::Introduction)
-            && self.is_untouched_demo()
-        {
+        if self.introduced() == Some(OpeningStage::Introduction) {
             ring.caption = Caption::new(
                 text!("This database runs on five computers, called nodes."),
                 text!("Each value is stored on several nodes, so that it survives a crash."),

@@ -4,18 +4,23 @@
 //! time: its `Goal` says where to go, and its `Arrival` says what to do there. A *branch* is an alternative
 //! continuation of the run, which arises when the user gives a command at an earlier time.
 
-use ringside_lab::Duration;
 use ringside_lab::guarantees::{Invariant, Violation};
-use ringside_lab::timeline::{Column, Mark, MarkKind};
+use ringside_lab::timeline::{Column, Drawn, Mark, MarkKind};
+use ringside_lab::views::ring::repair_task;
+use ringside_lab::{Duration, Instant};
 use ringside_language::text;
 
 use super::{Arrival, Change, Goal, Playback, Replay, Session};
 use crate::guide::Event;
 use crate::message::TimeMessage;
-use crate::state::layout::{ChartSpan, StalenessChart};
+use crate::state::layout::{ChartSpan, SidePanel, StalenessChart};
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
+
+/// The most virtual time that a step passes over. Under traffic, the figures change every second.
+const STEP_REACH: Duration = Duration::from_secs(10);
+const STEP_REACH_UNDER_TRAFFIC: Duration = Duration::from_secs(1);
 
 impl Session {
     pub(super) fn handle_time(&mut self, message: TimeMessage) {
@@ -23,7 +28,6 @@ impl Session {
             TimeMessage::Play(should_play) => self.set_playing(should_play),
             TimeMessage::SetSpeed(speed) => self.set_speed(speed),
             TimeMessage::StepForward => self.step(true),
-            TimeMessage::WatchAgain => self.watch_again(),
             TimeMessage::StepBack => self.step(false),
             TimeMessage::ToMoment(at) => {
                 let at = at.min(self.run.timeline.furthest());
@@ -75,16 +79,53 @@ impl Session {
         self.save_in_browser(StorageKey::Speed, &speed.encode());
     }
 
-    /// Steps forward or back by one event.
+    /// Steps forward or back to the next change of the open view. The log shows every event.
     pub(super) fn step(&mut self, forward: bool) {
         self.pause_for_user();
         self.step_count += 1;
         // Remove a notice about an earlier action that was refused or had no effect.
         self.dismiss_refusal_notice();
-        if forward && !self.run.timeline.step() {
-            self.notify_no_effect(text!("Nothing is left to happen: no message is in flight."));
-        } else if !forward && !self.run.timeline.step_back() {
-            self.notify_no_effect(text!("This is the start of the run."));
+        let now = self.run.timeline.now();
+        let reach = if self.lab().workload().on { STEP_REACH_UNDER_TRAFFIC } else { STEP_REACH };
+        let drawn = (self.layout.panel != Some(SidePanel::Log)).then(|| self.drawn());
+        let timeline = &mut self.run.timeline;
+        let has_stepped = match (drawn, forward) {
+            (None, true) => timeline.step(),
+            (None, false) => timeline.step_back(),
+            (Some(drawn), true) => timeline.step_to_drawn(drawn, now + reach),
+            (Some(drawn), false) => {
+                let earliest = Instant::from_us(now.as_us().saturating_sub(reach.as_us()));
+                timeline.step_back_to_drawn(drawn, earliest)
+            }
+        };
+        if !has_stepped {
+            self.notify_no_effect(if forward {
+                text!("Nothing is left to happen: no message is in flight.")
+            } else {
+                text!("This is the start of the run.")
+            });
+        }
+    }
+
+    /// Returns what the open view draws.
+    fn drawn(&self) -> Drawn {
+        let layout = &self.layout;
+        let is_of_one_key = match layout.view {
+            ViewKind::Ring => !layout.shows_all_keys(),
+            ViewKind::Staleness => layout.shows_one_write(),
+            ViewKind::Messages | ViewKind::Versions | ViewKind::Merkle | ViewKind::Twins => true,
+            ViewKind::Gossip | ViewKind::Compare => false,
+        };
+        let key = self.selection.shown_key().filter(|_| is_of_one_key);
+        let repair = key.and_then(|key| repair_task(self.lab(), key));
+        Drawn {
+            key: key.map(|key| self.lab().key(key).position()),
+            requests: [self.shown_operation().filter(|_| is_of_one_key), repair],
+            has_messages: is_of_one_key
+                && !matches!(layout.view, ViewKind::Versions | ViewKind::Merkle),
+            follows_traffic: is_of_one_key && self.follows_workload(),
+            has_exchanges: layout.view == ViewKind::Merkle,
+            has_gossip: layout.view == ViewKind::Gossip,
         }
     }
 

@@ -116,7 +116,7 @@ impl Session {
                 point.position.entry_count,
             );
         }
-        self.guide.go_to(point.bookmark);
+        self.go_to_step(point.bookmark);
         self.form.value = point.value;
         self.record_change(Change::Branch);
         self.last_shown.forget_run(self.run.timeline.lab());

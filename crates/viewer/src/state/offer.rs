@@ -8,7 +8,7 @@ use ringside_planning::compare::QuorumChoice;
 use super::mechanism::Mechanism;
 use super::view::ViewKind;
 
-/// An action that stands as a button under the caption. A presenter's remote takes the first one.
+/// An action that stands under the caption, as its button or as a link. A presenter's remote takes the first one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Offer {
     /// Changes R from the first number to the second.
@@ -67,6 +67,14 @@ pub enum Offer {
     AddNode,
     /// Opens the Merkle trees of the replicas that differ.
     ShowTrees,
+    /// Opens Versions, which compares the clocks of the key's siblings.
+    CompareClocks,
+    /// Opens the ring's picture of all keys.
+    ShowAllKeys,
+    /// Opens the SLOs with the runbook. The snapshot has the alert's words.
+    ShowAlert,
+    /// Plays the picture's explanations again. The run does not move.
+    WatchAgain,
     /// Opens the table of the nodes.
     ShowNodes,
     /// Pauses, and opens a recent stale read, failed request or conflict.
@@ -99,6 +107,8 @@ pub enum Offer {
     SkipAhead,
     /// Resets the run for the part of the tour with this index.
     TourPart(usize),
+    /// Resets the run for the part of the tour with this index, which the user has left.
+    BackToTour(usize),
     /// Ends the tour.
     EndTour,
     /// Opens the first lesson of the course.
@@ -108,6 +118,10 @@ pub enum Offer {
 }
 
 impl Offer {
+    pub(crate) const fn opens_course(self) -> bool {
+        matches!(self, Self::FirstLesson | Self::ContinueCourse)
+    }
+
     /// Returns the words on the button.
     pub fn label(self) -> String {
         let label = match self {
@@ -144,6 +158,11 @@ impl Offer {
             Self::PartitionAgain => text!("Heal, and partition again"),
             Self::AddNode => text!("Add a node"),
             Self::ShowTrees => text!("Show the Merkle trees"),
+            Self::CompareClocks => text!("Compare the clocks"),
+            Self::ShowAllKeys => text!("All keys"),
+            Self::ShowAlert => text!("SLOs"),
+            Self::WatchAgain => text!("Watch again"),
+            Self::BackToTour(_) => text!("Back to the tour"),
             Self::ShowNodes => text!("Show the nodes"),
             Self::Show(CaseKind::StaleRead) => text!("Show a stale read"),
             Self::Show(CaseKind::FailedRequest) => text!("Show a failed request"),

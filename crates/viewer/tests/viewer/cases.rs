@@ -163,13 +163,16 @@ fn a_plot_opens_a_case_of_the_clicked_second_or_says_that_it_is_gone() {
         };
         let chart = Chart::of_strips(&strips, Size { width: 880.0, height: 620.0 });
         let mut plots = chart.areas_of_cases().into_iter();
-        let (plot, _) = plots.find(|(_, title)| *title == offer.label()).expect("a plot");
+        let (plot, latest) =
+            plots.find(|(_, latest)| latest.title() == offer.label()).expect("a plot");
         let click = |x: f64| {
             chart.scene.case_near(plot.corner().moved(x, 0.0), plot).expect("a case").clone()
         };
         tab.send(click(0.0));
-        assert_says(tab.notice(), &format!("“{}” opens the latest one.", offer.label()));
-        assert!(tab.model().layout.view == ViewKind::Staleness && offers(&tab).contains(&offer));
+        assert_says(tab.notice(), "Click the last seconds of the plot.");
+        assert!(tab.model().layout.view == ViewKind::Staleness);
+        tab.send(latest);
+        tab.take(Offer::Back(ViewKind::Staleness));
         let message = click(plot.width);
         tab.send(message.clone());
         if let CaseMessage::Show(CaseKind::FailedRequest, Among::Period([from_ms, to_ms])) = message
@@ -185,7 +188,7 @@ fn a_plot_opens_a_case_of_the_clicked_second_or_says_that_it_is_gone() {
 
 #[test]
 fn a_view_of_an_idle_key_offers_the_traffic_and_keeps_the_key() {
-    for view in [ViewKind::Messages, ViewKind::Versions] {
+    for (view, case) in [(ViewKind::Messages, FAILED), (ViewKind::Versions, CONFLICT)] {
         let mut tab = after_opening();
         tab.look(view);
         tab.play_for_ms(3_000);
@@ -199,9 +202,9 @@ fn a_view_of_an_idle_key_offers_the_traffic_and_keeps_the_key() {
         tab.take(Offer::Back(view));
         tab.click_partition();
         tab.play_for_ms(8_000);
-        assert_eq!(offers(&tab)[..2], [FAILED, CONFLICT]);
+        assert_eq!(offers(&tab)[0], case);
         tab.type_key("k4");
-        assert!(!offers(&tab).contains(&FAILED), "a hot key is not idle");
+        assert!(!offers(&tab).contains(&case), "a hot key is not idle");
     }
 }
 

@@ -233,14 +233,13 @@ fn an_alert_leads_only_while_its_harm_goes_on() {
     tab.click_partition();
     tab.play_for_ms(8_000);
     assert_says(finding(&tab), "of requests have failed (last ");
-    tab.look(ViewKind::Compare);
-    assert!(tab.model().snapshot.alert.is_some());
+    tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
+    assert!(tab.model().snapshot.offers.contains(&Offer::ShowAlert));
     tab.send(Command::Heal);
     let later = tab.now() + Duration::from_secs(20);
     tab.play_to(later);
     tab.scrub_to(later);
-    assert_eq!(tab.model().snapshot.alert, None);
-    tab.look(ViewKind::Staleness);
+    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
     assert_says(finding(&tab), "No request has failed for 19 s.");
     tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
     assert_eq!(tab.model().snapshot.alert.as_deref(), Some("Alert about earlier requests"));

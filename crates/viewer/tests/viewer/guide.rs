@@ -83,7 +83,7 @@ fn a_lesson_ends_the_mode_that_was_open() {
         tab.send(LessonMessage::Open("stale".to_owned()));
         let model = tab.model();
         assert_eq!(model.leading_mode, Some(Mode::Lesson), "{fragment}");
-        assert!(model.guide.tour().is_none() && model.guide.story().is_none(), "{fragment}");
+        assert!(model.guide.tour_part().is_none() && model.guide.story().is_none(), "{fragment}");
         tab.send(LessonMessage::Close);
         assert_eq!(tab.model().leading_mode, None, "{fragment}");
     }

@@ -147,14 +147,17 @@ fn an_outcome_leads_a_view_of_the_cluster_for_a_few_seconds() {
 }
 
 #[test]
-fn an_alert_shows_outside_the_slos_only_under_traffic() {
+fn an_alert_shows_only_in_the_other_charts_and_only_under_traffic() {
     let mut tab = after_one_write();
     tab.click_partition();
     click(&mut tab, Message::Request(Verb::Put), "succeeds");
     tab.play_for_ms(14_000);
+    tab.look(ViewKind::Staleness);
     assert_eq!(tab.model().snapshot.alert, None);
     tab.send(Message::SwitchTraffic(true));
     assert_says(tab.model().snapshot.alert.clone().expect("an alert"), "convergence");
+    tab.look(ViewKind::Ring);
+    assert_eq!(tab.model().snapshot.alert, None);
     tab.look(ViewKind::Staleness);
     tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
     assert_eq!(tab.model().snapshot.alert, None);

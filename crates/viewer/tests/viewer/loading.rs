@@ -6,7 +6,6 @@ use ringside_viewer::state::history::Origin;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{BrowserMessage, Effect, Part, ViewFrame};
 
 use crate::harness::{Browser, C, Tab, assert_says};
@@ -20,21 +19,17 @@ fn loaded(tab: &Tab) -> Vec<Part> {
 }
 
 #[test]
-fn the_first_minute_loads_no_panel_no_view_and_one_worker() {
+fn the_first_minute_loads_no_panel_no_view_and_no_worker() {
     let mut tab = Tab::first_visit();
     tab.click_write();
     tab.click_read();
     tab.set_quorum(3, 2, 2);
     tab.click_partition();
     tab.wait_ms(3_000);
-    assert_eq!(
-        loaded(&tab),
-        [Part::Url, Part::Readings, Part::Overlays, Part::ModelCheckingResults, Part::RingMotion]
-    );
-    let is_for_other_worker = |effect: &Effect| matches!(effect, Effect::SendToWorker(kind, _) if *kind != WorkerKind::Prover);
-    assert!(!tab.effects.iter().any(is_for_other_worker));
+    assert_eq!(loaded(&tab), [Part::Url, Part::Readings, Part::Overlays, Part::RingMotion]);
+    assert!(!tab.effects.iter().any(|effect| matches!(effect, Effect::SendToWorker(..))));
     tab.open_panel(SidePanel::Settings);
-    assert_eq!(loaded(&tab)[5..], [Part::Panel(SidePanel::Settings)]);
+    assert_eq!(loaded(&tab)[4..], [Part::Panel(SidePanel::Settings)]);
 }
 
 #[test]

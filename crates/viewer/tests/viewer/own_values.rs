@@ -78,7 +78,7 @@ fn two_carts_merge_into_their_union_which_is_quoted_and_wrapped() {
     click(&mut tab, Offer::MakeConflict, "write succeeds");
     assert_says(headline(&tab), "the writes are concurrent");
     tab.take(Offer::Merge);
-    tab.play_until(|model| model.snapshot.offers == [Offer::MakeConflict]);
+    tab.play_until(|model| model.snapshot.offers.first() == Some(&Offer::MakeConflict));
     settle(&mut tab);
     assert_eq!(
         headline(&tab),

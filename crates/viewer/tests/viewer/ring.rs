@@ -31,24 +31,18 @@ pub(crate) fn assert_shows(tab: &Tab, expected: &[&str]) {
 }
 
 #[test]
-fn the_opening_says_what_this_is_and_where_the_key_lives_and_is_stale_within_20_seconds() {
+fn the_opening_says_what_this_is_and_where_the_key_lives_and_is_stale_within_24_seconds() {
     let mut tab = Tab::first_visit();
     assert_says(tab.caption(), "This database runs on five computers");
-    tab.wait_ms(5_000);
+    tab.wait_ms(9_000);
     assert_says(tab.caption(), "The next 3 nodes clockwise are its replicas: A, B and C.");
-    assert_shows(&tab, &["key colour", "fruit", "replica", "[A:1]"]);
+    assert_shows(&tab, &["key colour", "replica"]);
     tab.wait_until(|model| !model.playing);
-    assert!(tab.real_time_ms() < 20_000.0, "{}", tab.real_time_ms());
+    assert!(tab.real_time_ms() < 24_000.0, "{}", tab.real_time_ms());
     assert_shows(&tab, &["Ben read", "stale: missed", "stale", "coordinator", "has R = 1"]);
-    assert_says(
-        tab.scene().description,
-        "A and B (replica): yellow [A:2]. C (replica, stale): blue [A:1].",
-    );
+    assert_says(tab.scene().description, "A and B (replica): yellow. C (replica, stale): blue.");
     let messages = moving_layer_of(&tab.viewer, &tab.scene()).messages;
-    assert_eq!(
-        messages.iter().map(|message| &message.word).collect::<Vec<_>>(),
-        ["write", "read", "read"]
-    );
+    assert_eq!(messages.iter().map(|message| &message.word).collect::<Vec<_>>(), ["write", "", ""]);
 }
 
 #[test]

@@ -37,9 +37,7 @@ pub(crate) fn with_traffic() -> Tab {
 }
 
 fn take(tab: &mut Tab, offer: Offer) {
-    let mut offers = tab.model().snapshot.offers.clone();
-    offers.retain(|offer| !matches!(offer, Offer::Show(_) | Offer::ShowNodes));
-    assert!(offers.ends_with(&[offer, Offer::Measure]), "{offers:?}");
+    assert_eq!(tab.model().snapshot.offers.first(), Some(&offer));
     tab.send(offer);
 }
 

@@ -1,7 +1,6 @@
 //! The ten-minute tour, and the offers that a presenter's remote takes.
 
 use ringside_lab::Command;
-use ringside_viewer::guide::TourPosition;
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::{Message, Shortcut};
@@ -18,7 +17,7 @@ fn offers(tab: &Tab) -> Vec<Offer> {
 /// Presses the remote until the tour is over, and returns the caption at the end of each part.
 fn last_captions(tab: &mut Tab, waits: bool) -> Vec<String> {
     let mut captions = Vec::new();
-    while tab.model().guide.tour().is_some() {
+    while tab.model().guide.tour_part().is_some() {
         if waits {
             tab.wait_until(|model| model.snapshot.offers != [Offer::SkipAhead]);
         }
@@ -66,13 +65,13 @@ fn the_teacher_can_leave_the_tour_play_on_and_come_back() {
     assert_eq!(offers(&tab), [Offer::Crash(C)]);
     tab.send(NEXT);
     tab.click_write();
-    assert!(tab.model().guide.tour().is_some_and(TourPosition::has_user_deviated) && !tab.is_up(C));
-    tab.wait_until(|model| model.snapshot.offers == [Offer::Restart(C)]);
-    tab.send(Offer::TourPart(3));
+    assert!(offers(&tab).contains(&Offer::BackToTour(3)) && !tab.is_up(C));
+    tab.wait_until(|model| model.snapshot.offers == [Offer::Restart(C), Offer::BackToTour(3)]);
+    tab.take(Offer::BackToTour(3));
     assert!(tab.is_up(C) && offers(&tab) == [Offer::Crash(C)]);
     tab.send(NEXT);
     tab.send(Message::CloseTour);
-    assert!(tab.model().guide.tour().is_none() && !tab.is_up(C));
+    assert!(tab.model().guide.tour_part().is_none() && !tab.is_up(C));
 }
 
 #[test]
@@ -83,7 +82,7 @@ fn the_remote_goes_back_by_a_step_and_then_by_a_part() {
     tab.send(BACK);
     assert!(tab.model().snapshot.sides.is_empty() && offers(&tab) == [Offer::Partition]);
     tab.send(BACK);
-    assert_eq!(tab.model().guide.tour().map(TourPosition::part), Some(0));
+    assert_eq!(tab.model().guide.tour_part(), Some(0));
 }
 
 #[test]

@@ -87,7 +87,7 @@ fn reset_and_the_logo_forget_the_person_the_key_and_the_value() {
         let form = tab.model().form.clone();
         assert_eq!((form.person, form.key.as_str(), form.through), (Person::FIRST, "colour", None));
         assert_ne!(form.value, "milk and eggs");
-        assert_says(tab.scene().description, "A, B and C (replica): blue");
+        assert_eq!([A, C].map(|node| tab.values_at(node)), [["blue"], ["blue"]]);
     }
 }
 

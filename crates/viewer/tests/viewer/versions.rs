@@ -101,15 +101,17 @@ fn a_remote_makes_a_conflict_and_merges_it() {
     tab.wait_until(|model| !model.playing);
     assert_says(tab.caption(), "The write of yellow replaces blue.");
     tab.send(Shortcut::RemoteKey { forward: true });
-    tab.wait_until(|model| model.snapshot.offers == [Offer::Merge]);
+    tab.wait_until(|model| model.snapshot.offers.first() == Some(&Offer::Merge));
     tab.wait_ms(10_000);
     assert_says(tab.caption(), "Each vector clock is ahead somewhere");
     let scene = tab.scene();
     assert_says(&scene.description, "green and violet: A 3 > 2, C 0 < 1.");
     assert_readable(&tab, "a conflict");
     tab.send(Shortcut::RemoteKey { forward: true });
+    assert_says(tab.notice(), "That was the end.");
+    tab.send(Shortcut::RemoteKey { forward: true });
     assert_says(tab.caption(), "Ann first reads them");
-    tab.wait_until(|model| model.snapshot.offers == [Offer::MakeConflict]);
+    tab.wait_until(|model| model.snapshot.offers.first() == Some(&Offer::MakeConflict));
     assert_says(tab.caption(), "The write of green+violet replaces green and violet.");
     assert_readable(&tab, "a merge");
 }

@@ -8,7 +8,7 @@ use ringside_lab::model_checking::{ModelCheckResult, Question};
 use ringside_planning::compare::QuorumChoice;
 use ringside_viewer::panels::find::{FindMessage, FindPhase};
 use ringside_viewer::runs::navigation::RunMessage;
-use ringside_viewer::state::layout::StalenessChart;
+use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{LayoutMessage, Message, ViewModel};
@@ -52,6 +52,7 @@ fn the_counterexample_of_a_challenge_says_how_to_return() {
 #[test]
 fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_violation_can_be_watched() {
     let mut tab = Tab::quiet();
+    tab.open_panel(SidePanel::Guarantees);
     assert!(matches!(
         *wait_for_proof(&mut tab, Question::StaleRead),
         ModelCheckResult::Never { .. }
@@ -78,7 +79,8 @@ fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_violation_can_be_
 #[test]
 fn a_proof_is_remembered() {
     let mut tab = Tab::quiet();
-    wait_for_proof(&mut tab, Question::StaleRead);
+    tab.open_panel(SidePanel::Guarantees);
+    while tab.run_worker(WorkerKind::Prover) {}
     tab.set_quorum(3, 1, 2);
     tab.set_quorum(3, 2, 2);
     assert!(proof(&tab.model(), Question::StaleRead).is_some());

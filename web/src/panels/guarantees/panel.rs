@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::Quorum;
 use ringside_lab::guarantees::{Finding, InvariantStatus, Outcome};
+use ringside_lab::guarantees::{ReadGuarantee, Strength};
 use ringside_lab::model_checking::Question;
 use ringside_language::text;
 use ringside_viewer::panels::find::FindMessage;
@@ -28,6 +29,8 @@ pub(crate) struct InvariantsPanelProps {
     pub(crate) proofs: Rc<ModelCheckResults>,
     /// The N, R and W in force.
     pub(crate) quorum: Quorum,
+    /// The guarantee that reads have now.
+    pub(crate) guarantee: ReadGuarantee,
 }
 
 /// The guarantees of this configuration, and whether they have held up to the shown time, both for all keys and for the
@@ -42,6 +45,11 @@ pub(crate) fn InvariantsPanel(props: &InvariantsPanelProps) -> Html {
     html! {
         <Panel name="invariants" title={SidePanel::Guarantees.title()}>
             <div class="invariants-body">
+                <p>
+                    <b>{ props.guarantee.describe_simply() }</b>{ " " }
+                    <Proof answer={props.proofs.get(props.quorum, Question::StaleRead).cloned()} question={Question::StaleRead}
+                        is_brief=true is_excepted={props.guarantee.strength() != Strength::Kept} />
+                </p>
                 if props.quorum.overlap() > 0 {
                     { exceptions() }
                 }

@@ -31,14 +31,8 @@ pub(crate) fn fault_buttons(runtime: &Runtime, snapshot: &Snapshot) -> Html {
     } else {
         button(text!("Heal").to_owned(), Some(Command::Heal.into()), None)
     };
-    let node = if let Some(down) =
-        frame.nodes.iter().find(|node| !node.up && snapshot.members.contains(&node.id))
-    {
-        button(
-            text!("Restart {node}", node = down.id),
-            Some(Command::Restart(down.id).into()),
-            None,
-        )
+    let node = if let Some(down) = snapshot.restartable_node() {
+        button(text!("Restart {node}", node = down), Some(Command::Restart(down).into()), None)
     } else {
         let replica = frame.key.as_ref().and_then(|key| key.replicas.first());
         let command = replica.map(|replica| Command::Crash(replica.node).into());

@@ -38,8 +38,6 @@ pub(crate) struct QuorumPanelProps {
     pub(crate) nodes: usize,
     /// Whether a challenge forbids changing the sizes.
     pub(crate) is_locked: bool,
-    /// The result of model checking the guarantee.
-    pub(crate) children: Html,
 }
 
 /// Steppers that change N, R and W on the running cluster, with the current read guarantee. With data centres, N
@@ -102,7 +100,7 @@ pub(crate) fn QuorumPanel(props: &QuorumPanelProps) -> Html {
             if centres.is_none() {
                 { inequality(*quorum) }
             }
-            { guarantee_summary(&runtime, guarantee, centres.filter(|_| props.replicas.len() > 1), props.children.clone()) }
+            { guarantee_summary(&runtime, guarantee, centres.filter(|_| props.replicas.len() > 1)) }
         </section>
     }
 }
@@ -146,13 +144,12 @@ fn guarantee_summary(
     runtime: &Runtime,
     guarantee: &ReadGuarantee,
     centres: Option<CentresGuarantee>,
-    proof: Html,
 ) -> Html {
     let is_kept = guarantee.strength() == Strength::Kept;
     // The guarantee of the consistency levels does not apply while an exception breaks it.
     let centres = centres.filter(|_| guarantee.strength() != Strength::Broken);
     html! {
-        <p class={classes!("guarantee", (!is_kept).then_some("is-warning"))}>
+        <p class="guarantee">
             if let Some(centres) = centres {
                 <b>{ centres.reads() }</b><small>{ centres.writes() }</small>
             } else {
@@ -160,9 +157,6 @@ fn guarantee_summary(
             }
             if let Some(reason) = guarantee.reason() {
                 <small>{ reason }</small>
-            }
-            if centres.is_none() {
-                <small class="proof">{ proof }</small>
             }
             <button type="button" class="link" onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Guarantees)))}>
                 { if is_kept { text!("Except when …") } else { text!("What is guaranteed?") } }

@@ -60,7 +60,7 @@ fn Requests(props: &RequestsProps) -> Html {
             Verb::Delete => None,
         };
         html! {
-            <button type="button" class={key.map(|_| "primary")} disabled={form.key.is_empty()}
+            <button type="button" class={key.map(|_| "bold")} disabled={form.key.is_empty()}
                 title={key.map(|key| format!("{label} ({key})"))} aria-keyshortcuts={key.map(|key| format!("Alt+{key} {key}"))}
                 onclick={runtime.send_callback(Message::Request(*verb))}>{ label }</button>
         }

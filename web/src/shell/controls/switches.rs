@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::runtime::Runtime;
 use crate::shell::focus_view;
-use crate::widgets::named_switch;
+use crate::widgets::{described_switch, named_switch};
 
 /// Renders the switches. Each turns on whatever its mechanism needs.
 pub(crate) fn switches(runtime: &Runtime, settings: &Settings) -> Html {
@@ -35,10 +35,10 @@ pub(crate) fn switches(runtime: &Runtime, settings: &Settings) -> Html {
 /// Renders the switch of traffic. The styles show it beside the requests, or in the footer of a low window.
 pub(crate) fn traffic_switch(runtime: &Runtime, is_on: Option<bool>) -> Option<Html> {
     let is_on = is_on?;
+    let onclick = runtime.send_callback(Message::SwitchTraffic(!is_on));
     Some(html! {
         <div class="traffic">
-            { named_switch(text!("Traffic"), is_on, runtime.send_callback(Message::SwitchTraffic(!is_on))) }
-            <small>{ text!("requests of other clients") }</small>
+            { described_switch(text!("Traffic"), Some(text!("requests of other clients")), is_on, onclick) }
         </div>
     })
 }

@@ -28,7 +28,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
 
     html! {
         <footer class="line">
-            <button type="button" class="primary play" aria-label={word} title={word}
+            <button type="button" class="bold play" aria-label={word} title={word}
                 onclick={runtime.send_callback(TimeMessage::Play(!model.can_pause()))}>{ icon(picture) }</button>
             <button type="button" class="line-step" onclick={runtime.send_callback(TimeMessage::StepForward)}>
                 { text!("Step") }

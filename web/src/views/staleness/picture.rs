@@ -12,6 +12,7 @@ use ringside_viewer::drawing::scene::{Size, TextStyle};
 use ringside_viewer::drawing::values::ValueMarks;
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::theme::Theme;
+use ringside_viewer::views::cases::CaseMessage;
 use ringside_viewer::views::staleness::picture::Chart;
 use ringside_viewer::views::staleness::strips::Strips;
 use ringside_viewer::views::staleness::{WindowPlot, WriteChart};
@@ -118,19 +119,27 @@ pub(crate) fn ChartPicture(props: &ChartPictureProps) -> Html {
 }
 
 /// Renders the plots in which a click opens the nearest case. The chart moves, so the click need not hit it. The keyboard
-/// has the caption's offers.
+/// opens the latest case.
 fn cases(runtime: &Runtime, chart: &Rc<Chart>, drawn: &DrawnScene) -> Html {
     let unit_px = drawn.unit_px;
-    let plot = |(area, title): (Rect, String)| {
+    let plot = |(area, latest): (Rect, CaseMessage)| {
+        let title = latest.title();
         let runtime = runtime.clone();
         let chart = chart.clone();
         let onclick = move |event: MouseEvent| {
+            // A click that comes from the keyboard has no place.
+            if event.detail() == 0 {
+                return runtime.send(latest.clone());
+            }
             let [x, y] = [event.offset_x(), event.offset_y()].map(|px| f64::from(px) / unit_px);
             if let Some(message) = chart.scene.case_near(area.corner().moved(x, y), area) {
                 runtime.send(message.clone());
             }
         };
-        html! { <div class="over plot-cases" style={drawn.style_over(area)} {title} aria-hidden="true" {onclick} /> }
+        html! {
+            <button key={title.clone()} type="button" class="over plot-cases" style={drawn.style_over(area)}
+                aria-label={title.clone()} {title} {onclick} />
+        }
     };
     chart.areas_of_cases().into_iter().map(plot).collect()
 }

@@ -1,7 +1,7 @@
 //! The messages between the nodes, with what they carry.
 
 use ringside_sim::{ClientId, Contents, InFlight, MessageId, Payload};
-use ringside_store::{Message, RequestId};
+use ringside_store::{Message, MessageKind, RequestId};
 
 use super::repairs::repair_task;
 use crate::frame::FULL_TURN;
@@ -19,6 +19,8 @@ pub struct ShownMessage {
     pub contents: Option<Contents>,
     /// The part of its way that lies behind it, from 0 to 1.
     pub part: f64,
+    /// Whether it asks or answers for a read that has its answer already.
+    pub is_surplus: bool,
 }
 
 /// Lists by number the messages about a key or of an operation, those that repair the key or stream keys, those that
@@ -42,16 +44,26 @@ pub fn shown_messages(
             if list.get(SHOWN_MAX - 1).is_none_or(|last| flight.id < last.flight.id) {
                 let index = list.partition_point(|other| other.flight.id <= flight.id);
                 let part = flight.progress(lab.now());
-                list.insert(
-                    index,
-                    ShownMessage { flight, contents: is_near.then_some(contents), part },
-                );
+                let is_surplus = is_near && is_surplus(lab, &flight);
+                let contents = is_near.then_some(contents);
+                list.insert(index, ShownMessage { flight, contents, part, is_surplus });
                 list.truncate(SHOWN_MAX);
             }
         }
     }
     near.append(&mut far);
     near
+}
+
+fn is_surplus(lab: &Lab, flight: &InFlight) -> bool {
+    let is_of_read = matches!(
+        flight.kind,
+        MessageKind::Read
+            | MessageKind::ReadAnswer
+            | MessageKind::Digest
+            | MessageKind::DigestAnswer
+    );
+    is_of_read && flight.held.is_none() && lab.cluster().deadline(flight.request).is_none()
 }
 
 /// Lists the places on the ring, as turns, of the keys that a message of a stream carries.

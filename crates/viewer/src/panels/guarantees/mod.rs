@@ -13,7 +13,7 @@ use ringside_lab::model_checking::{ModelCheckResult, ModelSetup, Question};
 use crate::effect::Effect;
 use crate::model::{Feature, Snapshot};
 use crate::session::Session;
-use crate::state::layout::{DisplayMode, SidePanel};
+use crate::state::layout::SidePanel;
 use crate::worker::{WorkerKind, decode, encode};
 
 /// The most questions that are remembered.
@@ -111,10 +111,6 @@ fn shown_questions(session: &Session, in_force: Quorum) -> Vec<(Quorum, Question
             questions.push(question);
         }
     };
-    // In a lesson, the line under N, R and W would give answers away.
-    if session.presentation() == DisplayMode::Window && !session.guide.is_lesson_shown() {
-        add((in_force, Question::StaleRead));
-    }
     if let Some(question) = session
         .guide
         .challenge()
@@ -123,6 +119,7 @@ fn shown_questions(session: &Session, in_force: Quorum) -> Vec<(Quorum, Question
         add((in_force, question));
     }
     if session.layout.panel == Some(SidePanel::Guarantees) {
+        add((in_force, Question::StaleRead));
         for question in Invariant::ALL.into_iter().filter_map(Question::of_invariant) {
             add((in_force, question));
         }

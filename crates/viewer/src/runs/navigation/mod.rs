@@ -21,7 +21,6 @@ use super::url::{fragment, save_url, try_reserve_url_write};
 use crate::effect::{Effect, HistoryEffect};
 use crate::environment::Deadline;
 use crate::format;
-use crate::guide::TourPosition;
 use crate::message::{FeatureMessage, Message};
 use crate::model::Feature;
 use crate::session::{Playback, PreviousRun, Replay, Run, Session};
@@ -177,7 +176,7 @@ fn reset_run_and_form(session: &mut Session) {
 /// Opens the part of the tour with this index. Undo is offered on entering the tour, but not between its parts.
 fn open_tour(session: &mut Session, part: usize) {
     session.layout.dialog = None;
-    let was_opened = if session.guide.tour().is_some() {
+    let was_opened = if session.guide.tour_part().is_some() {
         open_scenario(session, opening::scenario(), Origin::Own)
     } else {
         open_with_undo(session, opening::scenario(), Origin::Own, false)
@@ -193,8 +192,8 @@ fn begin_tour(session: &mut Session, part: usize) {
     session.speed = session.speed.with_automatic(true);
     session.reset_form();
     session.advance_past_initial_write();
-    session.guide.begin_tour(part);
-    session.show_view(session.guide.tour().map_or(ViewKind::Ring, TourPosition::view));
+    let view = session.guide.begin_tour(part);
+    session.show_view(view);
 }
 
 /// Opens the puzzles in a new entry of the browser's history. The current run carries the text of a user's own

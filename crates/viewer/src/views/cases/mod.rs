@@ -6,7 +6,7 @@ pub(crate) mod spec;
 pub use spec::CaseMessage;
 
 use ringside_lab::present::shared_keys_traffic;
-use ringside_lab::timeline::{Case, CaseKind, Timeline};
+use ringside_lab::timeline::{Among, Case, CaseKind, Timeline};
 use ringside_lab::{Command, Instant, RequestId};
 use ringside_language::text;
 
@@ -121,8 +121,8 @@ impl Feature for Cases {
         };
         match (case, message) {
             (Some(case), _) => self.open(session, case, view),
-            (None, CaseMessage::Show(kind, _)) => {
-                session.notify_no_effect(describe_missing_case(timeline, kind));
+            (None, CaseMessage::Show(kind, among)) => {
+                session.notify_no_effect(describe_missing_case(timeline, kind, among));
             }
             (None, _) => session.report_forgotten_operation(),
         }
@@ -176,7 +176,7 @@ fn explain(session: &mut Session, request: RequestId) {
     }
 }
 
-fn describe_missing_case(timeline: &Timeline, kind: CaseKind) -> String {
+fn describe_missing_case(timeline: &Timeline, kind: CaseKind, among: Among) -> String {
     let news = match kind {
         CaseKind::FailedRequest => {
             text!("The journal keeps only seconds, and has no such failed request.")
@@ -184,26 +184,24 @@ fn describe_missing_case(timeline: &Timeline, kind: CaseKind) -> String {
         CaseKind::Conflict => text!("Those conflicts are resolved, or too old for the journal."),
         CaseKind::StaleRead => text!("The journal keeps only seconds, and has no such stale read."),
     };
-    if timeline.has_case(kind) {
-        text!("{news} “{offer}” opens the latest one.", offer = Offer::Show(kind).label())
+    if timeline.has_case(kind) && matches!(among, Among::Period(_)) {
+        text!("{news} Click the last seconds of the plot.")
     } else {
         news.to_owned()
     }
 }
 
-/// Offers each kind of case that the run has now.
-pub(crate) fn offers(timeline: &Timeline) -> Vec<Offer> {
-    CaseKind::ALL.into_iter().filter(|kind| timeline.has_case(*kind)).map(Offer::Show).collect()
-}
-
-/// Offers the traffic's cases to a view of one key, if the traffic has left that key alone.
-pub(crate) fn offers_beside_idle_key(timeline: &Timeline, key: &str) -> Vec<Offer> {
+/// Offers a view of one key the case that it draws, or else any request, if the traffic has left that key alone.
+pub(crate) fn offer_beside_idle_key(
+    timeline: &Timeline,
+    key: &str,
+    kind: CaseKind,
+) -> Option<Offer> {
     if !timeline.lab().workload().on || timeline.has_recent_request(key) {
-        return Vec::new();
+        None
+    } else if timeline.has_case(kind) {
+        Some(Offer::Show(kind))
+    } else {
+        timeline.latest_request().map(|_| Offer::ShowLatestRequest)
     }
-    let mut offers = offers(timeline);
-    if offers.is_empty() {
-        offers.extend(timeline.latest_request().map(|_| Offer::ShowLatestRequest));
-    }
-    offers
 }

@@ -56,7 +56,7 @@ impl Subject<'_> {
         let side = progress.iter().position(|progress| *progress == WriteProgress::Stored)?;
         let node = self.trees.ends[side];
         let other = self.trees.ends[1 - side];
-        let headline = text!("One leaf of {node} has changed, and each hash above it.");
+        let headline = text!("One leaf of {node}’s tree has changed, and each hash above it.");
         Some(match progress[1 - side] {
             WriteProgress::Coming => {
                 Caption::new(headline, text!("The write has not reached {other} yet."))

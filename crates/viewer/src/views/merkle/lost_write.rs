@@ -6,6 +6,7 @@ use ringside_language::text;
 
 use crate::session::Session;
 use crate::state::mechanism::Mechanism;
+use crate::state::offer::Offer;
 use crate::state::request_form::{RequestForm, Verb};
 
 /// The number of keys that are added to a cluster with fewer than half as many.
@@ -31,7 +32,7 @@ pub(super) fn lose_write(session: &mut Session, pair: [NodeId; 2], adds_keys: bo
     }
     // Ann knows the present value, so that her write replaces it.
     let inform = Command::InformPeople { key: session.selection.key.clone() };
-    if session.execute_user_command(inform).is_err() {
+    if session.execute_for_offer(Offer::LoseWrite, inform).is_err() {
         return;
     }
     if settings != before

@@ -264,16 +264,11 @@ fn is_cut_short(lab: &Lab, summary: &ExchangeSummary, changed_at: Instant) -> bo
 
 /// Begins an exchange between the two shown nodes, and plays it.
 fn compare(session: &mut Session, [one, other]: [NodeId; 2]) {
-    // In the tour, this is the step that the teacher has just taken.
-    let tour = session.guide.tour().map(|_| session.guide.bookmark());
-    if session.execute_user_command(Command::Sync(one, other)).is_ok()
+    if session.execute_for_offer(Offer::CompareTrees, Command::Sync(one, other)).is_ok()
         && let Some(begun) =
             exchanges(session.lab()).iter().find(|summary| summary.ends == [one, other])
     {
         session.follow_exchange(begun.id);
-        if let Some(place) = tour {
-            session.guide.go_to(place);
-        }
         session.set_playing(true);
     }
 }

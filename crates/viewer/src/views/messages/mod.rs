@@ -11,6 +11,7 @@ use std::rc::Rc;
 use ringside_lab::answers::{KeyHoldings, holdings_of};
 use ringside_lab::frame::OperationFrame;
 use ringside_lab::panels::inspector::MessageContents;
+use ringside_lab::timeline::CaseKind;
 use ringside_lab::views::messages::{
     MessagesData, Page, PagePosition, Step, StepKind, related_operations,
 };
@@ -231,12 +232,15 @@ impl Messages {
             snapshot.caption = caption(operation.as_ref());
             snapshot.name_key(session);
         }
-        let of_traffic =
-            cases::offers_beside_idle_key(&session.run.timeline, &session.selection.key);
-        if !of_traffic.is_empty() && session.layout.panel != Some(SidePanel::Why) {
-            snapshot.add_offers(session, of_traffic);
+        let of_traffic = cases::offer_beside_idle_key(
+            &session.run.timeline,
+            &session.selection.key,
+            CaseKind::FailedRequest,
+        );
+        if let Some(offer) = of_traffic.filter(|_| session.layout.panel != Some(SidePanel::Why)) {
+            snapshot.add_offers(session, vec![offer]);
         } else if operation.is_none() && key_frame.is_some() {
-            snapshot.add_offers(session, vec![Offer::Write, Offer::Read]);
+            snapshot.add_offers(session, vec![Offer::Write]);
         }
         let replicas = key_frame.iter().flat_map(|key_frame| &key_frame.replicas);
         let has_messages = sequence.arrows().next().is_some();

@@ -56,9 +56,6 @@ impl Feature for Takeovers {
             self.cached_gains.get_or_insert_with(|| (member_count, gains(lab, change).into()));
         let join = if change.joins { join_progress(lab, change.node) } else { None };
         snapshot.takeover = Some(Rc::new(TakeoverFrame { change, gains: gains.clone(), join }));
-        if snapshot.repeatable_motions.is_empty() {
-            snapshot.repeatable_motions.push(Motion::Takeover);
-        }
         if is_new && session.may_explain() {
             snapshot.motions.begin(Motion::Takeover);
         }

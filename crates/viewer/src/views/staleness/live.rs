@@ -35,6 +35,7 @@ pub(super) fn empty_chart(lab: &Lab, span: ChartSpan) -> (Strips, Vec<Window>) {
         marks: marks(lab, &changes, start),
         fault: None,
         phases,
+        cases: Vec::new(),
         time: time_axis(from_ms, now_ms),
     };
     (chart, windows)

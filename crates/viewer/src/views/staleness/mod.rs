@@ -64,7 +64,6 @@ use crate::state::layout::{ChartSpan, StalenessChart};
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
-use crate::views::cases;
 use crate::worker::decode;
 
 /// The minimum real time between two sets of readings while time runs, in milliseconds.
@@ -337,6 +336,7 @@ impl Feature for Staleness {
         }
         self.follower.fill_tile(snapshot);
         let mut remedy = None;
+        let mut cases = Vec::new();
         match (session.layout.view, session.layout.staleness_chart) {
             (ViewKind::Compare, _) if !session.shows_measured_table() => {
                 snapshot.caption = compare_caption(session.lab(), &snapshot.frame, &self.readings);
@@ -344,16 +344,13 @@ impl Feature for Staleness {
             (ViewKind::Staleness, StalenessChart::OneWrite) => {
                 let offers = self.follower.show(session, snapshot);
                 snapshot.name_key(session);
-                if session.may_offer() && session.guide.tour().is_none() {
-                    let usual = snapshot.offers.iter().filter(|offer| {
-                        !offers.contains(offer) && (**offer != Offer::Measure || offers.len() < 2)
-                    });
-                    let all = offers.iter().chain(usual).copied().collect();
-                    snapshot.replace_offers(session, all);
+                if session.may_offer() {
+                    snapshot.offers.splice(..0, offers);
                 }
                 return;
             }
             (ViewKind::Staleness, StalenessChart::AfterWrite) => {
+                cases.push(CaseKind::StaleRead);
                 if let Some(finding) = self.windows().and_then(|plot| plot.finding(&snapshot.frame))
                 {
                     snapshot.caption = finding.caption;
@@ -366,6 +363,9 @@ impl Feature for Staleness {
                 let live_chart = self.live_chart(session, &snapshot.frame);
                 snapshot.view_frame = live_chart.view_frame.clone();
                 snapshot.caption = live_chart.finding.caption.clone();
+                if let ViewFrame::Strips(strips) = &live_chart.view_frame {
+                    cases.clone_from(&strips.cases);
+                }
                 remedy = live_chart
                     .finding
                     .offer
@@ -374,27 +374,17 @@ impl Feature for Staleness {
             _ => {}
         }
         if session.layout.view == ViewKind::Staleness {
-            let heal = (!snapshot.frame.cuts.is_empty()
-                && !matches!(remedy, Some(Offer::Heal | Offer::PartitionAgain)))
-            .then_some(Offer::Heal);
-            let mut offers: Vec<Offer> = remedy.into_iter().chain(heal).collect();
-            match session.layout.staleness_chart {
-                StalenessChart::Slos => offers.extend(
-                    matches!(remedy, Some(Offer::SwitchOn(_) | Offer::Restart(_) | Offer::Heal))
-                        .then_some(Offer::ShowNodes),
-                ),
-                StalenessChart::Nodes => {}
-                StalenessChart::AfterWrite => offers.extend(
-                    session
-                        .run
-                        .timeline
-                        .has_case(CaseKind::StaleRead)
-                        .then_some(Offer::Show(CaseKind::StaleRead)),
-                ),
-                _ => offers.extend(cases::offers(&session.run.timeline)),
-            }
-            // More offers would need a second line.
-            offers.extend((offers.len() < 4).then_some(Offer::Measure));
+            let heal = (!snapshot.frame.cuts.is_empty()).then_some(Offer::Heal);
+            let is_about_node = session.layout.staleness_chart == StalenessChart::Slos
+                && matches!(remedy, Some(Offer::SwitchOn(_) | Offer::Restart(_) | Offer::Heal));
+            let case = cases.into_iter().find(|kind| session.run.timeline.has_case(*kind));
+            let offers = [
+                remedy.or(heal),
+                is_about_node.then_some(Offer::ShowNodes),
+                case.map(Offer::Show),
+                Some(Offer::Measure),
+            ];
+            let offers = offers.into_iter().flatten().collect();
             snapshot.add_offers(session, offers);
         }
     }

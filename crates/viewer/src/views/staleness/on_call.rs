@@ -43,6 +43,7 @@ pub(crate) fn chart_on_call(lab: &Lab, frame: &Frame, chart: StalenessChart) -> 
         fault: None,
         faults: Vec::new(),
         phases: Vec::new(),
+        cases: Vec::new(),
     }))
 }
 
@@ -166,6 +167,7 @@ pub(crate) fn harm_chart(
         fault: Some((fault_at.as_ms(), fault.to_owned())),
         faults: Vec::new(),
         phases: Vec::new(),
+        cases: Vec::new(),
     }
 }
 

@@ -33,6 +33,7 @@ pub(super) fn chart(
         text!("Each point is one second of requests.").clone_into(&mut finding.caption.detail);
     }
     chart.strips = strips(lab, &chart, &seconds, &subjects, choice.percentile);
+    chart.cases = subjects.into_iter().filter_map(Quantity::case).collect();
     (chart, finding)
 }
 

@@ -35,6 +35,8 @@ pub struct Strips {
     pub fault: Option<(f64, String)>,
     /// The phases of traffic, oldest first, including those that have left the chart.
     pub phases: Vec<NamedPhase>,
+    /// The kinds of case that the caption is about, the main one first.
+    pub cases: Vec<CaseKind>,
 }
 
 /// A phase with the changes that name it.

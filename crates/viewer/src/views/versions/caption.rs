@@ -99,7 +99,7 @@ fn two_siblings(lineage: &Lineage, one: usize, other: usize) -> Caption {
     let Some(pair) = deciding.or(with_gap) else {
         return Caption::new(
             text!("Each vector clock is ahead somewhere: the writes are concurrent."),
-            text!("The store keeps both as siblings."),
+            text!("Neither is newer, so the store keeps both as siblings."),
         );
     };
     let [value, unseen] = pair.map(|version| name(lineage, version));

@@ -17,7 +17,7 @@ pub use spec::VersionsMessage;
 
 use ringside_lab::settings::Order;
 use ringside_lab::story::RingDetail;
-use ringside_lab::timeline::Timeline;
+use ringside_lab::timeline::{CaseKind, Timeline};
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::ring::all_keys::is_key_of_traffic;
 use ringside_lab::views::versions::{self, Lineage, unseen};
@@ -91,7 +91,7 @@ impl Merge {
         let value = self.value.clone().filter(|_| !needs_read);
         let command = request_command(Person::FIRST, operation, &self.key, value, coordinator);
         // The first `?` is for a refused command, and the second for a command that made no request.
-        let request = session.execute_user_command(command).ok()??;
+        let request = session.execute_for_offer(Offer::Merge, command).ok()??;
         self.stage =
             if needs_read { MergeStage::Reading(request) } else { MergeStage::Writing(request) };
         self.command_count = session.lab().commands().len();
@@ -260,9 +260,8 @@ impl Feature for Versions {
         }
         snapshot.add_offers(session, offers);
         let is_idle = !snapshot.offers.is_empty() || session.run.timeline.is_in_the_past();
-        if session.may_offer() && is_idle && session.guide.tour().is_none() {
-            let lacks_merge = frame.can_merge && !snapshot.offers.contains(&Offer::Merge);
-            snapshot.offers.extend(lacks_merge.then_some(Offer::Merge));
+        if session.may_offer() && is_idle && frame.can_merge {
+            snapshot.offers.push(Offer::Merge);
         }
         snapshot.does_finding_lead = true;
         let frame = self.shown.explain(frame, &mut snapshot.motions, session.may_explain());
@@ -292,7 +291,7 @@ fn finding(
     let mut caption = caption::of_versions(frame, lab.cluster().time_of_day());
     let mut offers = default_offers(frame, snapshot);
     if frame.lineage.current.len() <= 1 {
-        let of_traffic = cases::offers_beside_idle_key(timeline, key);
+        let of_traffic = cases::offer_beside_idle_key(timeline, key, CaseKind::Conflict);
         offers.splice(..0, of_traffic);
     } else if lab.workload().on
         && is_key_of_traffic(lab, key)

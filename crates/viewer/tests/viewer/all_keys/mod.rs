@@ -18,7 +18,7 @@ use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 use ringside_viewer::views::ring::all_keys::AllKeysFrame;
-use ringside_viewer::{Message, Part, SelectionMessage, Shortcut, ViewFrame};
+use ringside_viewer::{Message, Part, SelectionMessage, ViewFrame};
 
 use crate::harness::{A, B, Browser, C, D, Tab, assert_says};
 use crate::pictures::{assert_readable, scene_texts};
@@ -127,17 +127,6 @@ fn without_traffic_the_cards_give_way_to_an_offer() {
     assert!(all_keys(&tab).cards.is_empty());
     tab.take(Offer::StartTraffic);
     assert_eq!(all_keys(&tab).cards.len(), 1);
-}
-
-#[test]
-fn the_opening_leads_to_all_keys() {
-    let mut tab = Tab::first_visit();
-    tab.wait_until(|model| model.snapshot.offers.first() == Some(&Offer::ChangeR(1, 2)));
-    tab.send(Shortcut::RemoteKey { forward: true });
-    tab.wait_until(|model| model.snapshot.offers.first() == Some(&Offer::StartTraffic));
-    tab.send(Shortcut::RemoteKey { forward: true });
-    watch(&mut tab, 2_000);
-    assert_says(tab.caption(), "R 2, W 2: 0% of the reads are stale. No request fails.");
 }
 
 #[test]

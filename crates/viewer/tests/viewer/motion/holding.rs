@@ -69,7 +69,10 @@ fn the_remote_steps_only_a_held_explanation_and_never_repeats_one() {
     let mut tab = free_play();
     tab.type_key("pizza");
     for _ in 0..3 {
-        assert!(tab.model().can_watch_again() || tab.model().snapshot.frame.operation.is_some());
+        assert!(
+            tab.model().snapshot.offers.contains(&Offer::WatchAgain)
+                || tab.model().snapshot.frame.operation.is_some()
+        );
         tab.send(REMOTE);
         assert_eq!(motion(&tab), None);
     }
@@ -83,7 +86,7 @@ fn a_conflict_is_stepped_through_with_and_without_reduced_motion() {
         tab.deliver(BrowserMessage::ReducedMotion(is_reduced));
         tab.look(ViewKind::Versions);
         assert_eq!(motion(&tab).is_none(), is_reduced);
-        tab.send(TimeMessage::WatchAgain);
+        tab.take(Offer::WatchAgain);
         tab.send(TimeMessage::Play(false));
         let mut shown =
             beats(&mut tab, &REMOTE.into(), &["A 3 +1", "C 2 +1", "3>2", "1<2", "concurrent"]);
@@ -97,7 +100,7 @@ fn the_remote_goes_back_through_the_same_beats() {
     let mut tab = written_on_both_sides();
     tab.pause();
     tab.look(ViewKind::Versions);
-    tab.send(TimeMessage::WatchAgain);
+    tab.take(Offer::WatchAgain);
     tab.send(TimeMessage::Play(false));
     let before = tab.moment();
     let words = |tab: &Tab| visible(tab).into_iter().map(|seen| seen.words).collect::<Vec<_>>();
@@ -121,29 +124,30 @@ fn with_reduced_motion_the_walk_ends_at_once_and_watch_again_shows_each_beat() {
     tab.deliver(BrowserMessage::ReducedMotion(true));
     tab.type_key("pizza");
     assert!(motion(&tab).is_none() && visible(&tab).iter().any(|seen| seen.words == "3"));
-    tab.send(TimeMessage::WatchAgain);
+    tab.take(Offer::WatchAgain);
     tab.send(TimeMessage::StepForward);
     assert!(tab.viewer.motion_elapsed_ms() > Some(1_000.0), "the beat's end appears at once");
     assert_eq!(beats(&mut tab, &REMOTE.into(), &WALK), WALK_BEATS[1..]);
 }
 
 #[test]
-fn a_join_and_a_merge_can_be_watched_again_and_held() {
-    let mut joined = free_play();
-    joined.send(Message::AddNode);
+fn a_merge_can_be_watched_again_and_held() {
     let mut merged = written_on_both_sides();
     merged.set_quorum(3, 3, 1);
     merged.look(ViewKind::Versions);
     merged.send(Offer::Heal);
     merged.send(Offer::Merge);
-    for (tab, words, expected) in [
-        (&mut joined, "replicates this arc", &["", "replicates this arc"][..]),
-        (&mut merged, "+1", &["", "", "+1", ""]),
-    ] {
-        tab.wait_ms(30_000);
-        assert!(tab.model().can_watch_again());
-        tab.send(TimeMessage::WatchAgain);
-        tab.send(TimeMessage::Play(false));
-        assert_eq!(beats(tab, &REMOTE.into(), &[words]), expected);
-    }
+    merged.wait_ms(30_000);
+    merged.take(Offer::WatchAgain);
+    merged.send(TimeMessage::Play(false));
+    assert_eq!(beats(&mut merged, &REMOTE.into(), &["+1"]), ["", "", "+1", ""]);
+}
+
+#[test]
+fn a_join_can_be_held() {
+    let mut tab = free_play();
+    tab.send(Message::AddNode);
+    tab.send(TimeMessage::Play(false));
+    let words = "replicates this arc";
+    assert_eq!(beats(&mut tab, &REMOTE.into(), &[words]), ["", words]);
 }

@@ -7,7 +7,7 @@ use ringside_viewer::state::motion::Motion;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Message, Shortcut, TimeMessage};
+use ringside_viewer::{Message, Shortcut};
 
 use super::{Seen, assert_appear_in_order, film, first, motion, visible};
 use crate::harness::{A, Browser, Tab};
@@ -106,8 +106,8 @@ fn an_earlier_conflict_is_compared_once_and_replayed_on_request() {
     tab.look(ViewKind::Ring);
     tab.look(ViewKind::Versions);
     assert_eq!(motion(&tab), None);
-    assert!(tab.model().can_watch_again());
-    tab.send(TimeMessage::WatchAgain);
+    assert!(tab.model().snapshot.offers.contains(&Offer::WatchAgain));
+    tab.take(Offer::WatchAgain);
     assert_appear_in_order(
         &film(&mut tab),
         &["green via C", "A 3 +1", "orange Ben via C", "C 2 +1", "concurrent"],

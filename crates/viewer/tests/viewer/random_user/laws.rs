@@ -4,6 +4,8 @@ use ringside_lab::frame;
 use ringside_lab::{Command, Focus, Instant, Lab, Operation, Person};
 use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::state::notice::NoticeTone;
+use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Message, Part, Timer, ViewFrame, ViewModel};
 
 use super::actions::Action;
@@ -71,6 +73,7 @@ impl Laws {
         super::check_one_write(tab);
         super::faults::every_fault_in_the_caption_holds(tab);
         no_guarantee_breaks_while_it_is_given(tab);
+        the_caption_offers_one_button_and_two_links(&tab.model());
     }
 
     fn the_url_reopens_the_same_run(&mut self, tab: &Tab) {
@@ -309,4 +312,20 @@ fn no_guarantee_breaks_while_it_is_given(tab: &Tab) {
     {
         assert!(!status.is_bug(), "{status:?}");
     }
+}
+
+fn the_caption_offers_one_button_and_two_links(model: &ViewModel) {
+    let offers = &model.snapshot.offers;
+    let links = &offers[usize::from(model.snapshot.has_filled_offer)..];
+    assert!(links.len() <= 2, "{offers:?}");
+    let in_side_panel =
+        ["Write", "Write on the other side", "Read", "Partition", "Heal", "Add a node"];
+    assert!(links.iter().all(|link| !in_side_panel.contains(&&*link.label())), "{offers:?}");
+    assert!(
+        offers.iter().filter(|offer| matches!(offer, Offer::Show(_))).count() <= 1,
+        "{offers:?}"
+    );
+    assert!(!offers.contains(&Offer::ShowAlert) || model.layout.view == ViewKind::Staleness);
+    let has_own_next = model.guide.has_lesson_card() || model.snapshot.example.is_some();
+    assert!(!has_own_next || !model.snapshot.has_filled_offer, "two filled buttons: {offers:?}");
 }

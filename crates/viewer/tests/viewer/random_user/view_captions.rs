@@ -330,7 +330,7 @@ fn of_merkle(text: &str, frame: &MerkleFrame, snapshot: &Snapshot) -> Option<boo
         } else if text.starts_with("One leaf of each tree") {
             trees.ends.iter().all(|node| has_write(&node.to_string()) == Some(true))
         } else if let Some([node]) =
-            parts(text, "One leaf of * has changed, and each hash above it.")
+            parts(text, "One leaf of *’s tree has changed, and each hash above it.")
         {
             has_write(node)?
         } else if text.ends_with("from the leaf up.") {

@@ -108,13 +108,13 @@ impl RingLayout {
             }
             _ => Vec::new(),
         };
-        let word = word(flight.kind, contents);
+        let word = if message.is_surplus { String::new() } else { word(flight.kind, contents) };
         let (look, mark_count) = match contents {
             Contents::Acknowledgement => (MessageLook::Acknowledgement, 1),
             _ => (MessageLook::Plain, values.len()),
         };
         let bare_width = MARK_WIDTH * mark_count as f64 + 12.0;
-        let width = bare_width + TextStyle::Note.width(&word);
+        let width = (bare_width + TextStyle::Note.width(&word)).max(HEIGHT);
         // The message begins and ends beside a node, not on top of it.
         let direction = route.0[0].direction_to(route.0[2]);
         let reach = f64::midpoint(direction.x.abs() * width, direction.y.abs() * HEIGHT);

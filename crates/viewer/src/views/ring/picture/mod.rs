@@ -31,6 +31,7 @@ use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
 use ringside_lab::story::RingDetail;
+use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::views::ring::{HolderFrame, RingFrame};
 use ringside_lab::{NodeId, Person};
 use ringside_language::text;
@@ -68,9 +69,14 @@ pub(crate) fn draw(model: &ViewModel, size: Size) -> Scene {
     let mut picture = RingPicture::of_model(&mut scene, model, rooms.ring, None);
     picture.draw_track_and_walk();
     picture.draw_cluster(model, None);
-    picture.draw_cards(&rooms, model);
+    let introduced = model.snapshot.introduced;
+    if introduced != Some(OpeningStage::Key) {
+        picture.draw_cards(&rooms, model);
+    }
     picture.draw_notes(model);
-    picture.label_keys();
+    if introduced.is_none() {
+        picture.label_keys();
+    }
     picture.finish();
     scene
 }
@@ -160,13 +166,18 @@ impl<'view> RingPicture<'view> {
             &[&selection.nodes[..], &selection.highlighted[..], selection.inspected.as_slice()]
                 .concat(),
         );
-        self.draw_people();
+        let is_first_picture = model.snapshot.introduced == Some(OpeningStage::Introduction);
+        if !is_first_picture && model.snapshot.introduced != Some(OpeningStage::Key) {
+            self.draw_people();
+        }
         // On a band, the key's label would take the room of the numbers. The names of zones matter more than both.
         let numbers_go_first = self.layout.has_band && self.frame.groups().is_empty();
         if numbers_go_first {
             self.number_replicas();
         }
-        self.draw_keys(&model.snapshot.key_sample, key_number);
+        if !is_first_picture {
+            self.draw_keys(&model.snapshot.key_sample, key_number);
+        }
         self.label_groups(model);
         if !numbers_go_first {
             self.number_replicas();

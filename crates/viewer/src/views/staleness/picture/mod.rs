@@ -11,6 +11,7 @@ mod windows;
 
 use ringside_lab::axis::Axis;
 use ringside_lab::plot::Stroke;
+use ringside_lab::timeline::Among;
 
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Rect, Scene, Size, Text, TextStyle};
@@ -142,15 +143,20 @@ impl Chart {
         }
     }
 
-    /// Lists the areas in which a click opens a case: one for each plot, with the title of that click.
-    pub fn areas_of_cases(&self) -> Vec<(Rect, String)> {
+    /// Lists the areas in which a click opens a case: one for each plot, with the case that the keyboard opens.
+    pub fn areas_of_cases(&self) -> Vec<(Rect, CaseMessage)> {
         let is_same_plot = |one: &CaseMessage, other: &CaseMessage| match (one, other) {
             (CaseMessage::Show(one, _), CaseMessage::Show(other, _)) => one == other,
             _ => true,
         };
         let plots = self.scene.cases.chunk_by(|(_, one), (_, other)| is_same_plot(one, other));
         let area_of = |plot: &[(Rect, CaseMessage)]| {
-            Some((plot.iter().map(|(area, _)| *area).reduce(Rect::union)?, plot[0].1.title()))
+            let area = plot.iter().map(|(area, _)| *area).reduce(Rect::union)?;
+            let latest = match &plot.last()?.1 {
+                CaseMessage::Show(kind, _) => CaseMessage::Show(*kind, Among::All),
+                read => read.clone(),
+            };
+            Some((area, latest))
         };
         plots.filter_map(area_of).collect()
     }

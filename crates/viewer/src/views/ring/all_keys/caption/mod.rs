@@ -80,9 +80,10 @@ pub(super) fn finding(
         };
         offers.extend(cases.into_iter().find(exists).map(Offer::Show));
     }
-    if lab.faults().holds(Fault::Cuts) {
-        let is_step = |offer: &Offer| !matches!(offer, Offer::Show(_) | Offer::ShareKeys);
-        offers.insert(offers.first().is_some_and(is_step).into(), Offer::Heal);
+    let is_step =
+        |offer: &Offer| !matches!(offer, Offer::Show(_) | Offer::ShareKeys | Offer::ShowOverTime);
+    if lab.faults().holds(Fault::Cuts) && !offers.first().is_some_and(is_step) {
+        offers.insert(0, Offer::Heal);
     }
     (caption, offers)
 }

@@ -1,0 +1,93 @@
+//! The steps of the tour and of the first five minutes: when the next one is offered, and what taking it does.
+
+use ringside_lab::pace::next_change_before_rest;
+use ringside_lab::story::opening;
+use ringside_lab::{Command, Duration, Instant, Person, RequestId};
+
+use super::{MAX_SKIP, Session};
+use crate::guide::{Bookmark, Situation};
+use crate::model::Snapshot;
+use crate::part::Part;
+use crate::state::notice::Notice;
+use crate::state::offer::Offer;
+use crate::state::storage::StorageKey;
+
+/// The virtual time for which a step of the first five minutes lasts under traffic, so that its figures can settle.
+const STEP_UNDER_TRAFFIC: Duration = Duration::from_secs(5);
+
+impl Session {
+    /// Returns the guide's offers for a finished snapshot, or `None` if the guide leaves the offers to the view.
+    pub(crate) fn offers_of_step(&self, snapshot: &Snapshot) -> Option<Vec<Offer>> {
+        if self.is_read_only() {
+            return Some(Vec::new());
+        }
+        let form = self.request_form();
+        let stored_progress = self.environment.storage.get(StorageKey::Course);
+        let is_view_shown =
+            self.layout.shows_ring() || self.parts.is_installed(Part::View(self.layout.view));
+        self.guide.offers(&Situation {
+            timeline: &self.run.timeline,
+            view: self.layout.view,
+            is_answer_stale: snapshot.ring.answer.as_ref().is_some_and(|answer| answer.is_warning),
+            is_form_unchanged: form.key == opening::KEY
+                && form.person == Person::FIRST
+                && form.chosen_coordinator.is_none(),
+            is_embedded: self.embedding().is_some(),
+            has_begun_course: stored_progress.is_some_and(|text| !text.is_empty()),
+            has_seen_step: &|began| {
+                is_view_shown && snapshot.motions.is_empty() && self.next_effect(began).is_none()
+            },
+        })
+    }
+
+    /// Returns a moment up to which the step that was taken at `began` still has effects, or `None` if it has had them all.
+    fn next_effect(&self, began: Instant) -> Option<Instant> {
+        let lab = self.lab();
+        let is_traffic_watched = lab.workload().on && self.guide.view_of_step().is_some();
+        if is_traffic_watched {
+            return Some(began + STEP_UNDER_TRAFFIC).filter(|end| lab.now() < *end);
+        }
+        let exchange = self.followed_exchange().filter(|exchange| lab.is_under_way(*exchange));
+        let request = exchange.or_else(|| Some(self.selected_operation()?.request));
+        next_change_before_rest(lab, self.selection.shown_key().unwrap_or_default(), request)
+    }
+
+    /// Advances the run until the last step has had its effects, but by at most `MAX_SKIP`.
+    pub(super) fn skip_ahead(&mut self) {
+        let began = self.guide.step_began(&self.run.timeline).unwrap_or_default();
+        let limit = self.run.timeline.now() + MAX_SKIP;
+        while let Some(next_time) = self.next_effect(began).filter(|time| *time <= limit) {
+            self.run.timeline.advance_to(next_time);
+        }
+        self.set_watched(false);
+    }
+
+    /// Moves the guide to a bookmark, and opens the view of its step.
+    pub(super) fn go_to_step(&mut self, bookmark: Bookmark) {
+        self.guide.go_to(bookmark);
+        if let Some(view) = self.guide.view_of_step() {
+            self.set_story_view(view);
+        }
+    }
+
+    /// Executes a command that a feature gives for an offer. If that offer was the guide's last step, the guide goes on,
+    /// and Undo returns to the moment before that step.
+    ///
+    /// # Errors
+    ///
+    /// Fails like [`Session::execute_user_command`].
+    pub(crate) fn execute_for_offer(
+        &mut self,
+        offer: Offer,
+        command: Command,
+    ) -> Result<Option<RequestId>, Notice> {
+        let Some(before) = self.guide.bookmark_before(offer) else {
+            return self.execute_user_command(command);
+        };
+        let after = self.guide.bookmark();
+        self.guide.go_to(before);
+        let result = self.execute_user_command(command);
+        self.guide.go_to(after);
+        result
+    }
+}
