@@ -1,10 +1,13 @@
+/** A trap, or a stack overflow in the words of Chrome and Safari, and of Firefox. */
+const FATAL = /RuntimeError|Maximum call stack size exceeded|too much recursion/;
+
 // Says that the app could not start or has stopped, so that it does not seem to load for ever, or to be alive.
 const sayWhy = (event) => {
   const message = document.querySelector('.loading');
   const why = event.reason?.message ?? event.message ?? 'a file did not arrive';
   if (message) message.textContent = `Ringside could not start: ${why}. Reload the page to try again.`;
-  // The error of a worker arrives only as a text.
-  else if (/RuntimeError/.test(event.reason ?? event.error ?? why)) showStop(why);
+  // An error of a worker ends only that worker, and the app reports it.
+  else if (FATAL.test(event.reason ?? event.error ?? why) && !why.includes('The worker ')) showStop(why);
 };
 
 /** Opens the alert that the app has prepared in the user's language. Only the first error tells the cause. */
@@ -12,7 +15,10 @@ function showStop(why) {
   const dialog = document.getElementById('stopped');
   if (!dialog || dialog.open) return;
   dialog.querySelector('code').textContent = why;
-  dialog.querySelector('button').onclick = () => location.reload();
+  const [reload, startAnew] = dialog.querySelectorAll('button');
+  reload.onclick = () => location.reload();
+  // Without its fragment, the address opens the first run. Back still leads to this one.
+  startAnew.onclick = () => location.assign(location.href.split('#')[0]);
   // Behind the alert, the app would look alive.
   dialog.onclose = () => dialog.showModal();
   dialog.showModal();

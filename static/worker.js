@@ -1,8 +1,19 @@
 // Starts one of the app's web workers. Its URL names the kind and the app's own program, which runs here without a
 // window: worker.js#KIND&PROGRAM&WASM, and behind it the tag and the file of a language that is not English.
-const [, program, wasm] = location.hash.split('&').map(decodeURIComponent);
+const [kind, program, wasm] = location.hash.split('&').map(decodeURIComponent);
+/** Ends this worker. The app learns its kind from the words of the error. */
+function stop(why) {
+  setTimeout(close);
+  throw new Error(`The worker ${kind.slice(1)} has stopped: ${why}`);
+}
+addEventListener('error', (event) => {
+  if (event.message.includes('The worker ')) return;
+  event.preventDefault();
+  setTimeout(() => stop(event.message));
+});
 // The app hears of a worker's errors, but not of its unhandled rejections.
 addEventListener('unhandledrejection', (event) => {
+  if (event.reason instanceof WebAssembly.RuntimeError) stop(event.reason);
   throw new Error(`The worker could not start: ${event.reason}`);
 });
 import(program)

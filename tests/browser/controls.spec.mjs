@@ -114,8 +114,11 @@ test('Space plays and pauses, but not while typing', async ({ page }) => {
   await expect(ringside.button('Play')).toBeVisible();
   await page.getByRole('textbox', { name: 'Key', exact: true }).fill('two');
   await page.keyboard.press('Space');
-  // The button reads Pause only while the walk of the new key plays.
+  // The walk of the new key plays on. A Space that had left the field would hold it, or start the run.
+  const time = await ringside.clock.innerText();
+  await expect(ringside.button('Pause')).toBeVisible();
   await runUntilVisible(ringside.button('Play'));
+  await expect(ringside.clock).toHaveText(time);
   await expect(page.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('two ');
 });
 

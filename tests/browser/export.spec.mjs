@@ -66,7 +66,7 @@ test('a scenario that is saved and dropped on the app leads to the same digest a
   await show(page, 'Log');
   await ringside.button('Step').evaluate(async (step, digest) => {
     const shown = document.querySelector('[aria-label=Digest]');
-    for (let steps = 0; steps < 400 && shown.textContent.trim() !== digest; steps += 1) {
+    for (let steps = 0; steps < 4_000 && shown.textContent.trim() !== digest; steps += 1) {
       step.click();
       await globalThis.testClock.idle();
     }

@@ -42,7 +42,7 @@ test('a student sees a stale value without a click, prevents it, and goes throug
   await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('R + W > N 2 + 2 > 3');
   await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('Reads see every acknowledged write.');
   await runUntilText(ringside.sentence, 'The read gets green.', SLOWLY);
-  await expect(page.getByText('your reads since N3 R2 W2: 0 of 1 stale').filter({ visible: true })).toHaveCount(1);
+  await expect(page.getByRole('tab', { name: 'Staleness' })).toHaveAccessibleDescription('your reads since N3 R2 W2: 0 of 1 stale');
 
   await ringside.click('Learn');
   await page.getByRole('button', { name: 'Start: Why replicate?' }).click();

@@ -183,6 +183,7 @@ for (const language of ['English', 'Deutsch']) {
     await page.goto('./');
     const ringside = new Ringside(page);
     if (language === 'Deutsch') await ringside.click(language);
+    await expect(page.locator(`html[lang=${language === 'Deutsch' ? 'de' : 'en'}] main`)).toBeVisible();
     const next = page.locator('.offers .primary');
     for (let step = 0; step <= 16; step += 1) {
       if (step > 0) await next.click();

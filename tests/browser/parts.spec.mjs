@@ -25,11 +25,11 @@ test.describe('on a first visit', { tag: '@release' }, () => {
     expect(names).toEqual([]);
     await ringside.click('Write');
     await settle(page);
-    expect(names.filter((name) => !['input', 'prover', 'operation'].includes(name))).toEqual([]);
+    expect(names.filter((name) => !['input', 'operation'].includes(name))).toEqual([]);
     // "Why?" opens the Messages view, which is in the part "views".
     await expect(await ringside.explain()).toContainText('write colour');
     await expect.poll(() => names).toContain('operation');
-    expect(names.filter((name) => !['input', 'prover', 'operation', 'views'].includes(name))).toEqual([]);
+    expect(names.filter((name) => !['input', 'operation', 'views'].includes(name))).toEqual([]);
   });
 });
 

@@ -116,9 +116,8 @@ test('a teacher sees the verdict while typing, and plays her puzzle', async ({ p
 
 test('"Show me" plays on the board, and leads back to the run', async ({ page }) => {
   await page.goto('./');
-  await button(page, 'Write').first().focus();
-  await runUntilVisible(button(page, /^Show me/));
-  await button(page, /^Show me/).click();
+  await button(page, 'What is guaranteed?').click();
+  await button(page, /^Show me/).first().click();
   await runUntilText(caption(page), 'A read misses the last write.', { timeout: 10_000 });
   await button(page, 'Try it yourself').click();
   await followHints(page, (target) => target.click());

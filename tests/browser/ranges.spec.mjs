@@ -54,6 +54,8 @@ test('a hundred nodes with 256 tokens each are drawn with no more detail than ca
 test('the switches work by keyboard and keep the focus, and a click on a dot selects its key', async ({ page }) => {
   await page.goto('./');
   const ringside = new Ringside(page);
+  await expect(ringside.ring).toBeVisible();
+  await runUntilText(ringside.sentence, 'hashes to a point', { timeout: 10_000 });
   await expect(ringside.ring).toHaveAccessibleName(/Its replicas are A, B, C/);
   const dot = await ringside.ring.locator('path.as-plain').evaluate((dots) => {
     const { x, y } = dots.getPointAtLength(0).matrixTransform(dots.getScreenCTM());

@@ -149,6 +149,7 @@ export class Ringside {
   /** Selects a view by its name. */
   async look(name) {
     const tab = this.page.getByRole('tab', { name: name in RING_PICTURES ? 'Ring' : name, exact: true });
+    await expect(this.page.getByRole('main')).toBeVisible({ timeout: 30_000 });
     if (await tab.isVisible()) {
       await tab.click();
     } else {

@@ -65,7 +65,9 @@ test('a click on the stale reads opens one in its window, and the keyboard leads
   await ringside.pause();
   await runTo(page, 8);
   const window = figure(page, 'One write').getByRole('img');
-  for (const open of [() => page.getByTitle('Show a stale read').click(), () => ringside.button('Show a stale read').press('Enter')]) {
+  const plot = page.getByTitle('Show a stale read');
+  const offer = page.locator('.offers').getByRole('button', { name: 'Show a stale read' });
+  for (const open of [() => plot.click(), () => plot.press('Enter'), () => offer.press('Enter')]) {
     await open();
     await runUntilText(ringside.sentence, 'A stale read');
     await expect(window).toHaveAccessibleName(/Inconsistency window: .*stale.*Age \d/);
@@ -96,7 +98,7 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   await expect(panel.getByRole('region', { name: 'Runbook' })).toContainText(/^Runbook\s*The network is partitioned: /);
   await runTo(page, 8);
   await expect(picture).toHaveAccessibleName(/the budget is spent/);
-  await ringside.look('Ring');
+  await ringside.click('Over time');
   await page.getByRole('button', { name: /^Alert: / }).click();
   const alert = page
     .getByRole('list', { name: 'Active alerts' })

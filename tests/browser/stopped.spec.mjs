@@ -27,7 +27,6 @@ const secondsOn = async (ringside) => Number.parseFloat(await ringside.clock.inn
 test('after a trap an alert says so, and Reload restores the run of a few seconds ago', async ({ page }) => {
   await Ringside.open(page, { quiet: false, fragment: '#?scenario=healthy&lens=versions&speed=1' });
   await runFor(page, 5_000);
-  // This leaves a copy of the run in the tab's storage, which must not win over the later address.
   await page.reload();
   const ringside = new Ringside(page);
   await ringside.click('Play');
@@ -48,11 +47,25 @@ test('after a trap an alert says so, and Reload restores the run of a few second
   await expect(page.getByRole('tab', { name: 'Versions' })).toHaveAttribute('aria-selected', 'true');
 });
 
-test('a trap in a worker opens the alert too', async ({ page }) => {
+test('a trap in a worker ends only that worker', async ({ page }) => {
   const ringside = await Ringside.open(page, { fragment: '#?scenario=healthy' });
   const starting = page.waitForEvent('worker', (worker) => worker.url().includes('#comparer'));
   await Promise.all([starting.then((worker) => worker.evaluate(armTrap, 'Date')), ringside.look('Compare')]);
-  await expect(page.getByRole('dialog', { name: 'Ringside has stopped' })).toContainText('unreachable');
+  await expect(ringside.sentence).toContainText('The comparison has stopped with an error.');
+  await expect(page.getByRole('dialog', { name: 'Ringside has stopped' })).toBeHidden();
+  await ringside.look('Ring');
+  await expect(ringside.ring).toBeVisible();
+});
+
+test('a stack overflow opens the alert, another RangeError does not, and a new run can be started', async ({ page }) => {
+  const ringside = await Ringside.open(page, { fragment: '#?scenario=healthy' });
+  const dialog = page.getByRole('dialog', { name: 'Ringside has stopped' });
+  await page.evaluate(() => reportError(new RangeError('Invalid array length')));
+  await expect(dialog).toBeHidden();
+  await page.evaluate(() => queueMicrotask(function overflow() { overflow(); }));
+  await dialog.getByRole('button', { name: 'Start a new run' }).click();
+  await expect(ringside.sentence).toContainText('This database runs on five computers');
+  expect(page.url()).not.toContain('#');
 });
 
 test('the alert is in the language of the app', async ({ page }) => {

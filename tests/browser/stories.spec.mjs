@@ -1,8 +1,8 @@
 // Stories: the app plays a scenario by itself.
 import { violationsInBothThemes } from './axe.mjs';
-import { expect, runUntilText, test } from './clock.mjs';
+import { expect, runFor, runUntilText, test } from './clock.mjs';
 import { ringside } from './command.mjs';
-import { openRun } from './ringside.mjs';
+import { Ringside, openRun } from './ringside.mjs';
 import { Time } from './time.mjs';
 
 /** The app while a story is told. */
@@ -103,4 +103,17 @@ test('axe finds nothing in a story', async ({ page }) => {
   while (await told.button('Next step').isEnabled()) await told.click('Next step');
   await expect(told.sentence).toContainText('The end.');
   await check('.caption');
+});
+
+test('Reload returns to the step of a story, under its short address', async ({ page }) => {
+  const ringside = await Ringside.open(page, { fragment: '#?scenario=racks' });
+  await ringside.click('Next step');
+  await ringside.click('Next step');
+  await ringside.pause();
+  await runFor(page, 1_000);
+  const caption = await ringside.sentence.textContent();
+  expect(page.url()).toMatch(/#\?scenario=racks&step=[2-9]$/);
+  await page.reload();
+  await expect(page.getByRole('main')).toBeVisible();
+  await runUntilText(ringside.sentence, caption);
 });

@@ -2,7 +2,7 @@
 import { expect, idle, settle, test } from './clock.mjs';
 
 const CAPTION_AND_PICTURE = ['.caption-text', '.view-body', '[role=tab]'];
-const CONTROLS = ['.sends .primary', '.stepper input', '.hands > :first-child'];
+const CONTROLS = ['.sends .bold', '.stepper input', '.hands > :first-child'];
 
 /** Lists the selectors that match nothing, or an element that is not wholly in sight. */
 const outOfSight = (page, selectors) =>

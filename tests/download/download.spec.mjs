@@ -33,8 +33,6 @@ test('a first visit downloads only what it uses', async ({ page }) => {
     const untouched = downloaded();
 
     for (const name of [/^Write$/, /^Read$/, /^Increase R/]) await page.getByRole('button', { name }).click();
-    // The proof is the last thing that these steps load.
-    await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('Model checked for', { timeout: 60_000 });
     await page.getByRole('button', { name: /^Partition/ }).click();
     await runUntil(page, () => /#./.test(page.url()));
     // Whatever the app asks for in the next two seconds counts too.

@@ -6,7 +6,9 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, anyhow, bail};
 use ringside_lab::scenario::{duplicate_field_warnings, is_json_object, read_json};
-use ringside_lab::{BUILT_IN, BuiltIn, Duration, Instant, Lab, Scenario, ScenarioError, has_link};
+use ringside_lab::{
+    BUILT_IN, BuiltIn, Duration, Instant, Lab, Scenario, ScenarioError, clean_link, has_link,
+};
 use ringside_teaching::example::{Script, TextKind, looks_like_example, resembles_example};
 use serde_json::Value;
 
@@ -47,6 +49,9 @@ impl Source<'_> {
             (name.to_owned(), built_in.json().to_owned())
         } else if input::is_standard_stream(path) || path.exists() {
             (input::name(path), input::read(path)?)
+        } else if let Some(text) = expand_short_address(name) {
+            is_link_argument = !is_json_object(&text);
+            ("the link".to_owned(), text)
         } else if has_fragment(name) || Lab::open_link(name).is_ok() {
             is_link_argument = true;
             ("the link".to_owned(), name.to_owned())
@@ -265,6 +270,20 @@ fn is_within(path: &str, outer: &str) -> bool {
 /// Whether a text contains a URL fragment, which is where a link stores its run. `%23` is a percent-encoded `#`.
 fn has_fragment(text: &str) -> bool {
     text.contains('#') || text.contains("%23")
+}
+
+/// Reads the address that the app keeps for an unchanged built-in run. Returns the link to the moment that it names, or
+/// else the scenario's file.
+fn expand_short_address(address: &str) -> Option<String> {
+    let fragment = clean_link(address);
+    let value = |name: &str| {
+        let mut parameters = fragment.strip_prefix('?')?.split('&');
+        parameters.find_map(|parameter| parameter.strip_prefix(name)?.strip_prefix('='))
+    };
+    let built_in = BuiltIn::find(value("scenario")?)?;
+    let Some(position) = value("at") else { return Some(built_in.json().to_owned()) };
+    let at = Instant::from_us(position.split('~').next()?.parse().ok()?);
+    Lab::open(built_in.scenario().ok()?).ok()?.whole_link(at).ok()
 }
 
 /// Returns the end of the error message for an unknown scenario name. The text suggests a built-in scenario if one has

@@ -96,6 +96,8 @@ pub struct Plot {
     pub band: Vec<(f64, f64)>,
     /// The thresholds.
     pub thresholds: Vec<Threshold>,
+    /// A value of x that gets a vertical line and a name.
+    pub marked_x: Option<Threshold>,
     /// The series of points.
     pub point_series: Vec<PointSeries>,
 }
@@ -117,7 +119,7 @@ impl Plot {
         let band = Vec::new();
         let thresholds = Vec::new();
         let point_series = Vec::new();
-        Self { x_axis, y_axis, lines, band, thresholds, point_series }
+        Self { x_axis, y_axis, lines, band, thresholds, marked_x: None, point_series }
     }
 
     /// Whether there is nothing to draw.

@@ -136,8 +136,9 @@ impl Viewer {
         let should_build_snapshot = is_snapshot_due || self.session.is_view_model_outdated;
         if should_build_snapshot {
             // A timer for this would cost the playing run another snapshot.
-            if self.session.is_url_behind() && self.session.is_url_outdated() {
-                self.session.post(UrlMessage::Save);
+            if self.session.is_copy_due() {
+                self.session.url_state.saved_at_ms = self.session.now_ms();
+                self.session.post(UrlMessage::StoreCopy);
                 self.dispatch();
             }
             self.rebuild_model();

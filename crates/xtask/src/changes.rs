@@ -77,7 +77,8 @@ impl Changes {
         } else {
             base.to_owned()
         };
-        let changed = git(&["diff", "--name-only", &base, "--"])?;
+        // A moved file changes the package that has lost it, too.
+        let changed = git(&["diff", "--name-only", "--no-renames", &base, "--"])?;
         let untracked = git(&["ls-files", "--others", "--exclude-standard"])?;
         let files = changed.lines().chain(untracked.lines()).map(str::to_owned).collect();
         Self::of(project, files)

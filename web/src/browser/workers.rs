@@ -58,6 +58,14 @@ pub(crate) fn is_start_failure(error: &web_sys::Event) -> bool {
     file.is_some_and(|file| file.contains(SCRIPT))
 }
 
+/// Returns the worker that an error reports as stopped: see `static/worker.js`.
+pub(crate) fn stopped_by(error: &web_sys::Event) -> Option<WorkerKind> {
+    let message = Reflect::get(error, &"message".into()).ok()?.as_string()?;
+    let is_named =
+        |kind: &WorkerKind| message.contains(&format!("The worker {} has stopped", kind.name()));
+    WorkerKind::ALL.into_iter().find(is_named)
+}
+
 /// In a worker, returns what [`start`] has written into its address: its kind, and its language unless that is English.
 pub(crate) fn own_task() -> Option<(WorkerKind, Option<LanguageFile>)> {
     let location = Reflect::get(&js_sys::global(), &"location".into()).ok()?;

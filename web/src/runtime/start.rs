@@ -79,7 +79,9 @@ impl Runtime {
         });
         let runtime = self.clone();
         EventListener::new(&window, "error", move |event| {
-            if workers::is_start_failure(event) {
+            if let Some(kind) = workers::stopped_by(event) {
+                runtime.send(Message::WorkerStopped(kind));
+            } else if workers::is_start_failure(event) {
                 runtime.send(BrowserMessage::WorkerMissing);
             }
         })

@@ -208,3 +208,12 @@ fn errors_are_in_plain_english_and_give_the_location() {
         assert!(text.contains(expected), "{arguments:?}: {text}");
     }
 }
+
+#[test]
+fn the_short_address_of_a_built_in_run_opens_like_its_packed_one() {
+    let digest_of =
+        |arguments: &[&str]| digest(&ringside(&[&["run", "--json"], arguments].concat()));
+    let paused = digest_of(&["http://localhost/#?scenario=partition&lens=ring&at=3000000~99"]);
+    assert_eq!(paused, digest_of(&["partition", "--until", "3s"]));
+    assert_eq!(digest_of(&["#?scenario=partition&step=2"]), digest_of(&["partition"]));
+}

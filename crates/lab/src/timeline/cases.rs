@@ -6,6 +6,7 @@ use ringside_store::{Event, Instant, Key, NodeId, Operation, RequestId};
 
 use super::{Mark, MarkKind, Timeline};
 use crate::frame::FULL_TURN;
+use crate::observers::Anomaly;
 use crate::observers::OperationRecord;
 use crate::views::staleness::key_history::status_of;
 use crate::views::versions::lineage;
@@ -75,7 +76,10 @@ impl Timeline {
     /// Whether [`Self::find_case`] finds one among all requests. In a large store, it may miss a conflict that nobody reads.
     pub fn has_case(&self, kind: CaseKind) -> bool {
         match kind {
-            CaseKind::StaleRead => self.recent_stale_read().is_some(),
+            CaseKind::StaleRead => {
+                self.lab.traffic_phase().is_some_and(|phase| phase.stale > 0)
+                    && self.stale_reads().next().is_some()
+            }
             _ if self.recent_cases(kind, Among::All).next().is_some() => true,
             CaseKind::FailedRequest => false,
             CaseKind::Conflict => {
@@ -93,9 +97,14 @@ impl Timeline {
                 self.case_of_stale_read(self.recent_stale_read()?.request?)
             }
             (CaseKind::StaleRead, Among::Period([from_ms, to_ms])) => {
-                let mut reads = self.stale_reads();
-                let read = reads.find(|mark| (from_ms..to_ms).contains(&mark.at.as_ms()))?;
+                let reads =
+                    self.stale_reads().filter(|mark| (from_ms..to_ms).contains(&mark.at.as_ms()));
+                let read = reads.min_by_key(|mark| self.missed_writes(mark.request))?;
                 self.case_of_stale_read(read.request?)
+            }
+            (CaseKind::StaleRead, _) => {
+                let reads = self.recent_cases(kind, among);
+                reads.min_by_key(|record| self.missed_writes(Some(record.request))).map(Case::of)
             }
             (CaseKind::Conflict, _) => self.find_conflict(among),
             _ => {
@@ -132,13 +141,25 @@ impl Timeline {
         Some(Case { key: self.key_of_stale_read(request)?, request: Some(request) })
     }
 
-    /// Returns a stale read of the present phase. It prefers one whose window has had the time to close.
+    /// Returns a stale read of the present phase. It prefers one whose window has had the time to close, and among
+    /// those one that has missed few writes.
     fn recent_stale_read(&self) -> Option<&Mark> {
         let phase = self.lab.traffic_phase().filter(|phase| phase.stale > 0)?;
         let timeout = self.lab.scenario().cluster.request_timeout;
-        let mut of_phase = self.stale_reads().take_while(|mark| mark.at > phase.from + timeout);
-        let closed = of_phase.find(|mark| mark.at + timeout <= self.lab.now());
-        closed.or_else(|| self.stale_reads().next())
+        let of_phase = self.stale_reads().take_while(|mark| mark.at > phase.from + timeout);
+        let closed = of_phase.filter(|mark| mark.at + timeout <= self.lab.now());
+        let simplest = closed.min_by_key(|mark| self.missed_writes(mark.request));
+        simplest.or_else(|| self.stale_reads().next())
+    }
+
+    /// Counts the writes that a stale read has missed. A read whose count is no longer kept comes last.
+    fn missed_writes(&self, read: Option<RequestId>) -> u64 {
+        let anomalies = read.map_or(&[][..], |read| self.lab.checker.anomalies.for_request(read));
+        let lag = anomalies.iter().find_map(|anomaly| match anomaly {
+            Anomaly::Stale { writes, .. } => Some(*writes),
+            _ => None,
+        });
+        lag.unwrap_or(u64::MAX)
     }
 
     /// Prefers a key with two siblings, whose clocks are the easiest to compare.

@@ -10,22 +10,31 @@ const MAX_PASSED_EVENTS: u32 = 20_000;
 
 /// What a picture draws. Every picture shows the changes of the cluster, and the beginning and the end of a person's
 /// request.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Drawn {
     /// The position of the key whose replicas are drawn.
     pub key: Option<u64>,
     /// The shown request, and the repair of the key that is under way.
     pub requests: [Option<RequestId>; 2],
-    /// Whether it draws the messages of those requests and of people, and hints and streams on their way.
-    pub has_messages: bool,
     /// Whether it turns to each new request of the traffic.
     pub follows_traffic: bool,
-    pub has_exchanges: bool,
-    pub has_gossip: bool,
+    pub messages: DrawnMessages,
+}
+
+/// The messages that a picture draws.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DrawnMessages {
+    None,
+    /// Those of the shown requests and of people, and the keys of a stream.
+    OfRequests,
+    OfExchanges,
+    OfGossip,
 }
 
 impl Drawn {
     pub(super) fn includes(self, entry: &Entry) -> bool {
+        let has_requests = self.messages == DrawnMessages::OfRequests;
+        let has_gossip = self.messages == DrawnMessages::OfGossip;
         match &entry.kind {
             EntryKind::Intervention(_) => true,
             EntryKind::Invoked { request, key, .. } => {
@@ -36,29 +45,27 @@ impl Drawn {
             | EntryKind::Delivered { message }
             | EntryKind::Queued { message, .. }
             | EntryKind::Lost { message, .. } => match message.kind {
-                MessageKind::Gossip | MessageKind::GossipAnswer => self.has_gossip,
+                MessageKind::Gossip | MessageKind::GossipAnswer => has_gossip,
                 MessageKind::TreeHashes | MessageKind::TreeKeys | MessageKind::TreeVersions
-                    if self.has_exchanges =>
+                    if self.messages == DrawnMessages::OfExchanges =>
                 {
                     true
                 }
-                MessageKind::StreamPart => self.has_messages,
-                _ => self.has_messages && self.is_followed(message.request),
+                MessageKind::StreamPart => has_requests,
+                _ => has_requests && self.is_followed(message.request),
             },
             EntryKind::Node { node, event } => match event {
                 // The ring shows a node's own status, and not when each other node learns it.
                 Event::MemberChanged { member, status } => {
-                    self.has_gossip || member == node || *status == Status::Removed
+                    has_gossip || member == node || *status == Status::Removed
                 }
-                Event::Suspected { .. } | Event::Recovered { .. } => {
-                    self.has_gossip || self.has_messages
-                }
-                Event::Refuting { .. } => self.has_gossip,
-                Event::HintsExpired { .. } => self.has_messages,
+                Event::Suspected { .. } | Event::Recovered { .. } => has_gossip || has_requests,
+                Event::Refuting { .. } => has_gossip,
+                Event::HintsExpired { .. } => has_requests,
                 Event::Streamed { keys, .. } => self.key.is_some() && *keys > 0,
                 _ => {
                     event.key().is_some_and(|key| self.key == Some(key.position()))
-                        || (self.has_messages
+                        || (has_requests
                             && event.request().is_some_and(|request| self.is_followed(request)))
                 }
             },

@@ -17,7 +17,7 @@ mod write_replay;
 
 pub use crate::observers::{ChangeKind, Column, Mark, MarkKind};
 pub use cases::{Among, Case, CaseKind};
-pub use drawn::Drawn;
+pub use drawn::{Drawn, DrawnMessages};
 pub use landmarks::{Landmark, SearchBack, SearchForward};
 pub use write_replay::WriteReplay;
 
@@ -170,6 +170,11 @@ impl Timeline {
         let request = self.lab.command(command)?;
         self.discard_future();
         Ok(request)
+    }
+
+    /// Whether the user has given any command, before or after the present.
+    pub fn has_commands(&self) -> bool {
+        !self.lab.run.all_commands().is_empty()
     }
 
     /// Undoes all but the first `keep_count` commands, and makes an earlier position the end of the run. `at` and

@@ -43,7 +43,8 @@ fn is_offered(message: &Message) -> bool {
         | Message::Stored(..)
         | Message::Notify(_)
         | Message::DismissNotice
-        | Message::WorkerAnswer(..) => true,
+        | Message::WorkerAnswer(..)
+| Message::WorkerStopped(_) => true,
         other => opens_another_run(other),
     }
 }

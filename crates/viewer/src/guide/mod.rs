@@ -30,7 +30,7 @@ mod tour;
 use ringside_lab::story::opening::{Opening, OpeningStage};
 use ringside_lab::timeline::Timeline;
 
-pub use crate::message::StoryPosition;
+pub use crate::state::story_place::StoryPosition;
 pub use caption::ShownCaption;
 pub(crate) use commands::{Permission, is_takeover};
 pub(crate) use events::{Bookmark, Event};

@@ -33,8 +33,8 @@ pub(crate) struct Situation<'shown> {
     pub(crate) is_form_unchanged: bool,
     /// Whether the app is a part of another page.
     pub(crate) is_embedded: bool,
-    /// Whether the browser has stored some progress in the course.
-    pub(crate) has_begun_course: bool,
+    /// The offer that leads to the course, which depends on the stored progress.
+    pub(crate) course: Offer,
     /// Finds out whether the user has seen all effects of the step that was taken at this time.
     pub(crate) has_seen_step: &'shown dyn Fn(Instant) -> bool,
 }
@@ -107,11 +107,10 @@ impl Guide {
             let has_seen = (situation.has_seen_step)(position.step_began);
             if has_seen { position.next() } else { Some(Offer::SkipAhead) }
         };
-        let course = if situation.has_begun_course {
-            Some(Offer::ContinueCourse)
-        } else {
-            (!self.is_before_first_answer(timeline)).then_some(Offer::FirstLesson)
-        };
+        // A newcomer first watches the opening.
+        let course = Some(situation.course).filter(|course| {
+            *course == Offer::ContinueCourse || !self.is_before_first_answer(timeline)
+        });
         let next = match self.state {
             State::Tour(TourPosition { part: Some(_), .. }) => {
                 return Some(Vec::from_iter(step(self.position(timeline)?)));

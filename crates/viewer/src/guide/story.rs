@@ -11,8 +11,8 @@ use ringside_lab::story::{self, Narrator, Story, TimedStep, TimedStory};
 use ringside_lab::{BuiltIn, Instant, Lab, Scenario};
 
 use super::{Cue, Event, Guide, State};
-use crate::message::StoryPosition;
 use crate::state::speed::SpeedChoice;
+use crate::state::story_place::{StoryPlace, StoryPosition};
 
 /// Returns the story of a scenario: its own, or that of the built-in scenario that it equals.
 pub fn story_of(scenario: &Scenario) -> Option<Arc<Story>> {
@@ -226,6 +226,16 @@ impl Guide {
         story.last_shown_step = Some(index);
         story.phase = Phase::InControl;
         story.prepared.clone()
+    }
+
+    /// Returns the place that an address keeps of a story outside a lesson. A story that has shown no step has none.
+    pub(crate) fn story_place(&self) -> Option<StoryPlace> {
+        let story = self.standalone_story()?;
+        let step = StoryPosition::Step(story.last_shown_step?);
+        Some(StoryPlace {
+            position: if story.phase == Phase::Summary { StoryPosition::Summary } else { step },
+            is_suspended: story.phase == Phase::Suspended,
+        })
     }
 
     /// Shows the story's summary.

@@ -1,5 +1,6 @@
 //! The messages of stories, lessons and typed examples.
 
+use crate::state::story_place::StoryPosition;
 use std::rc::Rc;
 
 use ringside_lab::{Command, NodeId, Scenario, ScenarioError};
@@ -120,13 +121,4 @@ pub enum ExampleMessage {
     CopyPuzzleLink,
     /// Closes the editor, but keeps its run on the screen.
     Close,
-}
-
-/// A position in a story.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StoryPosition {
-    /// The step with this index.
-    Step(usize),
-    /// The rules at the end.
-    Summary,
 }

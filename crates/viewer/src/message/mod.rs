@@ -14,7 +14,7 @@ mod settings;
 mod teach;
 mod views;
 
-pub use guides::{ExampleMessage, IncidentMessage, LessonMessage, StoryMessage, StoryPosition};
+pub use guides::{ExampleMessage, IncidentMessage, LessonMessage, StoryMessage};
 pub use puzzles::{PendingChoice, PuzzleMessage};
 pub use runs::{
     FileMessage, FindMessage, HostMessage, ReadFileError, RunMessage, ShareMessage, UrlMessage,
@@ -106,6 +106,8 @@ pub enum Message {
     Browser(BrowserMessage),
     /// Delivers the answer of a worker.
     WorkerAnswer(WorkerKind, Vec<u8>),
+    /// A worker has ended in a trap, and will not answer.
+    WorkerStopped(WorkerKind),
     /// Saves the run in the URL.
     Url(UrlMessage),
     /// Opens another run.
@@ -143,6 +145,7 @@ impl Message {
             self,
             Self::Browser(_)
                 | Self::WorkerAnswer(..)
+                | Self::WorkerStopped(_)
                 | Self::Stored(..)
                 | Self::Url(_)
                 | Self::Host(_)

@@ -69,6 +69,8 @@ pub enum RunMessage {
 /// A reason to write the URL.
 #[derive(Clone, Copy, Debug)]
 pub enum UrlMessage {
+    /// Stores the run in the tab, for a reload.
+    StoreCopy,
     /// Puts the link on the clipboard, and fills the menu of Share. Safari allows a copy only within the click, before
     /// the menu's code is there.
     Share,

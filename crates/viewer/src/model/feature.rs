@@ -29,6 +29,9 @@ pub trait Feature: Any {
     /// Receives an encoded answer from the feature's worker.
     fn on_worker_answer(&mut self, _session: &mut Session, _answer: &[u8]) {}
 
+    /// Gives up the job of the feature's worker, which has stopped with an error.
+    fn on_worker_stopped(&mut self, _session: &mut Session) {}
+
     /// Forgets what no longer holds after a change of the run.
     fn on_change(&mut self, _session: &mut Session, _change: Change) {}
 
@@ -69,6 +72,7 @@ impl LoadedFeature {
     pub(crate) fn deliver(&mut self, session: &mut Session, message: Message) {
         match message {
             Message::WorkerAnswer(_, answer) => self.state.on_worker_answer(session, &answer),
+            Message::WorkerStopped(_) => self.state.on_worker_stopped(session),
             message => (self.deliver)(&mut *self.state, session, message),
         }
     }

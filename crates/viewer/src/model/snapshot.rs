@@ -4,6 +4,8 @@
 
 use std::rc::Rc;
 
+use ringside_lab::Lab;
+use ringside_lab::fault_history::{FaultSpan, faults_since, partitions_since};
 use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
 use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::slo::{Sli, SloStatusOf};
@@ -12,6 +14,7 @@ use ringside_lab::views::ring::ranges::{KeyPoint, key_sample};
 use ringside_lab::views::ring::{AnswerFrame, Caption, RingFrame, without_key};
 use ringside_lab::views::tiles::Tile;
 use ringside_lab::{Command, CoordinatorChoice, Instant, NodeId};
+use ringside_language::text;
 
 use super::OfferRow;
 use crate::drawing::Point;
@@ -128,6 +131,8 @@ pub struct Snapshot {
     pub view_frame: ViewFrame,
     /// The open view's own caption, or else the ring's caption. The caption that the user sees is built from it.
     pub caption: Caption,
+    /// A last sentence of the caption, which says what the picture does not cover.
+    pub(crate) caveat: Option<&'static str>,
     /// The caption of a typed example's line, which takes the place of all others.
     pub(crate) line_caption: Option<Caption>,
     /// The time of the action whose outcome leads the caption. A view clears it if it has later news.
@@ -221,6 +226,7 @@ impl Snapshot {
             offers: session.offers(&frame, &ring),
             has_filled_offer: false,
             caption: ring.caption.clone(),
+            caveat: None,
             line_caption: None,
             does_finding_lead: false,
             is_outcome_news,
@@ -290,6 +296,19 @@ impl Snapshot {
             std::mem::take(&mut self.caption).about_key(session.lab(), &session.selection.key);
     }
 
+    /// Makes the caption say so if the picture's request ended at `ended`, before the present fault began.
+    pub(crate) fn warn_if_before_fault(&mut self, lab: &Lab, ended: Option<Instant>) {
+        let Some(ended) = ended else { return };
+        let is_later = |spans: Vec<FaultSpan>| {
+            spans.last().is_some_and(|span| span.until.is_none() && ended <= span.from)
+        };
+        if !self.sides.is_empty() && is_later(partitions_since(lab, ended)) {
+            self.caveat = Some(text!("The picture is from before the partition."));
+        } else if is_later(faults_since(lab, ended)) {
+            self.caveat = Some(text!("The picture is from before the fault."));
+        }
+    }
+
     /// Adds the open view's offers to the caption, unless the caption already has an offer, such as a step of the tour.
     pub(crate) fn add_offers(&mut self, session: &Session, offers: Vec<Offer>) {
         if session.may_offer() && self.offers.is_empty() && !session.run.timeline.is_in_the_past() {
@@ -307,7 +326,7 @@ impl Snapshot {
     /// Chooses the offers to show, once all features have proposed theirs.
     pub(crate) fn arrange_offers(&mut self, session: &Session) {
         let mut proposed = std::mem::take(&mut self.leading_offers);
-        if let Some(step) = session.offers_of_step(self) {
+        if let Some(step) = session.offers_of_step(&self.ring, &self.motions) {
             proposed.extend(step);
         } else {
             proposed.append(&mut self.offers);
@@ -368,6 +387,10 @@ impl Snapshot {
                     format!("{} {}", without_key(key, &caption.headline), caption.detail),
                 )
             };
+        }
+        if let Some(caveat) = self.caveat {
+            caption =
+                Caption::new(caption.headline, format!("{} {caveat}", caption.detail).trim_start());
         }
         match &self.remark {
             Some(Remark::Result(result)) => result.clone(),

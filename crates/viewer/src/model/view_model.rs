@@ -73,6 +73,8 @@ pub struct ViewModel {
     pub guide: Guide,
     /// The mode that the buttons of a presenter's remote control step through, if any.
     pub leading_mode: Option<Mode>,
+    /// Whether the run has outgrown its address, so that a reload would lose its end.
+    pub is_run_too_long: bool,
     /// The notice, if there is one.
     pub notice: Option<Notice>,
     /// The download state of each part.
@@ -145,6 +147,7 @@ impl ViewModel {
             can_undo: session.can_undo(),
             guide: session.guide.clone(),
             leading_mode: session.leading_mode(),
+            is_run_too_long: session.url_state.has_warned_of_length,
             notice: session.notice().cloned(),
             parts: session.parts.clone(),
         }

@@ -6,10 +6,12 @@ use ringside_lab::LinkError;
 use ringside_language::text;
 
 use crate::effect::{Effect, HistoryEffect};
+use crate::guide::Phase;
 use crate::message::{RunMessage, ShareMessage};
 use crate::model::Feature;
 use crate::runs::navigation::sharing::{copy_fragment, present_fragment};
 use crate::session::Session;
+use crate::state::embedding::Embedding;
 use crate::state::language::Language;
 use crate::state::notice::Notice;
 use crate::state::puzzle_address;
@@ -33,6 +35,7 @@ impl Feature for UrlWriter {
         match message {
             UrlMessage::Save if session.is_url_outdated() => save_url(session),
             UrlMessage::Save => {}
+            UrlMessage::StoreCopy => store_run_in_tab(session),
             UrlMessage::Share => share(session),
             UrlMessage::LeavePage => {
                 store_run_in_tab(session);
@@ -68,12 +71,16 @@ pub(crate) fn save_url(session: &mut Session) {
         Ok(fragment) => replace_url(session, fragment),
         Err(error) => {
             session.mark_url_saved();
-            if !session.url_state.has_warned_of_length {
-                session.url_state.has_warned_of_length = true;
-                let text = text!("The address no longer describes this whole run: {error}.");
-                session.notify(Notice::refused(text));
-            }
+            warn_of_length(session, &error);
         }
+    }
+}
+
+fn warn_of_length(session: &mut Session, error: &LinkError) {
+    if !session.url_state.has_warned_of_length {
+        session.url_state.has_warned_of_length = true;
+        let text = text!("The address no longer describes this whole run: {error}.");
+        session.notify(Notice::refused(text));
     }
 }
 
@@ -83,6 +90,7 @@ fn can_save(session: &Session) -> bool {
         && !session.is_seeking()
         && !session.is_replaying()
         && !session.matches_empty_url()
+        && session.embedding() != Some(Embedding::SecondWindow)
 }
 
 /// Gives the run of a first visit an entry of its own once the user has acted. Back then leads to the untouched
@@ -104,14 +112,33 @@ pub(crate) fn replace_url(session: &mut Session, fragment: String) {
     session.mark_url_saved();
 }
 
-/// Packs the whole run, the position in it, and the view.
+/// Packs the whole run, the position in it, and the view. A built-in run that the user has not changed goes by its name.
 pub(crate) fn fragment(session: &Session) -> Result<String, LinkError> {
     if let Some(address) = session.guide.puzzle_address() {
         return puzzle_fragment(session, address);
     }
     let view_params =
         ViewParams { position: Some(session.run.position()), ..session.view_params() };
-    Ok(view_params.append_to(&session.run.timeline.whole_link()?))
+    let timeline = &session.run.timeline;
+    let is_unchanged = !timeline.has_commands()
+        && view_params.lesson.is_none()
+        && view_params.example_line.is_none();
+    let scenario = session.url_state.built_in.filter(|_| is_unchanged).map(str::to_owned);
+    let is_story_leading = match view_params.story {
+        Some(place) => !place.is_suspended,
+        None => {
+            session.guide.standalone_story().is_some_and(|story| story.phase() == Phase::InControl)
+        }
+    };
+    if scenario.is_some() && is_story_leading {
+        let ViewParams { story, language, .. } = view_params;
+        Ok(ViewParams { scenario, story, language, ..ViewParams::default() }.append_to(""))
+    } else if scenario.is_some() && !timeline.is_in_the_past() {
+        Ok(ViewParams { scenario, ..view_params }.append_to(""))
+    } else {
+        // Only a packed run has a future beyond its position.
+        Ok(view_params.append_to(&timeline.whole_link()?))
+    }
 }
 
 /// Returns the fragment that opens the puzzles at an address. Only a user's own puzzle needs the run, for its text.
@@ -139,18 +166,16 @@ pub(crate) fn try_reserve_url_write(session: &mut Session) -> bool {
 }
 
 fn store_run_in_tab(session: &mut Session) {
-    if can_save(session)
-        && let Ok(fragment) = fragment(session)
-    {
-        let fragment = match session.url_state.next_language {
-            Some(language) => language.written_into(&fragment),
-            None => fragment,
-        };
-        session.save_in_browser(
-            StorageKey::Run,
-            &format!("{} {fragment}", session.url_state.entry.run_id),
-        );
+    if !can_save(session) {
+        return;
     }
+    let fragment = match (fragment(session), session.url_state.next_language) {
+        (Ok(fragment), Some(language)) => language.written_into(&fragment),
+        (Ok(fragment), None) => fragment,
+        (Err(error), _) => return warn_of_length(session, &error),
+    };
+    let run_id = session.url_state.entry.run_id;
+    session.save_in_browser(StorageKey::Run, &format!("{run_id} {fragment}"));
 }
 
 fn set_language(session: &mut Session, language: Language) {

@@ -256,6 +256,12 @@ impl Session {
             Message::Find(_) => return Some((Part::Dialog(Dialog::Find), message)),
             Message::Settings(_) => return Some((Part::Panel(SidePanel::Settings), message)),
             Message::WorkerAnswer(worker, _) => return Some((Part::that_asks(worker), message)),
+            Message::WorkerStopped(worker) => {
+                // The next job starts a new worker.
+                self.emit(Effect::StopWorker(worker));
+                self.notify(Notice::stopped_worker(worker));
+                return Some((Part::that_asks(worker), message));
+            }
             Message::Share(_) => return Some((Part::Share, message)),
             Message::Host(_) => return Some((Part::Host, message)),
             Message::Depart(_) | Message::ActOnGroup(..) => {

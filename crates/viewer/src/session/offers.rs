@@ -187,11 +187,7 @@ impl Session {
             Offer::Crash(node) => _ = self.execute_user_command(Command::Crash(node)),
             Offer::Restart(node) => _ = self.execute_user_command(Command::Restart(node)),
             Offer::SwitchOn(mechanism) => self.switch_mechanism(mechanism, true),
-            Offer::LastWriteWins => {
-                let mut settings = self.lab().cluster().settings().clone();
-                settings.versions.order = Order::LastWriteWins;
-                _ = self.execute_user_command(Command::Settings(Box::new(settings)));
-            }
+            Offer::LastWriteWins => self.use_timestamps(),
             Offer::AddNode => self.add_node(),
             Offer::StartTraffic => self.switch_traffic(true),
             Offer::StartReads => self.set_traffic(Workload { on: true, ..usual_traffic() }),
@@ -225,6 +221,12 @@ impl Session {
                 self.set_playing(true);
             }
         }
+    }
+
+    fn use_timestamps(&mut self) {
+        let mut settings = self.lab().cluster().settings().clone();
+        settings.versions.order = Order::LastWriteWins;
+        _ = self.execute_user_command(Command::Settings(Box::new(settings)));
     }
 
     fn show_runbook(&mut self) {

@@ -6,7 +6,7 @@ use ringside_lab::{ClientId, Command, Instant};
 
 use super::{Playback, Session};
 use crate::guide::{Event, Pacer};
-use crate::state::view::ViewKind;
+use crate::state::view::{RingPictureKind, ViewKind};
 
 impl Session {
     /// Shows the run of a first visit once its first value is on all replicas. That value was written before anybody
@@ -46,9 +46,12 @@ impl Session {
             && self.lab().commands().iter().all(|(_, command)| is_scripted(command))
     }
 
-    /// Returns the stage of the opening, unless the user has acted.
+    /// Returns the stage of the opening, unless the user has acted, or has chosen another key or picture of the ring.
     pub(crate) fn introduced(&self) -> Option<OpeningStage> {
-        self.guide.opening_stage(&self.run.timeline).filter(|_| self.is_untouched_demo())
+        let is_untouched = self.is_untouched_demo()
+            && self.selection.key == opening::KEY
+            && self.layout.ring_picture == RingPictureKind::OneKey;
+        self.guide.opening_stage(&self.run.timeline).filter(|_| is_untouched)
     }
 
     /// Lets the scripted requests that are on their way finish, and cancels the next one.

@@ -2,12 +2,13 @@
 
 use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::story::opening;
+use ringside_lab::views::ring::RingFrame;
 use ringside_lab::{Command, Duration, Instant, Person, RequestId};
 
 use super::{MAX_SKIP, Session};
 use crate::guide::{Bookmark, Situation};
-use crate::model::Snapshot;
 use crate::part::Part;
+use crate::state::motion::Motions;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
 use crate::state::storage::StorageKey;
@@ -16,8 +17,8 @@ use crate::state::storage::StorageKey;
 const STEP_UNDER_TRAFFIC: Duration = Duration::from_secs(5);
 
 impl Session {
-    /// Returns the guide's offers for a finished snapshot, or `None` if the guide leaves the offers to the view.
-    pub(crate) fn offers_of_step(&self, snapshot: &Snapshot) -> Option<Vec<Offer>> {
+    /// Returns the guide's offers beside a finished picture, or `None` if the guide leaves the offers to the view.
+    pub(crate) fn offers_of_step(&self, ring: &RingFrame, motions: &Motions) -> Option<Vec<Offer>> {
         if self.is_read_only() {
             return Some(Vec::new());
         }
@@ -28,14 +29,18 @@ impl Session {
         self.guide.offers(&Situation {
             timeline: &self.run.timeline,
             view: self.layout.view,
-            is_answer_stale: snapshot.ring.answer.as_ref().is_some_and(|answer| answer.is_warning),
+            is_answer_stale: ring.answer.as_ref().is_some_and(|answer| answer.is_warning),
             is_form_unchanged: form.key == opening::KEY
                 && form.person == Person::FIRST
                 && form.chosen_coordinator.is_none(),
             is_embedded: self.embedding().is_some(),
-            has_begun_course: stored_progress.is_some_and(|text| !text.is_empty()),
+            course: if stored_progress.unwrap_or_default().is_empty() {
+                Offer::FirstLesson
+            } else {
+                Offer::ContinueCourse
+            },
             has_seen_step: &|began| {
-                is_view_shown && snapshot.motions.is_empty() && self.next_effect(began).is_none()
+                is_view_shown && motions.is_empty() && self.next_effect(began).is_none()
             },
         })
     }

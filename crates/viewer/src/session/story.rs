@@ -25,6 +25,7 @@ impl Session {
 
     /// Ends the story if there is one, and returns to the speed that was chosen before it.
     pub(super) fn end_story(&mut self) {
+        self.url_state.story_to_resume = None;
         if let Some(speed) = self.guide.end_story() {
             self.speed = speed;
         }

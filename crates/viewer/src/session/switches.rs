@@ -60,9 +60,9 @@ impl Session {
         };
         if is_switched && on {
             self.set_playing(true);
-            // A lesson chooses its own pictures.
-            if self.layout.ring_picture == RingPictureKind::OneKey && self.guide.lesson().is_none()
-            {
+            // A lesson chooses its own pictures, except while the student practises with nothing hidden.
+            let is_free = !self.guide.is_lesson_shown() && self.selection.hidden.is_empty();
+            if self.layout.ring_picture == RingPictureKind::OneKey && is_free {
                 self.layout.ring_picture = RingPictureKind::AllKeys;
             }
         }

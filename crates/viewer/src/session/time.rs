@@ -5,7 +5,7 @@
 //! continuation of the run, which arises when the user gives a command at an earlier time.
 
 use ringside_lab::guarantees::{Invariant, Violation};
-use ringside_lab::timeline::{Column, Drawn, Mark, MarkKind};
+use ringside_lab::timeline::{Column, Drawn, DrawnMessages, Mark, MarkKind};
 use ringside_lab::views::ring::repair_task;
 use ringside_lab::{Duration, Instant};
 use ringside_language::text;
@@ -17,6 +17,7 @@ use crate::state::layout::{ChartSpan, SidePanel, StalenessChart};
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
+use crate::views::cases::spec::CaseMessage;
 
 /// The most virtual time that a step passes over. Under traffic, the figures change every second.
 const STEP_REACH: Duration = Duration::from_secs(10);
@@ -37,10 +38,12 @@ impl Session {
                 self.seek_for_user(Goal::Moment(self.run.timeline.furthest()), Arrival::DoNothing);
             }
             TimeMessage::ToMark(mark) => self.seek_mark(mark),
-            TimeMessage::ToColumn(Column { at, entry, request, .. }) => {
-                let arrival = request.map_or(Arrival::DoNothing, Arrival::Select);
-                self.seek_for_user(Goal::Entry(entry, at), arrival);
+            TimeMessage::ToColumn(column)
+                if column.request.is_some() && self.layout.shows_all_keys() =>
+            {
+                self.post(CaseMessage::ShowColumn(column));
             }
+            TimeMessage::ToColumn(column) => self.seek_column(&column),
             TimeMessage::ToOperation(at, request) => {
                 self.seek_for_user(Goal::Moment(at), Arrival::Select(request));
             }
@@ -51,6 +54,12 @@ impl Session {
             TimeMessage::SkipTenMinutes => self.skip_ten_minutes(),
             TimeMessage::StopSkipping => self.end_replay(),
         }
+    }
+
+    /// Seeks to a column of the timeline, and selects its request.
+    pub(crate) fn seek_column(&mut self, column: &Column) {
+        let arrival = column.request.map_or(Arrival::DoNothing, Arrival::Select);
+        self.seek_for_user(Goal::Entry(column.entry, column.at), arrival);
     }
 
     fn skip_ten_minutes(&mut self) {
@@ -121,11 +130,14 @@ impl Session {
         Drawn {
             key: key.map(|key| self.lab().key(key).position()),
             requests: [self.shown_operation().filter(|_| is_of_one_key), repair],
-            has_messages: is_of_one_key
-                && !matches!(layout.view, ViewKind::Versions | ViewKind::Merkle),
             follows_traffic: is_of_one_key && self.follows_workload(),
-            has_exchanges: layout.view == ViewKind::Merkle,
-            has_gossip: layout.view == ViewKind::Gossip,
+            messages: match layout.view {
+                ViewKind::Merkle => DrawnMessages::OfExchanges,
+                ViewKind::Gossip => DrawnMessages::OfGossip,
+                ViewKind::Versions => DrawnMessages::None,
+                _ if is_of_one_key => DrawnMessages::OfRequests,
+                _ => DrawnMessages::None,
+            },
         }
     }
 

@@ -2,29 +2,33 @@
 //!
 //! The URL's fragment holds the run and the view. Each run has its own entry in the tab's history, so the browser's
 //! Back button leads to the previous run.
+//!
+//! The URL changes only with an action, a pause, or on leaving a run, because browsers list every address in their
+//! history. A playing run keeps a copy of its fragment in the tab's storage instead, which a reload prefers.
 
 use ringside_lab::Instant;
 
 use super::{Replay, Run, Session};
 use crate::effect::{Effect, HistoryEffect, Timer};
 use crate::environment::Environment;
-use crate::guide::ExamplePosition;
+use crate::guide::{ExamplePosition, Phase};
 use crate::message::ExampleMessage;
 use crate::state::embedding::Embedding;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
 use crate::state::layout::{ChartChooser, CompareTable};
+use crate::state::story_place::StoryPlace;
 use crate::state::view::ViewKind;
-use crate::state::view_params::ViewParams;
+use crate::state::view_params::{ViewParams, WayBackParams};
 use crate::views::twins::spec::CompareWith;
 
 /// The delay between a change and saving it in the URL, in milliseconds. Changes in quick succession share one write,
 /// because browsers limit how often an app may change its URL.
 const SAVE_AFTER_MS: u32 = 700;
 
-/// The time after which the URL of a playing run is outdated, in milliseconds. If the program stops, a reload loses
-/// little more than this.
-const FOLLOW_EVERY_MS: f64 = 3_000.0;
+/// The time between two copies of a playing run in the tab's storage, in milliseconds. If the program stops, a reload
+/// loses little more than this.
+const COPY_EVERY_MS: f64 = 3_000.0;
 
 /// The state of the URL and of the tab's history.
 pub(crate) struct UrlState {
@@ -37,8 +41,14 @@ pub(crate) struct UrlState {
     /// The view parameters and the furthest moment that the run had reached, as last saved in the URL. `None` forces a
     /// new save, for example after a new command or when another run is opened.
     saved: Option<(ViewParams, Instant)>,
-    /// The real time at which `saved` was set, in milliseconds.
-    saved_at_ms: f64,
+    /// The real time at which the run was last written into the URL or the tab's storage, in milliseconds.
+    pub(crate) saved_at_ms: f64,
+    /// The name of the built-in scenario that the run's scenario equals, if any.
+    pub(crate) built_in: Option<&'static str>,
+    /// The place to which the run's story returns, once the run and the story are ready.
+    pub(crate) story_to_resume: Option<StoryPlace>,
+    /// The way back from the open case.
+    pub(crate) way_back: Option<WayBackParams>,
     /// The real times at which the URL was recently written, in milliseconds, oldest first. They are used to stay below
     /// the browser's rate limit.
     pub(crate) write_times_ms: Vec<f64>,
@@ -77,6 +87,9 @@ impl UrlState {
             next_language: None,
             saved: None,
             saved_at_ms: 0.0,
+            built_in: None,
+            story_to_resume: None,
+            way_back: None,
             write_times_ms: Vec::new(),
             previous: None,
             has_warned_of_length: false,
@@ -121,6 +134,8 @@ impl Session {
             },
             speed: Some(self.speed),
             position: None,
+            story: self.url_state.story_to_resume.or(self.guide.story_place()),
+            way_back: self.url_state.way_back.clone(),
             lesson: self.guide.lesson_in_url(),
             example_line: self.guide.example().map(ExamplePosition::line),
             puzzle: self.guide.puzzle_address().map(str::to_owned),
@@ -197,8 +212,7 @@ impl Session {
         self.url_state.fragment.is_none() && self.is_untouched_demo()
     }
 
-    /// Whether the URL has to be written again. During playback, the position in time and a selection that moves with
-    /// the run count only every few seconds, because browsers limit how often the URL may change.
+    /// Whether the URL has to be written again. What a playing run changes by itself does not count.
     pub(crate) fn is_url_outdated(&self) -> bool {
         // The second window only mirrors the first, so it saves nothing.
         if self.matches_empty_url() || self.embedding() == Some(Embedding::SecondWindow) {
@@ -206,10 +220,13 @@ impl Session {
         }
         let Some((saved, furthest)) = &self.url_state.saved else { return true };
         let mut current = ViewParams { position: saved.position, ..self.view_params() };
-        if self.playback.is_paused() || self.is_url_behind() {
+        if self.playback.is_paused() {
             return *saved != current
                 || saved.position != Some(self.run.position())
                 || *furthest != self.run.timeline.furthest();
+        }
+        if self.guide.standalone_story().is_some_and(|story| story.phase() == Phase::InControl) {
+            return false;
         }
         if self.selection_follows_run() {
             current.operation = saved.operation;
@@ -218,10 +235,10 @@ impl Session {
         *saved != current
     }
 
-    /// Whether the URL was saved so long ago that it should follow a playing run.
-    pub(crate) fn is_url_behind(&self) -> bool {
+    /// Whether a playing run has gone on for so long that the tab should store a copy of it.
+    pub(crate) fn is_copy_due(&self) -> bool {
         let UrlState { saved, saved_at_ms, has_warned_of_length, .. } = &self.url_state;
-        saved.is_some() && !has_warned_of_length && self.now_ms() - saved_at_ms >= FOLLOW_EVERY_MS
+        saved.is_some() && !has_warned_of_length && self.now_ms() - saved_at_ms >= COPY_EVERY_MS
     }
 
     /// Starts the timer that saves the URL, if the URL is outdated.

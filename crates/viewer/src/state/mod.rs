@@ -19,6 +19,7 @@ pub mod request_form;
 pub mod selection;
 pub mod speed;
 pub mod storage;
+pub mod story_place;
 pub mod theme;
 pub mod timeline_position;
 pub mod tokens;

@@ -1,5 +1,9 @@
 //! Notices: messages to the user.
 
+use ringside_language::text;
+
+use crate::worker::WorkerKind;
+
 /// The tone of a notice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoticeTone {
@@ -37,10 +41,23 @@ impl Notice {
 
     /// Creates a notice that some of the app's code did not arrive.
     pub fn missing_code() -> Self {
-        let text = ringside_language::text!(
+        let text = text!(
             "Part of the app could not be loaded. Check the network, or reload in case the app was updated."
         );
         Self { offers_reload: true, ..Self::refused(text) }
+    }
+
+    /// Creates the notice that a worker has ended in a trap.
+    pub(crate) fn stopped_worker(worker: WorkerKind) -> Self {
+        let work = match worker {
+            WorkerKind::Predictor => text!("The prediction"),
+            WorkerKind::Finder => text!("The search"),
+            WorkerKind::LatencyReader => text!("Reading the file"),
+            WorkerKind::Comparer => text!("The comparison"),
+            WorkerKind::Prover => text!("Model checking"),
+            WorkerKind::LessonChecker => text!("The check of the lesson"),
+        };
+        Self::refused(text!("{work} has stopped with an error. Your run goes on."))
     }
 
     /// Creates a notice that something was refused.

@@ -3,6 +3,7 @@
 //! ```text
 //!   #<run>?lens=twins&key=colour&operation=281474976710656&twin=R~2&speed=1-30&at=1500000~4711
 //!   #?scenario=partition&speed=auto
+//!   #?scenario=partition&step=3
 //!   #?lesson=hints
 //!   #?tour=1
 //!   #?example=0
@@ -27,6 +28,7 @@ use super::puzzle_address::TEACH_PREFIX;
 use crate::state::language::Language;
 use crate::state::lesson::LessonPosition;
 use crate::state::speed::SpeedChoice;
+use crate::state::story_place::StoryPlace;
 use crate::state::view::{RingPictureKind, ViewKind};
 
 /// How a run is shown: the open view, the selection, the twin, the speed and the position.
@@ -58,6 +60,10 @@ pub struct ViewParams {
     pub speed: Option<SpeedChoice>,
     /// The position within the run, or `None` for its end.
     pub position: Option<Position>,
+    /// The place in the run's story, if one is told outside a lesson.
+    pub story: Option<StoryPlace>,
+    /// Where "Back to the traffic" leads, while a case is open.
+    pub way_back: Option<WayBackParams>,
     /// The open lesson, if any.
     pub lesson: Option<LessonPosition>,
     /// The current line of the typed example (a script that the user types), if its editor is open.
@@ -80,6 +86,14 @@ pub struct Position {
     pub entry_count: u64,
 }
 
+/// The picture and the key from which the user has opened a case: `back=all-keys~colour`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WayBackParams {
+    /// A value of the parameter `lens`.
+    pub lens: String,
+    pub key: String,
+}
+
 /// The separator between a setting's name and its value, and between the parts of a position.
 const SEPARATOR: char = '~';
 
@@ -90,7 +104,7 @@ impl ViewParams {
         let Some((packed_run, query)) = fragment.split_once('?') else { return params };
         for (name, value) in query.split('&').filter_map(|parameter| parameter.split_once('=')) {
             let Some(mut value) = percent_decode(value) else { continue };
-            if !matches!(name, "key" | "twin" | "text" | "student") {
+            if !matches!(name, "key" | "twin" | "text" | "student" | "back") {
                 // Only these values can contain spaces. In any other value, a space comes from a mail
                 // program that wrapped the link, so remove it.
                 value.retain(|character| !character.is_whitespace());
@@ -128,6 +142,12 @@ impl ViewParams {
                 "speed" => params.speed = SpeedChoice::parse(&value),
                 "lesson" => params.lesson = Some(LessonPosition::parse(&value)),
                 Language::PARAMETER => params.language = Language::find(&value),
+                "step" => params.story = StoryPlace::parse(&value),
+                "back" => {
+                    params.way_back = value.split_once(SEPARATOR).map(|(lens, key)| {
+                        WayBackParams { lens: lens.to_owned(), key: key.to_owned() }
+                    });
+                }
                 "at" => params.position = Position::parse(&value),
                 _ => {}
             }
@@ -137,7 +157,9 @@ impl ViewParams {
 
     /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
-        const KNOWN_NAMES: [&str; 17] = [
+        const KNOWN_NAMES: [&str; 19] = [
+            "step",
+            "back",
             "student",
             "survive",
             "percentile",
@@ -162,15 +184,20 @@ impl ViewParams {
             .find(|name| !KNOWN_NAMES.contains(name))
     }
 
-    /// Appends the parameters to `packed_run`, and returns the resulting fragment.
-    pub fn append_to(&self, packed_run: &str) -> String {
-        let scenario = self.scenario.clone().map(|name| ("scenario", name));
-        let view_name = if self.view == Some(ViewKind::Ring) {
+    /// Returns the name of the open picture or chart, or else of the view.
+    pub(crate) fn lens(&self) -> Option<String> {
+        let name = if self.view == Some(ViewKind::Ring) {
             Some(self.ring_picture.name())
         } else {
             self.chart.map(StalenessChart::name).or(self.view.map(ViewKind::name))
         };
-        let view = view_name.map(|name| ("lens", name.to_ascii_lowercase()));
+        name.map(str::to_ascii_lowercase)
+    }
+
+    /// Appends the parameters to `packed_run`, and returns the resulting fragment.
+    pub fn append_to(&self, packed_run: &str) -> String {
+        let scenario = self.scenario.clone().map(|name| ("scenario", name));
+        let view = self.lens().map(|lens| ("lens", lens));
         let key = self.key.clone().map(|key| ("key", key));
         let operation = self.operation.map(|request| ("operation", request.0.to_string()));
         let twin = self.twin.map(|setting| {
@@ -199,6 +226,10 @@ impl ViewParams {
             operation,
             twin,
             speed,
+            self.way_back
+                .as_ref()
+                .map(|back| ("back", format!("{}{SEPARATOR}{}", back.lens, back.key))),
+            self.story.map(|place| ("step", place.encode())),
             at,
             // The homework follows the name, so that a link that was cut off cannot pass for a shorter name.
             self.student.clone().map(|name| ("student", name)),
@@ -266,6 +297,8 @@ fn percent_decode(text: &str) -> Option<String> {
 mod tests {
     use ringside_lab::clean_link;
 
+    use crate::state::story_place::StoryPosition;
+
     use super::*;
 
     #[test]
@@ -282,6 +315,13 @@ mod tests {
                     Some(Position { at: Instant::from_us(1_500_000), entry_count: 4_711 });
                 let params = ViewParams {
                     student: key.clone(),
+                    story: Some(StoryPlace {
+                        position: StoryPosition::Step(2),
+                        is_suspended: true,
+                    }),
+                    way_back: key
+                        .clone()
+                        .map(|key| WayBackParams { lens: "all-keys".to_owned(), key }),
                     survival: view.and(Survival::parse("node,zone")),
                     ring_picture: RingPictureKind::OneKey,
                     percentile: Some(Percentile::P99),

@@ -4,10 +4,12 @@ use ringside_lab::settings::Order;
 use ringside_lab::timeline::{Among, CaseKind};
 use ringside_lab::{Command, NodeId, Operation};
 use ringside_test_size::size;
+use ringside_viewer::LayoutMessage;
 use ringside_viewer::Mechanism::SloppyQuorum;
 use ringside_viewer::drawing::scene::Size;
 use ringside_viewer::panels::settings::{Control, SettingsMessage};
 use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 use ringside_viewer::views::cases::CaseMessage;
@@ -324,4 +326,63 @@ fn a_partition_in_which_both_sides_can_write_offers_shared_keys() {
     watch(&mut tab, 10_000);
     assert!(census(&tab).conflicts > 10 && !offers(&tab).contains(&Offer::ShareKeys));
     assert!(!offers(&in_partition(2, 2, 0)).contains(&Offer::ShareKeys));
+}
+
+#[test]
+fn after_a_heal_the_slos_blame_the_partition_and_offer_no_repair_for_failures() {
+    let mut tab = in_partition(2, 2, 6_000);
+    tab.send(Command::Heal);
+    tab.look(ViewKind::Staleness);
+    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    tab.play_for_ms(4_200);
+    assert_says(tab.caption(), "of requests have failed");
+    assert_says(tab.caption(), "The cause was the partition, which ended 4 s ago.");
+    assert!(!tab.caption().contains("Anti-entropy"));
+    assert!(!offers(&tab).iter().any(|offer| matches!(offer, Offer::SwitchOn(_))));
+}
+
+#[test]
+fn a_stale_read_in_a_long_partition_has_few_folds_and_missed_few_writes() {
+    let mut tab = in_partition(1, 2, 38_000);
+    let latest =
+        tab.viewer.lab().journal(0..u64::MAX).rev().filter_map(|entry| entry.kind.request());
+    let mut requests: Vec<_> = latest.take(3_000).collect();
+    requests.sort_unstable();
+    requests.dedup();
+    tab.take(Offer::Show(CaseKind::StaleRead));
+    let lag = tab.operation().anomalies.iter().find_map(|anomaly| match anomaly {
+        ringside_lab::Anomaly::Stale { writes, .. } => Some(*writes),
+        _ => None,
+    });
+    assert_eq!(lag, Some(1));
+    let mut most_other_writes = 0;
+    for request in requests {
+        tab.send(CaseMessage::ShowStaleRead(request));
+        tab.viewer.finish_work();
+        if let ViewFrame::OneWrite(Some(chart)) = &tab.model().snapshot.view_frame {
+            assert!(chart.scale.folds().count() <= 3);
+            most_other_writes = chart.write.other_writes.len().max(most_other_writes);
+        }
+        if most_other_writes > 20 {
+            return;
+        }
+    }
+    panic!("no read of a hot key was shown");
+}
+
+#[test]
+fn a_picture_from_before_the_fault_says_so_and_twins_name_their_key() {
+    let mut tab = after_opening();
+    tab.play_for_ms(1_000);
+    tab.click_partition();
+    tab.look(ViewKind::Messages);
+    assert_says(tab.caption(), "The picture is from before the partition.");
+    tab.look(ViewKind::Staleness);
+    tab.send(LayoutMessage::ShowChart(StalenessChart::OneWrite));
+    assert_says(tab.caption(), "The picture is from before the partition.");
+    tab.click_write();
+    tab.outcome();
+    assert!(!tab.caption().contains("from before"));
+    tab.look(ViewKind::Twins);
+    assert_says(tab.caption(), "“colour”");
 }

@@ -45,6 +45,7 @@ mod pictures;
 mod puzzles;
 mod questions;
 mod random_user;
+mod reloading;
 mod requests;
 mod ring;
 mod ring_laws;

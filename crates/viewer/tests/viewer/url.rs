@@ -14,7 +14,7 @@ use ringside_viewer::state::language::Language;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::{
-    BrowserMessage, Effect, FormMessage, HistoryEffect, Shortcut, TimeMessage, ViewFrame,
+    BrowserMessage, Effect, FormMessage, HistoryEffect, Message, Shortcut, TimeMessage, ViewFrame,
 };
 
 use crate::harness::{B, Browser, C, PAGE, Tab, assert_says, at_ms};
@@ -66,22 +66,20 @@ fn a_reload_while_time_runs_loses_nothing_and_neither_does_one_in_the_past() {
 }
 
 #[test]
-fn the_url_follows_a_playing_run_every_few_seconds() {
-    let mut tab = Tab::scenario("healthy");
-    tab.set_speed("1");
-    tab.play();
-    tab.wait_ms(4_000);
-    let followed = tab.operation().request;
+fn a_playing_run_keeps_its_address_and_stores_a_copy_every_few_seconds() {
+    let mut tab = Tab::first_visit();
+    tab.send(Message::SwitchTraffic(true));
     let mut fragments = Vec::new();
-    for _ in 0..120 {
-        tab.wait_ms(100);
+    for _ in 0..ringside_test_size::size(20, 600) {
+        tab.wait_ms(1_000);
         fragments.push(tab.fragment());
     }
     fragments.dedup();
-    assert_ne!(tab.operation().request, followed);
-    assert!((3..=5).contains(&fragments.len()), "{} URLs in 12 s", fragments.len());
-    let behind = tab.now().since(Browser::default().open(&tab.fragment()).now());
-    assert!(behind.as_ms() < 5_000.0, "{behind}");
+    assert_eq!(fragments.len(), 1);
+    let mut after_trap = tab.reloaded_after_trap();
+    after_trap.wait_until(|model| model.snapshot.replay_progress.is_none());
+    let behind = tab.now().since(after_trap.now());
+    assert!(behind.as_ms() < 4_000.0, "{behind}");
     tab.pause();
     tab.wait_ms(800);
     assert_eq!(Browser::default().open(&tab.fragment()).moment(), tab.moment());

@@ -179,3 +179,16 @@ fn a_file_without_latencies_is_refused_with_its_line() {
     assert_says(tab.notice(), "notes.txt was not opened: line 1");
     assert_eq!(tab.model().layout.view, ViewKind::Ring);
 }
+
+#[test]
+fn a_trap_in_a_worker_ends_only_its_work() {
+    let mut tab = Tab::first_visit();
+    tab.look(ViewKind::Compare);
+    tab.send(Message::WorkerStopped(WorkerKind::Comparer));
+    assert_says(tab.caption(), "The comparison has stopped with an error.");
+    assert_says(tab.notice(), "Your run goes on.");
+    tab.set_quorum(3, 2, 2);
+    assert!(!tab.run_worker(WorkerKind::Comparer), "the same table would stop again");
+    tab.set_quorum(2, 2, 2);
+    assert!(tab.run_worker(WorkerKind::Comparer));
+}

@@ -18,7 +18,12 @@ pub(super) fn tools(model: &ViewModel, frame: &MerkleFrame) -> Vec<Tool> {
         in_force
     };
     let depth_tool = |depth: u8| {
-        let label = count!(1_u64 << depth, "# leaf", "# leaves");
+        // Without the chosen depth beside it, a bare number would look like the label of the trees.
+        let label = if frame.exchange().is_some() {
+            count!(1_u64 << depth, "Try # leaf", "Try # leaves")
+        } else {
+            count!(1_u64 << depth, "# leaf", "# leaves")
+        };
         setting_tool(model, &label, depth == in_force, &|settings| {
             settings.anti_entropy.depth = depth;
         })

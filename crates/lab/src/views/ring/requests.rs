@@ -154,7 +154,11 @@ impl OperationContext<'_> {
                 text!("The answer did not reach the client in time.").to_owned()
             }
             (got, needed) if is_read || nodes_with_write.is_empty() => {
-                text!("It got {got} of the {needed} votes that it needs.")
+                count!(
+                    needed as u64,
+                    "It got {got} of the # vote that it needs.",
+                    "It got {got} of the # votes that it needs."
+                )
             }
             (got, needed) if operation.operation == Operation::Put => count!(
                 nodes_with_write.len() as u64,

@@ -34,7 +34,13 @@ impl Limits {
 
 /// Returns for how many seconds an SLO has seen no harm, or `None` while its harm goes on. A lost write stays lost.
 pub fn calm_seconds(lab: &Lab, slo: &TargetStatusOf<Sli>) -> Option<u64> {
-    let last_harm = match slo.objective.indicator {
+    let calm = lab.now().since(last_harm(lab, slo)?).as_us() / SECOND_US;
+    (calm >= LEAST_CALM_SECONDS).then_some(calm)
+}
+
+/// Returns the time at which an SLO last saw harm, or `None` if that cannot be dated.
+pub fn last_harm(lab: &Lab, slo: &TargetStatusOf<Sli>) -> Option<Instant> {
+    Some(match slo.objective.indicator {
         Sli::FailedRequests => lab.observers.phases.last_failure,
         Sli::Staleness(Indicator::StaleReadRate) => lab.observers.phases.last_stale_read,
         Sli::Staleness(Indicator::LostWrites) => return None,
@@ -45,8 +51,7 @@ pub fn calm_seconds(lab: &Lab, slo: &TargetStatusOf<Sli>) -> Option<u64> {
                 seconds.iter().rfind(|second| indicator_in(lab, indicator, second) > limit);
             Instant::from_us((last_bad.or(seconds.first())?.to_ms * 1e3) as u64)
         }
-    };
-    Some(lab.now().since(last_harm).as_us() / SECOND_US).filter(|calm| *calm >= LEAST_CALM_SECONDS)
+    })
 }
 
 /// Measures an indicator in one second of the last minute.

@@ -17,7 +17,7 @@ pub use crate::observers::metrics::{
 };
 pub use crate::observers::{LastCase, Outcomes, Phase};
 pub use changes::{ClusterChange, Subject, changes, lasting_state, resulting_state};
-pub use harm::{Limits, calm_seconds, indicator_in};
+pub use harm::{Limits, calm_seconds, indicator_in, last_harm};
 pub use model::{
     ModelError, ModelParameters, model_level, model_parameters, model_parameters_with,
 };

@@ -171,6 +171,10 @@ impl Feature for Find {
         }
     }
 
+    fn on_worker_stopped(&mut self, session: &mut Session) {
+        self.stop(session);
+    }
+
     fn on_worker_answer(&mut self, session: &mut Session, answer: &[u8]) {
         self.handle_answer(session, decode(answer));
     }

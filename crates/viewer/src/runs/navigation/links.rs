@@ -5,7 +5,9 @@ use ringside_lab::{BUILT_IN, BuiltIn, Instant, Lab, LinkError, ScenarioError, cl
 use ringside_language::text;
 use thiserror::Error;
 
-use super::{begin_tour, restore_previous_run, switch_run, tell_story_or_play};
+use super::{
+    begin_tour, note_new_run, restore_previous_run, return_to_view, switch_run, tell_story_or_play,
+};
 use crate::effect::Effect;
 use crate::message::LessonMessage;
 use crate::session::{Replay, Run, Session};
@@ -61,7 +63,8 @@ impl Link {
             return Err(FragmentError::UnknownScenario { name: name.to_owned() });
         };
         let lab = built_in.scenario().and_then(Lab::open)?;
-        Ok(Self { lab, origin: Origin::BuiltIn(built_in.name), moment: None, view })
+        let moment = view.position.map(|position| position.at);
+        Ok(Self { lab, origin: Origin::BuiltIn(built_in.name), moment, view })
     }
 
     fn replay(&self) -> Option<Replay> {
@@ -89,6 +92,7 @@ pub(super) fn start(session: &mut Session, fragment: &str) {
     session.tag_history_entry();
     let replay = link.replay();
     session.replace_run(Run::new(link.lab, origin), replay);
+    note_new_run(session);
     show_linked_view(session, link.view, replay);
     // After a reload, the run comes from the tab's storage, and the URL may be older.
     if session.url_state.fragment.as_deref() == Some(fragment) {
@@ -102,12 +106,13 @@ fn show_linked_view(session: &mut Session, view: ViewParams, replay: Option<Repl
     let tour = view.tour_part;
     let stands_still = view.example_line.is_some() || view.text.is_some() || view.puzzle.is_some();
     let has_only_lesson = view.lesson.is_some() && view.scenario.is_none() && replay.is_none();
-    session.apply_view_params(view);
+    return_to_view(session, view);
+    let has_story = session.url_state.story_to_resume.is_some();
     if let Some(number) = tour {
         begin_tour(session, number.saturating_sub(1));
     } else if has_only_lesson && !stands_still {
         session.post(LessonMessage::ShowOwnRun);
-    } else if replay.is_none() && !stands_still {
+    } else if replay.is_none() && !stands_still && !has_story {
         tell_story_or_play(session);
     }
 }
@@ -134,7 +139,9 @@ pub(super) fn follow_url(
     {
         return session.emit(Effect::Reload);
     }
-    let Some(fragment) = fragment else {
+    // As after a reload, the tab's copy of a run is newer than its URL.
+    let copy = marked.and_then(|entry| session.environment.storage.fragment_of(entry));
+    let Some(fragment) = copy.map(str::to_owned).or(fragment) else {
         let entry = marked.unwrap_or_else(|| session.next_history_entry(Origin::Own));
         switch_run(session, Run::for_first_visit(), None, entry);
         session.tag_history_entry();

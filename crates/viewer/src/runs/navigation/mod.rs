@@ -21,6 +21,7 @@ use super::url::{fragment, save_url, try_reserve_url_write};
 use crate::effect::{Effect, HistoryEffect};
 use crate::environment::Deadline;
 use crate::format;
+use crate::guide::story_of;
 use crate::message::{FeatureMessage, Message};
 use crate::model::Feature;
 use crate::session::{Playback, PreviousRun, Replay, Run, Session};
@@ -29,6 +30,8 @@ use crate::state::notice::Notice;
 use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
+use crate::state::view_params::ViewParams;
+use crate::views::cases::spec::CaseMessage;
 use links::{follow_url, start};
 use other_cluster::{ClusterSetting, restart_with};
 use sharing::{copy_link, hand_in, hand_in_run};
@@ -69,6 +72,10 @@ impl Feature for Navigation {
 
     fn work(&mut self, session: &mut Session, deadline: &Deadline) {
         continue_preparing_story(session, deadline);
+    }
+
+    fn update(&mut self, session: &mut Session) {
+        stories::prepare_to_resume(session);
     }
 }
 
@@ -353,7 +360,34 @@ fn switch_run(session: &mut Session, run: Run, replay: Option<Replay>, entry: Hi
         is_reachable_by_back: true,
         is_undoable: false,
     }));
+    note_new_run(session);
+}
+
+/// Forgets what the address has said of the previous run.
+fn note_new_run(session: &mut Session) {
+    let built_in = match session.run.origin {
+        Origin::BuiltIn(name) => BuiltIn::find(name),
+        _ => None,
+    };
+    // Another seed keeps the origin.
+    let is_same =
+        |built_in: &BuiltIn| built_in.scenario().is_ok_and(|own| own == *session.run.scenario);
+    session.url_state.built_in = built_in.filter(is_same).map(|built_in| built_in.name);
     session.url_state.has_warned_of_length = false;
+    session.url_state.story_to_resume = None;
+    session.url_state.way_back = None;
+}
+
+/// Shows a view as the user has left it, with the step of its story and the way back from its case.
+fn return_to_view(session: &mut Session, view: ViewParams) {
+    let has_story = view.lesson.is_none() && story_of(&session.run.scenario).is_some();
+    session.url_state.story_to_resume = view.story.filter(|_| has_story);
+    if let Some(way_back) = &view.way_back {
+        session.post(CaseMessage::Resume(way_back.clone()));
+    }
+    session.url_state.way_back.clone_from(&view.way_back);
+    session.apply_view_params(view);
+    stories::prepare_to_resume(session);
 }
 
 /// Returns to the run that was open before the current run. If the browser's Back button leads there, this goes
@@ -374,7 +408,7 @@ fn return_to_previous_run(session: &mut Session) {
 /// Shows a previous run in the state in which the user left it.
 fn restore_previous_run(session: &mut Session, previous: PreviousRun, entry: HistoryEntry) {
     switch_run(session, previous.run, previous.replay, entry);
-    session.apply_view_params(previous.view_params);
+    return_to_view(session, previous.view_params);
     // The URL is not updated while time runs, so it may hold an older state than the restored run. Save it now, or
     // a reload would lose the difference.
     save_url(session);

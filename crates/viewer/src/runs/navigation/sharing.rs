@@ -91,7 +91,7 @@ pub(crate) fn present_fragment(session: &mut Session) -> Result<String, LinkErro
             _ => puzzle_fragment(session, address),
         };
     }
-    let view_params = session.view_params();
+    let view_params = ViewParams { story: None, ..session.view_params() };
     if let Some(end) = session.guide.time_limit()
         && !session.is_time_up()
         && !session.lab().commands().is_empty()

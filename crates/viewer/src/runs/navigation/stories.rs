@@ -10,10 +10,11 @@ use ringside_language::{count, text};
 use super::StoryMessage;
 use super::reopen_scenario;
 use crate::environment::Deadline;
-use crate::guide::{PreparedStory, StoryPosition, story_of};
+use crate::guide::{Event, PreparedStory, StoryPosition, story_of};
 use crate::part::Part;
 use crate::session::{Playback, Session};
 use crate::state::notice::Notice;
+use crate::state::story_place::StoryPlace;
 
 pub(super) fn handle_story(session: &mut Session, message: StoryMessage) {
     session.complete_seek();
@@ -36,23 +37,65 @@ pub(super) fn handle_story(session: &mut Session, message: StoryMessage) {
 
 /// Tells the story of the run's scenario, from the beginning of the run.
 pub(crate) fn tell_story(session: &mut Session) {
+    if let Some(preparation) = begin_search(session) {
+        reopen_scenario(session, text!("The run was reset."));
+        prepare_story(session, preparation);
+        // The story's captions are about its own percentile.
+        session.layout.percentile = None;
+    }
+}
+
+/// Prepares the story to which an address returns, as soon as the address's run has been replayed.
+pub(super) fn prepare_to_resume(session: &mut Session) {
+    if session.url_state.story_to_resume.is_none() || session.is_replaying() {
+        return;
+    }
+    if !matches!(session.playback, Playback::PreparingStory(..)) {
+        match begin_search(session) {
+            Some(preparation) => prepare_story(session, preparation),
+            None => session.url_state.story_to_resume = None,
+        }
+    }
+}
+
+/// Begins the search for the moments of the scenario's story, or tells the user why it cannot.
+fn begin_search(session: &mut Session) -> Option<Playback> {
     let Some(story) = story_of(&session.run.scenario) else {
-        return session.refuse(text!("This scenario has no story."));
+        session.refuse(text!("This scenario has no story."));
+        return None;
     };
     let scenario = Scenario { story: Some(story.clone()), ..(*session.run.scenario).clone() };
-    match StepSearch::begin(&scenario) {
-        Ok(Some(search)) => {
-            reopen_scenario(session, text!("The run was reset."));
-            session.set_playback(Playback::PreparingStory(story, Box::new(search)));
-            session.begin_story(None);
-            // The story's captions are about its own percentile.
-            session.layout.percentile = None;
-            // The navigation feature prepares the story. It may not be loaded yet if a lesson or a search called
-            // this.
-            session.load_part(Part::Navigation);
-        }
-        Ok(None) => unreachable!("the scenario has a story"),
-        Err(error) => session.refuse(error.to_string()),
+    let search =
+        StepSearch::begin(&scenario).inspect_err(|error| session.refuse(error.to_string()));
+    let search = search.ok()?.expect("the scenario has a story");
+    Some(Playback::PreparingStory(story, Box::new(search)))
+}
+
+fn prepare_story(session: &mut Session, preparation: Playback) {
+    session.set_playback(preparation);
+    session.begin_story(None);
+    // The navigation feature prepares the story. It may not be loaded yet if a lesson or a search called this.
+    session.load_part(Part::Navigation);
+}
+
+/// Returns to a place in the story that has just been prepared, and leaves the run paused.
+fn resume_story(session: &mut Session, place: StoryPlace, last_step: usize) {
+    let index = match place.position {
+        StoryPosition::Step(index) => index.min(last_step),
+        StoryPosition::Summary => last_step,
+    };
+    if session.run.timeline.has_commands() {
+        session.guide.handle(Event::Command { is_takeover: true });
+    }
+    session.is_view_model_outdated = true;
+    if place.is_suspended {
+        session.guide.show_step(index);
+        return session.guide.handle(Event::Interruption);
+    }
+    go_to_story_position(session, StoryPosition::Step(index), false);
+    if place.position == StoryPosition::Summary {
+        session.complete_seek();
+        go_to_story_position(session, StoryPosition::Summary, false);
     }
 }
 
@@ -77,8 +120,11 @@ pub(crate) fn continue_preparing_story(session: &mut Session, deadline: &Deadlin
     if prepared_story.timed_story.steps.is_empty() {
         return session.close_story();
     }
+    let last_step = prepared_story.timed_story.steps.len() - 1;
     session.begin_story(Some(Rc::new(prepared_story)));
-    if session.environment.reduced_motion {
+    if let Some(place) = session.url_state.story_to_resume.take() {
+        resume_story(session, place, last_step);
+    } else if session.environment.reduced_motion {
         session.seek_story_step(0, false);
     } else {
         session.set_playback(Playback::Playing);

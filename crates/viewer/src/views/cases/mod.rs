@@ -6,7 +6,7 @@ pub(crate) mod spec;
 pub use spec::CaseMessage;
 
 use ringside_lab::present::shared_keys_traffic;
-use ringside_lab::timeline::{Among, Case, CaseKind, Timeline};
+use ringside_lab::timeline::{Among, Case, CaseKind, Column, Timeline};
 use ringside_lab::{Command, Instant, RequestId};
 use ringside_language::text;
 
@@ -17,6 +17,7 @@ use crate::state::layout::{ChartChooser, Layout, SidePanel, StalenessChart};
 use crate::state::offer::Offer;
 use crate::state::selection::Selection;
 use crate::state::view::{RingPictureKind, ViewKind};
+use crate::state::view_params::{ViewParams, WayBackParams};
 
 /// What the user saw before she opened a case.
 #[derive(Debug)]
@@ -42,10 +43,19 @@ pub struct Cases {
     visit: Option<Visit>,
 }
 
+impl WayBack {
+    fn params(&self) -> Option<WayBackParams> {
+        let Layout { view, ring_picture, staleness_chart, .. } = self.layout;
+        let chart = (view == ViewKind::Staleness).then_some(staleness_chart);
+        let picture = ViewParams { view: Some(view), ring_picture, chart, ..ViewParams::default() };
+        Some(WayBackParams { lens: picture.lens()?, key: self.selection.key.clone() })
+    }
+}
+
 impl Cases {
-    /// Pauses, and shows a case in a view. The ring shows it in "One key", and Staleness in "One write".
-    fn open(&mut self, session: &mut Session, case: Case, view: ViewKind) {
-        let way_back = match self.visit.take() {
+    /// Returns the way back of the open case, or else the way to what is shown now.
+    fn take_way_back(&mut self, session: &Session) -> WayBack {
+        match self.visit.take() {
             Some(visit) => visit.way_back,
             None => WayBack {
                 layout: session.layout,
@@ -53,18 +63,52 @@ impl Cases {
                 at: session.lab().now(),
                 was_playing: session.is_playing(),
             },
-        };
+        }
+    }
+
+    /// Takes what is shown for a case.
+    fn begin_visit(&mut self, session: &Session, way_back: WayBack) {
+        let case =
+            Case { key: session.selection.key.clone(), request: session.selection.operation };
+        let is_elsewhere = !session.layout.has_picture_of(&way_back.layout);
+        self.visit = Some(Visit { case, is_elsewhere, way_back });
+    }
+
+    fn show_column(&mut self, session: &mut Session, column: &Column) {
+        let way_back = self.take_way_back(session);
+        session.seek_column(column);
+        session.complete_seek();
+        if !session.layout.shows_all_keys() {
+            self.begin_visit(session, way_back);
+        }
+    }
+
+    fn resume(&mut self, session: &Session, params: WayBackParams) {
+        let picture = ViewParams::parse(&format!("?lens={}", params.lens));
+        let Some(view) = picture.view else { return };
+        let mut layout = Layout { view, ring_picture: picture.ring_picture, ..session.layout };
+        if let Some(chart) = picture.chart {
+            layout.show_chart(chart, ChartChooser::Name);
+        }
+        let mut selection = Selection::default();
+        selection.set_key(params.key);
+        let at = Instant::from_us(u64::MAX);
+        self.begin_visit(session, WayBack { layout, selection, at, was_playing: true });
+    }
+
+    /// Pauses, and shows a case in a view. The ring shows it in "One key", and Staleness in "One write".
+    fn open(&mut self, session: &mut Session, case: Case, view: ViewKind) {
+        let way_back = self.take_way_back(session);
         session.pause_for_user();
         session.dismiss_result();
         session.selection.stop_following();
-        session.selection.take_key(case.key.clone());
+        session.selection.take_key(case.key);
         session.selection.operation = case.request;
         session.set_view(view);
         if view == ViewKind::Staleness {
             session.layout.show_chart(StalenessChart::OneWrite, ChartChooser::User);
         }
-        let is_elsewhere = !session.layout.has_picture_of(&way_back.layout);
-        self.visit = Some(Visit { case, is_elsewhere, way_back });
+        self.begin_visit(session, way_back);
     }
 
     fn go_back(&mut self, session: &mut Session) {
@@ -118,6 +162,8 @@ impl Feature for Cases {
             CaseMessage::Explain(request) => return explain(session, *request),
             CaseMessage::ShareKeys => return self.share_keys(session),
             CaseMessage::Back => return self.go_back(session),
+            CaseMessage::ShowColumn(column) => return self.show_column(session, column),
+            CaseMessage::Resume(params) => return self.resume(session, params.clone()),
         };
         match (case, message) {
             (Some(case), _) => self.open(session, case, view),
@@ -141,6 +187,7 @@ impl Feature for Cases {
                 && layout.panel != Some(SidePanel::Why);
             is_back || session.selection.key != visit.case.key
         });
+        session.url_state.way_back = self.visit.as_ref().and_then(|visit| visit.way_back.params());
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {

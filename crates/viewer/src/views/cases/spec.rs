@@ -1,10 +1,11 @@
 //! The messages that lead from a figure to one of its cases.
 
-use ringside_lab::timeline::{Among, CaseKind};
+use ringside_lab::timeline::{Among, CaseKind, Column};
 use ringside_lab::{Key, RequestId};
 
 use crate::format;
 use crate::state::offer::Offer;
+use crate::state::view_params::WayBackParams;
 
 /// A step from a figure to one request or key, or back.
 #[derive(Clone, Debug, PartialEq)]
@@ -23,6 +24,10 @@ pub enum CaseMessage {
     /// Switches to the traffic with shared keys, and watches it.
     ShareKeys,
     Back,
+    /// Goes to a request on the timeline, and shows it in "One key".
+    ShowColumn(Column),
+    /// Takes the shown key for a case, because an address has its way back.
+    Resume(WayBackParams),
 }
 
 impl CaseMessage {

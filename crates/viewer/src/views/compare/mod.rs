@@ -47,6 +47,8 @@ pub struct Compare {
     /// The choice in force as the worker knows it, or `None` while the worker is paused.
     present: Option<QuorumChoice>,
     report: Option<Report>,
+    /// Whether the worker has stopped with an error. Only other settings start it again.
+    has_stopped: bool,
     /// The frame of that report, unless it is outdated.
     frame: Option<Rc<CompareFrame>>,
     /// The id of the run that a click on a cell has opened.
@@ -61,9 +63,10 @@ impl Compare {
         if !self.settings.as_ref().is_some_and(|known| Table::has_same_cells(known, &settings)) {
             self.number += 1;
             self.report = None;
+            self.has_stopped = false;
             send(effects, &Request::Begin(self.number, Box::new(settings.clone())));
             self.settings = Some(settings);
-        } else if self.present == Some(present) {
+        } else if self.has_stopped || self.present == Some(present) {
             return;
         } else {
             send(effects, &Request::Continue(present));
@@ -90,6 +93,10 @@ impl Compare {
             snapshot.action_at = None;
         }
         snapshot.caption = match &self.report {
+            _ if self.has_stopped => Caption::new(
+                text!("The comparison has stopped with an error."),
+                text!("Your run goes on. Change a setting to compare again."),
+            ),
             Some(Report { table: Err(error), .. }) => {
                 Caption::new(text!("No run can start with these settings."), error.to_string())
             }
@@ -102,6 +109,8 @@ impl Compare {
         if let Some(frame) = self.frame(session.layout.survival) {
             if let Some(answer) = &frame.answer {
                 snapshot.caption = answer.caption.clone();
+                snapshot.caveat = (!snapshot.sides.is_empty())
+                    .then(|| text!("This leaves out the partition in your run."));
                 offers.extend(answer.recommended.map(|choice| {
                     if choice == frame.table.present() {
                         Offer::WatchLive
@@ -150,6 +159,13 @@ impl Feature for Compare {
             self.report = Some(report);
             self.frame = None;
         }
+    }
+
+    fn on_worker_stopped(&mut self, _session: &mut Session) {
+        self.has_stopped = true;
+        self.present = None;
+        self.report = None;
+        self.frame = None;
     }
 
     fn update(&mut self, session: &mut Session) {

@@ -232,6 +232,8 @@ impl Messages {
             snapshot.caption = caption(operation.as_ref());
             snapshot.name_key(session);
         }
+        let ended = operation.as_ref().and_then(|operation| Some(operation.outcome.as_ref()?.at));
+        snapshot.warn_if_before_fault(session.lab(), ended);
         let of_traffic = cases::offer_beside_idle_key(
             &session.run.timeline,
             &session.selection.key,

@@ -1,40 +1,84 @@
 //! What the caption of an alert names as its cause, and what would clear it.
 
-use ringside_lab::faults::{Fault, Impact};
-use ringside_lab::format::first_few;
+use ringside_lab::fault_history::{faults_at, faults_since, partitions_since};
+use ringside_lab::faults::{ActiveFaults, Fault, Impact};
+use ringside_lab::format::{configured_duration, first_few};
 use ringside_lab::guarantees::{Strength, read_guarantee};
 use ringside_lab::settings::{Ask, Order};
-use ringside_lab::slo::{Indicator, Sli};
-use ringside_lab::views::staleness::{ClusterChange, State, lasting_state};
-use ringside_lab::{Lab, Levels, NodeId};
+use ringside_lab::slo::{Indicator, Sli, TargetStatusOf};
+use ringside_lab::views::staleness::{ClusterChange, State, last_harm, lasting_state};
+use ringside_lab::{Duration, Instant, Lab, Levels, NodeId};
 use ringside_language::{count, text};
 
 use super::name_nodes;
 use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
 
-/// Names the faults that hold and can cause the harm which an indicator measures. Of several kinds, a partition wins.
-pub(super) fn blame_faults(lab: &Lab, indicator: Sli) -> Option<(String, Option<Offer>)> {
-    let mut causes = lasting_state(lab, &[], lab.now());
+const SECOND: Duration = Duration::from_secs(1);
+
+/// A sentence that names the faults behind an alert.
+pub(super) enum Blame {
+    /// They still hold, and this offer deals with them.
+    Holds(String, Offer),
+    Ended(String),
+}
+
+/// Names the faults that held when an SLO last saw harm, and that can cause it. Of several kinds, a partition wins.
+pub(super) fn blame_faults(lab: &Lab, slo: &TargetStatusOf<Sli>) -> Option<Blame> {
+    let indicator = slo.objective.indicator;
+    let harmed_at = last_harm(lab, slo).unwrap_or(lab.now());
+    // A request that began under a fault can end a timeout later, and some figures count whole seconds.
+    let reach_us = lab.scenario().cluster.request_timeout.as_us() + SECOND.as_us();
+    let spans = faults_since(lab, Instant::from_us(harmed_at.as_us().saturating_sub(reach_us)));
+    let span = spans.iter().rfind(|span| span.from <= harmed_at)?;
+    let at = span
+        .until
+        .filter(|end| *end <= harmed_at)
+        .map_or(harmed_at, |end| Instant::from_us(end.as_us().saturating_sub(1)));
+    let faults = faults_at(lab, at);
+    let mut causes = lasting_state(lab, &[], at);
     causes.retain(|cause| {
-        !cause.is_side_effect && cause.fault.is_some_and(|fault| can_cause(lab, fault, indicator))
+        !cause.is_side_effect
+            && cause.fault.is_some_and(|fault| can_cause(lab, &faults, fault, indicator))
     });
+    let holds = |cause: &ClusterChange| cause.fault.is_some_and(|fault| lab.faults().holds(fault));
+    if !causes.is_empty() && !causes.iter().any(holds) {
+        return Some(Blame::Ended(describe_ended(lab, &causes, at)));
+    }
+    causes.retain(holds);
     if causes.iter().any(|cause| cause.state == State::Partition) {
         let sentence = match indicator {
             Sli::Staleness(_) => text!("Writes cannot reach the replicas beyond the partition."),
             _ => text!("The partition keeps some clients from a quorum."),
         };
-        return Some((sentence.to_owned(), Some(Offer::Heal)));
+        return Some(Blame::Holds(sentence.to_owned(), Offer::Heal));
     }
     let offer = match causes.first()?.state {
         State::Holds(Fault::Down(node)) => Offer::Restart(node),
         _ => Offer::ShowNodes,
     };
-    let labels: Vec<String> = causes.iter().map(ClusterChange::label).collect();
-    Some((text!("Likely cause: {faults}.", faults = first_few(&labels, 3)), Some(offer)))
+    Some(Blame::Holds(text!("Likely cause: {faults}.", faults = name_faults(&causes)), offer))
 }
 
-fn can_cause(lab: &Lab, fault: Fault, indicator: Sli) -> bool {
+fn name_faults(causes: &[ClusterChange]) -> String {
+    first_few(&causes.iter().map(ClusterChange::label).collect::<Vec<_>>(), 3)
+}
+
+/// Names the faults that held at a moment, and have ended since.
+fn describe_ended(lab: &Lab, causes: &[ClusterChange], at: Instant) -> String {
+    let is_partition = causes.iter().any(|cause| cause.state == State::Partition);
+    let healed = partitions_since(lab, at).first().and_then(|span| span.until);
+    match healed.filter(|_| is_partition).map(|end| lab.now().since(end).as_us() / SECOND.as_us()) {
+        Some(0) => text!("The cause was the partition, which has just ended.").to_owned(),
+        Some(seconds) => text!(
+            "The cause was the partition, which ended {time} ago.",
+            time = configured_duration(Duration::from_secs(seconds))
+        ),
+        None => text!("Likely cause, now over: {faults}.", faults = name_faults(causes)),
+    }
+}
+
+fn can_cause(lab: &Lab, faults: &ActiveFaults, fault: Fault, indicator: Sli) -> bool {
     let cluster = lab.cluster();
     let quorum = cluster.quorum();
     let has_levels = cluster.levels() != Levels::default();
@@ -50,9 +94,9 @@ fn can_cause(lab: &Lab, fault: Fault, indicator: Sli) -> bool {
         (Sli::FailedRequests, _) if matches!(fault, Fault::Down(_)) => {
             let is_loss = |fault: &Fault| matches!(fault, Fault::Loss | Fault::LossyLink(..));
             has_levels
-                || lab.faults().nodes_with(Impact::Stops).len() > spare_replicas
+                || faults.nodes_with(Impact::Stops).len() > spare_replicas
                 || cluster.settings().quorum.ask != Ask::All
-                || lab.faults().list().iter().any(is_loss)
+                || faults.list().iter().any(is_loss)
         }
         (
             Sli::FailedRequests
@@ -68,7 +112,8 @@ fn can_cause(lab: &Lab, fault: Fault, indicator: Sli) -> bool {
 }
 
 /// Names the nodes that lag, and offers anti-entropy if it is off and could reach them.
-pub(super) fn blame_lag(lab: &Lab, mut lagging: Vec<NodeId>) -> (String, Option<Offer>) {
+pub(super) fn blame_lag(lab: &Lab, lagging: &[NodeId]) -> (String, Option<Offer>) {
+    let mut lagging = lagging.to_vec();
     ringside_sorted::sort_few(&mut lagging);
     let nodes = name_nodes(&lagging);
     let sentence = count!(lagging.len() as u64, "{nodes} is behind.", "{nodes} are behind.");

@@ -18,7 +18,7 @@ use ringside_lab::{EntryKind, Intervention, Lab, Levels, NodeId};
 use ringside_language::{count, text};
 
 use super::Finding;
-use super::alert_cause::{blame_faults, blame_lag};
+use super::alert_cause::{Blame, blame_faults, blame_lag};
 use super::live::{empty_chart, points};
 use crate::format::{configured_duration_ms, percent};
 use crate::state::layout::ChartSpan;
@@ -206,19 +206,25 @@ fn finding(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips, seconds: &[Window
         None => text!("No alert is firing.").to_owned(),
     };
     let quorum = lab.cluster().quorum();
-    let harm =
-        worst.filter(|(_, calm)| calm.is_none()).map(|(status, _)| status.objective.indicator);
-    let (mut detail, offer) = if let Some(blame) = harm.and_then(|harm| blame_faults(lab, harm)) {
-        blame
-    } else if harm.is_some() && !lagging.is_empty() {
-        blame_lag(lab, lagging)
-    } else if lagging.is_empty() && are_quorums_to_blame(lab, slos, chart) {
-        (
+    let is_going_on = worst.is_some_and(|(_, calm)| calm.is_none());
+    // Repairs make replicas fresh. They prevent no failure, no wait, and no lost write.
+    let can_repair_help = worst.is_some_and(|(status, _)| {
+        matches!(status.objective.indicator, Sli::Staleness(indicator) if indicator != Indicator::LostWrites)
+    });
+    let lag =
+        (is_going_on && can_repair_help && !lagging.is_empty()).then(|| blame_lag(lab, &lagging));
+    let (mut detail, offer) = match (worst.and_then(|(status, _)| blame_faults(lab, status)), lag) {
+        (Some(Blame::Holds(cause, offer)), _) if is_going_on => (cause, Some(offer)),
+        (Some(Blame::Ended(cause)), Some((lag, offer))) => (format!("{cause} {lag}"), offer),
+        (Some(Blame::Ended(cause)), None) => {
+            (format!("{cause} {}", describe_window(lab, slos, &firing, seconds)), None)
+        }
+        (_, Some(lag)) => lag,
+        _ if lagging.is_empty() && are_quorums_to_blame(lab, slos, chart) => (
             text!("Nothing is broken: with R + W ≤ N, a read can miss the last write.").to_owned(),
             Some(Offer::ChangeR(quorum.r(), quorum.n() - quorum.w() + 1)),
-        )
-    } else {
-        (describe_window(lab, slos, &firing, seconds), None)
+        ),
+        _ => (describe_window(lab, slos, &firing, seconds), None),
     };
     let calm = firing.iter().filter_map(|status| calm_seconds(lab, status));
     if let Some(calm_s) = calm.clone().min().filter(|_| offer.is_some()) {

@@ -340,6 +340,7 @@ impl Feature for Twins {
         }
         snapshot.view_frame = ViewFrame::Twins(self.last_frame.clone());
         snapshot.caption = caption(&self.last_frame);
+        snapshot.name_key(session);
         if !session.lab().workload().on {
             snapshot.add_offers(session, vec![Offer::StartTraffic]);
         }

@@ -288,6 +288,11 @@ impl Tab {
         *self = Self::load(self.browser.clone());
     }
 
+    /// Returns the tab as it is after a reload, if the program could not store anything on leaving.
+    pub(crate) fn reloaded_after_trap(&self) -> Self {
+        Self::load(self.browser.clone())
+    }
+
     /// Enters a link into the address bar.
     pub(crate) fn enter(&mut self, fragment: &str) {
         self.push_entry(None, fragment.to_owned());

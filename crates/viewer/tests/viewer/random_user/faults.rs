@@ -58,9 +58,34 @@ pub(super) fn every_fault_in_the_caption_holds(tab: &Tab) {
         Some([_, "a fault", _]) => faults.is_empty(),
         Some([_, nodes, _]) => named_nodes(nodes).all(|node| is_stopped(&node)),
         None if text.contains("stopped or cut off") => has_partition || is_stopped(""),
+        None if text.contains("The cause was the partition") => was_partitioned_until(tab, text),
         None => has_partition || !text.contains("partition"),
     };
     assert!(is_true, "{text:?} is said of {faults:?}");
+    if text.contains("Anti-entropy would repair that") {
+        let headline = &model.snapshot.caption.headline;
+        let is_beyond_repair =
+            ["failed", "lost", "take", "latency"].iter().any(|harm| headline.contains(harm));
+        assert!(!is_beyond_repair, "no repair helps against {headline:?}");
+    }
+}
+
+/// Replays the run, and checks that a partition ended when a caption says so.
+fn was_partitioned_until(tab: &Tab, text: &str) -> bool {
+    let lab = tab.viewer.lab();
+    let time = parts(text, "*which ended * ago.*").map_or("0 s", |[_, time, _]| time);
+    let Some(seconds) = time.strip_suffix(" s").and_then(|seconds| seconds.parse::<u64>().ok())
+    else {
+        return lab.sides().is_empty();
+    };
+    let mut changes = lab
+        .interventions()
+        .filter(|entry| lab.now().since(entry.at).as_us() / 1_000_000 == seconds);
+    changes.any(|change| {
+        let mut replay = lab.at_start();
+        replay.advance_to(Instant::from_us(change.at.as_us().saturating_sub(1)));
+        !replay.sides().is_empty() && lab.sides().is_empty()
+    })
 }
 
 /// Replays the run, and checks the labels and the bands of the open chart at each marker and at the present.

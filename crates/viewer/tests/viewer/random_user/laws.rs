@@ -1,5 +1,6 @@
 //! The laws that hold after each step of a visit. They compare the view with the run, not with the viewer's own state.
 
+use ringside_lab::format::short_key;
 use ringside_lab::frame;
 use ringside_lab::{Command, Focus, Instant, Lab, Operation, Person};
 use ringside_viewer::guide::ShownCaption;
@@ -287,8 +288,12 @@ fn a_new_request_is_in_the_caption(before: &Before, action: &Action, tab: &Tab) 
         );
         if has_idea && !has_failed {
             assert_eq!(caption.headline, snapshot.caption.headline);
-            let outcome =
-                request.rsplit_once("”: ").map_or(request.as_str(), |(_, outcome)| outcome);
+            // The key is named once: in the headline, or else with the outcome.
+            let label = format!("Key “{}”: ", short_key(&model.selection.key));
+            let outcome = match request.strip_prefix(&label) {
+                Some(outcome) if caption.headline.starts_with(&label) => outcome,
+                _ => request,
+            };
             assert!(caption.detail.contains(outcome), "{caption:?}");
         } else {
             assert_eq!(&caption.headline, request);

@@ -9,6 +9,7 @@ use ringside_lab::{
     Anomaly, Duration, EntryKind, Instant, Lab, NodeId, Operation, Outcome, Response,
 };
 use ringside_viewer::ViewFrame;
+use ringside_viewer::views::staleness::WriteChart;
 use ringside_viewer::views::staleness::picture::Chart;
 
 use super::captions::parts;
@@ -45,15 +46,29 @@ pub(crate) fn check_one_write(tab: &Tab) {
         check_against_a_second_run(tab.viewer.lab(), write);
         check_requests_and_copies(tab.viewer.lab(), write);
     }
-    let changes = write.lanes.iter().flat_map(|lane| &lane.segments).map(|segment| segment.from);
-    let others =
-        write.other_writes.iter().flat_map(|other| [Some(other.began), other.ended]).flatten();
-    for at in changes.chain(others).chain(chart.faults.iter().flat_map(|(ends, _)| *ends)) {
-        assert!(
-            chart.scale.folds().all(|[from, to]| at <= from || to <= at),
-            "{at:?} is in a fold"
-        );
+    check_folds(chart);
+}
+
+/// There are at most three folds. They hide no event unless more would be needed, and never the write or the read.
+fn check_folds(chart: &WriteChart) {
+    let write = &chart.write;
+    let mut events = vec![write.began, write.until];
+    events.extend(write.ended);
+    events.extend(write.read.iter().flat_map(|read| [Some(read.began), read.ended]).flatten());
+    let is_shown = |at: &Instant| chart.scale.folds().all(|[from, to]| *at <= from || to <= *at);
+    assert!(chart.scale.folds().count() <= 3 && events.iter().all(is_shown));
+    events.extend(write.lanes.iter().flat_map(|lane| &lane.segments).map(|segment| segment.from));
+    events.extend(
+        write.other_writes.iter().flat_map(|other| [Some(other.began), other.ended]).flatten(),
+    );
+    events.extend(chart.faults.iter().flat_map(|(ends, _)| *ends));
+    if write.other_reads.len() <= 6 {
+        events.extend(write.other_reads.iter().map(|read| read.began));
     }
+    events.retain(|at| (write.began..=write.until).contains(at));
+    events.sort_unstable();
+    let long_waits = events.windows(2).filter(|pair| pair[1].since(pair[0]).as_ms() > 250.0);
+    assert!(long_waits.count() > 3 || events.iter().all(is_shown), "an event is in a fold");
 }
 
 /// Checks the ends of each bar against the journal, and the copies of a lost write against the disks.

@@ -230,33 +230,43 @@ impl Claims<'_> {
         let votes = [operation.counted_votes.len(), operation.needed.into()];
         let is_short =
             |named: [&str; 2]| named.map(str::parse) == votes.map(Ok) && votes[0] < votes[1];
-        Some(if let Some(named) = parts(text, "It got * of the * votes that it needs.") {
-            is_short(named)
-        } else if let Some([got, needed, nodes]) = parts(
-            text,
-            "It got * of * votes. The write is not undone on *.",
+        Some(
+            if let Some(named) = parts(text, "It got * of the * votes that it needs.")
+                .or(parts(text, "It got * of the * vote that it needs."))
+            {
+                is_short(named)
+            } else if let Some([got, needed, nodes]) = parts(
+                text,
+                "It got * of * votes. The write is not undone on *.",
+            )
+            .or(parts(text, "It got * of * votes, but * ha* kept the value.")
+                .map(|[got, needed, nodes, _]| [got, needed, nodes]))
+            {
+                is_short([got, needed])
+                    && named_nodes(nodes).all(|node| self.held(&node) != Some(&[]))
+            } else if let Some([node, _]) =
+                parts(text, "The coordinator * * before it had a quorum.")
+            {
+                operation.coordinator == Some(self.node(node).id)
+            } else {
+                match text {
+                    "The answer did not reach the client in time." => votes[0] >= votes[1],
+                    "Every node that the client tried was down or full."
+                    | "No node began to coordinate it in time."
+                    | "No replica has applied it." => votes[0] == 0,
+                    "No replica has it any more." => self.all_versions().all(|version| {
+                        version.value != operation.value
+                            || !version.dot.starts_with(
+                                &operation
+                                    .coordinator
+                                    .map(|node| node.to_string())
+                                    .unwrap_or_default(),
+                            )
+                    }),
+                    _ => return None,
+                }
+            },
         )
-        .or(parts(text, "It got * of * votes, but * ha* kept the value.")
-            .map(|[got, needed, nodes, _]| [got, needed, nodes]))
-        {
-            is_short([got, needed]) && named_nodes(nodes).all(|node| self.held(&node) != Some(&[]))
-        } else if let Some([node, _]) = parts(text, "The coordinator * * before it had a quorum.") {
-            operation.coordinator == Some(self.node(node).id)
-        } else {
-            match text {
-                "The answer did not reach the client in time." => votes[0] >= votes[1],
-                "Every node that the client tried was down or full."
-                | "No node began to coordinate it in time."
-                | "No replica has applied it." => votes[0] == 0,
-                "No replica has it any more." => self.all_versions().all(|version| {
-                    version.value != operation.value
-                        || !version.dot.starts_with(
-                            &operation.coordinator.map(|node| node.to_string()).unwrap_or_default(),
-                        )
-                }),
-                _ => return None,
-            }
-        })
     }
 
     fn of_answer(&self, text: &str, operation: &OperationFrame) -> Option<bool> {

@@ -67,6 +67,7 @@ fn without_subject(caption: &Caption, snapshot: &Snapshot) -> Caption {
         ViewFrame::Messages(_)
         | ViewFrame::Versions(_)
         | ViewFrame::States(_)
+        | ViewFrame::Twins(_)
         | ViewFrame::OneWrite(_) => without_key_name(caption, frame, true),
         ViewFrame::Merkle(merkle) if frame.workload.on && merkle.trees.is_some() => {
             let of_range = caption.headline.strip_prefix("One range: ");

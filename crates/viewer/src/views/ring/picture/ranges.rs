@@ -117,8 +117,11 @@ impl RingPicture<'_> {
             self.scene.describe(&format!("{label}."));
             let at_range =
                 Text::note(self.layout.ring.grown(-30.0).at(range.middle()), label).strong();
-            if self.layout.has_band || !self.label_near(at_range, 45.0) {
-                self.label_node(node, Text::note(Point::default(), share).strong());
+            let is_placed = (!self.layout.has_band && self.label_near(at_range.clone(), 45.0))
+                || self.label_node(node, Text::note(Point::default(), share).strong());
+            if !is_placed {
+                // The label names its node, so it can stand further away.
+                self.label_near(at_range, 150.0);
             }
         }
     }

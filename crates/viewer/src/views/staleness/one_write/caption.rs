@@ -11,8 +11,9 @@ use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
 use crate::views::staleness::{Finding, name_nodes};
 
-pub(crate) fn client_name(request: RequestId) -> String {
-    Person::of(ClientId::of(request)).map_or(text!("client").to_owned(), Person::name)
+/// Returns the name of a request's person, or else `role`.
+pub(crate) fn client_name(request: RequestId, role: &str) -> String {
+    Person::of(ClientId::of(request)).map_or(role.to_owned(), Person::name)
 }
 
 /// Names what has brought a write to a replica, unless that was the write's own message.

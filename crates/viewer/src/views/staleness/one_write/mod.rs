@@ -131,6 +131,7 @@ impl WriteFollower {
             ViewFrame::OneWrite(Some(Rc::new(WriteChart { write: write.clone(), faults, scale })));
         let finding = caption::finding(lab, write);
         snapshot.caption = finding.caption;
+        snapshot.warn_if_before_fault(lab, write.ended.map(|_| write.until));
         snapshot.does_finding_lead = true;
         let stale_read =
             write.read.as_ref().filter(|read| read.age.is_some() && session.embedding().is_none());

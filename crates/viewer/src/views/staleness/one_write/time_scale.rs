@@ -1,5 +1,7 @@
 //! The time axis of "One write". It is linear, except that long waits are folded.
 
+use std::cmp::Reverse;
+
 use ringside_lab::axis::round_step;
 use ringside_lab::views::staleness::one_write::{Fate, Lane, OneWrite, Segment};
 use ringside_lab::{Duration, Instant};
@@ -11,6 +13,8 @@ const MARGIN: f64 = 0.13;
 /// The share of the remaining width that one fold takes, and that all of them take at most.
 const FOLD_SHARE: f64 = 0.2;
 const MOST_FOLDED: f64 = 0.55;
+/// More folds would hide the lanes.
+const MAX_FOLDS: usize = 3;
 /// Up to this number, the other reads are moments too. With more, those inside a fold are left out.
 const MAX_TIMED_READS: usize = 6;
 /// The least time that the axis has room for while the write spreads, in milliseconds.
@@ -27,25 +31,7 @@ pub struct TimeScale {
 impl TimeScale {
     /// Lays out the moments of a write, and those at which `faults` began or ended.
     pub(crate) fn of(write: &OneWrite, faults: impl Iterator<Item = Instant>) -> Self {
-        let mut times = vec![write.began, write.until];
-        times.extend(write.ended.into_iter().chain(faults));
-        times.extend(write.window().into_iter().flatten());
-        times
-            .extend(write.lanes.iter().flat_map(|lane| &lane.segments).map(|segment| segment.from));
-        times.extend(
-            write.other_writes.iter().flat_map(|other| [Some(other.began), other.ended]).flatten(),
-        );
-        if let Some(read) = &write.read {
-            times.extend(
-                read.answers.iter().map(|(_, at)| *at).chain([read.began]).chain(read.ended),
-            );
-        }
-        if write.other_reads.len() <= MAX_TIMED_READS {
-            times.extend(write.other_reads.iter().map(|read| read.began));
-        }
-        times.retain(|at| (write.began..=write.until).contains(at));
-        ringside_sorted::sort_by_key(&mut times, |at| *at);
-        times.dedup();
+        let times = moments_of(write, faults);
         let gaps = || times.windows(2).map(|pair| pair[1].since(pair[0]));
         let even_ms: f64 = gaps().filter(|gap| *gap <= LONG_WAIT).map(Duration::as_ms).sum();
         let fold_count = gaps().filter(|gap| *gap > LONG_WAIT).count().max(1) as f64;
@@ -103,4 +89,51 @@ impl TimeScale {
         let ends = std::iter::once(0.0).chain(borders()).zip(borders().chain([self.end]));
         ends.map(<[f64; 2]>::from).zip(&lane.segments)
     }
+}
+
+/// What happens at a moment, from the least to the most important.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Topic {
+    OtherRequest,
+    Spreading,
+    WriteOrRead,
+}
+
+/// Lists the moments that lie outside the folds, in order. If they would need too many folds, the least important bursts of
+/// moments vanish in a longer fold.
+fn moments_of(write: &OneWrite, faults: impl Iterator<Item = Instant>) -> Vec<Instant> {
+    let mut moments = Vec::new();
+    let mut add = |topic, times: &mut dyn Iterator<Item = Instant>| {
+        let shown = times.filter(|at| (write.began..=write.until).contains(at));
+        moments.extend(shown.map(|at| (at, topic)));
+    };
+    add(Topic::WriteOrRead, &mut [write.began, write.until].into_iter().chain(write.ended));
+    if let Some(read) = &write.read {
+        let answers = read.answers.iter().map(|(_, at)| *at);
+        add(Topic::WriteOrRead, &mut answers.chain([read.began]).chain(read.ended));
+    }
+    let arrivals = write.lanes.iter().filter_map(|lane| Some(lane.arrival()?.from));
+    add(Topic::Spreading, &mut faults.chain(arrivals).chain(write.window().into_iter().flatten()));
+    let segments = write.lanes.iter().flat_map(|lane| &lane.segments);
+    add(Topic::OtherRequest, &mut segments.map(|segment| segment.from));
+    for other in &write.other_writes {
+        add(Topic::OtherRequest, &mut [other.began].into_iter().chain(other.ended));
+    }
+    if write.other_reads.len() <= MAX_TIMED_READS {
+        add(Topic::OtherRequest, &mut write.other_reads.iter().map(|read| read.began));
+    }
+    ringside_sorted::sort_by_key(&mut moments, |(at, _)| *at);
+    let bursts: Vec<_> = moments.chunk_by(|one, next| next.0.since(one.0) <= LONG_WAIT).collect();
+    let topic_of = |index: &usize| bursts[*index].iter().map(|(_, topic)| *topic).max();
+    let last = bursts.len() - 1;
+    let mut inner: Vec<usize> = (1..last).collect();
+    if last > MAX_FOLDS {
+        inner.retain(|index| topic_of(index) > Some(Topic::OtherRequest));
+        ringside_sorted::sort_by_key(&mut inner, |index| Reverse((topic_of(index), *index)));
+        inner.truncate(MAX_FOLDS - 1);
+    }
+    let kept = (0..=last).filter(|index| [0, last].contains(index) || inner.contains(index));
+    let mut times: Vec<Instant> = kept.flat_map(|index| bursts[index]).map(|(at, _)| *at).collect();
+    times.dedup();
+    times
 }

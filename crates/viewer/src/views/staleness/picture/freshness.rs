@@ -7,7 +7,7 @@ use crate::views::staleness::forecast::Forecast;
 use crate::views::staleness::{SELECTABLE_TIMES_MS, WindowPlot};
 use ringside_lab::axis::{Axis, round_step};
 use ringside_lab::pbs::{Coordinator, Share};
-use ringside_lab::plot::{Line, Plot, Point, PointSeries, Stroke, Table};
+use ringside_lab::plot::{Line, Plot, Point, PointSeries, Stroke, Table, Threshold};
 use ringside_lab::views::staleness::CurvePoint;
 use ringside_language::{count, text};
 
@@ -190,6 +190,7 @@ impl Freshness<'_> {
             ..stale_point(&later, y_axis.to)
         }));
         Plot {
+            marked_x: self.time_until_fresh().filter(|mark| mark.value <= axis_end_ms),
             band: predicted.iter().map(|(_, share)| (1.0 - share.high, 1.0 - share.low)).collect(),
             point_series: vec![PointSeries {
                 name: text!("measured").to_owned(),
@@ -198,6 +199,18 @@ impl Freshness<'_> {
             }],
             ..Plot::of_lines(x_axis, y_axis, lines)
         }
+    }
+
+    /// Names the predicted time from which 99% of the reads see a write, unless they do so at once.
+    fn time_until_fresh(&self) -> Option<Threshold> {
+        let visibility =
+            self.forecast?.t_visibility_ms.first().filter(|first| first.value_ms > 0.0)?;
+        let name = text!(
+            "{share} see it after {time}",
+            share = format::percent(visibility.quantile),
+            time = format::measured_duration_ms(visibility.value_ms)
+        );
+        Some(Threshold { name, value: visibility.value_ms })
     }
 
     /// Says what the line and the dots of a plot stand for. `line` describes the prediction.

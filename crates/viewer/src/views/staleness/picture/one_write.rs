@@ -215,7 +215,7 @@ impl<'chart> Picture<'chart> {
 
     fn draw_writer(&mut self) {
         let write = self.write;
-        let who = client_name(write.request);
+        let who = client_name(write.request, text!("writer" in "a row"));
         self.name_row(&who, WRITER);
         let has_failed = write.fate == Fate::Failed;
         let [left, right] = self.draw_bar(
@@ -251,10 +251,13 @@ impl<'chart> Picture<'chart> {
 
     /// Draws a bar for each other write, with its value beside it.
     fn draw_other_writes(&mut self) {
-        let others = &self.write.other_writes;
+        let others =
+            self.write.other_writes.iter().filter(|other| !self.scale.is_folded(other.began));
+        let others: Vec<&OtherWrite> = others.collect();
         let Some(first) = others.first() else { return };
-        let who = client_name(first.request);
-        let is_one_writer = others.iter().all(|other| client_name(other.request) == who);
+        let name_of = |other: &OtherWrite| client_name(other.request, text!("others"));
+        let who = name_of(first);
+        let is_one_writer = others.iter().all(|other| name_of(other) == who);
         self.name_row(if is_one_writer { &who } else { text!("others") }, OTHER_WRITES);
         let bar = |picture: &mut Self, other: &OtherWrite| {
             let paint = if other.has_failed { Paint::BadInk } else { Paint::Ink };
@@ -441,7 +444,7 @@ impl<'chart> Picture<'chart> {
 
     fn draw_selected_read(&mut self, read: &Read, rows: &[Row<'chart>]) {
         let y = self.reader;
-        let who = client_name(read.request);
+        let who = client_name(read.request, text!("reader" in "a row"));
         let is_stale = read.age.is_some();
         let [fill, line, disc] = if is_stale {
             [Paint::BadInk, Paint::Bad, Paint::Warning]

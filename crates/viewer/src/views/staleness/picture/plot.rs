@@ -81,6 +81,9 @@ impl Chart {
                 1,
             );
         }
+        if let Some(mark) = &plot.marked_x {
+            chart.mark_time(&field, mark);
+        }
         for line in &plot.lines {
             chart.line(&field, &line.values, Ink::Data, line.stroke, 2.0);
             if !has_forecast && let Some((at, value)) = line.measured_points().next_back() {
@@ -105,6 +108,19 @@ impl Chart {
                 self.scene.try_text(Text::new(style, place, &line.name).aligned(Align::Start))
             },
         );
+    }
+
+    /// Draws a vertical line, with its name on the side that has room.
+    fn mark_time(&mut self, field: &Field<'_>, mark: &plot::Threshold) {
+        let foot = field.point(mark.value, 0.0);
+        let head = Point::new(foot.x, field.top);
+        self.trace(Ink::Muted, Form::Dashed(1.0), vec![foot, head]);
+        self.scene.describe(&format!("{}.", mark.name));
+        let beside = |offset: f64, align| {
+            Text::note(head.moved(offset, LINE / 2.0), &mark.name).strong().aligned(align)
+        };
+        _ = self.scene.try_text(beside(GAP, Align::Start))
+            || self.scene.try_text(beside(-GAP, Align::End));
     }
 
     fn confidence_band(&mut self, field: &Field<'_>, plot: &Plot) {
