@@ -260,13 +260,13 @@ fn traffic_that_would_exhaust_the_memory_is_not_run() {
     );
 }
 
-fn lossy_link(scenario: &mut Scenario, [one, other]: [u16; 2]) {
+fn lossy_link(scenario: &mut Scenario, [one, other]: [u16; 2], loss: f64) {
     scenario.store.hints.on = true;
-    scenario.network.links = Vec::from([[one, other], [other, one]].map(|[from, to]| Link {
+    scenario.network.links.extend([[one, other], [other, one]].map(|[from, to]| Link {
         from: NodeId(from),
         to: NodeId(to),
         latency: None,
-        loss: Some(0.05),
+        loss: Some(loss),
     }));
 }
 
@@ -274,7 +274,7 @@ fn lossy_link(scenario: &mut Scenario, [one, other]: [u16; 2]) {
 fn a_lossy_link_on_any_pair_of_three_nodes_misses_without_the_third() {
     for (pair, third) in [([0, 1], 2), ([0, 2], 1), ([1, 2], 0)] {
         let mut scenario = with_quick_network(cluster(3, 1, 1));
-        lossy_link(&mut scenario, pair);
+        lossy_link(&mut scenario, pair, 0.05);
         let mut table = Table::new(scenario).expect("valid");
         let place = Place { choice: choice(&table, "R 2, W 2"), situation: Node };
         table.set_present(place.choice);
@@ -287,6 +287,74 @@ fn a_lossy_link_on_any_pair_of_three_nodes_misses_without_the_third() {
     }
 }
 
+fn parsed(json: &str) -> Scenario {
+    scenario_under_traffic(&Lab::open(Scenario::parse(json).expect("a scenario")).expect("valid"))
+}
+
+#[test]
+fn reads_that_ask_only_a_quorum_of_few_keys_miss_without_their_first_replica() {
+    let mut scenario = parsed(r#"{"load": {"keys": 2, "rate": 200}}"#);
+    assert_eq!(measure_cell(&scenario, "R 2, W 2", Node).verdict, Verdict::Meets);
+    scenario.store.quorum.ask = Ask::Quorum;
+    assert!(measure_cell(&scenario, "R 2, W 2", Node).misses(Harm::FailedRequests));
+}
+
+#[test]
+fn under_little_traffic_each_victim_needs_the_full_evidence() {
+    let mut scenario = parsed(r#"{"load": {"rate": 20}}"#);
+    let sound = measure_cell(&scenario, "R 2, W 2", Node);
+    assert_eq!(sound.verdict, Verdict::Meets);
+    assert!(sound.phases[0].reads + sound.phases[0].writes >= 3_000);
+    lossy_link(&mut scenario, [0, 1], 0.003);
+    for seed in [0, 100, 200, 300] {
+        scenario.seed = seed;
+        assert_ne!(measure_cell(&scenario, "R 2, W 2", Node).verdict, Verdict::Meets, "{seed}");
+    }
+}
+
+#[test]
+#[ignore = "measures many cells"]
+fn a_wrong_clock_under_last_write_wins_is_blamed_for_lost_writes() {
+    let scenario = parsed(
+        r#"{"cluster": {"time_of_day": "1h", "clocks": [{"node": "B", "skew": "1ms"}]},
+            "store": {"versions": {"order": "last_write_wins"}}}"#,
+    );
+    assert_eq!(
+        measure(scenario, "node").1.caption.detail,
+        "R 2, W 2 met them for 10 s, but with a wrong clock, last write wins can lose writes."
+    );
+}
+
+#[test]
+#[ignore = "measures many cells"]
+fn the_row_that_is_called_too_close_says_so_itself() {
+    let mut scenario = parsed(
+        r#"{"cluster": {"nodes": 5, "n": 5}, 
+            "load": {"rate": 200, "keys": 400, "clients": 16},
+            "network": {"latency": {"uniform": {"min": "0.4ms", "max": "1.5ms"}}}}"#,
+    );
+    for other in 0..4 {
+        lossy_link(&mut scenario, [4, other], 0.01);
+    }
+    lossy_link(&mut scenario, [1, 2], 0.004);
+    let (table, answer) = measure(scenario, "node");
+    assert_eq!(answer.caption.detail, "R 3, W 3 is too close to a limit with a node down.");
+    assert_eq!(cell(&table, "R 3, W 3", Node).verdict, Verdict::TooClose);
+}
+
+#[test]
+#[ignore = "measures many cells"]
+fn the_answer_says_when_a_fault_has_too_many_victims() {
+    let mut scenario = with_quick_network(cluster(24, 1, 1));
+    scenario.cluster.n = 5;
+    let (table, answer) = measure(scenario, "zone");
+    assert_eq!(cell(&table, "R 3, W 3", Zone).lines(), ["not measured"]);
+    assert_eq!(
+        answer.caption.detail,
+        "R 3, W 3 has too many cases to try with two nodes down: 276. Try fewer nodes, or a lower rate."
+    );
+}
+
 #[test]
 #[ignore = "measures many cells"]
 fn two_down_is_tried_for_each_pair() {
@@ -294,7 +362,7 @@ fn two_down_is_tried_for_each_pair() {
     for pair in [[0, 1], [1, 3], [2, 4]] {
         let mut scenario = with_quick_network(cluster(5, 1, 1));
         scenario.cluster.n = 5;
-        lossy_link(&mut scenario, pair);
+        lossy_link(&mut scenario, pair, 0.05);
         assert_eq!(measure_cell(&scenario, "R 3, W 3", Zone).verdict, Verdict::Misses, "{pair:?}");
     }
 }

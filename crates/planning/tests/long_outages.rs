@@ -258,6 +258,14 @@ fn draw_traffic(draws: &mut Draws, scenario: &mut Scenario) {
     if draws.happens(TRAIT_CHANCE) {
         workload.keys = 40_000;
         workload.distribution = Distribution::Uniform;
+    } else if draws.happens(0.5) {
+        workload.keys = 2 + draws.below(3) as u32;
+    }
+    if draws.happens(TRAIT_CHANCE) {
+        workload.distribution = Distribution::Zipf { exponent: 1.5 };
+    }
+    if draws.happens(TRAIT_CHANCE) {
+        workload.rate = 15.0;
     }
     if draws.happens(TRAIT_CHANCE) {
         workload.clients = 1;
@@ -305,8 +313,8 @@ fn draw_store(draws: &mut Draws, scenario: &mut Scenario) {
     }
     if draws.happens(TRAIT_CHANCE) {
         store.quorum.ask = Ask::Quorum;
-        store.quorum.speculation = Some(0.99);
-        store.gossip.on = true;
+        store.quorum.speculation = draws.happens(0.5).then_some(0.99);
+        store.gossip.on = draws.happens(0.7);
     }
     if draws.happens(TRAIT_CHANCE / 2.0) {
         store.quorum.sloppy = true;
@@ -335,7 +343,7 @@ fn the_advice_holds_for_minutes_whichever_part_fails() {
     let mut refuted = Vec::new();
     let mut recommended_count = 0;
     let mut unmeasured_count = 0;
-    let cluster_count = large_size(1, 6, 42);
+    let cluster_count = large_size(4, 6, 42);
     for number in 0..cluster_count {
         let (scenario, faults) = varied_cluster(number);
         let (table, answer) = measure(scenario.clone(), faults);

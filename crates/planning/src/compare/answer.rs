@@ -235,23 +235,46 @@ impl Table {
 
     /// Says why the choices that miss no SLO have no tick either.
     fn describe_doubt(&self, candidates: &[Candidate<'_>], closest: &Candidate<'_>) -> String {
-        let (column, cell) = closest.cells[closest.weak_point()];
-        let choice = closest.choice.label();
-        let has_met = |row: &Candidate<'_>| {
-            row.cells.iter().all(|(_, cell)| cell.verdict_of_runs() == Verdict::Meets)
+        let lacks_only_victims =
+            |cell: &Cell| cell.verdict == Verdict::Meets || cell.too_many_victims.is_some();
+        let has_met = |cell: &Cell| cell.verdict_of_runs() == Verdict::Meets;
+        let could_get_tick =
+            |cell: &Cell| cell.verdict != Verdict::Misses && !cell.longer_outage_may_miss;
+        let is_close = |cell: &Cell| cell.verdict == Verdict::TooClose;
+        let may_miss_later = |cell: &Cell| cell.longer_outage_may_miss;
+        // Finds the best row in which every cell passes `all`, with its first cell that passes `one`.
+        let find = |all: &dyn Fn(&Cell) -> bool, one: &dyn Fn(&Cell) -> bool| {
+            let row = best_of(candidates, |row| {
+                row.cells.iter().all(|(_, cell)| all(cell))
+                    && row.cells.iter().any(|(_, cell)| one(cell))
+            })?;
+            let (column, cell) = *row.cells.iter().find(|(_, cell)| one(cell))?;
+            Some((row.choice.label(), column.phrase(), cell))
         };
-        if let Some(best) = best_of(candidates, has_met)
-            && best.cells[best.weak_point()].1.longer_outage_may_miss
+        let time = configured_duration(self.phase_length());
+        if let Some((choice, situation, Cell { too_many_victims: Some(number), .. })) =
+            find(&lacks_only_victims, &|cell| cell.too_many_victims.is_some())
         {
             text!(
-                "{choice} met them for {time}, but its reads can be stale, so a longer outage may miss.",
-                choice = best.choice.label(),
-                time = configured_duration(self.phase_length())
+                "{choice} has too many cases to try {situation}: {number}. Try fewer nodes, or a lower rate."
             )
-        } else if cell.verdict_of_runs() == Verdict::TooClose {
-            text!("{choice} is too close to a limit {situation}.", situation = column.phrase())
+        } else if let Some((choice, situation, _)) = find(&could_get_tick, &is_close) {
+            text!("{choice} is too close to a limit {situation}.")
+        } else if let Some((choice, _, cell)) = find(&has_met, &may_miss_later) {
+            if cell.has_only_wrong_clocks {
+                text!(
+                    "{choice} met them for {time}, but with a wrong clock, last write wins can lose writes."
+                )
+            } else {
+                text!(
+                    "{choice} met them for {time}, but its reads can be stale, so a longer outage may miss."
+                )
+            }
         } else {
-            text!("The runs of {choice} were too few or too short to test these limits.")
+            text!(
+                "The runs of {choice} were too few or too short to test these limits.",
+                choice = closest.choice.label()
+            )
         }
     }
 

@@ -129,6 +129,10 @@ pub struct Cell {
     pub mean_wait_ms: Option<f64>,
     /// The fault and the recovery, or the single phase of a healthy cluster.
     pub phases: Vec<PhaseFigures>,
+    /// Whether the quorums overlap, and only wrong clocks under last write wins withhold that guarantee.
+    pub(super) has_only_wrong_clocks: bool,
+    /// The number of victims, if those that were tried met the SLOs, and the budget had no room for the others.
+    pub(super) too_many_victims: Option<usize>,
     /// The victim of these runs.
     pub(super) column: Option<Column>,
     /// The failures that a tick would hide, because they are too few to miss the SLO on all requests.

@@ -1,6 +1,6 @@
 //! The runs of one choice against one victim, with one seed after another.
 
-use ringside_lab::guarantees::{ReadGuarantee, Strength, read_guarantee};
+use ringside_lab::guarantees::{Exception, ReadGuarantee, Strength, read_guarantee};
 use ringside_lab::views::staleness::{SECOND_US, Sample};
 use ringside_lab::{Interest, Lab, Scenario};
 use ringside_sim::EntryKind;
@@ -90,6 +90,10 @@ impl Series {
             .any(|(sli, _)| matches!(Harm::of(*sli), Harm::StaleReads | Harm::StalenessAge));
         let cell = Cell {
             never_stale,
+            has_only_wrong_clocks: matches!(
+                guarantee.exceptions[..],
+                [Exception::WrongClocksWithTimestamps(_)]
+            ),
             longer_outage_may_miss: limits_staleness
                 && has_reads(&scenario)
                 && !(is_healthy || never_stale || outvotes_fallback),
@@ -128,9 +132,10 @@ impl Series {
         }
     }
 
-    /// Returns how far a run has come, from 0 to 1.
+    /// Returns how far the runs that a tick needs have come, from 0 to 1.
     pub(super) fn progress(&self, run: &Run) -> f64 {
-        (run.lab.now().as_ms() / self.scenario.duration.as_ms()).min(1.0)
+        let of_run = (run.lab.now().as_ms() / self.scenario.duration.as_ms()).min(1.0);
+        ((self.cell.runs as f64 + of_run) / RUNS_MIN as f64).min(1.0)
     }
 
     /// Does a few milliseconds of a run.

@@ -148,10 +148,10 @@ impl Table {
         harms.into_iter().map(|(victim, _)| victim).collect()
     }
 
-    /// Lists the victims that a tick in a cell needs, beginning with the ring's worst.
+    /// Lists all victims of a cell's fault, beginning with the ring's worst.
     pub(super) fn victims_of(&self, place: Place) -> Vec<Column> {
         let listed = self.by_harm(place).into_iter().map(|victim| victim.column.clone());
-        victim::needed_for_tick(&self.scenario, listed.collect())
+        victim::with_all_pairs(&self.scenario, listed.collect())
     }
 
     /// Returns the largest share of one kind of request that a victim leaves without its quorum, or `None` if fallbacks
@@ -310,7 +310,7 @@ impl Table {
         let mut sentences = vec![
             text!("Each fault lasts {length}, and so does the recovery. A cell shows the worse of the two. A request that waits until the fault ends can still succeed. Convergence counts only when healthy."),
             text!("Traffic runs for {time} first. It does not count, nor do the requests that are open when the fault begins.", time = configured_duration(self.warm_up())),
-            text!("A ✓ needs a run without each zone or data centre. With data centres, regions, links, service times or wrong clocks, it also needs one without each node or pair. Otherwise a fault hits the nodes without which the most requests lose their quorum. A cell shows the worst case.").to_owned(),
+            text!("A ✓ needs runs without each node, pair, zone or data centre that the fault can hit, and shows the worst. The first case that gets no ✓ ends the search. If there are too many cases, the cell is not measured.").to_owned(),
             text!("If an SLO limits staleness, a ✓ under a fault also needs quorums that rule out stale reads, because a longer outage leaves more stale replicas. Only a sloppy quorum with R + W > N and R above 1 gets a ✓ from its runs alone, and only with one node down.").to_owned(),
             text!("A client that still waits for a write of a key writes another key, or skips the write. So fewer writes than reads may fail.").to_owned(),
             text!("A cell runs with more seeds until its verdict is clear. If its budget ends first, it says “too close to call” or “not measured”.").to_owned(),

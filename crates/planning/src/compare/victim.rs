@@ -158,22 +158,10 @@ impl Victim {
     }
 }
 
-/// Whether nodes differ only in their keys, so that the ring shows whose fault is the worst.
-fn are_nodes_alike(scenario: &Scenario) -> bool {
-    scenario.shape().centres == 1
-        && scenario.regions().is_none()
-        && scenario.network.links.is_empty()
-        && scenario.cluster.service.time.is_none()
-        && scenario.cluster.clocks.is_empty()
-}
-
-/// Returns the victims that a tick needs, from those of one fault in the order of their harm on the ring.
-pub(super) fn needed_for_tick(scenario: &Scenario, mut listed: Vec<Column>) -> Vec<Column> {
+/// Returns all victims of one fault. It adds the missing pairs to `listed`, which has only each node's closest partner.
+pub(super) fn with_all_pairs(scenario: &Scenario, mut listed: Vec<Column>) -> Vec<Column> {
     let Column { situation, group: None, ref nodes } = listed[0] else { return listed };
-    if are_nodes_alike(scenario) {
-        listed.truncate(1);
-    } else if nodes.len() == 2 {
-        // The list has only each node's closest partner.
+    if nodes.len() == 2 {
         let pairs_with = |last| (0..last).map(move |first| vec![NodeId(first), NodeId(last)]);
         let others: Vec<Column> = (0..scenario.cluster.nodes)
             .flat_map(pairs_with)
