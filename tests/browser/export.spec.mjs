@@ -38,10 +38,13 @@ async function savedBy(button) {
 /** A run with a write and a crash by hand. */
 async function aRunByHand(page) {
   const ringside = await Ringside.open(page, { quiet: false });
+  // With the log, each step is one event.
+  await show(page, 'Log');
   await ringside.step(30);
   await ringside.ask('Write', { value: 'blue' });
   await ringside.step(30);
   await ringside.actOn('B', 'Crash');
+  await show(page, 'Log');
   await ringside.step(40);
   return ringside;
 }

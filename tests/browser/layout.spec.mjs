@@ -176,25 +176,29 @@ for (const [words, width, height, share] of [
   });
 }
 
-for (const language of ['English', 'Deutsch']) {
-  test(`the first five minutes have one filled button, and their offers take one line: ${language}`, async ({ page }) => {
-    test.setTimeout(120_000);
-    await page.setViewportSize({ width: 1366, height: 768 });
-    await page.goto('./');
-    const ringside = new Ringside(page);
-    if (language === 'Deutsch') await ringside.click(language);
-    await expect(page.locator(`html[lang=${language === 'Deutsch' ? 'de' : 'en'}] main`)).toBeVisible();
-    const next = page.locator('.offers .primary');
-    for (let step = 0; step <= 16; step += 1) {
-      if (step > 0) await next.click();
-      await runUntilVisible(next, { timeout: 30_000 });
-      await expect(page.locator('button.primary:visible')).toHaveCount(1);
-      expect(await page.locator('.offers button').count()).toBeLessThanOrEqual(3);
-      expect((await box(page.locator('.offers'))).height, await next.innerText()).toBeLessThan(1.5 * (await box(next)).height);
-    }
-    await expect(next).toHaveText(/first lesson|erste Lektion/i);
-  });
-}
+test.describe('on a first visit', () => {
+  test.use({ storageState: { cookies: [], origins: [] } });
+
+  for (const language of ['English', 'Deutsch']) {
+    test(`the first five minutes have one filled button, and their offers take one line: ${language}`, async ({ page }) => {
+      test.setTimeout(120_000);
+      await page.setViewportSize({ width: 1366, height: 768 });
+      await page.goto('./');
+      const ringside = new Ringside(page);
+      if (language === 'Deutsch') await ringside.click(language);
+      await expect(page.locator(`html[lang=${language === 'Deutsch' ? 'de' : 'en'}] main`)).toBeVisible();
+      const next = page.locator('.offers .primary');
+      for (let step = 0; step <= 16; step += 1) {
+        if (step > 0) await next.click();
+        await runUntilVisible(next, { timeout: 30_000 });
+        await expect(page.locator('button.primary:visible')).toHaveCount(1);
+        expect(await page.locator('.offers button').count()).toBeLessThanOrEqual(3);
+        expect((await box(page.locator('.offers'))).height, await next.innerText()).toBeLessThan(1.5 * (await box(next)).height);
+      }
+      await expect(next).toHaveText(/first lesson|ersten Lektion/i);
+    });
+  }
+});
 
 test('no view has more than one filled button or two links in a partition under traffic', async ({ page }) => {
   await page.setViewportSize({ width: 1366, height: 768 });

@@ -105,15 +105,19 @@ test('axe finds nothing in a story', async ({ page }) => {
   await check('.caption');
 });
 
-test('Reload returns to the step of a story, under its short address', async ({ page }) => {
-  const ringside = await Ringside.open(page, { fragment: '#?scenario=racks' });
-  await ringside.click('Next step');
-  await ringside.click('Next step');
-  await ringside.pause();
-  await runFor(page, 1_000);
-  const caption = await ringside.sentence.textContent();
-  expect(page.url()).toMatch(/#\?scenario=racks&step=[2-9]$/);
-  await page.reload();
-  await expect(page.getByRole('main')).toBeVisible();
-  await runUntilText(ringside.sentence, caption);
+test.describe('on a first visit', () => {
+  test.use({ storageState: { cookies: [], origins: [] } });
+
+  test('Reload returns to the step of a story, under its short address', async ({ page }) => {
+    const ringside = await Ringside.open(page, { fragment: '#?scenario=racks' });
+    await ringside.click('Next step');
+    await ringside.click('Next step');
+    await ringside.pause();
+    await runFor(page, 1_000);
+    const caption = await ringside.sentence.textContent();
+    expect(page.url()).toMatch(/#\?scenario=racks&step=[2-9]$/);
+    await page.reload();
+    await expect(page.getByRole('main')).toBeVisible();
+    await runUntilText(ringside.sentence, caption);
+  });
 });

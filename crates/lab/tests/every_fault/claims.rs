@@ -98,9 +98,10 @@ const VOTES: &[Claim] = &[
     ("* needed * vote*, and got *|* needs * vote*, and has * so far", |facts, parts| {
         is(parts[1], facts.needed) && is(parts[3], facts.voters.len()) && !facts.has_quorum()
     }),
-    ("It got * of the * votes that it needs|It got * of * votes", |facts, parts| {
-        is(parts[0], facts.voters.len()) && is(parts[1], facts.needed)
-    }),
+    (
+        "It got * of the * votes that it needs|It got * of the * vote that it needs|It got * of * votes",
+        |facts, parts| is(parts[0], facts.voters.len()) && is(parts[1], facts.needed),
+    ),
     ("It got * of * votes, but * ha* kept the value", |facts, parts| {
         is(parts[0], facts.voters.len())
             && is(parts[1], facts.needed)
