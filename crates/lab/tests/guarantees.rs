@@ -383,7 +383,10 @@ fn a_register_loses_a_rank_with_its_tombstone_although_all_replicas_had_it() {
     lab.advance_to(lab.now() + Duration::from_secs(1));
     assert_eq!(guarantees::read_guarantee(&lab).exceptions, []);
     lab.advance_to(lab.now() + Duration::from_secs(5));
-    assert_eq!(guarantees::read_guarantee(&lab).exceptions, [Exception::Open(Hazard::RanksLost)]);
+    assert_eq!(
+        guarantees::read_guarantee(&lab).exceptions,
+        [Hazard::TombstoneDropped, Hazard::RanksLost].map(Exception::Open)
+    );
 }
 
 #[test]

@@ -7,7 +7,7 @@ use ringside_lab::guarantees::{
 use ringside_lab::scenario::{read_json, set};
 use ringside_lab::{Command, Lab, Scenario};
 use ringside_store::settings::{Order, ReadRepair};
-use ringside_store::{Duration, NodeId, Settings};
+use ringside_store::{Duration, Instant, NodeId, Settings};
 use serde_json::json;
 
 const A: NodeId = NodeId(0);
@@ -252,5 +252,21 @@ fn a_held_write_of_a_register_breaks_only_guarantees_that_were_withdrawn() {
         let status =
             statuses.iter().find(|status| status.invariant == invariant).expect("a status");
         assert!(matches!(status.coverage, Some(Coverage::Withdrawn { .. })), "{status:?}");
+    }
+}
+
+#[test]
+fn a_late_hint_and_an_unheard_join_break_only_guarantees_that_were_withdrawn() {
+    for (text, invariant) in [
+        (include_str!("hint_after_tombstone.json"), Overlap),
+        (include_str!("join_unheard.json"), MonotonicReads),
+    ] {
+        let mut lab = Lab::open(Scenario::parse(text).expect("a scenario")).expect("a run");
+        lab.advance_to(Instant::ZERO + lab.scenario().duration);
+        let statuses = invariants(&lab, lab.verdict("x").as_ref());
+        let status =
+            statuses.iter().find(|status| status.invariant == invariant).expect("a status");
+        assert!(status.coverage.is_some(), "{invariant:?} has held");
+        assert!(!statuses.iter().any(InvariantStatus::is_bug), "{statuses:?}");
     }
 }

@@ -4,7 +4,8 @@ use ringside_sim::{ClientId, ClockSkew, Cluster, Entry, EntryKind, Intervention,
 use ringside_store::settings::Order;
 use ringside_store::{Event, NodeId, Operation, RequestId};
 
-use super::{Hazards, Moment, Setup, rings::may_miss_change};
+use super::rings::{do_rings_differ, may_miss_change};
+use super::{Hazards, Moment, Setup};
 use crate::observers::metrics::MetricsObserver;
 
 /// Something that has happened in a run, and may still do harm.
@@ -74,7 +75,7 @@ pub enum Cause {
     OwnQuorum,
     /// A node has lost its disk, or was removed with it.
     DiskLost(NodeId),
-    /// A node has joined or left.
+    /// A node has joined or left, or running nodes have different rings.
     Members,
     /// A change of members has not waited for a node.
     RingsDiffered,
@@ -118,7 +119,11 @@ impl Hazards {
                 self.new_request_at.get_or_insert(entry.at);
                 self.on_request(*operation, ttl.is_some());
             }
-            EntryKind::Returned { request, .. } => _ = self.requests.swap_remove(request),
+            EntryKind::Returned { request, .. } => {
+                // The oracle counts an acknowledgement under the newest settings.
+                self.use_setup();
+                self.requests.swap_remove(request);
+            }
             EntryKind::Node { node, event } => self.on_event(*node, event, cluster),
             EntryKind::Intervention(intervention) => self.on_intervention(intervention, cluster),
             _ => {}
@@ -155,6 +160,9 @@ impl Hazards {
         // Whatever touches a key may merge its versions under the new setup.
         if is_for_client || event.key().is_some() || matches!(event, Event::Streamed { .. }) {
             self.use_setup();
+        }
+        if matches!(event, Event::MemberChanged { .. }) {
+            self.keep_open(Hazard::UnstableReads(Cause::Members));
         }
         let has_fallbacks = self.used.is_sloppy() || self.is_open(Hazard::Fallbacks);
         match event {
@@ -242,6 +250,9 @@ impl Hazards {
             }
             I::Restart(node) => {
                 self.counted_nodes.retain(|other| *other != node);
+                if do_rings_differ(cluster) {
+                    self.keep_open(Hazard::UnstableReads(Cause::Members));
+                }
                 self.on_unexamined_ring(node, cluster);
                 // A removed node hands its versions over, and their ranks may be above those of later writes.
                 if self.used.settings.quorum.register && self.removed_nodes.contains(&node) {

@@ -4,7 +4,7 @@ use ringside_sim::Cluster;
 use ringside_staleness::oracle::KeyStatus;
 use ringside_store::{Needed, NodeId, PreferenceList, Ring};
 
-use super::rings::{are_ranges_moving, is_split, rings_in_use};
+use super::rings::{are_ranges_moving, do_rings_differ, is_split, rings_in_use};
 use super::{Cause, Hazard, Hazards, OpenHazard, Setup};
 use crate::observers::metrics::{MetricsObserver, RingsideStore};
 
@@ -70,6 +70,7 @@ impl<'a> Facts<'a> {
         let must_wait = match open.hazard {
             Hazard::FewReplicas(Cause::SmallerR) => false,
             Hazard::FewReplicas(_) | Hazard::BelowW | Hazard::Fallbacks => is_unfinished,
+            Hazard::UnstableReads(Cause::Members) if do_rings_differ(self.cluster) => true,
             _ => is_unfinished || has_older_work,
         };
         if must_wait {
@@ -115,8 +116,6 @@ impl<'a> Facts<'a> {
             Hazard::WrongTimestamps => {
                 is_in_order() && wrong_clocks.is_empty() && self.are_timestamps_past
             }
-            // No node has the deleted value, which nothing would delete again, and no older sibling is left alone.
-            Hazard::TombstoneDropped => is_in_order() && !key.has_outlived_tombstone(),
             // The values have expired by every clock.
             Hazard::Expiry => {
                 let mut times = held().flat_map(|held| held.iter().filter_map(|one| one.expires));
@@ -132,6 +131,7 @@ impl<'a> Facts<'a> {
             Hazard::Split | Hazard::StalledChange => true,
             // No repair restores what the cluster has forgotten, or takes the rank from a version.
             Hazard::SeenVersionLost
+            | Hazard::TombstoneDropped
             | Hazard::InexactVectors
             | Hazard::WrongRanks(_)
             | Hazard::RanksLost

@@ -68,7 +68,7 @@ pub(crate) struct Hazards {
     pub(crate) served: Vec<(Instant, Arc<Period>)>,
     /// The time of the first request since the last review.
     new_request_at: Option<Instant>,
-    /// The open hazards, with the latest cause first.
+    /// The open hazards, with the latest cause first, and a change of members last.
     open: Vec<OpenHazard>,
     /// The setup that was used last, and a newer one that nothing has used yet.
     used: Arc<Setup>,
@@ -196,8 +196,8 @@ impl Hazards {
             None => self.are_rings_changing && ring.contains(&view.id),
         };
         self.are_rings_changing = are_keys_moving || cluster.nodes().any(may_have_other_ring);
-        if !self.is_open(Hazard::Split) && rings::is_split(cluster, &self.removed_nodes) {
-            self.open(Hazard::Split);
+        if rings::is_split(cluster, &self.removed_nodes) {
+            self.keep_open(Hazard::Split);
         }
         // Streaming relies on W replicas having each write.
         let is_safe = cluster.settings().streaming.on && !self.is_open(Hazard::BelowW);
@@ -239,6 +239,13 @@ impl Hazards {
         self.open_since(hazard, self.now);
     }
 
+    /// Opens a hazard unless it is open already. An open hazard keeps the moment of its cause.
+    fn keep_open(&mut self, hazard: Hazard) {
+        if !self.is_open(hazard) {
+            self.open(hazard);
+        }
+    }
+
     fn open_since(&mut self, hazard: Hazard, caused: Moment) {
         if let Hazard::FewReplicas(cause) = hazard {
             self.open_since(Hazard::BelowW, caused);
@@ -246,7 +253,13 @@ impl Hazards {
         }
         let is_new = !self.is_open(hazard);
         self.open.retain(|open| open.hazard != hazard);
-        self.open.insert(0, OpenHazard { hazard, caused, safe_keys: 0 });
+        // Other causes, such as a removal, change the members too, and are the better reason.
+        let is_of_members = matches!(
+            hazard,
+            Hazard::FewReplicas(Cause::Members) | Hazard::UnstableReads(Cause::Members)
+        );
+        let index = if is_of_members { self.open.len() } else { 0 };
+        self.open.insert(index, OpenHazard { hazard, caused, safe_keys: 0 });
         self.last_cause_entry = self.now.entry;
         if is_new {
             self.begin_period();

@@ -65,6 +65,12 @@ pub(super) fn rings_in_use(cluster: &Cluster) -> Vec<&Ring> {
     rings
 }
 
+/// Whether two running nodes have different rings.
+pub(super) fn do_rings_differ(cluster: &Cluster) -> bool {
+    let mut running = cluster.nodes_and_people().filter_map(|view| view.node);
+    running.any(|node| node.ring().nodes() != cluster.ring().nodes())
+}
+
 /// Finds a change because of which one node reads from replicas that another node does not write to.
 pub(crate) fn missed_change(cluster: &Cluster) -> Option<MissedChange> {
     let rings = rings_in_use(cluster);
