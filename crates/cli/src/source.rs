@@ -164,7 +164,7 @@ impl Source<'_> {
             apply_settings(&mut json, &setup_overrides)?;
             setup = Scenario::from_value(json).map_err(|error| self.locate_error(&error))?;
         }
-        let example = script.compile_on(setup).with_context(|| name.clone())?;
+        let example = script.compile_on(&setup).with_context(|| name.clone())?;
         for warning in script.warnings() {
             warn(&format!("{name}: {}", warning.message()));
         }

@@ -15,6 +15,7 @@ mod gallery;
 mod homework;
 mod incidents;
 mod lessons;
+mod long_waits;
 mod manual;
 #[cfg(not(target_arch = "wasm32"))]
 mod misreads;

@@ -80,12 +80,50 @@ fn a_line_that_probably_means_something_else_gets_a_warning() {
 }
 
 #[test]
+fn a_number_that_may_have_a_separator_for_thousands_gets_a_warning() {
+    for separator in [",", " ", "\u{a0}", "\u{202f}"] {
+        for line in [
+            "nodes A at 1_200, B at 2_500",
+            "nodes 1 at -1_200, 2 at 5",
+            "nodes 1_000",
+            "nodes A at 1, B at 2 / join C at 1_200_000",
+            "cart is a set with 1_200",
+        ] {
+            let found = warnings(&line.replace('_', separator));
+            assert!(found[0].contains("read as the two numbers"), "{line}: {found:?}");
+        }
+    }
+    for (lines, words) in [
+        ("x = 1200 / Ann reads x -> 1,200", "read as the two numbers"),
+        ("wait 1.200 s", "decimal point"),
+        ("clock A -1.200ms / Ann writes x = 1 via A", "decimal point"),
+        ("with tombstones kept for 86.400 s", "decimal point"),
+        ("wait 1 30 s", "joined"),
+    ] {
+        assert!(warnings(lines).iter().any(|warning| warning.contains(words)), "{lines}");
+    }
+    for lines in [
+        "nodes A at 1, 200, B at 2 and 500",
+        "nodes A at 10 20, B at 1200 300",
+        "nodes 40 at 40 120 at 120 / crash 40 120",
+        "wait 1 200 s / wait 0.125 s / wait 1.5 s",
+        "nodes 1 at 1, 2 at 2 / clock 1 5 s / Ann writes x = v via 1",
+    ] {
+        assert_eq!(warnings(lines), [""; 0], "{lines}");
+    }
+}
+
+#[test]
 fn the_advice_for_an_operators_cure_works() {
     let error = |text: &str| compile(text).expect_err(text).to_string();
     for line in ["nodetool repair", "repair C"] {
         assert!(error(line).contains("sync A C"), "{line}");
     }
-    assert!(error("nodes 4\ncrash C\nleave C").contains("restart C"));
+    assert!(
+        error("nodes 4\nrack 1: A B").contains("Racks, zones and data centres need a scenario")
+    );
+    let token = "85070591730234615865843651857942052864";
+    assert!(error(&format!("nodes A at 0, B at {token}")).contains("and 9223372036854775807"));
     for cure in ["restart C", "wipe C"] {
         assert_eq!(
             last(&format!("nodes 4 / x = 1 / crash C / {cure} / leave C / Ann reads x")),
@@ -128,6 +166,10 @@ fn an_answer_says_where_cassandra_differs() {
     let tie = "with last write wins / Ann writes x = pear via A / meanwhile Ben writes x = apple via B / Cy reads x";
     for (lines, expected) in [
         (format!("{hints} / wait 4h / {read}"), "The hint for C had expired"),
+        (
+            format!("{hints} / wait 4h / Ann writes x = newer via A / {read}"),
+            "No hint was kept for C",
+        ),
         (format!("{hints} / {deleted}"), "A hint has brought the value back"),
         (tie.to_owned(), "Cassandra would keep the larger value"),
     ] {
@@ -190,9 +232,10 @@ fn a_history_that_cannot_be_read_with_certainty_is_refused_at_its_line() {
 #[test]
 fn waits_that_are_too_long_are_refused_before_anything_runs() {
     // If the example were run, `restart A` would be refused first.
-    let error = compile("nodes 100\nwith hinted handoff\nrestart A\nwait 20min\nwait 20min")
+    let waits = "wait 30 days\n".repeat(20);
+    let error = compile(&format!("nodes 100\nwith hinted handoff\nrestart A\n{waits}"))
         .expect_err("too much gossip");
-    assert!(error.line == 5 && error.reason.contains("gossip"), "{error}");
+    assert!(error.line == 9 && error.reason.contains("gossip"), "{error}");
     let error = compile(&format!("restart A\n{}", "wait 30 days\n".repeat(40))).expect_err("days");
     assert!(error.line == 35 && error.reason.contains("1,000 days"), "{error}");
     compile(&"wait 30 days\n".repeat(33)).expect("990 days");

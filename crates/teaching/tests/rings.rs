@@ -5,7 +5,7 @@ use ringside_lab::{Lab, Scenario};
 use ringside_store::Instant;
 use ringside_teaching::example::Script;
 
-use crate::examples::{answers_in, compile};
+use crate::examples::{answers_in, compile, last};
 
 const TOKENS: &str = "nodes n1 at 13 and 16, n2 at 19 and 23, n3 at -6 and 20, n4 at 3 and 28";
 
@@ -124,4 +124,39 @@ fn show_gives_the_totals_of_a_counter_and_the_dots_of_a_set() {
         ),
         "The dots on A, B and C are {milk (A,1), milk (B,1)}, with the clock [(A,1),(B,1)]."
     );
+}
+
+#[test]
+fn a_key_moves_only_if_it_arrives() {
+    let ring = "nodes A at 10, B at 20, C at 30, D at 40 / x at 5";
+    let short_grace = "with tombstones kept for 1min / x = v / Ann deletes x";
+    for (lines, ending, holder) in [
+        ("x = v / leave B", "Keys that move: x from B to D.", "D: v"),
+        ("x = v / crash B / leave B", "Keys that move: x to D.", "D: v"),
+        ("x = v / wipe B / leave B", "but nothing arrives: x from B to D.", "D: nothing"),
+        ("N=1 / x = v / crash A / leave A", "but nothing arrives: x to B.", "B: nothing"),
+        ("x = v / join E at 15", "Keys that move: x from C to E.", "E: v"),
+        (
+            "Ann writes x = v, lost to C / join E at 15",
+            "but nothing arrives: x from C to E.",
+            "E: nothing",
+        ),
+        (
+            "x = v / wipe B / leave B / Ann writes x = later",
+            "but nothing arrives: x from B to D.",
+            "D: later",
+        ),
+        (
+            &format!("{short_grace} / leave B / wait 5min"),
+            "Keys that move: x from B to D.",
+            "D: nothing",
+        ),
+    ] {
+        let text = format!("{ring} / {lines} / show x");
+        let report = &reports(&text)[0];
+        assert!(report.reason.ends_with(ending), "{lines}: {}", report.reason);
+        assert_eq!(report.moved_keys.is_empty(), ending.contains("nothing"), "{lines}");
+        assert_eq!(report.reason.contains("so it is removed"), lines.contains("crash"), "{lines}");
+        assert!(last(&text).contains(holder), "{lines}: {}", last(&text));
+    }
 }

@@ -1,9 +1,9 @@
 //! What has become of the hints for the user's writes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_sim::{ClientId, Entry, EntryKind, Intervention};
-use ringside_store::{Event, Key, NodeId, RequestId};
+use ringside_store::{Event, HintRefusal, Key, NodeId, RequestId};
 
 /// How a hint has ended, with the number of the journal entry.
 #[derive(Clone, Copy, Debug)]
@@ -20,6 +20,8 @@ pub(super) struct HintFates {
     /// For each write and target, the journal entry in which a hint was first kept.
     kept: BTreeMap<(RequestId, NodeId), u64>,
     ended: BTreeMap<(RequestId, NodeId), Fate>,
+    /// The writes that got no hint for a target, because that had been silent for longer than the hint window.
+    after_window: BTreeSet<(RequestId, NodeId)>,
 }
 
 type Hint = (Key, Vec<RequestId>);
@@ -35,6 +37,11 @@ impl HintFates {
             }
         }
         let EntryKind::Node { node, event } = &entry.kind else { return };
+        if let Event::HintRefused { request, target, why: HintRefusal::Window, .. } = event
+            && ClientId::of(*request).is_user()
+        {
+            self.after_window.insert((*request, *target));
+        }
         let (Event::HintKept { target, .. }
         | Event::HintsExpired { target, .. }
         | Event::HandedOff { target, hint: true, .. }) = event
@@ -67,6 +74,11 @@ impl HintFates {
         let ends_later = |(Fate::Expired(at) | Fate::Delivered(at) | Fate::Wiped(at))| at > number;
         self.kept.get(&(write, target)).is_some_and(|at| *at < number)
             && self.of(write, target).is_none_or(ends_later)
+    }
+
+    /// Whether a write got no hint for `target`, because it came after the hint window.
+    pub(super) fn came_after_window(&self, write: RequestId, target: NodeId) -> bool {
+        self.after_window.contains(&(write, target)) && !self.kept.contains_key(&(write, target))
     }
 
     /// Returns the fate of a write's hint for `target`. It is reliable only without a workload, whose hints expire too.

@@ -17,6 +17,7 @@
 mod erasures;
 mod hint_fates;
 mod holdings;
+mod member_changes;
 mod read_reasons;
 mod reasons;
 mod record;

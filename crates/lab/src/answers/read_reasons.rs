@@ -127,13 +127,22 @@ impl ReadExplainer<'_> {
         Some(reasons.join(" "))
     }
 
-    /// Says that the hint with a missed write has expired or still waits, or that an older hint has outlived a missed delete.
+    /// Says that the hint with a missed write was not kept, has expired or still waits, or that an older hint has
+    /// outlived a missed delete.
     fn explain_hints(&self, missed: &OperationRecord) -> Option<String> {
         if self.recorder.has_workload() {
             return None;
         }
         let Recorder { hint_fates, erasures, .. } = self.recorder;
         let read_start = self.analysis.operation.invoked.number;
+        let mut unhinted = self.analysis.voters.clone();
+        unhinted.retain(|node| hint_fates.came_after_window(missed.request, *node));
+        if !unhinted.is_empty() {
+            return Some(text!(
+                "No hint was kept for {nodes}, because the outage had already outlasted the hint window.",
+                nodes = list_nodes(&unhinted)
+            ));
+        }
         let mut unserved = self.analysis.voters.clone();
         unserved.retain(|node| matches!(hint_fates.of(missed.request, *node), Some(Fate::Expired(at)) if at < read_start));
         if !unserved.is_empty() {

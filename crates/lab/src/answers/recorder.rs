@@ -14,12 +14,13 @@ use ringside_store::{Instant, Operation, RequestId};
 use super::erasures::Erasures;
 use super::hint_fates::HintFates;
 use super::holdings::{describe_clocks, describe_states};
+use super::member_changes::MemberChanges;
 use super::read_reasons::ReadExplainer;
 use super::record::RecordedRequest;
 use super::sync_reports::Syncs;
 use super::{
-    Answer, AnswerSubject, Report, RequestResult, Status, describe_values, reasons, ring_reports,
-    update_reasons, values_or_initial,
+    Answer, AnswerSubject, Report, RequestResult, Status, describe_values, reasons, update_reasons,
+    values_or_initial,
 };
 use crate::analysis::OperationAnalysis;
 use crate::answers::holdings::holdings_of;
@@ -44,6 +45,7 @@ pub struct Recorder {
     pub(super) erasures: Erasures,
     pub(super) hint_fates: HintFates,
     syncs: Syncs,
+    member_changes: MemberChanges,
 }
 
 impl Recorder {
@@ -68,6 +70,7 @@ impl Recorder {
             erasures: Erasures::default(),
             hint_fates: HintFates::default(),
             syncs: Syncs::new(lab.scenario()),
+            member_changes: MemberChanges::new(lab),
         }
     }
 
@@ -81,7 +84,7 @@ impl Recorder {
         // Save time by recording only client operations, and not the details that the app's views need.
         let mut lab = Lab::open(scenario)?.for_interest(Interest::Operations);
         let mut recorder = Self::new(&lab);
-        // `advance` returns `false` when it stops early for a `show` command.
+        // `advance` returns `false` when it stops early to look at the disks.
         while !recorder.advance(&mut lab, end, u64::MAX, &mut |_| {}) {}
         Ok((recorder, lab))
     }
@@ -91,8 +94,8 @@ impl Recorder {
         self.has_workload
     }
 
-    /// Advances the run like [`Lab::advance_with`], but also returns early after a `show` command. Returns `true` if
-    /// the run has reached `until`.
+    /// Advances the run like [`Lab::advance_with`], but also returns early after a `show` command, a join or a leave.
+    /// Returns `true` if the run has reached `until`.
     pub fn advance(
         &mut self,
         lab: &mut Lab,
@@ -100,11 +103,16 @@ impl Recorder {
         max_entries: u64,
         sink: &mut dyn FnMut(&Entry),
     ) -> bool {
-        let stop_at = self.pending_shows.front().map_or(until, |(at, ..)| until.min(*at));
+        let next_show = self.pending_shows.front().map(|(at, ..)| *at);
+        let stops = [next_show, self.member_changes.next_check()];
+        let stop_at = stops.into_iter().flatten().fold(until, Instant::min);
         let has_reached_stop = lab.advance_with(stop_at, max_entries, &mut |entry| {
             self.observe(entry);
             sink(entry);
         });
+        if has_reached_stop {
+            self.member_changes.check(lab, stop_at);
+        }
         while has_reached_stop
             && let Some((at, event_index, command)) =
                 self.pending_shows.pop_front_if(|(at, ..)| *at <= stop_at)
@@ -135,6 +143,7 @@ impl Recorder {
         self.erasures.observe(entry);
         self.hint_fates.observe(entry);
         self.syncs.observe(entry);
+        self.member_changes.observe(entry);
         match &entry.kind {
             EntryKind::Intervention(Intervention::Settings(settings)) => {
                 self.version_rule = VersionRule::of(settings);
@@ -218,7 +227,7 @@ impl Recorder {
     /// Returns the reports so far, in the order of their lines. Only a typed example has reports.
     pub fn reports(&self, lab: &Lab) -> Vec<Report> {
         let mut reports = self.syncs.reports(lab.scenario());
-        reports.extend(ring_reports::of_joins_and_leaves(lab));
+        reports.extend(self.member_changes.reports(lab.now()));
         sort_by_key(&mut reports, |report| report.line);
         reports
     }

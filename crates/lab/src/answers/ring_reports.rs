@@ -1,14 +1,13 @@
 //! Sentences about the ring, in the scenario's own numbers: the walk from a key, and what a join or a leave moves.
 
 use ringside_language::{count, text};
-use ringside_sorted::SortedSet;
 use ringside_store::{NodeId, Position, Range, Ring};
 
 use super::{Report, ReportSubject};
 use crate::format::{client_text, first_few, percent};
 use crate::frame::FULL_TURN;
 use crate::lab::Lab;
-use crate::scenario::{Command, Scenario};
+use crate::scenario::Scenario;
 use crate::views::ring::ranges::transfers;
 
 /// The maximum number of ranges, tokens or keys that a sentence lists.
@@ -89,52 +88,24 @@ pub(super) fn describe_walk(lab: &Lab, key: &str) -> String {
     )
 }
 
-/// Reports the joins and leaves of a typed example that have begun.
-pub(super) fn of_joins_and_leaves(lab: &Lab) -> Vec<Report> {
-    let scenario = lab.scenario();
-    let Some(example) = &scenario.example else { return Vec::new() };
-    let ring_of = |members: &[NodeId]| lab.cluster().partitioning().ring(members.iter().copied());
-    let mut members: Vec<NodeId> = (0..scenario.cluster.nodes).map(NodeId).collect();
-    let mut n = scenario.cluster.n;
-    let mut keys: SortedSet<&str> = scenario.keys.iter().map(|key| key.key.as_str()).collect();
-    let mut reports = Vec::new();
-    for (event, line) in scenario.events.iter().zip(&example.lines) {
-        match &event.command {
-            _ if event.at > lab.now().since_start() => break,
-            Command::Join(node) | Command::Leave(node) => {
-                let before = ring_of(&members);
-                members.retain(|member| member != node);
-                let joins = matches!(event.command, Command::Join(_));
-                members.extend(joins.then_some(*node));
-                let change = RingChange { lab, node: *node, n, before, after: ring_of(&members) };
-                reports.push(change.report(*line, &keys));
-            }
-            Command::Quorum { n: new_n, .. } => n = *new_n,
-            Command::Preload { key, .. } => _ = keys.insert(key),
-            other => keys.extend(other.request().map(|request| request.key)),
-        }
-    }
-    reports
-}
-
 /// The rings before and after a node joins or leaves.
-struct RingChange<'lab> {
-    lab: &'lab Lab,
-    node: NodeId,
-    n: u16,
-    before: Ring,
-    after: Ring,
+pub(super) struct RingChange<'lab> {
+    pub(super) lab: &'lab Lab,
+    pub(super) node: NodeId,
+    pub(super) n: u16,
+    pub(super) before: Ring,
+    pub(super) after: Ring,
 }
 
 impl RingChange<'_> {
-    fn report(&self, line: u32, keys: &SortedSet<&str>) -> Report {
+    /// Reports the ranges, without any key.
+    pub(super) fn report(&self, line: u32) -> Report {
         let ranges = transfers(&self.before, &self.after).into_iter().map(|transfer| Move {
             what: arc_name(self.lab.scenario(), transfer.start, transfer.end),
             from: Some(transfer.from),
             to: Some(transfer.to),
         });
         let ranges: Vec<Move> = ranges.collect();
-        let moved_keys: Vec<Move> = keys.iter().filter_map(|key| self.move_of(key)).collect();
         let mut sentences = vec![count!(
             ranges.len() as u64,
             "One range gets a new owner: {moves}.",
@@ -143,22 +114,18 @@ impl RingChange<'_> {
         )];
         sentences.extend(self.describe_replicated_ranges());
         sentences.extend(self.describe_other_replicas());
-        if !moved_keys.is_empty() {
-            sentences.push(text!("Keys that move: {moves}.", moves = Move::list(&moved_keys)));
-        } else if !keys.is_empty() {
-            sentences.push(text!("None of the example’s keys moves.").to_owned());
-        }
         let names: Vec<&str> = ranges.iter().map(|range| range.what.as_str()).collect();
         Report {
             line,
             summary: first_few(&names, 3),
             reason: sentences.join(" "),
             subject: ReportSubject::MemberChange { ranges },
-            moved_keys,
+            moved_keys: Vec::new(),
         }
     }
 
-    fn move_of(&self, key: &str) -> Option<Move> {
+    /// Returns the replica that a key loses and the one that it gains, if its replicas change.
+    pub(super) fn move_of(&self, key: &str) -> Option<Move> {
         let position = self.lab.key(key).position();
         let before = self.before.preference_list(position, self.n);
         let after = self.after.preference_list(position, self.n);

@@ -17,12 +17,13 @@ use thiserror::Error;
 
 use ringside_lab::Command;
 use ringside_lab::ScenarioError;
+use ringside_lab::format::list;
 use ringside_lab::scenario::{Event, Tokens};
 use ringside_lab::story::{Look, OperationFilter, Step, Story, Trigger, View};
 use ringside_lab::{BuiltIn, Scenario};
 
 use crate::plain_word::why_not_plain;
-use parse::{ClockMistake, parse_clock};
+use parse::{ClockMistake, has_doubtful_names, parse_clock};
 
 /// The maximum number of writes in a scenario that the calculator generates.
 const MAX_WRITES: u64 = 60;
@@ -41,6 +42,8 @@ pub struct Clocks {
     vectors: [VersionVector; 2],
     /// Whether each clock was typed as a single number.
     are_plain_numbers: bool,
+    /// Whether some counters have no name, and may belong to the nodes that other counters name.
+    has_doubtful_names: bool,
 }
 
 /// The relation of the first clock to the second.
@@ -90,19 +93,36 @@ impl Clocks {
         let mut parse_one = |text: &str, is_second: bool| {
             parse_clock(text, &mut names).map_err(|reason| ClockError { is_second, reason })
         };
-        let vectors = [parse_one(first, false)?, parse_one(second, true)?];
+        let clocks = [parse_one(first, false)?, parse_one(second, true)?];
+        let has_doubtful_names = has_doubtful_names(&clocks, names.len());
+        let vectors = clocks.map(|clock| clock.vector);
         let are_plain_numbers =
             [first, second].iter().all(|text| text.trim().parse::<u64>().is_ok());
-        Ok(Self { names, vectors, are_plain_numbers })
+        Ok(Self { names, vectors, are_plain_numbers, has_doubtful_names })
     }
 
-    /// Warns about clocks that may be Lamport timestamps, or about the first name that is no plain word.
+    /// Warns about clocks that may be Lamport timestamps, about two names that may mean one node, or about the first name
+    /// that is no plain word.
     pub fn warning(&self) -> Option<String> {
         if self.are_plain_numbers {
             let warning = text!(
                 "These numbers are read as vectors of one entry. Two Lamport timestamps cannot show that one event happened before another."
             );
             return Some(warning.to_owned());
+        }
+        for (index, name) in self.names.iter().enumerate() {
+            let is_alike = |other: &&String| other.to_lowercase() == name.to_lowercase();
+            if let Some(other) = self.names[..index].iter().find(is_alike) {
+                return Some(text!(
+                    "“{other}” and “{name}” are read as two nodes. If they are one node, spell them alike."
+                ));
+            }
+        }
+        if self.has_doubtful_names {
+            return Some(text!(
+                "Counters without a name belong to A, B, C and so on, so the nodes are read as {names}. Give every counter a name, or none.",
+                names = list(&self.names)
+            ));
         }
         // Unlike a process, a node has only one word.
         self.names
@@ -404,6 +424,25 @@ mod tests {
     }
 
     #[test]
+    fn two_names_that_may_mean_one_node_get_a_warning() {
+        for (first, second, words) in [
+            ("a:1,b:2", "A:2,B:2", Some("“a” and “A” are read as two nodes")),
+            ("a:1,b:2", "[2,2]", Some("“a” and “A”")),
+            ("{P1:2,P2:1}", "[2,2]", Some("P1, P2, A and B")),
+            ("[2,2,1]", "X:1", Some("A, B, C and X")),
+            ("A:1,200", "A:1,300", Some("Give every counter a name")),
+            ("A:1,B:2", "[2,2]", None),
+            ("C:1", "[2,2,1]", None),
+            ("[1,2]", "[1,2,3]", None),
+            ("P1:1", "P2:1", None),
+        ] {
+            let warning = Clocks::parse(first, second).expect("two clocks").warning();
+            let found = warning.as_ref().map(|warning| warning.contains(words.unwrap_or_default()));
+            assert_eq!(found, words.map(|_| true), "{first} {second}: {warning:?}");
+        }
+    }
+
+    #[test]
     fn the_relations_of_a_course_are_found() {
         // Which of these is concurrent with (2,7,3)?
         assert_eq!(relation("(2,7,3)", "(4,9,4)"), Relation::Before);
@@ -415,6 +454,8 @@ mod tests {
         assert_eq!(relation("Sx:2,7", "Sx:2,B:7"), Relation::Equal);
         assert_eq!(relation("{'A': 2, 'B': 1}", "A:2,B:2"), Relation::Before);
         assert_eq!(relation("V1 = 1, 2, 0", "V2: (1, 3, 1)"), Relation::Before);
+        assert_eq!(relation("[1 0 2]", "V2 = (2 1 2)"), Relation::Before);
+        assert!(Clocks::parse("1 200", "1 300").is_err());
         for (clock, is_plain) in
             [("eu-1:2", true), ("A-C:1", false), ("V1 A:1", false), ("“A”:1", false)]
         {

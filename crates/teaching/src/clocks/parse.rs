@@ -57,7 +57,7 @@ fn pairs_with_colons(text: &str) -> String {
 fn without_version_name(text: &str) -> &str {
     if let Some((label, counters)) = text.split_once(['=', ':'])
         && label.trim().chars().all(char::is_alphanumeric)
-        && counters.contains(',')
+        && (counters.contains(',') || is_spaced_list(counters))
         && (text.contains('=') || counters.trim_start().starts_with(['(', '[']))
         && !counters.contains(['=', ':'])
         && !counters.contains(char::is_alphabetic)
@@ -71,26 +71,45 @@ fn without_version_name(text: &str) -> &str {
     if is_list { clock } else { text }
 }
 
+/// Whether a text is several counters in brackets, with only spaces between them: `[1 0 2]`.
+fn is_spaced_list(text: &str) -> bool {
+    let is_bracket = |character| BRACKETS.contains(character);
+    let inner = text.trim().strip_prefix(is_bracket).and_then(|rest| rest.strip_suffix(is_bracket));
+    let counters: Vec<&str> = inner.unwrap_or_default().split_whitespace().collect();
+    counters.len() > 1 && counters.iter().all(|counter| counter.parse::<u64>().is_ok())
+}
+
+/// A clock, and how many of its counters were typed with a name and without one.
+#[derive(Default)]
+pub(super) struct TypedClock {
+    pub(super) vector: VersionVector,
+    pub(super) named_count: usize,
+    pub(super) unnamed_count: usize,
+}
+
 /// Parses one clock, and appends any new node names to `names`.
-pub(super) fn parse_clock(
-    text: &str,
-    names: &mut Vec<String>,
-) -> Result<VersionVector, ClockMistake> {
+pub(super) fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<TypedClock, ClockMistake> {
     let is_padding = |character: char| character.is_whitespace() || BRACKETS.contains(character);
     let with_colons = pairs_with_colons(without_version_name(text));
     let inner = with_colons.trim_matches(is_padding);
-    let mut clock = VersionVector::new();
+    let mut clock = TypedClock::default();
     if inner.is_empty() {
         return if text.trim().is_empty() { Err(ClockMistake::Empty) } else { Ok(clock) };
     }
     // The clock itself cannot tell which names have appeared, because it does not store a counter of 0.
     let mut seen_indices = Vec::new();
-    for (index, entry) in inner.split([',', ';']).map(str::trim).enumerate() {
-        let (name, counter) = match entry.split_once([':', '=']) {
-            Some((name, counter)) => {
-                (name.trim().trim_matches(['"', '\'']).to_owned(), counter.trim())
-            }
-            None => (NodeId(index as u16).to_string(), entry),
+    let entries: Vec<&str> = if is_spaced_list(&with_colons) {
+        inner.split_whitespace().collect()
+    } else {
+        inner.split([',', ';']).map(str::trim).collect()
+    };
+    for (index, entry) in entries.into_iter().enumerate() {
+        let (name, counter) = if let Some((name, counter)) = entry.split_once([':', '=']) {
+            clock.named_count += 1;
+            (name.trim().trim_matches(['"', '\'']).to_owned(), counter.trim())
+        } else {
+            clock.unnamed_count += 1;
+            (NodeId(index as u16).to_string(), entry)
         };
         let counter: u64 =
             counter.parse().map_err(|_| ClockMistake::InvalidEntry { entry: entry.to_owned() })?;
@@ -112,7 +131,16 @@ pub(super) fn parse_clock(
             return Err(ClockMistake::RepeatedName { name });
         }
         seen_indices.push(node_index);
-        clock.raise(actor_of(NodeId(node_index as u16)), counter);
+        clock.vector.raise(actor_of(NodeId(node_index as u16)), counter);
     }
     Ok(clock)
+}
+
+/// Whether a clock mixes counters with and without a name, or the names of one clock differ from those that the other
+/// clock's counters get. Both clocks have `name_count` different names in all.
+pub(super) fn has_doubtful_names(clocks: &[TypedClock; 2], name_count: usize) -> bool {
+    let is_mixed = |clock: &TypedClock| clock.named_count > 0 && clock.unnamed_count > 0;
+    let lacks_names = |clock: &TypedClock| clock.named_count + clock.unnamed_count < name_count;
+    clocks.iter().any(is_mixed)
+        || (clocks.iter().any(|clock| clock.unnamed_count > 0) && clocks.iter().all(lacks_names))
 }

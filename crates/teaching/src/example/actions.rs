@@ -134,14 +134,7 @@ impl<'script> ActionRunner<'script> {
                 let node = NodeId(node_count as u16);
                 (Command::Join(node), text!("{node} joins, and fetches the keys of its ranges."))
             }
-            Statement::Leave(name) => {
-                let node = resolve_node(name)?;
-                check_can_leave(&scheduler.lab, line, name, node)?;
-                (
-                    Command::Leave(node),
-                    text!("{node} leaves, after the others have fetched its keys."),
-                )
-            }
+            Statement::Leave(name) => leave_or_remove(&scheduler.lab, resolve_node(name)?),
             Statement::Clock(name, skew) => {
                 let node = cast.node_or_person(line, name, node_count)?;
                 (
@@ -348,7 +341,7 @@ pub(super) fn wait_for_group(
 ) -> Result<(), ExampleError> {
     for parsed in group {
         match &parsed.statement {
-            Statement::Wait(time) => scheduler.wait(*time)?,
+            Statement::Wait(time) => scheduler.pass_time(*time)?,
             Statement::Partition(_) | Statement::Heal | Statement::Fault(..) => {
                 scheduler.wait_for_detectors(nodes_and_people(&scheduler.lab))?;
             }
@@ -515,12 +508,12 @@ fn has_no_misplaced_keys(lab: &Lab) -> bool {
     })
 }
 
-fn check_can_leave(lab: &Lab, line: &Line, name: &Token, node: NodeId) -> Result<(), ExampleError> {
-    if !lab.members_down().contains(&node) {
-        return Ok(());
+/// Returns the command for a `leave` line, with its sentence. Only a running node can hand over its keys.
+fn leave_or_remove(lab: &Lab, node: NodeId) -> (Command, String) {
+    if lab.members_down().contains(&node) {
+        let sentence = text!("{node} is removed, because a node that is down cannot leave.");
+        (Command::Remove { node, notified_node: None }, sentence)
+    } else {
+        (Command::Leave(node), text!("{node} leaves, after the others have fetched its ranges."))
     }
-    let reason = text!(
-        "Only a running node can leave. Restart it in a line above this one, or wipe it there if its disk is lost."
-    );
-    Err(line.error(name, reason, format!("restart {}", name.text)))
 }

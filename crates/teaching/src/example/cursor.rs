@@ -180,10 +180,17 @@ impl<'line> TokenCursor<'line> {
     }
 
     pub(super) fn take_ring_number(&mut self) -> Result<RingNumber, ExampleError> {
-        let value =
-            self.peek(0).and_then(|token| token.text.replace(MINUS_SIGNS, "-").parse().ok());
-        match (value, self.take_if(|_| value.is_some())) {
-            (Some(value), Some(token)) => Ok(RingNumber { value, token: token.clone() }),
+        let text = self.peek(0).map(|token| token.text.replace(MINUS_SIGNS, "-"));
+        let parsed = text.unwrap_or_default().parse::<i64>().map_err(|error| *error.kind());
+        match (parsed, self.take_if(|_| parsed.is_ok())) {
+            (Ok(value), Some(token)) => Ok(RingNumber { value, token: token.clone() }),
+            (Err(IntErrorKind::PosOverflow | IntErrorKind::NegOverflow), _) => {
+                Err(self.error(text!(
+                    "A position has 64 bits, so it lies between {least} and {most}. Only the order of positions counts, so you can divide them all by the same number.",
+                    least = i64::MIN,
+                    most = i64::MAX
+                )))
+            }
             _ => Err(self.error(text!("A whole number is needed here."))),
         }
     }

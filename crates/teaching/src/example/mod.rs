@@ -25,6 +25,7 @@ mod expected;
 mod forms;
 mod history;
 mod line;
+mod number_warnings;
 mod puzzle;
 mod puzzle_lines;
 mod request;
@@ -183,7 +184,7 @@ impl Script {
     ///
     /// Returns the errors of [`Script::setup`] and [`Script::compile_on`].
     pub fn compile(&self, title: &str) -> Result<Example, ExampleError> {
-        self.compile_on(self.setup(title)?)
+        self.compile_on(&self.setup(title)?)
     }
 
     /// Adds the action lines as events to the [setup](Script::setup) scenario, whose settings the caller may have
@@ -192,11 +193,10 @@ impl Script {
     /// # Errors
     ///
     /// Returns an error at the first line that cannot be run, such as a crash of a node that is already down.
-    pub fn compile_on(&self, setup: Scenario) -> Result<Example, ExampleError> {
-        let names = setup.names.clone();
+    pub fn compile_on(&self, setup: &Scenario) -> Result<Example, ExampleError> {
         Cast::from_lines(&self.lines)
             .and_then(|cast| {
-                names.in_texts(|| schedule::schedule(&self.lines, &cast, setup, &self.text))
+                setup.names.in_texts(|| schedule::schedule(&self.lines, &cast, setup, &self.text))
             })
             .map_err(|error| self.complete_error(error))
     }

@@ -330,7 +330,7 @@ fn open_start(
     let has_partition =
         lines.iter().any(|parsed| matches!(parsed.statement, Statement::Partition(_)));
     Puzzle::stop_timers(&mut scenario, &skews_us, has_partition);
-    let example = schedule::schedule(lines, cast, scenario, "")?;
+    let example = schedule::schedule(lines, cast, &scenario, "")?;
     let Ok(mut lab) = Lab::open(Scenario { example: None, ..example.scenario }) else {
         unreachable!("the scenario has just been run");
     };

@@ -16,7 +16,7 @@ use super::cast::Cast;
 use super::error::{ExampleError, Suggestion};
 use super::setup::{QuorumSizes, first_action_index};
 use super::statement::{ParsedLine, Statement};
-use super::waits::{self, MAX_ENTRIES};
+use super::waits::{self, MAX_ENTRIES, Pace, SlowPart, USUAL_MARGIN};
 use super::{Example, ExampleStep};
 
 /// The time between the end of a line and the start of the next.
@@ -29,6 +29,7 @@ const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
 /// Runs an example in a simulated cluster, and records each command with its time and its source line.
 pub(super) struct Scheduler<'script> {
     pub(super) lab: Lab,
+    pace: Pace,
     events: Vec<Event>,
     /// The source line of each event in `events`.
     event_lines: Vec<u32>,
@@ -43,20 +44,40 @@ pub(super) struct Scheduler<'script> {
 pub(super) fn schedule(
     lines: &[ParsedLine],
     cast: &Cast,
-    base_scenario: Scenario,
+    base_scenario: &Scenario,
     text: &str,
 ) -> Result<Example, ExampleError> {
     let lab = Lab::open(base_scenario.clone())
         .map_err(|error| run_error(lines.first(), &error.to_string()))?;
-    waits::check(lines, &base_scenario)?;
-    let mut scheduler = Scheduler {
+    let new_scheduler = |pace| Scheduler {
         // Turn off the observers that are not about operations, which saves time.
-        lab: lab.for_interest(Interest::Operations),
+        lab: lab.clone().for_interest(Interest::Operations),
+        pace,
         events: Vec::new(),
         event_lines: Vec::new(),
         current_line: lines.first(),
         open_requests: Vec::new(),
     };
+    // Slowing changes the digest, so it is only for examples that are otherwise too long.
+    if waits::check(lines, base_scenario, Pace::Usual).is_ok() {
+        let mut scheduler = new_scheduler(Pace::Usual);
+        let result = run_lines(&mut scheduler, lines, cast, base_scenario, text);
+        if result.is_ok() || scheduler.lab.entries_written() < MAX_ENTRIES {
+            return result;
+        }
+    }
+    waits::check(lines, base_scenario, Pace::Slowed)?;
+    run_lines(&mut new_scheduler(Pace::Slowed), lines, cast, base_scenario, text)
+}
+
+/// Does the work of [`schedule`] with a scheduler whose run has not begun.
+fn run_lines<'script>(
+    scheduler: &mut Scheduler<'script>,
+    lines: &'script [ParsedLine],
+    cast: &Cast,
+    base_scenario: &Scenario,
+    text: &str,
+) -> Result<Example, ExampleError> {
     let mut action_runner = ActionRunner::new(cast, QuorumSizes::at_start(lines, cast)?);
     let (setup_lines, action_lines) = lines.split_at(first_action_index(lines));
     if base_scenario.store.hints.on {
@@ -73,8 +94,8 @@ pub(super) fn schedule(
         }
     }
     scheduler.wait(LINE_GAP)?;
-    let initial_wait = waits::initial_wait(lines, &base_scenario);
-    scheduler.wait(initial_wait.map_or(Duration::ZERO, |(time, _)| time))?;
+    let initial_wait = waits::initial_wait(lines, base_scenario);
+    scheduler.pass_time(initial_wait.map_or(Duration::ZERO, |(time, _)| time))?;
     let actions_begin_at = scheduler.lab.now();
 
     let mut steps: Vec<ExampleStep> = Vec::new();
@@ -93,12 +114,12 @@ pub(super) fn schedule(
         }
         scheduler.current_line = Some(group[0]);
         scheduler.wait(LINE_GAP)?;
-        action_runner.wait_for_detectors(&mut scheduler, group)?;
+        action_runner.wait_for_detectors(scheduler, group)?;
         let first_step_index = steps.len();
         let start = scheduler.lab.now();
         for parsed in group {
             scheduler.current_line = Some(parsed);
-            let sentence = action_runner.start(&mut scheduler, parsed)?;
+            let sentence = action_runner.start(scheduler, parsed)?;
             steps.push(ExampleStep {
                 line: parsed.line.number,
                 start,
@@ -107,14 +128,17 @@ pub(super) fn schedule(
                 sentence,
             });
         }
-        wait_for_group(&mut scheduler, group)?;
+        wait_for_group(scheduler, group)?;
         steps[first_step_index..].iter_mut().for_each(|step| step.end = scheduler.lab.now());
     }
     scheduler.wait(LINE_GAP)?;
-    let Scheduler { lab, events, event_lines, current_line, .. } = scheduler;
-    let example = Some(ExampleText { text: text.to_owned(), lines: event_lines });
-    let scenario = Scenario { events, example, duration: lab.now().since_start(), ..base_scenario };
-    scenario.check().map_err(|error| run_error(current_line, &error.to_string()))?;
+    let scenario = Scenario {
+        events: scheduler.events.clone(),
+        example: Some(ExampleText { text: text.to_owned(), lines: scheduler.event_lines.clone() }),
+        duration: scheduler.lab.now().since_start(),
+        ..base_scenario.clone()
+    };
+    scenario.check().map_err(|error| run_error(scheduler.current_line, &error.to_string()))?;
     Ok(Example { scenario, steps, actions_begin_at })
 }
 
@@ -147,7 +171,20 @@ impl Scheduler<'_> {
         Ok(())
     }
 
-    pub(super) fn wait(&mut self, duration: Duration) -> Result<(), ExampleError> {
+    /// Runs through a wait that the example asks for, which may be long.
+    pub(super) fn pass_time(&mut self, duration: Duration) -> Result<(), ExampleError> {
+        let end = self.lab.now() + duration;
+        let usual = self.lab.cluster().settings().clone();
+        if let Some(slow) = SlowPart::of(duration, self.pace).filter(|_| usual.gossip.on) {
+            self.wait(USUAL_MARGIN)?;
+            self.command(Command::Settings(Box::new(slow.settings(&usual))))?;
+            self.wait(slow.length())?;
+            self.command(Command::Settings(Box::new(usual)))?;
+        }
+        self.run_to(end)
+    }
+
+    fn wait(&mut self, duration: Duration) -> Result<(), ExampleError> {
         self.run_to(self.lab.now() + duration)
     }
 

@@ -170,7 +170,7 @@ impl Correction<'_> {
             .take_while(|parsed| parsed.line.number <= self.number || parsed.is_meanwhile)
             .count()
             .max(setup::first_action_index(&lines));
-        schedule::schedule(&lines[..line_count], &cast, scenario, self.text).map(|_| ())
+        schedule::schedule(&lines[..line_count], &cast, &scenario, self.text).map(|_| ())
     }
 }
 

@@ -28,6 +28,13 @@ const READ_REPAIR: Topic = topic(
 /// The topics, from the most specific words to the most general.
 const TOPICS: &[Topic] = &[
     topic(
+        "rack racks zone zones centre centres center centers datacenter datacentre dc",
+        label!(
+            "Racks, zones and data centres need a scenario in JSON. In an example, a line can choose the replicas of a key."
+        ),
+        "x on A B C",
+    ),
+    topic(
         "tombstone tombstones",
         label!("Tombstones are kept forever, unless the setup gives them a time."),
         "with tombstones kept for 10 days",

@@ -1,10 +1,10 @@
-//! Refuses an example whose waits are too long, before any of them is simulated.
+//! The waits of an example: how gossip is slowed during the long ones, and which are still too long to simulate.
 
 use ringside_lab::Scenario;
 use ringside_lab::scenario::MAX_DURATION;
 use ringside_language::text;
-use ringside_store::Duration;
 use ringside_store::settings::Order;
+use ringside_store::{Detection, Duration, Settings};
 
 use super::error::ExampleError;
 use super::statement::{Fault, ParsedLine, Statement};
@@ -15,6 +15,56 @@ pub(super) const MAX_ENTRIES: u64 = 3_000_000;
 /// The estimate above which a run is refused without trying it. Gossip partners are random, so the estimate must
 /// exceed [`MAX_ENTRIES`] by a margin.
 const MAX_ESTIMATED_ENTRIES: f64 = 1.02 * MAX_ENTRIES as f64;
+
+/// The time at each end of a slowed wait in which nodes gossip as usual, so that their news has spread before it, and
+/// their failure detectors are right after it.
+pub(super) const USUAL_MARGIN: Duration = Duration::from_secs(60);
+/// The shortest wait that is slowed.
+const LONG_WAIT: Duration = Duration::from_secs(300);
+/// The longest period of slowed gossip.
+const SLOW_PERIOD: Duration = Duration::from_secs(3_600);
+
+/// How often nodes gossip during long waits.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Pace {
+    Usual,
+    /// Gossip is rare, but stays on. Without it, nodes would forget since when a peer is silent, and keep hints for
+    /// that peer after the hint window.
+    Slowed,
+}
+
+/// The middle of a long wait. It is a whole number of periods, because a new period takes effect only after the round
+/// that is already due.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct SlowPart {
+    period: Duration,
+    rounds: u64,
+}
+
+impl SlowPart {
+    /// Returns the part of a wait that is slowed, if any is.
+    pub(super) fn of(wait: Duration, pace: Pace) -> Option<Self> {
+        if matches!(pace, Pace::Usual) || wait < LONG_WAIT {
+            return None;
+        }
+        let middle_us = wait.as_us() - 2 * USUAL_MARGIN.as_us();
+        let rounds = middle_us.div_ceil(SLOW_PERIOD.as_us());
+        Some(Self { period: Duration::from_us(middle_us / rounds), rounds })
+    }
+
+    pub(super) const fn length(self) -> Duration {
+        Duration::from_us(self.period.as_us() * self.rounds)
+    }
+
+    /// Returns the settings for this part, under which no node begins to suspect another.
+    pub(super) fn settings(self, usual: &Settings) -> Settings {
+        let mut slowed = usual.clone();
+        slowed.gossip.period = self.period;
+        slowed.gossip.detection = Detection::Timeout { after: MAX_DURATION };
+        slowed.hints.period = self.period;
+        slowed
+    }
+}
 
 /// Returns the reason for refusing a run of more than [`MAX_ENTRIES`], in lower case and without a full stop.
 pub(super) fn too_much_gossip() -> &'static str {
@@ -42,7 +92,11 @@ pub(super) fn initial_wait<'script>(
 }
 
 /// Checks that the waits fit into the longest run, and that the gossip during the waits fits into the journal.
-pub(super) fn check(lines: &[ParsedLine], scenario: &Scenario) -> Result<(), ExampleError> {
+pub(super) fn check(
+    lines: &[ParsedLine],
+    scenario: &Scenario,
+    pace: Pace,
+) -> Result<(), ExampleError> {
     let mut nodes = NodeCounts { members: scenario.cluster.nodes.into(), ..NodeCounts::default() };
     let mut total_us = 0;
     let mut entries = 0.0;
@@ -54,7 +108,11 @@ pub(super) fn check(lines: &[ParsedLine], scenario: &Scenario) -> Result<(), Exa
         }
         let gossip = scenario.store.gossip;
         if gossip.on {
-            let rounds = time.as_us() as f64 / gossip.period.as_us() as f64;
+            let rounds_in = |time_us: u64| time_us as f64 / gossip.period.as_us() as f64;
+            let rounds = match SlowPart::of(time, pace) {
+                Some(slow) => slow.rounds as f64 + rounds_in(2 * USUAL_MARGIN.as_us()),
+                None => rounds_in(time.as_us()),
+            };
             entries += rounds * nodes.min_entries_per_round(scenario);
         }
         if entries > MAX_ESTIMATED_ENTRIES {

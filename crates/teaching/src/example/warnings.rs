@@ -8,6 +8,7 @@ use ringside_store::Operation;
 use super::cast::Cast;
 use super::error::{Warning, closest_match, displayed_word};
 use super::line::{Line, Token, TokenKind};
+use super::number_warnings;
 use super::request::{Request, Wording};
 use super::ring::{has_typed_positions, placing_line};
 use super::setup::first_action_index;
@@ -52,7 +53,10 @@ pub(super) fn find(lines: &[ParsedLine], cast: &Cast) -> Vec<Warning> {
             Statement::Nodes(nodes) => about_verb_among_nodes(&parsed.line, nodes),
             _ => None,
         };
-        about_statement.or_else(|| about_names(parsed)).into_iter().chain(about_comment(&parsed.line))
+        let about_words = about_statement.or_else(|| about_names(parsed));
+        [number_warnings::find(parsed, cast), about_words, about_comment(&parsed.line)]
+            .into_iter()
+            .flatten()
     });
     about_lines
         .chain(about_replaced_sizes(lines))

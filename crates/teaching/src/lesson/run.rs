@@ -201,7 +201,7 @@ impl LessonRun {
             let fields = ringside_lab::scenario::read_json(&setup.to_json())?;
             setup = source::read(&fields, &self.overrides)?;
         }
-        script.compile_on(setup).map_err(at_line)
+        script.compile_on(&setup).map_err(at_line)
     }
 }
 
