@@ -15,7 +15,7 @@ use ringside_lab::format::client_text;
 use ringside_lab::model_checking::{Faults, Inquiry, ModelCheckResult, Question as Anomaly};
 use ringside_lab::story::Trigger;
 use ringside_lab::{Duration, Instant, Lab, Scenario, ScenarioError};
-use ringside_teaching::find::{Found, Progress, Query, parse, scenario_of};
+use ringside_teaching::find::{Found, Query, SearchStatus, parse, scenario_of};
 use serde::Serialize;
 
 use crate::changes::Changes;
@@ -331,24 +331,24 @@ fn search(
     let next_offset = AtomicU64::new(0);
     let cutoff_offset = AtomicU64::new(seed_count);
     // Returns `Ok(None)` if the seed is abandoned, because of an interrupt or because `cutoff_offset` has dropped.
-    let search_seed = |offset: u64| -> Result<Option<Progress>, ScenarioError> {
+    let search_seed = |offset: u64| -> Result<Option<SearchStatus>, ScenarioError> {
         let mut run = query.begin(first_seed.wrapping_add(offset))?;
         while !stop.is_requested() && offset < cutoff_offset.load(Ordering::Relaxed) {
             match query.advance(&mut run, ENTRIES_PER_SLICE)? {
-                Progress::Searching => {}
+                SearchStatus::Searching => {}
                 result => return Ok(Some(result)),
             }
         }
         Ok(None)
     };
-    let run_worker = |sender: &mpsc::Sender<(u64, Result<Progress, ScenarioError>)>| {
+    let run_worker = |sender: &mpsc::Sender<(u64, Result<SearchStatus, ScenarioError>)>| {
         loop {
             let offset = next_offset.fetch_add(1, Ordering::Relaxed);
             if offset >= cutoff_offset.load(Ordering::Relaxed) || stop.is_requested() {
                 return;
             }
             let Some(result) = search_seed(offset).transpose() else { continue };
-            if matches!(result, Ok(Progress::Found(_)) | Err(_)) {
+            if matches!(result, Ok(SearchStatus::Found(_)) | Err(_)) {
                 cutoff_offset.fetch_min(offset, Ordering::Relaxed);
             }
             // The receiver is gone only if the program is ending.
@@ -372,7 +372,9 @@ fn search(
         drop(sender);
         for (offset, result) in receiver {
             match result {
-                Ok(Progress::NotFound | Progress::Searching) => offsets_without_hit.push(offset),
+                Ok(SearchStatus::NotFound | SearchStatus::Searching) => {
+                    offsets_without_hit.push(offset)
+                }
                 other if first_hit.as_ref().is_none_or(|(hit_offset, _)| offset < *hit_offset) => {
                     first_hit = Some((offset, other));
                 }
@@ -389,7 +391,7 @@ fn search(
         // Some seed before `end_offset` was not searched to its end, so the search was interrupted. A hit does not
         // count in that case, because the unfinished seed might have been an earlier hit.
         _ if searched_count < end_offset => Ok(SearchResult::Stopped(searched_count)),
-        Some((_, Ok(Progress::Found(found)))) => Ok(SearchResult::Found(found)),
+        Some((_, Ok(SearchStatus::Found(found)))) => Ok(SearchResult::Found(found)),
         Some((_, Err(error))) => Err(error),
         _ => Ok(SearchResult::NotFound),
     }

@@ -11,7 +11,7 @@ use anyhow::{Result, anyhow, bail};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use ringside_teaching::homework::{
-    self, Archive, Assignment, Class, Criterion, Gradebook, Grading, Item, Layout, PUZZLES,
+    self, Archive, Assignment, Class, Criterion, Gradebook, Item, Layout, LinkGrade, PUZZLES,
     Submission, archive_among_files, are_class_archives, chosen_levels, csv_table, is_archive,
     is_ignored, looks_like_link,
 };
@@ -228,7 +228,7 @@ fn json_row(grade: &homework::Grade) -> serde_json::Value {
 
 /// Returns the `results.json` that Gradescope, a grading service, expects from an autograder. It has one test for each
 /// criterion.
-fn gradescope_json(title: &str, result: Result<&Grading, impl Display>) -> Result<String> {
+fn gradescope_json(title: &str, result: Result<&LinkGrade, impl Display>) -> Result<String> {
     let tests = match &result {
         Ok(grading) => {
             let test_json = |criterion: &Criterion| {

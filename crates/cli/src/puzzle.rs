@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use anyhow::{Context as _, Result};
 use ringside_lab::Lab;
 use ringside_lab::format::count;
-use ringside_lab::model_checking::{Limits, ModelCheckResult, Replay, Scope, Solver, Verdict};
+use ringside_lab::model_checking::{Limits, ModelCheckResult, Replay, Scope, Solvability, Solver};
 use ringside_teaching::example::{TypedPuzzle, text_only_scenario};
 use serde::Serialize;
 use serde_json::json;
@@ -66,18 +66,18 @@ fn solve(typed: &TypedPuzzle) -> Summary {
     };
     let summary = Summary { states: solver.state_count(), ..Summary::default() };
     match verdict {
-        Verdict::Possible(won) => Summary {
+        Solvability::Possible(won) => Summary {
             possible: Some(true),
             moves: Some(won.moves().len()),
             solution: won.steps.into_iter().map(|(_, sentence)| sentence).collect(),
             ..summary
         },
-        Verdict::Impossible(_) => Summary {
+        Solvability::Impossible(_) => Summary {
             possible: Some(false),
             scope: Some(Scope::of_puzzle(&typed.puzzle)),
             ..summary
         },
-        Verdict::Undecided(reason) => Summary { reason: Some(reason), ..summary },
+        Solvability::Undecided(reason) => Summary { reason: Some(reason), ..summary },
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 use ringside_lab::export::{RecordFormat, RunExport, csv};
 use ringside_lab::timeline::Timeline;
-use ringside_lab::twins::{Companion, Difference, TwinSetting};
+use ringside_lab::twins::{Companion, DifferingOperation, TwinSetting};
 use ringside_lab::{BuiltIn, Command, Lab, Planned, Scenario};
 use ringside_sim::{Digest, EntryKind, Outcome};
 use ringside_store::{Duration, Instant, NodeId, RequestId, Response};
@@ -157,7 +157,7 @@ proptest! {
         let both: Vec<_> = both.collect();
         let first = both.iter().filter(|pair| pair.2 || pair.3).min_by_key(|pair| (pair.0, pair.1));
         let first_answer = both.iter().filter(|pair| pair.2).min_by_key(|pair| (pair.0, pair.1));
-        let identify = |difference: Option<&Difference>| difference.map(|difference| (difference.invoked, difference.request));
+        let identify = |difference: Option<&DifferingOperation>| difference.map(|difference| (difference.invoked, difference.request));
         prop_assert_eq!(identify(twin.first_difference()), first.map(|pair| (pair.0, pair.1)));
         prop_assert_eq!(identify(twin.first_answer_difference()), first_answer.map(|pair| (pair.0, pair.1)));
         let different = both.iter().filter(|pair| pair.2).count();

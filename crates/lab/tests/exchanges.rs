@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 use ringside_lab::timeline::{Landmark, SearchForward, Timeline};
 use ringside_lab::views::merkle::{
-    self, ExchangeEnding, ExchangeFrame, Fate, TreeNode, TreesFrame, current_merkle_trees,
+    self, ExchangeEnding, ExchangeFrame, MessageFate, TreeNode, TreesFrame, current_merkle_trees,
     exchanges,
 };
 use ringside_lab::{BuiltIn, Command, Lab, Scenario};
@@ -231,7 +231,8 @@ fn check_messages(
     leaves: &BTreeMap<(Instant, NodeId), [u32; 2]>,
 ) -> Result<(), TestCaseError> {
     for message in &frame.messages {
-        let (Fate::Arrived(at), Some([same, different])) = (message.fate, message.match_counts)
+        let (MessageFate::Arrived(at), Some([same, different])) =
+            (message.fate, message.match_counts)
         else {
             continue;
         };
@@ -318,7 +319,7 @@ fn a_message_lost_to_a_cut_is_reported_as_lost() {
     let frame = merkle::exchange(timeline.lab(), line.id, None).expect("it is kept");
     let first = frame.messages[0];
     assert_eq!((first.from, first.to), (line.ends[0], line.ends[1]));
-    assert!(matches!(first.fate, Fate::Lost(_, Loss::Cut)), "{first:?}");
+    assert!(matches!(first.fate, MessageFate::Lost(_, Loss::Cut)), "{first:?}");
     assert_eq!(first.match_counts, None, "no node compared it");
 }
 

@@ -3,7 +3,7 @@
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{BuiltIn, Command, Lab, Scenario};
 use ringside_store::{Duration, Instant};
-use ringside_teaching::find::{Found, Progress, Query, Scan, parse};
+use ringside_teaching::find::{Found, Query, Scan, SearchStatus, parse};
 
 fn scenario(name: &str) -> Scenario {
     BuiltIn::find(name).expect("it is built in").scenario().expect("it can be read")
@@ -19,9 +19,9 @@ fn scan(query: Query, from: u64, seeds: u32, slice: u64) -> (Option<Found>, u32)
     let mut scan = Scan::new(query, from, seeds);
     loop {
         match scan.advance(slice).expect("a possible scenario") {
-            Progress::Searching => {}
-            Progress::Found(found) => return (Some(found), scan.seeds_searched()),
-            Progress::NotFound => return (None, scan.seeds_searched()),
+            SearchStatus::Searching => {}
+            SearchStatus::Found(found) => return (Some(found), scan.seeds_searched()),
+            SearchStatus::NotFound => return (None, scan.seeds_searched()),
         }
     }
 }

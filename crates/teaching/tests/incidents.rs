@@ -6,7 +6,7 @@ use ringside_lab::{Command, Interest, Lab};
 use ringside_store::settings::ReadRepair;
 use ringside_store::{Duration, Instant, NodeId, Settings};
 use ringside_teaching::lesson::{
-    Challenge, Harm, INCIDENTS, Lesson, Trial, built_in, grade, node_tools,
+    Challenge, Evaluation, Harm, INCIDENTS, Lesson, built_in, grade, node_tools,
 };
 use ringside_test_size::{large_size, one_in};
 
@@ -37,10 +37,10 @@ fn wins(challenge: &Challenge, at_page: &Lab, commands: Vec<Command>) -> bool {
     for command in commands {
         lab.command(command).expect("the tool works");
     }
-    // The goals need samples of only the last ten seconds, and the trial is slower than the bare run.
+    // The goals need samples of only the last ten seconds, and the evaluation is slower than the bare run.
     lab.advance_to(Instant::from_us(challenge.ends_at.as_us() - 10_000_000));
-    let trial: Trial = challenge.trial(lab, Instant::ZERO + challenge.ends_at);
-    trial.answer().findings.iter().all(|finding| finding.holds)
+    let evaluation: Evaluation = challenge.evaluation(lab, Instant::ZERO + challenge.ends_at);
+    evaluation.answer().findings.iter().all(|finding| finding.holds)
 }
 
 /// Lists every single action, with a low and a high value for each slider of a repair that is on.
@@ -142,9 +142,9 @@ fn a_late_solution_passes_but_not_after_wipes_that_destroy_data() {
         for command in solution(&challenge).into_iter().chain(wipes) {
             reckless.command(command).expect("the tool works");
         }
-        let mut trial = challenge.trial(reckless, Instant::ZERO + challenge.ends_at);
-        while !trial.advance(u64::MAX) {}
-        let reason = trial.shortfall(1).expect("other harm is done");
+        let mut evaluation = challenge.evaluation(reckless, Instant::ZERO + challenge.ends_at);
+        while !evaluation.advance(u64::MAX) {}
+        let reason = evaluation.shortfall(1).expect("other harm is done");
         assert!(
             reason.contains("were lost") || reason.contains("has destroyed"),
             "{name}: {reason}"

@@ -2,13 +2,13 @@
 
 use ringside_lab::Lab;
 use ringside_lab::answers::{answers_of, holdings_of};
-use ringside_lab::model_checking::{Limits, Replay, RunStep, Solver, Standing, Verdict};
+use ringside_lab::model_checking::{Limits, Replay, RunStep, Solvability, Solver, Standing};
 use ringside_store::NodeId;
 use ringside_teaching::example::{Script, Suggestion, TypedPuzzle};
 use ringside_teaching::lesson::LESSONS;
 use ringside_teaching::puzzle::{
-    Attack, Design, Finding, Hint, HintSearch, LEVELS, Level, Progress, ProgressError, Solution,
-    Task,
+    Attack, Design, Hint, HintSearch, LEVELS, Level, ProgressError, PuzzleProgress,
+    RequirementStatus, Solution, Task,
 };
 
 fn start(text: &str) -> Replay {
@@ -17,9 +17,9 @@ fn start(text: &str) -> Replay {
 
 fn solve(position: &Replay) -> Option<Replay> {
     match Solver::new(position.clone(), Limits::default()).finish() {
-        Verdict::Possible(won) => Some(*won),
-        Verdict::Impossible(_) => None,
-        Verdict::Undecided(reason) => panic!("after {:?}: {reason}", position.steps),
+        Solvability::Possible(won) => Some(*won),
+        Solvability::Impossible(_) => None,
+        Solvability::Undecided(reason) => panic!("after {:?}: {reason}", position.steps),
     }
 }
 
@@ -73,15 +73,15 @@ fn exactly_the_stored_designs_withstand_the_attack() {
             let is_unavailable = attack
                 .findings()
                 .iter()
-                .any(|(_, finding)| matches!(finding, Finding::Unavailable(_)));
+                .any(|(_, finding)| matches!(finding, RequirementStatus::Unavailable(_)));
             while !is_unavailable && !attack.advance(10_000) {}
             assert!(
                 !attack
                     .findings()
                     .iter()
-                    .any(|(_, finding)| matches!(finding, Finding::Undecided(_)))
+                    .any(|(_, finding)| matches!(finding, RequirementStatus::Undecided(_)))
             );
-            let mut progress = Progress::default();
+            let mut progress = PuzzleProgress::default();
             progress.record(level, Solution::of_design(design));
             let wins = attack.first_open().is_none();
             assert_eq!(wins, progress.score(level).is_some(), "{} {design:?}", level.name);
@@ -270,12 +270,12 @@ fn only_solutions_that_win_are_kept() {
     let begin = |operation, node| RunStep::Begin { operation, through: NodeId(node) };
     let solution =
         |moves: &[RunStep]| Solution::of_moves(&Replay::of_moves(&puzzle, moves).unwrap());
-    let mut progress = Progress::default();
+    let mut progress = PuzzleProgress::default();
     progress.record(old_news, solution(&[begin(0, 0), begin(1, 0)]));
     progress.record(old_news, solution(&[begin(0, 0)]));
     progress.record(old_news, Solution::of_claim(0));
     progress.record(level("the-wall"), Solution::of_claim(0));
-    assert_eq!(progress, Progress::default());
+    assert_eq!(progress, PuzzleProgress::default());
 
     let shortest = solution(&[begin(0, 0), begin(1, 1)]);
     progress.record(old_news, shortest.clone().with_hint(true));
@@ -288,9 +288,9 @@ fn only_solutions_that_win_are_kept() {
     let encoded = progress.encode();
     assert!(encoded.starts_with("1~old-news.s0a.s1b~the-wall.x1~"), "{encoded}");
     let link = format!("<https://example.org/#?puzzle=solved~{encoded}&lang=de>.");
-    assert_eq!(Progress::from_link(&link.replace('~', "%7E")), Ok(progress));
+    assert_eq!(PuzzleProgress::from_link(&link.replace('~', "%7E")), Ok(progress));
     for length in 0..encoded.len() {
-        assert_eq!(Progress::decode(&encoded[..length]), Err(ProgressError::Damaged));
+        assert_eq!(PuzzleProgress::decode(&encoded[..length]), Err(ProgressError::Damaged));
     }
 }
 
@@ -299,5 +299,8 @@ fn a_link_with_a_valid_checksum_is_replayed_and_not_believed() {
     let body =
         "1~old-news.s0a.s1a~ask-two.x1~the-wall.s0a~five-nodes.d220~back-in-time.m99~later.t";
     let checksum = u32::from_le_bytes(ringside_lab::checksum(body.as_bytes()));
-    assert_eq!(Progress::decode(&format!("{body}~{checksum:08x}")), Ok(Progress::default()));
+    assert_eq!(
+        PuzzleProgress::decode(&format!("{body}~{checksum:08x}")),
+        Ok(PuzzleProgress::default())
+    );
 }

@@ -1,7 +1,7 @@
 //! `ringside find`.
 
 use ringside_lab::{BuiltIn, Lab};
-use ringside_teaching::find::{Found, Progress, Query, Scan, parse};
+use ringside_teaching::find::{Found, Query, Scan, SearchStatus, parse};
 use serde_json::Value;
 
 use super::{json, refused, ringside};
@@ -15,9 +15,9 @@ fn search_like_the_app(name: &str, condition: &str, seeds: u32) -> Option<Found>
     let mut scan = Scan::new(query, seed, seeds);
     loop {
         match scan.advance(30_000).expect("a possible scenario") {
-            Progress::Searching => {}
-            Progress::Found(found) => return Some(found),
-            Progress::NotFound => return None,
+            SearchStatus::Searching => {}
+            SearchStatus::Found(found) => return Some(found),
+            SearchStatus::NotFound => return None,
         }
     }
 }

@@ -1,6 +1,6 @@
 //! `ringside run` and `ringside grade` with puzzles.
 
-use ringside_teaching::puzzle::{Design, Level, Progress, Solution};
+use ringside_teaching::puzzle::{Design, Level, PuzzleProgress, Solution};
 
 use super::{Scratch, json, refused, ringside};
 
@@ -35,10 +35,11 @@ fn what_does_not_apply_to_a_puzzle_is_refused() {
 
 #[test]
 fn a_class_list_is_graded_for_the_chosen_levels() {
-    let mut progress = Progress::default();
+    let mut progress = PuzzleProgress::default();
     progress.record(Level::find("the-wall").unwrap(), Solution::of_claim(1));
-    let link =
-        |progress: &Progress| format!("https://example.org/#?puzzle=solved~{}", progress.encode());
+    let link = |progress: &PuzzleProgress| {
+        format!("https://example.org/#?puzzle=solved~{}", progress.encode())
+    };
     let one_level = link(&progress);
     let design = Solution::of_design(Design { r: 1, w: 3, is_switched_on: false });
     progress.record(Level::find("quick-reads").unwrap(), design.with_hint(true));

@@ -49,5 +49,5 @@ pub use script::{Script, ScriptedOperation};
 pub use search::{OutcomeSearch, SearchProgress};
 pub use setup::{MAX_NODES, MAX_REPLICAS, ModelSetup};
 pub use shortest_run::ShortestRun;
-pub use solver::{Solver, Verdict};
+pub use solver::{Solvability, Solver};
 pub use start::is_partition_detected;

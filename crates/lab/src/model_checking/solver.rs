@@ -6,7 +6,7 @@ use super::{ModelCheckError, ModelCheckResult, Replay};
 
 /// Whether a puzzle can be won from a position.
 #[derive(Clone, Debug)]
-pub enum Verdict {
+pub enum Solvability {
     /// It can. This is the position after a shortest win.
     Possible(Box<Replay>),
     /// It cannot, within the puzzle's [`Scope`](super::Scope). The search has checked this many states.
@@ -41,12 +41,12 @@ impl Solver {
     }
 
     /// Continues the search by up to `max_states` states. Returns the verdict once it is known.
-    pub fn advance(&mut self, max_states: u32) -> Option<Verdict> {
+    pub fn advance(&mut self, max_states: u32) -> Option<Solvability> {
         if self.position.standing() == Standing::Won {
-            return Some(Verdict::Possible(Box::new(self.position.clone())));
+            return Some(Solvability::Possible(Box::new(self.position.clone())));
         }
         let unsupported = |error: ModelCheckError| {
-            Verdict::Undecided(ModelCheckResult::Unsupported(error.to_string()).describe())
+            Solvability::Undecided(ModelCheckResult::Unsupported(error.to_string()).describe())
         };
         let Some(explorer) = &mut self.explorer else {
             return Some(unsupported(ModelCheckError::DependsOnTime));
@@ -56,18 +56,18 @@ impl Solver {
         Some(match progress {
             Progress::Searching => return None,
             Progress::Outcome(run) => match self.position.clone().continued(&run) {
-                Ok(won) => Verdict::Possible(Box::new(won)),
+                Ok(won) => Solvability::Possible(Box::new(won)),
                 Err(error) => unsupported(error),
             },
-            Progress::Exhausted => Verdict::Impossible(state_count),
-            Progress::Stopped(step_count) => Verdict::Undecided(
+            Progress::Exhausted => Solvability::Impossible(state_count),
+            Progress::Stopped(step_count) => Solvability::Undecided(
                 ModelCheckResult::Undecided { state_count, step_count }.describe(),
             ),
         })
     }
 
     /// Runs the search to its end, and returns the verdict.
-    pub fn finish(mut self) -> Verdict {
+    pub fn finish(mut self) -> Solvability {
         loop {
             if let Some(verdict) = self.advance(u32::MAX) {
                 return verdict;

@@ -15,7 +15,7 @@ mod text;
 mod timing;
 mod watched;
 
-pub use moment::{ClusterChange, EmptyFilter, NodeFilter, OperationFilter, Trigger};
+pub use moment::{EmptyFilter, InterventionKind, NodeFilter, OperationFilter, Trigger};
 pub use narrator::{Cue, Narrator, Rehearsal};
 pub use timing::{StepSearch, TimedStep, TimedStory, UnreachedStep};
 pub use watched::{WatchedOperation, WatchedOperations};

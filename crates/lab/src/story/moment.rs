@@ -49,7 +49,7 @@ pub enum Trigger {
     /// An SLO alert begins or ends.
     Alert(EmptyFilter),
     /// A command or a random fault changes the cluster.
-    Changed(ClusterChange),
+    Changed(InterventionKind),
     /// A node keeps a hint for its peer.
     HintKept(NodeFilter),
     /// A node refuses to keep a hint for its peer, because the node holds too many hints or the peer has been down too
@@ -130,7 +130,7 @@ pub struct NodeFilter {
 /// A kind of outside change to the cluster, named after its command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum ClusterChange {
+pub enum InterventionKind {
     /// A node stopped.
     Crash,
     /// A node started again.
@@ -325,28 +325,28 @@ impl Trigger {
 
 /// Returns the kind of change that an intervention (the journal's record of a command or a random fault) makes. Returns
 /// `None` if stories can't refer to that kind.
-const fn change_of(intervention: &Intervention) -> Option<ClusterChange> {
+const fn change_of(intervention: &Intervention) -> Option<InterventionKind> {
     let change = match intervention {
-        Intervention::Crash(_) => ClusterChange::Crash,
-        Intervention::Restart(_) => ClusterChange::Restart,
-        Intervention::Wipe(_) => ClusterChange::Wipe,
-        Intervention::Pause(_) => ClusterChange::Pause,
-        Intervention::Resume(_) => ClusterChange::Resume,
-        Intervention::Cut(_) => ClusterChange::Cut,
+        Intervention::Crash(_) => InterventionKind::Crash,
+        Intervention::Restart(_) => InterventionKind::Restart,
+        Intervention::Wipe(_) => InterventionKind::Wipe,
+        Intervention::Pause(_) => InterventionKind::Pause,
+        Intervention::Resume(_) => InterventionKind::Resume,
+        Intervention::Cut(_) => InterventionKind::Cut,
         // `Heal` heals all links, and `Mend` heals only some.
-        Intervention::Heal | Intervention::Mend(_) => ClusterChange::Heal,
-        Intervention::Quorum(_) | Intervention::Levels { .. } => ClusterChange::Quorum,
-        Intervention::Settings(_) => ClusterChange::Settings,
-        Intervention::Load(_) => ClusterChange::Workload,
+        Intervention::Heal | Intervention::Mend(_) => InterventionKind::Heal,
+        Intervention::Quorum(_) | Intervention::Levels { .. } => InterventionKind::Quorum,
+        Intervention::Settings(_) => InterventionKind::Settings,
+        Intervention::Load(_) => InterventionKind::Workload,
         // `Legs` sets separate delays for writes, their acknowledgements, reads and their answers.
         Intervention::Latency(_) | Intervention::Legs(_) | Intervention::Regions(_) => {
-            ClusterChange::Latency
+            InterventionKind::Latency
         }
-        Intervention::Clock { .. } => ClusterChange::Clock,
-        Intervention::Join(_) => ClusterChange::Join,
-        Intervention::Leave(_) => ClusterChange::Leave,
-        Intervention::Remove { .. } => ClusterChange::Remove,
-        Intervention::Coordinator(_) => ClusterChange::Coordinator,
+        Intervention::Clock { .. } => InterventionKind::Clock,
+        Intervention::Join(_) => InterventionKind::Join,
+        Intervention::Leave(_) => InterventionKind::Leave,
+        Intervention::Remove { .. } => InterventionKind::Remove,
+        Intervention::Coordinator(_) => InterventionKind::Coordinator,
         _ => return None,
     };
     Some(change)

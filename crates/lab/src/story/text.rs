@@ -6,7 +6,7 @@
 use ringside_language::text;
 use ringside_store::Operation;
 
-use super::{ClusterChange, NodeFilter, OperationFilter, Trigger};
+use super::{InterventionKind, NodeFilter, OperationFilter, Trigger};
 use crate::guarantees::Invariant;
 
 impl Trigger {
@@ -179,24 +179,24 @@ fn describe_node_event(filter: &NodeFilter, action: &str, preposition: &str) -> 
     }
 }
 
-fn describe_change(change: ClusterChange) -> &'static str {
+fn describe_change(change: InterventionKind) -> &'static str {
     match change {
-        ClusterChange::Crash => text!("a node crashes"),
-        ClusterChange::Restart => text!("a node restarts"),
-        ClusterChange::Wipe => text!("a node loses its disk"),
-        ClusterChange::Pause => text!("a node is paused"),
-        ClusterChange::Resume => text!("a node is resumed"),
-        ClusterChange::Cut => text!("links are cut"),
-        ClusterChange::Heal => text!("links are healed"),
-        ClusterChange::Quorum => text!("N, R or W changes"),
-        ClusterChange::Settings => text!("the store’s settings change"),
-        ClusterChange::Workload => text!("the traffic changes"),
-        ClusterChange::Latency => text!("the latency changes"),
-        ClusterChange::Clock => text!("a wall clock is set"),
-        ClusterChange::Join => text!("a node is asked to join"),
-        ClusterChange::Leave => text!("a node is asked to leave"),
-        ClusterChange::Remove => text!("a node is removed"),
-        ClusterChange::Coordinator => text!("the choice of coordinators changes"),
+        InterventionKind::Crash => text!("a node crashes"),
+        InterventionKind::Restart => text!("a node restarts"),
+        InterventionKind::Wipe => text!("a node loses its disk"),
+        InterventionKind::Pause => text!("a node is paused"),
+        InterventionKind::Resume => text!("a node is resumed"),
+        InterventionKind::Cut => text!("links are cut"),
+        InterventionKind::Heal => text!("links are healed"),
+        InterventionKind::Quorum => text!("N, R or W changes"),
+        InterventionKind::Settings => text!("the store’s settings change"),
+        InterventionKind::Workload => text!("the traffic changes"),
+        InterventionKind::Latency => text!("the latency changes"),
+        InterventionKind::Clock => text!("a wall clock is set"),
+        InterventionKind::Join => text!("a node is asked to join"),
+        InterventionKind::Leave => text!("a node is asked to leave"),
+        InterventionKind::Remove => text!("a node is removed"),
+        InterventionKind::Coordinator => text!("the choice of coordinators changes"),
     }
 }
 

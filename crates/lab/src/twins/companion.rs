@@ -4,7 +4,7 @@ use ringside_sim::Entry;
 use ringside_store::Instant;
 
 use super::answered::AnswerMeasurements;
-use super::comparison::{Comparison, ComparisonSummary, Difference, UnpairedCounts};
+use super::comparison::{Comparison, ComparisonSummary, DifferingOperation, UnpairedCounts};
 use super::reader::JournalReader;
 use super::setting::TwinSetting;
 use crate::lab::Lab;
@@ -118,12 +118,12 @@ impl Companion {
 
     /// Among the operations whose answers or latencies differ between the runs, returns the one that was requested
     /// first. Returns `None` if no such operation has been found.
-    pub const fn first_difference(&self) -> Option<&Difference> {
+    pub const fn first_difference(&self) -> Option<&DifferingOperation> {
         self.comparison.first_difference()
     }
 
     /// Like [`Companion::first_difference`], but ignores operations that differ only in latency.
-    pub const fn first_answer_difference(&self) -> Option<&Difference> {
+    pub const fn first_answer_difference(&self) -> Option<&DifferingOperation> {
         self.comparison.first_answer_difference()
     }
 

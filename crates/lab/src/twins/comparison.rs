@@ -43,7 +43,7 @@ pub(super) struct Comparison {
 #[derive(Clone, Debug)]
 struct FirstDifference {
     operations: [EndedOperation; 2],
-    difference: Difference,
+    difference: DifferingOperation,
 }
 
 /// The content of a request. Two branches of a run may use the same request ID for different requests, so two
@@ -85,9 +85,9 @@ pub struct ComparisonSummary {
     /// The number of operations that got different answers.
     pub different: u64,
     /// Of the operations whose answers or latencies differ, the one that was requested first. Its texts are in English.
-    pub first_difference: Option<Difference>,
+    pub first_difference: Option<DifferingOperation>,
     /// Of the operations whose answers differ, the one that was requested first. Its texts are in English.
-    pub first_answer_difference: Option<Difference>,
+    pub first_answer_difference: Option<DifferingOperation>,
 }
 
 /// The operations that have ended in one run but not in the other.
@@ -114,7 +114,7 @@ enum ClientAnswer {
 
 /// An operation whose answer or latency differs between the two runs.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Difference {
+pub struct DifferingOperation {
     /// The request ID of the operation.
     pub request: RequestId,
     /// The time of the request.
@@ -175,12 +175,12 @@ impl Comparison {
 
     /// Among the operations whose answers or latencies differ, returns the one that was requested first. Returns `None`
     /// if no such operation has been found.
-    pub(super) const fn first_difference(&self) -> Option<&Difference> {
+    pub(super) const fn first_difference(&self) -> Option<&DifferingOperation> {
         difference_of(self.first_difference.as_ref())
     }
 
     /// Like [`Comparison::first_difference`], but ignores operations that differ only in latency.
-    pub(super) const fn first_answer_difference(&self) -> Option<&Difference> {
+    pub(super) const fn first_answer_difference(&self) -> Option<&DifferingOperation> {
         difference_of(self.first_answer_difference.as_ref())
     }
 
@@ -285,13 +285,13 @@ fn describe_outcome(outcome: &Outcome) -> String {
     }
 }
 
-fn build_difference(request_id: RequestId, operations: &[EndedOperation; 2]) -> Difference {
+fn build_difference(request_id: RequestId, operations: &[EndedOperation; 2]) -> DifferingOperation {
     let [a, b] = operations;
     let ClientRequest { at, operation, key, .. } = &a.client_request;
     let client = capitalised(&client_name(ClientId::of(request_id)));
     let other_key = &b.client_request.key;
     let key = if key == other_key { key.to_string() } else { format!("{key} / {other_key}") };
-    Difference {
+    DifferingOperation {
         request: request_id,
         invoked: *at,
         description: format!("{client}: {} {key}", operation_name(*operation)),
@@ -320,7 +320,7 @@ fn keep_if_earlier(
     }
 }
 
-const fn difference_of(first: Option<&FirstDifference>) -> Option<&Difference> {
+const fn difference_of(first: Option<&FirstDifference>) -> Option<&DifferingOperation> {
     match first {
         Some(first) => Some(&first.difference),
         None => None,

@@ -8,7 +8,7 @@ mod setting;
 
 pub use answered::{AnswerMeasurements, AnsweredOperations};
 pub use companion::Companion;
-pub use comparison::{ComparisonSummary, Difference, UnpairedCounts};
+pub use comparison::{ComparisonSummary, DifferingOperation, UnpairedCounts};
 pub use setting::TwinSetting;
 
 use ringside_sim::Entry;
@@ -92,12 +92,12 @@ impl Twins {
 
     /// Returns the earliest requested operation whose answers or latencies differ, or `None` if none is
     /// known.
-    pub const fn first(&self) -> Option<&Difference> {
+    pub const fn first(&self) -> Option<&DifferingOperation> {
         self.comparison.first_difference()
     }
 
     /// Returns the earliest requested operation whose answers differ, or `None` if none is known.
-    pub const fn first_answer_difference(&self) -> Option<&Difference> {
+    pub const fn first_answer_difference(&self) -> Option<&DifferingOperation> {
         self.comparison.first_answer_difference()
     }
 

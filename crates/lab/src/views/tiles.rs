@@ -44,7 +44,7 @@ pub enum Miniature {
     /// The members, clockwise.
     Ring(Vec<RingNode>),
     /// The nodes of the selected request, and the value that it writes.
-    Messages(Vec<Lane>, Option<String>),
+    Messages(Vec<RequestRole>, Option<String>),
     /// The last generations of versions, oldest first. Each version replaces all of the generation before.
     Versions(Vec<Vec<Option<String>>>),
     /// The leaves in which two replicas differ. The root is 1, and the children of `i` are `2i` and `2i + 1`.
@@ -80,7 +80,7 @@ pub struct RingNode {
 
 /// The part that a node has in a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lane {
+pub enum RequestRole {
     /// The node coordinates.
     Coordinator,
     /// The node's vote may still come.
@@ -143,15 +143,15 @@ pub fn messages(lab: &Lab, frame: &Frame) -> Tile {
         return Tile { line: text!("no request").to_owned(), is_warning: false, miniature };
     };
     let lanes = operation.replicas.iter().take(MAX_LANES).map(|replica| match replica.vote {
-        _ if replica.is_coordinator => Lane::Coordinator,
-        Vote::Waiting => Lane::Awaited,
-        Vote::Lost { .. } => Lane::Lost,
-        Vote::NoAnswerComing => Lane::Idle,
-        Vote::Counted(_) | Vote::Late(_) | Vote::NotNeeded(_) => Lane::Answered,
+        _ if replica.is_coordinator => RequestRole::Coordinator,
+        Vote::Waiting => RequestRole::Awaited,
+        Vote::Lost { .. } => RequestRole::Lost,
+        Vote::NoAnswerComing => RequestRole::Idle,
+        Vote::Counted(_) | Vote::Late(_) | Vote::NotNeeded(_) => RequestRole::Answered,
     });
-    let mut lanes: Vec<Lane> = lanes.collect();
-    if operation.coordinator.is_some() && !lanes.contains(&Lane::Coordinator) {
-        lanes.insert(0, Lane::Coordinator);
+    let mut lanes: Vec<RequestRole> = lanes.collect();
+    if operation.coordinator.is_some() && !lanes.contains(&RequestRole::Coordinator) {
+        lanes.insert(0, RequestRole::Coordinator);
     }
     let entries = entries_of(lab, operation.request);
     let count = |is_meant: fn(&EntryKind) -> bool| {

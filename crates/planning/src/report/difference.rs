@@ -3,7 +3,7 @@
 use super::document::Block;
 use super::run::{ReportedRun, format_time, table_by_run};
 use ringside_lab::format::{count, moment, thousands};
-use ringside_lab::twins::{ComparisonSummary, Difference};
+use ringside_lab::twins::{ComparisonSummary, DifferingOperation};
 
 /// Returns the section about the answers of two runs.
 pub(super) fn blocks(runs: &[ReportedRun<'_>], answers: &ComparisonSummary) -> Vec<Block> {
@@ -32,7 +32,7 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>], answers: &ComparisonSummary) -> V
     if let Some(difference) = first_answer_difference {
         blocks.extend(table("The first operation with different answers", runs, difference));
     }
-    let is_earlier = |difference: &&Difference| {
+    let is_earlier = |difference: &&DifferingOperation| {
         first_answer_difference.as_ref().is_none_or(|answer| answer.request != difference.request)
     };
     if let Some(difference) = first_difference.as_ref().filter(is_earlier) {
@@ -41,8 +41,9 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>], answers: &ComparisonSummary) -> V
     blocks
 }
 
-fn table(title: &str, runs: &[ReportedRun<'_>], difference: &Difference) -> [Block; 2] {
-    let Difference { invoked, description, answers, latencies_ms: took_ms, .. } = difference;
+fn table(title: &str, runs: &[ReportedRun<'_>], difference: &DifferingOperation) -> [Block; 2] {
+    let DifferingOperation { invoked, description, answers, latencies_ms: took_ms, .. } =
+        difference;
     let rows = [
         ("answer", answers.to_vec()),
         ("latency", took_ms.iter().map(|ms| format_time(Some(*ms))).collect()),

@@ -4,7 +4,7 @@ mod glossary;
 mod progress;
 
 pub use glossary::{TERMS, Term, meaning_of, split_at_terms};
-pub use progress::{CourseProgress, KeptSolution, LessonRecord, Score};
+pub use progress::{CourseProgress, KeptSolution, LessonRecord, QuizScore};
 
 use ringside_language::{Label, label, translated};
 

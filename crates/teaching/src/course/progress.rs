@@ -1,6 +1,6 @@
 //! How far a student has come in the lessons, as the browser stores it and as a link carries it.
 //!
-//! A link has an entry for each lesson beside those of the [puzzles](Progress). The words after the lesson's name are:
+//! A link has an entry for each lesson beside those of the [puzzles](PuzzleProgress). The words after the lesson's name are:
 //!
 //! | word | meaning |
 //! |---|---|
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::unit_names;
 use crate::lesson::{INCIDENTS, LESSONS, Lesson};
-use crate::puzzle::{Level, Progress};
+use crate::puzzle::{Level, PuzzleProgress};
 
 /// The edition of the built-in lessons. The places and questions in a record mean nothing in another edition.
 const EDITION: u32 = 1;
@@ -40,7 +40,7 @@ const QUESTIONS_IN_EDITION_0: [(&str, usize); 16] = [
 
 /// A number of correct answers, out of all questions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Score {
+pub struct QuizScore {
     /// The number of correct answers.
     pub right: usize,
     /// The number of questions.
@@ -112,13 +112,13 @@ impl LessonRecord {
     }
 
     /// Returns her best score, in a lesson that now has this many questions.
-    pub fn score(&self, question_count: usize) -> Score {
-        let now = Score { right: self.right.len().min(question_count), all: question_count };
+    pub fn score(&self, question_count: usize) -> QuizScore {
+        let now = QuizScore { right: self.right.len().min(question_count), all: question_count };
         match self.earlier_score {
             Some((right, all))
                 if right.saturating_mul(now.all) >= now.right.saturating_mul(all) =>
             {
-                Score { right, all }
+                QuizScore { right, all }
             }
             _ => now,
         }
@@ -191,8 +191,8 @@ impl CourseProgress {
         serde_json::to_string(self).unwrap_or_default()
     }
 
-    /// Writes the results and the solutions as a text that needs no escaping in a URL. [`Progress::decode`] reads its puzzles.
-    pub fn to_link(&self, solutions: &Progress) -> String {
+    /// Writes the results and the solutions as a text that needs no escaping in a URL. [`PuzzleProgress::decode`] reads its puzzles.
+    pub fn to_link(&self, solutions: &PuzzleProgress) -> String {
         let built_in = self.lessons.iter().filter(|record| is_built_in(&record.name));
         solutions.encode_with(built_in.map(LessonRecord::link_entry).collect())
     }
@@ -231,14 +231,14 @@ impl CourseProgress {
     }
 
     /// Whether the lesson with this name is finished, or the level with this name is solved.
-    pub fn is_done(&self, name: &str, solutions: &Progress) -> bool {
+    pub fn is_done(&self, name: &str, solutions: &PuzzleProgress) -> bool {
         Level::find(name)
             .map_or_else(|| self.lesson(name).is_finished, |level| solutions.score(level).is_some())
     }
 
     /// Returns the name of the unit to continue with: the last unit if it was left in the middle, and otherwise the
     /// next that is not done. Returns `None` if the whole course is done.
-    pub fn unit_to_continue(&self, solutions: &Progress) -> Option<&'static str> {
+    pub fn unit_to_continue(&self, solutions: &PuzzleProgress) -> Option<&'static str> {
         let from_last = unit_names().skip_while(|name| *name != self.last_unit);
         from_last.chain(unit_names()).find(|name| {
             !self.is_done(name, solutions)

@@ -46,7 +46,7 @@ pub struct SeedSearch {
 
 /// The state of a search after a call of `advance`.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Progress {
+pub enum SearchStatus {
     /// The search is not over yet.
     Searching,
     /// The run met the condition.
@@ -135,14 +135,14 @@ impl Query {
         &self,
         seed_search: &mut SeedSearch,
         max_entries: u64,
-    ) -> Result<Progress, ScenarioError> {
+    ) -> Result<SearchStatus, ScenarioError> {
         if !seed_search.step_search.advance(max_entries) {
-            return Ok(Progress::Searching);
+            return Ok(SearchStatus::Searching);
         }
         let Some(step) = seed_search.step_search.steps().first() else {
-            return Ok(Progress::NotFound);
+            return Ok(SearchStatus::NotFound);
         };
-        self.build_result(seed_search.seed, step).map(Progress::Found)
+        self.build_result(seed_search.seed, step).map(SearchStatus::Found)
     }
 
     /// Replays the run of `seed` up to `step`, where the condition is met, and builds the result.
@@ -229,30 +229,30 @@ impl Scan {
     }
 
     /// Continues the search for about `max_entries` journal entries, or until the current run ends. Returns
-    /// [`Progress::NotFound`] once no seed is left.
+    /// [`SearchStatus::NotFound`] once no seed is left.
     ///
     /// # Errors
     ///
     /// Returns an error that names the invalid field of the scenario.
-    pub fn advance(&mut self, max_entries: u64) -> Result<Progress, ScenarioError> {
+    pub fn advance(&mut self, max_entries: u64) -> Result<SearchStatus, ScenarioError> {
         if self.seeds_searched >= self.seed_count {
-            return Ok(Progress::NotFound);
+            return Ok(SearchStatus::NotFound);
         }
         let mut seed_search = match self.seed_search.take() {
             Some(seed_search) => seed_search,
             None => self.query.begin(self.current_seed)?,
         };
         match self.query.advance(&mut seed_search, max_entries)? {
-            Progress::Searching => self.seed_search = Some(seed_search),
-            Progress::NotFound => {
+            SearchStatus::Searching => self.seed_search = Some(seed_search),
+            SearchStatus::NotFound => {
                 self.seeds_searched += 1;
                 // Seeds wrap around, so that a scan can start at any seed.
                 self.current_seed = self.current_seed.wrapping_add(1);
             }
-            found @ Progress::Found(_) => return Ok(found),
+            found @ SearchStatus::Found(_) => return Ok(found),
         }
         let is_over = self.seeds_searched >= self.seed_count;
-        Ok(if is_over { Progress::NotFound } else { Progress::Searching })
+        Ok(if is_over { SearchStatus::NotFound } else { SearchStatus::Searching })
     }
 }
 

@@ -8,7 +8,7 @@ use ringside_language::{text, translated};
 use thiserror::Error;
 
 use crate::lesson::{self, CriterionVerdict, Lesson};
-use crate::puzzle::{LEVELS, Level, Progress};
+use crate::puzzle::{LEVELS, Level, PuzzleProgress};
 
 /// The word that stands for the puzzles in place of a lesson's name.
 pub const PUZZLES: &str = "puzzles";
@@ -24,7 +24,7 @@ pub enum Assignment {
 
 /// The result for one link.
 #[derive(Clone, Debug)]
-pub struct Grading {
+pub struct LinkGrade {
     /// The verdict on each criterion.
     pub criteria: Vec<Criterion>,
     /// The reason why the link does not pass, or `None` if it passes.
@@ -37,8 +37,8 @@ pub struct Grading {
     cost: f64,
 }
 
-impl Grading {
-    pub(super) fn of_challenge(grading: lesson::Grading) -> Self {
+impl LinkGrade {
+    pub(super) fn of_challenge(grading: lesson::ChallengeGrade) -> Self {
         let failure = grading.first_failure().map(|verdict| {
             text!(
                 "{goal}: not met at {time}",
@@ -55,7 +55,7 @@ impl Grading {
         }
     }
 
-    pub(super) fn of_puzzles(levels: &[&'static Level], progress: &Progress) -> Self {
+    pub(super) fn of_puzzles(levels: &[&'static Level], progress: &PuzzleProgress) -> Self {
         let unsolved = levels.iter().filter(|level| progress.score(level).is_none());
         let numbers: Vec<usize> = unsolved.map(|level| level.number()).collect();
         let has_star = |level: &Level| progress.score(level).is_some_and(|score| score.has_star);
@@ -102,7 +102,7 @@ impl Criterion {
         Self { description, is_met, verdict, detail, reached }
     }
 
-    fn of_level(level: &Level, progress: &Progress) -> Self {
+    fn of_level(level: &Level, progress: &PuzzleProgress) -> Self {
         let score = progress.score(level);
         let verdict = match score {
             Some(score) if score.has_star => format!("{}, with a star", score.describe(level)),

@@ -8,9 +8,9 @@ use ringside_language::text;
 use thiserror::Error;
 
 use super::signatures::signature;
-use super::{Assignment, Grading, Submission, UnreadableFile, links};
+use super::{Assignment, LinkGrade, Submission, UnreadableFile, links};
 use crate::lesson::{GradeError, Grader};
-use crate::puzzle::{Progress, ProgressError};
+use crate::puzzle::{ProgressError, PuzzleProgress};
 
 /// The journal entries that are replayed in one slice.
 const ENTRIES_PER_SLICE: u64 = 4_000;
@@ -46,7 +46,7 @@ pub struct Grade {
     /// What she has handed in.
     pub submission: Submission,
     /// The grading of her best link, or the reason why none could be graded.
-    pub result: Result<Grading, SubmissionError>,
+    pub result: Result<LinkGrade, SubmissionError>,
     /// That link.
     pub link: Option<String>,
     /// The number of her links that could be graded.
@@ -66,7 +66,7 @@ impl Grade {
     /// Names the unread files of a student who does not pass, except one that the result names.
     pub fn describe_unread(&self) -> Option<String> {
         let skipped = match self.result {
-            Ok(Grading { failure: None, .. }) => return None,
+            Ok(LinkGrade { failure: None, .. }) => return None,
             Err(SubmissionError::File(_)) => 1,
             _ => 0,
         };
@@ -93,7 +93,7 @@ impl Grade {
     /// Returns the result as the tables spell it in every language.
     pub const fn word(&self) -> &'static str {
         match &self.result {
-            Ok(Grading { failure: None, .. }) => "pass",
+            Ok(LinkGrade { failure: None, .. }) => "pass",
             Ok(_) => "fail",
             Err(_) => "refused",
         }
@@ -109,7 +109,7 @@ impl Grade {
 #[derive(Debug)]
 pub struct Gradebook {
     assignment: Assignment,
-    results: BTreeMap<String, Result<Grading, SubmissionError>>,
+    results: BTreeMap<String, Result<LinkGrade, SubmissionError>>,
     replay: Option<Replay>,
 }
 
@@ -172,24 +172,27 @@ impl Gradebook {
         })
     }
 
-    fn continue_link(&mut self, link: &str) -> Result<Option<Grading>, SubmissionError> {
+    fn continue_link(&mut self, link: &str) -> Result<Option<LinkGrade>, SubmissionError> {
         let mut replay = match (&self.assignment, self.replay.take()) {
             (_, Some(replay)) if replay.link == link => replay,
-            (Assignment::Challenge(lesson), _) if Progress::find_in_link(link).is_some() => {
+            (Assignment::Challenge(lesson), _) if PuzzleProgress::find_in_link(link).is_some() => {
                 let level = lesson.homework_puzzle().ok_or(SubmissionError::OnlyPuzzles)?;
-                return Ok(Some(Grading::of_puzzles(&[level], &Progress::from_link(link)?)));
+                return Ok(Some(LinkGrade::of_puzzles(
+                    &[level],
+                    &PuzzleProgress::from_link(link)?,
+                )));
             }
             (Assignment::Challenge(lesson), _) => {
                 let grader = Grader::new(lesson, link)?;
                 Replay { link: link.to_owned(), grader, slices: 0 }
             }
             (Assignment::Puzzles(levels), _) => {
-                let progress = Progress::from_link(link)?;
-                return Ok(Some(Grading::of_puzzles(levels, &progress)));
+                let progress = PuzzleProgress::from_link(link)?;
+                return Ok(Some(LinkGrade::of_puzzles(levels, &progress)));
             }
         };
         if replay.grader.advance(ENTRIES_PER_SLICE) {
-            return Ok(Some(Grading::of_challenge(replay.grader.grading())));
+            return Ok(Some(LinkGrade::of_challenge(replay.grader.grading())));
         }
         replay.slices += 1;
         if replay.slices == MAX_SLICES {

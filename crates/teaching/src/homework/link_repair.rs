@@ -4,7 +4,7 @@ use ringside_lab::{Lab, clean_link};
 
 use super::signatures::signature;
 use crate::lesson::{CHALLENGE_SUFFIX, Guess, INCIDENT_SUFFIX, REVIEW_SUFFIX, lesson_parameter};
-use crate::puzzle::Progress;
+use crate::puzzle::PuzzleProgress;
 
 /// The most pieces into which a link may have been wrapped.
 const MAX_PIECES: usize = 200;
@@ -124,7 +124,8 @@ fn has_ending(link: &str) -> bool {
 
 fn has_solutions(link: &str) -> bool {
     link.contains("solved")
-        && Progress::find_in_link(link).is_some_and(|text| Progress::checked_body(&text).is_some())
+        && PuzzleProgress::find_in_link(link)
+            .is_some_and(|text| PuzzleProgress::checked_body(&text).is_some())
 }
 
 /// Whether a link has a run or solutions whose checksum is right.

@@ -7,7 +7,7 @@ use ringside_lab::{clean_link, has_link};
 
 use super::PUZZLES;
 use crate::lesson::{challenge_lesson_name, lesson_parameter};
-use crate::puzzle::Progress;
+use crate::puzzle::PuzzleProgress;
 
 /// The minimum length of a bare link, which is an encoded run without a URL in front.
 const MIN_BARE_LINK_LENGTH: usize = 40;
@@ -25,7 +25,7 @@ pub(super) fn link_score(word: &str) -> u8 {
         && encoded_run.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
     if is_bare
         || has_link(word)
-        || (word.contains("solved") && Progress::find_in_link(word).is_some())
+        || (word.contains("solved") && PuzzleProgress::find_in_link(word).is_some())
     {
         2
     } else {
@@ -51,7 +51,7 @@ pub fn assignment_name(link: &str) -> Option<String> {
     if !link.contains("lesson") && !link.contains("puzzle") {
         return None;
     }
-    match Progress::find_in_link(link) {
+    match PuzzleProgress::find_in_link(link) {
         Some(_) => Some(PUZZLES.to_owned()),
         None => challenge_lesson_name(lesson_parameter(&clean_link(link))?).map(str::to_owned),
     }

@@ -25,7 +25,7 @@ mod submission;
 pub use archive::{
     Archive, ArchiveError, MAX_FILES, MAX_UNPACKED_BYTES, are_class_archives, is_archive,
 };
-pub use assignment::{Assignment, Criterion, Grading, PUZZLES, UnknownLevel, chosen_levels};
+pub use assignment::{Assignment, Criterion, LinkGrade, PUZZLES, UnknownLevel, chosen_levels};
 pub use class::{Class, Layout, archive_among_files};
 pub use files::{Item, MAX_FILE_BYTES, UnreadableFile, is_ignored};
 pub use gradebook::{Grade, Gradebook, SubmissionError, csv_table, most_missed};

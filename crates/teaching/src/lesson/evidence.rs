@@ -6,14 +6,14 @@ use super::condition::Condition;
 
 /// Whether a condition holds, and when that was decided.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Finding {
+pub struct ConditionResult {
     /// Whether the condition holds.
     pub holds: bool,
     /// The time of the event that decided the condition, or the end of the interval if no event did.
     pub at: Instant,
 }
 
-impl Finding {
+impl ConditionResult {
     pub(super) const fn new(holds: bool, at: Instant) -> Self {
         Self { holds, at }
     }
@@ -39,22 +39,22 @@ impl Condition {
     /// Evaluates the condition tree. `leaf_findings` yields the finding for each leaf, in order.
     pub(super) fn evaluate(
         &self,
-        leaf_findings: &mut dyn Iterator<Item = Finding>,
+        leaf_findings: &mut dyn Iterator<Item = ConditionResult>,
         end: Instant,
-    ) -> Finding {
+    ) -> ConditionResult {
         match self {
             Self::All(conditions) | Self::Any(conditions) => {
-                let findings: Vec<Finding> = conditions
+                let findings: Vec<ConditionResult> = conditions
                     .iter()
                     .map(|condition| condition.evaluate(leaf_findings, end))
                     .collect();
-                Finding::combine(&findings, matches!(self, Self::All(_)), end)
+                ConditionResult::combine(&findings, matches!(self, Self::All(_)), end)
             }
             Self::Not(condition) => {
                 let finding = condition.evaluate(leaf_findings, end);
-                Finding { holds: !finding.holds, ..finding }
+                ConditionResult { holds: !finding.holds, ..finding }
             }
-            _ => leaf_findings.next().unwrap_or(Finding::new(false, end)),
+            _ => leaf_findings.next().unwrap_or(ConditionResult::new(false, end)),
         }
     }
 }

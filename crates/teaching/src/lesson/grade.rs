@@ -11,7 +11,7 @@ use ringside_store::Instant;
 use thiserror::Error;
 
 use super::Lesson;
-use super::trial::Trial;
+use super::evaluation::Evaluation;
 use super::{Challenge, Condition, Guess, INCIDENT_SUFFIX};
 use ringside_lab::Lab;
 use ringside_lab::LinkError;
@@ -37,7 +37,7 @@ pub fn challenge_lesson_name(value: &str) -> Option<&str> {
 
 /// The result of grading a link.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Grading {
+pub struct ChallengeGrade {
     /// The verdict on each criterion, in order.
     pub verdicts: Vec<CriterionVerdict>,
     /// The attempt's score, as text with the name and the value of the scored quantity. `None` if the challenge has no
@@ -121,7 +121,7 @@ pub(crate) fn lesson_parameter(link: &str) -> Option<&str> {
     Some(parameters.find(|(name, _)| *name == LESSON_PARAMETER)?.1)
 }
 
-impl Grading {
+impl ChallengeGrade {
     /// Whether all criteria are met.
     pub fn passed(&self) -> bool {
         self.verdicts.iter().all(|verdict| verdict.met)
@@ -142,7 +142,7 @@ pub struct Grader {
     /// The diagnosis that the link records.
     guess: Option<Guess>,
     /// The replay, which evaluates the conditions of the challenge's goals.
-    trial: Trial,
+    evaluation: Evaluation,
 }
 
 impl Grader {
@@ -190,30 +190,32 @@ impl Grader {
             .restart_with_scenario(challenge_scenario)
             .map_err(|error| GradeError::InvalidChallenge(error.to_string()))?;
         let end = Instant::ZERO + challenge.ends_at;
-        let trial = challenge.trial(lab, link_time.min(end));
-        Ok(Self { lesson, link_time, guess, trial })
+        let evaluation = challenge.evaluation(lab, link_time.min(end));
+        Ok(Self { lesson, link_time, guess, evaluation })
     }
 
     /// Continues the replay for about `max_entries` journal entries. Returns whether the run is over.
     pub fn advance(&mut self, max_entries: u64) -> bool {
-        self.trial.advance(max_entries)
+        self.evaluation.advance(max_entries)
     }
 
     /// Returns the result of the grading. Call this after [`Self::advance`] has returned `true`.
     ///
     /// The criteria are, in order: only allowed commands were used (if the challenge restricts them), the run lasted
     /// long enough, the cause of an incident is named, and each goal of the challenge is met.
-    pub fn grading(&self) -> Grading {
-        let Self { lesson, trial, .. } = self;
+    pub fn grading(&self) -> ChallengeGrade {
+        let Self { lesson, evaluation, .. } = self;
         let Some(challenge) = &lesson.challenge else {
             unreachable!("`Grader::new` rejects a lesson without a challenge")
         };
         let mut verdicts = self.verdicts_on_rules(challenge);
         let reached = match challenge.diagnosis {
-            Some(_) => (0..challenge.goals.len()).map(|index| trial.shortfall(index)).collect(),
-            None => trial.reached(),
+            Some(_) => {
+                (0..challenge.goals.len()).map(|index| evaluation.shortfall(index)).collect()
+            }
+            None => evaluation.reached(),
         };
-        let goals = challenge.goals.iter().zip(trial.findings()).zip(reached);
+        let goals = challenge.goals.iter().zip(evaluation.findings()).zip(reached);
         verdicts.extend(goals.map(|((goal, finding), reached)| CriterionVerdict {
             description: match lesson.text.find(&goal.description_key) {
                 Some(description) => translated(description).to_owned(),
@@ -224,7 +226,7 @@ impl Grader {
             reached,
             advice: lesson.text.advice(goal).map(|advice| translated(advice).to_owned()),
         }));
-        let score_value = challenge.score.and_then(|figure| trial.value_of(figure));
+        let score_value = challenge.score.and_then(|figure| evaluation.value_of(figure));
         let score = challenge.score.map(|figure| {
             format!("{}: {}", capitalised(figure.describe()), figure.format(score_value))
         });
@@ -239,7 +241,7 @@ impl Grader {
                 .iter()
                 .enumerate()
                 .all(|(index, verdict)| verdict.met != (Some(index) == guarantee));
-        Grading { verdicts, score, score_value, was_lucky }
+        ChallengeGrade { verdicts, score, score_value, was_lucky }
     }
 
     /// Checks the criteria that are not goals.
@@ -251,16 +253,16 @@ impl Grader {
             reached: None,
             advice: None,
         };
-        let scenario = self.trial.lab().scenario();
+        let scenario = self.evaluation.lab().scenario();
         // Nobody can prevent an incident before she is paged.
         let is_too_early =
             |at: &Instant| challenge.diagnosis.is_some() && at.since_start() < challenge.begins_at;
-        let disallowed = self.trial.lab().commands().iter().find(|(at, command)| {
+        let disallowed = self.evaluation.lab().commands().iter().find(|(at, command)| {
             !challenge.allows(command, scenario.events.len())
                 || !challenge.allows_settings(command, scenario)
                 || is_too_early(at)
         });
-        let until = self.trial.until();
+        let until = self.evaluation.until();
         let mut verdicts = Vec::from_iter(match disallowed {
             Some((at, command)) => Some(verdict(
                 text!("“{command}” is not allowed here", command = command.describe()),
@@ -291,7 +293,7 @@ impl Grader {
 /// # Errors
 ///
 /// Returns an error if the link cannot be opened or was not made for this challenge.
-pub fn grade(lesson: &Arc<Lesson>, link: &str) -> Result<Grading, GradeError> {
+pub fn grade(lesson: &Arc<Lesson>, link: &str) -> Result<ChallengeGrade, GradeError> {
     let mut grader = Grader::new(lesson, link)?;
     while !grader.advance(u64::MAX) {}
     Ok(grader.grading())

@@ -4,7 +4,7 @@
 //! caption after a line or at an event.
 //!
 //! At a question the run pauses, and the student predicts what happens next. The correct choice
-//! is not stored. Instead, each choice has a condition, and a [`Trial`] simulates the run ahead to find out which
+//! is not stored. Instead, each choice has a condition, and an [`Evaluation`] simulates the run ahead to find out which
 //! condition holds.
 //!
 //! In a challenge, the student gives commands to meet some goals, and hands in a link to the run. [`grade`] replays
@@ -18,6 +18,7 @@ mod built_in;
 mod check;
 mod condition;
 mod demo;
+mod evaluation;
 mod evidence;
 mod figure;
 mod grade;
@@ -34,18 +35,18 @@ mod simplified;
 mod source;
 mod task;
 mod text;
-mod trial;
 mod warnings;
 
 pub use built_in::{INCIDENTS, LESSONS, built_in};
 pub use check::{Flaw, Report};
 pub use condition::Condition;
 pub use demo::{DEMOS, Demo};
-pub use evidence::Finding;
+pub use evaluation::Evaluation;
+pub use evidence::ConditionResult;
 pub use figure::Figure;
 pub(crate) use grade::{CHALLENGE_SUFFIX, lesson_parameter};
 pub use grade::{
-    CriterionVerdict, GradeError, Grader, Grading, challenge_lesson_name,
+    ChallengeGrade, CriterionVerdict, GradeError, Grader, challenge_lesson_name,
     challenge_parameter_value, grade,
 };
 pub use handout::{HANDOUT_STYLES, handout, handout_body};
@@ -58,7 +59,6 @@ pub use simplified::{Simplified, simplified};
 pub use source::Source;
 pub use task::HomeworkTask;
 pub use text::Text;
-pub use trial::Trial;
 
 use ringside_language::text;
 use ringside_store::{Duration, Instant};
@@ -256,10 +256,10 @@ impl Challenge {
         )
     }
 
-    /// Starts a trial of the goals on a run that is still at time zero.
-    pub fn trial(&self, lab: Lab, until: Instant) -> Trial {
+    /// Starts an evaluation of the goals on a run that is still at time zero.
+    pub fn evaluation(&self, lab: Lab, until: Instant) -> Evaluation {
         let conditions = self.goals.iter().map(|goal| goal.condition.clone());
-        Trial::from_lab(lab, Instant::ZERO, until, conditions.collect())
+        Evaluation::from_lab(lab, Instant::ZERO, until, conditions.collect())
     }
 
     /// Returns the scenario, without a story.

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use super::Illustration;
 use super::condition::Condition;
-use super::evidence::Finding;
-use super::trial::Trial;
+use super::evaluation::Evaluation;
+use super::evidence::ConditionResult;
 use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
 use ringside_lab::story::{Look, TimedStory};
@@ -70,7 +70,7 @@ pub struct Choice {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Answer {
     /// Whether each choice's condition holds, in the order of the choices.
-    pub findings: Vec<Finding>,
+    pub findings: Vec<ConditionResult>,
 }
 
 impl Answer {
@@ -108,7 +108,7 @@ impl Question {
         (self.asked_after_step as usize).saturating_sub(1)
     }
 
-    /// Starts the trial that answers the question by simulating ahead from the question's step. `timed_story` is the
+    /// Starts the evaluation that answers the question by simulating ahead from the question's step. `timed_story` is the
     /// scenario's story, with the time of each step.
     ///
     /// # Errors
@@ -118,7 +118,7 @@ impl Question {
         &self,
         scenario: Scenario,
         timed_story: &TimedStory,
-    ) -> Result<Trial, ScenarioError> {
+    ) -> Result<Evaluation, ScenarioError> {
         let unreached_error = || {
             let reason = text!("the run does not reach step {step}", step = self.asked_after_step);
             ScenarioError::new("after", reason)
@@ -140,6 +140,6 @@ impl Question {
         let end = Instant::ZERO + scenario.duration;
         let until = self.within.map(|within| from + within).or(next).unwrap_or(end);
         let conditions = self.choices.iter().map(|choice| choice.when.clone());
-        Trial::new(scenario, from, until, conditions.collect())
+        Evaluation::new(scenario, from, until, conditions.collect())
     }
 }

@@ -8,7 +8,7 @@ use ringside_lab::{Lab, Scenario, ScenarioError};
 use ringside_store::NodeId;
 
 use super::check::Flaw;
-use super::{Challenge, Condition, Grading, Illustration, Lesson, Question};
+use super::{Challenge, ChallengeGrade, Condition, Illustration, Lesson, Question};
 
 /// The key that the app selects in a run without scheduled requests.
 const DEFAULT_KEY: &str = "colour";
@@ -146,7 +146,7 @@ impl Lesson {
 
 impl Challenge {
     /// Lists the warnings about the challenge. `link` is the run of its solution, and `grading` is that run's grade.
-    pub(super) fn warnings(&self, link: &str, grading: &Grading) -> Vec<Flaw> {
+    pub(super) fn warnings(&self, link: &str, grading: &ChallengeGrade) -> Vec<Flaw> {
         let mut warnings = Vec::new();
         if let Ok((mut lab, end)) = Lab::open_link(link) {
             lab.advance_to(end);

@@ -37,7 +37,7 @@ impl Requirement {
 
 /// What an attack has found out about one requirement.
 #[derive(Debug)]
-pub enum Finding {
+pub enum RequirementStatus {
     /// The search goes on.
     Searching(Box<Inquiry>),
     /// The requirement holds.
@@ -53,7 +53,7 @@ pub enum Finding {
 /// An incremental search for a run that breaks a requirement.
 #[derive(Debug)]
 pub struct Attack {
-    findings: Vec<(Requirement, Finding)>,
+    findings: Vec<(Requirement, RequirementStatus)>,
     state_count: u32,
 }
 
@@ -63,11 +63,13 @@ impl Attack {
         let [n, r, w] = setup.n_r_w();
         let begin = |requirement: &Requirement| {
             let finding = match *requirement {
-                Requirement::Never(question) => {
-                    Finding::Searching(Box::new(Inquiry::new(setup, question, Limits::default())))
+                Requirement::Never(question) => RequirementStatus::Searching(Box::new(
+                    Inquiry::new(setup, question, Limits::default()),
+                )),
+                Requirement::WorksWithNodesDown(count) if r.max(w) + count <= n => {
+                    RequirementStatus::Holds
                 }
-                Requirement::WorksWithNodesDown(count) if r.max(w) + count <= n => Finding::Holds,
-                Requirement::WorksWithNodesDown(count) => Finding::Unavailable(count),
+                Requirement::WorksWithNodesDown(count) => RequirementStatus::Unavailable(count),
             };
             (*requirement, finding)
         };
@@ -77,15 +79,15 @@ impl Attack {
     /// Continues the search by up to `max_states` states. Returns whether the attack is over.
     pub fn advance(&mut self, max_states: u32) -> bool {
         for (_, finding) in &mut self.findings {
-            let Finding::Searching(inquiry) = finding else { continue };
+            let RequirementStatus::Searching(inquiry) = finding else { continue };
             let count_before = inquiry.state_count();
             let result = inquiry.advance(max_states);
             self.state_count += inquiry.state_count() - count_before;
             *finding = match (result, inquiry.shortest_replay()) {
                 (None, _) => break,
-                (Some(ModelCheckResult::Never { .. }), _) => Finding::Holds,
-                (Some(_), Some(replay)) => Finding::Breaks(Box::new(replay.clone())),
-                (Some(result), None) => Finding::Undecided(result.describe()),
+                (Some(ModelCheckResult::Never { .. }), _) => RequirementStatus::Holds,
+                (Some(_), Some(replay)) => RequirementStatus::Breaks(Box::new(replay.clone())),
+                (Some(result), None) => RequirementStatus::Undecided(result.describe()),
             };
             break;
         }
@@ -94,7 +96,7 @@ impl Attack {
 
     /// Whether each requirement has its final finding.
     pub fn is_over(&self) -> bool {
-        !self.findings.iter().any(|(_, finding)| matches!(finding, Finding::Searching(_)))
+        !self.findings.iter().any(|(_, finding)| matches!(finding, RequirementStatus::Searching(_)))
     }
 
     /// Returns the number of states that were checked so far.
@@ -103,12 +105,12 @@ impl Attack {
     }
 
     /// Returns each requirement with its finding.
-    pub fn findings(&self) -> &[(Requirement, Finding)] {
+    pub fn findings(&self) -> &[(Requirement, RequirementStatus)] {
         &self.findings
     }
 
     /// Returns the first requirement that is not known to hold, or `None` if the design has won.
-    pub fn first_open(&self) -> Option<&(Requirement, Finding)> {
-        self.findings.iter().find(|(_, finding)| !matches!(finding, Finding::Holds))
+    pub fn first_open(&self) -> Option<&(Requirement, RequirementStatus)> {
+        self.findings.iter().find(|(_, finding)| !matches!(finding, RequirementStatus::Holds))
     }
 }

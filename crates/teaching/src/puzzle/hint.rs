@@ -1,6 +1,6 @@
 //! Finds the best next move from the player's position, or the number of moves that she must undo.
 
-use ringside_lab::model_checking::{Limits, Replay, RunStep, Solver, Verdict};
+use ringside_lab::model_checking::{Limits, Replay, RunStep, Solvability, Solver};
 
 /// The model checker's advice in a position.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,15 +45,15 @@ impl HintSearch {
         let played = self.moves.len();
         let searched = self.solver.position().moves().len();
         let next = match verdict {
-            Verdict::Undecided(reason) => return Some(Hint::Undecided(reason)),
-            Verdict::Possible(won) if searched == played => {
+            Solvability::Undecided(reason) => return Some(Hint::Undecided(reason)),
+            Solvability::Possible(won) if searched == played => {
                 return Some(Hint::Win(won.moves().to_vec()));
             }
-            Verdict::Possible(_) if searched > 0 => return Some(Hint::Undo(played - searched)),
-            Verdict::Possible(_) => played - 1,
-            Verdict::Impossible(_) if searched == 0 => return Some(Hint::Impossible),
-            Verdict::Impossible(_) if searched == played => 0,
-            Verdict::Impossible(_) => searched - 1,
+            Solvability::Possible(_) if searched > 0 => return Some(Hint::Undo(played - searched)),
+            Solvability::Possible(_) => played - 1,
+            Solvability::Impossible(_) if searched == 0 => return Some(Hint::Impossible),
+            Solvability::Impossible(_) if searched == played => 0,
+            Solvability::Impossible(_) => searched - 1,
         };
         if next == 0 && searched < played {
             return Some(Hint::Undo(played));

@@ -11,9 +11,9 @@ mod levels;
 mod objection;
 mod progress;
 
-pub use attack::{Attack, Finding, Requirement};
+pub use attack::{Attack, Requirement, RequirementStatus};
 pub use design::{Brief, Design, DesignSwitch};
 pub use hint::{Hint, HintSearch};
 pub use levels::{LEVELS, Level, Task};
 pub use objection::objection_to;
-pub use progress::{Progress, ProgressError, SOLVED_PREFIX, Score, Solution};
+pub use progress::{ProgressError, PuzzleProgress, SOLVED_PREFIX, Solution, SolutionScore};

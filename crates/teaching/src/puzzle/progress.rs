@@ -38,7 +38,7 @@ pub struct Solution(pub String);
 
 /// The worth of a solution that wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Score {
+pub struct SolutionScore {
     /// The number of moves, or `None` for a claim or a design.
     pub moves: Option<usize>,
     /// Whether no solution is shorter, and the player took no hint.
@@ -61,7 +61,7 @@ pub enum ProgressError {
 
 /// The best solution of each level.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Progress([Option<(Solution, Score)>; 18]);
+pub struct PuzzleProgress([Option<(Solution, SolutionScore)>; 18]);
 
 fn move_word(position: &Replay, step: RunStep) -> String {
     let letter = |node: NodeId| char::from(b'a' + node.0 as u8);
@@ -120,7 +120,7 @@ impl Solution {
     }
 
     /// Replays the solution, and returns its score. Returns `None` if it does not win the level.
-    fn score(&self, level: &Level) -> Option<Score> {
+    fn score(&self, level: &Level) -> Option<SolutionScore> {
         let words = self.0.strip_suffix(HINT_SUFFIX).unwrap_or(&self.0);
         let moves = match &level.task {
             Task::Engineer(brief) => {
@@ -139,11 +139,11 @@ impl Solution {
                 (position.standing() == Standing::Won).then(|| Some(position.moves().len()))?
             }
         };
-        Some(Score { moves, has_star: moves == level.par() && !self.has_hint() })
+        Some(SolutionScore { moves, has_star: moves == level.par() && !self.has_hint() })
     }
 }
 
-impl Score {
+impl SolutionScore {
     /// Describes the score of a level in a few words.
     pub fn describe(self, level: &Level) -> String {
         match (self.moves, level.par()) {
@@ -158,9 +158,9 @@ fn checksum_word(body: &str) -> String {
     format!("{:08x}", u32::from_le_bytes(checksum(body.as_bytes())))
 }
 
-impl Progress {
+impl PuzzleProgress {
     /// Returns the score of a level, or `None` if the level is not solved.
-    pub fn score(&self, level: &Level) -> Option<Score> {
+    pub fn score(&self, level: &Level) -> Option<SolutionScore> {
         self.0[level.number() - 1].as_ref().map(|(_, score)| *score)
     }
 
@@ -180,8 +180,8 @@ impl Progress {
         }
     }
 
-    fn keep_better(&mut self, level: &Level, solution: Solution, score: Score) {
-        let cost = |score: Score| (!score.has_star, score.moves);
+    fn keep_better(&mut self, level: &Level, solution: Solution, score: SolutionScore) {
+        let cost = |score: SolutionScore| (!score.has_star, score.moves);
         if self.score(level).is_none_or(|known| cost(score) < cost(known)) {
             self.0[level.number() - 1] = Some((solution, score));
         }
@@ -216,7 +216,7 @@ impl Progress {
         format!("{body}~{}", checksum_word(&body))
     }
 
-    /// Reads a result of [`Progress::encode`]. A solution that does not win is left out, and so is an unknown level.
+    /// Reads a result of [`PuzzleProgress::encode`]. A solution that does not win is left out, and so is an unknown level.
     ///
     /// # Errors
     ///
@@ -258,7 +258,7 @@ impl Progress {
     ///
     /// # Errors
     ///
-    /// Fails if the link has none, and in the cases of [`Progress::decode`].
+    /// Fails if the link has none, and in the cases of [`PuzzleProgress::decode`].
     pub fn from_link(link: &str) -> Result<Self, ProgressError> {
         Self::decode(&Self::find_in_link(link).ok_or(ProgressError::NoSolutions)?)
     }

@@ -1,7 +1,7 @@
 //! The open story, which stands alone or belongs to a lesson.
 //!
 //! A story is a list of steps, each of which shows a caption at one moment of the run. After the last step comes the
-//! *summary*, which lists the rules that the story has taught. A story is *prepared* once a trial run has found the
+//! *summary*, which lists the rules that the story has taught. A story is *prepared* once a separate run has found the
 //! times of its steps. It is *in control* while it sets the pace and chooses what is shown.
 
 use std::rc::Rc;

@@ -1,7 +1,7 @@
 //! The miniatures of the tiles. They have no text, so they can be shown at any size.
 
 use ringside_lab::views::merkle::SMALL_TREE_DEPTH;
-use ringside_lab::views::tiles::{CHART_SECONDS, Lane, Miniature, RingNode, SmallWindow};
+use ringside_lab::views::tiles::{CHART_SECONDS, Miniature, RequestRole, RingNode, SmallWindow};
 
 use crate::drawing::scene::{Paint, Rect, Scene, Size};
 use crate::drawing::values::ValueMarks;
@@ -90,10 +90,10 @@ fn draw_ring(scene: &mut Scene, nodes: &[RingNode], marks: &ValueMarks) {
     }
 }
 
-fn draw_lanes(scene: &mut Scene, lanes: &[Lane], value: Option<&str>, marks: &ValueMarks) {
+fn draw_lanes(scene: &mut Scene, lanes: &[RequestRole], value: Option<&str>, marks: &ValueMarks) {
     let count = if lanes.is_empty() { 3 } else { lanes.len() };
     (0..count).for_each(|index| draw_rule(scene, row(index, count)));
-    let Some(coordinator) = lanes.iter().position(|lane| *lane == Lane::Coordinator) else {
+    let Some(coordinator) = lanes.iter().position(|lane| *lane == RequestRole::Coordinator) else {
         return;
     };
     let start = Point::new(18.0, row(coordinator, count));
@@ -102,13 +102,13 @@ fn draw_lanes(scene: &mut Scene, lanes: &[Lane], value: Option<&str>, marks: &Va
         let reach = 24.0 + 48.0 * index as f64 / count as f64;
         let end = Point::new(start.x + reach, row(index, count));
         match lane {
-            Lane::Coordinator | Lane::Idle => {}
-            Lane::Awaited => scene.line(Paint::Dashed, start, end),
-            Lane::Lost => {
+            RequestRole::Coordinator | RequestRole::Idle => {}
+            RequestRole::Awaited => scene.line(Paint::Dashed, start, end),
+            RequestRole::Lost => {
                 scene.line(Paint::Line, start, start.towards(end, 0.7));
                 draw_cross(scene, start.towards(end, 0.7));
             }
-            Lane::Answered => {
+            RequestRole::Answered => {
                 scene.line(Paint::Strong, start, end);
                 scene.line(Paint::Line, end, start.moved(2.0 * reach, 0.0));
                 holders.push(end);

@@ -2,7 +2,7 @@
 
 use ringside_lab::scenario::{Clock, Skew};
 use ringside_lab::settings::{Ask, Order};
-use ringside_lab::views::staleness::one_write::Fate;
+use ringside_lab::views::staleness::one_write::WriteFate;
 use ringside_lab::{Command, Duration};
 use ringside_viewer::drawing::scene::{Paint, Rect, Scene, Shape, Size};
 use ringside_viewer::pictures::moving_layer_of;
@@ -48,7 +48,9 @@ fn a_wrong_clock_is_blamed_and_its_victim_has_both_moments() {
     every_view_caption_agrees_with_its_picture(&tab.model());
     tab.look(ViewKind::Staleness);
     let write = shown_write(&mut tab);
-    let (Fate::Lost(decided), Some(loss)) = (write.fate, &write.loss) else { panic!("{write:?}") };
+    let (WriteFate::Lost(decided), Some(loss)) = (write.fate, &write.loss) else {
+        panic!("{write:?}")
+    };
     assert!(loss.last_copy_gone > Some(decided), "{write:?}");
     assert_says(tab.caption(), "The write could no longer win ");
     assert_says(tab.caption(), "The timestamp of violet wins. The last copy went after ");

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::Command;
 use ringside_lab::model_checking::Question;
-use ringside_teaching::lesson::{Grading, LESSONS, built_in};
+use ringside_teaching::lesson::{ChallengeGrade, LESSONS, built_in};
 use ringside_viewer::modes::lesson::{LessonFrame, LessonMessage, QuestionStage};
 use ringside_viewer::modes::puzzle::PuzzleMessage;
 use ringside_viewer::runs::navigation::RunMessage;
@@ -291,7 +291,7 @@ fn a_lesson_does_not_wait_for_code_that_did_not_arrive() {
     assert!(go_to_challenge(&mut tab) > 0);
 }
 
-fn grade(tab: &Tab) -> Option<Grading> {
+fn grade(tab: &Tab) -> Option<ChallengeGrade> {
     let grade = tab.model().snapshot.lesson.as_ref()?.grade.clone()?;
     Some((*grade).clone().expect("the run can be graded"))
 }

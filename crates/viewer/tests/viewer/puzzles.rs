@@ -2,7 +2,7 @@
 
 use ringside_lab::model_checking::{Question, RunStep};
 use ringside_teaching::course::Unit;
-use ringside_teaching::puzzle::{Design, LEVELS, Level, Progress, Task};
+use ringside_teaching::puzzle::{Design, LEVELS, Level, PuzzleProgress, Task};
 use ringside_viewer::drawing::scene::{Rect, Size};
 use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::modes::puzzle::picture::BoardLayout;
@@ -88,11 +88,11 @@ pub(crate) fn follow_hints(tab: &mut Tab) {
     panic!("the hints lead nowhere: {}", caption(tab));
 }
 
-fn progress(tab: &Tab) -> Progress {
+fn progress(tab: &Tab) -> PuzzleProgress {
     tab.browser
         .storage
         .get("ringside.puzzles")
-        .map(|text| Progress::decode(text).unwrap())
+        .map(|text| PuzzleProgress::decode(text).unwrap())
         .unwrap_or_default()
 }
 
@@ -151,12 +151,12 @@ fn all_levels_can_be_solved_one_after_the_other() {
     tab.send(RunMessage::OpenPuzzle("all".to_owned()));
     tab.send(PuzzleMessage::CopySolutions);
     let link = tab.clipboard().unwrap().to_owned();
-    assert_eq!(Progress::from_link(&link), Ok(progress(&tab)));
+    assert_eq!(PuzzleProgress::from_link(&link), Ok(progress(&tab)));
 
     let mut other = Browser::default().open(link.split_once('#').unwrap().1);
     let frame = other.model().snapshot.puzzle.clone().unwrap();
     assert!(matches!(&*frame, PuzzleFrame::Course(course) if course.is_from_link));
-    assert_eq!(progress(&other), Progress::default(), "a link changes nothing by itself");
+    assert_eq!(progress(&other), PuzzleProgress::default(), "a link changes nothing by itself");
     other.send(PuzzleMessage::KeepSolutions);
     assert_eq!(progress(&other), progress(&tab));
 }

@@ -10,7 +10,7 @@ use ringside_lab::format::client_text;
 use ringside_lab::scenario::{Cluster, Tokens};
 use ringside_lab::settings::Order;
 use ringside_lab::story::opening;
-use ringside_lab::views::ring::{Role, StepKind};
+use ringside_lab::views::ring::{Role, WalkStepKind};
 use ringside_lab::{
     BUILT_IN, Command, Duration, Lab, Names, NodeId, Operation, Person, Placement, Regions,
     Scenario,
@@ -212,7 +212,7 @@ impl Picture<'_> {
         let snapshot = &self.model.snapshot;
         let key = snapshot.frame.key.as_ref().expect("a key is selected");
         let replicas = lab.cluster().preference_list(&lab.key(&key.key)).to_vec();
-        let steps = snapshot.ring.walk.iter().filter(|step| step.kind == StepKind::Replica);
+        let steps = snapshot.ring.walk.iter().filter(|step| step.kind == WalkStepKind::Replica);
         assert_eq!(steps.map(|step| step.token.node).collect::<Vec<_>>(), replicas, "{context}");
         assert_eq!(self.texts_of("key").len(), 1, "{context}: the key has no label");
         if snapshot.ring.topology.members[0].turn.is_none() {

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::timeline::{Among, CaseKind};
-use ringside_lab::views::staleness::one_write::{Fate, OneWrite};
+use ringside_lab::views::staleness::one_write::{OneWrite, WriteFate};
 use ringside_lab::{Command, Duration};
 use ringside_viewer::drawing::scene::Size;
 use ringside_viewer::runs::navigation::RunMessage;
@@ -101,7 +101,7 @@ fn with_w_equal_to_n_a_write_has_no_window_whether_it_succeeds_or_fails() {
     assert_says(tab.caption(), "no inconsistency window");
     tab.send(Command::Crash(A));
     tab.write_at(B, "black");
-    assert_eq!(shown_write(&mut tab).fate, Fate::Failed);
+    assert_eq!(shown_write(&mut tab).fate, WriteFate::Failed);
     assert_says(tab.caption(), "It stays on B and C");
 }
 
@@ -115,7 +115,7 @@ fn a_sibling_does_not_close_a_window() {
     tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
     tab.play_for_ms(20_000);
     let write = shown_write(&mut tab);
-    assert!(matches!(write.fate, Fate::Converged(_)));
+    assert!(matches!(write.fate, WriteFate::Converged(_)));
     assert!(
         write
             .lanes
@@ -216,7 +216,7 @@ fn each_red_dot_and_the_offer_lead_to_a_stale_read() {
     }
     assert_eq!(tab.model().layout.staleness_chart, StalenessChart::AfterWrite);
     tab.take(Offer::Show(CaseKind::StaleRead));
-    assert!(matches!(shown_write(&mut tab).fate, Fate::Converged(_)));
+    assert!(matches!(shown_write(&mut tab).fate, WriteFate::Converged(_)));
     assert_says(tab.caption(), "A stale read");
     tab.take(Offer::ShowWindows);
     assert!(

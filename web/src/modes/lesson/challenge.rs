@@ -2,7 +2,7 @@
 
 use ringside_lab::model_checking::{ModelCheckResult, Question};
 use ringside_language::{text, translated};
-use ringside_teaching::lesson::{Challenge, CriterionVerdict, Figure, Grading, Lesson};
+use ringside_teaching::lesson::{Challenge, ChallengeGrade, CriterionVerdict, Figure, Lesson};
 use ringside_teaching::puzzle::Level;
 use ringside_viewer::modes::lesson::{ChallengeError, LessonFrame, LessonMessage};
 use ringside_viewer::runs::navigation::RunMessage;
@@ -25,7 +25,7 @@ pub(super) fn challenge(
 ) -> Html {
     let Some(challenge) = &lesson.challenge else { return Html::default() };
     let grade = frame.grade.as_deref();
-    let is_solved = grade.is_some_and(|grade| grade.as_ref().is_ok_and(Grading::passed));
+    let is_solved = grade.is_some_and(|grade| grade.as_ref().is_ok_and(ChallengeGrade::passed));
     let text = &lesson.text;
     let task = translated(text.get("challenge"));
     html! {
@@ -146,7 +146,7 @@ fn tools(runtime: &Runtime, challenge: &Challenge) -> Html {
 fn verdict(
     model: &ViewModel,
     challenge: &Challenge,
-    grade: &Result<Grading, ChallengeError>,
+    grade: &Result<ChallengeGrade, ChallengeError>,
 ) -> Html {
     let grading = match grade {
         Ok(grading) => grading,

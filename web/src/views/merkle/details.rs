@@ -4,8 +4,8 @@
 
 use ringside_lab::frame::VersionFrame;
 use ringside_lab::views::merkle::{
-    DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeMessage, ExchangeSummary, Fate,
-    RangeSummary,
+    DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeMessage, ExchangeSummary,
+    MessageFate, RangeSummary,
 };
 use ringside_lab::{MessageKind, NodeId};
 use ringside_language::{count, text};
@@ -156,9 +156,9 @@ fn key_row(key: &DifferingKeyFrame) -> Vec<String> {
 
 fn message_row(message: &ExchangeMessage) -> Vec<String> {
     let arrival = match message.fate {
-        Fate::InTransit => text!("on its way").to_owned(),
-        Fate::Arrived(at) => format::moment(at),
-        Fate::Lost(at, _) => text!("lost at {at}", at = format::moment(at)),
+        MessageFate::InTransit => text!("on its way").to_owned(),
+        MessageFate::Arrived(at) => format::moment(at),
+        MessageFate::Lost(at, _) => text!("lost at {at}", at = format::moment(at)),
     };
     let link = format!("{} → {}", message.from, message.to);
     vec![link, describe_content(message), format::thousands(message.payload.bytes), arrival]

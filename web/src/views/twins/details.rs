@@ -3,7 +3,7 @@
 //! shows the first operation whose results differ, and the metrics of both runs.
 
 use ringside_lab::guarantees::{DependentSetting, unmet_dependencies};
-use ringside_lab::twins::{Difference, TwinSetting, UnpairedCounts};
+use ringside_lab::twins::{DifferingOperation, TwinSetting, UnpairedCounts};
 use ringside_language::{Label, count, label, text};
 use ringside_viewer::state::timeline_position::TimelinePosition;
 use ringside_viewer::views::twins::{CompareWith, RunSnapshot, TwinsFrame, TwinsMessage};
@@ -148,7 +148,11 @@ pub(crate) fn comparison_selects(
 }
 
 /// Renders an operation whose results differ between the runs, with a button that moves the timeline to it.
-fn difference_paragraph(runtime: &Runtime, twins: &TwinsFrame, difference: &Difference) -> Html {
+fn difference_paragraph(
+    runtime: &Runtime,
+    twins: &TwinsFrame,
+    difference: &DifferingOperation,
+) -> Html {
     let heading = if twins.first_answer_difference.is_some() {
         text!("First different answer")
     } else {

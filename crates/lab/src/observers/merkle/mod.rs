@@ -8,7 +8,7 @@
 
 mod record;
 
-pub use record::{ExchangeEnding, Fate};
+pub use record::{ExchangeEnding, MessageFate};
 pub(crate) use record::{ExchangeRecord, SentMessage};
 
 use ringside_sorted::SortedMap;
@@ -89,8 +89,8 @@ impl Observer for Exchanges {
     fn on_entry(&mut self, entry: &Entry, _: &Anomalies) {
         let at = entry.at;
         match &entry.kind {
-            EntryKind::Delivered { message } => self.set_fate(message, Fate::Arrived(at)),
-            EntryKind::Lost { message, why } => self.set_fate(message, Fate::Lost(at, *why)),
+            EntryKind::Delivered { message } => self.set_fate(message, MessageFate::Arrived(at)),
+            EntryKind::Lost { message, why } => self.set_fate(message, MessageFate::Lost(at, *why)),
             EntryKind::Node { node, event } => self.observe_event(at, *node, event),
             EntryKind::Intervention(Intervention::Crash(node) | Intervention::Wipe(node)) => {
                 // An exchange cannot continue without its initiator, which is `ends[0]`.
@@ -108,7 +108,7 @@ impl Observer for Exchanges {
 
 impl Exchanges {
     /// Records that a message of an exchange has arrived or was lost. Ignores messages of other kinds.
-    fn set_fate(&mut self, message: &Envelope, fate: Fate) {
+    fn set_fate(&mut self, message: &Envelope, fate: MessageFate) {
         if matches!(
             message.kind,
             MessageKind::TreeHashes | MessageKind::TreeKeys | MessageKind::TreeVersions

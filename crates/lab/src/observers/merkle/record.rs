@@ -54,13 +54,13 @@ pub(crate) struct SentMessage {
     pub(crate) from: NodeId,
     pub(crate) to: NodeId,
     pub(crate) sent_at: Instant,
-    pub(crate) fate: Fate,
+    pub(crate) fate: MessageFate,
     pub(crate) payload_size: PayloadSize,
 }
 
 /// What has happened to a message so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate {
+pub enum MessageFate {
     /// The message is in transit, or waits at its receiver.
     InTransit,
     /// The message was handled at this time.
@@ -141,12 +141,12 @@ impl ExchangeRecord {
         if self.messages.len() < MAX_MESSAGES {
             let id = message.id;
             let kind = message.kind;
-            let fate = Fate::InTransit;
+            let fate = MessageFate::InTransit;
             self.messages.push(SentMessage { id, kind, from, to, sent_at: at, fate, payload_size });
         }
     }
 
-    pub(crate) fn set_fate(&mut self, id: MessageId, fate: Fate) {
+    pub(crate) fn set_fate(&mut self, id: MessageId, fate: MessageFate) {
         if let Some(message) = self.messages.iter_mut().rfind(|message| message.id == id) {
             message.fate = fate;
         }

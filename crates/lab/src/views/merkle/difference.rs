@@ -26,7 +26,7 @@ pub(crate) fn replicas_that_differ(lab: &Lab, node: NodeId, range: Range) -> Vec
 
 /// How two nodes differ in one range.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Difference {
+pub struct RangeDifference {
     /// The number of keys that differ.
     pub key_count: u64,
     /// For each node, whether it lacks a version that the other has.
@@ -35,7 +35,7 @@ pub struct Difference {
     pub others: Vec<NodeId>,
 }
 
-impl Difference {
+impl RangeDifference {
     pub(super) fn of(lab: &Lab, ends: [NodeId; 2], range: Range) -> Self {
         let keys = keys_that_differ(lab, ends, range);
         let order = lab.cluster().settings().order();

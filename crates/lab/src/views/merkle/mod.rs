@@ -10,9 +10,9 @@ mod present;
 mod shown;
 mod trees;
 
-pub use crate::observers::merkle::{ExchangeEnding, Fate};
+pub use crate::observers::merkle::{ExchangeEnding, MessageFate};
 pub use crossing::{Cargo, Crossing, crossing};
-pub use difference::Difference;
+pub use difference::RangeDifference;
 pub(crate) use difference::{keys_that_differ, replicas_that_differ};
 pub use present::current_merkle_trees;
 pub use shown::{LeafKey, ShownNode, ShownTrees, WriteProgress, write_progress};
@@ -82,7 +82,7 @@ impl ExchangeFrame {
 
     /// Returns the message whose loss has stopped the exchange.
     pub fn lost_message(&self) -> Option<&ExchangeMessage> {
-        self.messages.iter().find(|message| matches!(message.fate, Fate::Lost(..)))
+        self.messages.iter().find(|message| matches!(message.fate, MessageFate::Lost(..)))
     }
 }
 
@@ -113,7 +113,7 @@ pub struct ExchangeMessage {
     /// The time at which the message was sent.
     pub sent_at: Instant,
     /// Whether the message is in flight, has arrived or was lost.
-    pub fate: Fate,
+    pub fate: MessageFate,
     /// The size of the message's payload.
     pub payload: PayloadSize,
     /// What the receiver found, or `None` until the message arrives. For a message with hashes or keys, this is
@@ -318,8 +318,8 @@ fn exchange_messages(record: &ExchangeRecord) -> Vec<ExchangeMessage> {
         let message_level = has_hashes.then_some(level);
         level += u8::from(has_hashes);
         let counts = match fate {
-            Fate::Arrived(at) => Some(match_counts(record, message, at)),
-            Fate::InTransit | Fate::Lost(..) => None,
+            MessageFate::Arrived(at) => Some(match_counts(record, message, at)),
+            MessageFate::InTransit | MessageFate::Lost(..) => None,
         };
         ExchangeMessage {
             kind,

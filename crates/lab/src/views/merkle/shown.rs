@@ -5,7 +5,7 @@ use ringside_store::version::Siblings;
 use ringside_store::{Key, NodeId, RequestId};
 
 use super::present::{held_at, node_view, trees_at};
-use super::{Difference, ExchangeFrame, SMALL_TREE_DEPTH};
+use super::{ExchangeFrame, RangeDifference, SMALL_TREE_DEPTH};
 use crate::format::stamp;
 use crate::frame::VersionFrame;
 use crate::lab::Lab;
@@ -22,7 +22,7 @@ pub struct ShownTrees {
     /// The top levels, the nodes along the selected key's path and the compared nodes, sorted by number.
     pub nodes: Vec<ShownNode>,
     /// How the two nodes differ now.
-    pub difference: Difference,
+    pub difference: RangeDifference,
 }
 
 /// One place in both trees.
@@ -126,7 +126,7 @@ impl ShownTrees {
             depth,
             selected_leaf,
             nodes,
-            difference: Difference::of(lab, ends, range),
+            difference: RangeDifference::of(lab, ends, range),
         })
     }
 

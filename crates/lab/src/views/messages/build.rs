@@ -5,7 +5,7 @@ use ringside_sim::{Contents, Endpoint, Entry, EntryKind, Envelope, MessageKind, 
 use ringside_sorted::sort_by_key;
 use ringside_store::{Event, NodeId, Operation, Response};
 
-use super::{Arrow, MessageEnding, MessagesData, MissedWrite, Step, StepKind};
+use super::{Arrow, MessageEnding, MessagesData, MissedWrite, SequenceStep, SequenceStepKind};
 use crate::analysis::OperationAnalysis;
 use crate::frame::operation_frame;
 use crate::lab::Lab;
@@ -18,7 +18,11 @@ pub(crate) fn messages_data(lab: &Lab, tasks: &[Vec<Entry>]) -> MessagesData {
         data.operations.extend(operation_frame(entries));
         let task = Task { lab, all_tasks: tasks, entries };
         data.steps.extend(entries.iter().filter_map(|entry| {
-            Some(Step { entry_number: entry.number, at: entry.at, kind: task.step_kind(entry)? })
+            Some(SequenceStep {
+                entry_number: entry.number,
+                at: entry.at,
+                kind: task.step_kind(entry)?,
+            })
         }));
     }
     sort_by_key(&mut data.operations, |operation| operation.invoked);
@@ -57,13 +61,13 @@ struct Task<'journal> {
 }
 
 impl Task<'_> {
-    fn step_kind(&self, entry: &Entry) -> Option<StepKind> {
+    fn step_kind(&self, entry: &Entry) -> Option<SequenceStepKind> {
         match &entry.kind {
-            EntryKind::Invoked { request, .. } => Some(StepKind::Begin(*request)),
+            EntryKind::Invoked { request, .. } => Some(SequenceStepKind::Begin(*request)),
             EntryKind::Returned { request, outcome } => {
                 let contents =
                     if outcome.is_ok() { self.reply_contents() } else { Contents::Failure };
-                Some(StepKind::End(*request, contents))
+                Some(SequenceStepKind::End(*request, contents))
             }
             EntryKind::Delivered { message } => {
                 self.message_step(entry, message, MessageEnding::Delivered)
@@ -75,7 +79,7 @@ impl Task<'_> {
                 self.message_step(entry, message, MessageEnding::Stalled)
             }
             EntryKind::Node { node, event: Event::HintKept { request, target, .. } } => {
-                Some(StepKind::Hint {
+                Some(SequenceStepKind::Hint {
                     request: *request,
                     holder: Endpoint::Node(*node).shown(),
                     target: *target,
@@ -102,7 +106,7 @@ impl Task<'_> {
         last_entry: &Entry,
         message: &Envelope,
         ending: MessageEnding,
-    ) -> Option<StepKind> {
+    ) -> Option<SequenceStepKind> {
         let from = message.from.shown();
         let to = message.to.shown();
         let is_answer = matches!(
@@ -126,7 +130,7 @@ impl Task<'_> {
             })
         };
         (from != to).then(|| {
-            StepKind::Message(Arrow {
+            SequenceStepKind::Message(Arrow {
                 id: message.id,
                 request: message.request,
                 kind: message.kind,

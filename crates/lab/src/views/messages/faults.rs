@@ -6,7 +6,7 @@ use ringside_sim::Entry;
 use ringside_sorted::sort_by_key;
 use ringside_store::NodeId;
 
-use super::{MessagesData, Step, StepKind};
+use super::{MessagesData, SequenceStep, SequenceStepKind};
 use crate::analysis::fault_history::replay;
 use crate::faults::{ActiveFaults, Fault, Impact, Transition};
 use crate::lab::Lab;
@@ -97,8 +97,12 @@ impl MessagesData {
                 if step.entry_number < entries.start {
                     *earlier = mark;
                 } else if step.entry_number < entries.end {
-                    let kind = StepKind::Fault(mark);
-                    self.steps.push(Step { entry_number: step.entry_number, at: step.at, kind });
+                    let kind = SequenceStepKind::Fault(mark);
+                    self.steps.push(SequenceStep {
+                        entry_number: step.entry_number,
+                        at: step.at,
+                        kind,
+                    });
                 }
             }
         });

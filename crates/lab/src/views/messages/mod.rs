@@ -29,13 +29,13 @@ pub struct MessagesData {
     /// The faults that began before the first step, and still last then.
     pub earlier_faults: Vec<FaultMark>,
     /// The steps, oldest first.
-    pub steps: Vec<Step>,
+    pub steps: Vec<SequenceStep>,
 }
 
 impl MessagesData {
     /// Lists the messages, in the order in which they end.
     pub fn arrows(&self) -> impl Iterator<Item = &Arrow> {
-        self.steps.iter().filter_map(Step::arrow)
+        self.steps.iter().filter_map(SequenceStep::arrow)
     }
 
     /// Returns the operation of a request, or `None` if its beginning is unknown or the request is background work.
@@ -55,24 +55,24 @@ pub struct MissedWrite {
 
 /// An event that the view draws.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Step {
+pub struct SequenceStep {
     /// The number of its journal entry, which orders steps that have the same time.
     pub entry_number: u64,
     /// The time.
     pub at: Instant,
     /// What happens.
-    pub kind: StepKind,
+    pub kind: SequenceStepKind,
 }
 
-impl Step {
+impl SequenceStep {
     /// Returns the message that ends in this step, if there is one.
     pub const fn arrow(&self) -> Option<&Arrow> {
-        if let StepKind::Message(arrow) = &self.kind { Some(arrow) } else { None }
+        if let SequenceStepKind::Message(arrow) = &self.kind { Some(arrow) } else { None }
     }
 
     /// Returns the fault that begins or ends in this step, if there is one.
     pub const fn fault(&self) -> Option<&FaultMark> {
-        if let StepKind::Fault(fault) = &self.kind { Some(fault) } else { None }
+        if let SequenceStepKind::Fault(fault) = &self.kind { Some(fault) } else { None }
     }
 
     /// Returns the time at which the step's message is sent, if there is a message and that time is known.
@@ -89,7 +89,7 @@ impl Step {
 
 /// What happens in a step.
 #[derive(Clone, Debug, PartialEq)]
-pub enum StepKind {
+pub enum SequenceStepKind {
     /// A client begins an operation.
     Begin(RequestId),
     /// A message arrives or is lost. For a stalled message, the step is the sending.

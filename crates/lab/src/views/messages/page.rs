@@ -9,7 +9,7 @@ use ringside_sim::{Endpoint, Entry, EntryKind, MessageKind, Outcome};
 use ringside_sorted::{SortedMap, SortedSet};
 use ringside_store::{Instant, RequestId};
 
-use super::{FaultMark, MessageEnding, MessagesData, StepKind, build};
+use super::{FaultMark, MessageEnding, MessagesData, SequenceStepKind, build};
 use crate::lab::Lab;
 
 /// The maximum number of steps on a page. This many fit on a phone.
@@ -144,10 +144,10 @@ fn page_data(
     data.steps.retain(|step| {
         entries.contains(&step.entry_number)
             && match &step.kind {
-                StepKind::Message(arrow) => {
+                SequenceStepKind::Message(arrow) => {
                     is_wanted(arrow.kind) && arrow.ending != MessageEnding::Stalled
                 }
-                StepKind::Hint { .. } => is_wanted(MessageKind::Hint),
+                SequenceStepKind::Hint { .. } => is_wanted(MessageKind::Hint),
                 _ => is_wanted(MessageKind::Request),
             }
     });

@@ -13,7 +13,7 @@ use super::groups::group_caption;
 use super::holdings::ReplicaVersions;
 use super::join::{larger_n_caption, smaller_n_caption};
 use super::settings::settings_caption;
-use super::topology::{StepKind, walk};
+use super::topology::{WalkStepKind, walk};
 use crate::faults::{Aspect, Fault, Transition};
 use crate::format::short_key;
 use crate::format::{Person, capitalised, configured_duration, summarise_intervention};
@@ -304,7 +304,7 @@ pub(super) fn idle_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Cap
 /// Returns the first node that the walk meets again before it has all replicas.
 fn first_skipped_node(lab: &Lab, key: &Key) -> Option<NodeId> {
     let steps = walk(lab, key, &[]);
-    let index = steps.iter().position(|step| step.kind == StepKind::Skipped)?;
+    let index = steps.iter().position(|step| step.kind == WalkStepKind::Skipped)?;
     let node = steps[index].token.node;
     steps[..index].iter().any(|earlier| earlier.token.node == node).then_some(node)
 }

@@ -38,7 +38,7 @@ pub use repairs::can_arrive;
 pub use repairs::is_repair_expected;
 pub use repairs::repair_task;
 pub use repairs::{Repair, RepairKind};
-pub use topology::{Member, RingToken, Side, StepKind, Topology, WalkStep};
+pub use topology::{Member, RingToken, Side, Topology, WalkStep, WalkStepKind};
 pub use wait::Wait;
 
 use ringside_language::text;

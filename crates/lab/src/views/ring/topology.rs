@@ -60,12 +60,12 @@ pub struct WalkStep {
     /// The token. Its turn is not below that of the key, so it may exceed 1.
     pub token: RingToken,
     /// What the walk finds there.
-    pub kind: StepKind,
+    pub kind: WalkStepKind,
 }
 
 /// What the walk finds at a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StepKind {
+pub enum WalkStepKind {
     /// The next replica.
     Replica,
     /// A node that takes the place of a replica.
@@ -153,9 +153,9 @@ pub(super) fn walk(lab: &Lab, key: &Key, fallbacks: &[NodeId]) -> Vec<WalkStep> 
             break;
         }
         let kind = match (missing.contains(&token.node), replicas.contains(&token.node)) {
-            (true, true) => StepKind::Replica,
-            (true, false) => StepKind::Fallback,
-            (false, _) => StepKind::Skipped,
+            (true, true) => WalkStepKind::Replica,
+            (true, false) => WalkStepKind::Fallback,
+            (false, _) => WalkStepKind::Skipped,
         };
         missing.retain(|node| *node != token.node);
         let turn = (position as f64 + token.position.wrapping_sub(position) as f64) / FULL_TURN;

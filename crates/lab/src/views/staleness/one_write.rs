@@ -27,7 +27,7 @@ pub struct OneWrite {
     pub began: Instant,
     /// The time of the ok, or of the failure.
     pub ended: Option<Instant>,
-    pub fate: Fate,
+    pub fate: WriteFate,
     /// What has become of a lost write.
     pub loss: Option<Loss>,
     /// The key's other writes in the time that the lanes cover, oldest first.
@@ -42,7 +42,7 @@ pub struct OneWrite {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate {
+pub enum WriteFate {
     /// Its client still waits.
     Pending,
     Failed,
@@ -133,9 +133,9 @@ impl OneWrite {
     /// Returns the ends of the window. They are equal if all replicas had the write before the ok.
     pub fn window(&self) -> Option<[Instant; 2]> {
         match self.fate {
-            Fate::Pending | Fate::Failed => None,
-            Fate::Open => Some([self.ended?, self.until]),
-            Fate::Converged(at) | Fate::Lost(at) => Some([self.ended?, at]),
+            WriteFate::Pending | WriteFate::Failed => None,
+            WriteFate::Open => Some([self.ended?, self.until]),
+            WriteFate::Converged(at) | WriteFate::Lost(at) => Some([self.ended?, at]),
         }
     }
 
@@ -180,16 +180,18 @@ impl KeyHistory {
         };
         let record = &write.record;
         let fate = match write.closed {
-            Some(at) if write.is_lost => Fate::Lost(at),
-            Some(at) => lost_at(lab, record.request).map_or(Fate::Converged(at), Fate::Lost),
-            None if record.has_succeeded() => Fate::Open,
-            None if write.ended().is_some() => Fate::Failed,
-            None => Fate::Pending,
+            Some(at) if write.is_lost => WriteFate::Lost(at),
+            Some(at) => {
+                lost_at(lab, record.request).map_or(WriteFate::Converged(at), WriteFate::Lost)
+            }
+            None if record.has_succeeded() => WriteFate::Open,
+            None if write.ended().is_some() => WriteFate::Failed,
+            None => WriteFate::Pending,
         };
-        let loss = matches!(fate, Fate::Lost(_)).then(|| self.loss_of(write));
+        let loss = matches!(fate, WriteFate::Lost(_)).then(|| self.loss_of(write));
         let own_end = match (fate, &loss) {
-            (Fate::Lost(at), Some(Loss { last_copy_gone: Some(gone), .. })) => at.max(*gone),
-            (Fate::Converged(at), _) => at,
+            (WriteFate::Lost(at), Some(Loss { last_copy_gone: Some(gone), .. })) => at.max(*gone),
+            (WriteFate::Converged(at), _) => at,
             _ => lab.now(),
         };
         let until = read.map_or(own_end, |read| own_end.max(self.end_of_overlap(read, lab.now())));

@@ -1,6 +1,6 @@
 //! The verdict on a puzzle that is being typed.
 
-use ringside_lab::model_checking::{Limits, Replay, Scope, Solver, Verdict};
+use ringside_lab::model_checking::{Limits, Replay, Scope, Solvability, Solver};
 use ringside_lab::views::ring::Caption;
 use ringside_language::{count, text};
 use ringside_teaching::example::TypedPuzzle;
@@ -26,7 +26,7 @@ pub(super) struct PuzzleCheck {
     start: Replay,
     /// The search, until it has its verdict.
     solver: Option<Solver>,
-    verdict: Option<Verdict>,
+    verdict: Option<Solvability>,
 }
 
 impl PuzzleCheck {
@@ -63,7 +63,7 @@ impl PuzzleCheck {
                 describe_search(self.solver.as_ref().map_or(0, Solver::state_count)),
                 "",
             ),
-            Some(Verdict::Possible(won)) => {
+            Some(Solvability::Possible(won)) => {
                 shown = won;
                 let headline = count!(
                     won.moves().len() as u64,
@@ -72,15 +72,15 @@ impl PuzzleCheck {
                 );
                 Caption::new(headline, text!("The picture shows a shortest solution."))
             }
-            Some(Verdict::Impossible(state_count)) => {
+            Some(Solvability::Impossible(state_count)) => {
                 Caption::new(text!("It cannot be done."), describe_proof(*state_count))
             }
-            Some(Verdict::Undecided(reason)) => Caption::new(
+            Some(Solvability::Undecided(reason)) => Caption::new(
                 reason.clone(),
                 text!("Fewer requests or faults make the search smaller."),
             ),
         };
-        let is_impossible = matches!(self.verdict, Some(Verdict::Impossible(_)));
+        let is_impossible = matches!(self.verdict, Some(Solvability::Impossible(_)));
         frame.puzzle = Some(PuzzleNotes {
             scope: is_impossible.then(|| Scope::of_puzzle(self.start.puzzle())),
         });

@@ -10,7 +10,7 @@ use ringside_lab::views::staleness::{calm_seconds, lagging_nodes};
 use ringside_lab::{Command, Focus, Instant, Lab};
 use ringside_language::{text, translated};
 use ringside_sorted::sort_by_key;
-use ringside_teaching::lesson::{Cause, Challenge, Diagnosis, Figure, Grading, Guess, Harm};
+use ringside_teaching::lesson::{Cause, Challenge, ChallengeGrade, Diagnosis, Figure, Guess, Harm};
 
 use super::screen::{IncidentScreen, vital_signs};
 use crate::model::ViewFrame;
@@ -23,7 +23,7 @@ use crate::views::staleness::{NodeColumn, NodeTable, harm_chart, own_changes, ta
 #[derive(Debug)]
 pub struct Postmortem {
     /// The grade.
-    pub grading: Grading,
+    pub grading: ChallengeGrade,
     /// The deciding figure of each node at the takeover, and whether it gives the cause away.
     pub evidence: Vec<(String, bool)>,
     /// The student's diagnoses and actions, oldest first.
@@ -40,7 +40,7 @@ impl IncidentScreen {
         &mut self,
         lab: &Lab,
         shown: &LessonFrame,
-        grading: &Grading,
+        grading: &ChallengeGrade,
         chart: StalenessChart,
     ) -> Option<()> {
         let lesson = shown.lesson.as_ref()?;
@@ -157,7 +157,12 @@ fn steps(
         .collect()
 }
 
-fn remarks(lab: &Lab, at_takeover: &Lab, challenge: &Challenge, grading: &Grading) -> Vec<String> {
+fn remarks(
+    lab: &Lab,
+    at_takeover: &Lab,
+    challenge: &Challenge,
+    grading: &ChallengeGrade,
+) -> Vec<String> {
     let commands = || lab.commands().iter().map(|(_, command)| command);
     let solution = || challenge.solution.iter().map(|event| &event.command);
     let mut remarks = Vec::new();

@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use ringside_lab::LinkError;
-use ringside_teaching::lesson::{GradeError, Grading, Illustration, Lesson, Question};
+use ringside_teaching::lesson::{ChallengeGrade, GradeError, Illustration, Lesson, Question};
 use thiserror::Error;
 
 use super::QuestionStage;
@@ -49,7 +49,7 @@ pub struct LessonFrame {
     /// The fragment of the student's best solution, if she has one.
     pub best_solution: Option<String>,
     /// The grade of the challenge, or the reason why the run can't be graded.
-    pub grade: Option<Rc<Result<Grading, ChallengeError>>>,
+    pub grade: Option<Rc<Result<ChallengeGrade, ChallengeError>>>,
     /// Whether the challenge is being run to its end or is being graded.
     pub is_grading: bool,
     pub(crate) incident: IncidentRecord,

@@ -1,7 +1,7 @@
-//! The goals of a challenge while it is played. The grader's own trial follows the run on screen.
+//! The goals of a challenge while it is played. The grader's own evaluation follows the run on screen.
 
 use ringside_lab::{Command, Instant, Lab};
-use ringside_teaching::lesson::{Challenge, Condition, Trial};
+use ringside_teaching::lesson::{Challenge, Condition, Evaluation};
 
 use super::ENTRIES_PER_DEADLINE_CHECK;
 use crate::environment::Deadline;
@@ -21,7 +21,7 @@ pub struct GoalStanding {
 #[derive(Default)]
 pub(super) struct LiveGoals {
     /// The replay, with the commands that it knows.
-    trial: Option<(Trial, Vec<(Instant, Command)>)>,
+    evaluation: Option<(Evaluation, Vec<(Instant, Command)>)>,
     pub(super) is_behind: bool,
     /// One standing for each goal, or none before time has moved. An incident has a past, and so always has them.
     pub(super) standings: Vec<GoalStanding>,
@@ -31,16 +31,19 @@ impl LiveGoals {
     /// Makes the present moment of `lab` the end of the replay. After a command or a rewind, the replay starts again.
     pub(super) fn follow(&mut self, challenge: &Challenge, lab: &Lab) {
         let now = lab.now();
-        match &mut self.trial {
+        match &mut self.evaluation {
             _ if now.since_start() <= challenge.begins_at && challenge.diagnosis.is_none() => {
                 *self = Self::default();
             }
-            Some((trial, commands)) if trial.until() <= now && *commands == lab.commands() => {
-                self.is_behind |= trial.until() < now;
-                trial.extend_to(now);
+            Some((evaluation, commands))
+                if evaluation.until() <= now && *commands == lab.commands() =>
+            {
+                self.is_behind |= evaluation.until() < now;
+                evaluation.extend_to(now);
             }
             _ => {
-                self.trial = Some((challenge.trial(lab.at_start(), now), lab.commands().to_vec()));
+                self.evaluation =
+                    Some((challenge.evaluation(lab.at_start(), now), lab.commands().to_vec()));
                 self.is_behind = true;
             }
         }
@@ -48,22 +51,26 @@ impl LiveGoals {
 
     /// Continues the replay. Returns whether an event that a goal waits for has just happened.
     pub(super) fn catch_up(&mut self, challenge: &Challenge, deadline: &Deadline) -> bool {
-        let (Some((trial, _)), true) = (&mut self.trial, self.is_behind) else { return false };
-        if !deadline.repeat_until(&mut || trial.advance(ENTRIES_PER_DEADLINE_CHECK)) {
+        let (Some((evaluation, _)), true) = (&mut self.evaluation, self.is_behind) else {
+            return false;
+        };
+        if !deadline.repeat_until(&mut || evaluation.advance(ENTRIES_PER_DEADLINE_CHECK)) {
             return false;
         }
         self.is_behind = false;
         self.standings.resize(challenge.goals.len(), GoalStanding::default());
         let mut has_happened = false;
-        for (index, (finding, goal)) in trial.findings().iter().zip(&challenge.goals).enumerate() {
+        for (index, (finding, goal)) in
+            evaluation.findings().iter().zip(&challenge.goals).enumerate()
+        {
             let standing = &mut self.standings[index];
             has_happened |= finding.holds
                 && !standing.is_met
                 && matches!(goal.condition, Condition::Happens(_));
             *standing = GoalStanding {
                 is_met: finding.holds,
-                measurement: trial.measurement(index),
-                shortfall: trial.shortfall(index),
+                measurement: evaluation.measurement(index),
+                shortfall: evaluation.shortfall(index),
             };
         }
         has_happened

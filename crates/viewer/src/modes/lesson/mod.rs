@@ -26,7 +26,7 @@ use ringside_lab::scenario::duplicate_field_warnings;
 use ringside_lab::views::tiles::{Miniature, Tile};
 use ringside_lab::{BuiltIn, Lab, Scenario, ScenarioError};
 use ringside_language::{text, translated};
-use ringside_teaching::lesson::{Challenge, Grader, Grading, LESSONS, Lesson, built_in};
+use ringside_teaching::lesson::{Challenge, ChallengeGrade, Grader, LESSONS, Lesson, built_in};
 
 pub use frame::{ChallengeError, LessonFrame};
 pub use goals::GoalStanding;
@@ -91,7 +91,7 @@ pub struct Lessons {
     grader: Option<(Grader, AfterGrading)>,
     /// `Some` while the challenge runs to its end in order to be graded.
     pending_grading: Option<AfterGrading>,
-    grade: Option<Rc<Result<Grading, ChallengeError>>>,
+    grade: Option<Rc<Result<ChallengeGrade, ChallengeError>>>,
 }
 
 impl Lessons {

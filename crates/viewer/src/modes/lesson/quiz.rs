@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::{Instant, RequestId};
-use ringside_teaching::lesson::{Answer, Choice, Lesson, LessonRun, Question, Text, Trial};
+use ringside_teaching::lesson::{Answer, Choice, Evaluation, Lesson, LessonRun, Question, Text};
 
 use super::ENTRIES_PER_DEADLINE_CHECK;
 use super::progress::{Event, Progress, QuestionStage};
@@ -19,7 +19,7 @@ use crate::state::lesson::LessonPosition;
 pub struct Solution {
     /// What the run shows of each choice.
     pub answer: Answer,
-    /// The end of the trial.
+    /// The end of the evaluation.
     pub until: Instant,
     /// The request whose answer the question is about, if it is about one.
     pub request: Option<RequestId>,
@@ -38,7 +38,7 @@ pub(super) struct Quiz {
     pub(super) position: LessonPosition,
     pub(super) progress: Progress,
     /// The copy of the run that goes ahead to answer the open question, while the student thinks.
-    trial: Option<Trial>,
+    evaluation: Option<Evaluation>,
     /// The answer to an open question whose choices each have a run of their own.
     own_runs_answer: Option<Answer>,
     pub(super) solution: Option<Rc<Solution>>,
@@ -58,7 +58,7 @@ impl Quiz {
         Self {
             position,
             progress,
-            trial: None,
+            evaluation: None,
             own_runs_answer: None,
             solution: None,
             pending_step: Some(first_step).filter(|step| *step > 0 || is_self_paced),
@@ -107,7 +107,7 @@ impl Quiz {
         }
         let is_other_question = self.progress.open_question() != open_before;
         if is_other_question {
-            self.begin_trial(session, questions);
+            self.begin_evaluation(session, questions);
             let with_lines =
                 self.open_question(questions).filter(|question| question.line.is_some());
             self.own_runs_answer = with_lines.and_then(|question| {
@@ -204,34 +204,35 @@ impl Quiz {
         }
     }
 
-    fn begin_trial(&mut self, session: &mut Session, questions: &[Question]) {
+    fn begin_evaluation(&mut self, session: &mut Session, questions: &[Question]) {
         self.solution = None;
-        self.trial = None;
+        self.evaluation = None;
         let prepared_story = session.guide.story().and_then(StoryState::prepared).cloned();
         if let (Some(open), Some(prepared_story)) = (self.progress.open_question(), prepared_story)
         {
             match questions[open].ask((*session.run.scenario).clone(), &prepared_story.timed_story)
             {
-                Ok(trial) => self.trial = Some(trial),
+                Ok(evaluation) => self.evaluation = Some(evaluation),
                 Err(error) => session.refuse(error.to_string()),
             }
         }
     }
 
     pub(super) const fn is_solving(&self) -> bool {
-        self.trial.is_some()
+        self.evaluation.is_some()
     }
 
     pub(super) fn continue_solving(&mut self, deadline: &Deadline) {
-        if let Some(trial) = self.trial.take_if(|trial| {
-            deadline.repeat_until(&mut || trial.advance(ENTRIES_PER_DEADLINE_CHECK))
+        if let Some(evaluation) = self.evaluation.take_if(|evaluation| {
+            deadline.repeat_until(&mut || evaluation.advance(ENTRIES_PER_DEADLINE_CHECK))
         }) {
             let answer = self
                 .own_runs_answer
                 .take()
-                .unwrap_or_else(|| Answer { findings: trial.findings() });
-            let request = answer.correct_index().and_then(|right| trial.deciding_request(right));
-            self.solution = Some(Rc::new(Solution { answer, until: trial.until(), request }));
+                .unwrap_or_else(|| Answer { findings: evaluation.findings() });
+            let request =
+                answer.correct_index().and_then(|right| evaluation.deciding_request(right));
+            self.solution = Some(Rc::new(Solution { answer, until: evaluation.until(), request }));
         }
     }
 

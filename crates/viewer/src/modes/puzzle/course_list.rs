@@ -1,8 +1,8 @@
 //! The list of the course: its chapters, and what the student has done.
 
 use ringside_language::text;
-use ringside_teaching::course::{CHAPTERS, Chapter, CourseProgress, Score, Unit};
-use ringside_teaching::puzzle::{LEVELS, Progress};
+use ringside_teaching::course::{CHAPTERS, Chapter, CourseProgress, QuizScore, Unit};
+use ringside_teaching::puzzle::{LEVELS, PuzzleProgress};
 
 use super::frame::Action;
 use crate::message::{LessonMessage, Message, PuzzleMessage, RunMessage};
@@ -70,7 +70,7 @@ impl CourseFrame {
     pub(super) fn new(
         chapters: &[Vec<Unit>],
         progress: &CourseProgress,
-        solutions: &Progress,
+        solutions: &PuzzleProgress,
         is_from_link: bool,
     ) -> Self {
         let chapter = |(chapter, units): (&'static Chapter, &Vec<Unit>)| {
@@ -85,7 +85,8 @@ impl CourseFrame {
             };
             ChapterFrame { chapter, standing, cards }
         };
-        let has_begun = *solutions != Progress::default() || *progress != CourseProgress::default();
+        let has_begun =
+            *solutions != PuzzleProgress::default() || *progress != CourseProgress::default();
         let puzzles = text!("Puzzles: {score}.", score = solutions.describe(&LEVELS.each_ref()));
         let tally = |is_incident: bool| {
             let units = chapters.iter().flatten();
@@ -127,7 +128,7 @@ impl CourseFrame {
 fn card(
     unit: &Unit,
     progress: &CourseProgress,
-    solutions: &Progress,
+    solutions: &PuzzleProgress,
     is_from_link: bool,
 ) -> UnitCard {
     let minutes = text!("{minutes} min", minutes = unit.minutes);
@@ -143,7 +144,7 @@ fn card(
             record.is_finished.then(|| format!("✓ {}", text!("Solved!"))),
         )
     } else if record.is_finished {
-        let Score { right, all } = record.score(unit.question_count);
+        let QuizScore { right, all } = record.score(unit.question_count);
         (text!("Lesson").to_owned(), Some(format!("✓ {}", text!("{right} of {all} right"))))
     } else {
         (text!("Lesson").to_owned(), record.place.map(|_| text!("begun").to_owned()))

@@ -1,6 +1,6 @@
 //! A puzzle in which the player is the network: her moves, her claim, and the model checker's help.
 
-use ringside_lab::model_checking::{Limits, Replay, RunStep, Solver, Standing, Verdict};
+use ringside_lab::model_checking::{Limits, Replay, RunStep, Solvability, Solver, Standing};
 use ringside_teaching::example::{PuzzleTexts, TypedPuzzle};
 use ringside_teaching::puzzle::{Hint, HintSearch, Level, Solution};
 
@@ -218,20 +218,20 @@ impl Game {
             Some(Search::Claim(solver, reason)) => {
                 let Some(verdict) = solver.advance(STATES_PER_SLICE) else { return false };
                 self.remark = Some(match verdict {
-                    Verdict::Possible(won) => {
+                    Solvability::Possible(won) => {
                         self.par = Some(won.moves().len());
                         Remark::WrongClaim(*reason)
                     }
-                    Verdict::Impossible(state_count) if self.texts.accepts(*reason) => {
+                    Solvability::Impossible(state_count) if self.texts.accepts(*reason) => {
                         Remark::RightClaim { reason: *reason, state_count }
                     }
-                    Verdict::Impossible(_) => Remark::WrongReason(*reason),
-                    Verdict::Undecided(reason) => Remark::Hint(Hint::Undecided(reason)),
+                    Solvability::Impossible(_) => Remark::WrongReason(*reason),
+                    Solvability::Undecided(reason) => Remark::Hint(Hint::Undecided(reason)),
                 });
             }
             Some(Search::Par(solver)) => match solver.advance(STATES_PER_SLICE) {
                 None => return false,
-                Some(Verdict::Possible(won)) => self.par = Some(won.moves().len()),
+                Some(Solvability::Possible(won)) => self.par = Some(won.moves().len()),
                 Some(_) => {}
             },
         }

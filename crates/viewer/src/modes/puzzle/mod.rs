@@ -1,7 +1,7 @@
 //! The puzzles: the list of the course, the player's solutions, and the board.
 //!
 //! The guide says which puzzle is open, by its address. This feature holds the state of that puzzle: a `Game`, in which
-//! the player delivers the messages, or a `Trial`, in which the model checker does. Searches run in slices between
+//! the player delivers the messages, or a `ModelCheck`, in which the model checker does. Searches run in slices between
 //! the browser's other work, because a position is too large to send to a worker after each move.
 
 mod board;
@@ -9,8 +9,8 @@ mod course_list;
 mod frame;
 mod game;
 mod game_table;
+mod model_check;
 pub mod picture;
-mod trial;
 
 pub use crate::message::{PendingChoice, PuzzleMessage};
 pub use board::{Board, BoardMessage, BoardNode, BoardRequest, Tap};
@@ -27,7 +27,9 @@ use ringside_lab::model_checking::{ModelSetup, Question, Replay};
 use ringside_language::{text, translated};
 use ringside_teaching::course::{CourseProgress, Unit};
 use ringside_teaching::example::{PuzzleTexts, TypedPuzzle};
-use ringside_teaching::puzzle::{Finding, Level, Progress, SOLVED_PREFIX, Solution, Task};
+use ringside_teaching::puzzle::{
+    Level, PuzzleProgress, RequirementStatus, SOLVED_PREFIX, Solution, Task,
+};
 
 use super::course::open_unit;
 use super::course::{change_course_progress, course_progress};
@@ -43,7 +45,7 @@ use crate::state::notice::Notice;
 use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
 use game::Game;
-use trial::{Subject, Trial};
+use model_check::{ModelCheck, Subject};
 
 /// The number of states that a search checks between two looks at the clock.
 pub(super) const STATES_PER_SLICE: u32 = 100;
@@ -57,7 +59,7 @@ const MOVE_INTERVAL_MS: u32 = 1_300;
 #[derive(Default)]
 pub struct Puzzles {
     /// The player's solutions, and the stored text that they were read from. Reading replays them, which takes time.
-    progress: (String, Progress),
+    progress: (String, PuzzleProgress),
     /// The units of each chapter, once the course has been shown.
     chapters: Vec<Vec<Unit>>,
     /// The address that `screen` was opened for.
@@ -76,9 +78,9 @@ enum Screen {
     #[default]
     Closed,
     /// The course, with the solutions of a link if it shows those.
-    List(Option<Box<Progress>>),
+    List(Option<Box<PuzzleProgress>>),
     Game(Box<Game>),
-    Trial(Box<Trial>),
+    ModelCheck(Box<ModelCheck>),
 }
 
 impl Screen {
@@ -88,13 +90,15 @@ impl Screen {
             return Self::List(None);
         } else if let Some(level) = Level::find(address) {
             return match (&level.task, level.puzzle()) {
-                (Task::Engineer(brief), _) => {
-                    Self::Trial(Box::new(Trial::of_design(level, brief, brief.first_design)))
-                }
+                (Task::Engineer(brief), _) => Self::ModelCheck(Box::new(ModelCheck::of_design(
+                    level,
+                    brief,
+                    brief.first_design,
+                ))),
                 (_, typed) => Self::game(typed.expect("the player is the network"), Some(level)),
             };
         } else if let Some(solutions) = address.strip_prefix(SOLVED_PREFIX) {
-            match Progress::decode(solutions) {
+            match PuzzleProgress::decode(solutions) {
                 Ok(progress) => return Self::List(Some(Box::new(progress))),
                 Err(error) => format!("{}.", capitalised(&error.to_string())),
             }
@@ -121,7 +125,7 @@ impl Screen {
     fn solution(&self) -> Option<Solution> {
         match self {
             Self::Game(game) => game.solution(),
-            Self::Trial(trial) => trial.solution(),
+            Self::ModelCheck(check) => check.solution(),
             Self::Closed | Self::List(_) => None,
         }
     }
@@ -129,7 +133,7 @@ impl Screen {
     fn level(&self) -> Option<&'static Level> {
         match self {
             Self::Game(game) => game.level,
-            Self::Trial(trial) => match trial.subject {
+            Self::ModelCheck(check) => match check.subject {
                 Subject::Design(level, ..) => Some(level),
                 Subject::Run(_) => None,
             },
@@ -139,16 +143,16 @@ impl Screen {
 }
 
 impl Puzzles {
-    fn progress(&mut self, session: &Session) -> &Progress {
+    fn progress(&mut self, session: &Session) -> &PuzzleProgress {
         let stored = session.environment.storage.get(StorageKey::Puzzles).unwrap_or_default();
         if stored != self.progress.0 {
-            self.progress = (stored.to_owned(), Progress::decode(stored).unwrap_or_default());
+            self.progress = (stored.to_owned(), PuzzleProgress::decode(stored).unwrap_or_default());
         }
         &self.progress.1
     }
 
     /// Changes the player's solutions, and stores them if they differ afterwards.
-    fn change_progress(&mut self, session: &mut Session, change: impl FnOnce(&mut Progress)) {
+    fn change_progress(&mut self, session: &mut Session, change: impl FnOnce(&mut PuzzleProgress)) {
         let mut progress = self.progress(session).clone();
         change(&mut progress);
         if progress != self.progress.1 {
@@ -204,14 +208,14 @@ impl Puzzles {
             Some(key) => setup.about(session.lab().scenario(), key),
             None => setup,
         });
-        match setup.and_then(|setup| Trial::new(Subject::Run(question), setup)) {
-            Ok(trial) => {
+        match setup.and_then(|setup| ModelCheck::new(Subject::Run(question), setup)) {
+            Ok(check) => {
                 session.interrupt_guide();
                 session.set_playing(false);
                 session.guide.begin_puzzle(None);
                 // The model checker's nodes are not those of the run, so they must not take their names.
                 Names::default().use_in_texts();
-                self.screen = Screen::Trial(Box::new(trial));
+                self.screen = Screen::ModelCheck(Box::new(check));
             }
             Err(error) => session.refuse(error.to_string()),
         }
@@ -219,8 +223,8 @@ impl Puzzles {
 
     /// Turns the model checker's run into a puzzle.
     fn try_it(&mut self) {
-        let Screen::Trial(trial) = &self.screen else { return };
-        let (Subject::Run(_), Some((question, run))) = (trial.subject, trial.found_run()) else {
+        let Screen::ModelCheck(check) = &self.screen else { return };
+        let (Subject::Run(_), Some((question, run))) = (check.subject, check.found_run()) else {
             return;
         };
         let typed = TypedPuzzle {
@@ -243,34 +247,38 @@ impl Puzzles {
                 let conclusion = game.texts.idea.as_deref().map_or(text!("Solved."), translated);
                 tell(session, &game.position, &game.title, goals.join(" "), conclusion);
             }
-            Screen::Trial(trial) => match (trial.subject, trial.failure(), trial.found_run()) {
-                (.., Some((question, run))) => {
-                    let conclusion = text!("No run of these operations shows this in fewer steps.");
-                    tell(
-                        session,
-                        run,
-                        question.describe(),
-                        format!("{}.", question.describe()),
-                        conclusion,
-                    );
+            Screen::ModelCheck(check) => {
+                match (check.subject, check.failure(), check.found_run()) {
+                    (.., Some((question, run))) => {
+                        let conclusion =
+                            text!("No run of these operations shows this in fewer steps.");
+                        tell(
+                            session,
+                            run,
+                            question.describe(),
+                            format!("{}.", question.describe()),
+                            conclusion,
+                        );
+                    }
+                    (
+                        Subject::Design(level, brief, design),
+                        Some((_, RequirementStatus::Unavailable(down_count))),
+                        _,
+                    ) => {
+                        let example = brief.outage_example(design, *down_count);
+                        session
+                            .post(ExampleMessage::OpenFile(level.title.text().to_owned(), example));
+                    }
+                    _ => {}
                 }
-                (
-                    Subject::Design(level, brief, design),
-                    Some((_, Finding::Unavailable(down_count))),
-                    _,
-                ) => {
-                    let example = brief.outage_example(design, *down_count);
-                    session.post(ExampleMessage::OpenFile(level.title.text().to_owned(), example));
-                }
-                _ => {}
-            },
+            }
             _ => {}
         }
     }
 
     /// Keeps the solution of a level that has just been solved, and lets the model checker's playback go on.
     fn after_change(&mut self, session: &mut Session) {
-        if matches!(&self.screen, Screen::Trial(trial) if trial.is_playing) {
+        if matches!(&self.screen, Screen::ModelCheck(check) if check.is_playing) {
             session.start_timer(Timer::Puzzle, MOVE_INTERVAL_MS);
         }
         let Some(level) = self.screen.level() else { return };
@@ -338,7 +346,7 @@ impl Feature for Puzzles {
             }
             PuzzleMessage::KeepSolutions => {
                 if let Screen::List(Some(linked)) = &self.screen {
-                    let linked = Progress::clone(linked);
+                    let linked = PuzzleProgress::clone(linked);
                     self.change_progress(session, |progress| progress.merge(linked));
                     change_course_progress(session, |progress| {
                         progress.add_link(self.address.as_deref().unwrap_or_default());
@@ -347,14 +355,16 @@ impl Feature for Puzzles {
                 }
             }
             PuzzleMessage::ResetProgress => {
-                self.change_progress(session, |progress| *progress = Progress::default());
+                self.change_progress(session, |progress| *progress = PuzzleProgress::default());
                 change_course_progress(session, |progress| *progress = CourseProgress::default());
                 session.save_in_browser(StorageKey::Student, "");
                 session.notify(Notice::info(text!("Your progress was reset.")));
             }
             message => match &mut self.screen {
                 Screen::Game(game) => game.handle(&message),
-                Screen::Trial(trial) => trial.handle(&message, !session.environment.reduced_motion),
+                Screen::ModelCheck(check) => {
+                    check.handle(&message, !session.environment.reduced_motion);
+                }
                 Screen::Closed | Screen::List(_) => {}
             },
         }
@@ -374,12 +384,12 @@ impl Feature for Puzzles {
         }
         let is_done = match &mut self.screen {
             Screen::Game(game) => deadline.repeat_until(&mut || game.advance()),
-            Screen::Trial(trial) => {
-                let attack = trial.attack.as_mut();
+            Screen::ModelCheck(check) => {
+                let attack = check.attack.as_mut();
                 let is_over = attack.is_some_and(|attack| {
                     deadline.repeat_until(&mut || attack.advance(STATES_PER_SLICE))
                 });
-                trial.rewind(!session.environment.reduced_motion);
+                check.rewind(!session.environment.reduced_motion);
                 is_over
             }
             Screen::Closed | Screen::List(_) => false,
@@ -392,7 +402,7 @@ impl Feature for Puzzles {
     fn is_busy(&self, _session: &Session) -> bool {
         match &self.screen {
             Screen::Game(game) => game.search.is_some(),
-            Screen::Trial(trial) => trial.is_searching(),
+            Screen::ModelCheck(check) => check.is_searching(),
             Screen::Closed | Screen::List(_) => false,
         }
     }
@@ -424,7 +434,7 @@ impl Feature for Puzzles {
                 return;
             }
             Screen::Game(game) => game.table(),
-            Screen::Trial(trial) => trial.table(),
+            Screen::ModelCheck(check) => check.table(),
         };
         let mut table =
             Table { way_back: self.address.is_none().then(|| text!("Back to the run")), ..table };

@@ -2,7 +2,9 @@
 
 use ringside_lab::model_checking::{Inquiry, ModelCheckResult, ModelSetup, Question, ShortestRun};
 use ringside_lab::{Lab, LinkError, ScenarioError};
-use ringside_teaching::find::{ConditionError, Found, Progress, Query, Scan, parse, scenario_of};
+use ringside_teaching::find::{
+    ConditionError, Found, Query, Scan, SearchStatus, parse, scenario_of,
+};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -124,10 +126,10 @@ impl FindWork {
         let searched_before = scan.seeds_searched();
         let progress = scan.advance(SLICE_ENTRIES)?;
         Ok(match progress {
-            Progress::Searching => (scan.seeds_searched() > searched_before)
+            SearchStatus::Searching => (scan.seeds_searched() > searched_before)
                 .then(|| FindAnswer::Progress(scan.seeds_searched())),
-            Progress::Found(found) => Some(FindAnswer::Found(Box::new(found))),
-            Progress::NotFound => Some(FindAnswer::NotFound),
+            SearchStatus::Found(found) => Some(FindAnswer::Found(Box::new(found))),
+            SearchStatus::NotFound => Some(FindAnswer::NotFound),
         })
     }
 }

@@ -1,7 +1,7 @@
 //! The card of a message: its kind, what it carries, its fate, and what can be done to it.
 
 use ringside_lab::panels::inspector::MessageContents;
-use ringside_lab::views::messages::{Arrow, MessageEnding, Step};
+use ringside_lab::views::messages::{Arrow, MessageEnding, SequenceStep};
 use ringside_lab::{Command, Duration, Endpoint, Instant, MessageId, MessageKind};
 use ringside_language::text;
 
@@ -61,7 +61,7 @@ impl MessageCard {
 
     /// Returns the card of the arrow that ends in `step`, as it stands at the moment `now`.
     pub(crate) fn of_arrow(
-        step: &Step,
+        step: &SequenceStep,
         arrow: &Arrow,
         contents: MessageContents,
         now: Instant,

@@ -2,8 +2,8 @@
 
 use ringside_lab::settings::Order;
 use ringside_lab::views::merkle::{
-    self, Difference, DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeMessage,
-    ExchangeSummary, Fate, ShownNode, ShownTrees, WriteProgress,
+    self, DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeMessage, ExchangeSummary,
+    MessageFate, RangeDifference, ShownNode, ShownTrees, WriteProgress,
 };
 use ringside_lab::views::ring::Caption;
 use ringside_lab::{
@@ -122,7 +122,7 @@ impl Subject<'_> {
         } else {
             text!("Anti-entropy is off, so the nodes do not compare their trees.").to_owned()
         };
-        let Difference { key_count, lacks, .. } = self.trees.difference;
+        let RangeDifference { key_count, lacks, .. } = self.trees.difference;
         let headline = match lacks {
             [true, false] | [false, true] => count!(
                 key_count,
@@ -209,10 +209,10 @@ impl Subject<'_> {
         let summary = exchange.summary.as_ref()?;
         let reason = match exchange.lost_message() {
             _ if let Some(interruption) = self.describe_interruption(summary) => interruption,
-            Some(ExchangeMessage { to, fate: Fate::Lost(_, Loss::Down), .. }) => {
+            Some(ExchangeMessage { to, fate: MessageFate::Lost(_, Loss::Down), .. }) => {
                 text!("{node} was down, so the exchange was abandoned.", node = to)
             }
-            Some(ExchangeMessage { from, to, fate: Fate::Lost(_, Loss::Cut), .. }) => {
+            Some(ExchangeMessage { from, to, fate: MessageFate::Lost(_, Loss::Cut), .. }) => {
                 if self.lab.sides().iter().any(|side| side.contains(from) != side.contains(to)) {
                     text!("Its message did not get across the partition.").to_owned()
                 } else {

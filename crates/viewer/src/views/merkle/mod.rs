@@ -20,7 +20,7 @@ use ringside_lab::frame::KeyFrame;
 use ringside_lab::story::Trigger;
 use ringside_lab::timeline::Landmark;
 use ringside_lab::views::merkle::{
-    self, Difference, ExchangeEnding, ExchangeFrame, ExchangeSummary, Fate, ShownTrees,
+    self, ExchangeEnding, ExchangeFrame, ExchangeSummary, MessageFate, RangeDifference, ShownTrees,
     WriteProgress, current_merkle_trees, exchanges, write_progress,
 };
 use ringside_lab::views::ring::{Topic, can_arrive};
@@ -77,7 +77,7 @@ pub struct ShownWrite {
 
 impl ShownWrite {
     /// Whether the write is still on its way, or is all that the two trees differ in.
-    fn explains(&self, difference: &Difference) -> bool {
+    fn explains(&self, difference: &RangeDifference) -> bool {
         let missed = self.progress.map(|progress| progress == WriteProgress::Missed);
         self.progress.contains(&WriteProgress::Coming)
             || (difference.key_count <= 1 && difference.lacks == missed)
@@ -251,7 +251,7 @@ fn is_cut_short(lab: &Lab, summary: &ExchangeSummary, changed_at: Instant) -> bo
     let has_lost_a_message = || {
         let lost =
             merkle::exchange(lab, summary.id, None).and_then(|shown| shown.lost_message().copied());
-        lost.is_some_and(|lost| matches!(lost.fate, Fate::Lost(at, _) if at >= changed_at))
+        lost.is_some_and(|lost| matches!(lost.fate, MessageFate::Lost(at, _) if at >= changed_at))
     };
     match summary.ended {
         _ if summary.began_at > changed_at => false,

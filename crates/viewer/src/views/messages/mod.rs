@@ -13,7 +13,7 @@ use ringside_lab::frame::OperationFrame;
 use ringside_lab::panels::inspector::MessageContents;
 use ringside_lab::timeline::CaseKind;
 use ringside_lab::views::messages::{
-    MessagesData, Page, PagePosition, Step, StepKind, related_operations,
+    MessagesData, Page, PagePosition, SequenceStep, SequenceStepKind, related_operations,
 };
 use ringside_lab::views::ring::Caption;
 use ringside_lab::{
@@ -316,11 +316,14 @@ fn message_event_count(lab: &Lab, is_counted: fn(MessageKind) -> bool) -> u64 {
 }
 
 /// Inserts a step for each request whose answer the example hides.
-fn add_hidden_requests(steps: &mut Vec<Step>, position: &ExamplePosition) {
+fn add_hidden_requests(steps: &mut Vec<SequenceStep>, position: &ExamplePosition) {
     for &(at, request) in position.hidden_requests() {
         let index = steps.partition_point(|step| step.at <= at);
         let entry_number = steps[..index].last().map_or(0, |previous| previous.entry_number);
-        steps.insert(index, Step { entry_number, at, kind: StepKind::Hidden(request) });
+        steps.insert(
+            index,
+            SequenceStep { entry_number, at, kind: SequenceStepKind::Hidden(request) },
+        );
     }
 }
 

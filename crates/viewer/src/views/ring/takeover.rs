@@ -4,7 +4,7 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use ringside_lab::views::ring::ranges::{Gain, MemberChange, gains, last_member_change};
-use ringside_lab::views::ring::{Join, StepKind, WalkStep, join_progress};
+use ringside_lab::views::ring::{Join, WalkStep, WalkStepKind, join_progress};
 
 use crate::model::{Feature, Snapshot};
 use crate::session::{Change, Session};
@@ -67,7 +67,7 @@ fn walk_step_count(motion: &Motion, walk: &[WalkStep]) -> usize {
     let earlier = if let Motion::WalkFrom(replicas) = motion { &replicas[..] } else { &[] };
     let count_up_to = |is_last: &dyn Fn(&WalkStep) -> bool| {
         walk.iter()
-            .rposition(|step| step.kind == StepKind::Replica && is_last(step))
+            .rposition(|step| step.kind == WalkStepKind::Replica && is_last(step))
             .map_or(0, |index| index + 1)
     };
     count_up_to(&|_| true) - count_up_to(&|step| earlier.contains(&step.token.node))

@@ -13,7 +13,8 @@ use std::rc::Rc;
 use ringside_lab::frame::Frame;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{
-    AnswerMeasurements, Companion, Difference, TwinSetting, Twins as TwinRuns, UnpairedCounts,
+    AnswerMeasurements, Companion, DifferingOperation, TwinSetting, Twins as TwinRuns,
+    UnpairedCounts,
 };
 use ringside_lab::views::ring::{Caption, Narration, RingFrame, ring_frame};
 use ringside_lab::views::staleness::Measured;
@@ -82,9 +83,9 @@ pub struct TwinsFrame {
     /// The shown run and the other run, as they were when the other run had last caught up.
     pub runs: Option<[RunSnapshot; 2]>,
     /// The first operation, by start time, whose answer or latency differs between the runs.
-    pub first_difference: Option<Difference>,
+    pub first_difference: Option<DifferingOperation>,
     /// The first operation, by start time, whose answer differs between the runs.
-    pub first_answer_difference: Option<Difference>,
+    pub first_answer_difference: Option<DifferingOperation>,
     /// The number of operations that ended in both runs, and how many of them got different answers.
     pub comparison_counts: (u64, u64),
     /// The operations that ended only in the shown run, and the operations that ended only in the other run.

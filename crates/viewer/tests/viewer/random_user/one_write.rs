@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ringside_lab::format::{rough_share_of, wait};
-use ringside_lab::views::staleness::one_write::{Fate, OneWrite, stale_replicas};
+use ringside_lab::views::staleness::one_write::{OneWrite, WriteFate, stale_replicas};
 use ringside_lab::views::staleness::windows::Windows;
 use ringside_lab::{
     Anomaly, Duration, EntryKind, Instant, Lab, NodeId, Operation, Outcome, Response,
@@ -166,10 +166,11 @@ fn check_moment(run: &Lab, write: &OneWrite, at: Instant) {
         assert_eq!(lane.at(at).values, values, "{} at {at:?}", node.id);
         lacking.extend((!lane.at(at).has_write).then_some(node.id));
     }
-    let Some([ok, closed]) = write.window().filter(|_| !matches!(write.fate, Fate::Lost(_))) else {
+    let Some([ok, closed]) = write.window().filter(|_| !matches!(write.fate, WriteFate::Lost(_)))
+    else {
         return;
     };
-    if at >= ok && (at < closed || write.fate == Fate::Open) {
+    if at >= ok && (at < closed || write.fate == WriteFate::Open) {
         let stale = stale_replicas(run, &write.key);
         assert!(
             !lacking.is_empty() && lacking.iter().all(|node| stale.contains(node)),
@@ -186,10 +187,10 @@ pub(super) fn of_one_write(text: &str, write: Option<&OneWrite>) -> Option<bool>
     };
     let window = write.window().map(|[ok, closed]| closed.since(ok));
     let time = window.map(wait).unwrap_or_default();
-    let has_closed = matches!(write.fate, Fate::Converged(_));
+    let has_closed = matches!(write.fate, WriteFate::Converged(_));
     let age = write.read.as_ref().and_then(|read| read.age);
     let is_inside = write.read.as_ref().zip(write.window()).is_some_and(|(read, [ok, closed])| {
-        read.began >= ok && (read.began < closed || write.fate == Fate::Open)
+        read.began >= ok && (read.began < closed || write.fate == WriteFate::Open)
     });
     let gone = write.loss.as_ref().and_then(|loss| loss.last_copy_gone);
     let missed_count = write.read.as_ref().map_or(0, |read| read.missed.len());
@@ -203,17 +204,17 @@ pub(super) fn of_one_write(text: &str, write: Option<&OneWrite>) -> Option<bool>
         ("A stale read: it began", is_inside && age.is_some_and(|age| text.contains(&wait(age)))),
         ("A stale read, although", !is_inside && age.is_some()),
         ("but it is fresh", is_inside && age.is_none()),
-        ("has been open for", write.fate == Fate::Open && text.contains(&time)),
+        ("has been open for", write.fate == WriteFate::Open && text.contains(&time)),
         ("The window closed", has_closed && text.contains(&time)),
         ("closed the window", has_closed && text.contains(&time)),
         ("has no inconsistency window", has_closed && window == Some(Duration::ZERO)),
         ("has no ok yet", write.ended.is_none()),
-        ("The write failed", write.fate == Fate::Failed),
+        ("The write failed", write.fate == WriteFate::Failed),
         (
             "The write was lost",
             gone.zip(write.window()).is_some_and(|(gone, [_, lost])| gone <= lost),
         ),
-        ("could no longer win", matches!(write.fate, Fate::Lost(_)) && text.contains(&time)),
+        ("could no longer win", matches!(write.fate, WriteFate::Lost(_)) && text.contains(&time)),
         (
             "The last copy went",
             gone.zip(write.ended).is_some_and(|(gone, ok)| text.contains(&wait(gone.since(ok)))),

@@ -10,4 +10,4 @@ mod transfers;
 pub use access::Access;
 pub use census::{BINS, Census, CensusPass, HotKeys, Spot, is_key_of_traffic};
 pub use reach::{Coordinators, KeyRange, Outage, Reach, ReachInputs, Stops};
-pub use transfers::{RecentTransfers, Transfer, TransferKind};
+pub use transfers::{KeyTransfer, RecentTransfers, TransferKind};

@@ -22,7 +22,7 @@ pub enum TransferKind {
 
 /// Keys that have gone from one node to another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Transfer {
+pub struct KeyTransfer {
     pub kind: TransferKind,
     pub from: NodeId,
     pub to: NodeId,
@@ -33,7 +33,7 @@ pub struct Transfer {
 #[derive(Clone, Debug, Default)]
 pub struct RecentTransfers {
     /// The transfers, in the order in which they began. A listed transfer stays, and others wait for its place.
-    pub list: Vec<Transfer>,
+    pub list: Vec<KeyTransfer>,
     /// The handoffs that carry hints, with their times. Their receiver cannot tell a hint from a moved key.
     hint_handoffs: SortedMap<RequestId, Instant>,
     /// The number of the first journal entry that has not been read.
@@ -43,11 +43,11 @@ pub struct RecentTransfers {
 impl RecentTransfers {
     /// Reads the new entries of the journal, and forgets the transfers that are older than `kept_for`.
     pub fn update(&mut self, lab: &Lab, kept_for: Duration) {
-        let is_recent = |transfer: &Transfer| lab.now().since(transfer.at) <= kept_for;
+        let is_recent = |transfer: &KeyTransfer| lab.now().since(transfer.at) <= kept_for;
         self.list.retain(is_recent);
         for entry in lab.journal(self.next_entry..u64::MAX) {
             let Some(new) = self.read(entry).filter(is_recent) else { continue };
-            let is_same = |known: &Transfer| Transfer { at: new.at, ..*known } == new;
+            let is_same = |known: &KeyTransfer| KeyTransfer { at: new.at, ..*known } == new;
             match self.list.iter().position(is_same) {
                 Some(index) => self.list[index] = new,
                 None if self.list.len() < MAX_TRANSFERS => self.list.push(new),
@@ -58,9 +58,9 @@ impl RecentTransfers {
         self.hint_handoffs.retain(|_, at| lab.now().since(*at) <= HANDOFF_PATIENCE);
     }
 
-    fn read(&mut self, entry: &Entry) -> Option<Transfer> {
+    fn read(&mut self, entry: &Entry) -> Option<KeyTransfer> {
         let EntryKind::Node { node, ref event } = entry.kind else { return None };
-        let transfer = |kind, from, to| Some(Transfer { kind, from, to, at: entry.at });
+        let transfer = |kind, from, to| Some(KeyTransfer { kind, from, to, at: entry.at });
         match *event {
             Event::HandingOff { cause, hint: true, .. } => {
                 self.hint_handoffs.insert(cause, entry.at);

@@ -28,7 +28,7 @@ pub struct Handover {
     /// The join or the leave.
     pub change: MemberChange,
     /// The ranges that get another owner, clockwise.
-    pub transfers: Vec<Transfer>,
+    pub transfers: Vec<RangeTransfer>,
     /// The tokens once the change is complete.
     pub tokens_after: Vec<Token>,
     /// The share of all hashes that would get another owner if the owner were the hash modulo the number of nodes.
@@ -37,7 +37,7 @@ pub struct Handover {
 
 /// A range that gets another owner.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Transfer {
+pub struct RangeTransfer {
     /// The beginning of the range, as a fraction of the full turn.
     pub start: f64,
     /// The end of the range. It is above `start`, so it may be above 1.
@@ -48,7 +48,7 @@ pub struct Transfer {
     pub to: NodeId,
 }
 
-/// A stretch of the ring of which a node becomes a replica. Its ends are those of a [`Transfer`].
+/// A stretch of the ring of which a node becomes a replica. Its ends are those of a [`RangeTransfer`].
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Gain {
     pub start: f64,
@@ -168,11 +168,11 @@ pub fn gains(lab: &Lab, change: MemberChange) -> Vec<Gain> {
 }
 
 /// Lists the ranges whose owner differs between two rings, clockwise.
-pub(crate) fn transfers(before: &Ring, after: &Ring) -> Vec<Transfer> {
+pub(crate) fn transfers(before: &Ring, after: &Ring) -> Vec<RangeTransfer> {
     let transfer = |(token, [start, end]): (Position, [f64; 2])| {
         let from = *before.preference_list(token, 1).first()?;
         let to = *after.preference_list(token, 1).first()?;
-        (from != to).then_some(Transfer { start, end, from, to })
+        (from != to).then_some(RangeTransfer { start, end, from, to })
     };
     common_ranges(before, after).into_iter().filter_map(transfer).collect()
 }

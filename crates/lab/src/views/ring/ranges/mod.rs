@@ -12,5 +12,7 @@ pub use frame::{fetches, hash_ring_data};
 pub use handover::handover;
 pub use handover::last_member_change;
 pub(crate) use handover::transfers;
-pub use handover::{Gain, Handover, MemberChange, ReplicaChange, Transfer, gains, replica_change};
+pub use handover::{
+    Gain, Handover, MemberChange, RangeTransfer, ReplicaChange, gains, replica_change,
+};
 pub use shares::LargestShare;

@@ -3,7 +3,9 @@
 //! They move at the run's own times, and the hashes and digests are read from the message itself.
 
 use ringside_lab::Lab;
-use ringside_lab::views::merkle::{Cargo, Crossing, ExchangeFrame, Fate, ShownTrees, crossing};
+use ringside_lab::views::merkle::{
+    Cargo, Crossing, ExchangeFrame, MessageFate, ShownTrees, crossing,
+};
 use ringside_language::{count, text};
 
 use super::layout::BOX_HEIGHT;
@@ -144,7 +146,8 @@ impl<'frame> Layer<'frame> {
     /// Draws the hashes that the node on `side` has just compared beside its own. The still picture has the results.
     fn draw_arrived_hashes(&mut self, side: usize) {
         let ExchangeFrame { messages, ends, trees: compared, .. } = self.exchange;
-        let arrived = messages.iter().rfind(|message| matches!(message.fate, Fate::Arrived(_)));
+        let arrived =
+            messages.iter().rfind(|message| matches!(message.fate, MessageFate::Arrived(_)));
         let Some(message) = arrived.filter(|message| message.to == self.trees.ends[side]) else {
             return;
         };

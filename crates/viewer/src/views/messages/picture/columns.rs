@@ -7,7 +7,7 @@
 //! To fit a narrow picture, the stride and the marks shrink. If that is not enough, steps are left out: first the
 //! answers that came too late to count, and then the steps that are furthest from the present moment.
 
-use ringside_lab::views::messages::{FaultMark, MessageEnding, Step, StepKind};
+use ringside_lab::views::messages::{FaultMark, MessageEnding, SequenceStep, SequenceStepKind};
 use ringside_lab::{ClientId, Contents, Duration, Endpoint, Instant, NodeId, RequestId};
 use ringside_sorted::sort_by_key;
 
@@ -43,7 +43,7 @@ pub(super) enum Mark<'data> {
 }
 
 pub(super) struct Column<'data> {
-    pub(super) step: &'data Step,
+    pub(super) step: &'data SequenceStep,
     /// The time of the step, or of the sending if the column is only the tail of the step's arrow.
     pub(super) at: Instant,
     /// The centre of the mark.
@@ -69,24 +69,24 @@ pub(super) struct Columns<'data> {
     /// The number of messages for which there is no room.
     pub(super) left_out_count: usize,
     /// The steps that precede the first column, and are left out for lack of room.
-    pub(super) earlier_steps: Vec<&'data Step>,
+    pub(super) earlier_steps: Vec<&'data SequenceStep>,
 }
 
 impl<'data> Columns<'data> {
     /// Lays out as many steps as fit, including the step of the present moment.
     pub(super) fn fit(
-        all_steps: &'data [Step],
+        all_steps: &'data [SequenceStep],
         lanes: &Lanes,
         now: Instant,
         shows_waits: bool,
     ) -> Self {
         let wait_threshold =
             if shows_waits { long_wait_threshold(all_steps) } else { Duration::from_us(u64::MAX) };
-        let fits = |steps: &[&Step]| {
+        let fits = |steps: &[&SequenceStep]| {
             steps.len() <= MAX_STEPS
                 && place(&mut columns(steps, lanes, wait_threshold), lanes, MIN_RADIUS, MIN_STRIDE)
         };
-        let mut steps: Vec<&Step> = all_steps.iter().collect();
+        let mut steps: Vec<&SequenceStep> = all_steps.iter().collect();
         let mut shown = 0..steps.len();
         if !fits(&steps) {
             steps.retain(|step| step.arrow().is_none_or(|arrow| !arrow.is_late_answer));
@@ -102,7 +102,7 @@ impl<'data> Columns<'data> {
         }
         let mut all = columns(&steps[shown.clone()], lanes, wait_threshold);
         let radius = spread(&mut all, lanes);
-        let message_count = all_steps.iter().filter_map(Step::arrow).count();
+        let message_count = all_steps.iter().filter_map(SequenceStep::arrow).count();
         let shown_count = steps[shown.clone()].iter().filter_map(|step| step.arrow()).count();
         steps.truncate(shown.start);
         Self {
@@ -116,8 +116,8 @@ impl<'data> Columns<'data> {
 }
 
 /// Returns the duration from which a wait counts as long.
-fn long_wait_threshold(steps: &[Step]) -> Duration {
-    let mut latencies: Vec<Duration> = steps.iter().filter_map(Step::latency).collect();
+fn long_wait_threshold(steps: &[SequenceStep]) -> Duration {
+    let mut latencies: Vec<Duration> = steps.iter().filter_map(SequenceStep::latency).collect();
     sort_by_key(&mut latencies, |latency| *latency);
     let typical_us = latencies.get(latencies.len() / 2).map_or(0, |latency| latency.as_us());
     Duration::from_us(typical_us.saturating_mul(LONG_WAIT_FACTOR)).max(MIN_LONG_WAIT)
@@ -125,7 +125,7 @@ fn long_wait_threshold(steps: &[Step]) -> Duration {
 
 /// Returns the columns of some steps, without their x coordinates.
 fn columns<'data>(
-    steps: &[&'data Step],
+    steps: &[&'data SequenceStep],
     lanes: &Lanes,
     wait_threshold: Duration,
 ) -> Vec<Column<'data>> {
@@ -185,7 +185,7 @@ fn columns<'data>(
 }
 
 impl<'data> Column<'data> {
-    fn new(step: &'data Step, y: f64, mark: Mark<'data>) -> Self {
+    fn new(step: &'data SequenceStep, y: f64, mark: Mark<'data>) -> Self {
         Self {
             step,
             at: step.at,
@@ -200,31 +200,38 @@ impl<'data> Column<'data> {
     }
 
     /// Returns a column without a mark, in which a participant acts on a task.
-    fn on_lane(step: &'data Step, task: RequestId, actor: Endpoint, lanes: &Lanes) -> Option<Self> {
+    fn on_lane(
+        step: &'data SequenceStep,
+        task: RequestId,
+        actor: Endpoint,
+        lanes: &Lanes,
+    ) -> Option<Self> {
         Some(Self { actor: Some((task, actor)), ..Self::new(step, lanes.y(actor)?, Mark::Start) })
     }
 
     /// Returns the column of a step, or `None` for the fault of a node that has no lane.
-    fn of(step: &'data Step, lanes: &Lanes) -> Option<Self> {
+    fn of(step: &'data SequenceStep, lanes: &Lanes) -> Option<Self> {
         let at_client = |request: RequestId| {
             Self::on_lane(step, request, Endpoint::Client(ClientId::of(request)), lanes)
         };
         Some(match &step.kind {
-            StepKind::Begin(request) => at_client(*request)?,
-            StepKind::Hidden(request) => Self { mark: Mark::Hidden, ..at_client(*request)? },
-            StepKind::End(request, contents) => {
+            SequenceStepKind::Begin(request) => at_client(*request)?,
+            SequenceStepKind::Hidden(request) => {
+                Self { mark: Mark::Hidden, ..at_client(*request)? }
+            }
+            SequenceStepKind::End(request, contents) => {
                 Self { mark: Mark::Contents(contents), is_outcome: true, ..at_client(*request)? }
             }
-            StepKind::Hint { request, holder, target, contents } => Self {
+            SequenceStepKind::Hint { request, holder, target, contents } => Self {
                 mark: Mark::Contents(contents),
                 hint_for: Some(*target),
                 ..Self::on_lane(step, *request, *holder, lanes)?
             },
-            StepKind::Message(arrow) if arrow.ending == MessageEnding::Delivered => Self {
+            SequenceStepKind::Message(arrow) if arrow.ending == MessageEnding::Delivered => Self {
                 mark: Mark::Contents(&arrow.contents),
                 ..Self::on_lane(step, arrow.request, arrow.to, lanes)?
             },
-            StepKind::Message(arrow) => {
+            SequenceStepKind::Message(arrow) => {
                 let receiver_y = lanes.y(arrow.to)?;
                 // The arrow of an undelivered message stops short of the receiver's lane.
                 let shortfall = (0.4 * lanes.spacing).copysign(receiver_y - lanes.y(arrow.from)?);
@@ -235,7 +242,7 @@ impl<'data> Column<'data> {
                     if is_lost { Mark::Lost } else { Mark::Stalled },
                 )
             }
-            StepKind::Fault(fault) => {
+            SequenceStepKind::Fault(fault) => {
                 let y = match fault.node() {
                     Some(node) => lanes.y(Endpoint::Node(node).shown())?,
                     None => 0.0,

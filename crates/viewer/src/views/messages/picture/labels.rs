@@ -7,7 +7,7 @@
 //! If `frame.paging` is set, the diagram shows one *page* of the list "All messages".
 
 use ringside_lab::frame::OperationFrame;
-use ringside_lab::views::messages::{MessageEnding, MissedWrite, StepKind};
+use ringside_lab::views::messages::{MessageEnding, MissedWrite, SequenceStepKind};
 use ringside_lab::{ClientId, Contents, Duration, Endpoint, MessageKind};
 use ringside_language::{count, text};
 use ringside_sorted::sort_by_key;
@@ -172,7 +172,8 @@ impl Labels<'_, '_> {
         let Diagram { frame, lanes, columns, now, .. } = self.diagram;
         let own_columns =
             || columns.all.iter().filter(|column| column.task() == Some(operation.request));
-        let begin = own_columns().find(|column| matches!(column.step.kind, StepKind::Begin(_)));
+        let begin =
+            own_columns().find(|column| matches!(column.step.kind, SequenceStepKind::Begin(_)));
         let end = own_columns().find(|column| column.is_outcome);
         let (Some(first), Some(last)) = (begin.or(end), end.or(begin)) else { return };
         // A page has no room for many labels, and may end before the operation does.
@@ -225,7 +226,7 @@ impl Labels<'_, '_> {
         let is_awaited = diagram.is_awaited(column);
         let label = match (column.mark, &column.step.kind) {
             (Mark::Start | Mark::Fault(_), _) => return,
-            (_, StepKind::Hidden(request)) => text!(
+            (_, SequenceStepKind::Hidden(request)) => text!(
                 "{who}: answer hidden",
                 who = format::capitalised(&format::client_name(ClientId::of(*request)))
             ),

@@ -2,7 +2,7 @@
 //!
 //! The diagram shows either a few operations or, if `frame.paging` is set, one *page* of the list "All messages".
 
-use ringside_lab::views::messages::{FaultMark, MessagesData, Step, StepKind};
+use ringside_lab::views::messages::{FaultMark, MessagesData, SequenceStep, SequenceStepKind};
 use ringside_lab::{ClientId, Endpoint, NodeId, Operation, Person};
 use ringside_language::text;
 use ringside_sorted::{SortedSet, sort_by_key};
@@ -113,18 +113,20 @@ fn participants(frame: &MessagesFrame) -> (Vec<ClientId>, Vec<NodeId>) {
     let mut endpoints = Vec::new();
     for step in &data.steps {
         match &step.kind {
-            StepKind::Begin(request) | StepKind::End(request, _) | StepKind::Hidden(request) => {
+            SequenceStepKind::Begin(request)
+            | SequenceStepKind::End(request, _)
+            | SequenceStepKind::Hidden(request) => {
                 endpoints.push(Endpoint::Client(ClientId::of(*request)));
             }
-            StepKind::Message(arrow) => endpoints.extend([arrow.from, arrow.to]),
-            StepKind::Hint { holder, target, .. } => {
+            SequenceStepKind::Message(arrow) => endpoints.extend([arrow.from, arrow.to]),
+            SequenceStepKind::Hint { holder, target, .. } => {
                 endpoints.extend([*holder, Endpoint::Node(*target)]);
             }
             // A fault gives its node a lane only on a page. In a diagram of a few operations, that lane would distract.
-            StepKind::Fault(fault) if frame.paging.is_some() => {
+            SequenceStepKind::Fault(fault) if frame.paging.is_some() => {
                 endpoints.extend(fault.node().map(|node| Endpoint::Node(node).shown()));
             }
-            StepKind::Fault(_) => {}
+            SequenceStepKind::Fault(_) => {}
         }
     }
     let mut clients = frame.idle_clients.clone();
@@ -150,7 +152,7 @@ fn participants(frame: &MessagesFrame) -> (Vec<ClientId>, Vec<NodeId>) {
 
 /// Returns the sides of the last partition in the picture.
 fn last_sides(data: &MessagesData) -> Option<&[Vec<NodeId>]> {
-    let later_faults = data.steps.iter().filter_map(Step::fault);
+    let later_faults = data.steps.iter().filter_map(SequenceStep::fault);
     data.earlier_faults.iter().chain(later_faults).rev().find_map(|fault| match fault {
         FaultMark::Partition(sides) if !sides.is_empty() => Some(sides.as_slice()),
         _ => None,

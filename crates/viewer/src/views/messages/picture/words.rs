@@ -2,7 +2,7 @@
 
 use ringside_lab::frame::{OperationFrame, OutcomeFrame};
 use ringside_lab::views::messages::{
-    Arrow, FaultMark, MessageEnding, MessagesData, Step, StepKind,
+    Arrow, FaultMark, MessageEnding, MessagesData, SequenceStep, SequenceStepKind,
 };
 use ringside_lab::{
     ClientId, Contents, Instant, MessageKind, NodeId, Operation, Person, RequestId,
@@ -147,12 +147,12 @@ pub(super) fn describe_fault(fault: &FaultMark) -> String {
 }
 
 /// Describes a step in one sentence, as it stands at the moment `now`.
-pub(super) fn describe_step(data: &MessagesData, step: &Step, now: Instant) -> String {
+pub(super) fn describe_step(data: &MessagesData, step: &SequenceStep, now: Instant) -> String {
     let client =
         |request: RequestId| format::capitalised(&format::client_name(ClientId::of(request)));
     match &step.kind {
-        StepKind::Begin(request) | StepKind::End(request, _) => {
-            let is_over = matches!(step.kind, StepKind::End(..));
+        SequenceStepKind::Begin(request) | SequenceStepKind::End(request, _) => {
+            let is_over = matches!(step.kind, SequenceStepKind::End(..));
             match data.operation(*request) {
                 Some(operation) if is_over => {
                     format!("{}: {}.", client(*request), short_label(operation, true))
@@ -161,14 +161,14 @@ pub(super) fn describe_step(data: &MessagesData, step: &Step, now: Instant) -> S
                 None => text!("{who} is done waiting.", who = client(*request)),
             }
         }
-        StepKind::Message(arrow) => describe_message(arrow, step.at <= now),
-        StepKind::Hint { holder, target, .. } => text!(
+        SequenceStepKind::Message(arrow) => describe_message(arrow, step.at <= now),
+        SequenceStepKind::Hint { holder, target, .. } => text!(
             "{holder} keeps a hint for {replica}.",
             holder = format::capitalised(&format::endpoint_name(*holder)),
             replica = target
         ),
-        StepKind::Fault(fault) => describe_fault(fault),
-        StepKind::Hidden(request) => {
+        SequenceStepKind::Fault(fault) => describe_fault(fault),
+        SequenceStepKind::Hidden(request) => {
             text!("{who} makes a request whose answer is hidden.", who = client(*request))
         }
     }

@@ -12,7 +12,7 @@ use std::rc::Rc;
 
 use ringside_lab::settings::Order;
 use ringside_lab::views::ring::all_keys::{
-    Census, CensusPass, Reach, ReachInputs, RecentTransfers, Spot, Transfer,
+    Census, CensusPass, KeyTransfer, Reach, ReachInputs, RecentTransfers, Spot,
 };
 use ringside_lab::views::ring::ranges::{FetchFrame, fetches};
 use ringside_lab::views::staleness::{Outcomes, recent_outcomes};
@@ -47,7 +47,7 @@ pub struct AllKeysFrame {
     /// The number of lost writes, under last write wins.
     pub lost_writes: Option<u64>,
     pub repaired_ticks: Vec<RepairedTicks>,
-    pub transfers: Vec<Transfer>,
+    pub transfers: Vec<KeyTransfer>,
     /// The ranges that are being streamed.
     pub fetches: Vec<FetchFrame>,
     /// What clients get: on each side, or in the whole cluster. There is no card without traffic.

@@ -1,7 +1,7 @@
 //! The ring itself: its tokens, and the walk from the selected key to its replicas.
 
 use ringside_lab::NodeId;
-use ringside_lab::views::ring::{RingToken, StepKind, WalkStep};
+use ringside_lab::views::ring::{RingToken, WalkStep, WalkStepKind};
 use ringside_language::text;
 
 use super::geometry::{Span, spread};
@@ -67,7 +67,7 @@ impl RingPicture<'_> {
             self.begin_layer("walk");
             return Vec::new();
         };
-        let replicas = self.ring.walk.iter().filter(|step| step.kind == StepKind::Replica);
+        let replicas = self.ring.walk.iter().filter(|step| step.kind == WalkStepKind::Replica);
         let replicas: Vec<NodeId> = replicas.map(|step| step.token.node).collect();
         self.scene.describe(&text!(
             "The key {name} is {place} of the way around the ring. Its replicas are {nodes}.",
@@ -119,7 +119,7 @@ impl RingPicture<'_> {
 
     /// Numbers the replicas in the order in which the walk has found them.
     pub(super) fn number_replicas(&mut self) {
-        let replicas = self.ring.walk.iter().filter(|step| step.kind == StepKind::Replica);
+        let replicas = self.ring.walk.iter().filter(|step| step.kind == WalkStepKind::Replica);
         for (step, number) in replicas.zip(1..).filter(|_| !self.holders.is_empty()) {
             let node = step.token.node;
             let Some(at) = self.place_beside_step(step) else { continue };
@@ -139,7 +139,7 @@ impl RingPicture<'_> {
         let node = self.layout.node(step.token.node).filter(|node| node.has_disc());
         let area = if !self.layout.has_band {
             free_area(-node?.outline().radius - COUNT_RADIUS - 3.0, node?.turn, 30.0)?
-        } else if step.kind == StepKind::Replica {
+        } else if step.kind == WalkStepKind::Replica {
             let mut drawn = self.layout.walk_tokens.iter().map(|(drawn, _)| drawn.token);
             let turn = drawn.find(|token| token.node == step.token.node)?.turn;
             let inside = -BAND_REACH - COUNT_RADIUS - 3.0;
@@ -184,7 +184,7 @@ impl RingPicture<'_> {
         let ring = self.layout.ring;
         let mut steps = self.ring.walk.clone();
         if steps.len() > MAX_STEPS_WITH_SKIPS {
-            steps.retain(|step| step.kind != StepKind::Skipped);
+            steps.retain(|step| step.kind != WalkStepKind::Skipped);
         }
         let widths = steps.iter().map(|step| TextStyle::StrongNote.width(&token_name(step)) + 6.0);
         let width = widths.fold(TOKEN_HEIGHT, f64::max);
@@ -196,7 +196,7 @@ impl RingPicture<'_> {
             step.token.turn = turn;
         }
         let outside = ring.grown(WALK_OFFSET);
-        let last_replica = steps.iter().rfind(|step| step.kind == StepKind::Replica);
+        let last_replica = steps.iter().rfind(|step| step.kind == WalkStepKind::Replica);
         let ends = last_replica.zip(steps.last());
         if let Some((last_replica, last)) = ends {
             let tip = last_replica.token.turn + outside.turns(8.0);
@@ -266,7 +266,7 @@ impl RingPicture<'_> {
         let ring = self.layout.ring;
         let line = |step: &WalkStep| {
             let node =
-                self.layout.node(step.token.node).filter(|_| step.kind != StepKind::Skipped)?;
+                self.layout.node(step.token.node).filter(|_| step.kind != WalkStepKind::Skipped)?;
             let [start, bend] =
                 [-BAND_REACH, -0.35 * ring.radius].map(|by| ring.grown(by).at(step.token.turn));
             Some(self.layout.clear_curve(Curve([start, bend, node.disc.centre])).path())
@@ -283,9 +283,9 @@ fn token_name(step: &WalkStep) -> String {
 pub(super) fn draw_token(scene: &mut Scene, step: &WalkStep, area: Rect) -> Rect {
     let label = Text::note(area.centre, token_name(step));
     let (paint, label) = match step.kind {
-        StepKind::Replica => (Paint::Ink, label.strong().inverse_if(true)),
-        StepKind::Fallback => (Paint::Fallback, label.strong()),
-        StepKind::Skipped => (Paint::Sheet, label),
+        WalkStepKind::Replica => (Paint::Ink, label.strong().inverse_if(true)),
+        WalkStepKind::Fallback => (Paint::Fallback, label.strong()),
+        WalkStepKind::Skipped => (Paint::Sheet, label),
     };
     let label_area = label.area();
     scene.rect(paint, area, TOKEN_HEIGHT / 2.0);

@@ -5,7 +5,7 @@
 use std::f64::consts::TAU;
 
 use ringside_lab::NodeId;
-use ringside_lab::views::ring::{StepKind, WalkStep};
+use ringside_lab::views::ring::{WalkStep, WalkStepKind};
 use ringside_language::text;
 
 use super::track::{COUNT_RADIUS, draw_token};
@@ -83,7 +83,7 @@ pub(super) fn add_moves(picture: &mut RingPicture<'_>, model: &ViewModel) {
         return;
     }
     let stops = stops(&layout, &snapshot.ring.walk);
-    let last_replica = stops.iter().rfind(|stop| stop.step.kind == StepKind::Replica);
+    let last_replica = stops.iter().rfind(|stop| stop.step.kind == WalkStepKind::Replica);
     let end = last_replica.map_or(key.position, |stop| stop.step.token.turn);
     let earlier = if let Motion::WalkFrom(replicas) = motion { &replicas[..] } else { &[] };
     let turn_of = |node: &NodeId| earlier_turn(&layout, model, &stops, *node, key.position);
@@ -100,7 +100,7 @@ pub(super) fn add_moves(picture: &mut RingPicture<'_>, model: &ViewModel) {
     }
     count_stops(picture, &way, &stops, ending);
     for Stop { step, .. } in &stops {
-        if step.kind != StepKind::Skipped && !earlier.contains(&step.token.node) {
+        if step.kind != WalkStepKind::Skipped && !earlier.contains(&step.token.node) {
             grow_node(picture, step.token.node, way.at(step.token.turn));
         }
     }
@@ -205,14 +205,14 @@ fn walk_on(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop], ea
     }
     for Stop { step, label } in stops {
         let node = step.token.node;
-        if step.kind == StepKind::Skipped || earlier.contains(&node) {
+        if step.kind == WalkStepKind::Skipped || earlier.contains(&node) {
             continue;
         }
         let beat = way.at(step.token.turn);
         scene.add_move_to(GroupRole::Card(node), Move::Appear, beat);
         if let Some(label) = label {
             scene.begin_passing_group(Point::default(), vec![(Move::Vanish, beat)]);
-            draw_token(scene, &WalkStep { kind: StepKind::Skipped, ..*step }, *label);
+            draw_token(scene, &WalkStep { kind: WalkStepKind::Skipped, ..*step }, *label);
         }
     }
     // What else points at the replicas waits for the end, unless most of it was there before.
@@ -248,8 +248,9 @@ fn walk_back(
     scene.path(paint, way.circle.arc(end, start));
     // The arc lies under the nodes, like the rest of the walk.
     scene.lower_group(&|group| group.role == Some(GroupRole::WalkArc));
-    let is_replica =
-        |node| walk.iter().any(|step| step.token.node == node && step.kind != StepKind::Skipped);
+    let is_replica = |node| {
+        walk.iter().any(|step| step.token.node == node && step.kind != WalkStepKind::Skipped)
+    };
     for node in earlier.iter().filter(|node| !is_replica(**node)) {
         scene.add_move_to(GroupRole::Node(*node), Move::ScaleFrom(COUNTED_SCALE), way.at(end));
     }
@@ -262,7 +263,7 @@ fn count_stops(picture: &mut RingPicture<'_>, way: &Way, stops: &[Stop], ending:
         stops.iter().filter(|stop| (start..=end).contains(&stop.step.token.turn))
     {
         let appearance = way.at(step.token.turn);
-        if step.kind == StepKind::Replica {
+        if step.kind == WalkStepKind::Replica {
             // After a change of N, the walk begins at a replica that has its number.
             if step.token.turn > start || start <= way.key_turn {
                 picture.scene.add_move_to(

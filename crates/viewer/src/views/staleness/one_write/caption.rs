@@ -3,7 +3,7 @@
 use ringside_lab::faults::{Fault, Impact};
 use ringside_lab::format::{capitalised, short_value, wait};
 use ringside_lab::views::ring::Caption;
-use ringside_lab::views::staleness::one_write::{Fate, Loss, OneWrite, Read, Route};
+use ringside_lab::views::staleness::one_write::{Loss, OneWrite, Read, Route, WriteFate};
 use ringside_lab::{ClientId, Endpoint, Instant, Lab, NodeId, Person, RequestId};
 use ringside_language::text;
 
@@ -44,7 +44,7 @@ pub(super) fn finding(lab: &Lab, write: &OneWrite) -> Finding {
     else {
         return of_window;
     };
-    let is_inside = read.began < closed || write.fate == Fate::Open;
+    let is_inside = read.began < closed || write.fate == WriteFate::Open;
     let [with, without] = [true, false].map(|has_write| answers(write, read, has_write));
     let (headline, reason) = match read.age {
         Some(age) if read.missed.len() > 1 => {
@@ -158,18 +158,18 @@ fn describe_fate(lab: &Lab, write: &OneWrite) -> Finding {
     let holders = write.lanes.iter().filter(|lane| lane.at(write.until).has_write);
     let holders: Vec<NodeId> = holders.map(|lane| lane.node).collect();
     let caption = match write.fate {
-        Fate::Open => {
+        WriteFate::Open => {
             let (obstacle, offer) = describe_obstacle(lab, write, &holders).unwrap_or_default();
             return Finding {
                 caption: Caption::new(text!("The window has been open for {time}."), obstacle),
                 offer,
             };
         }
-        Fate::Pending => Caption::new(
+        WriteFate::Pending => Caption::new(
             text!("The write has no ok yet."),
             text!("A window opens if the ok comes before all replicas have it."),
         ),
-        Fate::Failed => Caption::new(
+        WriteFate::Failed => Caption::new(
             text!("The write failed, so it has no window."),
             if holders.is_empty() {
                 text!("No replica has it.").to_owned()
@@ -177,14 +177,14 @@ fn describe_fate(lab: &Lab, write: &OneWrite) -> Finding {
                 text!("It stays on {nodes} all the same.", nodes = name_nodes(&holders))
             },
         ),
-        Fate::Lost(_) => {
+        WriteFate::Lost(_) => {
             write.loss.as_ref().map(|loss| describe_loss(write, loss)).unwrap_or_default()
         }
-        Fate::Converged(at) if Some(at) == write.ended => Caption::new(
+        WriteFate::Converged(at) if Some(at) == write.ended => Caption::new(
             text!("This write has no inconsistency window."),
             text!("All replicas had it before the ok."),
         ),
-        Fate::Converged(at) => {
+        WriteFate::Converged(at) => {
             let last = write.lanes.iter().find_map(|lane| {
                 let segment = lane.at(at);
                 Some((

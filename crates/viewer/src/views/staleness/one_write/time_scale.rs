@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use ringside_lab::axis::round_step;
-use ringside_lab::views::staleness::one_write::{Fate, Lane, OneWrite, Segment};
+use ringside_lab::views::staleness::one_write::{Lane, OneWrite, Segment, WriteFate};
 use ringside_lab::{Duration, Instant};
 
 /// A longer time between two moments is folded.
@@ -39,7 +39,7 @@ impl TimeScale {
         let fold_ms = (even_ms * folded / (1.0 - folded) / fold_count).max(0.001);
         let length = |gap: Duration| if gap > LONG_WAIT { fold_ms } else { gap.as_ms() };
         let mut whole = gaps().map(length).sum::<f64>().max(0.001);
-        let is_growing = matches!(write.fate, Fate::Pending | Fate::Open);
+        let is_growing = matches!(write.fate, WriteFate::Pending | WriteFate::Open);
         if is_growing && write.read.is_none() && gaps().all(|gap| gap <= LONG_WAIT) {
             whole = round_step(whole.max(LEAST_GROWING_MS));
         }
@@ -67,7 +67,7 @@ impl TimeScale {
     /// Returns the places of the window's ends.
     pub(crate) fn window(&self, write: &OneWrite) -> Option<[f64; 2]> {
         let [ok, closed] = write.window()?.map(|at| self.place(at));
-        Some([ok, if write.fate == Fate::Open { self.end } else { closed }])
+        Some([ok, if write.fate == WriteFate::Open { self.end } else { closed }])
     }
 
     /// Lists the beginning and the end of each folded time.

@@ -1,7 +1,9 @@
 //! The layout of "One write": the writer, a lane for each replica, and the readers, under the inconsistency window.
 
 use ringside_lab::format::{capitalised, first_few, wait};
-use ringside_lab::views::staleness::one_write::{Fate, Lane, OneWrite, OtherWrite, Read, Segment};
+use ringside_lab::views::staleness::one_write::{
+    Lane, OneWrite, OtherWrite, Read, Segment, WriteFate,
+};
 use ringside_lab::{Instant, Operation};
 use ringside_language::text;
 
@@ -163,9 +165,9 @@ impl<'chart> Picture<'chart> {
         let gone = self.write.loss.as_ref().map(|loss| loss.last_copy_gone);
         let outlives_loss = gone.is_some_and(|gone| gone.is_none_or(|gone| gone > closed));
         let (title, ending) = match self.write.fate {
-            Fate::Open => (text!("inconsistency window: {time} so far"), None),
-            Fate::Lost(_) if outlives_loss => (text!("cannot win after {time}"), None),
-            Fate::Lost(_) => (text!("lost after {time}"), Some(text!("lost"))),
+            WriteFate::Open => (text!("inconsistency window: {time} so far"), None),
+            WriteFate::Lost(_) if outlives_loss => (text!("cannot win after {time}"), None),
+            WriteFate::Lost(_) => (text!("lost after {time}"), Some(text!("lost"))),
             _ if ok == closed => (text!("no window").to_owned(), None),
             _ => (text!("inconsistency window: {time}"), Some(text!("converged"))),
         };
@@ -217,7 +219,7 @@ impl<'chart> Picture<'chart> {
         let write = self.write;
         let who = client_name(write.request, text!("writer" in "a row"));
         self.name_row(&who, WRITER);
-        let has_failed = write.fate == Fate::Failed;
+        let has_failed = write.fate == WriteFate::Failed;
         let [left, right] = self.draw_bar(
             if has_failed { Paint::BadInk } else { Paint::Ink },
             write.began,
@@ -309,7 +311,7 @@ impl<'chart> Picture<'chart> {
     fn stale_stretches(&self, lane: &'chart Lane) -> Vec<[f64; 2]> {
         let Some([ok, closed]) = self.write.window() else { return Vec::new() };
         let limit =
-            if matches!(self.write.fate, Fate::Lost(_)) { self.x(closed) } else { f64::MAX };
+            if matches!(self.write.fate, WriteFate::Lost(_)) { self.x(closed) } else { f64::MAX };
         let lacks = |segment: &Segment| segment.is_replica && !segment.has_write;
         let pieces = self.pieces(lane);
         let runs = pieces

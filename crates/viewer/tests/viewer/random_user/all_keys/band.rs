@@ -9,7 +9,7 @@ use ringside_viewer::views::ring::all_keys::AllKeysFrame;
 /// The most ranges that are tried.
 const MAX_RANGES: usize = 8;
 
-/// A trial request.
+/// A request that tests what the band says.
 #[derive(Debug)]
 struct Probe<'run> {
     range: &'run KeyRange,

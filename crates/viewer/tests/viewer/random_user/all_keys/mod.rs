@@ -1,5 +1,5 @@
 //! The laws of "All keys". They replay the run, and compare the picture with its journal, with the nodes' disks, and
-//! with trial requests.
+//! with test requests.
 
 mod band;
 mod captions;

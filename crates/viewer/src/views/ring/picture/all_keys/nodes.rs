@@ -2,7 +2,7 @@
 
 use ringside_lab::NodeId;
 use ringside_lab::frame::Frame;
-use ringside_lab::views::ring::all_keys::{Transfer, TransferKind};
+use ringside_lab::views::ring::all_keys::{KeyTransfer, TransferKind};
 use ringside_language::{count, text};
 
 use super::legend::{Entry, Symbol};
@@ -98,7 +98,7 @@ impl AllKeysPicture<'_> {
     }
 
     /// Returns the ends of a transfer's arrow, unless one of its nodes has left.
-    fn arrow(&self, transfer: &Transfer) -> Option<[Point; 2]> {
+    fn arrow(&self, transfer: &KeyTransfer) -> Option<[Point; 2]> {
         let from = self.ring.layout.node(transfer.from)?.disc;
         let to = self.ring.layout.node(transfer.to)?.disc;
         Some([
@@ -111,7 +111,7 @@ impl AllKeysPicture<'_> {
         self.ring.begin_layer("transfers");
         for transfer in &self.keys.transfers {
             let Some([start, tip]) = self.arrow(transfer) else { continue };
-            let Transfer { kind, from, to, .. } = *transfer;
+            let KeyTransfer { kind, from, to, .. } = *transfer;
             let scene = &mut *self.ring.scene;
             scene.line(Paint::Transfer, start, tip);
             scene.arrow_head(Paint::Strong, start, tip);

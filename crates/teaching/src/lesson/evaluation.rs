@@ -1,8 +1,8 @@
-//! A trial finds out which of a lesson's conditions hold, by simulating a scenario separately from the run on screen.
+//! Finds out which of a lesson's conditions hold, by simulating a scenario separately from the run on screen.
 //!
-//! A trial decides which choice of a question is correct, and whether the goals of a challenge are met. A condition is
-//! a tree of `All`, `Any` and `Not`. The trial collects evidence for each leaf, and at the end combines the evidence
-//! into one `Finding` per condition.
+//! An evaluation decides which choice of a question is correct, and whether the goals of a challenge are met. A
+//! condition is a tree of `All`, `Any` and `Not`. The evaluation collects evidence for each leaf, and at the end
+//! combines the evidence into one `ConditionResult` per condition.
 //!
 //! A *figure* is a quantity that is measured on the run, such as the share of stale reads. `Condition::Figure` requires
 //! a figure to be within bounds.
@@ -16,7 +16,7 @@ use ringside_sim::{Entry, EntryKind, Outcome};
 use ringside_store::{Duration, Instant, NodeId, RequestId, Response};
 
 use super::condition::{Bounds, Condition, ExpectedRead, ExpectedValues, quoted};
-use super::evidence::Finding;
+use super::evidence::ConditionResult;
 use super::figure::differing_hashes;
 use super::figure::{Figure, Placement};
 use super::question::Answer;
@@ -38,7 +38,7 @@ const SAMPLE_INTERVAL: Duration = Duration::from_ms(1_000);
 /// A run that evaluates conditions between the times `from` and `until`. It advances in slices, so that the
 /// app stays responsive.
 #[derive(Debug)]
-pub struct Trial {
+pub struct Evaluation {
     lab: Lab,
     conditions: Vec<Condition>,
     /// The leaves of all condition trees, in order.
@@ -73,7 +73,7 @@ struct Leaf {
     samples: Vec<(Instant, f64)>,
 }
 
-impl Trial {
+impl Evaluation {
     /// Opens a scenario to evaluate `conditions` on the interval after `from`, up to `until`.
     ///
     /// # Errors
@@ -88,7 +88,7 @@ impl Trial {
         Ok(Self::from_lab(Lab::open(scenario)?, from, until, conditions))
     }
 
-    /// Creates a trial from a lab that is still at time zero.
+    /// Creates an evaluation from a lab that is still at time zero.
     pub(super) fn from_lab(
         lab: Lab,
         from: Instant,
@@ -122,17 +122,17 @@ impl Trial {
         }
     }
 
-    /// Returns the time at which the trial ends.
+    /// Returns the time at which the evaluation ends.
     pub const fn until(&self) -> Instant {
         self.until
     }
 
-    /// Moves the end of the trial to a later time.
+    /// Moves the end of the evaluation to a later time.
     pub fn extend_to(&mut self, until: Instant) {
         self.until = self.until.max(until);
     }
 
-    /// Continues the run for about `max_entries` journal entries. Returns whether the trial is over.
+    /// Continues the run for about `max_entries` journal entries. Returns whether the evaluation is over.
     pub fn advance(&mut self, max_entries: u64) -> bool {
         let entry_limit = self.lab.entries_written().saturating_add(max_entries);
         loop {
@@ -165,7 +165,7 @@ impl Trial {
         }
     }
 
-    /// Runs to the end, and returns the answer to the question that the trial was made for: the findings for all
+    /// Runs to the end, and returns the answer to the question that the evaluation was made for: the findings for all
     /// conditions.
     pub fn answer(mut self) -> Answer {
         while !self.advance(u64::MAX) {}
@@ -173,7 +173,7 @@ impl Trial {
     }
 
     /// Returns the finding for each condition. Call this after [`Self::advance`] has returned `true`.
-    pub fn findings(&self) -> Vec<Finding> {
+    pub fn findings(&self) -> Vec<ConditionResult> {
         let mut leaf_findings = self.leaves.iter().map(|leaf| self.evaluate(leaf));
         self.conditions
             .iter()
@@ -237,7 +237,7 @@ impl Trial {
     /// Says for each condition what the run has reached. A condition with several parts is described by the first part
     /// that has the same outcome as the whole.
     pub(super) fn reached(&self) -> Vec<Option<String>> {
-        let describe = |(index, finding): (usize, Finding)| {
+        let describe = |(index, finding): (usize, ConditionResult)| {
             let deciding =
                 self.leaves_of(index).find(|leaf| self.evaluate(leaf).holds == finding.holds);
             self.describe_leaf(deciding.or_else(|| self.leaves_of(index).next())?)
@@ -295,7 +295,7 @@ impl Trial {
         })
     }
 
-    /// Returns the lab in which the trial runs.
+    /// Returns the lab in which the evaluation runs.
     pub const fn lab(&self) -> &Lab {
         &self.lab
     }
@@ -345,8 +345,8 @@ impl Trial {
         }
     }
 
-    /// Decides whether a leaf holds, once the trial has reached its end.
-    fn evaluate(&self, leaf: &Leaf) -> Finding {
+    /// Decides whether a leaf holds, once the evaluation has reached its end.
+    fn evaluate(&self, leaf: &Leaf) -> ConditionResult {
         let end = self.until;
         let at = leaf.evidence_at.unwrap_or(end);
         let has_same_values = |one: &[String], other: &[String]| sorted(one) == sorted(other);
@@ -356,7 +356,7 @@ impl Trial {
                 let at = Instant::ZERO + *time;
                 let happens = at > self.from && at <= end;
                 let must_happen = matches!(leaf.condition, Condition::Happens(_));
-                return Finding::new(happens == must_happen, at.min(end));
+                return ConditionResult::new(happens == must_happen, at.min(end));
             }
             Condition::Happens(_) | Condition::InPartition(_) => leaf.evidence_at.is_some(),
             Condition::Never(_) | Condition::Figure(_) => leaf.evidence_at.is_none(),
@@ -383,11 +383,11 @@ impl Trial {
             }),
             Condition::KeepsInvariant { invariant, key } => {
                 let violated_at = self.violation_time(*invariant, key);
-                return Finding::new(violated_at.is_none(), violated_at.unwrap_or(end));
+                return ConditionResult::new(violated_at.is_none(), violated_at.unwrap_or(end));
             }
             Condition::Guaranteed { invariant, key } => {
                 let failure = first_request_without(&self.lab, *invariant, key);
-                return Finding::new(failure.is_none(), failure.map_or(end, |(at, _)| at));
+                return ConditionResult::new(failure.is_none(), failure.map_or(end, |(at, _)| at));
             }
             Condition::HashDiffers(number) => {
                 differing_hashes(&self.lab).is_some_and(|numbers| numbers.contains(number))
@@ -401,11 +401,11 @@ impl Trial {
             // These conditions are never leaves.
             Condition::All(_) | Condition::Any(_) | Condition::Not(_) => false,
         };
-        Finding::new(holds, at)
+        ConditionResult::new(holds, at)
     }
 
     /// Returns the time at which the run violated an invariant, or `None` if the invariant holds. If the checker could
-    /// not decide, the invariant counts as violated at the end of the trial.
+    /// not decide, the invariant counts as violated at the end of the evaluation.
     fn violation_time(&self, invariant: Invariant, key: &str) -> Option<Instant> {
         let verdict = self.lab.verdict(key)?;
         let statuses = invariants(&self.lab, Some(&verdict));

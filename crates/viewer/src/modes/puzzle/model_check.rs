@@ -1,4 +1,4 @@
-//! A trial: the model checker attacks some settings, and plays its shortest run on the board. The settings are an
+//! A model check: the model checker attacks some settings, and plays its shortest run on the board. The settings are an
 //! engineer's design, or those of the run that "Show me" has covered.
 
 use std::sync::Arc;
@@ -8,21 +8,23 @@ use ringside_lab::model_checking::{
 };
 use ringside_lab::views::ring::Caption;
 use ringside_language::{count, text};
-use ringside_teaching::puzzle::{Attack, Brief, Design, Finding, Level, Requirement, Solution};
+use ringside_teaching::puzzle::{
+    Attack, Brief, Design, Level, Requirement, RequirementStatus, Solution,
+};
 
 use super::board::{Board, Controls, describe_result};
 use super::frame::{Action, Table, describe_proof, describe_search, two_part_caption};
 use crate::message::PuzzleMessage;
 
-/// Whose settings are on trial.
+/// Whose settings the model checker attacks.
 #[derive(Clone, Copy)]
 pub(super) enum Subject {
     Design(&'static Level, &'static Brief, Design),
     Run(Question),
 }
 
-/// The state of a trial.
-pub(super) struct Trial {
+/// The state of a model check.
+pub(super) struct ModelCheck {
     pub(super) subject: Subject,
     setup: ModelSetup,
     /// The attack, or `None` until the engineer asks for it.
@@ -36,7 +38,7 @@ pub(super) struct Trial {
     has_taken_hint: bool,
 }
 
-impl Trial {
+impl ModelCheck {
     pub(super) fn new(subject: Subject, setup: ModelSetup) -> Result<Self, ModelCheckError> {
         let (question, attack) = match subject {
             Subject::Run(question) => {
@@ -69,14 +71,16 @@ impl Trial {
     }
 
     /// Returns the first requirement that does not hold, once the attack is over.
-    pub(super) fn failure(&self) -> Option<&(Requirement, Finding)> {
+    pub(super) fn failure(&self) -> Option<&(Requirement, RequirementStatus)> {
         self.attack.as_ref().filter(|attack| attack.is_over())?.first_open()
     }
 
     /// Returns the question that the model checker has answered with a run, and that run.
     pub(super) fn found_run(&self) -> Option<(Question, &Replay)> {
         match self.failure()? {
-            (Requirement::Never(question), Finding::Breaks(run)) => Some((*question, run)),
+            (Requirement::Never(question), RequirementStatus::Breaks(run)) => {
+                Some((*question, run))
+            }
             _ => None,
         }
     }
@@ -189,9 +193,9 @@ impl Trial {
         let Some(attack) = &self.attack else { return };
         for ((_, standing), (_, finding)) in table.goals.iter_mut().zip(attack.findings()) {
             *standing = match finding {
-                Finding::Holds => Standing::Won,
-                Finding::Breaks(_) | Finding::Unavailable(_) => Standing::Lost,
-                Finding::Searching(_) | Finding::Undecided(_) => Standing::Open,
+                RequirementStatus::Holds => Standing::Won,
+                RequirementStatus::Breaks(_) | RequirementStatus::Unavailable(_) => Standing::Lost,
+                RequirementStatus::Searching(_) | RequirementStatus::Undecided(_) => Standing::Open,
             };
         }
         match self.failure() {
@@ -204,10 +208,10 @@ impl Trial {
                     describe_proof(attack.state_count())
                 );
             }
-            Some((Requirement::Never(question), Finding::Breaks(run))) => {
+            Some((Requirement::Never(question), RequirementStatus::Breaks(run))) => {
                 self.show_run(*question, run, table);
             }
-            Some((_, Finding::Unavailable(down_count))) => {
+            Some((_, RequirementStatus::Unavailable(down_count))) => {
                 let [n, r, w] = table.quorum;
                 let headline = count!(
                     *down_count,
@@ -222,7 +226,9 @@ impl Trial {
                 table.caption = Caption::new(headline, detail);
                 table.actions.push(Action::new(text!("Open as a run"), PuzzleMessage::OpenAsRun));
             }
-            Some((_, Finding::Undecided(reason))) => table.caption.detail.clone_from(reason),
+            Some((_, RequirementStatus::Undecided(reason))) => {
+                table.caption.detail.clone_from(reason);
+            }
             Some(_) => {
                 unreachable!("a requirement that does not hold has one of the findings above")
             }
