@@ -373,7 +373,7 @@ fn search(
         for (offset, result) in receiver {
             match result {
                 Ok(SearchStatus::NotFound | SearchStatus::Searching) => {
-                    offsets_without_hit.push(offset)
+                    offsets_without_hit.push(offset);
                 }
                 other if first_hit.as_ref().is_none_or(|(hit_offset, _)| offset < *hit_offset) => {
                     first_hit = Some((offset, other));

@@ -304,14 +304,14 @@ fn a_record_in_pieces_equals_a_record_in_one_piece() {
     shown.advance_to(ms(9_000));
     for format in [RecordFormat::History, RecordFormat::Shiviz] {
         let mut pieces = RunExport::of(shown.lab(), format);
-        assert!(pieces.part() < 1e-9);
+        assert!(pieces.progress() < 1e-9);
         let mut times = 0;
-        while !pieces.go_on(700) {
+        while !pieces.advance(700) {
             times += 1;
         }
-        assert!(times > 3 && (pieces.part() - 1.0).abs() < 1e-9);
+        assert!(times > 3 && (pieces.progress() - 1.0).abs() < 1e-9);
         let mut whole = RunExport::of(shown.lab(), format);
-        while !whole.go_on(u64::MAX) {}
+        while !whole.advance(u64::MAX) {}
         let text = pieces.into_text();
         assert_eq!(text, whole.into_text());
         let first = if format == RecordFormat::History { "{" } else { "client" };

@@ -1,4 +1,7 @@
-//! A live region that stands in for the caption while traffic keeps changing that.
+//! What a screen reader says while traffic runs.
+//!
+//! A screen reader normally reads each new caption. Under traffic, the caption changes too often for that, so this
+//! hidden live region speaks instead.
 
 use std::rc::Rc;
 
@@ -10,20 +13,22 @@ use crate::runtime::{clock_ms, use_runtime};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct TrafficAnnouncerProps {
+    /// The component does not read this, but renders again whenever it changes.
     pub(crate) snapshot: Rc<Snapshot>,
 }
 
-/// Announces each action under traffic, and once its settled result.
+/// Announces each of the user's actions at once. It announces the action's result a single time, when the request has its
+/// answer or the figures have stopped changing.
 #[component]
 pub(crate) fn TrafficAnnouncer(_: &TrafficAnnouncerProps) -> Html {
     let announcer = use_mut_ref(Announcer::default);
     let announced = use_mut_ref(String::new);
     let runtime = use_runtime();
     let model = runtime.model();
-    let news =
+    let announcement =
         runtime.read(|viewer| announcer.borrow_mut().update(&model, viewer.lab(), clock_ms()));
-    if news.is_some() || !model.is_caption_busy() {
-        announced.replace(news.unwrap_or_default());
+    if announcement.is_some() || !model.is_caption_busy() {
+        announced.replace(announcement.unwrap_or_default());
     }
     html! {
         <section class="visually-hidden" aria-label={text!("Last action")}>

@@ -101,8 +101,8 @@ fn shape(key: usize, shape: &Shape) -> Html {
 fn text(key: usize, text: &Text, content: Html) -> Html {
     let letters = match text.style {
         TextStyle::Note => "is-note",
-        TextStyle::Hash => "is-hash",
-        TextStyle::StrongNote | TextStyle::Word | TextStyle::Big | TextStyle::Huge => "is-strong",
+        TextStyle::Monospace => "is-hash",
+        TextStyle::StrongNote | TextStyle::Bold | TextStyle::Large | TextStyle::Huge => "is-strong",
     };
     let tone = match text.tone {
         TextColour::Plain => None,

@@ -19,7 +19,7 @@ fn the_log_for_shiviz_equals_the_labs_and_has_pairs_of_lines() {
     json(&["run", "partition", "--until", "4s", "--json", "--shiviz", file.name()]);
     let text = std::fs::read_to_string(file.name()).expect("the log was written");
     let mut record = RunExport::of(&lab("partition", 4_000), RecordFormat::Shiviz);
-    while !record.go_on(u64::MAX) {}
+    while !record.advance(u64::MAX) {}
     assert_eq!(text, record.into_text());
     let lines: Vec<&str> = text.lines().collect();
     assert!(lines.len() > 100 && lines.len().is_multiple_of(2), "{}", lines.len());

@@ -34,7 +34,7 @@ pub enum RecordFormat {
 /// let mut lab = Lab::open(scenario).unwrap();
 /// lab.advance_to(Instant::from_us(1_000_000));
 /// let mut export = RunExport::of(&lab, RecordFormat::History);
-/// while !export.go_on(1_000) {}
+/// while !export.advance(1_000) {}
 /// assert!(export.into_text().starts_with('{'));
 /// ```
 #[derive(Clone, Debug)]
@@ -67,10 +67,10 @@ impl RunExport {
         Self { lab: start, until: lab.now(), writer, text: Vec::new() }
     }
 
-    /// Continues the export for about `most` journal entries. Returns whether the export is complete.
-    pub fn go_on(&mut self, most: u64) -> bool {
+    /// Continues the export for about `max_entries` journal entries. Returns whether the export is complete.
+    pub fn advance(&mut self, max_entries: u64) -> bool {
         let Self { lab, until, writer, text } = self;
-        lab.advance_with(*until, most, &mut |entry| match writer {
+        lab.advance_with(*until, max_entries, &mut |entry| match writer {
             // Writing to memory can't fail.
             FormatWriter::History(transcript) => _ = transcript.write_entry(entry, text),
             FormatWriter::Shiviz(shiviz) => {
@@ -80,7 +80,7 @@ impl RunExport {
     }
 
     /// Returns the exported share of the run's time, from 0 to 1.
-    pub fn part(&self) -> f64 {
+    pub fn progress(&self) -> f64 {
         match self.until.as_us() {
             0 => 1.0,
             until => (self.lab.now().as_us() as f64 / until as f64).min(1.0),

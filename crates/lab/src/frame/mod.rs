@@ -23,8 +23,8 @@ pub use groups::NodeGroup;
 pub use log::{LogFilter, LogLine, Tone, describe_entry, log};
 pub(crate) use operation::{operation_frame, version_frames};
 pub use reader::ClientReads;
-pub use reader::can_be_informed;
 pub use reader::client_reads;
+pub use reader::have_others_seen_more;
 pub use reader::is_writing;
 
 use ringside_sim::{ClientId, CoordinatorChoice, Endpoint, LinkImpairment, Loss, Regions};

@@ -8,8 +8,9 @@ use crate::lab::Lab;
 
 /// The current versions of a key, split by whether one of the user's clients has read them.
 ///
-/// A client has also read what the user has read elsewhere, as far as the clients could reach each other at that
-/// time: [`Command::Inform`](crate::Command::Inform) makes that known to its next write.
+/// The user has one client at each node, and these share what they have read: [`Command::Inform`](crate::Command::Inform)
+/// passes it on before a write. So a version also counts as read if another of these clients has read it, unless a
+/// partition separated the two clients at that time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClientReads {
     /// The client.
@@ -22,14 +23,14 @@ pub struct ClientReads {
     pub is_writing: bool,
 }
 
-/// Returns what one of the user's clients knows of a key.
+/// Splits the current versions of a key into those that one of the user's clients has read, and the others.
 pub fn client_reads(lab: &Lab, key: &str, client: ClientId) -> ClientReads {
     let key = lab.key(key);
     let order = lab.run.cluster.settings().order();
     let mut present = Siblings::new();
     for view in lab.run.cluster.nodes() {
-        let kept = view.disk.hints().of_key(&key).map(|(_, siblings, _)| siblings);
-        for siblings in view.disk.get(&key).into_iter().chain(kept) {
+        let hinted = view.disk.hints().of_key(&key).map(|(_, siblings, _)| siblings);
+        for siblings in view.disk.get(&key).into_iter().chain(hinted) {
             present.merge(siblings, order);
         }
     }
@@ -44,14 +45,15 @@ pub fn client_reads(lab: &Lab, key: &str, client: ClientId) -> ClientReads {
     ClientReads { client, read, unread, is_writing }
 }
 
-/// Whether the last write of a key by one of the user's clients is still under way.
+/// Whether one of the user's clients still waits for the answer to its last write of a key.
 pub fn is_writing(lab: &Lab, key: &str, client: ClientId) -> bool {
     lab.run.cluster.is_writing(&lab.key(key), client)
 }
 
-/// Whether one of the user's clients could know more of a key than it has read itself.
-pub fn can_be_informed(lab: &Lab, key: &str, client: ClientId) -> bool {
+/// Whether the user's other clients have seen writes of a key that `client` has not, so that
+/// [`Command::Inform`](crate::Command::Inform) would change what its next write replaces.
+pub fn have_others_seen_more(lab: &Lab, key: &str, client: ClientId) -> bool {
     let key = lab.key(key);
-    let own = lab.run.cluster.client_context(&key, client);
-    lab.run.cluster.informed_context(&key, client) != own
+    let own_context = lab.run.cluster.client_context(&key, client);
+    lab.run.cluster.informed_context(&key, client) != own_context
 }

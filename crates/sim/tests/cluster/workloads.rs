@@ -1,4 +1,5 @@
-//! The workload's read-modify-writes and inserts.
+//! Tests two kinds of background traffic. A read-modify-write reads a count and writes it back plus one. An insert
+//! writes a key that did not exist.
 
 use std::collections::BTreeMap;
 
@@ -9,18 +10,18 @@ use ringside_store::{Key, Operation, RequestId, Response};
 use crate::fixture::{config, run_for, start, workload};
 
 #[test]
-fn a_read_modify_write_puts_one_more_than_its_get_returned_in_the_context_of_that() {
+fn a_read_modify_write_raises_the_count_and_replaces_what_it_has_read() {
     let workload =
         Workload { read_share: 0.0, modify_share: 1.0, shared_keys: true, ..workload(100.0) };
     let mut cluster = start(Config { load: Some(workload), ..config() });
     run_for(&mut cluster, 3_000);
-    let mut read: BTreeMap<RequestId, Siblings> = BTreeMap::new();
+    let mut results_by_get: BTreeMap<RequestId, Siblings> = BTreeMap::new();
     let mut puts = 0;
     let mut counts = Vec::new();
-    // The put begins with the entry after the end of its get.
-    let mut next = None;
+    // The get that ended in the previous journal entry. Its put must begin in the next entry.
+    let mut finished_get = None;
     for entry in cluster.journal().since(0) {
-        if let Some(get) = next.take() {
+        if let Some(get) = finished_get.take() {
             let EntryKind::Invoked { request, operation: Operation::Put, value, .. } = &entry.kind
             else {
                 panic!("no put follows: {entry:?}")
@@ -35,23 +36,23 @@ fn a_read_modify_write_puts_one_more_than_its_get_returned_in_the_context_of_tha
         let EntryKind::Returned { request, outcome } = &entry.kind else { continue };
         match (outcome, ClientId::modified_by(*request)) {
             (Outcome::Answered(Response::Found { siblings, .. }), None) => {
-                read.insert(*request, siblings.clone());
-                next = Some(*request);
+                results_by_get.insert(*request, siblings.clone());
+                finished_get = Some(*request);
             }
             (Outcome::Answered(Response::Stored { version }), Some(get)) => {
-                assert_eq!(version.past, read[&get].context());
+                assert_eq!(version.past, results_by_get[&get].context());
             }
             _ => {}
         }
     }
     assert!(puts > 250, "{puts} puts");
-    // Ten keys are modified, and no key was modified as often as all of them together.
-    let most = counts.into_iter().max().expect("there were puts");
-    assert!((10..puts / 5).contains(&most), "{most} in a row, of {puts}");
+    // The puts are spread over ten keys, so each count grows, but stays far below the number of all puts.
+    let highest_count = counts.into_iter().max().expect("there were puts");
+    assert!((10..puts / 5).contains(&highest_count), "a count of {highest_count}, in {puts} puts");
 }
 
 #[test]
-fn inserts_write_new_keys_also_after_the_workload_has_changed() {
+fn inserts_keep_writing_new_keys_after_the_workload_is_replaced() {
     let workload = Workload {
         read_share: 0.5,
         insert_share: 1.0,

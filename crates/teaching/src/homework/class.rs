@@ -138,9 +138,9 @@ impl Class {
         }
         class.submissions = signatures::assign_by_name(class.submissions);
         if layout == Layout::Auto {
-            doubts::mark_namesakes(&mut class.submissions);
+            doubts::warn_of_duplicate_students(&mut class.submissions);
         } else {
-            doubts::mark_swallowed_class(&mut class.submissions);
+            doubts::warn_only_of_whole_class_rows(&mut class.submissions);
         }
         class.make_names_distinct();
         Ok(class)

@@ -37,10 +37,10 @@ impl NamedLanes {
     pub(crate) fn new(names: &[String], size: Size, min_spacing: f64) -> Self {
         let shown = names.iter().take(Self::max_count(size, min_spacing));
         let names: Vec<String> =
-            shown.map(|name| TextStyle::Word.fit(name, MAX_NAME_WIDTH)).collect();
+            shown.map(|name| TextStyle::Bold.fit(name, MAX_NAME_WIDTH)).collect();
         let gap_count = names.len().saturating_sub(1) as f64;
         let spacing = (room(size, min_spacing) / gap_count.max(1.0)).min(MAX_SPACING);
-        let left = names.iter().map(|name| TextStyle::Word.width(name)).fold(30.0, f64::max) + 8.0;
+        let left = names.iter().map(|name| TextStyle::Bold.width(name)).fold(30.0, f64::max) + 8.0;
         Self { names, top: (size.height - spacing * gap_count) / 2.0, spacing, left }
     }
 

@@ -3,7 +3,7 @@
 //! The user acts as one of the *people* Ann, Ben and Cy. During a partition they are on different sides. At the *automatic
 //! pace*, the app chooses the playback speed and skips idle time.
 
-use ringside_lab::frame::{NodeGroup, can_be_informed, is_writing, planned_request_numbers};
+use ringside_lab::frame::{NodeGroup, have_others_seen_more, is_writing, planned_request_numbers};
 use ringside_lab::views::ring::shown_messages;
 use ringside_lab::{
     Command, CommandError, Duration, NodeId, Operation, Person, RequestId, UserRequest,
@@ -372,7 +372,7 @@ impl Session {
                 Command::InformPeople { key: key.clone() }
             } else if let Some(UserRequest { client, key, .. }) = write_request_of(command)
                 && Person::of(client).is_none_or(|person| person == Person::FIRST)
-                && can_be_informed(self.lab(), key, client)
+                && have_others_seen_more(self.lab(), key, client)
             {
                 Command::Inform { key: key.to_owned(), through: client.node() }
             } else {

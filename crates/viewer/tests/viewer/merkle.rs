@@ -217,8 +217,8 @@ fn a_small_tree_is_drawn_whole_with_its_keys_and_each_node_keeps_its_side() {
         let scene = tab.scene();
         let in_style =
             |style| scene.texts().map(|(text, _)| text).filter(move |text| text.style == style);
-        assert_eq!(in_style(TextStyle::Hash).count(), 2 * 15, "{:?}", scene_texts(&scene));
-        let names: Vec<_> = in_style(TextStyle::Big).collect();
+        assert_eq!(in_style(TextStyle::Monospace).count(), 2 * 15, "{:?}", scene_texts(&scene));
+        let names: Vec<_> = in_style(TextStyle::Large).collect();
         assert_eq!(names[0].content < names[1].content, names[0].at.x < names[1].at.x);
         crate::pictures::assert_no_text_is_hidden(&scene, "a whole tree");
     }
@@ -238,7 +238,7 @@ fn a_write_ripples_up_each_tree_when_it_arrives() {
         let shapes = crate::motion::visible(tab).into_iter().flat_map(|seen| seen.group.shapes);
         shapes
             .filter_map(|shape| match shape {
-                Shape::Text(text) if text.style == TextStyle::Hash => Some(text),
+                Shape::Text(text) if text.style == TextStyle::Monospace => Some(text),
                 _ => None,
             })
             .collect::<Vec<_>>()
@@ -339,7 +339,8 @@ fn assert_hashes_are_those_of_the_disks(tab: &Tab) {
             });
         }
         let drawn = scene.texts().filter(|(text, _)| {
-            text.style == TextStyle::Hash && usize::from(text.at.x > scene.size.width / 2.0) == side
+            text.style == TextStyle::Monospace
+                && usize::from(text.at.x > scene.size.width / 2.0) == side
         });
         let drawn: Vec<String> = drawn.map(|(text, _)| text.content.clone()).collect();
         let whole = if trees.depth == 3 { 15 } else { 7 };
@@ -463,7 +464,8 @@ fn each_compared_hash_crosses_from_its_tree_to_its_twin() {
     lose(&mut tab, Offer::LoseWrite);
     let trees = merkle(&tab).trees.clone().expect("trees");
     let still = tab.scene();
-    let hashes = still.texts().map(|(text, _)| text).filter(|text| text.style == TextStyle::Hash);
+    let hashes =
+        still.texts().map(|(text, _)| text).filter(|text| text.style == TextStyle::Monospace);
     let hashes: Vec<&Text> = hashes.collect();
     tab.take(Offer::CompareTrees);
     let mut seen = Vec::new();
@@ -484,7 +486,7 @@ fn each_compared_hash_crosses_from_its_tree_to_its_twin() {
         assert!(way.into_iter().all(is_seen_at), "{node:?} was seen at {places:?}");
     }
     let is_of_a_tree = |text: &&Text| hashes.iter().any(|hash| hash.content == text.content);
-    let crossed = seen.iter().filter(|text| text.style == TextStyle::Hash);
+    let crossed = seen.iter().filter(|text| text.style == TextStyle::Monospace);
     let digests: BTreeSet<_> =
         crossed.filter(|text| !is_of_a_tree(text)).map(|text| &text.content).collect();
     assert!(digests.len() <= 1, "only the digest of one key is in no tree: {digests:?}");

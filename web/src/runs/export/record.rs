@@ -1,4 +1,7 @@
-//! Export of the run's history and event log, which repeats the run from its start in short slices.
+//! The buttons that save the run's history and its event log.
+//!
+//! The app does not keep every event, so an export simulates the run again from its start. It works in short slices, between
+//! which the browser can paint.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -13,11 +16,11 @@ use super::notify_of_download;
 use crate::browser::files;
 use crate::runtime::{Runtime, use_runtime};
 
-/// The time that one slice may take.
-const BUDGET_MS: f64 = 12.0;
+/// The real time that one slice of work may take.
+const SLICE_MS: f64 = 12.0;
 
-/// The number of journal entries between two looks at the clock.
-const SLICE: u64 = 1_000;
+/// The number of journal entries that are exported before the time is checked again.
+const ENTRIES_PER_TIME_CHECK: u64 = 1_000;
 
 /// The props of `HistoryExport`.
 #[derive(PartialEq, Properties)]
@@ -28,20 +31,20 @@ pub(super) struct HistoryExportProps {
 
 /// A file that is being written.
 struct Job {
-    record: RunExport,
-    name: String,
-    kind: &'static str,
+    export: RunExport,
+    file_name: String,
+    media_type: &'static str,
 }
 
 /// The file that is being written, or `None`.
 type CurrentJob = Rc<RefCell<Option<Job>>>;
 
-/// One button per format, and the progress of the writing.
+/// Renders one button for each format, and a progress bar while a file is being written.
 #[component]
 pub(super) fn HistoryExport(props: &HistoryExportProps) -> Html {
     let runtime = use_runtime();
     let job: CurrentJob = use_mut_ref(|| None);
-    let part = use_state(|| None::<f64>);
+    let progress = use_state(|| None::<f64>);
     // Closing the dialog cancels the writing.
     use_effect_with((), {
         let job = job.clone();
@@ -51,35 +54,35 @@ pub(super) fn HistoryExport(props: &HistoryExportProps) -> Html {
         let runtime = runtime.clone();
         let scenario = props.scenario.clone();
         let job = job.clone();
-        let setter = part.setter();
+        let setter = progress.setter();
         Callback::from(move |_: MouseEvent| {
-            let (ending, kind) = match format {
+            let (ending, media_type) = match format {
                 RecordFormat::History => ("-history.jsonl", "application/jsonl"),
                 RecordFormat::Shiviz => ("-shiviz.log", "text/plain"),
             };
-            let record = runtime.read_when_finished(|viewer| RunExport::of(viewer.lab(), format));
-            let name = files::name(&scenario, ending);
-            job.replace(Some(Job { record, name, kind }));
+            let export = runtime.read_when_finished(|viewer| RunExport::of(viewer.lab(), format));
+            let file_name = files::name(&scenario, ending);
+            job.replace(Some(Job { export, file_name, media_type }));
             setter.set(Some(0.0));
             write_slice(job.clone(), setter.clone(), runtime.clone());
         })
     };
     let on_cancel = {
         let job = job.clone();
-        let part = part.clone();
+        let progress = progress.clone();
         Callback::from(move |_: MouseEvent| {
             job.take();
-            part.set(None);
+            progress.set(None);
         })
     };
-    let busy = part.is_some();
+    let is_busy = progress.is_some();
     html! {
         <>
             <div class="export-row">
-                <button type="button" disabled={busy} onclick={begin(RecordFormat::History)}>
+                <button type="button" disabled={is_busy} onclick={begin(RecordFormat::History)}>
                     { text!("Save history") }
                 </button>
-                <button type="button" disabled={busy} onclick={begin(RecordFormat::Shiviz)}>
+                <button type="button" disabled={is_busy} onclick={begin(RecordFormat::Shiviz)}>
                     { text!("Save ShiViz log") }
                 </button>
             </div>
@@ -87,9 +90,9 @@ pub(super) fn HistoryExport(props: &HistoryExportProps) -> Html {
                 <p>{ warning }</p>
             }
             <div class="export-row" role="status">
-                if let Some(part) = *part {
-                    <span>{ text!("Writing: {percent:.0}%", percent = part * 100.0) }</span>
-                    <progress max="1" value={part.to_string()} aria-hidden="true" />
+                if let Some(share) = *progress {
+                    <span>{ text!("Writing: {percent:.0}%", percent = share * 100.0) }</span>
+                    <progress max="1" value={share.to_string()} aria-hidden="true" />
                     <button type="button" onclick={on_cancel}>{ text!("Stop writing") }</button>
                 }
             </div>
@@ -97,25 +100,29 @@ pub(super) fn HistoryExport(props: &HistoryExportProps) -> Html {
     }
 }
 
-/// Writes for one slice of time, and again once the browser has painted.
-fn write_slice(current: CurrentJob, part: UseStateSetter<Option<f64>>, runtime: Runtime) {
+/// Continues the export for one slice. It then schedules the next slice, or downloads the finished file.
+fn write_slice(current: CurrentJob, progress: UseStateSetter<Option<f64>>, runtime: Runtime) {
     let now = || gloo::utils::window().performance().map_or(0.0, |performance| performance.now());
     let began_ms = now();
-    let (done, so_far) = {
+    let (is_done, share) = {
         let mut current = current.borrow_mut();
         let Some(job) = current.as_mut() else { return };
-        let mut done = false;
-        while !done && now() - began_ms < BUDGET_MS {
-            done = job.record.go_on(SLICE);
+        let mut is_done = false;
+        while !is_done && now() - began_ms < SLICE_MS {
+            is_done = job.export.advance(ENTRIES_PER_TIME_CHECK);
         }
-        (done, job.record.part())
+        (is_done, job.export.progress())
     };
-    if !done {
-        part.set(Some(so_far));
-        Timeout::new(0, move || write_slice(current, part, runtime)).forget();
+    if !is_done {
+        progress.set(Some(share));
+        Timeout::new(0, move || write_slice(current, progress, runtime)).forget();
         return;
     }
-    part.set(None);
-    let Some(Job { record, name, kind }) = current.take() else { return };
-    notify_of_download(&runtime, &name, files::save_text(&name, kind, &record.into_text()));
+    progress.set(None);
+    let Some(Job { export, file_name, media_type }) = current.take() else { return };
+    notify_of_download(
+        &runtime,
+        &file_name,
+        files::save_text(&file_name, media_type, &export.into_text()),
+    );
 }

@@ -1,4 +1,4 @@
-//! The texts of a scene, and the room that they take.
+//! The texts in a picture: their styles, and estimates of their widths for the layout.
 
 use ringside_lab::format::{client_text, shortened};
 
@@ -8,7 +8,7 @@ use crate::drawing::Point;
 /// One line of text.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Text {
-    /// The point that it is aligned with, at half its height.
+    /// The position of the text. It is centred vertically on this point, and `align` places it horizontally.
     pub at: Point,
     /// The text.
     pub content: String,
@@ -16,33 +16,33 @@ pub struct Text {
     pub style: TextStyle,
     /// Its colour.
     pub tone: TextColour,
-    /// The part of it that stands at the point.
+    /// Whether the text's start, middle or end lies at `at`.
     pub align: Align,
 }
 
 /// The size and the weight of a text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TextStyle {
-    /// Small and pale.
+    /// Small and pale, for a remark.
     Note,
     /// Small and bold.
     StrongNote,
-    /// Small, with digits of one width.
-    Hash,
-    /// The usual size, bold.
-    Word,
-    /// Large.
-    Big,
-    /// The size of a figure for the back row.
+    /// Small, with characters of equal width, as for a hash.
+    Monospace,
+    /// Bold, in the normal size, as for a value or the name of a node.
+    Bold,
+    /// Bold, and larger than normal.
+    Large,
+    /// Bold, and large enough to be read from the back of a classroom.
     Huge,
 }
 
 /// The colour of a text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TextColour {
-    /// Ink.
+    /// The normal colour of text.
     Plain,
-    /// The colour of paper, for a text on ink.
+    /// The colour of the page's background, for a text on a filled shape.
     Inverse,
     /// Grey.
     Muted,
@@ -52,32 +52,32 @@ pub enum TextColour {
     Warning,
 }
 
-/// The part of a text that stands at its point.
+/// The horizontal alignment of a text with its position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Align {
-    /// Its beginning.
+    /// The text begins at the position.
     Start,
-    /// Its middle.
+    /// The text is centred on the position.
     Middle,
-    /// Its end.
+    /// The text ends at the position.
     End,
 }
 
 impl TextStyle {
-    /// The height of the letters.
+    /// Returns the font size, in the picture's units.
     pub const fn size(self) -> f64 {
         match self {
-            Self::Note | Self::StrongNote | Self::Hash => 15.0,
-            Self::Word => 17.0,
-            Self::Big => 23.0,
+            Self::Note | Self::StrongNote | Self::Monospace => 15.0,
+            Self::Bold => 17.0,
+            Self::Large => 23.0,
             Self::Huge => 35.0,
         }
     }
 
-    /// Estimates the width of a text. The estimate is generous, because the font is the reader's.
+    /// Estimates the width of a text. The estimate is generous, because the font depends on the user's system.
     pub(crate) fn width(self, content: &str) -> f64 {
         let ems = content.chars().map(|letter| match letter {
-            _ if self == Self::Hash => 0.61,
+            _ if self == Self::Monospace => 0.61,
             ' ' | ',' | '.' | ':' | 'i' | 'l' | 'j' => 0.3,
             'f' | 'r' | 't' | '[' | ']' => 0.4,
             'm' | 'w' | 'M' | 'W' | '%' | '…' | '\u{2500}'.. => 1.0,
@@ -118,11 +118,11 @@ impl Text {
     }
 
     pub(crate) fn word(at: Point, content: impl Into<String>) -> Self {
-        Self::new(TextStyle::Word, at, content)
+        Self::new(TextStyle::Bold, at, content)
     }
 
     pub(crate) fn big(at: Point, content: impl Into<String>) -> Self {
-        Self::new(TextStyle::Big, at, content)
+        Self::new(TextStyle::Large, at, content)
     }
 
     /// Makes a note bold.

@@ -30,48 +30,52 @@ use worker::{Report, Request};
 pub struct CompareFrame {
     /// The table.
     pub table: Table,
-    /// The ticked columns.
+    /// The faults that the user wants to survive, whose columns have a checked box.
     pub survival: Survival,
-    /// The answer, once the ticked columns are complete.
+    /// The answer, once all cells of those faults are measured.
     pub answer: Option<Answer>,
     /// The share of the work that is done in percent, or `None` once all cells are measured.
     pub percent: Option<f64>,
 }
 
-/// The feature that keeps the table.
+/// The state of the view Compare: what the worker was asked for, and what it has reported.
 #[derive(Debug, Default)]
 pub struct Compare {
-    /// The number and the settings of the table that the worker was last asked for.
-    number: u32,
+    /// Counts the tables that the worker was asked for. A report with another number is about an outdated table.
+    table_number: u32,
+    /// The settings of the latest table.
     settings: Option<Scenario>,
-    /// The choice in force as the worker knows it, or `None` while the worker is paused.
-    present: Option<QuorumChoice>,
+    /// The run's R and W, as last sent to the worker, which measures that row first. It is `None` while the worker is
+    /// paused.
+    sent_choice: Option<QuorumChoice>,
+    /// The worker's latest report on the latest table.
     report: Option<Report>,
     /// Whether the worker has stopped with an error. Only other settings start it again.
     has_stopped: bool,
-    /// The frame of that report, unless it is outdated.
+    /// The frame that was built from `report`, or `None` if it must be built again.
     frame: Option<Rc<CompareFrame>>,
     /// The id of the run that a click on a cell has opened.
     watched_run: Option<u64>,
 }
 
 impl Compare {
-    /// Tells the worker what has changed.
-    fn follow(&mut self, lab: &Lab, effects: &mut VecDeque<Effect>) {
+    /// Asks the worker for a new table if the run's settings have changed. Otherwise it lets a paused worker continue, and
+    /// tells it the run's R and W.
+    fn update_worker(&mut self, lab: &Lab, effects: &mut VecDeque<Effect>) {
         let settings = scenario_under_traffic(lab);
-        let present = QuorumChoice::in_force(lab);
+        let choice = QuorumChoice::in_force(lab);
         if !self.settings.as_ref().is_some_and(|known| Table::has_same_cells(known, &settings)) {
-            self.number += 1;
+            self.table_number += 1;
             self.report = None;
             self.has_stopped = false;
-            send(effects, &Request::Begin(self.number, Box::new(settings.clone())));
+            send(effects, &Request::Begin(self.table_number, Box::new(settings.clone())));
             self.settings = Some(settings);
-        } else if self.has_stopped || self.present == Some(present) {
+        } else if self.has_stopped || self.sent_choice == Some(choice) {
             return;
         } else {
-            send(effects, &Request::Continue(present));
+            send(effects, &Request::Continue(choice));
         }
-        self.present = Some(present);
+        self.sent_choice = Some(choice);
         self.frame = None;
     }
 
@@ -79,7 +83,7 @@ impl Compare {
         if self.frame.as_ref().is_none_or(|frame| frame.survival != survival) {
             let report = self.report.as_ref()?;
             let mut table = report.table.clone().ok()?;
-            table.set_present(self.present?);
+            table.set_present(self.sent_choice?);
             let answer = table.answer(survival);
             let percent = (!table.unmeasured().is_empty()).then_some(report.percent.min(99.0));
             self.frame = Some(Rc::new(CompareFrame { table, survival, answer, percent }));
@@ -155,7 +159,7 @@ impl Feature for Compare {
 
     fn on_worker_answer(&mut self, _session: &mut Session, answer: &[u8]) {
         let report: Report = decode(answer);
-        if report.number == self.number {
+        if report.number == self.table_number {
             self.report = Some(report);
             self.frame = None;
         }
@@ -163,7 +167,7 @@ impl Feature for Compare {
 
     fn on_worker_stopped(&mut self, _session: &mut Session) {
         self.has_stopped = true;
-        self.present = None;
+        self.sent_choice = None;
         self.report = None;
         self.frame = None;
     }
@@ -172,12 +176,12 @@ impl Feature for Compare {
         if session.shows_measured_table() {
             // A replay passes through settings that the user has left behind.
             if session.playback.replay().is_none() {
-                self.follow(session.run.timeline.lab(), &mut session.effects);
+                self.update_worker(session.run.timeline.lab(), &mut session.effects);
                 return;
             }
             self.frame = None;
         }
-        if self.present.take().is_some() {
+        if self.sent_choice.take().is_some() {
             send(&mut session.effects, &Request::Pause);
         }
     }

@@ -38,7 +38,7 @@ pub(crate) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
     for ((run, name), x_fraction) in runs.iter().zip(frame.names()).zip([0.25, 0.75]) {
         let centre =
             Point::new(x_fraction * size.width, (size.height + NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
-        let name_style = if size.is_narrow() { TextStyle::Word } else { TextStyle::Big };
+        let name_style = if size.is_narrow() { TextStyle::Bold } else { TextStyle::Large };
         scene.describe(&format!("{name}:"));
         let name = name_style.fit(&name, size.width / 2.0 - 10.0);
         scene.text(Text::new(name_style, centre.moved(0.0, -outer_radius - 16.0), name));
@@ -49,7 +49,7 @@ pub(crate) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
         let [stale, reads] = [staleness.stale, staleness.reads].map(format::thousands);
         let stale_text = text!("{part} of {cases}", part = stale, cases = reads);
         scene.describe(&format!("{stale_text} {}.", text!("reads were stale")));
-        let count_style = if size.is_narrow() { TextStyle::Big } else { TextStyle::Huge };
+        let count_style = if size.is_narrow() { TextStyle::Large } else { TextStyle::Huge };
         scene.text(
             Text::new(count_style, centre.moved(0.0, outer_radius + 20.0), stale_text)
                 .bad_if(staleness.stale > 0),
@@ -59,9 +59,9 @@ pub(crate) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
             scene.describe(&format!("{line}."));
             let place = centre.moved(0.0, outer_radius + 52.0 + LINE_HEIGHT * f64::from(number));
             scene.text(Text::new(
-                TextStyle::Word,
+                TextStyle::Bold,
                 place,
-                TextStyle::Word.fit(&line, size.width / 2.0 - 10.0),
+                TextStyle::Bold.fit(&line, size.width / 2.0 - 10.0),
             ));
         }
     }

@@ -1,4 +1,7 @@
-//! The law about faults: one that is named or drawn held at that time. It asks the cluster, and not the model of faults.
+//! Checks that each fault which a caption names or a picture draws was really present at that time.
+//!
+//! The true faults are read from the simulated cluster. The app takes its faults from `crates/lab/src/faults/`, so that
+//! module is not used here: a bug in it would go unnoticed.
 
 use ringside_lab::settings::Order;
 use ringside_lab::views::messages::FaultMark;
@@ -9,7 +12,23 @@ use super::captions::{Claims, parts};
 use super::reasons::named_nodes;
 use crate::harness::Tab;
 
-/// Lists the faults of the members, as a chart labels them.
+/// The sentences that blame stopped nodes, as patterns in which `*` matches any text. The second `*` matches the names
+/// of the nodes.
+const SENTENCES_THAT_BLAME_NODES: [&str; 4] = [
+    "*a quorum without *.*",
+    "*Without *, *",
+    "*The keys of * have no other*",
+    "*No repair can reach * while it is down*",
+];
+
+/// Returns the words with which a caption names the nodes that it blames, such as `A and B`.
+fn blamed_nodes(caption: &str) -> Option<&str> {
+    let [_, nodes, _] =
+        SENTENCES_THAT_BLAME_NODES.iter().find_map(|pattern| parts(caption, pattern))?;
+    Some(nodes)
+}
+
+/// Lists the present faults of the ring's members, in the words of a chart's labels: `B down`, `partition`.
 fn true_faults(lab: &Lab) -> Vec<String> {
     let cluster = lab.cluster();
     let members = lab.members();
@@ -48,16 +67,14 @@ pub(super) fn every_fault_in_the_caption_holds(tab: &Tab) {
                 .any(|stop| fault.ends_with(stop))
         })
     };
+    let is_any_node_stopped = is_stopped("");
     let has_partition = faults.contains(&"partition".to_owned());
     let text = &model.snapshot.caption.detail;
-    let blamed = parts(text, "*a quorum without *.*")
-        .or(parts(text, "*Without *, *"))
-        .or(parts(text, "*The keys of * have no other*"))
-        .or(parts(text, "*No repair can reach * while it is down*"));
-    let is_true = match blamed {
-        Some([_, "a fault", _]) => faults.is_empty(),
-        Some([_, nodes, _]) => named_nodes(nodes).all(|node| is_stopped(&node)),
-        None if text.contains("stopped or cut off") => has_partition || is_stopped(""),
+    let is_true = match blamed_nodes(text) {
+        // "Without a fault, …" has the form of such a sentence, but says that nothing is wrong.
+        Some("a fault") => faults.is_empty(),
+        Some(nodes) => named_nodes(nodes).all(|node| is_stopped(&node)),
+        None if text.contains("stopped or cut off") => has_partition || is_any_node_stopped,
         None if text.contains("The cause was the partition") => was_partitioned_until(tab, text),
         None => has_partition || !text.contains("partition"),
     };
@@ -70,7 +87,7 @@ pub(super) fn every_fault_in_the_caption_holds(tab: &Tab) {
     }
 }
 
-/// Replays the run, and checks that a partition ended when a caption says so.
+/// Whether a partition ended at the time that a caption gives in "which ended 5 s ago".
 fn was_partitioned_until(tab: &Tab, text: &str) -> bool {
     let lab = tab.viewer.lab();
     let time = parts(text, "*which ended * ago.*").map_or("0 s", |[_, time, _]| time);
@@ -88,7 +105,8 @@ fn was_partitioned_until(tab: &Tab, text: &str) -> bool {
     })
 }
 
-/// Replays the run, and checks the labels and the bands of the open chart at each marker and at the present.
+/// Checks the open chart at each of its markers and at the present, by replaying the run. A marker may name only a fault
+/// of that moment, and the chart must have its red band exactly while there is a fault.
 pub(super) fn every_fault_in_the_chart_held(tab: &Tab) {
     let chart = crate::staleness::chart(tab);
     let mut replay = tab.viewer.lab().at_start();
@@ -113,7 +131,8 @@ pub(super) fn every_fault_in_the_chart_held(tab: &Tab) {
     }
 }
 
-/// Checks the lanes of Messages, for a request that has just begun.
+/// Checks that the view Messages draws exactly the stopped members as stopped. Call it when the shown request has just
+/// begun, because the view draws the faults of that moment.
 pub(super) fn every_stopped_lane_is_that_of_a_stopped_member(tab: &Tab) {
     let model = tab.model();
     let ViewFrame::Messages(frame) = &model.snapshot.view_frame else {
@@ -132,7 +151,8 @@ pub(super) fn every_stopped_lane_is_that_of_a_stopped_member(tab: &Tab) {
 }
 
 impl Claims<'_> {
-    /// Checks a sentence of the ring about an action in a node's panel, or about a smaller N. Returns `None` for any other.
+    /// Returns whether a sentence of the ring's caption is true, if it reports a fault that the user has caused or ended in
+    /// a node's panel, or the replicas that a smaller N has dropped. Returns `None` for any other sentence.
     pub(super) fn of_fault(&self, text: &str) -> Option<bool> {
         let is_cut = |[from, to]: [&str; 2]| {
             self.frame.cuts.contains(&(self.node(from).id, self.node(to).id))

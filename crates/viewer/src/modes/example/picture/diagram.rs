@@ -81,8 +81,8 @@ impl<'frame> Layout<'frame> {
             if layout.columns.contains(&event.lamport)
                 && let Some(centre) = layout.centre(index)
             {
-                let name = TextStyle::Word.fit(&event.name, column_width - 6.0);
-                let width = (TextStyle::Word.width(&name) + 8.0).min(column_width - 2.0);
+                let name = TextStyle::Bold.fit(&event.name, column_width - 6.0);
+                let width = (TextStyle::Bold.width(&name) + 8.0).min(column_width - 2.0);
                 layout.shown.push((
                     index,
                     name,

@@ -47,7 +47,7 @@ fn draw_bars(scene: &mut Scene, frame: &HistoryFrame, bars: &[Bar], lanes: &Name
         let centre = Point::new(x(f64::midpoint(bar.start, bar.end)), y);
         let paint = if card.is_in_contradiction { Paint::Warning } else { Paint::Card };
         scene.rect(paint, Rect::new(centre, width, 14.0), 3.0);
-        let label = TextStyle::Word.fit(&card.label, 130.0);
+        let label = TextStyle::Bold.fit(&card.label, 130.0);
         let shifted_label =
             |dy: f64| Text::word(centre.moved(0.0, dy), &label).bad_if(card.is_in_contradiction);
         _ = scene.try_text(shifted_label(-23.0)) || scene.try_text(shifted_label(23.0));
@@ -89,8 +89,8 @@ fn linearization_points(bars: &[Bar]) -> Vec<f64> {
 /// Draws each operation as a card, with an arrow from a write to each of its reads. Returns the number of cards.
 fn draw_cards(scene: &mut Scene, frame: &HistoryFrame, lanes: &NamedLanes) -> usize {
     let labels: Vec<String> =
-        frame.cards.iter().map(|card| TextStyle::Word.fit(&card.label, 130.0)).collect();
-    let widths: Vec<f64> = labels.iter().map(|label| TextStyle::Word.width(label) + 16.0).collect();
+        frame.cards.iter().map(|card| TextStyle::Bold.fit(&card.label, 130.0)).collect();
+    let widths: Vec<f64> = labels.iter().map(|label| TextStyle::Bold.width(label) + 16.0).collect();
     let room = scene.size.width - lanes.left - 2.0 * GAP;
     // An order is clearest if no two cards overlap in time. Where room is short, cards on different lanes may.
     let strides = if frame.is_ordered { [130.0, 90.0, 50.0, 24.0] } else { [0.0; 4] };

@@ -46,7 +46,7 @@ fn quorums(scene: &mut Scene, n: u16, [r, w]: [Option<u16>; 2], is_answered: boo
     let read = n - r.unwrap_or(0)..n;
     let sentence = |scene: &mut Scene, at: Point, words: String| {
         scene.describe(&format!("{}.", words.trim_end_matches('.')));
-        let half_width = TextStyle::Word.width(&words) / 2.0;
+        let half_width = TextStyle::Bold.width(&words) / 2.0;
         let x = at.x.min(scene.size.width - half_width).max(half_width);
         scene.text(Text::word(Point::new(x, at.y), words));
     };
@@ -109,7 +109,7 @@ fn clock_pair(scene: &mut Scene, pair: &Clocks, row: Rect, is_answered: bool) {
             Rect::new(at, card_width, (row.height - 34.0).clamp(24.0, 60.0)),
             10.0,
         );
-        scene.text(Text::big(at, TextStyle::Big.fit(clock, card_width - 8.0)));
+        scene.text(Text::big(at, TextStyle::Large.fit(clock, card_width - 8.0)));
     }
     let relation = match pair.relation() {
         _ if !is_answered => "?",

@@ -441,7 +441,7 @@ impl Picture<'_> {
 
 fn draw_hash_box(scene: &mut Scene, paint: Paint, area: Rect, hash: u64, digits: usize) {
     scene.rect(paint, area, 7.0);
-    let text = Text::new(TextStyle::Hash, area.centre, short_hash(hash, digits));
+    let text = Text::new(TextStyle::Monospace, area.centre, short_hash(hash, digits));
     scene.text(text.inverse_if(paint == Paint::Ink));
 }
 

@@ -23,7 +23,7 @@ pub(super) fn long_label(operation: &OperationFrame, is_over: bool) -> String {
     let action = match (operation.operation, &operation.value) {
         (Operation::Get, _) => text!("{who} reads"),
         (Operation::Put, Some(value)) => {
-            text!("{who} writes {value}", value = TextStyle::Word.fit(value, MAX_VALUE_WIDTH))
+            text!("{who} writes {value}", value = TextStyle::Bold.fit(value, MAX_VALUE_WIDTH))
         }
         (kind, _) if kind.is_update() => text!("{who} updates"),
         _ => text!("{who} deletes"),
@@ -66,7 +66,7 @@ pub(super) fn short_label(operation: &OperationFrame, is_over: bool) -> String {
 
 /// Returns the label of an operation among operations on other keys: `write k3`.
 pub(super) fn label_with_key(operation: &OperationFrame, is_over: bool) -> String {
-    let key = TextStyle::Word.fit(&operation.key, MAX_VALUE_WIDTH);
+    let key = TextStyle::Bold.fit(&operation.key, MAX_VALUE_WIDTH);
     let action = match operation.operation {
         Operation::Get => text!("read {key}"),
         Operation::Delete => text!("delete {key}"),
@@ -88,7 +88,7 @@ fn returned_values(outcome: &OutcomeFrame) -> String {
         // Each sibling is shortened by itself, so that the list never loses letters from a short value.
         let width = if values.len() == 1 { MAX_VALUE_WIDTH } else { MAX_VALUE_WIDTH / 2.0 };
         let mut names: Vec<String> =
-            values.iter().take(3).map(|value| TextStyle::Word.fit(value, width)).collect();
+            values.iter().take(3).map(|value| TextStyle::Bold.fit(value, width)).collect();
         if values.len() > 3 {
             names[2] = format!("+{}", values.len() - 2);
         }

@@ -78,7 +78,7 @@ impl CardStyle {
         let name = value_name(version.value.as_deref());
         let heading_width = match self.is_compact() {
             _ if self.is_wide() => WIDE_HEADING_SHARE * self.width,
-            true => TextStyle::Word.width("W") + SPACING,
+            true => TextStyle::Bold.width("W") + SPACING,
             false => 0.0,
         };
         let room = self.width - heading_width - 2.0 * PADDING - MARK_SIZE - 4.0;
@@ -383,7 +383,7 @@ impl<'view> RingPicture<'view> {
             self.scene.text(heading.put(Align::End, TextStyle::StrongNote, &flag).bad_if(true));
         }
         let names = shared_names(&card.nodes, heading.width());
-        self.scene.text(heading.put(Align::Start, TextStyle::Word, &names));
+        self.scene.text(heading.put(Align::Start, TextStyle::Bold, &names));
         if !style.is_wide() && !card.has_heading_row(style) {
             values.left = heading.left;
         } else if let Some(role) = self
@@ -465,6 +465,6 @@ fn shared_names(nodes: &[NodeId], width: f64) -> String {
     let fitting = (1..=nodes.len().min(4))
         .rev()
         .map(names)
-        .find(|names| TextStyle::Word.width(names) <= width);
-    fitting.unwrap_or_else(|| TextStyle::Word.fit(&names(1), width))
+        .find(|names| TextStyle::Bold.width(names) <= width);
+    fitting.unwrap_or_else(|| TextStyle::Bold.fit(&names(1), width))
 }

@@ -27,7 +27,7 @@ pub(super) fn side_badges(layout: &RingLayout) -> Vec<(Circle, usize)> {
     let discs = || layout.nodes.iter().filter(|node| node.has_disc());
     for node in discs().chain(layout.nodes.iter().filter(|node| !node.has_disc())) {
         let around = Circle { radius: node.disc.radius.max(7.0) + BADGE_RADIUS, ..node.disc };
-        let style = if layout.has_large_names { TextStyle::Huge } else { TextStyle::Word };
+        let style = if layout.has_large_names { TextStyle::Huge } else { TextStyle::Bold };
         let name = Rect::new(
             node.disc.centre.moved(0.0, -0.4 * node.disc.radius),
             style.width(&node.node.to_string()).min(2.0 * node.disc.radius - 9.0),

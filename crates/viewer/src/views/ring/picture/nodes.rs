@@ -73,7 +73,7 @@ impl RingPicture<'_> {
         self.scene.circle(paint, origin, radius);
         let width = 2.0 * radius - if node.is_large { 9.0 } else { 4.0 };
         let height = radius * if holder.is_some() { 1.25 } else { 1.7 };
-        let styles = [TextStyle::Huge, TextStyle::Big, TextStyle::Word];
+        let styles = [TextStyle::Huge, TextStyle::Large, TextStyle::Bold];
         let allowed = match (self.layout.has_large_names, node.is_large && holder.is_none()) {
             (true, _) => &styles[..],
             (false, true) => &styles[1..],

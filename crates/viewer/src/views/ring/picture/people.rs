@@ -315,7 +315,7 @@ impl RingPicture<'_> {
     }
 
     fn draw_name(&mut self, person: &mut PlacedPerson, others: &[Rect]) {
-        let whole = Phrase::plain(person.name.clone(), TextStyle::Word);
+        let whole = Phrase::plain(person.name.clone(), TextStyle::Bold);
         let line = person.name_line();
         if !self.draw_first_fitting(
             person,
@@ -489,11 +489,11 @@ fn phrases<'view>(words: &str, values: &'view [Option<&'view str>]) -> Vec<Phras
         String::new()
     };
     let name = |width: f64| match values {
-        [value] => TextStyle::Word.fit(&value_name(*value), width),
+        [value] => TextStyle::Bold.fit(&value_name(*value), width),
         _ => count.clone(),
     };
     let forms = [
-        (TextStyle::Word, name(200.0)),
+        (TextStyle::Bold, name(200.0)),
         (TextStyle::StrongNote, name(200.0)),
         (TextStyle::StrongNote, name(130.0)),
         (TextStyle::StrongNote, count.clone()),

@@ -172,7 +172,7 @@ impl RingPicture<'_> {
             let large = if TextStyle::Huge.width(&lines[0]) <= width {
                 TextStyle::Huge
             } else {
-                TextStyle::Big
+                TextStyle::Large
             };
             for (line, (style, y)) in
                 lines.iter().zip([(large, -22.0), (TextStyle::Note, 8.0), (TextStyle::Note, 27.0)])

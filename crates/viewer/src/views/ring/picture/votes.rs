@@ -130,9 +130,9 @@ impl RingPicture<'_> {
             ],
         );
         let (width, letters) = if style.is_wide() {
-            (rest.left - 2.0, TextStyle::Word)
+            (rest.left - 2.0, TextStyle::Bold)
         } else {
-            (style.width, TextStyle::Big)
+            (style.width, TextStyle::Large)
         };
         let banner = Rect::from_left(Point::new(0.0, rest.y - 1.5), width, 26.0);
         self.scene.rect(Paint::Ink, banner, 6.0);
@@ -161,8 +161,8 @@ impl RingPicture<'_> {
                 + TextStyle::Note.width(&votes.quorum_text)
                 + 12.0;
             let name =
-                TextStyle::Word.fit(&coordinator.to_string(), (row.width() - others).min(80.0));
-            self.scene.text(row.put(Align::Start, TextStyle::Word, &name));
+                TextStyle::Bold.fit(&coordinator.to_string(), (row.width() - others).min(80.0));
+            self.scene.text(row.put(Align::Start, TextStyle::Bold, &name));
         }
         self.scene.text(row.put(Align::Start, TextStyle::StrongNote, title));
         let quorum = &votes.quorum_text;
@@ -260,7 +260,7 @@ impl RingPicture<'_> {
     fn draw_count(&mut self, votes: &Votes, mut row: Row, style: CardStyle) {
         let count =
             text!("{counted} of {needed}", counted = votes.counted.len(), needed = votes.needed);
-        self.scene.text(row.put(Align::Start, TextStyle::Word, &count));
+        self.scene.text(row.put(Align::Start, TextStyle::Bold, &count));
         if let Some(vote) = votes.counted.last().filter(|_| style.shows_times) {
             self.scene.text(row.put(
                 Align::Start,

@@ -106,8 +106,8 @@ impl<'chart> Picture<'chart> {
     }
 
     fn name_row(&mut self, name: &str, y: f64) {
-        let style = if TextStyle::Word.width(name) < LEFT - GAP {
-            TextStyle::Word
+        let style = if TextStyle::Bold.width(name) < LEFT - GAP {
+            TextStyle::Bold
         } else {
             TextStyle::StrongNote
         };
@@ -486,7 +486,7 @@ impl<'chart> Picture<'chart> {
         if let Some((age, ok)) = read.age.zip(self.write.ended) {
             let words = text!("age {time}", time = wait(age));
             let ok = self.x(ok);
-            let half = TextStyle::Word.width(&words) / 2.0;
+            let half = TextStyle::Bold.width(&words) / 2.0;
             let x = if left - ok > 2.0 * half { f64::midpoint(ok, left) } else { ok - half - GAP };
             self.scene.line(Paint::Broken, Point::new(ok, y), Point::new(left, y));
             let places = [

@@ -99,7 +99,7 @@ impl Chart {
     /// Writes the name of a line above its beginning, or else below it. The present forecast is bold.
     fn name_forecast(&mut self, field: &Field<'_>, line: &Line) {
         let Some((at, value)) = line.measured_points().next() else { return };
-        let style = if line.stroke == Stroke::Solid { TextStyle::Word } else { TextStyle::Note };
+        let style = if line.stroke == Stroke::Solid { TextStyle::Bold } else { TextStyle::Note };
         // Where the name of the axis is in the way, the place beside it is still above the line.
         let beside = TextStyle::Note.width(&field.up.name);
         [(GAP, -0.8), (beside, -0.8), (GAP, 0.8), (GAP, -2.0), (GAP, 2.0)].into_iter().any(

@@ -28,7 +28,7 @@ impl RowStyle {
         let widest =
             |width: &dyn Fn(&Strip) -> f64| PADDING + strips.iter().map(width).fold(0.0, f64::max);
         let beside =
-            widest(&|strip| TextStyle::Word.width(&strip.title) + GAP + names_width(strip));
+            widest(&|strip| TextStyle::Bold.width(&strip.title) + GAP + names_width(strip));
         let is_upright = size.width < 560.0 && size.height >= 330.0;
         let is_stacked = is_upright || beside > (size.width / 2.0).min(260.0);
         let left = if is_stacked {
@@ -44,9 +44,9 @@ impl RowStyle {
         if self.is_stacked {
             TextStyle::StrongNote
         } else if self.has_large_figures && strip.lines.len() == 1 {
-            TextStyle::Big
+            TextStyle::Large
         } else {
-            TextStyle::Word
+            TextStyle::Bold
         }
     }
 
@@ -131,7 +131,7 @@ impl Chart {
         let Some(note) = &strip.note else { return };
         let (start, right, max_lines) = if style.is_stacked {
             (
-                at.moved(TextStyle::Word.width(&strip.title) + PADDING, 0.0),
+                at.moved(TextStyle::Bold.width(&strip.title) + PADDING, 0.0),
                 self.scene.size.width - PADDING,
                 1,
             )
@@ -158,7 +158,7 @@ impl Chart {
             let right = if age == 0 { self.scene.size.width } else { row.x(figure.span.to_ms) };
             let is_named =
                 self.marks.iter().any(|placed| (row.x(placed.mark.at_ms) - left).abs() < 0.01);
-            let mut styles = [style, TextStyle::Word, TextStyle::StrongNote].into_iter();
+            let mut styles = [style, TextStyle::Bold, TextStyle::StrongNote].into_iter();
             let fitting = styles.find(|style| style.width(&figure.text) + GAP <= right - left);
             if let Some(style) = fitting.filter(|_| age == 0 || is_named) {
                 let tone = match (figure.value > 0.0, line.is_harm && figure.value > line.limit) {

@@ -70,8 +70,8 @@ impl Chart {
         };
         let figure = line.figure();
         let room = right - left - TextStyle::Note.width(slo.verdict) - GAP;
-        let is_large = row.bottom - row.top >= 64.0 && TextStyle::Big.width(figure) <= room;
-        let style = if is_large { TextStyle::Big } else { TextStyle::StrongNote };
+        let is_large = row.bottom - row.top >= 64.0 && TextStyle::Large.width(figure) <= room;
+        let style = if is_large { TextStyle::Large } else { TextStyle::StrongNote };
         let y = row.top + 3.0 + style.size() / 2.0;
         self.scene.try_text(Text {
             tone,

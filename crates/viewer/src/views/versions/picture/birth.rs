@@ -192,7 +192,7 @@ impl Cards<'_> {
 fn coordinator_area(name: &str) -> Rect {
     Rect::new(
         Point::new(0.0, CLOCK_HEIGHT / 2.0 + 14.0),
-        (TextStyle::Word.width(name) + 12.0).max(32.0),
+        (TextStyle::Bold.width(name) + 12.0).max(32.0),
         32.0,
     )
 }

@@ -200,7 +200,7 @@ impl Cards<'_> {
                 .moved(self.entry_centre(column).x, if self.is_upright { -14.0 } else { 0.0 });
             let label = format!("{one} {sign} {other}");
             let shown = if self.is_upright { label.replace(' ', "") } else { label.clone() };
-            let has_room = TextStyle::Word.width(&shown) < self.entry_width() - 4.0;
+            let has_room = TextStyle::Bold.width(&shown) < self.entry_width() - 4.0;
             scene.begin_group(format!("{}: sign {actor}", pair.name), centre, false);
             scene.try_text_over_lines(Text::word(
                 Point::default(),

@@ -81,7 +81,7 @@ impl<'frame> Cards<'frame> {
         let mut value_width: f64 = 100.0;
         for index in generations.iter().flatten() {
             value_width =
-                value_width.max(TextStyle::Word.width(&value_name(lineage, *index)) + 24.0);
+                value_width.max(TextStyle::Bold.width(&value_name(lineage, *index)) + 24.0);
             let version = &lineage.versions[*index];
             if super::has_columns(frame, *index) {
                 let headings = entry_indices

@@ -271,8 +271,8 @@ impl Cards<'_> {
         let room = self.value_width - 16.0;
         let value = version.value.as_deref();
         let name = value.unwrap_or(text!("deleted"));
-        let style = if TextStyle::Word.width(name) <= room {
-            TextStyle::Word
+        let style = if TextStyle::Bold.width(name) <= room {
+            TextStyle::Bold
         } else {
             TextStyle::StrongNote
         };
@@ -338,7 +338,7 @@ impl Cards<'_> {
                 .inverse_if(is_on_ink),
         );
         let counter = counter.to_string();
-        let fitting = [TextStyle::Big, TextStyle::Word]
+        let fitting = [TextStyle::Large, TextStyle::Bold]
             .into_iter()
             .find(|style| style.width(&counter) < width - 6.0);
         let style = fitting.unwrap_or(TextStyle::StrongNote);
@@ -358,7 +358,7 @@ impl Cards<'_> {
             lines_of_gap(version).filter(|_| lineage.order != Order::LastWriteWins)
         {
             if is_stamped {
-                scene.text(Text::word(Point::new(0.0, -11.0), TextStyle::Word.fit(write, room)));
+                scene.text(Text::word(Point::new(0.0, -11.0), TextStyle::Bold.fit(write, room)));
             }
             scene.text(Text::note(Point::new(0.0, 11.0), TextStyle::Note.fit(seen, room)));
             return text!("vector clock {entries}", entries = version.clock);

@@ -39,7 +39,7 @@ pub(crate) fn draw(frame: &StatesFrame, marks: &ValueMarks, size: Size) -> Scene
             Point::new(left + (column_index as f64 + 0.5) * table.cell_width, top + HEAD / 2.0);
         scene.text(Text::word(
             at,
-            TextStyle::Word.fit(&frame.columns[*column], table.cell_width - 8.0),
+            TextStyle::Bold.fit(&frame.columns[*column], table.cell_width - 8.0),
         ));
     }
     let corner = |row: usize| Point::new(left, top + HEAD + LABEL + row as f64 * step);
@@ -105,8 +105,8 @@ impl<'frame> Table<'frame> {
             let label = cell.text();
             let width = self.cell_width - 14.0;
             let (paint, letters) = match cell {
-                Cell::Present(_) if TextStyle::Big.width(&label) < width => {
-                    (Paint::Shade, TextStyle::Big)
+                Cell::Present(_) if TextStyle::Large.width(&label) < width => {
+                    (Paint::Shade, TextStyle::Large)
                 }
                 Cell::Present(_) => (Paint::Shade, TextStyle::StrongNote),
                 Cell::Removed(_) | Cell::Unknown => (Paint::Absent, TextStyle::Note),
@@ -118,8 +118,11 @@ impl<'frame> Table<'frame> {
         let value = Point::new(self.width() - self.value_width + 18.0, middle);
         scene.value(marks, Some(&row.value), value, 24.0);
         let room = self.value_width - 42.0;
-        let letters =
-            if TextStyle::Big.width(&row.value) < room { TextStyle::Big } else { TextStyle::Word };
+        let letters = if TextStyle::Large.width(&row.value) < room {
+            TextStyle::Large
+        } else {
+            TextStyle::Bold
+        };
         scene.text(
             Text::new(letters, value.moved(20.0, 0.0), letters.fit(&row.value, room))
                 .aligned(Align::Start),

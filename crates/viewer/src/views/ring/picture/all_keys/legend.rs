@@ -112,7 +112,7 @@ impl AllKeysPicture<'_> {
                 scene.cases.push((Rect::from_left(left, width, height), message));
             }
             let figure = format::thousands(*number);
-            let style = if *number < 10_000 { TextStyle::Huge } else { TextStyle::Big };
+            let style = if *number < 10_000 { TextStyle::Huge } else { TextStyle::Large };
             let noun = words.replacen(&figure, "", 1);
             let indent = SYMBOL_WIDTH + style.width(&figure) + 5.0;
             scene.text(

@@ -86,7 +86,7 @@ impl AllKeysPicture<'_> {
             let width = 2.0 * radius - 4.0;
             let fits =
                 |style: &TextStyle| style.width(&name) <= width && style.size() <= 1.15 * radius;
-            let style = [TextStyle::Big, TextStyle::Word].into_iter().find(fits);
+            let style = [TextStyle::Large, TextStyle::Bold].into_iter().find(fits);
             let style = style.unwrap_or(TextStyle::StrongNote);
             let at = origin.moved(0.0, if note.is_some() { -9.5 } else { 0.0 });
             self.ring.scene.text(Text::new(style, at, fit_name(&name, style, width)));
