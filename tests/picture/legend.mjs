@@ -11,7 +11,7 @@ const LABELS = [
   { words: 'Another key: red if\nits replicas disagree', side: 'left', y: 236, near: 'D', offset: [-32, -72] },
   { words: 'Dotted: answered the read', side: 'left', y: 445, near: 'C', offset: [8, 49] },
   { words: 'Solid: had the write', side: 'right', y: 197, near: 'B', offset: [-3, -22] },
-  { words: 'A replica’s value,\nwith its vector clock', side: 'right', y: 72, near: '[A:2]', offset: [19, 0] },
+  { words: 'A replica’s value', side: 'right', y: 72, near: 'replica', offset: [34, 21] },
   { words: 'The dark arc runs\nover the N replicas', side: 'right', y: 132, near: 'B', offset: [-8, -72] },
   { words: 'Votes, with a line\nat R or W', side: 'right', y: 408, near: 'has R = 1', offset: [0, 22] },
 ];

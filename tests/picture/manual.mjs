@@ -71,6 +71,7 @@ const PICTURES = {
     await afterOpening(ringside, 'Versions');
     await click(ringside.page, 'Make a conflict');
     await captionSays(ringside, 'are concurrent');
+    await runFor(ringside.page, 8_000);
   }],
   merkle: ['', async (ringside) => {
     await afterOpening(ringside, 'Merkle trees');
@@ -92,7 +93,10 @@ const PICTURES = {
     await afterOpening(ringside, 'Compare');
     await ringside.page.locator('.measured table[aria-busy=false]').waitFor();
   }],
-  ranges: ['?scenario=join-leave', (ringside) => toStep(ringside, 1)],
+  ranges: ['?scenario=join-leave', async (ringside) => {
+    await toStep(ringside, 1);
+    await runFor(ringside.page, 4_000);
+  }],
   gossip: ['?scenario=failure-detector', (ringside) => toStep(ringside, 3)],
   twins: ['', async (ringside) => {
     await afterOpening(ringside, 'Staleness');
