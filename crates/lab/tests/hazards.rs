@@ -270,3 +270,13 @@ fn a_late_hint_and_an_unheard_join_break_only_guarantees_that_were_withdrawn() {
         assert!(!statuses.iter().any(InvariantStatus::is_bug), "{statuses:?}");
     }
 }
+
+#[test]
+fn reads_of_a_counter_are_unstable_while_only_a_former_replica_has_some_of_its_updates() {
+    // D has replaced A as the only replica of k2. Both have D's latest update, but only A has A's.
+    let link = include_str!("counter_on_former_replica.txt").trim();
+    let (mut lab, _) = Lab::open_link(link).expect("a link");
+    lab.advance_to(Instant::from_us(6_050_000));
+    let reason = why_key_lacks(&lab, MonotonicReads, "k2").unwrap_or_default();
+    assert!(reason.starts_with("The members have changed"), "{reason:?}");
+}

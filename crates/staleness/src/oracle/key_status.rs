@@ -3,7 +3,7 @@
 use super::key_state::KeyState;
 use super::store_model::is_empty;
 use super::write_chain::WriteChain;
-use super::{Oracle, StoreModel};
+use super::{Oracle, StoreModel, UpdateId};
 
 /// The agreement of the intended replicas of a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -83,8 +83,7 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
     /// Whether the intended replicas agree, and no other node and no hint has a version that they lack.
     pub fn is_settled(&self) -> bool {
         let Some((_, agreed, _)) = self.state.replicas().next() else { return true };
-        self.is_full()
-            && self.state.held_and_hinted().flat_map(S::writes).all(|write| S::has(agreed, write))
+        self.is_full() && self.state.held_and_hinted().all(|other| self.has_all(agreed, other))
     }
 
     /// Returns how far the intended replicas agree.
@@ -184,19 +183,39 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
         self.state.has_hidden_write || (self.is_held() && held.all(is_older))
     }
 
-    /// Lists, for each version on a node's disk or in its hints, whether another node has that write too.
+    /// Lists, for each write on a node's disk or in its hints, whether another node has that write too.
     pub fn are_shared(&self, node: S::Node) -> impl Iterator<Item = bool> {
+        let others = move || self.state.versions_by_node().filter(move |(other, _)| *other != node);
         let own = self.state.versions_by_node().filter(move |(holder, _)| *holder == node);
-        own.flat_map(|(_, versions)| S::writes(versions)).map(move |write| {
-            self.state
-                .versions_by_node()
-                .any(|(other, versions)| other != node && S::has(versions, write))
+        own.flat_map(move |(_, versions)| {
+            let writes = S::writes(versions)
+                .map(move |write| others().any(|(_, other)| S::has(other, write)));
+            let updates = self
+                .updates_in(versions)
+                .map(move |update| others().any(|(_, other)| self.has_update(other, update)));
+            writes.chain(updates)
         })
+    }
+
+    /// Lists the latest update of each origin in the state of a counter or a set. [`StoreModel::writes`] lists only one
+    /// of them.
+    fn updates_in(&self, versions: &S::Copy) -> impl Iterator<Item = UpdateId> {
+        S::merges(self.key).then(|| S::updates(versions)).into_iter().flatten()
+    }
+
+    fn has_update(&self, versions: &S::Copy, update: UpdateId) -> bool {
+        self.updates_in(versions)
+            .any(|latest| latest.origin == update.origin && latest.number >= update.number)
+    }
+
+    /// Whether a version set has everything that another one has.
+    fn has_all(&self, versions: &S::Copy, other: &S::Copy) -> bool {
+        S::writes(other).all(|write| S::has(versions, write))
+            && self.updates_in(other).all(|update| self.has_update(versions, update))
     }
 
     /// Whether a version set has everything that any intended replica has.
     fn is_whole(&self, versions: &S::Copy) -> bool {
-        let all = self.state.replicas().map(|(_, other, _)| other);
-        all.flat_map(S::writes).all(|write| S::has(versions, write))
+        self.state.replicas().all(|(_, other, _)| self.has_all(versions, other))
     }
 }
