@@ -41,7 +41,12 @@ pub(super) fn blame_faults(lab: &Lab, slo: &TargetStatusOf<Sli>) -> Option<Blame
         !cause.is_side_effect
             && cause.fault.is_some_and(|fault| can_cause(lab, &faults, fault, indicator))
     });
-    let holds = |cause: &ClusterChange| cause.fault.is_some_and(|fault| lab.faults().holds(fault));
+    // All cuts are one fault, so a later cut must not pass for an earlier one.
+    let holds = |cause: &ClusterChange| match cause.state {
+        State::Partition => !lab.sides().is_empty(),
+        State::LinkCut(from, to) => lab.faults().cuts().any(|cut| cut == (from, to)),
+        _ => cause.fault.is_some_and(|fault| lab.faults().holds(fault)),
+    };
     if !causes.is_empty() && !causes.iter().any(holds) {
         return Some(Blame::Ended(describe_ended(lab, &causes, at)));
     }

@@ -76,6 +76,11 @@ pub(super) fn every_fault_in_the_caption_holds(tab: &Tab) {
         Some(nodes) => named_nodes(nodes).all(|node| is_stopped(&node)),
         None if text.contains("stopped or cut off") => has_partition || is_any_node_stopped,
         None if text.contains("The cause was the partition") => was_partitioned_until(tab, text),
+        None if let Some([_, named, _]) = parts(text, "*Likely cause, now over: *.*") => {
+            let has_ended = |fault: &str| !faults.iter().any(|present| present == fault);
+            named.split(", ").all(has_ended)
+                && (!named.contains("partition") || was_ever_partitioned(tab.viewer.lab()))
+        }
         None => has_partition || !text.contains("partition"),
     };
     assert!(is_true, "{text:?} is said of {faults:?}");
@@ -85,6 +90,14 @@ pub(super) fn every_fault_in_the_caption_holds(tab: &Tab) {
             ["failed", "lost", "take", "latency"].iter().any(|harm| headline.contains(harm));
         assert!(!is_beyond_repair, "no repair helps against {headline:?}");
     }
+}
+
+fn was_ever_partitioned(lab: &Lab) -> bool {
+    let mut replay = lab.at_start();
+    lab.interventions().any(|change| {
+        replay.advance_to(change.at);
+        !replay.sides().is_empty()
+    })
 }
 
 /// Whether a partition ended at the time that a caption gives in "which ended 5 s ago".

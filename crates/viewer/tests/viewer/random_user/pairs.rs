@@ -221,3 +221,10 @@ fn the_laws_hold_where_a_node_is_removed_or_joins_again_beside_its_own_fault() {
         .step_by(large_size(53, 1, 1))
         .for_each(try_pair);
 }
+
+#[test]
+fn a_link_that_is_cut_after_a_heal_does_not_pass_for_the_partition() {
+    try_pair(Pair {
+        actions: [(Kind::Heal, B), (Kind::Panel("Cut # → C"), A)], gap_ms: PHASE_MS
+    });
+}
