@@ -75,7 +75,7 @@ pub struct Snapshot {
     /// The command that the Partition button executes, or `None` if one side would be empty.
     pub partition_command: Option<Command>,
     /// The actions that the caption offers, the likeliest first. Features propose any number, and
-    /// [`Self::arrange_offers`] leaves those of the row.
+    /// `arrange_offers` keeps those that the row shows.
     pub offers: Vec<Offer>,
     /// Whether the first offer is the filled button. All others are links.
     pub has_filled_offer: bool,

@@ -49,7 +49,13 @@ pub(super) fn check(
     if let Some(holds) = claims.of_over_time(&caption.headline) {
         let has_offers =
             snapshot.offers.iter().any(|offer| matches!(offer, Offer::Show(_) | Offer::Partition));
-        assert!(snapshot.offers.contains(&Offer::ShowOverTime) || !has_offers, "{caption:?}");
+        // A full row keeps the way back to the tour, because a tab opens Over time too.
+        let is_displaced = matches!(snapshot.offers[..], [_, _, Offer::BackToTour(_)]);
+        assert!(
+            snapshot.offers.contains(&Offer::ShowOverTime) || is_displaced || !has_offers,
+            "{caption:?} has {:?}",
+            snapshot.offers
+        );
         return assert!(holds && !caption.detail.contains("point"), "{caption:?} is untrue");
     }
     let sentences = caption.detail.split_inclusive(". ").map(str::trim_end);
