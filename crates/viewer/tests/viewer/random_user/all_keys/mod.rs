@@ -30,6 +30,7 @@ struct Request {
     is_of_phase: bool,
     coordinator: Option<NodeId>,
     end: Option<(Instant, Outcome)>,
+    is_stale: bool,
 }
 
 impl Request {
@@ -43,7 +44,8 @@ fn requests(lab: &Lab) -> BTreeMap<RequestId, Request> {
     let mut requests: BTreeMap<RequestId, Request> = BTreeMap::new();
     let phase_from = lab.phases().last().expect("a run has a phase").from;
     let mut has_phase_begun = phase_from == Instant::ZERO;
-    lab.at_start().advance_with(lab.now(), u64::MAX, &mut |entry| {
+    let mut replay = lab.at_start();
+    replay.advance_with(lab.now(), u64::MAX, &mut |entry| {
         let mut asked = |request: &RequestId, node: NodeId| {
             if let Some(open) = requests.get_mut(request).filter(|open| open.end.is_none()) {
                 open.coordinator = Some(node);
@@ -71,6 +73,7 @@ fn requests(lab: &Lab) -> BTreeMap<RequestId, Request> {
                     is_of_phase: has_phase_begun,
                     coordinator: None,
                     end: None,
+                    is_stale: false,
                 };
                 requests.insert(*request, new);
             }
@@ -81,6 +84,10 @@ fn requests(lab: &Lab) -> BTreeMap<RequestId, Request> {
             _ => {}
         }
     });
+    // A run that was rewound to a checkpoint has forgotten all but its latest anomalies.
+    for (id, request) in &mut requests {
+        request.is_stale = replay.anomalies(*id).iter().any(|found| Anomaly::age(found).is_some());
+    }
     requests
 }
 
@@ -262,12 +269,11 @@ fn the_cards_count_the_last_seconds(
         let untried_writes = shown.untried_writes;
         let mut counted =
             Outcomes { writes: untried_writes, untried_writes, ..Outcomes::default() };
-        for (id, request) in own {
+        for (_, request) in own {
             if request.operation == Operation::Get {
                 counted.reads += 1;
                 counted.failed_reads += u64::from(request.has_failed());
-                let is_stale = lab.anomalies(*id).iter().any(|found| Anomaly::age(found).is_some());
-                counted.stale_reads += u64::from(is_stale);
+                counted.stale_reads += u64::from(request.is_stale);
             } else {
                 counted.writes += 1;
                 counted.failed_writes += u64::from(request.has_failed());
