@@ -81,7 +81,10 @@ impl Claims<'_> {
             );
         };
         if let Some([rest, nodes]) = parts(text, "* It waited in vain for *.") {
-            let asked = operation.replicas.iter().map(|replica| replica.node);
+            // A data centre that has its quorum can still send answers, which do not count.
+            let asked = (operation.replicas.iter())
+                .filter(|replica| !matches!(replica.vote, Vote::NotNeeded(_)))
+                .map(|replica| replica.node);
             assert!(
                 names_nodes(
                     nodes,
