@@ -98,7 +98,9 @@ export function clickByName(name) {
   const found = [...scope.querySelectorAll(isSelector ? name : 'button, summary')].find(
     (control) => control.checkVisibility() && (isSelector || [control.ariaLabel, control.textContent.trim()].includes(name)),
   );
-  found?.focus();
+  // The focus alone scrolls each engine to another place, and WebKit only some time later.
+  found?.scrollIntoView({ block: 'nearest' });
+  found?.focus({ preventScroll: true });
   found?.click();
   return found !== undefined;
 }
