@@ -16,7 +16,7 @@ use crate::message::TimeMessage;
 use crate::state::layout::{ChartSpan, SidePanel, StalenessChart};
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
-use crate::state::view::ViewKind;
+use crate::state::view::{StepStops, ViewKind};
 use crate::views::cases::spec::CaseMessage;
 
 /// The most virtual time that a step passes over. Under traffic, the figures change every second.
@@ -119,11 +119,13 @@ impl Session {
     /// Returns what the open view draws.
     fn drawn(&self) -> Drawn {
         let layout = &self.layout;
-        let is_of_one_key = match layout.view {
-            ViewKind::Ring => !layout.shows_all_keys(),
-            ViewKind::Staleness => layout.shows_one_write(),
-            ViewKind::Messages | ViewKind::Versions | ViewKind::Merkle | ViewKind::Twins => true,
-            ViewKind::Gossip | ViewKind::Compare => false,
+        let has_one_key =
+            (layout.shows_ring() && !layout.shows_all_keys()) || layout.shows_one_write();
+        let (is_of_one_key, messages) = match layout.view.spec().stops {
+            StepStops::OneKey(messages) => (true, messages),
+            StepStops::Cluster(messages) => (false, messages),
+            StepStops::ByPicture if has_one_key => (true, DrawnMessages::OfRequests),
+            StepStops::ByPicture => (false, DrawnMessages::None),
         };
         let key = self.selection.shown_key().filter(|_| is_of_one_key);
         let repair = key.and_then(|key| repair_task(self.lab(), key));
@@ -131,13 +133,7 @@ impl Session {
             key: key.map(|key| self.lab().key(key).position()),
             requests: [self.shown_operation().filter(|_| is_of_one_key), repair],
             follows_traffic: is_of_one_key && self.follows_workload(),
-            messages: match layout.view {
-                ViewKind::Merkle => DrawnMessages::OfExchanges,
-                ViewKind::Gossip => DrawnMessages::OfGossip,
-                ViewKind::Versions => DrawnMessages::None,
-                _ if is_of_one_key => DrawnMessages::OfRequests,
-                _ => DrawnMessages::None,
-            },
+            messages,
         }
     }
 

@@ -1,6 +1,7 @@
 //! The views of the run that the middle of the app can show.
 
 use ringside_lab::story::View;
+use ringside_lab::timeline::DrawnMessages;
 use ringside_language::{Label, text};
 
 /// One of the pictures of the Ring view.
@@ -68,10 +69,22 @@ pub(crate) struct ViewSpec {
     pub(crate) shortcut_key: char,
     pub(crate) tab_id: &'static str,
     pub(crate) pace: ViewPace,
+    pub(crate) stops: StepStops,
     /// Whether an action's outcome stays in the caption until the next action, and not only for a few seconds.
     pub(crate) keeps_outcome: bool,
     /// Whether the view loads the detailed measurements and the predictions of staleness.
     pub(crate) needs_predictions: bool,
+}
+
+/// The events at which Step stops while a view is open. It passes over all others.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum StepStops {
+    /// The changes of the selected key, and these messages.
+    OneKey(DrawnMessages),
+    /// The changes of the cluster, and these messages.
+    Cluster(DrawnMessages),
+    /// Those of one key with its requests' messages if the open picture is about one key, and else those of the cluster.
+    ByPicture,
 }
 
 /// What the automatic pace does while a view is open.

@@ -1,9 +1,10 @@
 //! The policy and the messages of the Compare view.
 
+use ringside_lab::timeline::DrawnMessages;
 use ringside_language::label;
 use ringside_planning::compare::Place;
 
-use crate::state::view::{ViewPace, ViewSpec};
+use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Compare",
@@ -13,6 +14,7 @@ pub(crate) const SPEC: ViewSpec = ViewSpec {
     shortcut_key: 'C',
     tab_id: "tab-compare",
     pace: ViewPace::Operations,
+    stops: StepStops::Cluster(DrawnMessages::None),
     keeps_outcome: false,
     needs_predictions: true,
 };

@@ -1,9 +1,10 @@
 //! The policy and the messages of the Gossip view.
 
 use ringside_lab::NodeId;
+use ringside_lab::timeline::DrawnMessages;
 use ringside_language::label;
 
-use crate::state::view::{ViewPace, ViewSpec};
+use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Gossip",
@@ -13,6 +14,7 @@ pub(crate) const SPEC: ViewSpec = ViewSpec {
     shortcut_key: 'G',
     tab_id: "tab-gossip",
     pace: ViewPace::JoinNews,
+    stops: StepStops::Cluster(DrawnMessages::OfGossip),
     keeps_outcome: false,
     needs_predictions: false,
 };

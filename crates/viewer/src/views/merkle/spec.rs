@@ -1,9 +1,10 @@
 //! The policy and the messages of the Merkle trees view.
 
+use ringside_lab::timeline::DrawnMessages;
 use ringside_lab::{Instant, NodeId, RequestId};
 use ringside_language::label;
 
-use crate::state::view::{ViewPace, ViewSpec};
+use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Merkle",
@@ -13,6 +14,7 @@ pub(crate) const SPEC: ViewSpec = ViewSpec {
     shortcut_key: 'H',
     tab_id: "tab-merkle",
     pace: ViewPace::Exchanges,
+    stops: StepStops::OneKey(DrawnMessages::OfExchanges),
     keeps_outcome: true,
     needs_predictions: false,
 };

@@ -1,10 +1,11 @@
 //! The policy and the messages of the Messages view.
 
 use ringside_lab::MessageKind;
+use ringside_lab::timeline::DrawnMessages;
 use ringside_lab::views::messages::PagePosition;
 use ringside_language::{label, text};
 
-use crate::state::view::{ViewPace, ViewSpec};
+use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Diagram",
@@ -14,6 +15,7 @@ pub(crate) const SPEC: ViewSpec = ViewSpec {
     shortcut_key: 'D',
     tab_id: "tab-messages",
     pace: ViewPace::Key,
+    stops: StepStops::OneKey(DrawnMessages::OfRequests),
     keeps_outcome: true,
     needs_predictions: false,
 };

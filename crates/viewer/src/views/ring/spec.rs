@@ -2,7 +2,7 @@
 
 use ringside_language::label;
 
-use crate::state::view::{ViewPace, ViewSpec};
+use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Ring",
@@ -12,6 +12,7 @@ pub(crate) const SPEC: ViewSpec = ViewSpec {
     shortcut_key: 'R',
     tab_id: "tab-ring",
     pace: ViewPace::Key,
+    stops: StepStops::ByPicture,
     keeps_outcome: true,
     needs_predictions: false,
 };

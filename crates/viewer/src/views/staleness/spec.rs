@@ -2,7 +2,7 @@
 
 use ringside_language::label;
 
-use crate::state::view::{ViewPace, ViewSpec};
+use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Staleness",
@@ -12,6 +12,7 @@ pub(crate) const SPEC: ViewSpec = ViewSpec {
     shortcut_key: 'S',
     tab_id: "tab-staleness",
     pace: ViewPace::RealTime,
+    stops: StepStops::ByPicture,
     keeps_outcome: false,
     needs_predictions: true,
 };

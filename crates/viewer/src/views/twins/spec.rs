@@ -1,9 +1,10 @@
 //! The policy and the messages of the Twins view.
 
+use ringside_lab::timeline::DrawnMessages;
 use ringside_lab::twins::TwinSetting;
 use ringside_language::label;
 
-use crate::state::view::{ViewPace, ViewSpec};
+use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Twins",
@@ -13,6 +14,7 @@ pub(crate) const SPEC: ViewSpec = ViewSpec {
     shortcut_key: 'T',
     tab_id: "tab-twins",
     pace: ViewPace::Key,
+    stops: StepStops::OneKey(DrawnMessages::OfRequests),
     keeps_outcome: false,
     needs_predictions: false,
 };

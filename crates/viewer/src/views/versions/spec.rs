@@ -1,8 +1,9 @@
 //! The policy and the messages of the Versions view.
 
+use ringside_lab::timeline::DrawnMessages;
 use ringside_language::label;
 
-use crate::state::view::{ViewPace, ViewSpec};
+use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Versions",
@@ -12,6 +13,7 @@ pub(crate) const SPEC: ViewSpec = ViewSpec {
     shortcut_key: 'V',
     tab_id: "tab-versions",
     pace: ViewPace::Key,
+    stops: StepStops::OneKey(DrawnMessages::None),
     keeps_outcome: true,
     needs_predictions: false,
 };
