@@ -88,7 +88,9 @@ impl Viewer {
         if message.is_action() {
             self.session.set_watched(true);
         }
-        if !(message.is_action() && self.session.control_motion(&message)) {
+        let is_used_up = self.session.refuse_during_replay(&message)
+            || (message.is_action() && self.session.control_motion(&message));
+        if !is_used_up {
             self.session.post(message);
         }
         self.dispatch();

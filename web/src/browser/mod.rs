@@ -1,6 +1,7 @@
 //! Access to the browser.
 
 pub(crate) mod build;
+pub(crate) mod double_click;
 pub(crate) mod files;
 pub(crate) mod folders;
 pub(crate) mod history;

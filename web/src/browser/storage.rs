@@ -14,9 +14,13 @@ pub(crate) fn load(key: StorageKey) -> Option<String> {
     storage_of(key)?.get_item(key.name()).ok().flatten()
 }
 
-/// Stores a text.
-pub(crate) fn save(key: StorageKey, text: &str) {
-    if let Some(storage) = storage_of(key) {
-        _ = storage.set_item(key.name(), text);
+/// Stores a text, and returns whether the browser has accepted it.
+pub(crate) fn save(key: StorageKey, text: &str) -> bool {
+    let Some(storage) = storage_of(key) else { return false };
+    let is_stored = storage.set_item(key.name(), text).is_ok();
+    if !is_stored && key.is_per_tab() {
+        // An outdated copy would win over the address.
+        _ = storage.remove_item(key.name());
     }
+    is_stored
 }

@@ -36,7 +36,11 @@ impl Runtime {
                 }
             }
             Effect::Reload => _ = gloo::utils::window().location().reload(),
-            Effect::Store(key, text) => storage::save(key, &text),
+            Effect::Store(key, text) => {
+                if !storage::save(key, &text) {
+                    self.send(BrowserMessage::NotStored(key));
+                }
+            }
             Effect::CopyToClipboard { text, done, refused } => spawn_local(async move {
                 runtime.send(if url::copy_to_clipboard(&text).await { done } else { refused });
             }),

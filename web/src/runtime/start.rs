@@ -3,7 +3,7 @@
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
-use gloo::events::EventListener;
+use gloo::events::{EventListener, EventListenerOptions};
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::runs::url::UrlMessage;
 use ringside_viewer::state::language::Language;
@@ -13,7 +13,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::MediaQueryList;
 
 use super::{PartCode, Runtime, RuntimeState, clock_ms};
-use crate::browser::{history, storage, url, workers};
+use crate::browser::{double_click, history, storage, url, workers};
 use crate::lazy::{Loading, Missing};
 use crate::translations::LanguageFile;
 
@@ -54,6 +54,7 @@ impl Runtime {
             runtime.install(Part::Navigation, navigation);
         }
         runtime.listen();
+        double_click::ignore_second_clicks();
         Ok(runtime)
     }
 
@@ -73,10 +74,23 @@ impl Runtime {
             }
         });
         on("storage", |runtime| {
-            for key in [StorageKey::Puzzles, StorageKey::Course, StorageKey::Student] {
+            for key in StorageKey::SHARED_BY_TABS {
                 runtime.send(Message::Stored(key, storage::load(key).unwrap_or_default()));
             }
         });
+        let runtime = self.clone();
+        let cancelable = EventListenerOptions::enable_prevent_default();
+        EventListener::new_with_options(&window, "beforeunload", cancelable, move |event| {
+            if runtime
+                .0
+                .viewer
+                .try_borrow()
+                .is_ok_and(|viewer| viewer.model().snapshot.has_unsaved_class)
+            {
+                event.prevent_default();
+            }
+        })
+        .forget();
         let runtime = self.clone();
         EventListener::new(&window, "error", move |event| {
             if let Some(kind) = workers::stopped_by(event) {

@@ -108,7 +108,7 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
             }
             { entry(theme_label, LayoutMessage::SetTheme(theme).into()) }
             { for languages.map(|language| html! {
-                <button type="button" lang={language.tag()} onclick={runtime.send_callback(UrlMessage::SetLanguage(language))}>
+                <button type="button" lang={language.tag()} onclick={change_language(runtime, language)}>
                     { language.own_name() }
                 </button>
             }) }
@@ -132,4 +132,17 @@ pub(crate) fn keep_offline(runtime: &Runtime) {
                  in a private window."))
         });
     });
+}
+
+/// Returns the callback that loads the app again in a language. It asks first if that would lose a class.
+fn change_language(runtime: &Runtime, language: Language) -> Callback<MouseEvent> {
+    let runtime = runtime.clone();
+    Callback::from(move |_| {
+        let question = text!(
+            "Changing the language forgets the class that you have graded. Change it anyway?"
+        );
+        if !runtime.model().snapshot.has_unsaved_class || gloo::dialogs::confirm(question) {
+            runtime.send(UrlMessage::SetLanguage(language));
+        }
+    })
 }

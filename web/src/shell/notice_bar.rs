@@ -1,7 +1,8 @@
 //! Notices to the user.
 
 use ringside_language::text;
-use ringside_viewer::state::notice::{Notice, NoticeTone};
+use ringside_viewer::modes::puzzle::PuzzleMessage;
+use ringside_viewer::state::notice::{Notice, NoticeAction, NoticeTone};
 use ringside_viewer::{BrowserMessage, Message, TimeMessage, ViewModel};
 use yew::prelude::*;
 
@@ -29,9 +30,7 @@ pub(crate) fn notices(runtime: &Runtime, model: &ViewModel) -> Html {
                         <p class="notice">
                             <span>{ if model.snapshot.skip_from.is_some() { text!("Skipping ten minutes…") } else { text!("Replaying the run…") } }</span>
                             <progress max="1" value={format!("{share:.2}")} aria-label={text!("Progress")} />
-                            if model.snapshot.skip_from.is_some() {
-                                <button type="button" onclick={runtime.send_callback(TimeMessage::StopSkipping)}>{ text!("Stop") }</button>
-                            }
+                            <button type="button" onclick={runtime.send_callback(TimeMessage::StopReplay)}>{ text!("Stop") }</button>
                         </p>
                     }
                     if let Some(notice) = polite {
@@ -49,14 +48,16 @@ fn shown(runtime: &Runtime, notice: &Notice) -> Html {
         NoticeTone::Refused => "notice is-refused",
         NoticeTone::Damaged => "notice is-damaged",
     };
+    let action = notice.action.map(|action| match action {
+        NoticeAction::Undo => (text!("Undo"), Message::Undo),
+        NoticeAction::Reload => (text!("Reload"), BrowserMessage::Reload.into()),
+        NoticeAction::CopyProgress => (text!("Copy link"), PuzzleMessage::CopySolutions.into()),
+    });
     html! {
         <p {class}>
             <span>{ &notice.text }</span>
-            if notice.offers_reload {
-                <button type="button" onclick={runtime.send_callback(BrowserMessage::Reload)}>{ text!("Reload") }</button>
-            }
-            if notice.can_undo {
-                <button type="button" onclick={runtime.send_callback(Message::Undo)}>{ text!("Undo") }</button>
+            if let Some((label, message)) = action {
+                <button type="button" onclick={runtime.send_callback(message)}>{ label }</button>
             }
             <button type="button" class="icon-button" aria-label={text!("Dismiss")}
                 onclick={runtime.send_callback(Message::DismissNotice)}>

@@ -39,7 +39,8 @@ pub(crate) fn sentence_with(
             <div class="caption-acts">
                 { below }
                 <div id={CHOICES} />
-                if matches!(model.embedding, None | Some(Embedding::Interactive)) && model.guide.has_row_of_offers() {
+                if matches!(model.embedding, None | Some(Embedding::Interactive))
+                    && (model.guide.has_row_of_offers() || model.guide.left_guide().is_some()) {
                     { offers(runtime, model) }
                 }
             </div>
@@ -104,19 +105,29 @@ fn choice_list(choices: &[(String, u32)]) -> Html {
 /// Renders the actions that the caption offers, with the words that lead to them.
 fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
+    let prompt = model.prompt();
     let offer = |(index, offer): (usize, &Offer)| {
+        // A step's button and "Skip ahead" replace each other, so both are as wide as the wider label.
+        let twin = match (index, snapshot.playing_step) {
+            (0, Some(step)) => Some(step.label()),
+            (0, None) if snapshot.has_filled_offer && prompt.is_some() => {
+                Some(Offer::SkipAhead.label())
+            }
+            _ => None,
+        };
         let class = match offer {
             _ if index == 0 && snapshot.has_filled_offer => "primary",
+            _ if twin.is_some() => "skips-step",
             Offer::ShowAlert => "link offer-alert",
             _ => "link",
         };
-        html! { <button type="button" {class} onclick={runtime.send_callback(*offer)}>{ snapshot.label_of(*offer) }</button> }
+        html! { <button type="button" {class} data-twin={twin} onclick={runtime.send_callback(*offer)}>{ snapshot.label_of(*offer) }</button> }
     };
     let is_in_tour = model.guide.tour_part().is_some();
     let reached_mark = model.reached_mark.filter(|_| model.embedding.is_none());
     html! {
         <div class="offers" role="group" aria-label={text!("Next")}>
-            if let Some(prompt) = model.prompt() {
+            if let Some(prompt) = &prompt {
                 <span class={classes!(is_in_tour.then_some("tour-part"))}>{ prompt }</span>
             } else if let Some(mark) = reached_mark {
                 <span role="status">

@@ -21,7 +21,7 @@ mod schedule;
 pub use error::{CommandError, LinkError};
 pub use formats::formats;
 pub(crate) use link::FORMAT as LINK_FORMAT;
-pub use link::{checksum, clean_link, has_link, url_fragment};
+pub use link::{checksum, clean_link, has_link, pack_commands, unpack_commands, url_fragment};
 pub(crate) use schedule::PlannedCommand;
 pub use schedule::Refusal;
 

@@ -80,11 +80,7 @@ impl Scenario {
 
     /// Lists the values that the events write to a key.
     pub fn values_of(&self, key: &str) -> Vec<&str> {
-        let values = self.events.iter().filter_map(|event| match &event.command {
-            Command::Preload { key: preloaded, value } if preloaded == key => Some(value.as_str()),
-            command => command.request().filter(|request| request.key == key)?.value,
-        });
-        values.collect()
+        self.events.iter().filter_map(|event| event.command.value_written_to(key)).collect()
     }
 
     /// Whether any key is a counter or a set.

@@ -122,4 +122,13 @@ impl Command {
         };
         Some(UserRequest { client, operation, key, value: value.map(String::as_str), through, ttl })
     }
+
+    /// Returns the value that the command writes to a key, now or by a plan.
+    pub(crate) fn value_written_to(&self, key: &str) -> Option<&str> {
+        match self {
+            Self::Preload { key: preloaded, value } => (preloaded == key).then_some(value),
+            Self::Plan(planned) => planned.command.value_written_to(key),
+            _ => self.request().filter(|request| request.key == key)?.value,
+        }
+    }
 }

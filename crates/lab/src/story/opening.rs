@@ -206,9 +206,44 @@ pub struct Opening {
 }
 
 impl Opening {
+    /// Continues the opening at a stage. Its rounds so far are read off the run's commands.
+    pub fn resume(stage: OpeningStage, lab: &Lab) -> Self {
+        let mut opening = Self { stage, ..Self::default() };
+        let mut quorum = lab.run.first_quorum;
+        for (_, command) in lab.run.all_commands() {
+            match command {
+                Command::Quorum { n, r, w } => quorum = Quorum::new(*n, *r, *w).unwrap_or(quorum),
+                Command::Plan(planned) => {
+                    if opening.planned_count.is_multiple_of(2) {
+                        opening.shown_quorum = opening.round_quorum.replace(quorum);
+                    }
+                    opening.planned_count += 1;
+                    opening.last_operation_start = Instant::ZERO + planned.at;
+                }
+                _ => {}
+            }
+        }
+        let is_reading = lab.now() < opening.last_operation_start
+            || lab
+                .observers
+                .user_operations
+                .last()
+                .is_some_and(|read| lab.cluster().deadline(read).is_some());
+        let is_round_over = opening.planned_count.is_multiple_of(2) && !is_reading;
+        if is_round_over && stage != OpeningStage::FirstRound {
+            opening.shown_quorum = opening.round_quorum;
+        }
+        opening
+    }
+
     /// Returns how far the opening has progressed.
     pub const fn stage(&self) -> OpeningStage {
         self.stage
+    }
+
+    /// Returns N, R and W of the last answer at which the run has stopped.
+    pub const fn shown_quorum(&self) -> Option<Quorum> {
+        self.shown_quorum
     }
 
     /// Whether the run stands at an answer that was given under this quorum.

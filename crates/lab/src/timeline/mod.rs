@@ -172,16 +172,38 @@ impl Timeline {
         Ok(request)
     }
 
+    /// Returns the user's commands with their times, before and after the present.
+    pub fn commands(&self) -> &[(Instant, Command)] {
+        self.lab.run.all_commands()
+    }
+
+    /// Lists the values that the scenario and then the user's commands write to a key, before and after the present.
+    pub fn written_values(&self, key: &str) -> impl Iterator<Item = &str> {
+        let scheduled = self.lab.scenario().events.iter().map(|event| &event.command);
+        let given = self.commands().iter().map(|(_, command)| command);
+        scheduled.chain(given).filter_map(move |command| command.value_written_to(key))
+    }
+
     /// Whether the user has given any command, before or after the present.
     pub fn has_commands(&self) -> bool {
-        !self.lab.run.all_commands().is_empty()
+        !self.commands().is_empty()
     }
 
     /// Undoes all but the first `keep_count` commands, and makes an earlier position the end of the run. `at` and
     /// `entries_written` identify that position, as for [`Timeline::restore`]. The position must be before the undone
     /// commands.
     pub fn undo_commands(&mut self, keep_count: usize, at: Instant, entries_written: u64) {
-        let commands = self.lab.run.all_commands().iter().take(keep_count).cloned().collect();
+        let commands = self.commands().iter().take(keep_count).cloned().collect();
+        self.restore_with_commands(commands, at, entries_written);
+    }
+
+    /// Replaces the user's commands, and makes a position in the resulting run its end.
+    pub fn restore_with_commands(
+        &mut self,
+        commands: Vec<(Instant, Command)>,
+        at: Instant,
+        entries_written: u64,
+    ) {
         self.replace_commands(commands);
         self.restore(at, entries_written);
         self.discard_future();

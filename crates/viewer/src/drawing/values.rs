@@ -2,7 +2,7 @@
 //! code calls a colour a [`Hue`], and a shape an [`Outline`].
 //!
 //! Each value has a default mark that depends only on its text, so that it looks the same in every view and in every
-//! run. [`ValueMarks`] picks another mark if two values of a run would have the same shape. Shapes distinguish values
+//! run. [`ValueMarks`] picks another mark if two values of a key would have the same shape. Shapes distinguish values
 //! for people who cannot tell the colours apart.
 
 use std::rc::Rc;
@@ -133,15 +133,44 @@ impl ValueMark {
     }
 }
 
-/// The marks of the values of a run. A value keeps its mark, unless it is shown beside another value of its shape, which
-/// can happen only after all eight shapes have been used.
+/// The marks of the values of a key. Its first eight values keep their marks. A later value, or one of the traffic, gets
+/// another shape if it is shown beside a value of the same shape.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ValueMarks {
     /// The values with their marks, in the order of their first appearance.
     assigned_marks: Vec<(String, ValueMark)>,
+    /// The number of marks at the start of that list that never change.
+    fixed_count: usize,
 }
 
 impl ValueMarks {
+    /// Gives a key's first values their marks, in the order in which they are written. These marks depend on nothing
+    /// else, so they are the same after Undo, in a link and after a reload.
+    pub(crate) fn fix_first<'value>(
+        marks: &mut Rc<Self>,
+        written: impl Iterator<Item = &'value str>,
+    ) {
+        let mut first: Vec<&str> = Vec::new();
+        for value in written {
+            if first.len() == NAMED_COLOURS.len() {
+                break;
+            } else if !first.contains(&value) {
+                first.push(value);
+            }
+        }
+        let fixed =
+            marks.assigned_marks[..marks.fixed_count].iter().map(|(value, _)| value.as_str());
+        if !fixed.eq(first.iter().copied()) {
+            let mut new_marks = Self::default();
+            new_marks.assign(&first);
+            *marks = Rc::new(Self { fixed_count: first.len(), ..new_marks });
+        }
+    }
+
+    fn is_fixed(&self, value: &str) -> bool {
+        self.assigned_marks[..self.fixed_count].iter().any(|(other, _)| other == value)
+    }
+
     /// Returns the mark that was assigned to a value, or its default mark if none was assigned.
     pub fn mark_of(&self, value: &str) -> ValueMark {
         self.find(value).cloned().unwrap_or_else(|| ValueMark::default_for(value))
@@ -168,7 +197,9 @@ impl ValueMarks {
         for &value in shown_values.iter().take(MAX_MARKS / 2) {
             let Some(mark) = self.find(value) else { return Some(value) };
             match taken.iter().find(|(_, outline)| *outline == mark.outline) {
-                Some((other, _)) if *other != value => clashing = Some(value),
+                Some((other, _)) if *other != value => {
+                    clashing = Some(if self.is_fixed(value) { *other } else { value });
+                }
                 Some(_) => {}
                 None => taken.push((value, mark.outline)),
             }
@@ -183,10 +214,11 @@ impl ValueMarks {
             let marks = &mut self.assigned_marks;
             marks.retain(|(other, _)| other != value);
             if marks.len() == MAX_MARKS
-                && let Some(oldest) =
-                    marks.iter().position(|(other, _)| !shown_values.contains(&other.as_str()))
+                && let Some(oldest) = marks[self.fixed_count..]
+                    .iter()
+                    .position(|(other, _)| !shown_values.contains(&other.as_str()))
             {
-                marks.remove(oldest);
+                marks.remove(self.fixed_count + oldest);
             }
             let mark = self.unused_mark_for(value, shown_values);
             self.assigned_marks.push((value.to_owned(), mark));

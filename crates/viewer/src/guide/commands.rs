@@ -8,6 +8,7 @@ use ringside_language::text;
 use super::{Guide, StoryState};
 use crate::message::{Departure, Message};
 use crate::state::notice::Notice;
+use crate::state::offer::GuideKind;
 use crate::state::request_form::Verb;
 
 /// The conditions on which a command is allowed.
@@ -83,7 +84,14 @@ impl Guide {
 
     /// Whether the mode can show its run again at any time, so that a command in the past needs no branch.
     pub(crate) fn can_replay_run(&self) -> bool {
-        self.story().is_some_and(StoryState::has_original_run)
+        self.story().is_some_and(StoryState::has_original_run) || self.example().is_some()
+    }
+
+    /// Whether the scenario's events are the plan of a guide, which the user's own action cancels.
+    pub(crate) fn has_plan(&self) -> bool {
+        self.story().is_some()
+            || self.example().is_some()
+            || self.left_guide() == Some(GuideKind::Example)
     }
 
     /// Whether the requests of the mode's script must finish before a command. A scripted write that is still on its

@@ -1,10 +1,7 @@
 //! What the user's actions do to the open mode.
 
-use ringside_lab::story::opening::Opening;
-use ringside_lab::timeline::Timeline;
-
-use super::{Guide, Phase, State, TourPosition};
-use crate::state::offer::Offer;
+use super::{Guide, Phase, State};
+use crate::state::place::{Place, Step, TourStep};
 use crate::state::speed::SpeedChoice;
 
 /// Something that has happened in the session.
@@ -28,14 +25,6 @@ pub(crate) enum Event {
     SpeedChoice,
 }
 
-/// The progress of a mode that Undo takes back together with an action.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum Bookmark {
-    None,
-    Opening(Opening),
-    Tour(TourPosition),
-}
-
 /// The user's own choices that a mode had overridden, and that apply again after its end.
 pub(crate) struct ChoicesToRestore {
     /// Whether the view that the user chose last is shown again.
@@ -54,11 +43,21 @@ impl Guide {
                 State::Opening(_),
                 Event::Command { is_takeover: true } | Event::Seek | Event::Measurement,
             )
-            | (State::Tour(_), Event::Measurement | Event::BranchSwitch)
-            | (State::Tour(TourPosition { part: None, .. }), Event::UserAction) => {
-                self.state = State::Free;
+            | (
+                State::Tour { step: TourStep { part: None, .. }, .. },
+                Event::UserAction | Event::Measurement | Event::BranchSwitch,
+            ) => self.state = State::Free,
+            (
+                State::Tour { is_away, .. },
+                Event::UserAction | Event::Measurement | Event::BranchSwitch,
+            ) => {
+                *is_away = true;
             }
-            (State::Tour(tour), Event::UserAction) => tour.has_user_deviated = true,
+            // The example's answers no longer describe the run.
+            (State::Example(position), Event::Command { .. } | Event::BranchSwitch) => {
+                self.state =
+                    State::Waiting(Place { step: Step::Example(position.step), is_away: true });
+            }
             (State::Story(story), _) => story.handle(event),
             (State::Lesson(lesson), _) => match (&mut lesson.story, event) {
                 // A story that has finished is not suspended, because the lesson continues from the story's end.
@@ -84,38 +83,5 @@ impl Guide {
             self.state = State::Free;
         }
         ChoicesToRestore { restores_view, speed }
-    }
-
-    /// Returns the present progress.
-    pub(crate) const fn bookmark(&self) -> Bookmark {
-        match self.state {
-            State::Opening(opening) => Bookmark::Opening(opening),
-            State::Tour(tour) => Bookmark::Tour(tour),
-            _ => Bookmark::None,
-        }
-    }
-
-    /// Returns the progress after the user has taken an offer, or `None` if the offer is not the mode's next step.
-    pub(crate) fn bookmark_after(&self, offer: Offer, timeline: &Timeline) -> Option<Bookmark> {
-        self.position(timeline)?.after(offer, timeline.now()).map(Bookmark::Tour)
-    }
-
-    /// Returns the progress before the user took an offer, or `None` if the offer was not the mode's last step.
-    pub(crate) fn bookmark_before(&self, offer: Offer) -> Option<Bookmark> {
-        let State::Tour(tour) = self.state else { return None };
-        tour.before(offer).map(Bookmark::Tour)
-    }
-
-    /// Goes to a bookmark. The opening and the first five minutes begin again after an action has ended them, but a tour
-    /// that was closed stays closed.
-    pub(crate) fn go_to(&mut self, bookmark: Bookmark) {
-        if !matches!(self.state, State::Free | State::Opening(_) | State::Tour(_)) {
-            return;
-        }
-        self.state = match bookmark {
-            Bookmark::Opening(opening) => State::Opening(opening),
-            Bookmark::Tour(tour) if tour.part == self.tour_part() => State::Tour(tour),
-            _ => State::Free,
-        };
     }
 }

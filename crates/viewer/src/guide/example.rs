@@ -5,12 +5,12 @@ use std::rc::Rc;
 use ringside_lab::{Instant, RequestId};
 
 use super::{Guide, State};
+use crate::state::place::{ExampleStep, Place, Step};
 
 /// The line of a typed example that the app shows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ExamplePosition {
-    line: u32,
-    is_presenting: bool,
+    pub(super) step: ExampleStep,
     requests: Option<Rc<[RequestId]>>,
     hidden_requests: Vec<(Instant, RequestId)>,
     is_figure: bool,
@@ -19,12 +19,17 @@ pub(crate) struct ExamplePosition {
 impl ExamplePosition {
     /// Returns the number of the line, from 1, or 0 before the first action.
     pub(crate) const fn line(&self) -> u32 {
-        self.line
+        self.step.line
+    }
+
+    /// Returns the [slide](ExampleStep::slide).
+    pub(crate) const fn slide(&self) -> Option<usize> {
+        self.step.slide
     }
 
     /// Whether the lines are presented one by one.
     pub(crate) const fn is_presenting(&self) -> bool {
-        self.is_presenting
+        self.step.is_presenting
     }
 
     /// Returns the requests that the Messages view draws, with the current line's request last. It returns `None` for
@@ -63,8 +68,7 @@ impl Guide {
     pub(crate) fn begin_example(&mut self, is_presenting: bool) {
         debug_assert!(self.story().is_none(), "the story would not give the speed back");
         let position = ExamplePosition {
-            line: 0,
-            is_presenting,
+            step: ExampleStep { line: 0, slide: None, is_presenting },
             requests: None,
             hidden_requests: Vec::new(),
             is_figure: false,
@@ -73,7 +77,10 @@ impl Guide {
     }
 
     pub(crate) fn end_example(&mut self) {
-        if self.example().is_some() {
+        if matches!(
+            self.state,
+            State::Example(_) | State::Waiting(Place { step: Step::Example(_), .. })
+        ) {
             self.state = State::Free;
         }
     }
@@ -81,8 +88,15 @@ impl Guide {
     /// Goes to a line of the open example. See [`ExamplePosition::requests`] for `requests`.
     pub(crate) fn show_line(&mut self, line: u32, requests: Option<Rc<[RequestId]>>) {
         if let State::Example(position) = &mut self.state {
-            position.line = line;
+            position.step.line = line;
             position.requests = requests;
+        }
+    }
+
+    /// Sets the [slide](ExampleStep::slide) of the open example.
+    pub(crate) const fn show_slide(&mut self, slide: Option<usize>) {
+        if let State::Example(position) = &mut self.state {
+            position.step.slide = slide;
         }
     }
 
@@ -96,7 +110,7 @@ impl Guide {
     /// Begins or ends the presentation of the open example.
     pub(crate) const fn set_presenting(&mut self, is_presenting: bool) {
         if let State::Example(position) = &mut self.state {
-            position.is_presenting = is_presenting;
+            position.step.is_presenting = is_presenting;
         }
     }
 }

@@ -6,14 +6,15 @@ use ringside_lab::Command;
 use ringside_teaching::lesson::Challenge;
 
 use super::{Guide, Slide, State, StoryState};
-use crate::state::lesson::{LessonPosition, Section};
+use crate::state::lesson::{LessonPosition, QuestionPlace};
 
 /// A lesson that is open.
 #[derive(Clone, Debug)]
 pub(super) struct OpenLesson {
-    position: LessonPosition,
+    pub(super) position: LessonPosition,
     /// The story of the lesson's run, unless it was closed.
     pub(super) story: Option<StoryState>,
+    pub(super) question: Option<QuestionPlace>,
     exercise: Option<Exercise>,
     /// The lesson's own caption, which replaces that of the story and of the view.
     pub(super) caption: Option<String>,
@@ -53,27 +54,30 @@ impl Guide {
     pub(crate) fn set_lesson(&mut self, position: Option<LessonPosition>) {
         let story = self.story().cloned();
         self.state = match (&self.state, position) {
-            // The lesson runs in the first window.
-            (_, Some(position)) => {
-                State::Lesson(OpenLesson { position, story, exercise: None, caption: None })
-            }
+            (_, Some(position)) => State::Lesson(OpenLesson {
+                position,
+                story,
+                question: None,
+                exercise: None,
+                caption: None,
+            }),
             (State::Lesson(_), None) => story.map_or(State::Free, State::Story),
             (_, None) => return,
         };
     }
 
-    /// Returns the position that a URL records. A URL names the run of a lesson only while its story leads, because
-    /// opening that position restarts the run, which would lose what the user has done.
-    pub(crate) fn lesson_in_url(&self) -> Option<LessonPosition> {
-        let position = self.lesson()?;
-        let is_unchanged = self
-            .story()
-            .is_some_and(|story| story.prepared().is_none() || story.has_original_run());
-        Some(match position.section {
-            Section::Run(_) if !is_unchanged => position.at(Section::Goal),
-            Section::Demo(_) if !is_unchanged => return None,
-            _ => position.clone(),
-        })
+    /// Returns how far the student has come with the questions of the open run.
+    pub(crate) const fn question_place(&self) -> Option<&QuestionPlace> {
+        match &self.state {
+            State::Lesson(lesson) => lesson.question.as_ref(),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn set_question_place(&mut self, question: Option<QuestionPlace>) {
+        if let State::Lesson(lesson) = &mut self.state {
+            lesson.question = question;
+        }
     }
 
     /// Says whether a question of the open lesson waits for its answer, and gives its slide if it has one.

@@ -8,6 +8,7 @@
 //!
 //! - `commands`: is a command allowed, and does it start time?
 //! - `events`: what does an action do to the mode?
+//! - `place`: where is the user, and how does she get there again?
 //! - `pace`: who moves time, and how far?
 //! - `steps`: what do next and previous do, and what is offered?
 //! - `caption`: what does the caption say?
@@ -21,6 +22,7 @@ mod incident;
 mod lesson;
 mod opening;
 mod pace;
+mod place;
 mod puzzle;
 mod slide;
 mod steps;
@@ -30,10 +32,10 @@ mod tour;
 use ringside_lab::story::opening::{Opening, OpeningStage};
 use ringside_lab::timeline::Timeline;
 
-pub use crate::state::story_place::StoryPosition;
+pub use crate::state::place::StoryPosition;
 pub use caption::ShownCaption;
 pub(crate) use commands::{Permission, is_takeover};
-pub(crate) use events::{Bookmark, Event};
+pub(crate) use events::Event;
 pub(crate) use example::ExamplePosition;
 pub(crate) use pace::{Cue, Pacer};
 pub(crate) use slide::Slide;
@@ -41,9 +43,9 @@ pub(crate) use steps::{RemoteAction, Situation};
 pub use story::{Phase, PreparedStory, StoryState, story_of};
 
 use crate::state::layout::CompareTable;
+use crate::state::place::{Place, TourStep};
 use lesson::OpenLesson;
 use puzzle::OpenPuzzle;
-use tour::TourPosition;
 
 /// The open mode, with its data.
 #[derive(Clone, Debug, Default)]
@@ -57,13 +59,19 @@ enum State {
     #[default]
     Free,
     Opening(Opening),
-    Tour(TourPosition),
+    Tour {
+        step: TourStep,
+        /// Whether the user has acted on her own since that step.
+        is_away: bool,
+    },
     Story(StoryState),
     Lesson(OpenLesson),
     /// The editor of a typed example is open.
     Example(ExamplePosition),
     /// The puzzles fill the screen, and the run waits behind them.
     Puzzle(Box<OpenPuzzle>),
+    /// The opening waits for the replay of its run, or an example waits for its editor or for the user's return.
+    Waiting(Place),
 }
 
 /// A mode that the keys of a presenter's remote lead through, step by step.
@@ -95,12 +103,12 @@ impl Guide {
     /// lesson does during its challenge.
     pub(crate) fn leading_mode(&self, timeline: &Timeline) -> Option<Mode> {
         match &self.state {
-            State::Free | State::Puzzle(_) => None,
+            State::Free | State::Puzzle(_) | State::Waiting(_) => None,
             State::Opening(_) => {
                 let stage = self.opening_stage(timeline)?;
                 (stage != OpeningStage::LaterRounds).then_some(Mode::Opening)
             }
-            State::Tour(tour) => (!tour.has_user_deviated).then_some(Mode::Tour),
+            State::Tour { is_away, .. } => (!is_away).then_some(Mode::Tour),
             State::Story(_) => Some(Mode::Story),
             State::Lesson(_)
                 if self.is_lesson_shown()
@@ -117,10 +125,13 @@ impl Guide {
     /// puzzles have no SLOs to measure.
     pub fn compare_table(&self, chosen: Option<CompareTable>) -> CompareTable {
         match self.state {
-            State::Free | State::Opening(_) | State::Tour(TourPosition { part: None, .. }) => {
+            State::Free
+            | State::Opening(_)
+            | State::Waiting(_)
+            | State::Tour { step: TourStep { part: None, .. }, .. } => {
                 chosen.unwrap_or(CompareTable::Measured)
             }
-            State::Story(_) | State::Tour(_) => chosen.unwrap_or(CompareTable::Predicted),
+            State::Story(_) | State::Tour { .. } => chosen.unwrap_or(CompareTable::Predicted),
             State::Lesson(_) | State::Example(_) | State::Puzzle(_) => CompareTable::Predicted,
         }
     }

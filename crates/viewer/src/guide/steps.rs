@@ -4,9 +4,10 @@ use ringside_lab::Instant;
 use ringside_lab::timeline::Timeline;
 use ringside_language::text;
 
-use super::{Guide, Mode, State, TourPosition, first_minutes};
+use super::{Guide, Mode, State, first_minutes};
 use crate::message::{ExampleMessage, LessonMessage, Message, RunMessage, StoryMessage};
 use crate::state::offer::Offer;
+use crate::state::place::TourStep;
 use crate::state::view::ViewKind;
 
 /// What a key of a presenter's remote does.
@@ -42,6 +43,9 @@ pub(crate) struct Situation<'shown> {
 impl Guide {
     /// Returns what the forward key does.
     pub(crate) fn next(&self, timeline: &Timeline) -> RemoteAction {
+        if let Some(guide) = self.left_guide() {
+            return RemoteAction::Send(Offer::BackTo(guide).into());
+        }
         match self.leading_mode(timeline) {
             Some(Mode::Lesson) => RemoteAction::Send(LessonMessage::Next.into()),
             Some(Mode::Story) => RemoteAction::Send(StoryMessage::Next.into()),
@@ -59,7 +63,7 @@ impl Guide {
             Some(Mode::Lesson | Mode::Story) => RemoteAction::Send(StoryMessage::Previous.into()),
             Some(Mode::Example) => RemoteAction::Send(ExampleMessage::Previous.into()),
             Some(Mode::Tour) => {
-                let message = self.position(timeline).and_then(TourPosition::way_back);
+                let message = self.tour_step(timeline).and_then(TourStep::way_back);
                 message.map_or(RemoteAction::Nothing, RemoteAction::Send)
             }
             Some(Mode::Opening) => RemoteAction::Nothing,
@@ -85,26 +89,26 @@ impl Guide {
 
     /// Returns the position in the list of steps that leads the user. The first five minutes begin at the opening's
     /// second answer.
-    pub(super) fn position(&self, timeline: &Timeline) -> Option<TourPosition> {
-        if let State::Tour(tour) = self.state {
-            return Some(tour).filter(|tour| !tour.has_user_deviated);
+    pub(super) fn tour_step(&self, timeline: &Timeline) -> Option<TourStep> {
+        if let State::Tour { step, is_away } = self.state {
+            return (!is_away).then_some(step);
         }
         let quorum = timeline.lab().cluster().quorum();
         let is_ready = self.is_answered(timeline)
             && [quorum.n(), quorum.r(), quorum.w()] == first_minutes::QUORUM;
-        is_ready.then(|| TourPosition::start(None))
+        is_ready.then(|| TourStep::start(None))
     }
 
     /// Returns the time at which the user took the last step of a list.
     pub(crate) fn step_began(&self, timeline: &Timeline) -> Option<Instant> {
-        Some(self.position(timeline)?.step_began)
+        Some(self.tour_step(timeline)?.began)
     }
 
     /// Returns the offers that take the place of all others, or `None` if the run and the view decide what is offered.
     pub(crate) fn offers(&self, situation: &Situation) -> Option<Vec<Offer>> {
         let Situation { timeline, view, is_embedded, .. } = *situation;
-        let step = |position: TourPosition| {
-            let has_seen = (situation.has_seen_step)(position.step_began);
+        let step = |position: TourStep| {
+            let has_seen = (situation.has_seen_step)(position.began);
             if has_seen { position.next() } else { Some(Offer::SkipAhead) }
         };
         // A newcomer first watches the opening.
@@ -112,10 +116,10 @@ impl Guide {
             *course == Offer::ContinueCourse || !self.is_before_first_answer(timeline)
         });
         let next = match self.state {
-            State::Tour(TourPosition { part: Some(_), .. }) => {
-                return Some(Vec::from_iter(step(self.position(timeline)?)));
+            State::Tour { step: TourStep { part: Some(_), .. }, .. } => {
+                return Some(Vec::from_iter(step(self.tour_step(timeline)?)));
             }
-            State::Tour(position)
+            State::Tour { step: position, .. }
                 if position.view().map(ViewKind::from) == Some(view)
                     && situation.is_form_unchanged
                     && !timeline.is_in_the_past() =>
@@ -123,7 +127,11 @@ impl Guide {
                 step(position)
             }
             State::Opening(_) if view == ViewKind::Ring && !timeline.is_in_the_past() => {
-                self.offer_after_answer(situation).filter(|_| self.is_answered(timeline))
+                if self.is_answered(timeline) {
+                    self.offer_after_answer(situation)
+                } else {
+                    self.playing_step(timeline).map(|_| Offer::SkipAhead)
+                }
             }
             _ => return None,
         };
@@ -136,9 +144,9 @@ impl Guide {
         if situation.is_answer_stale && quorum.r() < quorum.n() {
             return Some(Offer::ChangeR(quorum.r(), quorum.r() + 1));
         }
-        let position = self.position(situation.timeline).filter(|_| situation.is_form_unchanged);
+        let position = self.tour_step(situation.timeline).filter(|_| situation.is_form_unchanged);
         position
-            .map_or(Some(Offer::StartTraffic), TourPosition::next)
+            .map_or(Some(Offer::StartTraffic), TourStep::next)
             .filter(|_| !situation.is_embedded)
     }
 
@@ -147,15 +155,31 @@ impl Guide {
         !self.has_lesson_card() && self.example().is_none()
     }
 
-    /// Returns the words that lead to the filled button, or in the tour to any offer.
-    pub(crate) fn prompt(&self, button: Option<Offer>) -> Option<String> {
-        let position = match (&self.state, button) {
-            (State::Tour(tour), _) if tour.part.is_some() => *tour,
-            (State::Tour(tour), Some(offer)) if offer.opens_course() || tour.next() == button => {
-                *tour
+    /// Returns the offer of the step that was taken last. "Skip ahead" takes its place while that step plays.
+    pub(crate) fn playing_step(&self, timeline: &Timeline) -> Option<Offer> {
+        match &self.state {
+            State::Tour { step, is_away: false } => step.last(),
+            State::Opening(opening) => {
+                let shown_r = opening.shown_quorum()?.r();
+                let r = timeline.lab().cluster().quorum().r();
+                (r > shown_r).then_some(Offer::ChangeR(shown_r, r))
             }
-            (State::Opening(_), Some(Offer::Partition)) => TourPosition::start(None),
-            (State::Opening(_), Some(Offer::ChangeR(..))) => {
+            _ => None,
+        }
+    }
+
+    /// Returns the words that lead to the first offer, or in the tour to any offer. They stay while a step plays.
+    pub(crate) fn prompt(&self, first: Option<Offer>) -> Option<String> {
+        let step = match (&self.state, first) {
+            (State::Tour { step, .. }, _) if step.part.is_some() => *step,
+            (State::Tour { step, .. }, Some(Offer::SkipAhead)) => step.before()?,
+            (State::Tour { step, .. }, Some(offer))
+                if offer.opens_course() || step.next() == first =>
+            {
+                *step
+            }
+            (State::Opening(_), Some(Offer::Partition)) => TourStep::start(None),
+            (State::Opening(_), Some(Offer::ChangeR(..) | Offer::SkipAhead)) => {
                 return Some(text!("What if one more replica had to answer?").to_owned());
             }
             (State::Opening(_), Some(Offer::StartTraffic)) => {
@@ -163,6 +187,6 @@ impl Guide {
             }
             _ => return None,
         };
-        Some(position.prompt())
+        Some(step.prompt())
     }
 }

@@ -11,8 +11,11 @@ use ringside_lab::story::{self, Narrator, Story, TimedStep, TimedStory};
 use ringside_lab::{BuiltIn, Instant, Lab, Scenario};
 
 use super::{Cue, Event, Guide, State};
+use crate::state::place::StoryPosition;
 use crate::state::speed::SpeedChoice;
-use crate::state::story_place::{StoryPlace, StoryPosition};
+
+/// The index of the last step while the number of steps is not known.
+const BEYOND_LAST_STEP: usize = usize::MAX - 1;
 
 /// Returns the story of a scenario: its own, or that of the built-in scenario that it equals.
 pub fn story_of(scenario: &Scenario) -> Option<Arc<Story>> {
@@ -51,6 +54,8 @@ pub struct StoryState {
     narrator: Narrator,
     /// Whether the user has changed the run, so that it is no longer the run of the story.
     is_run_changed: bool,
+    /// Whether the story has been put at its step by an address or by Undo, and has yet to show that step.
+    is_returning: bool,
 }
 
 impl StoryState {
@@ -60,8 +65,8 @@ impl StoryState {
     }
 
     /// Returns the index of the last step that was shown.
-    pub const fn step_index(&self) -> Option<usize> {
-        self.last_shown_step
+    pub fn step_index(&self) -> Option<usize> {
+        self.last_shown_step.filter(|_| self.prepared.is_some())
     }
 
     /// Returns the story's phase.
@@ -77,6 +82,18 @@ impl StoryState {
     /// Returns the step that is shown, if any.
     pub fn step(&self) -> Option<&TimedStep> {
         self.prepared.as_ref()?.timed_story.steps.get(self.last_shown_step?)
+    }
+
+    /// Returns the present position, or `None` before the first step. A story that was left by then waits at that step.
+    pub(super) fn position(&self) -> Option<StoryPosition> {
+        let first = (self.phase == Phase::Suspended).then_some(0);
+        let step = StoryPosition::Step(self.last_shown_step.or(first)?);
+        Some(if self.phase == Phase::Summary { StoryPosition::Summary } else { step })
+    }
+
+    /// Whether the story has been put at its step by an address or by Undo, and has yet to show that step.
+    pub(crate) const fn is_returning(&self) -> bool {
+        self.is_returning
     }
 
     /// Returns the next or the previous position, or `None` if there is no position in that direction.
@@ -100,7 +117,7 @@ impl StoryState {
 
     /// Whether the story sets the pace and chooses what is shown.
     pub(crate) const fn is_in_control(&self) -> bool {
-        matches!(self.phase, Phase::InControl) && self.prepared.is_some()
+        matches!(self.phase, Phase::InControl) && self.prepared.is_some() && !self.is_returning
     }
 
     /// Whether the story is prepared, and the user has not changed its run.
@@ -194,6 +211,7 @@ impl Guide {
             speed_before_story,
             narrator: Narrator::default(),
             is_run_changed: false,
+            is_returning: false,
         };
         match &mut self.state {
             State::Lesson(lesson) => lesson.story = Some(story),
@@ -228,14 +246,43 @@ impl Guide {
         story.prepared.clone()
     }
 
-    /// Returns the place that an address keeps of a story outside a lesson. A story that has shown no step has none.
-    pub(crate) fn story_place(&self) -> Option<StoryPlace> {
-        let story = self.standalone_story()?;
-        let step = StoryPosition::Step(story.last_shown_step?);
-        Some(StoryPlace {
-            position: if story.phase == Phase::Summary { StoryPosition::Summary } else { step },
-            is_suspended: story.phase == Phase::Suspended,
-        })
+    /// Puts the open story, or a new one that is not prepared yet, at a position.
+    pub(super) fn return_to_story(
+        &mut self,
+        position: StoryPosition,
+        is_away: bool,
+        speed: &mut SpeedChoice,
+    ) {
+        if self.story().is_none() {
+            self.begin_story(None, speed);
+        }
+        let story = self.story_mut().expect("a story has begun");
+        story.is_returning = true;
+        story.last_shown_step = Some(position.index().unwrap_or(BEYOND_LAST_STEP));
+        story.phase = match position {
+            _ if is_away => Phase::Suspended,
+            StoryPosition::Step(_) => Phase::InControl,
+            StoryPosition::Summary => Phase::Summary,
+        };
+    }
+
+    /// Gives a returning story its steps, and returns the index of the step at which it stands.
+    pub(crate) fn resume_story(
+        &mut self,
+        prepared: Rc<PreparedStory>,
+        is_run_changed: bool,
+    ) -> Option<usize> {
+        let story = self.story_mut()?;
+        let index = story.last_shown_step?.min(prepared.timed_story.steps.len() - 1);
+        *story = StoryState {
+            prepared: Some(prepared),
+            last_shown_step: Some(index),
+            narrator: Narrator::with_steps_shown(index + 1),
+            is_run_changed,
+            is_returning: false,
+            ..*story
+        };
+        Some(index)
     }
 
     /// Shows the story's summary.

@@ -3,8 +3,9 @@
 //!
 //! The tour only chooses the next action. The store decides what follows, and the usual captions explain it.
 
+use ringside_lab::NodeId;
 use ringside_lab::story::View;
-use ringside_lab::{Instant, NodeId};
+use ringside_lab::timeline::Timeline;
 use ringside_language::{Label, label, text};
 
 use super::first_minutes::STEPS;
@@ -15,6 +16,7 @@ use crate::state::offer::Offer::{
     self, AddNode, ChangeR, ChangeW, Crash, Heal, Merge, Partition, Read, ReadFrom, Restart,
     SwitchOn, Write, WriteAsBen,
 };
+use crate::state::place::TourStep;
 use crate::state::view::ViewKind;
 
 /// The last replica of the key in the run of a first visit.
@@ -51,41 +53,21 @@ const PARTS: [(Label, &[Offer]); 10] = [
 /// The index of the one part that does not begin on the ring.
 const STALENESS_PART: usize = 8;
 
-/// A position in the tour or in the first five minutes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct TourPosition {
-    /// The index of the tour's part, or `None` in the first five minutes.
-    pub(super) part: Option<usize>,
-    /// The number of steps that are done.
-    steps_done: usize,
-    /// The time at which the last of them was taken.
-    pub(super) step_began: Instant,
-    /// Whether the user has acted on her own since the part began.
-    pub(super) has_user_deviated: bool,
-}
-
-impl TourPosition {
-    pub(super) const fn start(part: Option<usize>) -> Self {
-        Self { part, steps_done: 0, step_began: Instant::ZERO, has_user_deviated: false }
+impl TourStep {
+    /// Returns the offer of the last step that is done.
+    pub(super) fn last(self) -> Option<Offer> {
+        self.before()?.next()
     }
 
-    /// Returns the position after an offer was taken, or `None` if the offer is not the next step.
-    pub(super) fn after(self, offer: Offer, now: Instant) -> Option<Self> {
-        let is_next_step = !self.has_user_deviated && self.next() == Some(offer);
-        is_next_step.then_some(Self { steps_done: self.steps_done + 1, step_began: now, ..self })
-    }
-
-    /// Returns the position before an offer was taken, or `None` if the offer was not the last step.
-    pub(super) fn before(self, offer: Offer) -> Option<Self> {
-        let steps_done = self.steps_done.checked_sub(1)?;
-        let before = Self { steps_done, step_began: Instant::ZERO, ..self };
-        (!self.has_user_deviated && before.next() == Some(offer)).then_some(before)
+    /// Returns the position before the last step that is done.
+    pub(super) fn before(self) -> Option<Self> {
+        Some(Self { steps_done: self.steps_done.checked_sub(1)?, ..self })
     }
 
     /// Returns the message that undoes the last step. If no step of this part is done, it opens the previous part.
     pub(super) fn way_back(self) -> Option<Message> {
         if self.steps_done > 0 {
-            return Some(Message::Undo);
+            return Some(Message::UndoStep);
         }
         Some(RunMessage::OpenTour(self.part?.checked_sub(1)?).into())
     }
@@ -129,7 +111,7 @@ impl Guide {
     /// Returns the index of the tour's part, if the tour is open.
     pub const fn tour_part(&self) -> Option<usize> {
         match self.state {
-            State::Tour(tour) => tour.part,
+            State::Tour { step, .. } => step.part,
             _ => None,
         }
     }
@@ -137,22 +119,48 @@ impl Guide {
     /// Returns the view of the step at which the first five minutes stand, if they lead the user.
     pub(crate) fn view_of_step(&self) -> Option<View> {
         match self.state {
-            State::Tour(tour) => tour.view(),
+            State::Tour { step, .. } => step.view(),
             _ => None,
         }
     }
 
     /// Whether the first five minutes have no step left.
     pub(crate) fn has_shown_all(&self) -> bool {
-        matches!(self.state, State::Tour(tour) if tour.next().is_none())
+        matches!(self.state, State::Tour { step, .. } if step.next().is_none())
     }
 
     /// Begins the part with this index, or the last part if there is no such part, and returns the view in which it
     /// begins. The run must be that of a first visit.
     pub(crate) fn begin_tour(&mut self, part: usize) -> ViewKind {
-        let part = part.min(PARTS.len() - 1);
-        self.state = State::Tour(TourPosition::start(Some(part)));
+        self.go_to_tour_step(TourStep::start(Some(part)), false);
         if part == STALENESS_PART { ViewKind::Staleness } else { ViewKind::Ring }
+    }
+
+    /// Goes to a step, or to the last one if an address names a later one.
+    pub(crate) fn go_to_tour_step(&mut self, step: TourStep, is_away: bool) {
+        let part = step.part.map(|part| part.min(PARTS.len() - 1));
+        let step_count = part.map_or(STEPS.len(), |part| PARTS[part].1.len());
+        let step = TourStep { part, steps_done: step.steps_done.min(step_count), ..step };
+        self.state = State::Tour { step, is_away: is_away && part.is_some() };
+    }
+
+    /// Returns the step to which an offer leads within this run, or `None` if the offer is not the next step.
+    pub(crate) fn step_after(&self, offer: Offer, timeline: &Timeline) -> Option<TourStep> {
+        let step = self.tour_step(timeline).filter(|step| step.next() == Some(offer))?;
+        let ends_part = matches!(offer, Offer::TourPart(_) | Offer::EndTour);
+        (!ends_part).then_some(TourStep {
+            steps_done: step.steps_done + 1,
+            began: timeline.now(),
+            ..step
+        })
+    }
+
+    /// Returns the present step, if an offer has led to it.
+    pub(crate) fn step_of(&self, offer: Offer) -> Option<TourStep> {
+        match self.state {
+            State::Tour { step, is_away: false } if step.last() == Some(offer) => Some(step),
+            _ => None,
+        }
     }
 
     pub(crate) fn end_tour(&mut self) {

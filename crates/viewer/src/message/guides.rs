@@ -1,6 +1,5 @@
 //! The messages of stories, lessons and typed examples.
 
-use crate::state::story_place::StoryPosition;
 use std::rc::Rc;
 
 use ringside_lab::{Command, NodeId, Scenario, ScenarioError};
@@ -16,8 +15,6 @@ pub enum StoryMessage {
     Next,
     /// Goes to the previous position in the story. If time is running, it keeps running.
     Previous,
-    /// Goes to a position in the story, and plays from there.
-    Resume(StoryPosition),
     /// Closes the story, and cancels its remaining scheduled actions.
     Close,
 }
@@ -88,17 +85,14 @@ pub enum IncidentMessage {
 pub enum ExampleMessage {
     /// Opens the editor with the user's draft, or with the first starter example if there is no draft.
     Open,
-    /// Opens the editor on the example that the current run was compiled from, or on the draft if the run has no
-    /// example. The value is the number of the line to go to. It is `u32::MAX` if the run's link names no line, and the
-    /// editor then opens at the end of the text.
-    OpenOnCurrentRun(u32),
     /// Opens the text of an address, in the view that the address names.
     OpenLinkedText(String, Option<crate::state::view::ViewKind>),
     /// Opens the text of a file, given the file's name and its text.
     OpenFile(String, String),
-    /// Replaces the text with the starter at this index, or with the draft for `None`. A starter does not overwrite the
-    /// stored draft until the user types.
-    LoadStarter(Option<usize>),
+    /// Replaces the text with the starter at this index.
+    LoadStarter(usize),
+    /// Replaces the text with one that the user has typed, given its index in `ExampleFrame::drafts`.
+    LoadDraft(usize),
     /// Reports the text that the user has typed, and the line of the cursor.
     Edit(String, u32),
     /// Reports the line of the cursor.

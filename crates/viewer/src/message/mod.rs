@@ -82,6 +82,8 @@ pub enum Message {
     TakeOffer(Offer),
     /// Undoes the last action, or returns to the previous run if the current run has no action to undo.
     Undo,
+    /// Undoes the last step of the tour or of the first five minutes.
+    UndoStep,
     /// Ends the tour. The run stays as it is.
     CloseTour,
     /// Performs the action of a keyboard shortcut.
@@ -151,6 +153,33 @@ impl Message {
                 | Self::Host(_)
                 | Self::Notify(_)
         )
+    }
+
+    /// Whether it changes the run or moves in it, and so cannot be handled before a link's replay has ended.
+    pub(crate) const fn needs_whole_run(&self) -> bool {
+        match self {
+            Self::Time(message) => !matches!(
+                message,
+                TimeMessage::Play(_) | TimeMessage::SetSpeed(_) | TimeMessage::StopReplay
+            ),
+            Self::Shortcut(
+                Shortcut::Step { .. }
+                | Shortcut::RemoteKey { .. }
+                | Shortcut::ToMark { .. }
+                | Shortcut::ToStart
+                | Shortcut::ToEnd,
+            )
+            | Self::Selection(SelectionMessage::ToggleMessageMenu(_))
+            | Self::Form(FormMessage::SetCoordinator(_))
+            | Self::Story(StoryMessage::Next | StoryMessage::Previous | StoryMessage::Close)
+            | Self::ActOnGroup(..)
+            | Self::DeliverLate(..)
+            | Self::Depart(_)
+            | Self::TakeOffer(_)
+            | Self::Explain(_)
+            | Self::View(_) => true,
+            _ => self.acts_on_cluster(),
+        }
     }
 
     /// Whether it sends a request or changes the cluster, without any code that is loaded later.
@@ -358,8 +387,8 @@ pub enum TimeMessage {
     SwitchBranch(usize),
     /// Runs ten minutes as fast as possible, and shows the whole run.
     SkipTenMinutes,
-    /// Ends that skip where it is.
-    StopSkipping,
+    /// Ends that skip, or the replay of a link, where it is.
+    StopReplay,
 }
 
 /// An event of the browser.
@@ -377,6 +406,8 @@ pub enum BrowserMessage {
     WorkerMissing,
     /// Reloads the app, because an update has removed the parts that it still needs.
     Reload,
+    /// The browser has refused to store a text.
+    NotStored(StorageKey),
     /// The browser has refused to change the URL.
     UrlRefused,
     /// The system's setting for reduced motion has changed.

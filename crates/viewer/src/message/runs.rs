@@ -56,6 +56,10 @@ pub enum RunMessage {
     OpenPuzzle(String),
     /// Restores the previous run.
     Undo,
+    /// Returns to the step at which the user has left a guide, in that step's own run.
+    BackToGuide,
+    /// Opens the part of the run that a link's replay has reached. Undo returns to the whole run.
+    CutReplay,
     /// Puts the link to the run into the address bar and on the clipboard.
     CopyLink,
     /// Like [`Self::CopyLink`], with the student's name in the link.

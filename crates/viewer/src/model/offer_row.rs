@@ -51,7 +51,7 @@ const fn is_aside(offer: Offer) -> bool {
             | Offer::WatchAgain
             | Offer::Explain(_)
             | Offer::ShowAlert
-            | Offer::BackToTour(_)
+            | Offer::BackTo(_)
     )
 }
 
@@ -86,6 +86,8 @@ enum Need {
     Usual,
     /// No other control does the same.
     OnlyWay,
+    /// It leads back to a guide.
+    WayBack,
 }
 
 const fn need(offer: Offer) -> Need {
@@ -96,7 +98,8 @@ const fn need(offer: Offer) -> Need {
         | Offer::ShowOverTime
         | Offer::ShowWindows
         | Offer::ShowAlert => Need::OtherPicture,
-        Offer::ShareKeys | Offer::WatchAgain | Offer::BackToTour(_) => Need::OnlyWay,
+        Offer::ShareKeys | Offer::WatchAgain => Need::OnlyWay,
+        Offer::BackTo(_) => Need::WayBack,
         _ => Need::Usual,
     }
 }

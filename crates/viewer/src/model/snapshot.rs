@@ -79,6 +79,8 @@ pub struct Snapshot {
     pub offers: Vec<Offer>,
     /// Whether the first offer is the filled button. All others are links.
     pub has_filled_offer: bool,
+    /// The step that is playing, while "Skip ahead" takes the place and the width of its button.
+    pub playing_step: Option<Offer>,
     /// The shapes and colours of the values of the selected key.
     pub value_marks: Rc<ValueMarks>,
     /// The stage of the scripted write and read that a first visit shows, or `None` once the user has taken over.
@@ -152,6 +154,8 @@ pub struct Snapshot {
     pub puzzle: Option<Rc<PuzzleFrame>>,
     /// The open page of Teach.
     pub teach: Option<Rc<TeachFrame>>,
+    /// Whether leaving the app would lose a class that the teacher has added for grading.
+    pub has_unsaved_class: bool,
     /// The state of the Find dialog, which searches for a run, while it is open.
     pub find_dialog: Option<FindState>,
     /// The groups of Settings, while it is open.
@@ -225,6 +229,7 @@ impl Snapshot {
         Self {
             offers: session.offers(&frame, &ring),
             has_filled_offer: false,
+            playing_step: None,
             caption: ring.caption.clone(),
             caveat: None,
             line_caption: None,
@@ -275,6 +280,7 @@ impl Snapshot {
             lesson: None,
             puzzle: None,
             teach: None,
+            has_unsaved_class: false,
             find_dialog: None,
             settings: Rc::default(),
             traffic_coordinators: CoordinatorChoice::default(),
@@ -335,11 +341,18 @@ impl Snapshot {
             let can_repeat = !self.repeatable_motions.is_empty() && session.guide.allows_offers();
             proposed.extend(can_repeat.then_some(Offer::WatchAgain));
             proposed.extend(self.alert.as_ref().map(|_| Offer::ShowAlert));
-            proposed.extend(session.guide.tour_part().map(Offer::BackToTour));
+        }
+        if let Some(guide) = session.guide.left_guide().filter(|_| !session.is_read_only()) {
+            // A lesson's card has the other buttons.
+            proposed.retain(|_| session.guide.has_row_of_offers());
+            proposed.push(Offer::BackTo(guide));
         }
         let row = OfferRow::new(&proposed, self.restartable_node(), session.guide.has_shown_all());
         self.has_filled_offer = row.button.is_some();
         self.offers = row.button.into_iter().chain(row.links).collect();
+        let is_step_playing = self.offers.first() == Some(&Offer::SkipAhead);
+        self.playing_step =
+            session.guide.playing_step(&session.run.timeline).filter(|_| is_step_playing);
     }
 
     /// Returns the node that the side panel offers to restart.
@@ -357,6 +370,9 @@ impl Snapshot {
     pub(crate) fn report_to(&self, session: &mut Session) {
         session.first_offer = self.offers.first().copied();
         session.value_marks = self.value_marks.clone();
+        if let ViewFrame::Gossip(frame) = &self.view_frame {
+            session.selection.gossip_subject = Some(frame.subject);
+        }
         session.motion.playing = self.motions.clone();
         session.motion.repeatable.clone_from(&self.repeatable_motions);
         session

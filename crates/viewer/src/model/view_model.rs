@@ -30,6 +30,7 @@ use crate::state::view::ViewKind;
 
 /// Everything that the app shows. It is derived from the viewer's state, and the viewer's state never depends on it.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct ViewModel {
     /// The run at the current moment. During a seek, it shows the last moment before the seek.
     pub snapshot: Rc<Snapshot>,
@@ -75,6 +76,8 @@ pub struct ViewModel {
     pub leading_mode: Option<Mode>,
     /// Whether the run has outgrown its address, so that a reload would lose its end.
     pub is_run_too_long: bool,
+    /// Whether the browser has refused to store the student's progress.
+    pub is_progress_unstored: bool,
     /// The notice, if there is one.
     pub notice: Option<Notice>,
     /// The download state of each part.
@@ -148,6 +151,7 @@ impl ViewModel {
             guide: session.guide.clone(),
             leading_mode: session.leading_mode(),
             is_run_too_long: session.url_state.has_warned_of_length,
+            is_progress_unstored: session.is_progress_unstored,
             notice: session.notice().cloned(),
             parts: session.parts.clone(),
         }
@@ -161,8 +165,9 @@ impl ViewModel {
 
     /// Returns the words that lead to the offers, if the guide has any.
     pub fn prompt(&self) -> Option<String> {
-        let Snapshot { offers, has_filled_offer, .. } = &*self.snapshot;
-        self.guide.prompt(offers.first().copied().filter(|_| *has_filled_offer))
+        let Snapshot { offers, has_filled_offer, playing_step, .. } = &*self.snapshot;
+        self.guide
+            .prompt(offers.first().copied().filter(|_| *has_filled_offer || playing_step.is_some()))
     }
 
     /// Whether traffic changes the caption too often for a screen reader. The [`Announcer`](crate::Announcer) then speaks.

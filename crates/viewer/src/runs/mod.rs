@@ -4,4 +4,5 @@ pub mod files;
 pub mod host;
 pub mod navigation;
 pub mod share;
+mod tab_copy;
 pub mod url;

@@ -16,6 +16,7 @@ use crate::runs::navigation::sharing::shared_fragment;
 use crate::session::Session;
 use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
+use crate::state::place::{ExampleStep, Step};
 use crate::state::speed::SpeedChoice;
 use crate::state::view_params::ViewParams;
 
@@ -114,7 +115,11 @@ impl Feature for Share {
 fn for_presenting(fragment: &str) -> String {
     let Some((run, _)) = fragment.split_once('?') else { return fragment.to_owned() };
     let mut view = ViewParams::parse(fragment);
-    view.example_line = view.example_line.and(Some(0));
+    view.place = match view.step() {
+        Some(Step::Example(_)) => Some(Step::Example(ExampleStep::at_line(0)).into()),
+        Some(Step::Story(_)) if view.scenario.is_some() => None,
+        _ => view.place,
+    };
     if view.scenario.is_some() {
         view.speed = Some(SpeedChoice::default());
     }

@@ -5,8 +5,9 @@ pub use crate::message::UrlMessage;
 use ringside_lab::LinkError;
 use ringside_language::text;
 
+use super::tab_copy;
 use crate::effect::{Effect, HistoryEffect};
-use crate::guide::Phase;
+use crate::guide::{Phase, StoryState};
 use crate::message::{RunMessage, ShareMessage};
 use crate::model::Feature;
 use crate::runs::navigation::sharing::{copy_fragment, present_fragment};
@@ -14,9 +15,10 @@ use crate::session::Session;
 use crate::state::embedding::Embedding;
 use crate::state::language::Language;
 use crate::state::notice::Notice;
+use crate::state::place::Step;
 use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
-use crate::state::view_params::ViewParams;
+use crate::state::view_params::{Position, ViewParams};
 
 /// The maximum number of URL changes within [`WINDOW_MS`]. Safari refuses the hundredth change within that time.
 const MAX_WRITES: usize = 80;
@@ -40,8 +42,10 @@ impl Feature for UrlWriter {
             UrlMessage::LeavePage => {
                 store_run_in_tab(session);
                 if session.embedding().is_none() {
-                    let stage = if session.layout.is_stage_on { "on" } else { "" };
-                    session.save_in_browser(StorageKey::Stage, stage);
+                    let word = |is_on| if is_on { "on" } else { "" };
+                    session.save_in_browser(StorageKey::Stage, word(session.layout.is_stage_on));
+                    session
+                        .save_in_browser(StorageKey::SecondWindow, word(session.has_second_window));
                 }
             }
             UrlMessage::SetLanguage(language) => set_language(session, language),
@@ -84,11 +88,11 @@ fn warn_of_length(session: &mut Session, error: &LinkError) {
     }
 }
 
-/// Whether the run has reached the moment that is shown, and differs from what an empty URL opens.
+/// Whether the moment that is shown is known, and the run differs from what an empty URL opens.
 fn can_save(session: &Session) -> bool {
     !session.url_state.is_navigation_pending
         && !session.is_seeking()
-        && !session.is_replaying()
+        && (!session.is_replaying() || session.is_replaying_link())
         && !session.matches_empty_url()
         && session.embedding() != Some(Embedding::SecondWindow)
 }
@@ -99,6 +103,7 @@ fn leave_empty_url(session: &mut Session, fragment: String) {
     session.url_state.entry = session.next_history_entry(session.url_state.entry.origin);
     session.url_state.fragment = Some(fragment.clone());
     session.emit(Effect::History(HistoryEffect::Push(session.url_state.entry, fragment)));
+    store_run_in_tab(session);
     session.mark_url_saved();
 }
 
@@ -106,39 +111,62 @@ pub(crate) fn replace_url(session: &mut Session, fragment: String) {
     session.url_state.fragment = Some(fragment.clone());
     session.emit(Effect::History(HistoryEffect::Replace(session.url_state.entry, fragment)));
     // A program that has stopped stores nothing when the tab is left, and an older copy would win over this URL.
-    if session.environment.storage.fragment_of(session.url_state.entry).is_some() {
-        session.save_in_browser(StorageKey::Run, "");
-    }
+    store_run_in_tab(session);
     session.mark_url_saved();
 }
 
-/// Packs the whole run, the position in it, and the view. A built-in run that the user has not changed goes by its name.
+/// Returns the fragment for the address bar. A built-in story that stands at a step needs only its name and that step.
 pub(crate) fn fragment(session: &Session) -> Result<String, LinkError> {
+    let is_at_step = |story: &StoryState| match story.phase() {
+        Phase::Suspended => false,
+        Phase::Summary => true,
+        Phase::InControl => story.step().is_none_or(|step| step.at == session.lab().now()),
+    };
+    match unchanged_built_in(session)
+        .filter(|_| session.guide.standalone_story().is_some_and(is_at_step))
+    {
+        Some(name) => {
+            let ViewParams { place, language, .. } = session.view_params();
+            Ok(ViewParams { scenario: Some(name), place, language, ..ViewParams::default() }
+                .append_to(""))
+        }
+        None => full_fragment(session),
+    }
+}
+
+/// Packs the whole run, the position in it, and the view. A built-in run that the user has not changed goes by its name.
+fn full_fragment(session: &Session) -> Result<String, LinkError> {
     if let Some(address) = session.guide.puzzle_address() {
         return puzzle_fragment(session, address);
     }
-    let view_params =
-        ViewParams { position: Some(session.run.position()), ..session.view_params() };
-    let timeline = &session.run.timeline;
-    let is_unchanged = !timeline.has_commands()
-        && view_params.lesson.is_none()
-        && view_params.example_line.is_none();
-    let scenario = session.url_state.built_in.filter(|_| is_unchanged).map(str::to_owned);
-    let is_story_leading = match view_params.story {
-        Some(place) => !place.is_suspended,
-        None => {
-            session.guide.standalone_story().is_some_and(|story| story.phase() == Phase::InControl)
-        }
-    };
-    if scenario.is_some() && is_story_leading {
-        let ViewParams { story, language, .. } = view_params;
-        Ok(ViewParams { scenario, story, language, ..ViewParams::default() }.append_to(""))
-    } else if scenario.is_some() && !timeline.is_in_the_past() {
-        Ok(ViewParams { scenario, ..view_params }.append_to(""))
-    } else {
-        // Only a packed run has a future beyond its position.
-        Ok(view_params.append_to(&timeline.whole_link()?))
+    let view_params = session.view_params();
+    // Only a packed run has a future beyond its position.
+    let has_future = session.run.timeline.is_in_the_past() || session.is_replaying();
+    let scenario = unchanged_built_in(session).filter(|_| !has_future);
+    if scenario.is_none() {
+        let (link, position) = whole_run(session)?;
+        return Ok(ViewParams { position, ..view_params }.append_to(&link));
     }
+    // A story that has not shown a step begins again.
+    let has_place = view_params.place.is_some() || session.guide.story().is_none();
+    let position = has_place.then(|| session.run.position());
+    Ok(ViewParams { scenario, position, ..view_params }.append_to(""))
+}
+
+/// Packs the run up to its furthest moment, also if a replay has yet to get there, and returns it with the shown position.
+pub(crate) fn whole_run(session: &Session) -> Result<(String, Option<Position>), LinkError> {
+    match session.playback.replay().filter(|_| session.is_replaying_link()) {
+        Some(replay) => Ok((session.lab().whole_link(replay.until)?, replay.position)),
+        None => Ok((session.run.timeline.whole_link()?, Some(session.run.position()))),
+    }
+}
+
+/// Returns the name of the built-in scenario, if the run needs nothing else.
+fn unchanged_built_in(session: &Session) -> Option<String> {
+    let step = session.guide.place().map(|place| place.step);
+    let is_unchanged =
+        !session.run.timeline.has_commands() && matches!(step, None | Some(Step::Story(_)));
+    session.run.built_in.filter(|_| is_unchanged).map(str::to_owned)
 }
 
 /// Returns the fragment that opens the puzzles at an address. Only a user's own puzzle needs the run, for its text.
@@ -169,13 +197,13 @@ fn store_run_in_tab(session: &mut Session) {
     if !can_save(session) {
         return;
     }
-    let fragment = match (fragment(session), session.url_state.next_language) {
-        (Ok(fragment), Some(language)) => language.written_into(&fragment),
-        (Ok(fragment), None) => fragment,
-        (Err(error), _) => return warn_of_length(session, &error),
-    };
-    let run_id = session.url_state.entry.run_id;
-    session.save_in_browser(StorageKey::Run, &format!("{run_id} {fragment}"));
+    match (full_fragment(session), session.url_state.next_language) {
+        (Ok(fragment), Some(language)) => {
+            tab_copy::store(session, &language.written_into(&fragment))
+        }
+        (Ok(fragment), None) => tab_copy::store(session, &fragment),
+        (Err(error), _) => warn_of_length(session, &error),
+    }
 }
 
 fn set_language(session: &mut Session, language: Language) {

@@ -20,7 +20,7 @@ use super::automatic_pace::AutomaticPace;
 use super::fixed_speed::FixedSpeed;
 use super::playback::Measurement;
 use super::seek::SEEK_BUDGET_MS;
-use super::{Playback, Session};
+use super::{Playback, Session, UndoKind};
 use crate::environment::Deadline;
 use crate::guide::{Event, Pacer};
 use crate::state::speed::Speed;
@@ -360,12 +360,13 @@ impl Session {
                 timeline.restore(at, entry_count);
             }
             self.set_playback(Playback::playing_if(replay.then_play));
+            self.guide.resume_opening(self.run.timeline.lab());
         }
     }
 
     /// Completes a seek or the replay of a run, so that all its settings are in force.
     pub(crate) fn catch_up(&mut self) {
-        if matches!(self.playback, Playback::Replaying(replay) if replay.skip_from.is_none()) {
+        if self.is_replaying_link() {
             self.continue_replay(&self.deadline(f64::INFINITY));
         }
         self.complete_seek();
@@ -374,9 +375,12 @@ impl Session {
     /// Seeks to the furthest moment that the run has reached, and begins a measurement. If no workload with reads is
     /// running, this starts one, except during a challenge.
     pub(crate) fn start_measurement(&mut self) {
-        self.pause_for_user();
+        self.catch_up();
+        self.set_playback(Playback::Paused);
         self.run.timeline.seek(self.run.timeline.furthest());
-        self.run.undo_points.push(self.undo_point());
+        self.push_undo_point(UndoKind::Run);
+        self.pause_for_user();
+        self.cancel_guide_plan();
         self.guide.handle(Event::Measurement);
         self.dismiss_operation();
         let workload = self.lab().workload().clone();

@@ -12,6 +12,7 @@ const MAX_RUNS: usize = 6;
 
 /// The run that was opened and its branches. The shown one is in the [`Run`](super::Run); the others are kept here, each at
 /// the moment at which it was left.
+#[derive(Clone)]
 pub(crate) struct Branches {
     names: Rc<Vec<RunName>>,
     kept: Vec<Option<Timeline>>,
@@ -30,10 +31,13 @@ impl Branches {
         self.names.clone()
     }
 
+    pub(crate) fn index_of(&self, number: u32) -> Option<usize> {
+        self.names.iter().position(|name| name.number == number)
+    }
+
     /// Returns a kept run by its number.
     pub(crate) fn kept(&self, number: u32) -> Option<&Timeline> {
-        let index = self.names.iter().position(|name| name.number == number)?;
-        self.kept[index].as_ref()
+        self.kept[self.index_of(number)?].as_ref()
     }
 
     /// The index of the shown run.
@@ -70,7 +74,7 @@ impl Branches {
     /// Discards the shown run for the kept one with this number, and returns that. Returns `None` and changes nothing if
     /// no such run is kept.
     pub(crate) fn discard_shown(&mut self, number: u32) -> Option<Timeline> {
-        let index = self.names.iter().position(|name| name.number == number)?;
+        let index = self.index_of(number)?;
         let kept = self.kept[index].take()?;
         Rc::make_mut(&mut self.names).remove(self.shown);
         self.kept.remove(self.shown);

@@ -4,14 +4,15 @@
 //! pace*, the app chooses the playback speed and skips idle time.
 
 use ringside_lab::frame::{NodeGroup, have_others_seen_more, is_writing, planned_request_numbers};
+use ringside_lab::timeline::Timeline;
 use ringside_lab::views::ring::shown_messages;
 use ringside_lab::{
-    Command, CommandError, Duration, NodeId, Operation, Person, RequestId, UserRequest,
+    ClientId, Command, CommandError, Lab, NodeId, Operation, Person, RequestId, UserRequest,
 };
 use ringside_language::text;
 
 use super::remarks::{Remark, hint_count};
-use super::{Cause, Change, Session};
+use super::{Cause, Change, Session, UndoKind, UndoPoint};
 use crate::guide::{Event, Permission, is_takeover};
 use crate::message::FormMessage;
 use crate::state::embedding::Embedding;
@@ -20,16 +21,6 @@ use crate::state::notice::Notice;
 use crate::state::proposals::unused_proposal;
 use crate::state::request_form::{RequestForm, ValueField, Verb};
 
-/// The fields of the request form. The key is not among them, because the form uses the selected key.
-#[derive(Debug, Default)]
-pub(super) struct Form {
-    pub(super) value: ValueField,
-    person: Person,
-    /// The coordinator that the user has chosen, if any.
-    pub(super) chosen_coordinator: Option<NodeId>,
-    ttl: Option<Duration>,
-}
-
 impl Session {
     pub(super) fn handle_form(&mut self, message: FormMessage) {
         match message {
@@ -37,7 +28,7 @@ impl Session {
             FormMessage::SetPerson(person) => self.form.person = person,
             FormMessage::SetCoordinator(node) if node == self.form.chosen_coordinator => {}
             FormMessage::SetCoordinator(node) => {
-                self.run.undo_points.push(self.undo_point().of_coordinator());
+                self.push_undo_point(UndoKind::Coordinator);
                 self.choose_coordinator(node);
             }
             FormMessage::SetTtl(ttl) => self.form.ttl = ttl,
@@ -151,7 +142,7 @@ impl Session {
     /// the user may have stepped back to just before a partition that begins at this instant. A new request then still
     /// meets the partition.
     pub(crate) fn process_due_events(&mut self) {
-        self.complete_seek();
+        self.catch_up();
         self.run.timeline.advance_to(self.run.timeline.now());
     }
 
@@ -170,14 +161,26 @@ impl Session {
         let permission = self
             .permit(&command)
             .inspect_err(|refusal| self.notify_while(refusal.clone(), Cause::Refusal))?;
-        self.end_replay();
-        self.suspend_guide();
+        self.end_skip();
         if matches!(permission, Permission::AfterRestart(_)) {
             // Restart the lesson's challenge from the moment at which the user may first act.
             self.go_to_challenge_start();
         }
-        let undo_point = self.undo_point();
+        let undo_point = self.undo_point(UndoKind::Run);
+        // A command in a rewound run starts a branch, so that the old future is kept. No branch is needed if the guide
+        // can show that future again.
+        let is_rewound = self.run.timeline.is_in_the_past();
+        let left_branch =
+            (is_rewound && !self.guide.can_replay_run()).then(|| self.run.timeline.clone());
+        self.suspend_guide();
         self.dismiss_action_notice();
+        // Whoever cancels one planned event wants the others to stay.
+        if !matches!(command, Command::Cancel(_)) {
+            self.cancel_guide_plan();
+        }
+        if !is_rewound && !self.guide.is_in_challenge() {
+            self.finish_open_write(&command);
+        }
         self.prepare_for_command(&mut command);
         let hints_before = hint_count(self.lab());
         let motion = self.walk_of(&command);
@@ -188,19 +191,14 @@ impl Session {
         let written_value = put.and_then(|request| request.value.map(str::to_owned));
         let starts_playback =
             self.guide.starts_time(&command, &self.run.timeline, self.speed.is_automatic);
-        // A command in a rewound run starts a branch, so that the old future is kept. No branch is needed if the guide
-        // can show that future again.
-        let result = if self.run.timeline.is_in_the_past() && !self.guide.can_replay_run() {
-            self.execute_on_branch(command)
-        } else {
-            self.execute(command)
+        let request_id = match self.execute(command) {
+            Ok(request_id) => request_id,
+            Err(error) => return Err(self.take_back_refused(&error, undo_point, left_branch)),
         };
-        let request_id = result.map_err(|error| {
-            let refusal = Notice::refused(error.to_string());
-            self.notify_while(refusal.clone(), Cause::Refusal);
-            refusal
-        })?;
         self.run.undo_points.push(undo_point);
+        if let Some(left_branch) = left_branch {
+            self.keep_branch(left_branch);
+        }
         self.report_destroyed_hints(hints_before);
         self.pacing.on_user_action();
         self.guide.handle(Event::UserAction);
@@ -287,6 +285,25 @@ impl Session {
         }
     }
 
+    /// Before a person writes a key, skips to the answer of her open write of that key. A held message would make that
+    /// write fail, so it keeps the write open.
+    fn finish_open_write(&mut self, command: &Command) {
+        let (Command::Ask { person, key, through, .. }, Some(_)) = (command, overwrite_of(command))
+        else {
+            return;
+        };
+        let client = self.person_and_coordinator(key, *person, *through).0.client();
+        let is_held = |lab: &Lab| {
+            lab.in_flight()
+                .any(|flight| flight.held.is_some() && ClientId::of(flight.request) == client)
+        };
+        let timeline = &mut self.run.timeline;
+        while is_writing(timeline.lab(), key, client) && !is_held(timeline.lab()) && timeline.step()
+        {
+        }
+        timeline.advance_to(timeline.now());
+    }
+
     /// Decides whether the user may give a command now. The error is the notice that says why not.
     fn permit(&self, command: &Command) -> Result<Permission, Notice> {
         if self.embedding() == Some(Embedding::ReadOnly) {
@@ -300,9 +317,7 @@ impl Session {
     /// Detects a command that writes a key while the same client's previous write of that key is still in progress. It
     /// returns the `Cause` of the warning, which keeps the warning visible until the writes have ended.
     fn overlap_warning_cause(&self, command: &Command) -> Option<Cause> {
-        let UserRequest { key, client, .. } =
-            // Updates of a counter or a set are merged, so they may overlap.
-            write_request_of(command).filter(|write| !write.operation.is_update())?;
+        let UserRequest { key, client, .. } = overwrite_of(command)?;
         let command_index = self.lab().commands().len();
         is_writing(self.lab(), key, client).then(|| Cause::Write {
             key: key.to_owned(),
@@ -311,16 +326,25 @@ impl Session {
         })
     }
 
-    /// Executes a command on a new branch, and keeps the old branch. A refused command starts no branch.
-    fn execute_on_branch(&mut self, command: Command) -> Result<Option<RequestId>, CommandError> {
-        let old_timeline = self.run.timeline.clone();
-        let request_id = match self.execute(command) {
-            Ok(request_id) => request_id,
-            Err(error) => {
-                self.run.timeline = old_timeline;
-                return Err(error);
-            }
-        };
+    /// Takes back what was done for a command that the run has refused, and tells the user why.
+    fn take_back_refused(
+        &mut self,
+        error: &CommandError,
+        point: UndoPoint,
+        left_branch: Option<Timeline>,
+    ) -> Notice {
+        if let Some(timeline) = left_branch {
+            self.run.timeline = timeline;
+        } else if self.lab().commands().len() > point.command_count {
+            self.return_to(point);
+        }
+        let refusal = Notice::refused(error.to_string());
+        self.notify_while(refusal.clone(), Cause::Refusal);
+        refusal
+    }
+
+    /// Keeps the run as it was before a command in its past.
+    fn keep_branch(&mut self, left: Timeline) {
         let old_branch = self.run.branches.name().short_name();
         let mut text = text!(
             "You started a new branch. Click the thin line to return to {kept}.",
@@ -329,10 +353,12 @@ impl Session {
         if let Some(dropped) = self.run.branches.next_to_drop() {
             text.push(' ');
             text.push_str(&text!("{run} was dropped to make room.", run = dropped.short_name()));
+            let points = &mut self.run.undo_points;
+            let last_lost = points.iter().rposition(|point| point.branch == dropped.number);
+            points.drain(..last_lost.map_or(0, |index| index + 1));
         }
-        self.run.branches.branch(old_timeline, self.run.timeline.now());
+        self.run.branches.branch(left, self.run.timeline.now());
         self.notify(Notice::info(text));
-        Ok(request_id)
     }
 
     /// Executes a command now, without the checks and notices of [`Session::execute_user_command`]. It discards the
@@ -387,4 +413,9 @@ impl Session {
 /// Returns the request of a command, unless that request is a read.
 fn write_request_of(command: &Command) -> Option<UserRequest<'_>> {
     command.request().filter(|request| request.operation != Operation::Get)
+}
+
+/// Returns the request of a write or a delete. Updates of a counter or a set are merged, so they may overlap.
+fn overwrite_of(command: &Command) -> Option<UserRequest<'_>> {
+    write_request_of(command).filter(|write| !write.operation.is_update())
 }

@@ -1,5 +1,9 @@
 //! Carries out the decisions of the guide, whatever its mode.
 
+use std::rc::Rc;
+
+use ringside_lab::Command;
+use ringside_lab::frame::planned_event_indices;
 use ringside_language::text;
 
 use super::{Playback, Session};
@@ -33,6 +37,19 @@ impl Session {
         } else {
             self.guide.handle(Event::Interruption);
         }
+        if self.guide.left_guide().is_some() {
+            // The caption that has named these nodes is gone.
+            self.selection.highlighted = Rc::default();
+        }
+    }
+
+    /// Cancels what the guide has planned, so that only the user acts from now on. Returns the number of cancelled events.
+    pub(crate) fn cancel_guide_plan(&mut self) -> u64 {
+        if !self.guide.has_plan() {
+            return 0;
+        }
+        let planned = planned_event_indices(self.lab()).into_iter();
+        planned.filter(|number| self.execute(Command::Cancel(*number)).is_ok()).count() as u64
     }
 
     /// If the guide is in control, stops time and makes the guide wait, for example because the user has selected
@@ -83,7 +100,7 @@ impl Session {
         let timeline = &self.run.timeline;
         match if forward { self.guide.next(timeline) } else { self.guide.previous(timeline) } {
             RemoteAction::Send(message) => self.post(message),
-            RemoteAction::SkipToFirstAnswer => self.skip_to_first_answer(),
+            RemoteAction::SkipToFirstAnswer => self.skip_to_answer(),
             RemoteAction::TakeOfferOrStep => match self.offer_for_remote() {
                 // The press that ends an explanation must not begin something new. A list of steps waits for its motions.
                 Some(offer) if has_explained && self.leading_mode().is_none() => {

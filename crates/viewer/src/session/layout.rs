@@ -13,6 +13,7 @@ use crate::state::embedding::Embedding;
 use crate::state::layout::{
     ChartChooser, CompareTable, DisplayMode, SettingsGroup, SidePanel, StalenessChart,
 };
+use crate::state::place::Step;
 use crate::state::storage::StorageKey;
 use crate::state::view::{RingPictureKind, ViewKind};
 
@@ -194,6 +195,9 @@ impl Session {
         let layout = &self.layout;
         let cover = if self.guide.teach_page().is_some() { Part::Teach } else { Part::Puzzles };
         let mut parts = Vec::from_iter(self.guide.is_in_puzzle().then_some(cover));
+        parts.extend(
+            matches!(self.guide.awaited_step(), Some(Step::Example(_))).then_some(Part::Example),
+        );
         if !layout.shows_ring() {
             parts.push(Part::View(layout.view));
         }

@@ -48,6 +48,7 @@ pub use run::Change;
 pub(crate) use run::Run;
 pub(crate) use seek::{Arrival, Goal};
 pub(crate) use shown::shown_values;
+pub(crate) use undo::{UndoKind, UndoPoint};
 pub(crate) use url::{PreviousRun, UrlState};
 
 use crate::drawing::values::ValueMarks;
@@ -64,12 +65,12 @@ use crate::state::history::Origin;
 use crate::state::layout::{Dialog, Layout, SidePanel};
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
+use crate::state::request_form::Form;
 use crate::state::selection::Selection;
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::views::twins::spec::CompareWith;
 use advance::Pacing;
-use commands::Form;
 use shown::LastShown;
 use sides::DraggedPartitionLine;
 
@@ -103,7 +104,7 @@ pub struct Session {
     pub(crate) step_count: u32,
 
     pub(crate) selection: Selection,
-    form: Form,
+    pub(crate) form: Form,
     /// The line that the user drew across the ring to partition it.
     dragged_partition_line: Option<DraggedPartitionLine>,
     pub(crate) layout: Layout,
@@ -127,6 +128,8 @@ pub struct Session {
 
     /// Whether a second window shows the run.
     pub(crate) has_second_window: bool,
+    /// Whether the browser has refused to store the student's progress.
+    pub(crate) is_progress_unstored: bool,
     /// Whether the user has moved the pointer or pressed a key. Until then, the app preloads no further code.
     has_user_interacted: bool,
     pub(crate) parts: Parts,
@@ -169,6 +172,7 @@ impl Session {
             headline: headline::Headline::default(),
             first_offer: None,
             has_second_window: false,
+            is_progress_unstored: false,
             has_user_interacted: false,
             parts: Parts::default(),
             running_timers: [false; Timer::COUNT],
@@ -181,6 +185,7 @@ impl Session {
         };
         session.layout.is_stage_on = session.embedding().is_none()
             && session.environment.storage.get(StorageKey::Stage) == Some("on");
+        session.find_second_window();
         session.run.scenario.names.use_in_texts();
         session.select_first_key();
         // Start the scripted write and read that a first visit shows. A run in the URL replaces this script.
@@ -234,6 +239,7 @@ impl Session {
             Message::TakeOffer(offer) => self.take_offer(offer),
             Message::Undo if self.guide.is_in_puzzle() => self.post(PuzzleMessage::Undo),
             Message::Undo => self.undo(),
+            Message::UndoStep => self.undo_step(),
             Message::CloseTour => self.guide.end_tour(),
             Message::Shortcut(shortcut) => self.handle_shortcut(shortcut),
             Message::Notify(notice) => self.notify(notice),
@@ -305,6 +311,7 @@ impl Session {
                 self.complete_seek();
                 self.emit(Effect::Reload);
             }
+            BrowserMessage::NotStored(key) => self.report_not_stored(key),
             BrowserMessage::UrlRefused => self.url_state.on_write_refused(),
             BrowserMessage::ReducedMotion(is_reduced) => {
                 self.environment.reduced_motion = is_reduced;

@@ -17,7 +17,7 @@ pub(crate) struct MotionState {
     /// Whether an explanation has played since the user's last action, not counting a remote's forward key.
     pub(super) has_explained: bool,
     /// Whether the user has seen the run come to this moment. After a seek or a link, nothing is explained.
-    is_watched: bool,
+    pub(super) is_watched: bool,
     /// The votes of the last snapshot.
     shown_votes: Vec<(RequestId, NodeId)>,
     /// Whether the run was playing when the explanation was held.

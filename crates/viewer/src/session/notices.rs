@@ -8,7 +8,8 @@ use ringside_language::text;
 use super::{Change, Session};
 use crate::effect::{Effect, Timer};
 use crate::part::Part;
-use crate::state::notice::{Notice, NoticeTone};
+use crate::state::notice::{Notice, NoticeAction, NoticeTone};
+use crate::state::storage::StorageKey;
 use crate::state::view_params::{Position, ViewParams};
 
 /// The time after which a notice that needs no attention disappears, in milliseconds.
@@ -35,6 +36,8 @@ pub(crate) enum Cause {
     Schedule(Instant),
     /// This client is writing this key again, with the command that has this index in the run.
     Write { key: String, client: ClientId, command_index: usize },
+    /// A link is being replayed.
+    Replay,
     /// No link has a fault.
     HealthyLinks,
     /// The key field is empty.
@@ -78,7 +81,7 @@ impl Session {
 
     pub(crate) fn notify_while(&mut self, notice: Notice, cause: Cause) {
         if notice.tone == NoticeTone::Info {
-            let least_ms = if notice.can_undo { UNDO_STAYS_MS } else { STAYS_MS };
+            let least_ms = if notice.can_undo() { UNDO_STAYS_MS } else { STAYS_MS };
             let reading_ms = notice.text.chars().count() as u32 * MS_PER_LETTER;
             self.emit(Effect::SetTimer(Timer::Notice, least_ms.max(reading_ms)));
         }
@@ -96,7 +99,7 @@ impl Session {
 
     /// Removes a notice about the last action, or one whose Undo would now take back another action.
     pub(crate) fn dismiss_action_notice(&mut self) {
-        self.notice.take_if(|(notice, cause)| *cause == Cause::Action || notice.can_undo);
+        self.notice.take_if(|(notice, cause)| *cause == Cause::Action || notice.can_undo());
     }
 
     pub(super) fn drop_notice_after(&mut self, change: Change) {
@@ -119,6 +122,7 @@ impl Session {
             Cause::Write { key, client, command_index: command } => {
                 *command < self.lab().commands().len() && is_writing(self.lab(), key, *client)
             }
+            Cause::Replay => self.is_replaying_link(),
             Cause::HealthyLinks => self.are_links_healthy(),
             Cause::NoKey => self.selection.key.is_empty(),
             Cause::MissingPart(part) => !self.parts.is_installed(*part),
@@ -136,6 +140,23 @@ impl Session {
             at = moment(*at)
         );
         self.notify_while(Notice::refused(text), Cause::Schedule(*at));
+    }
+
+    /// Tells the user that the browser has not stored something that she has made. Preferences get no notice.
+    pub(super) fn report_not_stored(&mut self, key: StorageKey) {
+        let notice = match key {
+            StorageKey::Puzzles | StorageKey::Course if !self.is_progress_unstored => {
+                self.is_progress_unstored = true;
+                let text =
+                    text!("This browser does not store your progress. Copy its link to keep it.");
+                Notice { action: Some(NoticeAction::CopyProgress), ..Notice::refused(text) }
+            }
+            StorageKey::Example | StorageKey::EarlierExamples => Notice::refused(text!(
+                "This browser does not store your text. Copy its link to keep it."
+            )),
+            _ => return,
+        };
+        self.notify(notice);
     }
 
     /// Tells the user what could not be used at the start: a parameter of the URL, or a language.

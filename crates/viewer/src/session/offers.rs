@@ -139,20 +139,13 @@ impl Session {
         self.first_offer.filter(|offer| {
             let leads_away = matches!(
                 offer,
-                Offer::Measure
-                    | Offer::WatchAgain
-                    | Offer::Explain(_)
-                    | Offer::ShowAlert
-                    | Offer::BackToTour(_)
+                Offer::Measure | Offer::WatchAgain | Offer::Explain(_) | Offer::ShowAlert
             );
             !leads_away && !offer.opens_course()
         })
     }
 
-    /// Performs an offered action. If the action is the guide's next step, the guide advances.
-    pub(super) fn take_offer(&mut self, offer: Offer) {
-        self.complete_seek();
-        let next_bookmark = self.guide.bookmark_after(offer, &self.run.timeline);
+    pub(super) fn perform_offer(&mut self, offer: Offer) {
         if matches!(offer, Offer::StartTraffic | Offer::StartReads | Offer::Measure)
             && self.layout.shows_one_write()
         {
@@ -166,7 +159,7 @@ impl Session {
             Offer::Use(choice) => _ = self.execute_user_command(choice.command()),
             Offer::WatchLive | Offer::ShowOverTime => self.watch_live(StalenessChart::OverTime),
             Offer::ChangeSlos => self.show_settings(Some(SettingsGroup::Slos)),
-            Offer::BackToOwnRun => return self.post(RunMessage::Undo),
+            Offer::BackToOwnRun => self.post(RunMessage::Undo),
             Offer::RewindWithW(w) => self.repeat_with_w(w),
             Offer::Write => self.send_offered_write(None),
             Offer::WriteAsBen => self.write_as_ben(),
@@ -192,13 +185,13 @@ impl Session {
             Offer::StartTraffic => self.switch_traffic(true),
             Offer::StartReads => self.set_traffic(Workload { on: true, ..usual_traffic() }),
             Offer::ShowNodes => self.layout.show_chart(StalenessChart::Nodes, ChartChooser::User),
-            Offer::Show(kind) => return self.post(CaseMessage::Show(kind, Among::All)),
-            Offer::ShowLatestRequest => return self.post(CaseMessage::ShowLatestRequest),
-            Offer::ShareKeys => return self.post(CaseMessage::ShareKeys),
+            Offer::Show(kind) => self.post(CaseMessage::Show(kind, Among::All)),
+            Offer::ShowLatestRequest => self.post(CaseMessage::ShowLatestRequest),
+            Offer::ShareKeys => self.post(CaseMessage::ShareKeys),
             Offer::ShowWindows => self.watch_live(StalenessChart::AfterWrite),
-            Offer::PlayOn => return self.play_without_script(),
-            Offer::Back(_) => return self.post(CaseMessage::Back),
-            Offer::Explain(request) => return self.post(CaseMessage::Explain(request)),
+            Offer::PlayOn => self.play_without_script(),
+            Offer::Back(_) => self.post(CaseMessage::Back),
+            Offer::Explain(request) => self.post(CaseMessage::Explain(request)),
             Offer::TuneRepairs => self.show_panel(Some(SidePanel::Measurements)),
             Offer::ShowTrees => self.show_merkle_trees(),
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
@@ -207,19 +200,12 @@ impl Session {
             Offer::ShowAllKeys => self.set_picture(ViewKind::Ring, RingPictureKind::AllKeys),
             Offer::ShowAlert => self.show_runbook(),
             Offer::WatchAgain => self.watch_again(),
-            Offer::TourPart(part) | Offer::BackToTour(part) => {
-                return self.post(RunMessage::OpenTour(part));
-            }
-            Offer::FirstLesson => return self.post(LessonMessage::Open(LESSONS[0].to_owned())),
-            Offer::Measure => return self.start_measurement(),
-            Offer::ContinueCourse => return self.post(PuzzleMessage::ContinueCourse),
-            Offer::EndTour => return self.guide.end_tour(),
-        }
-        if let Some(bookmark) = next_bookmark {
-            self.go_to_step(bookmark);
-            if self.guide.view_of_step().is_some() {
-                self.set_playing(true);
-            }
+            Offer::TourPart(part) => self.post(RunMessage::OpenTour(part)),
+            Offer::BackTo(_) => self.post(RunMessage::BackToGuide),
+            Offer::FirstLesson => self.post(LessonMessage::Open(LESSONS[0].to_owned())),
+            Offer::Measure => self.start_measurement(),
+            Offer::ContinueCourse => self.post(PuzzleMessage::ContinueCourse),
+            Offer::EndTour => self.guide.end_tour(),
         }
     }
 

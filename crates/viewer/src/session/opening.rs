@@ -24,7 +24,7 @@ impl Session {
         // The opening is about to write this value.
         self.form.value.reset(Some(PROPOSED_VALUES[1]));
         if self.environment.reduced_motion {
-            self.skip_to_first_answer();
+            self.skip_to_answer();
         } else {
             self.set_playback(Playback::Playing);
         }
@@ -93,11 +93,14 @@ impl Session {
         }
     }
 
-    pub(super) fn skip_to_first_answer(&mut self) {
+    /// Plays the opening at once, up to the next answer at which it stops.
+    pub(super) fn skip_to_answer(&mut self) {
         let deadline = self.deadline(f64::INFINITY);
-        while self.guide.is_before_first_answer(&self.run.timeline) {
+        self.set_playback(Playback::Playing);
+        while self.is_playing() && self.guide.opening_stage(&self.run.timeline).is_some() {
             self.play_cues(Pacer::Script, 1_000.0, &deadline);
         }
         self.set_playing(false);
+        self.set_watched(false);
     }
 }

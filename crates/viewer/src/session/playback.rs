@@ -6,10 +6,13 @@ use ringside_lab::frame::Totals;
 use ringside_lab::scenario::Workload;
 use ringside_lab::story::{StepSearch, Story};
 use ringside_lab::{Command, Instant};
+use ringside_language::text;
 
-use super::Session;
 use super::seek::Seek;
+use super::{Cause, Session};
 use crate::guide::Event;
+use crate::message::Message;
+use crate::state::notice::Notice;
 use crate::state::view_params::Position;
 
 /// What moves the run. Every state but `Paused` needs animation frames.
@@ -91,6 +94,11 @@ impl Session {
         matches!(self.playback, Playback::Replaying(_))
     }
 
+    /// Whether the run has commands and time that its replay has yet to reach.
+    pub(crate) const fn is_replaying_link(&self) -> bool {
+        matches!(self.playback, Playback::Replaying(Replay { skip_from: None, .. }))
+    }
+
     /// Changes the playback, and undoes what the previous state had begun.
     pub(crate) fn set_playback(&mut self, playback: Playback) {
         match std::mem::replace(&mut self.playback, playback) {
@@ -126,18 +134,30 @@ impl Session {
         }
     }
 
-    /// Stops time for a step of the user's own. A seek is completed, a replay ends where it is, and a story waits.
+    /// Stops time for a step of the user's own. A seek or a replay is completed, a skip ends where it is, and a story waits.
     pub(crate) fn pause_for_user(&mut self) {
-        self.complete_seek();
+        self.catch_up();
         self.suspend_guide();
         self.set_playback(Playback::Paused);
         self.reached_mark = None;
     }
 
-    /// Ends the replay of a link where it is, because the user acts on the run.
-    pub(super) fn end_replay(&mut self) {
-        if let Playback::Replaying(replay) = self.playback {
-            self.set_playback(Playback::playing_if(replay.then_play));
+    /// Ends a skip where it is, because the user acts on the run.
+    pub(super) fn end_skip(&mut self) {
+        if let Playback::Replaying(Replay { skip_from: Some(_), then_play, .. }) = self.playback {
+            self.set_playback(Playback::playing_if(then_play));
         }
+    }
+
+    /// Refuses an action that needs the whole run while a link is being replayed. Returns whether it has.
+    pub(crate) fn refuse_during_replay(&mut self, message: &Message) -> bool {
+        let is_refused = self.is_replaying_link()
+            && (message.needs_whole_run()
+                || (matches!(message, Message::Undo) && self.run.has_actions()));
+        if is_refused {
+            let text = text!("The run is still being replayed. Wait for its end, or click Stop.");
+            self.notify_while(Notice::refused(text), Cause::Replay);
+        }
+        is_refused
     }
 }

@@ -5,14 +5,14 @@ use std::rc::Rc;
 use ringside_lab::frame::OperationFrame;
 use ringside_lab::story::opening;
 use ringside_lab::timeline::Timeline;
-use ringside_lab::{ClientId, Focus, Instant, Lab, RequestId, Scenario};
+use ringside_lab::{BuiltIn, ClientId, Focus, Instant, Lab, RequestId, Scenario};
 
 use super::advance::Pacing;
 use super::branches::Branches;
-use super::commands::Form;
 use super::undo::UndoPoint;
 use super::{Playback, Replay, Session};
 use crate::state::history::Origin;
+use crate::state::request_form::Form;
 use crate::state::selection::{DEFAULT_KEY, Selection};
 use crate::state::view_params::Position;
 
@@ -34,6 +34,7 @@ pub enum Change {
 }
 
 /// A run with its branches, which are alternative continuations of the run from some earlier moment.
+#[derive(Clone)]
 pub(crate) struct Run {
     /// The branch that is shown.
     pub(crate) timeline: Timeline,
@@ -41,21 +42,33 @@ pub(crate) struct Run {
     pub(crate) scenario: Rc<Scenario>,
     /// Where the run came from: a built-in scenario, a link, or the user.
     pub(crate) origin: Origin,
+    /// The name of the built-in scenario that `scenario` equals, if the run came from one.
+    pub(crate) built_in: Option<&'static str>,
     /// Whether this is the previous run's cluster with another ring, to which Undo leads back.
     pub(crate) is_other_ring: bool,
     /// The student whose homework the teacher is watching.
     pub(crate) student: Option<String>,
-    /// The state before each action of the user on the shown branch, oldest first.
-    pub(super) undo_points: Vec<UndoPoint>,
+    /// The state before each action of the user, oldest first.
+    pub(crate) undo_points: Vec<UndoPoint>,
 }
 
 impl Run {
     pub(crate) fn new(lab: Lab, origin: Origin) -> Self {
+        let built_in = if let Origin::BuiltIn(name) = origin { BuiltIn::find(name) } else { None };
+        // Another seed keeps the origin.
+        let built_in =
+            built_in.filter(|built_in| built_in.scenario().is_ok_and(|own| own == *lab.scenario()));
+        Self { origin, built_in: built_in.map(|built_in| built_in.name), ..Self::own(lab) }
+    }
+
+    /// Creates a run without looking at the built-in scenarios, which the first screen does not have.
+    fn own(lab: Lab) -> Self {
         Self {
             scenario: Rc::new(lab.scenario().clone()),
             timeline: Timeline::new(lab),
             branches: Branches::new(),
-            origin,
+            origin: Origin::Own,
+            built_in: None,
             undo_points: Vec::new(),
             is_other_ring: false,
             student: None,
@@ -66,7 +79,7 @@ impl Run {
         let Ok(lab) = Lab::open_valid(opening::scenario()) else {
             unreachable!("the scenario of a first visit is valid");
         };
-        Self::new(lab, Origin::Own)
+        Self::own(lab)
     }
 
     /// Whether the run has advanced or has commands, so that a reset would lose something.

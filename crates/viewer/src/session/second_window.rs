@@ -7,8 +7,21 @@ use crate::effect::Effect;
 use crate::message::WindowMessage;
 use crate::part::Part;
 use crate::state::embedding::Embedding;
+use crate::state::storage::StorageKey;
 
 impl Session {
+    /// Goes on sending to the second window if one was open before the reload.
+    pub(super) fn find_second_window(&mut self) {
+        if self.embedding().is_none()
+            && self.environment.storage.get(StorageKey::SecondWindow) == Some("on")
+        {
+            // A duplicate of this tab copies its storage, and must not send too.
+            self.save_in_browser(StorageKey::SecondWindow, "");
+            self.load_part(Part::SecondWindow);
+            self.has_second_window = true;
+        }
+    }
+
     pub(super) fn handle_window(&mut self, message: WindowMessage) {
         match message {
             WindowMessage::Open => {

@@ -116,8 +116,11 @@ impl Session {
         self.seek(goal, arrival);
     }
 
-    /// Starts a seek, and stops any playback, replay or other seek.
+    /// Starts a seek, and stops any playback, skip or other seek. The replay of a link is completed first.
     pub(crate) fn seek(&mut self, goal: Goal, arrival: Arrival) {
+        if self.is_replaying_link() {
+            self.catch_up();
+        }
         self.set_playback(Playback::Paused);
         self.guide.handle(Event::Seek);
         self.reached_mark = None;

@@ -189,9 +189,12 @@ impl Session {
 
     /// Remembers which operation is shown, and assigns value marks to the values on the ring.
     fn record_shown(&mut self, frame: &Frame, ring: &RingFrame) {
+        let written = self.run.timeline.written_values(&self.selection.key);
+        ValueMarks::fix_first(&mut self.value_marks, written);
         ValueMarks::assign_shared(&mut self.value_marks, &shown_values(frame, ring));
         let request = frame.operation.as_ref().map(|operation| operation.request);
         if request != self.last_shown.operation
+            && self.motion.is_watched
             && let Some(value) = frame
                 .operation
                 .as_ref()
@@ -204,9 +207,11 @@ impl Session {
             self.form.value.on_written(value);
         }
         self.last_shown.operation = request;
-        self.form.value.skip_held_values(&|value| {
-            ring.holders.iter().any(|holder| holder.values().contains(&Some(value)))
-        });
+        if !self.is_replaying() {
+            self.form.value.skip_held_values(&|value| {
+                ring.holders.iter().any(|holder| holder.values().contains(&Some(value)))
+            });
+        }
     }
 
     /// Returns the data for drawing the timeline. The timeline is a row of columns. Each column stands for one or more

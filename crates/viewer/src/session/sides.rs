@@ -110,8 +110,8 @@ impl Session {
 
     /// Advances the run until every node suspects the nodes that it cannot reach.
     pub(super) fn skip_to_suspicion(&mut self) {
-        self.complete_seek();
-        self.end_replay();
+        self.catch_up();
+        self.end_skip();
         self.suspend_guide();
         // Keep the selected key. Otherwise the selection would follow the workload to another key during the skip.
         self.selection.stop_following();

@@ -5,8 +5,8 @@ use ringside_lab::story::opening;
 use ringside_lab::views::ring::RingFrame;
 use ringside_lab::{Command, Duration, Instant, Person, RequestId};
 
-use super::{MAX_SKIP, Session};
-use crate::guide::{Bookmark, Situation};
+use super::{MAX_SKIP, Session, UndoKind};
+use crate::guide::Situation;
 use crate::part::Part;
 use crate::state::motion::Motions;
 use crate::state::notice::Notice;
@@ -59,6 +59,9 @@ impl Session {
 
     /// Advances the run until the last step has had its effects, but by at most `MAX_SKIP`.
     pub(super) fn skip_ahead(&mut self) {
+        if self.guide.has_opening() {
+            return self.skip_to_answer();
+        }
         let began = self.guide.step_began(&self.run.timeline).unwrap_or_default();
         let limit = self.run.timeline.now() + MAX_SKIP;
         while let Some(next_time) = self.next_effect(began).filter(|time| *time <= limit) {
@@ -67,11 +70,29 @@ impl Session {
         self.set_watched(false);
     }
 
-    /// Moves the guide to a bookmark, and opens the view of its step.
-    pub(super) fn go_to_step(&mut self, bookmark: Bookmark) {
-        self.guide.go_to(bookmark);
+    /// Opens the view that shows the present step of the first five minutes.
+    pub(super) fn show_view_of_step(&mut self) {
         if let Some(view) = self.guide.view_of_step() {
             self.set_story_view(view);
+        }
+    }
+
+    /// Performs an offered action. If it is the guide's next step, the guide advances, and one Undo takes the step back.
+    pub(super) fn take_offer(&mut self, offer: Offer) {
+        self.complete_seek();
+        let Some(step) = self.guide.step_after(offer, &self.run.timeline) else {
+            return self.perform_offer(offer);
+        };
+        let point = self.undo_point(UndoKind::Run);
+        let point_count = self.run.undo_points.len();
+        self.perform_offer(offer);
+        if self.run.undo_points.len() == point_count {
+            self.run.undo_points.push(point);
+        }
+        self.guide.go_to_tour_step(step, false);
+        self.show_view_of_step();
+        if self.guide.view_of_step().is_some() {
+            self.set_playing(true);
         }
     }
 
@@ -86,13 +107,12 @@ impl Session {
         offer: Offer,
         command: Command,
     ) -> Result<Option<RequestId>, Notice> {
-        let Some(before) = self.guide.bookmark_before(offer) else {
-            return self.execute_user_command(command);
-        };
-        let after = self.guide.bookmark();
-        self.guide.go_to(before);
-        let result = self.execute_user_command(command);
-        self.guide.go_to(after);
-        result
+        let step = self.guide.step_of(offer);
+        let request = self.execute_user_command(command)?;
+        if let Some(step) = step {
+            self.run.undo_points.pop();
+            self.guide.go_to_tour_step(step, false);
+        }
+        Ok(request)
     }
 }

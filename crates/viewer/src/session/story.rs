@@ -6,7 +6,7 @@ use ringside_lab::story::{RingDetail, TimedStep, View};
 use ringside_lab::{ClientId, Duration, RequestId};
 
 use super::{Arrival, Goal, Playback, Session};
-use crate::guide::{PreparedStory, StoryState};
+use crate::guide::{Phase, PreparedStory, StoryState};
 use crate::state::layout::{ChartChooser, ChartSpan, StalenessChart};
 use crate::state::motion::Motion;
 
@@ -25,7 +25,6 @@ impl Session {
 
     /// Ends the story if there is one, and returns to the speed that was chosen before it.
     pub(super) fn end_story(&mut self) {
-        self.url_state.story_to_resume = None;
         if let Some(speed) = self.guide.end_story() {
             self.speed = speed;
         }
@@ -78,9 +77,33 @@ impl Session {
         }
         self.selection.operation = operation.or(self.selection.operation);
         self.reached_mark = None;
-        self.selection.highlighted = Rc::new(timed_step.definition.look.nodes.clone());
-        self.selection.hidden.clone_from(&timed_step.definition.look.hide);
+        self.mark_details_of(timed_step);
+    }
+
+    /// Highlights the nodes that a step names, and hides what it hides.
+    fn mark_details_of(&mut self, step: &TimedStep) {
+        self.selection.highlighted = Rc::new(step.definition.look.nodes.clone());
+        self.selection.hidden.clone_from(&step.definition.look.hide);
         self.is_view_model_outdated = true;
+    }
+
+    /// Lets a returning story stand at its step, with time paused. A run that has come with a moment of its own
+    /// keeps that moment and its view.
+    pub(crate) fn resume_story(&mut self, prepared: &Rc<PreparedStory>) {
+        let is_run_changed = self.run.timeline.has_commands();
+        let Some(index) = self.guide.resume_story(prepared.clone(), is_run_changed) else { return };
+        let phase = self.guide.story().map(StoryState::phase);
+        let steps = &prepared.timed_story.steps;
+        if phase == Some(Phase::Suspended) {
+            return self.selection.hidden.clone_from(&steps[index].definition.look.hide);
+        } else if self.run.has_begun() {
+            return self.mark_details_of(&steps[index]);
+        }
+        self.seek_story_step(index, false);
+        if phase == Some(Phase::Summary) {
+            self.complete_seek();
+            self.guide.show_summary();
+        }
     }
 
     /// Plays the motion of the step that is shown, if it has one.

@@ -10,9 +10,9 @@ use ringside_lab::views::ring::repair_task;
 use ringside_lab::{Duration, Instant};
 use ringside_language::text;
 
-use super::{Arrival, Change, Goal, Playback, Replay, Session};
+use super::{Arrival, Change, Goal, Playback, Replay, Session, UndoKind};
 use crate::guide::Event;
-use crate::message::TimeMessage;
+use crate::message::{RunMessage, TimeMessage};
 use crate::state::layout::{ChartSpan, SidePanel, StalenessChart};
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
@@ -52,7 +52,8 @@ impl Session {
             }
             TimeMessage::SwitchBranch(index) => self.switch_branch(index),
             TimeMessage::SkipTenMinutes => self.skip_ten_minutes(),
-            TimeMessage::StopSkipping => self.end_replay(),
+            TimeMessage::StopReplay if self.is_replaying_link() => self.post(RunMessage::CutReplay),
+            TimeMessage::StopReplay => self.end_skip(),
         }
     }
 
@@ -67,6 +68,8 @@ impl Session {
             return;
         }
         let then_play = self.is_playing();
+        self.complete_seek();
+        self.push_undo_point(UndoKind::Run);
         self.pause_for_user();
         self.guide.handle(Event::Measurement);
         self.layout.chart_span = ChartSpan::WholeRun;
@@ -189,12 +192,16 @@ impl Session {
         self.seek_for_user(Goal::Entry(evidence.entry, evidence.at), arrival);
     }
 
-    /// Pauses, and shows the branch with this index. The undo stack is cleared, because it belongs to the old branch.
+    /// Pauses, and shows the branch with this index.
     fn switch_branch(&mut self, index: usize) {
+        if index == self.run.branches.shown() || index >= self.run.branches.names().len() {
+            return;
+        }
+        self.catch_up();
+        self.push_undo_point(UndoKind::ShownBranch);
         self.pause_for_user();
         self.run.timeline = self.run.branches.switch(index, self.run.timeline.clone());
         self.guide.handle(Event::BranchSwitch);
-        self.run.undo_points.clear();
         self.record_change(Change::Branch);
         self.last_shown.forget_run(self.run.timeline.lab());
         self.select_own_operation();

@@ -11,15 +11,16 @@ use ringside_lab::Instant;
 use super::{Replay, Run, Session};
 use crate::effect::{Effect, HistoryEffect, Timer};
 use crate::environment::Environment;
-use crate::guide::{ExamplePosition, Phase};
+use crate::guide::Phase;
 use crate::message::ExampleMessage;
 use crate::state::embedding::Embedding;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
-use crate::state::layout::{ChartChooser, CompareTable};
-use crate::state::story_place::StoryPlace;
+use crate::state::layout::{ChartChooser, ChartSpan, CompareTable};
+use crate::state::place::Place;
+use crate::state::request_form::Form;
 use crate::state::view::ViewKind;
-use crate::state::view_params::{ViewParams, WayBackParams};
+use crate::state::view_params::ViewParams;
 use crate::views::twins::spec::CompareWith;
 
 /// The delay between a change and saving it in the URL, in milliseconds. Changes in quick succession share one write,
@@ -38,17 +39,11 @@ pub(crate) struct UrlState {
     pub(crate) fragment: Option<String>,
     /// The language that the app is about to be reloaded in, if any.
     pub(crate) next_language: Option<Language>,
-    /// The view parameters and the furthest moment that the run had reached, as last saved in the URL. `None` forces a
+    /// The view parameters, the run's furthest moment and the form, as last saved in the URL and the tab's copy. `None` forces a
     /// new save, for example after a new command or when another run is opened.
-    saved: Option<(ViewParams, Instant)>,
+    saved: Option<(ViewParams, Instant, Form)>,
     /// The real time at which the run was last written into the URL or the tab's storage, in milliseconds.
     pub(crate) saved_at_ms: f64,
-    /// The name of the built-in scenario that the run's scenario equals, if any.
-    pub(crate) built_in: Option<&'static str>,
-    /// The place to which the run's story returns, once the run and the story are ready.
-    pub(crate) story_to_resume: Option<StoryPlace>,
-    /// The way back from the open case.
-    pub(crate) way_back: Option<WayBackParams>,
     /// The real times at which the URL was recently written, in milliseconds, oldest first. They are used to stay below
     /// the browser's rate limit.
     pub(crate) write_times_ms: Vec<f64>,
@@ -69,6 +64,7 @@ pub(crate) struct PreviousRun {
     /// The replay of the run's link, if it had not finished.
     pub(crate) replay: Option<Replay>,
     pub(crate) view_params: ViewParams,
+    pub(crate) form: Form,
     /// Whether the browser's Back button leads to this run. It is false if the browser refused to add a history entry
     /// for the next run.
     pub(crate) is_reachable_by_back: bool,
@@ -87,9 +83,6 @@ impl UrlState {
             next_language: None,
             saved: None,
             saved_at_ms: 0.0,
-            built_in: None,
-            story_to_resume: None,
-            way_back: None,
             write_times_ms: Vec::new(),
             previous: None,
             has_warned_of_length: false,
@@ -116,16 +109,21 @@ impl Session {
         let language = self.environment.language;
         ViewParams {
             scenario: None,
-            tour_part: None,
             text: None,
             student: None,
             view: Some(self.layout.view),
             ring_picture: self.layout.ring_picture,
             chart: (self.layout.view == ViewKind::Staleness).then_some(self.layout.staleness_chart),
+            span: Some(self.layout.chart_span).filter(|span| *span == ChartSpan::WholeRun),
             percentile: self.layout.percentile,
             survival: self.shows_measured_table().then_some(self.layout.survival),
-            key: self.selection.shown_key().map(str::to_owned),
+            key: Some(self.selection.key.clone()),
             operation: self.selection.operation,
+            dismissed: self.selection.dismissed,
+            is_following: self.selection.is_following,
+            pair: self.selection.pair,
+            gossip_subject: self.selection.gossip_subject,
+            merge: self.selection.merge.clone(),
             // The twin is a second simulation of the run, in which one setting differs.
             twin: match self.compare_with {
                 Some(CompareWith::Setting(setting)) => Some(setting),
@@ -134,24 +132,43 @@ impl Session {
             },
             speed: Some(self.speed),
             position: None,
-            story: self.url_state.story_to_resume.or(self.guide.story_place()),
-            way_back: self.url_state.way_back.clone(),
-            lesson: self.guide.lesson_in_url(),
-            example_line: self.guide.example().map(ExamplePosition::line),
+            place: self.guide.place(),
+            way_back: self.selection.way_back.clone(),
             puzzle: self.guide.puzzle_address().map(str::to_owned),
             language: (language != Language::English).then_some(language),
         }
     }
 
-    /// Shows the view that the parameters of a URL describe.
+    /// Shows the view and opens the guide that the parameters of a URL describe.
     pub(crate) fn apply_view_params(&mut self, params: ViewParams) {
+        self.apply_view(&params);
+        self.run.student = params.student.or(self.run.student.take());
+        match params.place {
+            Some(place) => self.go_to_place(place),
+            None => self.guide.set_lesson(None),
+        }
+        if let Some(speed) = params.speed {
+            // The user has one speed for each mode, fixed and automatic. Switch to the URL's mode and speed, but keep
+            // the user's speed for the other mode.
+            self.speed = self.speed.adopt(speed);
+        }
+        if params.puzzle.is_some() {
+            self.guide.begin_puzzle(params.puzzle);
+        } else if let Some(text) = params.text {
+            self.post(ExampleMessage::OpenLinkedText(text, params.view));
+        }
+    }
+
+    /// Shows the picture and the selection that some parameters describe.
+    pub(crate) fn apply_view(&mut self, params: &ViewParams) {
         if params.key.is_some() || params.operation.is_some() {
-            self.selection.stop_following();
+            self.selection.is_following = params.is_following;
         }
         self.layout.leave_all_keys();
         if let Some(view) = params.view {
             self.layout.view = view;
             self.layout.ring_picture = params.ring_picture;
+            self.layout.chart_span = params.span.unwrap_or(ChartSpan::LastMinute);
             if let Some(chart) = params.chart {
                 self.layout.show_chart(chart, ChartChooser::Name);
             }
@@ -161,29 +178,22 @@ impl Session {
             self.layout.compare_table = Some(table);
             self.layout.survival = params.survival.unwrap_or(self.layout.survival);
         }
-        self.run.student = params.student.or(self.run.student.take());
         self.layout.percentile = params.percentile.or(self.layout.percentile);
-        if let Some(key) = params.key {
-            self.selection.key = key;
+        if let Some(key) = &params.key {
+            self.selection.key.clone_from(key);
         }
         self.selection.operation = params.operation.or(self.selection.operation);
+        self.selection.dismissed = params.dismissed;
+        self.selection.pair = params.pair;
+        self.selection.gossip_subject = params.gossip_subject;
         self.compare_with = params.twin.map(CompareWith::Setting).or(self.compare_with);
-        if let Some(speed) = params.speed {
-            // The user has one speed for each mode, fixed and automatic. Switch to the URL's mode and speed, but keep
-            // the user's speed for the other mode.
-            self.speed = self.speed.adopt(speed);
-        }
-        if self.guide.lesson() != params.lesson.as_ref() {
-            self.guide.set_lesson(params.lesson);
-        }
-        if params.puzzle.is_some() {
-            self.guide.begin_puzzle(params.puzzle);
-        } else if let Some(text) = params.text {
-            self.post(ExampleMessage::OpenLinkedText(text, params.view));
-        } else if let Some(line) = params.example_line
-            && self.embedding() != Some(Embedding::SecondWindow)
-        {
-            self.post(ExampleMessage::OpenOnCurrentRun(line));
+    }
+
+    /// Goes to a place in a guide. The run must be that of the place, but may still be on its way there.
+    pub(crate) fn go_to_place(&mut self, place: Place) {
+        self.guide.go_to(place, &mut self.speed);
+        if !self.is_replaying() {
+            self.guide.resume_opening(self.run.timeline.lab());
         }
     }
 
@@ -203,7 +213,7 @@ impl Session {
     /// Notes that the URL holds the run and the view as they are now.
     pub(crate) fn mark_url_saved(&mut self) {
         let view_params = ViewParams { position: Some(self.run.position()), ..self.view_params() };
-        self.url_state.saved = Some((view_params, self.run.timeline.furthest()));
+        self.url_state.saved = Some((view_params, self.run.timeline.furthest(), self.form.clone()));
         self.url_state.saved_at_ms = self.now_ms();
     }
 
@@ -218,12 +228,13 @@ impl Session {
         if self.matches_empty_url() || self.embedding() == Some(Embedding::SecondWindow) {
             return false;
         }
-        let Some((saved, furthest)) = &self.url_state.saved else { return true };
+        let Some((saved, furthest, form)) = &self.url_state.saved else { return true };
         let mut current = ViewParams { position: saved.position, ..self.view_params() };
         if self.playback.is_paused() {
             return *saved != current
                 || saved.position != Some(self.run.position())
-                || *furthest != self.run.timeline.furthest();
+                || *furthest != self.run.timeline.furthest()
+                || *form != self.form;
         }
         if self.guide.standalone_story().is_some_and(|story| story.phase() == Phase::InControl) {
             return false;
@@ -231,6 +242,13 @@ impl Session {
         if self.selection_follows_run() {
             current.operation = saved.operation;
             current.key.clone_from(&saved.key);
+        }
+        // The views and a lesson's script change these by themselves.
+        current.pair = saved.pair;
+        current.gossip_subject = saved.gossip_subject;
+        current.dismissed = saved.dismissed;
+        if self.guide.has_opening() {
+            current.place.clone_from(&saved.place);
         }
         *saved != current
     }

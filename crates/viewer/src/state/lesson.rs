@@ -36,6 +36,66 @@ pub enum Section {
     Demo(usize),
 }
 
+/// The stage of a question.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum QuestionStage {
+    /// A class thinks about the question, before the choices are shown. A student alone skips this stage.
+    Think,
+    /// The student picks a choice.
+    Choose,
+    /// The run continues until it shows the outcome.
+    Await,
+    /// The outcome is explained.
+    Explain,
+}
+
+/// How far the student has come with the questions of a run: `2~explain~0` is the explanation of the second question, to
+/// which she has picked the first choice.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct QuestionPlace {
+    /// The number of questions asked so far, including the open question.
+    pub asked_count: usize,
+    /// The stage of the open question, or `None` if none is open.
+    pub stage: Option<QuestionStage>,
+    /// The index of the choice that the student has picked.
+    pub picked_choice: Option<usize>,
+    /// The show of hands for each choice, if the class votes.
+    pub hands: Vec<u32>,
+}
+
+const QUESTION_STAGES: [(&str, QuestionStage); 4] = [
+    ("think", QuestionStage::Think),
+    ("choose", QuestionStage::Choose),
+    ("await", QuestionStage::Await),
+    ("explain", QuestionStage::Explain),
+];
+
+impl QuestionPlace {
+    pub(super) fn parse(text: &str) -> Option<Self> {
+        let mut fields = text.split('~');
+        let asked_count = fields.next()?.parse().ok()?;
+        let stage_name = fields.next();
+        let stage = QUESTION_STAGES.iter().find(|(name, _)| Some(*name) == stage_name);
+        Some(Self {
+            asked_count,
+            stage: stage.map(|(_, stage)| *stage),
+            picked_choice: fields.next().and_then(|choice| choice.parse().ok()),
+            hands: fields.filter_map(|hands| hands.parse().ok()).collect(),
+        })
+    }
+
+    pub(super) fn encode(&self) -> String {
+        let stage = QUESTION_STAGES.iter().find(|(_, stage)| Some(*stage) == self.stage);
+        let mut fields = vec![
+            self.asked_count.to_string(),
+            stage.map_or("", |(name, _)| name).to_owned(),
+            self.picked_choice.map(|choice| choice.to_string()).unwrap_or_default(),
+        ];
+        fields.extend(self.hands.iter().map(u32::to_string));
+        fields.join("~").trim_end_matches('~').to_owned()
+    }
+}
+
 impl LessonPosition {
     /// Creates the position of a lesson's goal.
     pub fn goal(name: &str) -> Self {
@@ -56,6 +116,11 @@ impl LessonPosition {
     /// Whether the side column has the lesson's card, alone or below the controls.
     pub const fn has_card(&self) -> bool {
         !matches!(self.section, Section::Practice | Section::Demo(_))
+    }
+
+    /// Whether the section shows a story step by step. The rules stand beside the last step.
+    pub const fn has_steps(&self) -> bool {
+        matches!(self.section, Section::Run(_) | Section::Demo(_) | Section::Rules)
     }
 
     /// Returns the cause that the student has named in an incident.

@@ -22,21 +22,35 @@ pub struct Notice {
     pub tone: NoticeTone,
     /// One or two sentences.
     pub text: String,
-    /// Whether the run that was left can be brought back.
-    pub can_undo: bool,
-    /// Whether reloading the app may help.
-    pub offers_reload: bool,
+    /// The button beside the text, if there is one.
+    pub action: Option<NoticeAction>,
+}
+
+/// The button of a notice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NoticeAction {
+    /// Brings back the run that was left.
+    Undo,
+    /// Reloads the app.
+    Reload,
+    /// Copies a link with the student's progress.
+    CopyProgress,
 }
 
 impl Notice {
     /// Creates a notice that something was done.
     pub fn info(text: impl Into<String>) -> Self {
-        Self { tone: NoticeTone::Info, text: text.into(), can_undo: false, offers_reload: false }
+        Self { tone: NoticeTone::Info, text: text.into(), action: None }
     }
 
     /// Creates a notice that another run was opened, with a button that brings back the one that was left.
     pub fn undoable(text: impl Into<String>) -> Self {
-        Self { can_undo: true, ..Self::info(text) }
+        Self { action: Some(NoticeAction::Undo), ..Self::info(text) }
+    }
+
+    /// Whether the run that was left can be brought back.
+    pub fn can_undo(&self) -> bool {
+        self.action == Some(NoticeAction::Undo)
     }
 
     /// Creates a notice that some of the app's code did not arrive.
@@ -44,7 +58,7 @@ impl Notice {
         let text = text!(
             "Part of the app could not be loaded. Check the network, or reload in case the app was updated."
         );
-        Self { offers_reload: true, ..Self::refused(text) }
+        Self { action: Some(NoticeAction::Reload), ..Self::refused(text) }
     }
 
     /// Creates the notice that a worker has ended in a trap.
@@ -65,13 +79,12 @@ impl Notice {
         Self {
             tone: NoticeTone::Refused,
             text: ringside_lab::format::shortened_message(&text.into()),
-            can_undo: false,
-            offers_reload: false,
+            action: None,
         }
     }
 
     /// Creates a notice that the app could not open the run in its URL.
     pub fn damaged(text: impl Into<String>) -> Self {
-        Self { tone: NoticeTone::Damaged, text: text.into(), can_undo: false, offers_reload: false }
+        Self { tone: NoticeTone::Damaged, text: text.into(), action: None }
     }
 }

@@ -107,14 +107,23 @@ pub enum Offer {
     SkipAhead,
     /// Resets the run for the part of the tour with this index.
     TourPart(usize),
-    /// Resets the run for the part of the tour with this index, which the user has left.
-    BackToTour(usize),
+    /// Returns to the step at which the user has left a guide.
+    BackTo(GuideKind),
     /// Ends the tour.
     EndTour,
     /// Opens the first lesson of the course.
     FirstLesson,
     /// Opens the course where the student has left it.
     ContinueCourse,
+}
+
+/// A guide that the user can leave and come back to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum GuideKind {
+    Tour,
+    Story,
+    Lesson,
+    Example,
 }
 
 impl Offer {
@@ -162,7 +171,10 @@ impl Offer {
             Self::ShowAllKeys => text!("All keys"),
             Self::ShowAlert => text!("SLOs"),
             Self::WatchAgain => text!("Watch again"),
-            Self::BackToTour(_) => text!("Back to the tour"),
+            Self::BackTo(GuideKind::Tour) => text!("Back to the tour"),
+            Self::BackTo(GuideKind::Story) => text!("Back to the story"),
+            Self::BackTo(GuideKind::Lesson) => text!("Back to the lesson"),
+            Self::BackTo(GuideKind::Example) => text!("Back to the example"),
             Self::ShowNodes => text!("Show the nodes"),
             Self::Show(CaseKind::StaleRead) => text!("Show a stale read"),
             Self::Show(CaseKind::FailedRequest) => text!("Show a failed request"),

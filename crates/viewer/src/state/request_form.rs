@@ -5,6 +5,7 @@ use ringside_lab::{Command, Duration, NodeId, Operation, Person};
 use ringside_language::text;
 
 use super::proposals::{first_proposed, proposed_after, unused_proposal};
+use super::view_params::{percent_decode, percent_encode};
 
 /// The operation that the form asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,6 +71,46 @@ impl RequestForm {
     }
 }
 
+/// The fields of the request form. The key is not among them, because the form uses the selected key.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Form {
+    pub(crate) value: ValueField,
+    pub(crate) person: Person,
+    /// The coordinator that the user has chosen, if any.
+    pub(crate) chosen_coordinator: Option<NodeId>,
+    pub(crate) ttl: Option<Duration>,
+}
+
+impl Form {
+    /// Returns the fields as one word, for the tab's copy.
+    pub(crate) fn encode(&self) -> String {
+        let fields = [
+            percent_encode(&self.value.text),
+            self.value.is_typed.to_string(),
+            self.value.is_used.to_string(),
+            self.person.side().to_string(),
+            self.chosen_coordinator.map(|node| node.0.to_string()).unwrap_or_default(),
+            self.ttl.map(|ttl| ttl.as_us().to_string()).unwrap_or_default(),
+        ];
+        fields.join(",")
+    }
+
+    /// Reads what [`Form::encode`] wrote.
+    pub(crate) fn parse(word: &str) -> Option<Self> {
+        let mut fields = word.split(',');
+        Some(Self {
+            value: ValueField {
+                text: percent_decode(fields.next()?)?,
+                is_typed: fields.next()?.parse().ok()?,
+                is_used: fields.next()?.parse().ok()?,
+            },
+            person: Person::on_side(fields.next()?.parse().ok()?),
+            chosen_coordinator: fields.next()?.parse().ok().map(NodeId),
+            ttl: fields.next()?.parse().ok().map(Duration::from_us),
+        })
+    }
+}
+
 /// The value field. It holds either a proposed value, which changes after each write, or the user's own text, which
 /// stays.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -91,6 +132,10 @@ impl ValueField {
     /// Creates a field with a text that the user has typed.
     pub(crate) fn typed(text: String) -> Self {
         Self { text, is_typed: true, is_used: false }
+    }
+
+    pub(crate) const fn is_typed(&self) -> bool {
+        self.is_typed
     }
 
     pub(crate) const fn is_used(&self) -> bool {

@@ -6,6 +6,8 @@ use ringside_lab::frame::LogFilter;
 use ringside_lab::story::RingDetail;
 use ringside_lab::{Focus, MessageId, NodeId, RequestId};
 
+use super::view_params::WayBackParams;
+
 /// The key that is selected at first.
 pub(crate) const DEFAULT_KEY: &str = "colour";
 
@@ -33,6 +35,8 @@ pub struct Selection {
     pub nodes: Rc<Vec<NodeId>>,
     /// The two replicas whose Merkle trees are shown, or `None` until the view or the user has chosen them.
     pub(crate) pair: Option<[NodeId; 2]>,
+    /// The node that the Gossip view has shown last. It breaks ties, which keeps the picture steady.
+    pub(crate) gossip_subject: Option<NodeId>,
     /// The node whose panel is open.
     pub inspected: Option<NodeId>,
     /// The index of the range that has the pointer or the focus in "All keys".
@@ -47,6 +51,10 @@ pub struct Selection {
     pub log_filter: LogFilter,
     /// Whether the view follows the run, which it does until the user selects something.
     pub is_following: bool,
+    /// The value of the merge that Ann has begun, as an address holds it.
+    pub(crate) merge: Option<String>,
+    /// Where "Back to the traffic" leads, while a case is open.
+    pub(crate) way_back: Option<WayBackParams>,
 }
 
 impl Default for Selection {
@@ -58,6 +66,7 @@ impl Default for Selection {
             dismissed: None,
             nodes: Rc::default(),
             pair: None,
+            gossip_subject: None,
             inspected: None,
             pointed_range: None,
             menu: None,
@@ -65,6 +74,8 @@ impl Default for Selection {
             hidden: Vec::new(),
             log_filter: LogFilter::default(),
             is_following: true,
+            merge: None,
+            way_back: None,
         }
     }
 }
@@ -119,6 +130,9 @@ impl Selection {
     pub(crate) fn reset(&mut self, node_count: usize) {
         self.operation = None;
         self.pair = None;
+        self.gossip_subject = None;
+        self.merge = None;
+        self.way_back = None;
         self.dismissed = None;
         self.previous_key = None;
         self.menu = None;

@@ -17,7 +17,7 @@ pub enum StorageKey {
     KeySettings,
     /// The language.
     Language,
-    /// The run as it was when the tab was left or reloaded.
+    /// The tab's copies of its last runs, one in each line.
     Run,
     /// The text of the example that the user has typed last.
     Example,
@@ -29,11 +29,17 @@ pub enum StorageKey {
     Student,
     /// Whether Stage was on when the tab was left or reloaded.
     Stage,
+    /// Whether a second window was open when the tab was left or reloaded.
+    SecondWindow,
+    /// The story of the last run that brought its own, which a link does not hold.
+    Story,
+    /// The texts that the user typed before the present one.
+    EarlierExamples,
 }
 
 impl StorageKey {
     /// All keys.
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 15] = [
         Self::View,
         Self::Disclosures,
         Self::Speed,
@@ -46,7 +52,14 @@ impl StorageKey {
         Self::Course,
         Self::Student,
         Self::Stage,
+        Self::SecondWindow,
+        Self::Story,
+        Self::EarlierExamples,
     ];
+
+    /// The keys whose texts a tab reads again when another tab has changed them.
+    pub const SHARED_BY_TABS: [Self; 5] =
+        [Self::Puzzles, Self::Course, Self::Student, Self::Example, Self::EarlierExamples];
 
     /// The name in the browser's storage. Released versions have stored texts under it, so it never changes.
     pub const fn name(self) -> &'static str {
@@ -63,12 +76,15 @@ impl StorageKey {
             Self::Student => "ringside.student",
             Self::Stage => "ringside.stage",
             Self::Run => "ringside.run",
+            Self::SecondWindow => "ringside.window",
+            Self::Story => "ringside.story",
+            Self::EarlierExamples => "ringside.examples",
         }
     }
 
     /// Whether the text belongs to one tab, and is deleted when that tab is closed.
     pub const fn is_per_tab(self) -> bool {
-        matches!(self, Self::Run | Self::Stage)
+        matches!(self, Self::Run | Self::Stage | Self::SecondWindow | Self::Story)
     }
 }
 
@@ -90,9 +106,13 @@ impl Storage {
         self.0[key as usize] = Some(text);
     }
 
-    /// Returns the fragment that the tab has stored for the run of an entry, or `None` if it has stored another run.
+    /// Returns the tab's copy of an entry's run, if it has one. The copy's first word is the run's fragment.
+    pub(crate) fn copy_of(&self, entry: HistoryEntry) -> Option<&str> {
+        self.get(StorageKey::Run)?.lines().find_map(|line| entry.strip_run_id(line))
+    }
+
+    /// Returns the fragment in the tab's copy of an entry's run.
     pub(crate) fn fragment_of(&self, entry: HistoryEntry) -> Option<&str> {
-        let (run, fragment) = self.get(StorageKey::Run)?.split_once(' ')?;
-        (run.parse() == Ok(entry.run_id)).then_some(fragment)
+        self.copy_of(entry)?.split(' ').next()
     }
 }

@@ -16,19 +16,18 @@
 //!
 //! The `lens` parameter names the open view. `at` is the position in the run: the virtual time in microseconds, and the
 //! number of journal entries. `twin=R~2` compares the run with its *twin*, the same run with one setting changed: here,
-//! R is 2.
+//! R is 2. The parameters of a guide are those of a [`Place`].
 
 use ringside_lab::story::Percentile;
 use ringside_lab::twins::TwinSetting;
-use ringside_lab::{Instant, RequestId};
+use ringside_lab::{Instant, NodeId, RequestId};
 use ringside_planning::compare::Survival;
 
-use super::layout::StalenessChart;
+use super::layout::{ChartSpan, StalenessChart};
 use super::puzzle_address::TEACH_PREFIX;
 use crate::state::language::Language;
-use crate::state::lesson::LessonPosition;
+use crate::state::place::{Place, Step};
 use crate::state::speed::SpeedChoice;
-use crate::state::story_place::StoryPlace;
 use crate::state::view::{RingPictureKind, ViewKind};
 
 /// How a run is shown: the open view, the selection, the twin, the speed and the position.
@@ -36,8 +35,6 @@ use crate::state::view::{RingPictureKind, ViewKind};
 pub struct ViewParams {
     /// The name of the built-in scenario, in a URL that has no run.
     pub scenario: Option<String>,
-    /// The part of the guided tour to open, counting from 1, in a URL that has no run.
-    pub tour_part: Option<usize>,
     /// The text of a typed example, in a URL that has no run.
     pub text: Option<String>,
     /// The open view.
@@ -46,6 +43,8 @@ pub struct ViewParams {
     pub ring_picture: RingPictureKind,
     /// The chart, if the view is Staleness.
     pub chart: Option<StalenessChart>,
+    /// The time that "Over time" covers, if it is not the last minute.
+    pub span: Option<ChartSpan>,
     /// The chosen percentile of Waiting.
     pub percentile: Option<Percentile>,
     /// The ticked columns of the measured table. Without them, Compare shows its predictions.
@@ -54,20 +53,26 @@ pub struct ViewParams {
     pub key: Option<String>,
     /// The selected operation, if any.
     pub operation: Option<RequestId>,
+    /// The user's last operation, if it is not shown.
+    pub dismissed: Option<RequestId>,
+    /// Whether the selection goes on following the run.
+    pub is_following: bool,
+    /// The two replicas whose Merkle trees are shown.
+    pub pair: Option<[NodeId; 2]>,
+    /// The node that the Gossip view is about.
+    pub gossip_subject: Option<NodeId>,
+    /// The value of the merge that Ann has begun. It is empty if she deletes the siblings.
+    pub merge: Option<String>,
     /// The setting in which the twin differs, if one was chosen.
     pub twin: Option<TwinSetting>,
     /// The speed of time.
     pub speed: Option<SpeedChoice>,
     /// The position within the run, or `None` for its end.
     pub position: Option<Position>,
-    /// The place in the run's story, if one is told outside a lesson.
-    pub story: Option<StoryPlace>,
+    /// The place in the open guide, if any.
+    pub place: Option<Place>,
     /// Where "Back to the traffic" leads, while a case is open.
     pub way_back: Option<WayBackParams>,
-    /// The open lesson, if any.
-    pub lesson: Option<LessonPosition>,
-    /// The current line of the typed example (a script that the user types), if its editor is open.
-    pub example_line: Option<u32>,
     /// The [address](super::puzzle_address) of the open puzzle, if any.
     pub puzzle: Option<String>,
     /// The student who has handed the link in. The app does not pass on the name of a link that it has opened.
@@ -92,6 +97,8 @@ pub struct WayBackParams {
     /// A value of the parameter `lens`.
     pub lens: String,
     pub key: String,
+    /// The moment, as the parameter `back-at` has it in microseconds. Without one, the way back leads to the run's end.
+    pub at: Option<Instant>,
 }
 
 /// The separator between a setting's name and its value, and between the parts of a position.
@@ -102,9 +109,10 @@ impl ViewParams {
     pub fn parse(fragment: &str) -> Self {
         let mut params = Self::default();
         let Some((packed_run, query)) = fragment.split_once('?') else { return params };
+        let mut place_parameters = Vec::new();
         for (name, value) in query.split('&').filter_map(|parameter| parameter.split_once('=')) {
             let Some(mut value) = percent_decode(value) else { continue };
-            if !matches!(name, "key" | "twin" | "text" | "student" | "back") {
+            if !matches!(name, "key" | "twin" | "text" | "student" | "back" | "merge") {
                 // Only these values can contain spaces. In any other value, a space comes from a mail
                 // program that wrapped the link, so remove it.
                 value.retain(|character| !character.is_whitespace());
@@ -134,54 +142,70 @@ impl ViewParams {
                     params.twin = parts.and_then(|(name, value)| TwinSetting::find(name, value));
                 }
                 "scenario" if packed_run.is_empty() => params.scenario = Some(value),
-                "tour" if packed_run.is_empty() => params.tour_part = value.parse().ok(),
+                "hide" => params.dismissed = value.parse().ok().map(RequestId),
+                "follow" => params.is_following = value == "1",
+                "merge" => params.merge = Some(value),
+                "node" => params.gossip_subject = value.parse().ok().map(NodeId),
+                "pair" => params.pair = parse_pair(&value),
+                "span" => params.span = (value == "whole").then_some(ChartSpan::WholeRun),
                 "text" if packed_run.is_empty() => params.text = Some(value),
-                "example" => params.example_line = value.parse().ok(),
                 "puzzle" => params.puzzle = Some(value),
                 "teach" => params.puzzle = Some(format!("{TEACH_PREFIX}{value}")),
                 "speed" => params.speed = SpeedChoice::parse(&value),
-                "lesson" => params.lesson = Some(LessonPosition::parse(&value)),
                 Language::PARAMETER => params.language = Language::find(&value),
-                "step" => params.story = StoryPlace::parse(&value),
                 "back" => {
                     params.way_back = value.split_once(SEPARATOR).map(|(lens, key)| {
-                        WayBackParams { lens: lens.to_owned(), key: key.to_owned() }
+                        WayBackParams { lens: lens.to_owned(), key: key.to_owned(), at: None }
                     });
                 }
+                "back-at" => {
+                    if let Some(way_back) = &mut params.way_back {
+                        way_back.at = value.parse().ok().map(Instant::from_us);
+                    }
+                }
                 "at" => params.position = Position::parse(&value),
-                _ => {}
+                _ => place_parameters.push((name, value)),
             }
         }
+        params.place = Place::parse(&place_parameters);
         params
+    }
+
+    /// Returns the step of the guide, if the parameters name one.
+    pub fn step(&self) -> Option<&Step> {
+        self.place.as_ref().map(|place| &place.step)
     }
 
     /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
-        const KNOWN_NAMES: [&str; 19] = [
-            "step",
+        const KNOWN_NAMES: [&str; 22] = [
+            "hide",
             "back",
+            "back-at",
             "student",
             "survive",
             "percentile",
             "teach",
             "text",
             "puzzle",
-            "example",
-            "tour",
+            "follow",
+            "pair",
+            "node",
+            "merge",
             "lens",
             "key",
             "operation",
             "twin",
             "scenario",
             "speed",
-            "lesson",
+            "span",
             Language::PARAMETER,
             "at",
         ];
         let parameters = fragment.split_once('?')?.1.split('&');
         parameters
             .filter_map(|parameter| Some(parameter.split_once('=')?.0))
-            .find(|name| !KNOWN_NAMES.contains(name))
+            .find(|name| !KNOWN_NAMES.contains(name) && !Place::PARAMETERS.contains(name))
     }
 
     /// Returns the name of the open picture or chart, or else of the view.
@@ -207,39 +231,41 @@ impl ViewParams {
         let at = self.position.map(|position| {
             ("at", format!("{}{SEPARATOR}{}", position.at.as_us(), position.entry_count))
         });
-        let lesson = self.lesson.as_ref().map(|lesson| ("lesson", lesson.encode()));
         let language =
             self.language.map(|language| (Language::PARAMETER, language.tag().to_owned()));
-        let tour = self.tour_part.map(|part| ("tour", part.to_string()));
-        let example = self.example_line.map(|line| ("example", line.to_string()));
         let puzzle = self.puzzle.clone().map(|address| match address.strip_prefix(TEACH_PREFIX) {
             Some(page) => ("teach", page.to_owned()),
             None => ("puzzle", address),
         });
-        let parameters = [
+        let before_place = [
             scenario,
-            tour,
             view,
+            self.span.map(|_| ("span", "whole".to_owned())),
+            self.pair.map(|[one, other]| ("pair", format!("{}{SEPARATOR}{}", one.0, other.0))),
+            self.gossip_subject.map(|node| ("node", node.0.to_string())),
             self.survival.map(|survival| ("survive", survival.encode())),
             self.percentile.map(|percentile| ("percentile", percentile.name().to_owned())),
             key,
             operation,
+            self.dismissed.map(|request| ("hide", request.0.to_string())),
+            self.is_following.then(|| ("follow", "1".to_owned())),
+            self.merge.clone().map(|value| ("merge", value)),
             twin,
             speed,
             self.way_back
                 .as_ref()
                 .map(|back| ("back", format!("{}{SEPARATOR}{}", back.lens, back.key))),
-            self.story.map(|place| ("step", place.encode())),
+            self.way_back.as_ref().and_then(|back| Some(("back-at", back.at?.as_us().to_string()))),
             at,
             // The homework follows the name, so that a link that was cut off cannot pass for a shorter name.
             self.student.clone().map(|name| ("student", name)),
-            lesson,
-            example,
-            puzzle,
-            language,
-            self.text.clone().map(|text| ("text", text)),
         ];
-        let parameters = parameters.into_iter().flatten();
+        let after_place = [puzzle, language, self.text.clone().map(|text| ("text", text))];
+        let parameters = before_place
+            .into_iter()
+            .flatten()
+            .chain(self.place.iter().flat_map(Place::parameters))
+            .chain(after_place.into_iter().flatten());
         let parameters: Vec<String> =
             parameters.map(|(name, value)| format!("{name}={}", percent_encode(&value))).collect();
         let mut query = parameters.join("&");
@@ -266,8 +292,13 @@ impl Position {
     }
 }
 
+fn parse_pair(text: &str) -> Option<[NodeId; 2]> {
+    let (one, other) = text.split_once(SEPARATOR)?;
+    Some([NodeId(one.parse().ok()?), NodeId(other.parse().ok()?)])
+}
+
 /// Percent-encodes a text, except for letters, digits and `-_.~`.
-fn percent_encode(text: &str) -> String {
+pub(super) fn percent_encode(text: &str) -> String {
     let is_safe = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte);
     let encode_byte = |byte: u8| match byte {
         byte if is_safe(byte) => char::from(byte).to_string(),
@@ -278,7 +309,7 @@ fn percent_encode(text: &str) -> String {
 
 /// Decodes a percent-encoded text, or returns `None` if an escape is malformed or the result is not UTF-8. The crate
 /// `percent-encoding` is not used, because it would silently keep a malformed escape.
-fn percent_decode(text: &str) -> Option<String> {
+pub(super) fn percent_decode(text: &str) -> Option<String> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut input = text.bytes();
     while let Some(byte) = input.next() {
@@ -297,7 +328,7 @@ fn percent_decode(text: &str) -> Option<String> {
 mod tests {
     use ringside_lab::clean_link;
 
-    use crate::state::story_place::StoryPosition;
+    use crate::state::place::StoryPosition;
 
     use super::*;
 
@@ -309,25 +340,28 @@ mod tests {
                 let key = Some(key.to_owned());
                 let operation = Some(RequestId(7));
                 let twin = Some(TwinSetting::Loss(0.05));
-                let lesson = Some(LessonPosition::parse("hints~01ab23cd"));
                 let speed = SpeedChoice::parse("1-200");
                 let position =
                     Some(Position { at: Instant::from_us(1_500_000), entry_count: 4_711 });
                 let params = ViewParams {
                     student: key.clone(),
-                    story: Some(StoryPlace {
-                        position: StoryPosition::Step(2),
-                        is_suspended: true,
+                    place: Some(Place { step: Step::Story(StoryPosition::Step(2)), is_away: true }),
+                    span: Some(ChartSpan::WholeRun),
+                    dismissed: Some(RequestId(6)),
+                    is_following: true,
+                    gossip_subject: Some(NodeId(3)),
+                    merge: key.clone(),
+                    pair: Some([NodeId(0), NodeId(12)]),
+                    way_back: key.clone().map(|key| WayBackParams {
+                        lens: "all-keys".to_owned(),
+                        key,
+                        at: Some(Instant::ZERO),
                     }),
-                    way_back: key
-                        .clone()
-                        .map(|key| WayBackParams { lens: "all-keys".to_owned(), key }),
                     survival: view.and(Survival::parse("node,zone")),
                     ring_picture: RingPictureKind::OneKey,
                     percentile: Some(Percentile::P99),
                     chart: (view == Some(ViewKind::Staleness)).then_some(StalenessChart::Nodes),
                     scenario: None,
-                    tour_part: None,
                     text: None,
                     view,
                     key,
@@ -335,8 +369,6 @@ mod tests {
                     twin,
                     speed,
                     position,
-                    lesson,
-                    example_line: Some(7),
                     puzzle: Some("old-news".to_owned()),
                     language: Some(Language::German),
                 };

@@ -77,7 +77,7 @@ fn a_link_from_within_a_lesson_shows_somebody_else_the_same_moment() {
     let mut tab = at_second_question();
     tab.wait_ms(2_000);
     let other = Browser::default().open(&tab.fragment());
-    assert_eq!((other.moment(), section(&other)), (tab.moment(), Section::Goal));
+    assert_eq!((other.moment(), section(&other)), (tab.moment(), Section::Run(0)));
 }
 
 #[test]

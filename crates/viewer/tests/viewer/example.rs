@@ -103,9 +103,9 @@ fn a_history_that_needs_an_initial_zero_says_so() {
 #[test]
 fn a_starter_does_not_replace_the_draft() {
     let mut tab = typed(TEXT);
-    tab.send(ExampleMessage::LoadStarter(Some(1)));
+    tab.send(ExampleMessage::LoadStarter(1));
     assert_eq!(*editor(&tab).text, *STARTERS[1].text);
-    tab.send(ExampleMessage::LoadStarter(None));
+    tab.send(ExampleMessage::LoadDraft(0));
     assert_eq!(*editor(&tab).text, *TEXT);
 }
 

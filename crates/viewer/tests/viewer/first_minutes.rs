@@ -151,21 +151,31 @@ fn another_action_ends_the_steps_and_undo_returns_to_each_of_them() {
 }
 
 #[test]
-fn undo_takes_a_step_back() {
+fn undo_and_the_back_key_take_back_one_step_with_its_view_also_after_a_reload() {
     let mut tab = at_first_answer(Browser::default());
     up_to_the_conflict(&mut tab);
-    tab.send(Message::Undo);
-    assert_eq!(filled(&tab), Some(Offer::Heal));
-    tab.send(Message::Undo);
-    for step in
-        [Offer::WriteAsBen, Offer::RewindWithW(1), Offer::Heal, Offer::CompareClocks, Offer::Merge]
-    {
+    for step in [Offer::Heal, Offer::RewindWithW(1), Offer::WriteAsBen] {
+        tab.send(Message::Undo);
+        assert_eq!(filled(&tab), Some(step));
+    }
+    while let Some(step) = filled(&tab).filter(|offer| *offer != Offer::FirstLesson) {
+        let shown = |tab: &Tab| {
+            (
+                filled(tab),
+                tab.moment(),
+                tab.model().layout.view,
+                tab.model().layout.shows_all_keys(),
+            )
+        };
+        let before = shown(&tab);
+        for way_back in [Message::Undo, Shortcut::RemoteKey { forward: false }.into()] {
+            click(&mut tab, step);
+            tab.reload();
+            tab.send(way_back);
+            assert_eq!(shown(&tab), before);
+        }
         click(&mut tab, step);
     }
-    click(&mut tab, Offer::LoseWrite);
-    tab.send(Message::Undo);
-    assert_eq!(tab.model().layout.view, ViewKind::Versions);
-    assert_eq!(filled(&tab), Some(Offer::LoseWrite));
 }
 
 #[test]

@@ -214,8 +214,13 @@ fn three_siblings_have_the_same_columns_and_three_verdicts() {
     tab.wait_ms(8_000);
     tab.look(ViewKind::Versions);
     tab.take(Offer::MakeConflict);
-    // Ann writes again before her ok, so she has seen neither sibling.
-    tab.click_write();
+    // Ann writes again before her ok, so she has seen neither sibling. A click on Write would wait for the ok.
+    tab.send(Command::Put {
+        key: "colour".to_owned(),
+        value: "pink".to_owned(),
+        through: None,
+        ttl: None,
+    });
     tab.wait_ms(20_000);
     let texts = scene_texts(&tab.scene());
     assert!(texts.iter().any(|text| text.starts_with("A, saw ")), "{texts:?}");

@@ -6,7 +6,7 @@ use ringside_viewer::guide::StoryState;
 use ringside_viewer::modes::lesson::picture::demos::demo_miniatures;
 use ringside_viewer::modes::lesson::{LessonMessage, QuestionStage};
 use ringside_viewer::state::lesson::Section;
-use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::offer::{GuideKind, Offer};
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Message, SelectionMessage, Shortcut};
 
@@ -114,7 +114,10 @@ fn a_reload_does_not_erase_a_wrong_answer() {
     let question = lesson(&tab).question_to_answer().cloned().expect("a question");
     answer(&mut tab, &question, 1);
     assert_eq!(tab.operation().coordinator, Some(B));
+    let explanation = tab.caption();
     tab.reload();
+    assert_eq!((tab.caption(), tab.operation().coordinator), (explanation, Some(B)));
+    tab.send(LessonMessage::TryAgain);
     tab.wait_until(|model| stage(model) == Some(QuestionStage::Choose));
     answer(&mut tab, &question, 0);
     tab.send(LessonMessage::Next);
@@ -164,7 +167,9 @@ fn a_remote_plays_each_demo_and_the_teacher_can_act_in_between() {
         tab.send(LessonMessage::OpenDemo(demo.lesson.to_owned()));
         tab.send(Command::Crash(B));
         assert!(!tab.is_up(B) && !tab.model().is_lesson_shown());
-        assert_eq!(lesson(&tab).awaited_action.as_deref(), Some("Go on without my changes"));
+        assert_eq!(tab.model().snapshot.offers.last(), Some(&Offer::BackTo(GuideKind::Lesson)));
+        tab.send(Shortcut::RemoteKey { forward: true });
+        assert!(tab.is_up(B) && step(&tab) == Some(0));
         for (index, expected) in run.steps.iter().enumerate().skip(1) {
             tab.send(Shortcut::RemoteKey { forward: true });
             tab.wait_until(|model| !model.playing && model.seeking.is_none());

@@ -87,6 +87,7 @@ fn a_story_that_waits_comes_back_beside_the_changed_run() {
     assert!(tab.moment() == moment && !tab.is_up(A));
     tab.send(NEXT);
     assert!(tab.is_up(A), "the story goes on in its own run");
+    assert_eq!(tab.model().guide.story().and_then(StoryState::step_index), Some(1));
 }
 
 #[test]

@@ -1,10 +1,11 @@
 //! Writes and reads, and the form that makes them.
 
-use ringside_lab::{Command, Duration, NodeId};
-use ringside_viewer::modes::lesson::LessonMessage;
+use ringside_lab::{Command, Duration, Instant, NodeId};
+use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::notice::NoticeTone;
 use ringside_viewer::state::request_form::Verb;
-use ringside_viewer::{Effect, FormMessage, Message, Shortcut, TimeMessage};
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{Effect, FormMessage, Message, TimeMessage};
 
 use crate::harness::{A, B, Browser, C, D, E, Tab, assert_says};
 
@@ -78,23 +79,64 @@ fn a_request_without_a_key_asks_for_one_until_it_is_typed() {
 }
 
 #[test]
-fn a_write_beside_the_own_last_one_says_so_until_both_have_ended() {
+fn a_person_does_one_write_at_a_time_and_one_undo_takes_back_the_wait_too() {
+    for verb in [Verb::Put, Verb::Delete] {
+        let mut tab = Tab::quiet();
+        tab.request_through(C, Verb::Put);
+        let first = tab.moment();
+        tab.request_through(A, verb);
+        tab.play_for_ms(200);
+        assert_eq!((tab.notice(), tab.cluster().totals.writes.ok), (String::new(), 2));
+        let replicas = tab.cluster().key.expect("a key").replicas;
+        assert!(replicas.iter().all(|replica| replica.versions.len() == 1), "{replicas:?}");
+        tab.send(Message::Undo);
+        assert_eq!(tab.moment(), first);
+    }
+}
+
+#[test]
+fn four_quick_clicks_on_write_make_one_chain() {
+    let mut tab = Tab::first_visit();
+    tab.send(RunMessage::Reset);
+    tab.look(ViewKind::Versions);
+    for _ in 0..4 {
+        tab.click_write();
+        tab.wait_ms(1_000);
+    }
+    tab.wait_ms(30_000);
+    assert_eq!([A, B, C].map(|node| tab.values_at(node)), [["orange"]; 3]);
+}
+
+#[test]
+fn the_next_write_waits_even_for_a_timeout() {
     let mut tab = Tab::quiet();
+    tab.send(Command::Crash(C));
     tab.request_through(C, Verb::Put);
     tab.request_through(A, Verb::Put);
+    assert_eq!((tab.cluster().totals.writes.failed, tab.notice()), (1, String::new()));
+}
+
+#[test]
+fn a_write_beside_a_held_one_says_so_until_both_have_ended() {
+    let mut tab = Tab::quiet();
+    tab.request_through(C, Verb::Put);
+    let held = tab.viewer.lab().in_flight().next().expect("the request").id;
+    tab.send(Command::Hold(held));
+    tab.request_through(A, Verb::Put);
     assert_says(tab.notice(), "The last write is still on its way");
+    tab.send(Command::Release(held));
     tab.play_for_ms(200);
     assert_eq!(tab.notice(), "");
     assert_eq!(tab.values_at(E).len(), 2, "they are siblings");
 }
 
 #[test]
-fn a_step_back_before_the_second_write_removes_the_notice_about_it() {
-    let mut tab = Browser::default().open("");
-    let file = include_str!("../../../../tests/compatibility/lessons/stale.json");
-    tab.send(LessonMessage::OpenFile("stale.json".to_owned(), file.to_owned()));
-    tab.send(Shortcut::RemoteKey { forward: true });
-    tab.send(TimeMessage::StepForward);
+fn a_write_in_the_past_does_not_wait_and_a_step_back_removes_the_notice_about_it() {
+    let mut tab = Tab::quiet();
+    tab.click_write();
+    tab.play_for_ms(200);
+    // In a rewound run, the second write does not wait for the first.
+    tab.scrub_to(Instant::from_us(1));
     tab.click_write();
     assert_says(tab.notice(), "The last write is still on its way");
     tab.send(TimeMessage::StepBack);

@@ -1,8 +1,9 @@
 //! Stories: playing by themselves, stepped through, and left by the user.
 
 use ringside_lab::{BUILT_IN, Lab};
-use ringside_viewer::guide::{Phase, StoryPosition, StoryState};
+use ringside_viewer::guide::{Phase, StoryState};
 use ringside_viewer::runs::navigation::{RunMessage, StoryMessage};
+use ringside_viewer::state::offer::{GuideKind, Offer};
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Shortcut, ViewModel};
 
@@ -112,8 +113,8 @@ fn the_user_can_look_around_and_continue_the_story() {
     assert_eq!((shown(&tab.model()), tab.model().playing), (Some(2), true));
     tab.look(ViewKind::Messages);
     assert_eq!((phase(&tab), tab.model().playing), (Some(Phase::Suspended), true));
-    tab.send(StoryMessage::Resume(StoryPosition::Step(2)));
-    assert_eq!((tab.model().layout.view, tab.model().playing), (ViewKind::Ring, true));
+    tab.take(Offer::BackTo(GuideKind::Story));
+    assert_eq!((tab.model().layout.view, tab.model().playing), (ViewKind::Ring, false));
 }
 
 #[test]
@@ -128,7 +129,7 @@ fn after_a_command_the_story_goes_on_in_the_run_without_it() {
         (phase(&tab), tab.model().snapshot.position.branch_names.len()),
         (Some(Phase::Suspended), 1)
     );
-    tab.send(StoryMessage::Resume(StoryPosition::Step(1)));
+    tab.take(Offer::BackTo(GuideKind::Story));
     assert_says(tab.notice(), "without your changes");
     assert_eq!((tab.moment(), phase(&tab)), (then, Some(Phase::InControl)));
 }

@@ -2,7 +2,7 @@
 
 use ringside_lab::Command;
 use ringside_viewer::runs::navigation::RunMessage;
-use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::offer::{GuideKind, Offer};
 use ringside_viewer::{Message, Shortcut};
 
 use crate::harness::{Browser, C, Tab, assert_says};
@@ -64,10 +64,20 @@ fn the_teacher_can_leave_the_tour_play_on_and_come_back() {
     let mut tab = Browser::default().open("?tour=4");
     assert_eq!(offers(&tab), [Offer::Crash(C)]);
     tab.send(NEXT);
+    let writes = tab.cluster().totals.writes.ok;
     tab.click_write();
-    assert!(offers(&tab).contains(&Offer::BackToTour(3)) && !tab.is_up(C));
-    tab.wait_until(|model| model.snapshot.offers == [Offer::Restart(C), Offer::BackToTour(3)]);
-    tab.take(Offer::BackToTour(3));
+    assert!(offers(&tab).contains(&Offer::BackTo(GuideKind::Tour)) && !tab.is_up(C));
+    tab.wait_until(|model| {
+        model.snapshot.offers == [Offer::Restart(C), Offer::BackTo(GuideKind::Tour)]
+    });
+    tab.take(Offer::BackTo(GuideKind::Tour));
+    assert!(
+        !tab.is_up(C) && tab.cluster().totals.writes.ok == writes && offers(&tab) == [Offer::Write]
+    );
+    tab.send(Message::Undo);
+    assert_eq!(tab.cluster().totals.writes.ok, writes + 1, "her own write is not lost");
+    tab.send(NEXT);
+    tab.send(BACK);
     assert!(tab.is_up(C) && offers(&tab) == [Offer::Crash(C)]);
     tab.send(NEXT);
     tab.send(Message::CloseTour);

@@ -180,7 +180,10 @@ fn reset_and_another_scenario_can_be_undone_with_all_branches() {
         (1, "colour")
     );
     tab.send(RunMessage::Undo);
-    assert_eq!((tab.moment(), tab.notice()), (then.clone(), String::new()));
+    assert_eq!(
+        (tab.moment(), tab.notice()),
+        (then.clone(), "You are back in the run that you had left.".to_owned())
+    );
     tab.open_built_in("partition");
     assert_says(tab.notice(), "You left “A healthy cluster”");
     tab.send(RunMessage::Undo);

@@ -19,8 +19,8 @@ use crate::widgets::{Choice, Picture, Select, icon, read_more};
 
 const STYLES: &str = include_str!("../../../../static/styles/example.css");
 
-/// The value of the choice that returns to the user's own text.
-const DRAFT: &str = "draft";
+/// The beginning of the value of a choice that returns to one of the user's own texts.
+const DRAFT: &str = "draft-";
 
 /// Valid lines that show the whole format.
 const SAMPLES: [&str; 19] = [
@@ -113,13 +113,15 @@ fn starters(runtime: &Runtime, frame: &ExampleFrame) -> Html {
             .zip(0..)
             .map(|(starter, index): (_, u8)| Choice::new(index.to_string(), starter.name.text())),
     );
-    if frame.has_other_draft {
-        choices.push(Choice::new(DRAFT, text!("My last text")));
-    }
+    let drafts = frame.drafts.iter().enumerate();
+    choices
+        .extend(drafts.map(|(index, name)| Choice::new(format!("{DRAFT}{index}"), name.clone())));
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |value: String| {
-        if !value.is_empty() {
-            runtime.send(ExampleMessage::LoadStarter(value.parse().ok()));
+        if let Ok(index) = value.parse() {
+            runtime.send(ExampleMessage::LoadStarter(index));
+        } else if let Some(Ok(index)) = value.strip_prefix(DRAFT).map(str::parse) {
+            runtime.send(ExampleMessage::LoadDraft(index));
         }
     });
     html! { <Select label={text!("Starter")} {choices} value="" {on_choose} /> }

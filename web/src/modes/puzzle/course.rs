@@ -69,9 +69,14 @@ pub(super) fn course(runtime: &Runtime, frame: &CourseFrame) -> Html {
 }
 
 fn footer(runtime: &Runtime, frame: &CourseFrame) -> Html {
+    let storage = if runtime.model().is_progress_unstored {
+        text!("This browser does not store your progress. Copy its link to keep it.")
+    } else {
+        text!("Your progress stays in this browser.")
+    };
     html! {
         <div class="course-more">
-            <p>{ text!("A star marks a shortest solution without hints.") }{ " " }{ text!("Your progress stays in this browser.") }</p>
+            <p>{ text!("A star marks a shortest solution without hints.") }{ " " }{ storage }</p>
             if frame.has_begun {
                 <button type="button" onclick={runtime.send_callback(PuzzleMessage::CopySolutions)}>{ text!("Copy a link with my progress") }</button>
                 <details>

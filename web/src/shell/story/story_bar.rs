@@ -1,7 +1,7 @@
-//! Story navigation: arrows on both sides of the caption, and the link back to the story.
+//! Story navigation: arrows on both sides of the caption, and the link that plays the story again.
 
 use ringside_language::text;
-use ringside_viewer::guide::{Phase, StoryPosition, StoryState};
+use ringside_viewer::guide::{Phase, StoryState};
 use ringside_viewer::runs::navigation::StoryMessage;
 use yew::prelude::*;
 
@@ -18,16 +18,11 @@ pub(crate) fn story_bar(runtime: &Runtime, story: &StoryState) -> Html {
             </button>
         }
     };
-    let shown = StoryPosition::Step(story.step_index().unwrap_or_default());
     html! {
         <>
             { arrow(false, text!("Previous step"), text!("Previous step (PgUp)")) }
             { arrow(true, text!("Next step"), text!("Next step (PgDn)")) }
-            if story.phase() == Phase::Suspended {
-                <button type="button" class="link" onclick={runtime.send_callback(StoryMessage::Resume(shown))}>
-                    { text!("Continue the story") }
-                </button>
-            } else if story.phase() == Phase::Summary {
+            if story.phase() == Phase::Summary {
                 <button type="button" class="link" onclick={runtime.send_callback(StoryMessage::Tell)}>{ text!("Play again") }</button>
             }
         </>

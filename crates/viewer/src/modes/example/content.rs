@@ -16,6 +16,7 @@ use super::lines::LinePlayer;
 use super::puzzle::PuzzleCheck;
 use crate::model::Snapshot;
 use crate::session::Session;
+use crate::state::place::ExampleStep;
 
 /// A valid text with its parsed content.
 pub(super) struct ParsedText {
@@ -108,10 +109,13 @@ impl Content {
         }
     }
 
-    /// Hides the answers that a presentation reveals. The text has just been parsed again.
-    pub(super) fn begin_presentation(&mut self) {
-        if let Self::TextbookHistory(slides) = self {
-            slides.begin_presentation();
+    /// Returns to a step, with the answers that were shown there.
+    pub(super) fn resume(&mut self, session: &mut Session, step: ExampleStep) {
+        if let Self::Example(player) = self {
+            player.resume(session, step);
+        } else {
+            session.guide.show_line(step.line, None);
+            session.guide.show_slide(step.slide);
         }
     }
 
@@ -120,7 +124,7 @@ impl Content {
         match self {
             Self::Example(player) if is_forward => player.next(session),
             Self::Example(player) => player.previous(session),
-            Self::TextbookHistory(slides) => slides.change_slide(is_forward),
+            Self::TextbookHistory(slides) => slides.change_slide(&mut session.guide, is_forward),
             Self::Diagram(slides) => slides.change_slide(session, is_forward),
             Self::Puzzle(_) => {}
         }

@@ -12,7 +12,7 @@ use ringside_sorted::sort_by_key;
 use ringside_teaching::example::{EventDiagram, EventOrder, EventQuestion, TimedEvent};
 
 use super::{ExampleFrame, LineAnswer, Subject};
-use crate::guide::ExamplePosition;
+use crate::guide::{ExamplePosition, Guide};
 use crate::model::{Snapshot, ViewFrame};
 use crate::session::Session;
 use crate::state::view::ViewKind;
@@ -40,7 +40,6 @@ pub(super) struct DiagramSlides {
     diagram: Rc<EventDiagram>,
     /// The events in the order in which a presentation reveals them, which is by Lamport timestamp.
     reveal_order: Vec<usize>,
-    slide: usize,
     selected: Option<usize>,
 }
 
@@ -60,7 +59,7 @@ impl DiagramSlides {
     pub(super) fn new(diagram: EventDiagram) -> Self {
         let mut reveal_order: Vec<usize> = (0..diagram.events.len()).collect();
         sort_by_key(&mut reveal_order, |event| diagram.events[*event].lamport);
-        Self { diagram: Rc::new(diagram), reveal_order, slide: 0, selected: None }
+        Self { diagram: Rc::new(diagram), reveal_order, selected: None }
     }
 
     pub(super) fn initial_line(&self) -> u32 {
@@ -82,10 +81,11 @@ impl DiagramSlides {
         if !session.guide.example().is_some_and(ExamplePosition::is_presenting) {
             return;
         }
-        let last = self.last_slide();
-        self.slide =
-            if is_forward { last.min(self.slide + 1) } else { self.slide.saturating_sub(1) };
-        let line = match self.topic_of_slide() {
+        let slide = self.slide(&session.guide);
+        let slide =
+            if is_forward { self.last_slide().min(slide + 1) } else { slide.saturating_sub(1) };
+        session.guide.show_slide(Some(slide));
+        let line = match self.topic_of_slide(slide) {
             Topic::Timestamps(event) => self.diagram.events[event].line,
             Topic::Question { question, .. } => question.line,
             Topic::Diagram | Topic::Selection(_) => 0,
@@ -93,12 +93,16 @@ impl DiagramSlides {
         self.move_to(session, line);
     }
 
+    fn slide(&self, guide: &Guide) -> usize {
+        guide.example().and_then(ExamplePosition::slide).unwrap_or(0).min(self.last_slide())
+    }
+
     fn last_slide(&self) -> usize {
         self.reveal_order.len() + 2 * self.diagram.questions.len()
     }
 
-    fn topic_of_slide(&self) -> Topic {
-        let Some(index) = self.slide.checked_sub(1) else { return Topic::Diagram };
+    fn topic_of_slide(&self, slide: usize) -> Topic {
+        let Some(index) = slide.checked_sub(1) else { return Topic::Diagram };
         match index.checked_sub(self.reveal_order.len()) {
             None => Topic::Timestamps(self.reveal_order[index]),
             Some(step) => Topic::Question {
@@ -108,11 +112,11 @@ impl DiagramSlides {
         }
     }
 
-    fn topic(&self, frame: &ExampleFrame) -> Topic {
+    fn topic(&self, guide: &Guide, frame: &ExampleFrame) -> Topic {
         let at_cursor = self.diagram.questions.iter().find(|question| question.line == frame.line);
         match (self.selected, at_cursor) {
             (Some(event), _) => Topic::Selection(event),
-            _ if frame.is_presenting => self.topic_of_slide(),
+            _ if frame.is_presenting => self.topic_of_slide(self.slide(guide)),
             (None, Some(&question)) => Topic::Question { question, is_answered: true },
             (None, None) => Topic::Diagram,
         }
@@ -127,7 +131,7 @@ impl DiagramSlides {
         let diagram = &self.diagram;
         let event_count = diagram.events.len();
         frame.subject = Subject::Figure;
-        let slide = if frame.is_presenting { self.slide } else { usize::MAX };
+        let slide = if frame.is_presenting { self.slide(&session.guide) } else { usize::MAX };
         let mut is_revealed = vec![false; event_count];
         for event in self.reveal_order.iter().take(slide) {
             is_revealed[*event] = true;
@@ -145,7 +149,7 @@ impl DiagramSlides {
         } else {
             frame.notes = self.timestamps_by_process();
         }
-        let topic = self.topic(frame);
+        let topic = self.topic(&session.guide, frame);
         snapshot.line_caption = Some(self.caption(&topic, &is_revealed));
         if session.layout.view == ViewKind::Messages {
             let (marked, path) = match topic {

@@ -14,6 +14,7 @@ use ringside_teaching::example::{Bar, TextbookHistory};
 use ringside_teaching::ordering::{Consistency, ExplainedVerdict, notation};
 
 use super::{ExampleFrame, Subject};
+use crate::guide::Guide;
 use crate::model::{Snapshot, ViewFrame};
 use crate::session::Session;
 use crate::state::view::ViewKind;
@@ -65,9 +66,6 @@ pub(super) struct HistorySlides {
     /// A remark for the user, if the initial value of the keys had to be assumed.
     remark: Option<&'static str>,
     verdicts: Vec<ExplainedVerdict>,
-    /// The slide that is shown. Each verdict has two slides: an even one asks the audience, and an odd one answers. The
-    /// editor opens at slide 1, but a presentation begins at slide 0.
-    slide: usize,
 }
 
 impl HistorySlides {
@@ -79,25 +77,29 @@ impl HistorySlides {
             .map(|model| typed_history.check(*model, LIMITS))
             .collect();
         let TextbookHistory { record: recorded, bars, .. } = typed_history;
-        Self { recorded, bars, remark, verdicts, slide: 1 }
+        Self { recorded, bars, remark, verdicts }
+    }
+
+    /// Returns the slide that is shown. Each verdict has two slides: an even one asks the audience, and an odd one
+    /// answers. The editor opens at slide 1, but a presentation begins at slide 0.
+    fn slide(&self, guide: &Guide) -> usize {
+        let slide = guide.example().map_or(0, |position| {
+            position.slide().unwrap_or(usize::from(!position.is_presenting()))
+        });
+        slide.min(2 * self.verdicts.len() - 1)
     }
 
     /// Goes to the slide with the verdict for `model`.
-    pub(super) fn show_model(&mut self, model: Consistency) {
+    pub(super) fn show_model(&self, guide: &mut Guide, model: Consistency) {
         if let Some(index) = self.verdicts.iter().position(|verdict| verdict.model == model) {
-            self.slide = 2 * index + 1;
+            guide.show_slide(Some(2 * index + 1));
         }
     }
 
-    pub(super) const fn begin_presentation(&mut self) {
-        self.slide = 0;
-    }
-
     /// Goes to the next or the previous slide.
-    pub(super) fn change_slide(&mut self, is_forward: bool) {
-        let last = 2 * self.verdicts.len() - 1;
-        self.slide =
-            if is_forward { last.min(self.slide + 1) } else { self.slide.saturating_sub(1) };
+    pub(super) fn change_slide(&self, guide: &mut Guide, is_forward: bool) {
+        let slide = self.slide(guide);
+        guide.show_slide(Some(if is_forward { slide + 1 } else { slide.saturating_sub(1) }));
     }
 
     pub(super) fn show(
@@ -106,13 +108,14 @@ impl HistorySlides {
         snapshot: &mut Snapshot,
         frame: &mut ExampleFrame,
     ) {
-        let current = &self.verdicts[self.slide / 2];
+        let slide = self.slide(&session.guide);
+        let current = &self.verdicts[slide / 2];
         let all = self.verdicts.iter();
         frame.models =
             all.clone().map(|other| (other.model, other.model == current.model)).collect();
         frame.subject = if self.bars.is_empty() { Subject::Figure } else { Subject::Bars };
-        frame.is_answer_hidden = self.slide.is_multiple_of(2);
-        frame.has_steps = [self.slide > 0, self.slide + 1 < 2 * self.verdicts.len()];
+        frame.is_answer_hidden = slide.is_multiple_of(2);
+        frame.has_steps = [slide > 0, slide + 1 < 2 * self.verdicts.len()];
         let verdict = (!frame.is_answer_hidden).then_some(current);
         let caption = if frame.is_answer_hidden {
             Caption::new(current.model.question(), "")

@@ -22,6 +22,7 @@ use crate::environment::Deadline;
 use crate::format;
 use crate::model::Snapshot;
 use crate::session::{Arrival, Goal, Session};
+use crate::state::place;
 use crate::state::view::ViewKind;
 
 /// The maximum number of requests that the message diagram shows together.
@@ -139,6 +140,34 @@ impl LinePlayer {
         self.update_selection(session, line);
     }
 
+    /// Returns to a place. If the run already stands in that line, the moment and the selection stay.
+    pub(super) fn resume(&mut self, session: &mut Session, place: place::ExampleStep) {
+        let count = self.steps.partition_point(|step| step.line <= place.line);
+        self.current_index = count.checked_sub(1);
+        let Some(start) = self.current_step().map(|step| step.start) else {
+            return self.move_to(session, place.line);
+        };
+        if place.is_presenting {
+            self.revealed_starts.extend(
+                self.steps.iter().map(|step| step.start).filter(|earlier| *earlier < start),
+            );
+        }
+        self.revealed_starts.extend(place.slide.filter(|slide| *slide > 0).map(|_| start));
+        let now = session.lab().now();
+        let is_in_line = session.run.has_begun()
+            && start <= now
+            && !self.steps.iter().any(|step| start < step.start && step.start <= now);
+        if !is_in_line || self.is_hidden(start) {
+            return self.move_to(session, place.line);
+        }
+        let selection = session.selection.clone();
+        self.update_selection(session, place.line);
+        // A link from the command line selects nothing.
+        if !selection.is_following {
+            session.selection = selection;
+        }
+    }
+
     /// Shows the answers of all questions, or hides the unrevealed answers again. `line` is the current line.
     pub(super) fn show_all_answers(&mut self, session: &mut Session, line: u32, is_on: bool) {
         self.shows_all_answers = is_on;
@@ -185,6 +214,9 @@ impl LinePlayer {
             session.dismiss_operation();
         }
         session.guide.show_line(line, Some(requests.into()));
+        let is_revealed =
+            self.current_step().is_some_and(|step| self.revealed_starts.contains(&step.start));
+        session.guide.show_slide(is_revealed.then_some(1));
         session.guide.set_hidden_requests(hidden_requests.unwrap_or_default());
         session.is_view_model_outdated = true;
     }
@@ -342,19 +374,6 @@ impl LinePlayer {
         frame: &mut ExampleFrame,
     ) {
         let now = session.lab().now();
-        let key_results = self
-            .answers
-            .iter()
-            .filter(|answer| answer.key == session.selection.key)
-            .filter_map(Answer::request_result);
-        let values: Vec<&str> = key_results
-            .flat_map(|result| result.written_value.iter().chain(&result.returned_values))
-            .take(12)
-            .map(String::as_str)
-            .collect();
-        // The pictures tell values apart by their marks (a colour and a shape). Give distinct marks to the first
-        // values that were written to or read from the key.
-        snapshot.assign_value_marks(&values);
         for answer in self.answers.iter().filter(|answer| !frame.is_presenting || answer.at <= now)
         {
             let mut line_answer = LineAnswer {

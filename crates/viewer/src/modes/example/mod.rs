@@ -9,14 +9,14 @@
 //! - A *diagram of events* has lines such as `P1: a b` and `b -> c`, and gets Lamport and vector timestamps.
 //! - A *puzzle* begins with `puzzle TITLE`. The model checker solves it while it is typed.
 //!
-//! The *draft* is the text that the user typed last, which the browser stores. A *starter* is a built-in example that
-//! the user can begin with.
+//! A *starter* is a built-in example that the user can begin with.
 //!
 //! Whenever the text is valid, its run replaces the current run. While the text has an error, the run of the last valid
 //! text stays on the screen. `session.guide.example()` is `Some` exactly while the editor is open.
 
 mod content;
 mod diagram;
+mod drafts;
 mod history;
 mod lines;
 pub mod picture;
@@ -45,13 +45,14 @@ use crate::model::{Feature, Snapshot};
 use crate::runs::navigation::open_with_undo;
 use crate::runs::navigation::sharing::copy_fragment;
 use crate::runs::url::puzzle_fragment;
-use crate::session::{Change, Run, Session};
+use crate::session::{Run, Session};
 use crate::state::history::Origin;
 use crate::state::notice::Notice;
+use crate::state::place::{ExampleStep, Step};
 use crate::state::puzzle_address;
-use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 use content::{Content, ParsedText};
+use drafts::Draft;
 
 /// The editor as the app draws it.
 #[derive(Debug, PartialEq)]
@@ -86,8 +87,8 @@ pub struct ExampleFrame {
     pub has_steps: [bool; 2],
     /// The state of the questions that have not been revealed.
     pub open_questions: OpenQuestions,
-    /// Whether a draft is stored that differs from the text.
-    pub has_other_draft: bool,
+    /// The names of the user's other stored texts, the latest first.
+    pub drafts: Vec<String>,
 }
 
 /// What a text describes.
@@ -135,39 +136,11 @@ pub struct Editor {
     error: Option<ExampleError>,
     /// The last valid text, or `None` while the editor is closed.
     last_valid_text: Option<ParsedText>,
-    /// The draft, if it has changed since the app was loaded. Otherwise the draft is read from the browser's storage.
-    draft: Option<Draft>,
     /// Whether the text came from `#?text=`. Changes to such a text stay in the address, and never replace the draft.
     is_linked: bool,
 }
 
-/// The text that the user typed last, and the last version of that text that was valid.
-#[derive(Clone)]
-struct Draft {
-    valid_text: String,
-    text: String,
-}
-
-/// Separates the two texts in a stored draft. A valid text never contains this character.
-const SEPARATOR: char = '\0';
-
 impl Editor {
-    fn draft(&self, session: &Session) -> Option<Draft> {
-        self.draft.clone().or_else(|| {
-            let (valid_text, text) =
-                session.environment.storage.get(StorageKey::Example)?.split_once(SEPARATOR)?;
-            Some(Draft { valid_text: valid_text.to_owned(), text: text.to_owned() })
-        })
-    }
-
-    fn store_draft(&mut self, session: &mut Session) {
-        let valid_text =
-            self.last_valid_text.as_ref().map(|parsed| parsed.text.to_string()).unwrap_or_default();
-        session
-            .save_in_browser(StorageKey::Example, &format!("{valid_text}{SEPARATOR}{}", self.text));
-        self.draft = Some(Draft { valid_text, text: self.text.to_string() });
-    }
-
     /// Prepares the app for the editor. If the editor was closed, this opens an empty, paused run as a new entry in the
     /// browser's history. The caller then sets the text.
     fn prepare_session(&mut self, session: &mut Session, title: &str) {
@@ -182,18 +155,21 @@ impl Editor {
         session.show_panel(None);
     }
 
-    /// Shows the starter example at an index. For `None`, shows the draft, or else the first starter.
-    fn load_starter_or_draft(&mut self, session: &mut Session, starter_index: Option<usize>) {
-        if std::mem::take(&mut self.is_linked) {
-            text!("My example").clone_into(&mut self.default_title);
-        }
-        let draft = self.draft(session).filter(|_| starter_index.is_none());
-        let starter_text = STARTERS[starter_index.unwrap_or_default().min(STARTERS.len() - 1)].text;
+    /// Shows a stored text, or else the first starter.
+    fn load_draft(&mut self, session: &mut Session, draft: Option<Draft>) {
+        let Some(draft) = draft else { return self.load_own_text(session, STARTERS[0].text) };
         // Load the draft's last valid text first, so that there is a run to show even if the draft has an error.
-        self.load_text(session, draft.as_ref().map_or(starter_text, |draft| &draft.valid_text));
-        if let Some(draft) = draft.filter(|draft| draft.text != draft.valid_text) {
+        self.load_own_text(session, &draft.valid_text);
+        if draft.text != draft.valid_text {
             self.load_text(session, &draft.text);
         }
+    }
+
+    /// Shows a text whose changes become the draft.
+    fn load_own_text(&mut self, session: &mut Session, text: &str) {
+        self.is_linked = false;
+        text!("My example").clone_into(&mut self.default_title);
+        self.load_text(session, text);
     }
 
     /// Puts a text that the user has not just typed into the editor, and chooses the current line. If the text has an
@@ -225,38 +201,33 @@ impl Editor {
                 let is_presenting =
                     session.guide.example().is_some_and(ExamplePosition::is_presenting);
                 replace_run(session, scenario);
-                session.guide.begin_example(is_presenting);
-                if matches!(parsed.content, Content::TextbookHistory(_) | Content::Diagram(_)) {
-                    session.guide.set_figure();
-                    session.set_view(ViewKind::Messages);
-                }
-                self.last_valid_text = Some(parsed);
+                self.begin(session, parsed, is_presenting);
             }
             Err(error) => self.error = Some(error),
         }
     }
 
-    /// Opens the editor on the example that the current run was compiled from, or with the draft if the run has no
-    /// example. Does nothing if the run no longer matches its example, for instance because the user has given
-    /// commands. But a run with a swapped write is replaced by the run of its text.
-    fn open_on_current_run(&mut self, session: &mut Session, line: u32) {
+    /// Opens the example that the current run was compiled from at a step, or opens the draft if the run has no example.
+    /// Opens nothing if the run no longer matches its example. But a run with a swapped write is replaced by the run of
+    /// its text.
+    fn resume(&mut self, session: &mut Session, step: ExampleStep) {
+        session.guide.end_example();
         let scenario = session.run.scenario.clone();
         let Some(example) = &scenario.example else {
-            text!("My example").clone_into(&mut self.default_title);
             self.last_valid_text = None;
-            return self.load_starter_or_draft(session, None);
+            return self.load_draft(session, Draft::read(&session.environment.storage));
         };
         let Ok((parsed, compiled_scenario)) =
             ParsedText::parse(example.text.as_str().into(), &scenario.title)
         else {
             return;
         };
-        if !session.lab().commands().is_empty() {
+        if session.run.timeline.has_commands() {
             return;
         }
+        self.default_title.clone_from(&scenario.title);
         if !compiled_scenario.has_same_run(&scenario) {
             if has_swapped_write(&scenario, &compiled_scenario) {
-                self.default_title.clone_from(&scenario.title);
                 self.load_text(session, &example.text);
                 session.notify(Notice::info(text!(
                     "This link’s run had swapped the key and the value of a write, so the example was run again."
@@ -264,35 +235,40 @@ impl Editor {
             }
             return;
         }
-        self.default_title.clone_from(&scenario.title);
         self.is_linked =
             scenario.title == linked_title() || (self.is_linked && self.text == parsed.text);
         self.text = parsed.text.clone();
         self.revision += 1;
         self.error = None;
-        let view = parsed.view;
-        self.last_valid_text = Some(parsed);
-        // The user may have begun a story while the editor's code was loading.
-        if session.guide.story().is_some() {
-            session.close_story();
-        }
-        session.guide.begin_example(false);
         // `u32::MAX` means that the run's link gave no line.
-        if line == u32::MAX {
-            session.set_story_view(view);
+        if step.line == u32::MAX {
+            session.set_story_view(parsed.view);
         }
+        self.begin(session, parsed, step.is_presenting);
         // The link carries only the last valid text. If the user had gone on to edit that text into an invalid draft,
         // restore the draft, so that reloading the app does not lose the line that was being typed.
-        if let Some(draft) = self
-            .draft(session)
-            .filter(|draft| draft.valid_text == example.text && draft.text != example.text)
-        {
+        if let Some(draft) = Draft::read(&session.environment.storage).filter(|draft| {
+            draft.valid_text == example.text && draft.text != example.text && !step.is_presenting
+        }) {
             self.set_text(session, &draft.text);
         }
-        self.move_to(session, line);
-        if line == 0 && session.embedding().is_some() {
+        let line = self.nearest_line(step.line);
+        if let Some(content) = self.content() {
+            content.resume(session, ExampleStep { line, ..step });
+        }
+        if step == ExampleStep::at_line(0) && session.embedding().is_some() {
             self.set_presenting(session, true);
         }
+    }
+
+    /// Lets a valid text lead in the run that is shown.
+    fn begin(&mut self, session: &mut Session, parsed: ParsedText, is_presenting: bool) {
+        session.guide.begin_example(is_presenting);
+        if matches!(parsed.content, Content::TextbookHistory(_) | Content::Diagram(_)) {
+            session.guide.set_figure();
+            session.set_view(ViewKind::Messages);
+        }
+        self.last_valid_text = Some(parsed);
     }
 
     fn open_linked_text(&mut self, session: &mut Session, text: &str, view: Option<ViewKind>) {
@@ -308,8 +284,12 @@ impl Editor {
         }
     }
 
+    fn nearest_line(&self, line: u32) -> u32 {
+        line.min(self.text.lines().count() as u32 + 1)
+    }
+
     fn move_to(&mut self, session: &mut Session, line: u32) {
-        let line = line.min(self.text.lines().count() as u32 + 1);
+        let line = self.nearest_line(line);
         if let Some(content) = self.content() {
             content.move_to(session, line);
         }
@@ -343,16 +323,15 @@ impl Editor {
     }
 
     fn edit(&mut self, session: &mut Session, text: &str, line: u32) {
+        let before = self.text.clone();
         self.set_text(session, text);
         if self.error.is_none() {
-            // No other view shows a figure.
-            if matches!(self.content(), Some(Content::TextbookHistory(_) | Content::Diagram(_))) {
-                session.set_view(ViewKind::Messages);
-            }
             self.move_to(session, line);
         }
         if !self.is_linked {
-            self.store_draft(session);
+            let valid_text = self.last_valid_text.as_ref().map(|parsed| parsed.text.to_string());
+            Draft { valid_text: valid_text.unwrap_or_default(), text: self.text.to_string() }
+                .store(session, &before);
         }
     }
 
@@ -368,9 +347,6 @@ impl Editor {
             // such as stale reads, and the marks would give the answers away.
             self.set_text(session, &self.text.clone());
             self.move_to(session, 0);
-            if let Some(content) = self.content() {
-                content.begin_presentation();
-            }
         }
     }
 
@@ -420,7 +396,7 @@ impl Feature for Editor {
         match message {
             ExampleMessage::Open => {
                 self.prepare_session(session, text!("My example"));
-                self.load_starter_or_draft(session, None);
+                self.load_draft(session, Draft::read(&session.environment.storage));
             }
             ExampleMessage::OpenFile(name, text) => {
                 self.prepare_session(
@@ -429,14 +405,17 @@ impl Feature for Editor {
                 );
                 self.load_text(session, &text);
             }
-            ExampleMessage::OpenOnCurrentRun(line) => self.open_on_current_run(session, line),
             ExampleMessage::OpenLinkedText(text, view) => {
                 self.open_linked_text(session, &text, view);
             }
             // The remaining messages are ignored while the editor is closed.
             _ if session.guide.example().is_none() => {}
-            ExampleMessage::LoadStarter(starter_index) => {
-                self.load_starter_or_draft(session, starter_index);
+            ExampleMessage::LoadStarter(index) => {
+                self.load_own_text(session, STARTERS[index.min(STARTERS.len() - 1)].text);
+            }
+            ExampleMessage::LoadDraft(index) => {
+                let others = Draft::others(&session.environment.storage, &self.text);
+                self.load_draft(session, others.into_iter().nth(index).map(|(_, draft)| draft));
             }
             ExampleMessage::Edit(text, line) => self.edit(session, &text, line),
             // While the text has an error, its line numbers may not match the run, so the cursor is not followed.
@@ -450,7 +429,7 @@ impl Feature for Editor {
             ExampleMessage::ApplyCorrection => self.apply_correction(session),
             ExampleMessage::ShowModel(model) => {
                 if let Some(Content::TextbookHistory(slides)) = self.content() {
-                    slides.show_model(model);
+                    slides.show_model(&mut session.guide, model);
                 }
             }
             ExampleMessage::SelectEvent(event) => {
@@ -472,18 +451,6 @@ impl Feature for Editor {
         }
     }
 
-    fn on_change(&mut self, session: &mut Session, change: Change) {
-        // Resetting the run opens its scenario as a new run, which closes the editor. If the new run has the text that
-        // was being edited, open the editor again.
-        let text = session.run.scenario.example.as_ref().map(|example| example.text.as_str());
-        let is_same_text =
-            self.last_valid_text.as_ref().is_some_and(|parsed| Some(&*parsed.text) == text);
-        let is_closed = session.guide.example().is_none() && !session.guide.is_in_puzzle();
-        if change == Change::Run && is_closed && is_same_text {
-            self.open_on_current_run(session, 0);
-        }
-    }
-
     fn work(&mut self, session: &mut Session, deadline: &Deadline) {
         if let Some(Content::Puzzle(check)) = self.content() {
             check.work(deadline);
@@ -502,17 +469,13 @@ impl Feature for Editor {
     }
 
     fn update(&mut self, session: &mut Session) {
-        // After a command by the user, the example's answers no longer describe the run, so close the editor.
-        if !session.lab().commands().is_empty() {
-            session.guide.end_example();
+        if let Some(&Step::Example(step)) =
+            session.guide.awaited_step().filter(|_| !session.is_replaying())
+        {
+            self.resume(session, step);
         }
-        match session.guide.example() {
-            None => self.last_valid_text = None,
-            // Leaving Stage, the mode for projectors, also ends the presentation.
-            Some(position) if position.is_presenting() && !session.layout.is_stage_on => {
-                self.set_presenting(session, false);
-            }
-            Some(_) => {}
+        if session.guide.example().is_none() {
+            self.last_valid_text = None;
         }
         if let Some(Content::Example(player)) = self.content() {
             player.follow_time(session);
@@ -540,7 +503,10 @@ impl Feature for Editor {
             is_answer_hidden: false,
             has_steps: [false; 2],
             open_questions: OpenQuestions::None,
-            has_other_draft: self.draft(session).is_some_and(|draft| *draft.text != *self.text),
+            drafts: Draft::others(&session.environment.storage, &self.text)
+                .into_iter()
+                .map(|(name, _)| name)
+                .collect(),
         };
         parsed.content.show(session, snapshot, &mut frame);
         // The answers belong to the last valid text, so keep only those before the first line that has changed since.

@@ -10,7 +10,6 @@ use ringside_teaching::lesson::{Challenge, Grader, Lesson};
 
 use super::goals::LiveGoals;
 use super::{AfterGrading, ChallengeError, ENTRIES_PER_DEADLINE_CHECK, Lessons};
-use crate::drawing::values::ValueMarks;
 use crate::environment::Deadline;
 use crate::guide::Guide;
 use crate::message::FormMessage;
@@ -30,9 +29,6 @@ pub(super) fn begin_challenge(session: &mut Session, challenge: &Challenge) {
     }));
     session.reset_form();
     enforce_challenge(&mut session.guide, &session.run.scenario, challenge);
-    // The values get their shapes in the order in which they are written, as in the lesson.
-    let values = session.run.scenario.values_of(challenge.look.key.as_deref().unwrap_or_default());
-    ValueMarks::assign_shared(&mut session.value_marks, &values);
     session.go_to_challenge_start();
     select_challenge_key(session, challenge);
 }
@@ -55,7 +51,7 @@ pub(super) fn select_challenge_key(session: &mut Session, challenge: &Challenge)
 fn restore_challenge_look(session: &mut Session, challenge: &Challenge) {
     session.selection.hidden.clone_from(&challenge.look.hide);
     session.selection.highlighted = Rc::new(challenge.look.nodes.clone());
-    if let Some(value) = &challenge.value {
+    if let Some(value) = challenge.value.as_ref().filter(|_| !session.form.value.is_typed()) {
         session.post(FormMessage::SetValue(value.clone()));
     }
 }

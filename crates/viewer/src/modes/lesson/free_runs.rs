@@ -9,7 +9,6 @@ use super::quiz::Quiz;
 use super::runs::{action_key, tell_story_from};
 use crate::guide::StoryState;
 use crate::message::ExampleMessage;
-use crate::runs::navigation::stories::cancel_planned_events;
 use crate::runs::navigation::{open_scenario, open_with_undo};
 use crate::session::{Playback, Session};
 use crate::state::history::Origin;
@@ -46,10 +45,6 @@ fn propose_fitting_value(session: &mut Session) {
     session.propose_value_after(last);
 }
 
-fn has_teacher_acted(session: &Session) -> bool {
-    session.guide.story().is_some_and(|story| !story.has_original_run())
-}
-
 /// Whether a part of a demo is over, and another follows.
 pub(super) fn awaits_next_part(session: &Session, lesson: &Lesson, part: usize) -> bool {
     part + 1 < lesson.runs.len() && session.guide.story().is_some_and(StoryState::is_at_end)
@@ -62,9 +57,6 @@ pub(super) fn next_demo_action(session: &Session, lesson: &Lesson, part: usize) 
     }
     if session.guide.story()?.is_at_end() {
         return Some(text!("End of the demo").to_owned());
-    }
-    if has_teacher_acted(session) {
-        return Some(text!("Go on without my changes").to_owned());
     }
     action_key(session, &lesson.demo_run(part))
         .map(|key| translated(lesson.text.get(key)).to_owned())
@@ -108,8 +100,8 @@ impl Lessons {
         }
     }
 
-    /// Tells the story of a demo. After a reload, it begins at the step that the run has reached, unless the
-    /// teacher has changed the run.
+    /// Tells the story of a demo. If an address names no step, it begins at the one that the run has reached, unless
+    /// the teacher has changed the run.
     pub(super) fn follow_demo(&mut self, session: &mut Session, lesson: &Lesson, part: usize) {
         release_hints(session);
         let run = lesson.demo_run(part);
@@ -130,10 +122,6 @@ impl Lessons {
             });
             let position = LessonPosition::goal(&lesson.name).at(Section::Demo(part));
             self.quiz = Some(Quiz::new(position, &run, step.unwrap_or(0)));
-        }
-        // The rest of the demo would run into the teacher's own action. Her next step returns to the demo's run.
-        if has_teacher_acted(session) {
-            cancel_planned_events(session);
         }
         if let Some(quiz) = &mut self.quiz {
             quiz.follow_story(session, &run, &lesson.text);

@@ -13,11 +13,13 @@ mod own_check;
 pub mod picture;
 mod progress;
 mod quiz;
+mod resuming;
 mod runs;
 mod self_paced;
 pub mod worker;
 
 pub use crate::message::{IncidentMessage, LessonMessage};
+pub use crate::state::lesson::QuestionStage;
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -34,13 +36,14 @@ use goals::LiveGoals;
 pub(crate) use incident::IncidentRecord;
 pub(super) use own_check::check_lesson;
 use progress::Event;
-pub use progress::{Progress, QuestionStage};
+pub use progress::Progress;
 use quiz::Quiz;
 pub use quiz::Solution;
 
 use super::course::way_on;
 use super::course::{change_course_progress, course_progress};
 use crate::environment::Deadline;
+use crate::guide::StoryState;
 use crate::message::Message;
 use crate::model::{Feature, Snapshot};
 use crate::runs::files::refuse_file;
@@ -53,7 +56,7 @@ use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
 use challenge::{begin_challenge, select_challenge_key};
 use quiz::is_before_class;
-use self_paced::{play_to_next_step, preview};
+use self_paced::{hide_unexplained, play_to_next_step, preview};
 
 /// The number of journal entries that the grader examines between two deadline checks.
 const ENTRIES_PER_DEADLINE_CHECK: u64 = 4_000;
@@ -87,6 +90,8 @@ pub struct Lessons {
     replays: incident::IncidentReplays,
     /// Whether the run of a challenge has been shown at the moment at which it was opened.
     has_arrived: bool,
+    /// Whether the run behind the lesson's goal is its first run, once that is known.
+    shows_first_run: Option<bool>,
     /// The grader that is still running.
     grader: Option<(Grader, AfterGrading)>,
     /// `Some` while the challenge runs to its end in order to be graded.
@@ -439,6 +444,7 @@ impl Feature for Lessons {
         self.challenged = None;
         self.replays = incident::IncidentReplays::default();
         self.has_arrived = false;
+        self.shows_first_run = None;
         if session.guide.story().is_none() {
             self.quiz = None;
         }
@@ -470,6 +476,12 @@ impl Feature for Lessons {
     fn update(&mut self, session: &mut Session) {
         self.quiz.take_if(|quiz| session.guide.lesson() != Some(&quiz.position));
         let Some((lesson, position)) = self.current_lesson(session) else { return };
+        if session.guide.story().is_some_and(StoryState::is_returning) {
+            if session.is_replaying() {
+                return;
+            }
+            self.resume_at_step(session, &lesson, &position);
+        }
         match (&position.section, &lesson.challenge) {
             (Section::Challenge, Some(challenge)) => {
                 self.follow_challenge(session, &lesson, challenge);
@@ -487,8 +499,10 @@ impl Feature for Lessons {
                     && (self.quiz.is_some()
                         || course_progress(session).last_unit == lesson.name) =>
             {
-                // A reload or the browser's Back button has led into this run.
-                if self.quiz.is_none() {
+                // An address without a step has led into this run. It begins again, unless the student has acted in it.
+                if self.quiz.is_none() && session.run.timeline.has_commands() {
+                    self.quiz = Some(Quiz::new(position.clone(), &lesson.runs[*index], 0));
+                } else if self.quiz.is_none() {
                     self.show_own_run(session);
                 }
                 self.follow_run(session, &lesson, *index);
@@ -502,6 +516,12 @@ impl Feature for Lessons {
             // A section that does not exist, as in a shorter version of the lesson, leads to the goal too.
             _ => {
                 session.guide.set_lesson(Some(position.at(Section::Goal)));
+                let is_first_run = || resuming::is_shown(session, &lesson, &lesson.runs[0]);
+                if *self.shows_first_run.get_or_insert_with(is_first_run)
+                    && session.guide.story().is_none()
+                {
+                    hide_unexplained(session, &lesson.runs[0]);
+                }
                 let is_untouched = !session.run.has_begun();
                 session.guide.set_lesson_caption(
                     is_untouched.then(|| translated(lesson.text.get("goal")).to_owned()),

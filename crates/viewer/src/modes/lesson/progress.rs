@@ -1,17 +1,6 @@
 //! The progress of a student through the questions of a run.
 
-/// The stage of a question.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum QuestionStage {
-    /// A class thinks about the question, before the choices are shown. A student alone skips this stage.
-    Think,
-    /// The student picks a choice.
-    Choose,
-    /// The run continues until it shows the outcome.
-    Await,
-    /// The outcome is explained.
-    Explain,
-}
+use crate::state::lesson::{QuestionPlace, QuestionStage};
 
 /// The progress through the questions of a run: which question is open, and how it was answered.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,6 +44,22 @@ impl Progress {
     /// Creates the progress at the beginning of a run.
     pub(super) const fn new(question_steps: Vec<usize>) -> Self {
         Self { question_steps, asked_count: 0, stage: None, picked_choice: None, hands: Vec::new() }
+    }
+
+    /// Returns the progress as a place holds it, or `None` before the first question.
+    pub(super) fn place(&self) -> Option<QuestionPlace> {
+        let Self { asked_count, stage, picked_choice, hands, .. } = self.clone();
+        (asked_count > 0).then_some(QuestionPlace { asked_count, stage, picked_choice, hands })
+    }
+
+    /// Returns to a place. A question that the run does not have is ignored.
+    pub(super) fn go_to(&mut self, place: QuestionPlace) {
+        if (1..=self.question_steps.len()).contains(&place.asked_count) {
+            self.asked_count = place.asked_count;
+            self.stage = place.stage;
+            self.picked_choice = place.picked_choice;
+            self.hands = place.hands;
+        }
     }
 
     /// Returns the index of the open question, or `None` if no question is open.

@@ -6,13 +6,13 @@ use ringside_lab::{Instant, RequestId};
 use ringside_teaching::lesson::{Answer, Choice, Evaluation, Lesson, LessonRun, Question, Text};
 
 use super::ENTRIES_PER_DEADLINE_CHECK;
-use super::progress::{Event, Progress, QuestionStage};
+use super::progress::{Event, Progress};
 use super::self_paced::follow_script;
 use crate::environment::Deadline;
 use crate::guide::{Phase, Slide, StoryPosition, StoryState};
 use crate::runs::navigation::stories::go_to_story_position;
 use crate::session::Session;
-use crate::state::lesson::LessonPosition;
+use crate::state::lesson::{LessonPosition, QuestionStage};
 
 /// The answer to a question, with the moment up to which the run was continued for it.
 #[derive(Clone, Debug, PartialEq)]
@@ -67,6 +67,28 @@ impl Quiz {
         }
     }
 
+    /// Takes up the questions of a run whose story stands at a step, where the guide's place has left them.
+    pub(super) fn resume(
+        session: &mut Session,
+        position: LessonPosition,
+        run: &LessonRun,
+        text: &Text,
+    ) -> Self {
+        let shown_step = session.guide.story().and_then(StoryState::step_index);
+        let mut quiz = Self {
+            pending_step: None,
+            shown_step,
+            ..Self::new(position, run, shown_step.unwrap_or(0))
+        };
+        if let Some(place) = session.guide.question_place() {
+            quiz.progress.go_to(place.clone());
+        }
+        quiz.begin_evaluation(session, run, text);
+        // The caption of an answer depends on whether the answer is right.
+        quiz.continue_solving(&session.deadline(f64::INFINITY));
+        quiz
+    }
+
     /// Goes to a step as soon as the story is prepared.
     pub(super) const fn skip_to(&mut self, step: usize) {
         self.pending_step = Some(step);
@@ -107,14 +129,7 @@ impl Quiz {
         }
         let is_other_question = self.progress.open_question() != open_before;
         if is_other_question {
-            self.begin_evaluation(session, questions);
-            let with_lines =
-                self.open_question(questions).filter(|question| question.line.is_some());
-            self.own_runs_answer = with_lines.and_then(|question| {
-                run.answer(question, text)
-                    .inspect_err(|error| session.refuse(error.to_string()))
-                    .ok()
-            });
+            self.begin_evaluation(session, run, text);
         }
         let shown = session.guide.story().and_then(StoryState::step_index);
         if self
@@ -204,9 +219,14 @@ impl Quiz {
         }
     }
 
-    fn begin_evaluation(&mut self, session: &mut Session, questions: &[Question]) {
+    fn begin_evaluation(&mut self, session: &mut Session, run: &LessonRun, text: &Text) {
+        let questions = &run.questions;
         self.solution = None;
         self.evaluation = None;
+        let with_lines = self.open_question(questions).filter(|question| question.line.is_some());
+        self.own_runs_answer = with_lines.and_then(|question| {
+            run.answer(question, text).inspect_err(|error| session.refuse(error.to_string())).ok()
+        });
         let prepared_story = session.guide.story().and_then(StoryState::prepared).cloned();
         if let (Some(open), Some(prepared_story)) = (self.progress.open_question(), prepared_story)
         {

@@ -76,9 +76,7 @@ impl Lessons {
             Ok(lab) => lab,
             Err(error) => return session.refuse(error.to_string()),
         };
-        let marks = session.value_marks.clone();
         session.replace_run(Run::new(lab, Origin::Own), None);
-        session.value_marks = marks;
         session.guide.set_lesson(Some(quiz.position.clone()));
         tell_story_from(session, question.step_index());
     }
@@ -179,6 +177,7 @@ impl Lessons {
         }
         let slide = quiz.slide(lesson, questions).filter(|_| is_before_class(session));
         session.guide.set_question(quiz.is_asking(), slide);
+        session.guide.set_question_place(quiz.progress.place());
         let is_led = session.guide.story().is_some_and(|story| story.phase() != Phase::Suspended);
         let caption = quiz.caption(lesson, questions).filter(|_| is_led);
         session.guide.set_lesson_caption(caption.map(|caption| translated(caption).to_owned()));

@@ -54,12 +54,16 @@ pub(super) fn follow_script(session: &mut Session) {
 /// Shows the ring behind a lesson's goal, with the key and the details of its first step.
 pub(super) fn preview(session: &mut Session, run: &LessonRun) {
     session.set_story_view(View::Ring);
-    session.selection.hidden.clone_from(&run.hide);
-    let Some(look) = run.steps.first().map(|step| &step.look) else { return };
-    session.selection.hidden.extend(&look.hide);
-    if let Some(key) = &look.key {
-        session.selection.set_key(key.clone());
+    hide_unexplained(session, run);
+    if let Some(key) = run.steps.first().and_then(|step| step.look.key.clone()) {
+        session.selection.set_key(key);
     }
+}
+
+/// Hides the details of the ring that the first step of a run hides.
+pub(super) fn hide_unexplained(session: &mut Session, run: &LessonRun) {
+    session.selection.hidden.clone_from(&run.hide);
+    session.selection.hidden.extend(run.steps.first().iter().flat_map(|step| &step.look.hide));
 }
 
 /// Whether the run itself gives this command on the way to the next step.

@@ -57,6 +57,10 @@ impl ClassGrading {
         &self.classes[self.layout as usize]
     }
 
+    pub(super) fn is_empty(&self) -> bool {
+        self.intakes.is_empty() && self.items.is_empty() && self.pasted.is_empty()
+    }
+
     pub(super) fn add_files(
         &mut self,
         files: Vec<ChosenFile>,

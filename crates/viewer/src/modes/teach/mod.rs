@@ -173,6 +173,9 @@ impl Feature for Teach {
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
+        // Whoever changes the language has already been asked.
+        snapshot.has_unsaved_class =
+            !self.class.is_empty() && session.url_state.next_language.is_none();
         let Some(name) = session.guide.teach_page() else { return };
         let page = match self.catalogue.lesson(name).filter(|lesson| lesson.incident().is_none()) {
             _ if session.guide.is_grading_class() => {

@@ -1,19 +1,19 @@
 //! Opening the run that a URL describes.
 
-use ringside_lab::story::opening;
+use ringside_lab::story::opening::{self, OpeningStage};
 use ringside_lab::{BUILT_IN, BuiltIn, Instant, Lab, LinkError, ScenarioError, clean_link};
 use ringside_language::text;
 use thiserror::Error;
 
-use super::{
-    begin_tour, note_new_run, restore_previous_run, return_to_view, switch_run, tell_story_or_play,
-};
+use super::{begin_tour, restore_previous_run, return_to_view, switch_run, tell_story_or_play};
 use crate::effect::Effect;
 use crate::message::LessonMessage;
+use crate::runs::tab_copy::restore_actions;
 use crate::session::{Replay, Run, Session};
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
 use crate::state::notice::Notice;
+use crate::state::place::{ExampleStep, Step, TourStep};
 use crate::state::view_params::ViewParams;
 
 /// The reason why a URL's fragment opens no run. Its text completes a sentence for the user.
@@ -46,7 +46,7 @@ impl Link {
             let (lab, moment) = Lab::open_link(&link)?;
             // A link from the command line has no view. If it carries a typed example, that opens at its end.
             if view.view.is_none() && lab.scenario().example.is_some() {
-                view.example_line.get_or_insert(u32::MAX);
+                view.place.get_or_insert(Step::Example(ExampleStep::at_line(u32::MAX)).into());
             }
             return Ok(Self { lab, origin: Origin::Link, moment: Some(moment), view });
         }
@@ -54,7 +54,9 @@ impl Link {
             let lab = Lab::open(super::puzzles_scenario())?;
             return Ok(Self { lab, origin: Origin::Own, moment: None, view });
         }
-        if view.tour_part.is_some() || view.example_line.is_some() || view.text.is_some() {
+        if view.text.is_some()
+            || matches!(view.step(), Some(Step::Opening(_) | Step::Tour(_) | Step::Example(_)))
+        {
             let lab = Lab::open(opening::scenario())?;
             return Ok(Self { lab, origin: Origin::Own, moment: None, view });
         }
@@ -92,7 +94,6 @@ pub(super) fn start(session: &mut Session, fragment: &str) {
     session.tag_history_entry();
     let replay = link.replay();
     session.replace_run(Run::new(link.lab, origin), replay);
-    note_new_run(session);
     show_linked_view(session, link.view, replay);
     // After a reload, the run comes from the tab's storage, and the URL may be older.
     if session.url_state.fragment.as_deref() == Some(fragment) {
@@ -102,18 +103,26 @@ pub(super) fn start(session: &mut Session, fragment: &str) {
 }
 
 /// Shows the view of a link whose run was just opened. A run stands at its moment, and a scenario begins.
-fn show_linked_view(session: &mut Session, view: ViewParams, replay: Option<Replay>) {
-    let tour = view.tour_part;
-    let stands_still = view.example_line.is_some() || view.text.is_some() || view.puzzle.is_some();
-    let has_only_lesson = view.lesson.is_some() && view.scenario.is_none() && replay.is_none();
+fn show_linked_view(session: &mut Session, mut view: ViewParams, replay: Option<Replay>) {
+    let has_run = replay.is_some();
+    let is_covered = view.text.is_some() || view.puzzle.is_some();
+    let has_scenario = view.scenario.is_some();
+    if !has_run
+        && matches!(view.step(), Some(Step::Opening(_) | Step::Tour(TourStep { part: None, .. })))
+    {
+        // Without their run, the opening and the first five minutes begin again.
+        view.place = Some(Step::Opening(OpeningStage::default()).into());
+    }
+    let step = view.step().cloned();
+    restore_actions(session);
     return_to_view(session, view);
-    let has_story = session.url_state.story_to_resume.is_some();
-    if let Some(number) = tour {
-        begin_tour(session, number.saturating_sub(1));
-    } else if has_only_lesson && !stands_still {
-        session.post(LessonMessage::ShowOwnRun);
-    } else if replay.is_none() && !stands_still && !has_story {
-        tell_story_or_play(session);
+    match step {
+        _ if has_run || is_covered => {}
+        Some(Step::Tour(TourStep { part: Some(part), .. })) => begin_tour(session, part),
+        Some(Step::Lesson(lesson)) if lesson.story.is_some() => {}
+        Some(Step::Lesson(_)) if !has_scenario => session.post(LessonMessage::ShowOwnRun),
+        Some(Step::Lesson(_)) | None => tell_story_or_play(session),
+        Some(_) => {}
     }
 }
 

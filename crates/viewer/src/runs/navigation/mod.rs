@@ -8,6 +8,7 @@ mod links;
 pub(crate) mod other_cluster;
 pub(crate) mod sharing;
 pub(crate) mod stories;
+mod way_back;
 
 pub use crate::message::{RunMessage, StoryMessage};
 
@@ -21,17 +22,18 @@ use super::url::{fragment, save_url, try_reserve_url_write};
 use crate::effect::{Effect, HistoryEffect};
 use crate::environment::Deadline;
 use crate::format;
-use crate::guide::story_of;
 use crate::message::{FeatureMessage, Message};
 use crate::model::Feature;
 use crate::session::{Playback, PreviousRun, Replay, Run, Session};
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::notice::Notice;
+use crate::state::place::{ExampleStep, Step};
 use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
-use crate::state::view_params::ViewParams;
+use crate::state::view_params::{Position, ViewParams};
 use crate::views::cases::spec::CaseMessage;
+use crate::views::versions::spec::VersionsMessage;
 use links::{follow_url, start};
 use other_cluster::{ClusterSetting, restart_with};
 use sharing::{copy_link, hand_in, hand_in_run};
@@ -124,6 +126,8 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
         RunMessage::OpenPuzzle(address) => open_puzzle(session, address),
         RunMessage::Reset => reset_run_and_form(session),
         RunMessage::Undo => return_to_previous_run(session),
+        RunMessage::BackToGuide => way_back::return_to_guide(session),
+        RunMessage::CutReplay => cut_replay(session),
         RunMessage::CopyLink => copy_link(session),
         RunMessage::CopySolution(fragment) => hand_in(session, Ok(fragment)),
         RunMessage::HandIn => hand_in_run(session),
@@ -169,15 +173,37 @@ pub(crate) fn set_slo_limit(
 /// user acts. Any other run keeps playing if it was playing.
 fn reset_run_and_form(session: &mut Session) {
     let is_playing = session.is_playing();
+    let step = session.guide.place().map(|place| place.step);
     reopen_scenario(session, text!("The run was reset."));
     session.reset_form();
-    if opening::is_opening_scenario(&session.run.scenario) {
+    if let Some(Step::Example(step)) = step {
+        session.go_to_place(Step::Example(ExampleStep { line: 0, slide: None, ..step }).into());
+    } else if opening::is_opening_scenario(&session.run.scenario) {
         session.advance_past_initial_write();
     } else if session.guide.challenge_start().is_some() {
         session.go_to_challenge_start();
     } else {
         session.set_playing(is_playing);
     }
+}
+
+/// Opens the run as far as its replay has come. The whole run keeps its entry in the browser's history.
+fn cut_replay(session: &mut Session) {
+    if !session.is_replaying_link() {
+        return;
+    }
+    let mut run = session.run.clone();
+    run.forget_actions();
+    run.timeline.advance_to(run.timeline.now());
+    let Position { at, entry_count } = run.position();
+    run.timeline.undo_commands(run.timeline.lab().commands().len(), at, entry_count);
+    let view = ViewParams { place: None, operation: None, ..session.view_params() };
+    open_run(session, run);
+    session.apply_view(&view);
+    let at = format::moment(at);
+    session.notify(Notice::undoable(text!(
+        "The replay has stopped at {at}. Undo returns to the whole run."
+    )));
 }
 
 /// Opens the part of the tour with this index. Undo is offered on entering the tour, but not between its parts.
@@ -328,11 +354,15 @@ pub(crate) fn open_scenario(session: &mut Session, scenario: Scenario, origin: O
 
 /// Opens a run, paused, in a new entry of the browser's history.
 pub(crate) fn open_lab(session: &mut Session, lab: Lab, origin: Origin) {
+    open_run(session, Run::new(lab, origin));
+}
+
+fn open_run(session: &mut Session, run: Run) {
     session.complete_seek();
     // Save the current run first, so that its history entry is up to date.
     save_url(session);
-    let entry = session.next_history_entry(origin);
-    switch_run(session, Run::new(lab, origin), None, entry);
+    let entry = session.next_history_entry(run.origin);
+    switch_run(session, run, None, entry);
     if let Some(previous) = &mut session.url_state.previous {
         previous.is_undoable = true;
     }
@@ -350,6 +380,7 @@ pub(crate) fn open_lab(session: &mut Session, lab: Lab, origin: Origin) {
 fn switch_run(session: &mut Session, run: Run, replay: Option<Replay>, entry: HistoryEntry) {
     session.complete_seek();
     let view_params = session.view_params();
+    let form = session.form.clone();
     let (previous_run, previous_replay) = session.replace_run(run, replay);
     let previous_entry = std::mem::replace(&mut session.url_state.entry, entry);
     session.url_state.previous = Some(Box::new(PreviousRun {
@@ -357,37 +388,41 @@ fn switch_run(session: &mut Session, run: Run, replay: Option<Replay>, entry: Hi
         run: previous_run,
         replay: previous_replay,
         view_params,
+        form,
         is_reachable_by_back: true,
         is_undoable: false,
     }));
-    note_new_run(session);
-}
-
-/// Forgets what the address has said of the previous run.
-fn note_new_run(session: &mut Session) {
-    let built_in = match session.run.origin {
-        Origin::BuiltIn(name) => BuiltIn::find(name),
-        _ => None,
-    };
-    // Another seed keeps the origin.
-    let is_same =
-        |built_in: &BuiltIn| built_in.scenario().is_ok_and(|own| own == *session.run.scenario);
-    session.url_state.built_in = built_in.filter(is_same).map(|built_in| built_in.name);
     session.url_state.has_warned_of_length = false;
-    session.url_state.story_to_resume = None;
-    session.url_state.way_back = None;
 }
 
-/// Shows a view as the user has left it, with the step of its story and the way back from its case.
+/// Shows a view as the user has left it, with her place in its guide and the way back from its case.
 fn return_to_view(session: &mut Session, view: ViewParams) {
-    let has_story = view.lesson.is_none() && story_of(&session.run.scenario).is_some();
-    session.url_state.story_to_resume = view.story.filter(|_| has_story);
     if let Some(way_back) = &view.way_back {
         session.post(CaseMessage::Resume(way_back.clone()));
     }
-    session.url_state.way_back.clone_from(&view.way_back);
+    session.selection.way_back.clone_from(&view.way_back);
+    if let Some(value) = &view.merge {
+        session.post(VersionsMessage::ResumeMerge(
+            Some(value.clone()).filter(|value| !value.is_empty()),
+        ));
+    }
+    let is_opening = matches!(view.step(), Some(Step::Opening(_)));
     session.apply_view_params(view);
+    if is_opening {
+        restart_untouched_opening(session);
+    }
     stories::prepare_to_resume(session);
+}
+
+/// Plays the opening from its start if the user has neither acted in it nor seen its first answer.
+fn restart_untouched_opening(session: &mut Session) {
+    session.catch_up();
+    if session.is_untouched_demo() && session.guide.is_before_first_answer(&session.run.timeline) {
+        session.replace_run(Run::for_first_visit(), None);
+        session.reset_form();
+        session.show_ring_for_opening();
+        session.begin_opening();
+    }
 }
 
 /// Returns to the run that was open before the current run. If the browser's Back button leads there, this goes
@@ -408,7 +443,11 @@ fn return_to_previous_run(session: &mut Session) {
 /// Shows a previous run in the state in which the user left it.
 fn restore_previous_run(session: &mut Session, previous: PreviousRun, entry: HistoryEntry) {
     switch_run(session, previous.run, previous.replay, entry);
+    session.form = previous.form;
     return_to_view(session, previous.view_params);
+    if previous.is_undoable && !session.guide.is_in_puzzle() && !session.is_untouched_demo() {
+        session.notify(Notice::info(text!("You are back in the run that you had left.")));
+    }
     // The URL is not updated while time runs, so it may hold an older state than the restored run. Save it now, or
     // a reload would lose the difference.
     save_url(session);

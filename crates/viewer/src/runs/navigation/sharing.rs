@@ -5,9 +5,10 @@ use ringside_language::text;
 use ringside_teaching::puzzle::SOLVED_PREFIX;
 
 use crate::effect::Effect;
-use crate::runs::url::{puzzle_fragment, replace_url};
+use crate::runs::url::{puzzle_fragment, replace_url, whole_run};
 use crate::session::{PuzzleLink, Session};
 use crate::state::notice::Notice;
+use crate::state::place::{Place, Step, StoryPosition};
 use crate::state::storage::{Storage, StorageKey};
 use crate::state::view_params::ViewParams;
 
@@ -20,7 +21,7 @@ pub(super) fn copy_link(session: &mut Session) {
 /// Hands in the open challenge. The run in its link lasts to the end, so it need not wait for the check.
 pub(crate) fn hand_in_run(session: &mut Session) {
     let fragment = match session.guide.time_limit() {
-        Some(end) => session.lab().whole_link(end).map(|run| session.view_params().append_to(&run)),
+        Some(end) => session.lab().whole_link(end).map(|run| shared_view(session).append_to(&run)),
         None => shared_fragment(session),
     };
     hand_in(session, fragment);
@@ -77,8 +78,22 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
 pub(crate) fn shared_fragment(session: &mut Session) -> Result<String, LinkError> {
     let Some(built_in) = built_in_of_story(session) else { return present_fragment(session) };
     let scenario = Some(built_in.name.to_owned());
-    let language = session.view_params().language;
-    Ok(ViewParams { scenario, language, ..ViewParams::default() }.append_to(""))
+    let ViewParams { mut place, language, .. } = session.view_params();
+    // Without a step, the story plays from its first one.
+    place.take_if(|place| place.step == Step::Story(StoryPosition::Step(0)));
+    Ok(ViewParams { scenario, place, language, ..ViewParams::default() }.append_to(""))
+}
+
+/// Returns the view as a link for other people has it.
+fn shared_view(session: &Session) -> ViewParams {
+    let view = session.view_params();
+    ViewParams {
+        place: view.place.and_then(Place::shared),
+        key: view.key.filter(|key| !key.is_empty()),
+        is_following: false,
+        merge: None,
+        ..view
+    }
 }
 
 /// Returns the fragment of the run up to the present moment, or of the open puzzle.
@@ -91,7 +106,11 @@ pub(crate) fn present_fragment(session: &mut Session) -> Result<String, LinkErro
             _ => puzzle_fragment(session, address),
         };
     }
-    let view_params = ViewParams { story: None, ..session.view_params() };
+    let view_params = shared_view(session);
+    if session.is_replaying_link() {
+        let (link, position) = whole_run(session)?;
+        return Ok(ViewParams { position, ..view_params }.append_to(&link));
+    }
     if let Some(end) = session.guide.time_limit()
         && !session.is_time_up()
         && !session.lab().commands().is_empty()

@@ -1,20 +1,20 @@
 //! Beginning a story, going from step to step, and closing it.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
-use ringside_lab::frame::planned_event_indices;
-use ringside_lab::story::StepSearch;
-use ringside_lab::{Command, Scenario};
+use ringside_lab::Scenario;
+use ringside_lab::story::{StepSearch, Story};
 use ringside_language::{count, text};
 
 use super::StoryMessage;
 use super::reopen_scenario;
 use crate::environment::Deadline;
-use crate::guide::{Event, PreparedStory, StoryPosition, story_of};
+use crate::guide::{PreparedStory, StoryPosition, StoryState, story_of};
 use crate::part::Part;
 use crate::session::{Playback, Session};
 use crate::state::notice::Notice;
-use crate::state::story_place::StoryPlace;
+use crate::state::storage::StorageKey;
 
 pub(super) fn handle_story(session: &mut Session, message: StoryMessage) {
     session.complete_seek();
@@ -27,10 +27,9 @@ pub(super) fn handle_story(session: &mut Session, message: StoryMessage) {
                 go_to_story_position(session, position, session.is_playing());
             }
         }
-        StoryMessage::Resume(position) => go_to_story_position(session, position, true),
         StoryMessage::Close => {
-            session.close_story();
             cancel_story_plans(session);
+            session.close_story();
         }
     }
 }
@@ -42,18 +41,58 @@ pub(crate) fn tell_story(session: &mut Session) {
         prepare_story(session, preparation);
         // The story's captions are about its own percentile.
         session.layout.percentile = None;
+        store_own_story(session);
     }
 }
 
-/// Prepares the story to which an address returns, as soon as the address's run has been replayed.
-pub(super) fn prepare_to_resume(session: &mut Session) {
-    if session.url_state.story_to_resume.is_none() || session.is_replaying() {
-        return;
+/// Keeps a scenario's own story in the tab, because its link leaves the story out.
+fn store_own_story(session: &mut Session) {
+    if let Some(story) =
+        session.run.scenario.story.as_deref().filter(|_| session.guide.lesson().is_none())
+    {
+        let json = serde_json::to_string(story).expect("a story is plain data");
+        let name = run_name(&session.run.scenario);
+        session.save_in_browser(StorageKey::Story, &format!("{name}{json}"));
     }
-    if !matches!(session.playback, Playback::PreparingStory(..)) {
+}
+
+/// Gives the run the story that the tab has kept for it, if there is one.
+fn restore_own_story(session: &mut Session) {
+    let stored = session.environment.storage.get(StorageKey::Story).unwrap_or_default();
+    let json = stored.strip_prefix(&run_name(&session.run.scenario));
+    if let Some(story) = json.and_then(|json| serde_json::from_str::<Story>(json).ok()) {
+        Rc::make_mut(&mut session.run.scenario).story.get_or_insert(Arc::new(story));
+    }
+}
+
+/// Returns a line that tells a scenario from others.
+fn run_name(scenario: &Scenario) -> String {
+    let json = serde_json::to_vec(scenario).expect("a scenario is plain data");
+    format!("{:?}\n", ringside_lab::checksum(&json))
+}
+
+/// Resumes the story to which an address or Undo returns. A lesson resumes its own story.
+pub(super) fn prepare_to_resume(session: &mut Session) {
+    if session.guide.standalone_story().is_some_and(StoryState::is_returning)
+        && !session.is_replaying()
+    {
+        restore_own_story(session);
+        if story_of(&session.run.scenario).is_some() {
+            resume_story(session);
+        } else {
+            session.close_story();
+        }
+    }
+}
+
+/// Lets a returning story stand at its step, or else begins to search for the times of its steps.
+pub(crate) fn resume_story(session: &mut Session) {
+    if let Some(prepared) = session.guide.story().and_then(StoryState::prepared).cloned() {
+        session.resume_story(&prepared);
+    } else if !matches!(session.playback, Playback::PreparingStory(..)) {
         match begin_search(session) {
-            Some(preparation) => prepare_story(session, preparation),
-            None => session.url_state.story_to_resume = None,
+            Some(preparation) => session.set_playback(preparation),
+            None => session.close_story(),
         }
     }
 }
@@ -78,27 +117,6 @@ fn prepare_story(session: &mut Session, preparation: Playback) {
     session.load_part(Part::Navigation);
 }
 
-/// Returns to a place in the story that has just been prepared, and leaves the run paused.
-fn resume_story(session: &mut Session, place: StoryPlace, last_step: usize) {
-    let index = match place.position {
-        StoryPosition::Step(index) => index.min(last_step),
-        StoryPosition::Summary => last_step,
-    };
-    if session.run.timeline.has_commands() {
-        session.guide.handle(Event::Command { is_takeover: true });
-    }
-    session.is_view_model_outdated = true;
-    if place.is_suspended {
-        session.guide.show_step(index);
-        return session.guide.handle(Event::Interruption);
-    }
-    go_to_story_position(session, StoryPosition::Step(index), false);
-    if place.position == StoryPosition::Summary {
-        session.complete_seek();
-        go_to_story_position(session, StoryPosition::Summary, false);
-    }
-}
-
 /// Continues the search for the moments of a story, and plays the story once they are known.
 pub(crate) fn continue_preparing_story(session: &mut Session, deadline: &Deadline) {
     let Playback::PreparingStory(_, search) = &mut session.playback else { return };
@@ -120,11 +138,11 @@ pub(crate) fn continue_preparing_story(session: &mut Session, deadline: &Deadlin
     if prepared_story.timed_story.steps.is_empty() {
         return session.close_story();
     }
-    let last_step = prepared_story.timed_story.steps.len() - 1;
+    if session.guide.story().is_some_and(StoryState::is_returning) {
+        return session.resume_story(&Rc::new(prepared_story));
+    }
     session.begin_story(Some(Rc::new(prepared_story)));
-    if let Some(place) = session.url_state.story_to_resume.take() {
-        resume_story(session, place, last_step);
-    } else if session.environment.reduced_motion {
+    if session.environment.reduced_motion {
         session.seek_story_step(0, false);
     } else {
         session.set_playback(Playback::Playing);
@@ -156,7 +174,9 @@ pub(crate) fn go_to_story_position(
 
 /// Cancels the rest of the scenario's schedule, so that only the user acts from now on.
 fn cancel_story_plans(session: &mut Session) {
-    let cancelled = cancel_planned_events(session);
+    // Closing is no action on the run, so it leaves the future of a rewound run alone.
+    let cancelled =
+        if session.run.timeline.is_in_the_past() { 0 } else { session.cancel_guide_plan() };
     if cancelled > 0 {
         session.notify(Notice::info(count!(
             cancelled,
@@ -164,13 +184,4 @@ fn cancel_story_plans(session: &mut Session) {
             "The story is closed. Its # remaining actions are cancelled."
         )));
     }
-}
-
-/// Cancels the scenario's events that are still to come, unless the run is rewound. Returns their number.
-pub(crate) fn cancel_planned_events(session: &mut Session) -> u64 {
-    if session.run.timeline.is_in_the_past() {
-        return 0;
-    }
-    let planned = planned_event_indices(session.lab()).into_iter();
-    planned.filter(|number| session.execute(Command::Cancel(*number)).is_ok()).count() as u64
 }

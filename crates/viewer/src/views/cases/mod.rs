@@ -48,7 +48,11 @@ impl WayBack {
         let Layout { view, ring_picture, staleness_chart, .. } = self.layout;
         let chart = (view == ViewKind::Staleness).then_some(staleness_chart);
         let picture = ViewParams { view: Some(view), ring_picture, chart, ..ViewParams::default() };
-        Some(WayBackParams { lens: picture.lens()?, key: self.selection.key.clone() })
+        Some(WayBackParams {
+            lens: picture.lens()?,
+            key: self.selection.key.clone(),
+            at: Some(self.at),
+        })
     }
 }
 
@@ -92,7 +96,7 @@ impl Cases {
         }
         let mut selection = Selection::default();
         selection.set_key(params.key);
-        let at = Instant::from_us(u64::MAX);
+        let at = params.at.unwrap_or(Instant::from_us(u64::MAX));
         self.begin_visit(session, WayBack { layout, selection, at, was_playing: true });
     }
 
@@ -187,7 +191,7 @@ impl Feature for Cases {
                 && layout.panel != Some(SidePanel::Why);
             is_back || session.selection.key != visit.case.key
         });
-        session.url_state.way_back = self.visit.as_ref().and_then(|visit| visit.way_back.params());
+        session.selection.way_back = self.visit.as_ref().and_then(|visit| visit.way_back.params());
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {

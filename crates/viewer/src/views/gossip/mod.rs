@@ -134,8 +134,6 @@ pub struct Gossip {
     /// The subject that the user has chosen in the details panel, if any.
     chosen_subject: Option<NodeId>,
     chosen_observer: Option<NodeId>,
-    /// The subject of the previous picture. `choose_subject` uses it to break ties, which keeps the picture steady.
-    shown_subject: Option<NodeId>,
 }
 
 impl Gossip {
@@ -182,7 +180,7 @@ impl Gossip {
                 Some(*node) == new_node,
                 !peer_views.true_states[node.index()].is_responsive(),
                 seems_unreachable,
-                Some(*node) == self.shown_subject,
+                Some(*node) == session.selection.gossip_subject,
                 is_middle,
             )
         };
@@ -191,7 +189,8 @@ impl Gossip {
 
     /// Returns the observer and the subject of the suspicion chart, or `None` if the chart is not shown.
     fn charted_pair(&self, session: &Session) -> Option<(NodeId, NodeId)> {
-        let subject = self.chosen_subject.or(self.shown_subject)?;
+        let subject = self.chosen_subject.or(session.selection.gossip_subject)?;
+        session.lab().cluster().node(subject)?;
         if session.layout.view != ViewKind::Gossip || !session.shows_details() {
             return None;
         }
@@ -216,9 +215,7 @@ impl Feature for Gossip {
     fn on_change(&mut self, session: &mut Session, change: Change) {
         let node_count = session.lab().cluster().nodes().count();
         // Forget the subject if another run was opened, or if the node does not exist at the new point in time.
-        for node in [&mut self.chosen_subject, &mut self.shown_subject] {
-            node.take_if(|node| change == Change::Run || node.index() >= node_count);
-        }
+        self.chosen_subject.take_if(|node| change == Change::Run || node.index() >= node_count);
         // A jump on the timeline records phi only for the time that the jump replays, which may leave a gap in the
         // chart. `watch_phi` fills the gap by replaying the recent past.
         let pair = self.charted_pair(session);
@@ -242,8 +239,9 @@ impl Feature for Gossip {
         }
         let lab = session.lab();
         let peer_views = gossip::peer_views(lab);
-        self.shown_subject = self.choose_subject(session, &peer_views, &snapshot.members);
-        let Some(subject) = self.shown_subject else { return };
+        let Some(subject) = self.choose_subject(session, &peer_views, &snapshot.members) else {
+            return;
+        };
         // `rows[a][b]` is node a's view of node b. The row of a stopped node is `None`, so that node has no opinion.
         let opinion = |node: &NodeId| {
             Some((

@@ -15,6 +15,7 @@ mod states;
 
 pub use spec::VersionsMessage;
 
+use ringside_lab::frame::last_user_request;
 use ringside_lab::settings::Order;
 use ringside_lab::story::RingDetail;
 use ringside_lab::timeline::{CaseKind, Timeline};
@@ -67,6 +68,34 @@ enum MergeStage {
 }
 
 impl Merge {
+    /// Returns the merge of the selected key's siblings, before its first request.
+    fn new(lineage: Lineage, value: Option<String>) -> Self {
+        Self {
+            siblings: lineage.current.iter().map(|index| lineage.versions[*index].dot).collect(),
+            value,
+            key: lineage.key,
+            // A request overwrites these two placeholders.
+            stage: MergeStage::Failed,
+            command_count: 0,
+        }
+    }
+
+    /// Returns the merge whose read or write is the user's last request.
+    fn of_last_request(session: &Session, value: Option<String>) -> Option<Self> {
+        let last = session.run.operation(last_user_request(session.lab())?)?;
+        let stage = match last.operation {
+            Operation::Get => MergeStage::Reading(last.request),
+            _ => MergeStage::Writing(last.request),
+        };
+        let lineage = selected_lineage(session);
+        let command_count = session.lab().commands().len();
+        (lineage.key == last.key).then(|| Self {
+            stage,
+            command_count,
+            ..Self::new(lineage, value)
+        })
+    }
+
     /// Lists the siblings that Ann has not seen, and that her write would therefore not replace.
     fn unseen_siblings(&self, session: &Session) -> Vec<Dot> {
         unseen(session.lab(), &self.key, ClientId::USER, &self.siblings)
@@ -142,14 +171,8 @@ impl Versions {
     ) {
         session.complete_seek();
         let lineage = selected_lineage(session);
-        let merge = Merge {
-            siblings: lineage.current.iter().map(|index| lineage.versions[*index].dot).collect(),
-            value: choose_value(&lineage),
-            key: lineage.key,
-            // `send_request` overwrites these two placeholders.
-            stage: MergeStage::Failed,
-            command_count: 0,
-        };
+        let value = choose_value(&lineage);
+        let merge = Merge::new(lineage, value);
         self.merge = if merge.siblings.is_empty() { None } else { merge.send_request(session) };
     }
 
@@ -196,6 +219,10 @@ impl Feature for Versions {
             VersionsMessage::Replace(value) => {
                 self.start_merge(session, |_| value);
             }
+            VersionsMessage::ResumeMerge(value) => {
+                session.catch_up();
+                self.merge = Merge::of_last_request(session, value);
+            }
             VersionsMessage::MakeConflict => make_conflict(session),
         }
     }
@@ -209,6 +236,8 @@ impl Feature for Versions {
 
     fn update(&mut self, session: &mut Session) {
         self.merge = self.merge.take().and_then(|merge| merge.proceed(session));
+        session.selection.merge =
+            self.merge.as_ref().map(|merge| merge.value.clone().unwrap_or_default());
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {

@@ -23,6 +23,8 @@ pub(crate) const SPEC: ViewSpec = ViewSpec {
 pub enum VersionsMessage {
     /// Replaces the siblings of the selected key with one value that combines them.
     Merge,
+    /// Goes on with a merge of this value, whose read or write was the last request of a run that has been opened.
+    ResumeMerge(Option<String>),
     /// Replaces the siblings with this value, or with a delete for `None`.
     Replace(Option<String>),
     /// Lets Ann and Ben write the selected key at the same moment.

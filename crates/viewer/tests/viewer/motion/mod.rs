@@ -190,6 +190,8 @@ fn any_action_but_pause_ends_a_motion_at_once_in_the_still_picture() {
     {
         let [mut moving, mut still] = [(); 2].map(|()| {
             let mut tab = free_play();
+            // Undo must not lead to the opening, which would play again.
+            tab.set_quorum(3, 1, 2);
             tab.look(*view);
             tab.send(cause.clone());
             tab.wait_until(|model| !model.snapshot.motions.is_empty());

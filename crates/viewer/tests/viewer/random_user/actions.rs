@@ -8,7 +8,6 @@ use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, Duration, Instant, Level, NodeId, Person, Planned, Settings};
 use ringside_teaching::lesson::LESSONS;
 use ringside_viewer::WindowMessage;
-use ringside_viewer::guide::StoryPosition;
 use ringside_viewer::modes::lesson::LessonMessage;
 use ringside_viewer::panels::find::FindMessage;
 use ringside_viewer::panels::settings::{Control, SettingsMessage};
@@ -283,7 +282,7 @@ fn guides() -> BoxedStrategy<Action> {
     prop_oneof![
         6 => one_of([Shortcut::RemoteKey { forward: true }]),
         1 => one_of([Shortcut::RemoteKey { forward: false }, Shortcut::TellStory]),
-        2 => one_of([StoryMessage::Close, StoryMessage::Resume(StoryPosition::Step(1)), StoryMessage::Resume(StoryPosition::Summary)]),
+        2 => one_of::<Message>([StoryMessage::Close.into(), RunMessage::BackToGuide.into(), StoryMessage::Next.into()]),
         1 => one_of([Message::CloseTour, RunMessage::OpenTour(4).into()]),
         1 => one_of(LESSONS.iter().map(|&name| LessonMessage::Open(name.to_owned()))),
         1 => one_of([LessonMessage::Close, LessonMessage::Pick(0), LessonMessage::OpenFreePlay, LessonMessage::GradeAndShare]),

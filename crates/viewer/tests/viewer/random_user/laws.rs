@@ -3,7 +3,7 @@
 use ringside_lab::format::short_key;
 use ringside_lab::frame;
 use ringside_lab::{Command, Focus, Instant, Lab, Operation, Person};
-use ringside_viewer::guide::ShownCaption;
+use ringside_viewer::guide::{Mode, ShownCaption};
 use ringside_viewer::state::notice::NoticeTone;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
@@ -86,8 +86,11 @@ impl Laws {
         if !is_paused(&model) || is_saving || lacks_code {
             return;
         }
-        // An untouched opening has no URL of its own, and an unchanged scenario can go by its name.
-        if fragment.is_empty() || fragment.starts_with('?') {
+        // An untouched opening starts again, and an unchanged scenario can go by its name.
+        if fragment.is_empty()
+            || fragment.starts_with('?')
+            || model.leading_mode == Some(Mode::Opening)
+        {
             let mut commands = tab.viewer.lab().commands().iter();
             if commands.all(|(_, command)| matches!(command, Command::Plan(_))) {
                 return;

@@ -24,6 +24,7 @@ use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 use ringside_viewer::{LayoutMessage, Message};
 
 use crate::harness::Browser;
+use crate::same_screen;
 use actions::{Action, action, other_store};
 pub(crate) use all_keys::check_all_keys;
 pub(crate) use charts::{check_chart, compared_figures};
@@ -47,6 +48,10 @@ fn visit(fragment: &str, is_fixed_speed: bool, reduced_motion: bool, actions: &[
         let before = laws::Before::of(&tab);
         action.perform(&mut tab);
         laws.check(&before, action, &tab);
+    }
+    match tab.model().snapshot.offers.first().filter(|offer| **offer != Offer::WatchAgain) {
+        Some(offer) => _ = same_screen::assert_same_after(&mut tab, *offer),
+        None => _ = same_screen::reopen(&mut tab),
     }
 }
 

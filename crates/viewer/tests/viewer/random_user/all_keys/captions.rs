@@ -50,7 +50,7 @@ pub(super) fn check(
         let has_offers =
             snapshot.offers.iter().any(|offer| matches!(offer, Offer::Show(_) | Offer::Partition));
         // A full row keeps the way back to the tour, because a tab opens Over time too.
-        let is_displaced = matches!(snapshot.offers[..], [_, _, Offer::BackToTour(_)]);
+        let is_displaced = matches!(snapshot.offers[..], [_, _, Offer::BackTo(_)]);
         assert!(
             snapshot.offers.contains(&Offer::ShowOverTime) || is_displaced || !has_offers,
             "{caption:?} has {:?}",

@@ -1,0 +1,60 @@
+//! The texts that the user has typed, which the browser stores.
+//!
+//! The *draft* is the text that she typed last. When she begins to change another text, such as a starter or the text of
+//! a link, the draft joins the earlier texts.
+
+use ringside_lab::format::shortened;
+use ringside_language::text;
+
+use crate::session::Session;
+use crate::state::storage::{Storage, StorageKey};
+
+/// Separates stored texts. A normalized text never contains this character.
+const SEPARATOR: &str = "\0";
+
+const MAX_EARLIER_TEXTS: usize = 30;
+
+/// The number of characters by which an earlier text is listed.
+const NAME_LENGTH: usize = 32;
+
+/// The text that the user typed last, and the last version of that text that was valid.
+pub(super) struct Draft {
+    pub(super) valid_text: String,
+    pub(super) text: String,
+}
+
+impl Draft {
+    pub(super) fn read(storage: &Storage) -> Option<Self> {
+        let (valid_text, text) = storage.get(StorageKey::Example)?.split_once(SEPARATOR)?;
+        Some(Self { valid_text: valid_text.to_owned(), text: text.to_owned() })
+    }
+
+    /// Stores this draft, which the user has made by changing the text `before`.
+    pub(super) fn store(&self, session: &mut Session, before: &str) {
+        let storage = &session.environment.storage;
+        if let Some(replaced) = Self::read(storage).filter(|draft| draft.text != before) {
+            let mut texts = vec![replaced.text.as_str()];
+            texts.extend(earlier_texts(storage).filter(|text| *text != replaced.text));
+            texts.truncate(MAX_EARLIER_TEXTS);
+            session.save_in_browser(StorageKey::EarlierExamples, &texts.join(SEPARATOR));
+        }
+        session
+            .save_in_browser(StorageKey::Example, &[&*self.valid_text, &self.text].join(SEPARATOR));
+    }
+
+    /// Lists the user's texts that differ from the one that is shown, the latest first, each with its name.
+    pub(super) fn others(storage: &Storage, shown: &str) -> Vec<(String, Self)> {
+        let last = Self::read(storage).map(|draft| (text!("My last text").to_owned(), draft));
+        let earlier = earlier_texts(storage).map(|text| {
+            let first_line = text.trim_start().lines().next().unwrap_or_default();
+            let name = shortened(first_line.trim_start_matches("title "), NAME_LENGTH);
+            (text!("My text “{name}”"), Self { valid_text: text.to_owned(), text: text.to_owned() })
+        });
+        last.into_iter().chain(earlier).filter(|(_, draft)| draft.text != shown).collect()
+    }
+}
+
+fn earlier_texts(storage: &Storage) -> impl Iterator<Item = &str> {
+    let stored = storage.get(StorageKey::EarlierExamples).unwrap_or_default();
+    stored.split(SEPARATOR).filter(|text| !text.trim().is_empty())
+}

@@ -1,0 +1,252 @@
+//! Nothing that the user has made is lost: her run during a replay, her actions after a reload, her texts and her progress.
+
+use ringside_lab::{Command, Person};
+use ringside_viewer::modes::example::ExampleMessage;
+use ringside_viewer::modes::lesson::LessonMessage;
+use ringside_viewer::runs::navigation::{RunMessage, StoryMessage};
+use ringside_viewer::state::layout::{ChartSpan, StalenessChart};
+use ringside_viewer::state::notice::NoticeAction;
+use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::storage::StorageKey;
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{
+    BrowserMessage, Effect, FormMessage, LayoutMessage, Message, Part, Shortcut, TimeMessage,
+    WindowMessage,
+};
+
+use crate::harness::{A, Browser, C, D, PAGE, Tab, assert_says};
+use crate::same_screen::{reopen, settle};
+
+const NEXT: Shortcut = Shortcut::RemoteKey { forward: true };
+
+/// Returns a tab that has just begun to replay a long run, and the moment at which that run ends.
+fn replaying() -> (Tab, (ringside_lab::Instant, String)) {
+    let mut tab = Tab::scenario("healthy");
+    tab.play_for_ms(5_000);
+    tab.send(Command::Crash(A));
+    tab.play_for_ms(5_000);
+    settle(&mut tab);
+    let end = tab.moment();
+    tab.browser.work_ms.set(30.0);
+    tab.reload();
+    assert!(tab.model().snapshot.replay_progress.is_some());
+    (tab, end)
+}
+
+fn finish_replay(tab: &mut Tab) {
+    tab.browser.work_ms.set(0.0);
+    tab.wait_until(|model| model.snapshot.replay_progress.is_none());
+}
+
+#[test]
+fn an_action_during_a_replay_is_refused_and_share_gives_the_whole_link() {
+    let (mut tab, end) = replaying();
+    let actions: [Message; 7] = [
+        Message::Request(Verb::Get),
+        Message::SwitchTraffic(false),
+        TimeMessage::StepForward.into(),
+        TimeMessage::ToEnd.into(),
+        Shortcut::ToStart.into(),
+        NEXT.into(),
+        Message::Undo,
+    ];
+    for action in actions {
+        tab.send(Message::DismissNotice);
+        tab.send(action.clone());
+        assert_says(tab.notice(), "still being replayed");
+        assert!(tab.model().snapshot.replay_progress.is_some(), "{action:?}");
+    }
+    assert_eq!(Browser::default().open(&tab.share()).moment(), end);
+    tab.reload();
+    finish_replay(&mut tab);
+    assert_eq!((tab.moment(), tab.notice()), (end, String::new()));
+}
+
+#[test]
+fn a_replay_can_be_stopped_and_undo_returns_to_the_whole_run() {
+    let (mut tab, end) = replaying();
+    tab.send(TimeMessage::StopReplay);
+    assert_says(tab.notice(), "The replay has stopped");
+    tab.browser.work_ms.set(0.0);
+    tab.play_for_ms(6_000);
+    assert!(tab.is_up(A), "the later commands are not part of this run");
+    tab.send(Message::Undo);
+    finish_replay(&mut tab);
+    assert_eq!(tab.moment(), end);
+}
+
+#[test]
+fn a_reload_keeps_the_form_and_undo() {
+    let mut tab = Tab::quiet();
+    let before = tab.moment();
+    tab.send(Command::Crash(A));
+    tab.send(FormMessage::SetPerson(Person::SECOND));
+    tab.send(FormMessage::SetCoordinator(Some(D)));
+    tab.send(FormMessage::SetValue("a b, c; d%".to_owned()));
+    tab.look(ViewKind::Staleness);
+    tab.send(LayoutMessage::ShowChart(StalenessChart::OverTime));
+    tab.send(LayoutMessage::SetChartSpan(ChartSpan::WholeRun));
+    let mut reopened = reopen(&mut tab).expect("the run has an address");
+    assert_eq!(reopened.model().layout.chart_span, ChartSpan::WholeRun);
+    assert_eq!(reopened.model().form.value, "a b, c; d%");
+    reopened.send(Message::Undo);
+    assert_eq!((reopened.model().form.chosen_coordinator, reopened.is_up(A)), (None, false));
+    reopened.send(Message::Undo);
+    assert_eq!(reopened.moment(), before);
+}
+
+#[test]
+fn undo_takes_back_a_switch_of_the_branch_and_then_the_action_before() {
+    let mut tab = Tab::quiet();
+    tab.send(RunMessage::Reset);
+    tab.write_at(C, "one");
+    tab.send(TimeMessage::StepBack);
+    let rewound = tab.moment();
+    tab.send(Command::Crash(A));
+    let branch = tab.moment();
+    tab.send(TimeMessage::SwitchBranch(0));
+    tab.send(Message::Undo);
+    assert_eq!((tab.moment(), tab.model().snapshot.position.branch_names.len()), (branch, 2));
+    tab.send(Message::Undo);
+    assert_eq!((tab.moment(), tab.model().snapshot.position.branch_names.len()), (rewound, 1));
+}
+
+#[test]
+fn after_a_lessons_link_the_address_names_the_lessons_run() {
+    for lesson in ["keys", "stale~challenge"] {
+        let mut tab = Browser::default().open(&format!("?lesson={lesson}"));
+        tab.send(LessonMessage::Close);
+        let reopened = reopen(&mut tab).expect("the run has an address");
+        assert_eq!(reopened.model().title, tab.model().title);
+    }
+}
+
+#[test]
+fn an_action_cancels_what_an_example_or_a_rewound_story_had_planned() {
+    let mut example = Tab::first_visit();
+    example.send(ExampleMessage::Open);
+    example.send(ExampleMessage::Edit(
+        "nodes A B C D\ncrash A\nAnn writes x = 1\nrestart A".to_owned(),
+        3,
+    ));
+    let mut story = Browser::default().open("?scenario=partition&step=3");
+    settle(&mut story);
+    story.send(StoryMessage::Previous);
+    for mut tab in [example, story] {
+        let planned = tab.cluster().planned_command_count;
+        tab.look(ViewKind::Versions);
+        assert!(planned > 0 && tab.cluster().planned_command_count == planned);
+        tab.send(Command::Quorum { n: 9, r: 1, w: 1 });
+        assert_eq!(
+            tab.cluster().planned_command_count,
+            planned,
+            "a refused action cancels nothing"
+        );
+        tab.send(Command::Crash(D));
+        assert_eq!(tab.cluster().planned_command_count, 0);
+        tab.send(Message::Undo);
+        assert_eq!(tab.cluster().planned_command_count, planned);
+    }
+}
+
+#[test]
+fn a_shared_link_has_the_step_of_a_story_and_leaves_out_the_first_five_minutes() {
+    let mut story = Browser::default().open("?scenario=partition&step=3");
+    settle(&mut story);
+    assert_eq!(story.share(), "?scenario=partition&step=3");
+
+    let mut tab = Tab::first_visit();
+    (0..5).for_each(|_| tab.send(NEXT));
+    let link = tab.share();
+    assert!(tab.model().guide.place().is_some());
+    assert_eq!(Browser::default().open(&link).model().guide.place(), None);
+    reopen(&mut tab);
+}
+
+#[test]
+fn a_story_from_a_file_survives_a_reload() {
+    let mut tab = Tab::first_visit();
+    let file = include_str!("../../../../tests/compatibility/scenarios/written/partition.json");
+    tab.drop_file("mine.json", &file.replacen("\"caption\": \"", "\"caption\": \"Mine: ", 1));
+    tab.send(StoryMessage::Tell);
+    tab.wait_until(|model| model.caption.to_string().starts_with("Mine: "));
+    assert_says(reopen(&mut tab).expect("the run has an address").caption(), "Mine: ");
+}
+
+#[test]
+fn a_value_keeps_its_mark_through_undo_a_reload_and_a_link() {
+    let marks =
+        |tab: &Tab| ["one", "two"].map(|value| tab.model().snapshot.value_marks.mark_of(value));
+    let mut tab = Tab::quiet();
+    tab.write_at(C, "of another key");
+    tab.type_key("mine");
+    tab.write_at(C, "undone");
+    tab.send(Message::Undo);
+    tab.write_at(C, "one");
+    tab.write_at(C, "two");
+    let first = marks(&tab);
+    assert_ne!(first[0].outline, first[1].outline);
+    for number in 0..12 {
+        tab.write_at(C, &format!("v{number}"));
+        tab.look([ViewKind::Versions, ViewKind::Ring][number % 2]);
+        assert_eq!(marks(&tab), first);
+    }
+    assert_eq!(marks(&Browser::default().open(&tab.share())), first);
+    tab.reload();
+    assert_eq!(marks(&tab), first);
+}
+
+#[test]
+fn no_starter_and_no_link_replaces_a_draft_for_good() {
+    let frame = |tab: &Tab| tab.model().snapshot.example.clone().expect("the editor");
+    let add_line =
+        |tab: &mut Tab| tab.send(ExampleMessage::Edit(format!("{}\n", frame(tab).text), 1));
+    let mut other = Tab::first_visit();
+    other.send(ExampleMessage::Open);
+    let link = other.share();
+
+    let mine = "title Mine\nAnn reads x";
+    let mut tab = Tab::first_visit();
+    tab.send(ExampleMessage::Open);
+    tab.send(ExampleMessage::Edit(mine.to_owned(), 1));
+    tab.send(ExampleMessage::LoadStarter(2));
+    assert_eq!(frame(&tab).drafts, ["My last text"]);
+    add_line(&mut tab);
+    add_line(&mut tab);
+    tab.enter(&link);
+    add_line(&mut tab);
+    tab.reload();
+    assert_eq!(frame(&tab).drafts[1..], ["My text “Mine”"]);
+    tab.send(ExampleMessage::LoadDraft(1));
+    assert_eq!(&*frame(&tab).text, mine);
+}
+
+#[test]
+fn progress_that_is_not_stored_is_reported_once_with_its_link() {
+    let mut tab = Browser::default().open("?lesson=stale");
+    tab.send(NEXT);
+    tab.deliver(BrowserMessage::NotStored(StorageKey::Course));
+    assert_eq!(
+        tab.model().notice.as_ref().and_then(|notice| notice.action),
+        Some(NoticeAction::CopyProgress)
+    );
+    tab.send(ringside_viewer::modes::puzzle::PuzzleMessage::CopySolutions);
+    assert!(tab.clipboard().is_some_and(|link| link.starts_with(&format!("{PAGE}#?puzzle="))));
+    tab.deliver(BrowserMessage::NotStored(StorageKey::Course));
+    assert!(tab.notice().starts_with("Link copied") && tab.model().is_progress_unstored);
+}
+
+#[test]
+fn the_first_window_sends_to_the_second_again_after_its_reload() {
+    let mut tab = Browser::default().open("?tour=7");
+    tab.send(WindowMessage::Open);
+    tab.reload();
+    assert!(
+        tab.effects.contains(&Effect::LoadPart(Part::SecondWindow))
+            && tab.model().snapshot.has_second_window
+    );
+    assert!(
+        !tab.reloaded_after_trap().model().snapshot.has_second_window,
+        "a duplicate of the tab does not send"
+    );
+}
