@@ -5,7 +5,9 @@ use ringside_lab::answers::{
 };
 use ringside_lab::format::{client_name, moment};
 use ringside_lab::{ClientId, Lab, Operation};
-use ringside_teaching::example::{Expectation, Script, statement_of, statement_without_answer};
+use ringside_teaching::example::{
+    Expectation, Narration, Script, statement_of, statement_without_answer,
+};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
@@ -95,6 +97,7 @@ pub(crate) struct RunAnswers {
     readings: Vec<(u32, String)>,
     /// The line that says how the text was read.
     summary: Option<String>,
+    narration: Narration,
 }
 
 /// A statement or a request, as it is printed.
@@ -114,10 +117,11 @@ impl RunAnswers {
         let example = lab.scenario().example.as_ref();
         let script = example.and_then(|example| Script::parse(&example.text).ok());
         let summary = script.as_ref().map(|script| script.summary(lab.scenario()));
+        let narration = script.as_ref().map(Script::narration).cloned().unwrap_or_default();
         let (expectations, readings) = script
             .map(|script| (script.review(&mut answers), script.readings()))
             .unwrap_or_default();
-        Self { answers, reports: recorder.reports(lab), expectations, readings, summary }
+        Self { answers, reports: recorder.reports(lab), expectations, readings, summary, narration }
     }
 
     fn expectation(&self, answer: &Answer) -> Option<&Expectation> {
@@ -141,7 +145,17 @@ impl RunAnswers {
         let mut rows = Vec::new();
         for (line, number) in text.lines().zip(1..) {
             let statement = statement_of(line);
-            if !statement.is_empty() && !statement.to_lowercase().starts_with("title ") {
+            if let Some(words) = self.narration.words_within(number..number + 1) {
+                rows.push(Row {
+                    location: String::new(),
+                    question: format!("“{words}”"),
+                    answer: None,
+                    remarks: Vec::new(),
+                });
+            } else if !statement.is_empty()
+                && !statement.to_lowercase().starts_with("title ")
+                && !self.narration.has_line(number)
+            {
                 rows.push(self.row_of_line(number, line, statement));
             }
         }

@@ -11,6 +11,7 @@ use ringside_lab::format::capitalised;
 use ringside_lab::scenario::Event;
 use ringside_lab::story::{TimedStory, View};
 use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, Scenario};
+use ringside_teaching::example::Script;
 use serde::Serialize;
 
 use crate::answers::printable;
@@ -146,6 +147,7 @@ fn tell_without_story(
         let caption = format!("{} {}", answer.sentence(), answer.reason);
         entries.push((answer.at, printable(caption.trim_end()), Some(answer.key)));
     }
+    entries.extend(own_words(scenario).into_iter().map(|(at, words)| (at, words, None)));
     entries.retain(|(at, ..)| at.since_start() <= scenario.duration);
     if entries.is_empty() {
         bail!(
@@ -176,6 +178,21 @@ fn tell_without_story(
         print_wrapped(&format_story(&output))?;
     }
     Ok(ExitCode::SUCCESS)
+}
+
+/// Lists the `say` lines of a typed example, each at the time of the line before it.
+fn own_words(scenario: &Scenario) -> Vec<(Instant, String)> {
+    let Some(example) = &scenario.example else { return Vec::new() };
+    let Ok(script) = Script::parse(&example.text) else { return Vec::new() };
+    let timed = |(line, words): &(u32, String)| {
+        let mut events = scenario.events.iter().zip(&example.lines);
+        let before = events.rfind(|(_, event_line)| *event_line < line);
+        (
+            Instant::ZERO + before.map_or(Duration::ZERO, |(event, _)| event.at),
+            printable(&format!("“{words}”")),
+        )
+    };
+    script.narration().words().iter().map(timed).collect()
 }
 
 fn step_outputs<'a>(timed_story: &'a TimedStory, playback_times_ms: &[f64]) -> Vec<StepOutput<'a>> {

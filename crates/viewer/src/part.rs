@@ -83,6 +83,7 @@ impl Part {
             Self::View(view) if view.spec().needs_predictions => &[Self::Staleness],
             Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],
             Self::Panel(SidePanel::Guarantees) => &[Self::Readings, Self::ModelCheckingResults],
+            Self::Panel(SidePanel::Script) => &[Self::Example],
             Self::Panel(_) | Self::Overlays => &[Self::Readings],
             _ => &[],
         }

@@ -32,7 +32,7 @@ use ringside_viewer::{Feature, LoadedFeature, Part};
 
 use super::{dialogs, panels};
 use crate::lazy::{Loading, lazy};
-use crate::modes::example::example_panel;
+use crate::modes::example::{example_panel, script_panel};
 use crate::modes::incident::incident_screen;
 use crate::modes::lesson::{illustration, lesson_caption};
 use crate::modes::puzzle::puzzles_screen;
@@ -99,6 +99,7 @@ fn load_panel(panel: SidePanel) -> Loading<PartCode> {
         SidePanel::Log => lazy!(panels: PartCode = components(panels::log)),
         SidePanel::Node => lazy!(operation: PartCode = components(node_panel)),
         SidePanel::Settings => lazy!(panels: PartCode = both::<Settings>(settings_panel)),
+        SidePanel::Script => lazy!(example: PartCode = components(script_panel)),
         SidePanel::Run => lazy!(run: PartCode = components(panels::run)),
     }
 }

@@ -136,7 +136,7 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
     let frame = &snapshot.frame;
     let panel = model.layout.panel;
-    if snapshot.example.is_some() && panel.is_none() {
+    if model.shows_editor() && panel.is_none() {
         return part(runtime, model, Part::Example);
     }
     let is_locked = model.is_lesson_shown()
@@ -152,14 +152,17 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
                 nodes={snapshot.members.len().max(1)} {is_locked} />
             if !model.is_lesson_shown() {
                 { fault_buttons(runtime, snapshot) }
-                if panel != Some(SidePanel::Settings) { { switches(runtime, &frame.settings) } }
+                if !matches!(panel, Some(SidePanel::Settings | SidePanel::Script)) { { switches(runtime, &frame.settings) } }
                 if panel.is_none() && model.offers_settings() { { settings_button(runtime) } }
                 if model.folded_controls().is_some() { { unfold_button(runtime) } }
             }
             if model.guide.has_lesson_card() {
                 <div class="card side-panel lesson-card" hidden={panel.is_some()}>{ part(runtime, model, Part::Lessons) }</div>
             }
-            if let Some(panel) = panel {
+            // The script neither takes the focus nor scrolls a phone away from the picture.
+            if let Some(panel @ SidePanel::Script) = panel {
+                { part(runtime, model, Part::Panel(panel)) }
+            } else if let Some(panel) = panel {
                 <PanelFrame {panel}>{ part(runtime, model, Part::Panel(panel)) }</PanelFrame>
             }
         </div>

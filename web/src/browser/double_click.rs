@@ -6,8 +6,8 @@ use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent};
 
-/// The buttons that take only one click at a time.
-const OFFERS: &str = ".offers button";
+/// The buttons that take only one click at a time. Next and Previous may be clicked quickly.
+const OFFERS: &str = ".offers:not(.step-row) button";
 
 pub(crate) fn ignore_second_clicks() {
     let was_on_offer = Cell::new(false);

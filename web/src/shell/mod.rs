@@ -8,6 +8,7 @@ mod notice_bar;
 mod sentence;
 mod side_panel;
 mod skip_links;
+mod step_row;
 pub(crate) mod story;
 pub(crate) mod time;
 mod traffic_announcer;

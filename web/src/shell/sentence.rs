@@ -3,10 +3,12 @@
 use ringside_language::text;
 use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
-use ringside_viewer::{Message, ViewModel, format};
+use ringside_viewer::{LayoutMessage, Message, ViewModel, format};
 use yew::prelude::*;
 
+use super::step_row::StepButtons;
 use crate::runtime::Runtime;
 use crate::widgets::{Picture, icon};
 
@@ -39,7 +41,9 @@ pub(crate) fn sentence_with(
             <div class="caption-acts">
                 { below }
                 <div id={CHOICES} />
-                if matches!(model.embedding, None | Some(Embedding::Interactive))
+                if let Some(row) = model.snapshot.step_row.clone().filter(|_| model.embedding.is_none()) {
+                    <StepButtons {row} on_title={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Script)))} />
+                } else if matches!(model.embedding, None | Some(Embedding::Interactive))
                     && (model.guide.has_row_of_offers() || model.guide.left_guide().is_some()) {
                     { offers(runtime, model) }
                 }

@@ -1,6 +1,6 @@
 //! `ringside tell`.
 
-use super::{json, ringside};
+use super::{Scratch, json, ringside};
 
 #[test]
 fn tell_prints_the_time_of_each_step() {
@@ -47,4 +47,17 @@ fn a_link_leads_to_the_story_of_its_scenario() {
     let own = String::from_utf8(own.stdout).expect("text");
     let story = json(&["tell", own.trim(), "--json"]);
     assert_ne!(story["steps"], by_name, "another run is told by its requests, not by that story");
+}
+
+#[test]
+fn run_and_tell_print_the_words_of_an_example() {
+    let text = "say All is empty.\nview Ring\nAnn writes x = v1\nsay It's stored.\nBen reads x";
+    let file = Scratch::new("told.txt", text);
+    for command in ["run", "tell"] {
+        let output = ringside(&[command, file.name()]);
+        let output = String::from_utf8(output.stdout).expect("text");
+        let places = ["All is empty.", "Ann writes", "It's stored.", "Ben reads"]
+            .map(|part| output.find(part).unwrap_or_else(|| panic!("{part} in {output}")));
+        assert!(places.is_sorted(), "{output}");
+    }
 }

@@ -157,4 +157,6 @@ pub enum View {
     OneWrite,
     /// The ring with all keys, their stale replicas, and the ranges that cannot reach a quorum.
     AllKeys,
+    /// The table of R and W.
+    Compare,
 }

@@ -320,6 +320,11 @@ fn scan_punctuation(text: &str) -> Option<(&'static str, TokenKind)> {
 /// Scans a title, which extends to a comment or to the end of the line. Returns the token's kind, its text and its
 /// length in bytes.
 fn scan_title(rest: &str) -> (TokenKind, &str, usize) {
-    let title = rest.split(" #").next().unwrap_or_default().trim_end();
+    let title = without_comment(rest);
     (TokenKind::Quoted, title, title.len())
+}
+
+/// Returns raw text, such as a title, without its comment. A `#` within a word is text.
+pub(super) fn without_comment(text: &str) -> &str {
+    text.split(" #").next().unwrap_or_default().trim_end()
 }

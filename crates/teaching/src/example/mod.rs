@@ -25,6 +25,7 @@ mod expected;
 mod forms;
 mod history;
 mod line;
+mod narration;
 mod number_warnings;
 mod puzzle;
 mod puzzle_lines;
@@ -46,6 +47,7 @@ pub use error::{ExampleError, Suggestion, Warning};
 pub use expected::Expectation;
 pub use history::{Bar, TextbookHistory};
 pub use line::{MAX_LINES, normalized};
+pub use narration::Narration;
 pub use puzzle::TypedPuzzle;
 pub use puzzle_lines::{PuzzleTexts, Reason};
 pub use starters::{STARTERS, Starter};
@@ -53,12 +55,14 @@ pub use starters::{STARTERS, Starter};
 use ringside_lab::Scenario;
 use ringside_lab::answers::{Answer, AnswerSubject};
 use ringside_lab::format::client_text;
-use ringside_lab::scenario::ExampleText;
+use ringside_lab::scenario::{ExampleText, MAX_EXAMPLE_BYTES};
 use ringside_language::text;
 use ringside_store::Instant;
 
 use cast::Cast;
+use narration::without_narration;
 use statement::{ParsedLine, Statement};
+use waits::Pace;
 
 /// The version of the format of typed examples.
 pub const FORMAT: u32 = 1;
@@ -68,6 +72,7 @@ pub const FORMAT: u32 = 1;
 pub struct Script {
     text: String,
     lines: Vec<ParsedLine>,
+    narration: Narration,
 }
 
 /// A typed example that has been compiled into a scenario.
@@ -79,6 +84,8 @@ pub struct Example {
     pub steps: Vec<ExampleStep>,
     /// The time at which the starting values are stored and no action has begun.
     pub actions_begin_at: Instant,
+    /// Whether gossip is slowed during a long wait.
+    pub has_slowed_wait: bool,
 }
 
 /// An action line of an example, with its start and end times.
@@ -104,8 +111,16 @@ impl Script {
     /// Returns an error at the first word that cannot be parsed, or if the text exceeds a size limit.
     pub fn parse(text: &str) -> Result<Self, ExampleError> {
         let text = normalized(text);
-        let lines = parse_lines(&text).map_err(|error| suggestion::checked(error, &text))?;
-        Ok(Self { text, lines })
+        line::check_size_and_characters(&text)?;
+        let narration = Narration::read(&text)?;
+        let lines = parse_lines(&without_narration(&text))
+            .map_err(|error| suggestion::checked(error, &text))?;
+        Ok(Self { text, lines, narration })
+    }
+
+    /// Returns the author's words and views.
+    pub const fn narration(&self) -> &Narration {
+        &self.narration
     }
 
     /// Lists the first few lines that are accepted, but probably mean something else.
@@ -194,9 +209,25 @@ impl Script {
     ///
     /// Returns an error at the first line that cannot be run, such as a crash of a node that is already down.
     pub fn compile_on(&self, setup: &Scenario) -> Result<Example, ExampleError> {
+        self.schedule(setup, Pace::Usual)
+    }
+
+    /// Like [`Script::compile`], but gossip is slowed in every long wait. That is quick enough for each keystroke, and
+    /// gives another digest if [`Example::has_slowed_wait`] is set.
+    ///
+    /// # Errors
+    ///
+    /// Returns the errors of [`Script::compile`].
+    pub fn preview(&self, title: &str) -> Result<Example, ExampleError> {
+        self.schedule(&self.setup(title)?, Pace::Slowed)
+    }
+
+    fn schedule(&self, setup: &Scenario, pace: Pace) -> Result<Example, ExampleError> {
         Cast::from_lines(&self.lines)
             .and_then(|cast| {
-                setup.names.in_texts(|| schedule::schedule(&self.lines, &cast, setup, &self.text))
+                setup
+                    .names
+                    .in_texts(|| schedule::schedule(&self.lines, &cast, setup, &self.text, pace))
             })
             .map_err(|error| self.complete_error(error))
     }
@@ -245,6 +276,20 @@ pub enum TextKind {
 impl TextKind {
     /// Returns the kind that a text is meant to be, even if it has mistakes.
     pub fn of(text: &str) -> Self {
+        let kind = Self::of_all_lines(text);
+        let beginning = normalized(&text.chars().take(MAX_EXAMPLE_BYTES).collect::<String>());
+        let plain = without_narration(&beginning);
+        // In a valid history or diagram, `say` and `view` are names.
+        let is_valid = || match kind {
+            Self::Script => false,
+            Self::Puzzle => TypedPuzzle::parse(text).is_ok(),
+            Self::Diagram => EventDiagram::parse(text).is_ok(),
+            Self::History => TextbookHistory::parse(text).is_ok(),
+        };
+        if plain == beginning || is_valid() { kind } else { Self::of_all_lines(&plain) }
+    }
+
+    fn of_all_lines(text: &str) -> Self {
         if TypedPuzzle::is_puzzle(text) {
             Self::Puzzle
         } else if EventDiagram::looks_like_diagram(text) {
@@ -278,7 +323,7 @@ pub fn looks_like_example(text: &str) -> bool {
 /// a statement. Use this to word an error, and not to tell an example from other formats.
 pub fn resembles_example(text: &str) -> bool {
     let beginning: String = text.chars().take(20_000).collect();
-    let beginning = normalized(&beginning);
+    let beginning = without_narration(&normalized(&beginning));
     let first_line = beginning.lines().find(|line| !statement_of(line).is_empty());
     let parsed = line::Line::tokenize(1, first_line.unwrap_or_default()).and_then(|line| {
         if forms::nearest_sample(&line).is_some() {

@@ -15,9 +15,11 @@ use super::cast::Cast;
 use super::error::{ExampleError, Suggestion, Warning, displayed_word};
 use super::expected::{READ_SAMPLE, values_of_a_write_error};
 use super::line::{Line, Token};
+use super::narration::explain_misplaced;
 use super::puzzle_lines::{PuzzleLines, PuzzleTexts, refusal, title_of};
 use super::request::Request;
 use super::statement::{ParsedLine, Statement};
+use super::waits::Pace;
 use super::{TextbookHistory, normalized, parse_lines, schedule, setup, suggestion, warnings};
 
 /// A puzzle that has been read from its text.
@@ -59,7 +61,7 @@ impl TypedPuzzle {
             {
                 *corrected = format!("{corrected} {}", &answer.line.text[answer.arrow.start..]);
             }
-            error
+            explain_misplaced(error, &own.example)
         })
     }
 
@@ -330,7 +332,7 @@ fn open_start(
     let has_partition =
         lines.iter().any(|parsed| matches!(parsed.statement, Statement::Partition(_)));
     Puzzle::stop_timers(&mut scenario, &skews_us, has_partition);
-    let example = schedule::schedule(lines, cast, &scenario, "")?;
+    let example = schedule::schedule(lines, cast, &scenario, "", Pace::Usual)?;
     let Ok(mut lab) = Lab::open(Scenario { example: None, ..example.scenario }) else {
         unreachable!("the scenario has just been run");
     };

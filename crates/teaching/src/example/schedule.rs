@@ -30,6 +30,7 @@ const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
 pub(super) struct Scheduler<'script> {
     pub(super) lab: Lab,
     pace: Pace,
+    has_slowed_wait: bool,
     events: Vec<Event>,
     /// The source line of each event in `events`.
     event_lines: Vec<u32>,
@@ -46,6 +47,7 @@ pub(super) fn schedule(
     cast: &Cast,
     base_scenario: &Scenario,
     text: &str,
+    first_pace: Pace,
 ) -> Result<Example, ExampleError> {
     let lab = Lab::open(base_scenario.clone())
         .map_err(|error| run_error(lines.first(), &error.to_string()))?;
@@ -53,13 +55,15 @@ pub(super) fn schedule(
         // Turn off the observers that are not about operations, which saves time.
         lab: lab.clone().for_interest(Interest::Operations),
         pace,
+        has_slowed_wait: false,
         events: Vec::new(),
         event_lines: Vec::new(),
         current_line: lines.first(),
         open_requests: Vec::new(),
     };
     // Slowing changes the digest, so it is only for examples that are otherwise too long.
-    if waits::check(lines, base_scenario, Pace::Usual).is_ok() {
+    if matches!(first_pace, Pace::Usual) && waits::check(lines, base_scenario, Pace::Usual).is_ok()
+    {
         let mut scheduler = new_scheduler(Pace::Usual);
         let result = run_lines(&mut scheduler, lines, cast, base_scenario, text);
         if result.is_ok() || scheduler.lab.entries_written() < MAX_ENTRIES {
@@ -139,7 +143,7 @@ fn run_lines<'script>(
         ..base_scenario.clone()
     };
     scenario.check().map_err(|error| run_error(scheduler.current_line, &error.to_string()))?;
-    Ok(Example { scenario, steps, actions_begin_at })
+    Ok(Example { scenario, steps, actions_begin_at, has_slowed_wait: scheduler.has_slowed_wait })
 }
 
 /// Builds the error for a line that the cluster cannot run. `reason` is given in lower case and without a full stop,
@@ -176,6 +180,7 @@ impl Scheduler<'_> {
         let end = self.lab.now() + duration;
         let usual = self.lab.cluster().settings().clone();
         if let Some(slow) = SlowPart::of(duration, self.pace).filter(|_| usual.gossip.on) {
+            self.has_slowed_wait = true;
             self.wait(USUAL_MARGIN)?;
             self.command(Command::Settings(Box::new(slow.settings(&usual))))?;
             self.wait(slow.length())?;

@@ -10,6 +10,7 @@ use super::forms::{DEFAULT_SAMPLE, keyword_and_sample, nearest_sample};
 use super::line::{Line, Token, TokenKind, check_size_and_characters};
 use super::request::operation_for_verb;
 use super::statement::{self, ParsedLine, Statement};
+use super::waits::Pace;
 use super::{resolve_lines, schedule, setup, statement_of, wording};
 
 /// The maximum number of other lines with mistakes of their own that are left out in order to test a correction.
@@ -170,7 +171,8 @@ impl Correction<'_> {
             .take_while(|parsed| parsed.line.number <= self.number || parsed.is_meanwhile)
             .count()
             .max(setup::first_action_index(&lines));
-        schedule::schedule(&lines[..line_count], &cast, &scenario, self.text).map(|_| ())
+        schedule::schedule(&lines[..line_count], &cast, &scenario, self.text, Pace::Slowed)
+            .map(|_| ())
     }
 }
 

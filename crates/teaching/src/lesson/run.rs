@@ -193,7 +193,12 @@ impl LessonRun {
         }
         if self.example.is_empty() {
             let scenario = source::read(&self.scenario, &self.overrides)?;
-            return Ok(Example { scenario, steps: Vec::new(), actions_begin_at: Instant::ZERO });
+            return Ok(Example {
+                scenario,
+                steps: Vec::new(),
+                actions_begin_at: Instant::ZERO,
+                has_slowed_wait: false,
+            });
         }
         let script = self.script()?;
         let mut setup = script.setup(title).map_err(at_line)?;

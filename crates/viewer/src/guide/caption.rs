@@ -55,6 +55,16 @@ impl fmt::Display for ShownCaption {
 }
 
 impl ShownCaption {
+    /// Puts the teacher's own words, if she has any, above the headline.
+    pub(crate) fn under(self, words: Option<&str>) -> Self {
+        match (words, self) {
+            (Some(words), Self::Picture(caption)) => {
+                Self::Picture(Caption::new(words, caption.headline))
+            }
+            (_, caption) => caption,
+        }
+    }
+
     /// Whether the visible text has a name as a word. A German genitive adds an s to the name.
     pub fn mentions(&self, name: &str) -> bool {
         let text = self.to_string();

@@ -95,6 +95,8 @@ pub enum ExampleMessage {
     LoadDraft(usize),
     /// Reports the text that the user has typed, and the line of the cursor.
     Edit(String, u32),
+    /// Reports that the text area has lost the focus.
+    EndTyping,
     /// Reports the line of the cursor.
     MoveTo(u32),
     /// Replaces the line that has an error with the suggested correction.

@@ -36,6 +36,7 @@ use crate::state::motion::{Motion, Motions};
 use crate::state::offer::Offer;
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::selection::MenuSubject;
+use crate::state::step_row::StepRow;
 use crate::state::timeline_position::TimelinePosition;
 use crate::views::compare::CompareFrame;
 use crate::views::gossip::GossipFrame;
@@ -137,6 +138,10 @@ pub struct Snapshot {
     pub(crate) caveat: Option<&'static str>,
     /// The caption of a typed example's line, which takes the place of all others.
     pub(crate) line_caption: Option<Caption>,
+    /// The teacher's own words. They take the caption's first line, and the app's headline takes the second.
+    pub(crate) own_words: Option<String>,
+    /// The way through a presentation, which takes the place of the offers.
+    pub step_row: Option<StepRow>,
     /// The time of the action whose outcome leads the caption. A view clears it if it has later news.
     pub(crate) action_at: Option<Instant>,
     /// Whether the open view teaches an idea that outranks that outcome. A failed request still leads.
@@ -233,6 +238,8 @@ impl Snapshot {
             caption: ring.caption.clone(),
             caveat: None,
             line_caption: None,
+            own_words: None,
+            step_row: None,
             does_finding_lead: false,
             is_outcome_news,
             action_at: ring.action_at.filter(|_| session.guide.example().is_none()),

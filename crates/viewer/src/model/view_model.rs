@@ -124,7 +124,10 @@ impl ViewModel {
         let mut selection = session.selection.clone();
         selection.hidden.extend(snapshot.introduced.map_or(&[][..], OpeningStage::hidden_details));
         Self {
-            caption: session.guide.caption(snapshot.shown_caption(), &title),
+            caption: session
+                .guide
+                .caption(snapshot.shown_caption(), &title)
+                .under(snapshot.own_words.as_deref()),
             title,
             student: session.run.student.clone(),
             own_name: session
@@ -204,8 +207,7 @@ impl ViewModel {
 
     /// Whether traffic is on, or `None` if the user cannot switch it.
     pub fn traffic(&self) -> Option<bool> {
-        let is_free =
-            self.embedding.is_none() && !self.is_lesson_shown() && self.snapshot.example.is_none();
+        let is_free = self.embedding.is_none() && !self.is_lesson_shown() && !self.shows_editor();
         (is_free && self.guide.allows(&Message::SwitchTraffic(true)))
             .then_some(self.snapshot.frame.workload.on)
     }
@@ -213,6 +215,11 @@ impl ViewModel {
     /// Whether the user is free to change the cluster. A lesson and a typed example are tied to theirs.
     pub fn offers_settings(&self) -> bool {
         self.guide.lesson().is_none() && self.snapshot.example.is_none()
+    }
+
+    /// Whether the editor takes the place of the controls. A presented script has the ordinary screen instead.
+    pub fn shows_editor(&self) -> bool {
+        self.snapshot.example.as_ref().is_some_and(|example| !example.is_presenting_script())
     }
 
     /// Whether a lesson fills the side column.

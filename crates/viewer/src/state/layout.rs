@@ -342,6 +342,8 @@ pub enum SidePanel {
     Settings,
     /// The description of the scenario, its schedule and its seed.
     Run,
+    /// The lines of a presented example.
+    Script,
 }
 
 impl SidePanel {
@@ -356,6 +358,7 @@ impl SidePanel {
             Self::Node => text!("Node"),
             Self::Settings => text!("Settings"),
             Self::Run => text!("This run"),
+            Self::Script => text!("The script"),
         }
     }
 }

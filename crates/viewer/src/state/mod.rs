@@ -19,6 +19,7 @@ pub mod puzzle_address;
 pub mod request_form;
 pub mod selection;
 pub mod speed;
+pub mod step_row;
 pub mod storage;
 pub mod theme;
 pub mod timeline_position;

@@ -214,6 +214,7 @@ impl From<View> for ViewKind {
             View::Merkle => Self::Merkle,
             View::Gossip => Self::Gossip,
             View::Twins => Self::Twins,
+            View::Compare => Self::Compare,
             View::Staleness | View::OverTime | View::Slos | View::Nodes | View::OneWrite => {
                 Self::Staleness
             }

@@ -43,6 +43,7 @@ mod nothing_lost;
 mod own_values;
 mod partitions;
 mod pictures;
+mod presenting;
 mod puzzles;
 mod questions;
 mod random_user;

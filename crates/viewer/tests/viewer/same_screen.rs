@@ -262,7 +262,7 @@ fn at_every_step_of_a_lesson_alone_and_before_a_class() {
     }
 }
 
-fn presenting(text: &str) -> Tab {
+pub(crate) fn presenting(text: &str) -> Tab {
     let mut tab = Tab::first_visit();
     tab.send(ExampleMessage::Open);
     tab.send(ExampleMessage::Edit(text.to_owned(), 1));
@@ -271,7 +271,7 @@ fn presenting(text: &str) -> Tab {
 }
 
 const EXAMPLE: &str = "R=1 W=1\nx = old\nAnn writes x = new, lost to C\nBen reads x from C ? # old, because C missed it\n\
-    crash B\nCy reads x, R=2";
+    say Stale!\nview Ring\ncrash B\nCy reads x, R=2";
 
 #[test]
 fn at_every_step_of_a_presented_example() {
@@ -293,6 +293,8 @@ fn every_guide_is_left_by_an_action_and_comes_back_as_it_was() {
             tab.send(NEXT);
             settle(&mut tab);
             tab.send(NEXT);
+            // The way back to an example leads to the end of its line.
+            tab.wait_until(|model| !model.playing || model.snapshot.example.is_none());
             leave_and_come_back(&mut tab);
         }
     }

@@ -2,6 +2,8 @@
 
 mod panel;
 mod save_picture;
+mod script;
 mod text;
 
 pub(crate) use panel::example_panel;
+pub(crate) use script::script_panel;

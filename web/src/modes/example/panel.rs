@@ -7,6 +7,7 @@ use ringside_teaching::example::{
 use ringside_viewer::modes::example::{ExampleFrame, ExampleMessage};
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::puzzle_address;
+use ringside_viewer::state::step_row::NextStep;
 use ringside_viewer::{Message, ViewModel, format};
 use yew::prelude::*;
 
@@ -17,13 +18,13 @@ use crate::panels::guarantees::model_checking::scope_details;
 use crate::runtime::Runtime;
 use crate::widgets::{Choice, Picture, Select, icon, read_more};
 
-const STYLES: &str = include_str!("../../../../static/styles/example.css");
+pub(super) const STYLES: &str = include_str!("../../../../static/styles/example.css");
 
 /// The beginning of the value of a choice that returns to one of the user's own texts.
 const DRAFT: &str = "draft-";
 
 /// Valid lines that show the whole format.
-const SAMPLES: [&str; 19] = [
+const SAMPLES: [&str; 20] = [
     "nodes A B C D E",
     "N=3 R=2 W=2",
     "with read repair, last write wins",
@@ -38,6 +39,7 @@ const SAMPLES: [&str; 19] = [
     "clock B -1min  ·  wait 10s",
     "deliver hints  ·  sync A B  ·  show x with clocks",
     "Ben reads x -> v1  ·  B goes down",
+    "say Both writes succeed.  ·  view Versions",
     "nodes A at -7 and 4, B at 9  ·  x at 3",
     "P1: W(x)a R(x)b",
     "C1: |--W(x)1--|  |--R(x)1--|",
@@ -91,18 +93,24 @@ fn embedded_steps(runtime: &Runtime, frame: &ExampleFrame) -> Html {
     html! {
         <div class="example-steps">
             <code>{ line.map(|(line, _)| statement_without_answer(line)) }</code>
-            <button type="button" aria-disabled={(!has_previous).to_string()} onclick={runtime.send_callback(ExampleMessage::Previous)}>
-                { text!("Previous") }
-            </button>
-            <button type="button" class="primary" aria-disabled={(!has_next).to_string()} onclick={runtime.send_callback(ExampleMessage::Next)}>
-                { next_label(frame) }
-            </button>
+            <span>
+                <button type="button" aria-disabled={(!has_previous).to_string()} onclick={runtime.send_callback(ExampleMessage::Previous)}>
+                    { text!("Previous") }
+                </button>
+                <button type="button" class="primary" aria-disabled={(!has_next).to_string()} onclick={runtime.send_callback(ExampleMessage::Next)}>
+                    { next_label(frame) }
+                </button>
+            </span>
         </div>
     }
 }
 
 fn next_label(frame: &ExampleFrame) -> &'static str {
-    if frame.is_answer_hidden { text!("Show the answer") } else { text!("Next line") }
+    match (frame.is_answer_hidden, frame.has_steps) {
+        (true, _) => NextStep::Answer.label(),
+        (false, [_, true]) => text!("Next line"),
+        (false, [_, false]) => NextStep::End.label(),
+    }
 }
 
 fn starters(runtime: &Runtime, frame: &ExampleFrame) -> Html {

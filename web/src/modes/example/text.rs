@@ -59,16 +59,21 @@ pub(super) fn ExampleText(ExampleTextProps { frame }: &ExampleTextProps) -> Html
     let on_edit =
         on(|runtime, area| runtime.send(ExampleMessage::Edit(area.value(), line_of_cursor(area))));
     let on_move = on(|runtime, area| runtime.send(ExampleMessage::MoveTo(line_of_cursor(area))));
+    let lines = frame.text.split('\n').take(MAX_ROWS).zip(1..);
+    let lines = lines.filter(|(_, number)| {
+        !frame.is_presenting_script() || frame.action_lines.binary_search(number).is_ok()
+    });
     html! {
         <div ref={list} class={classes!("example-text", (frame.subject == Subject::Bars).then_some("has-bars"))} tabindex={frame.is_presenting.then_some("0")}>
             <div>
                 if !frame.is_presenting {
                     <textarea ref={area} aria-label={text!("The text of the example")} aria-describedby="example-remarks"
                         aria-invalid={frame.error.is_some().to_string()} spellcheck="false" autocapitalize="off" autocomplete="off"
-                        oninput={on_edit.reform(|_| ())} onkeyup={on_move.reform(|_| ())} onclick={on_move.reform(|_| ())} />
+                        oninput={on_edit.reform(|_| ())} onkeyup={on_move.reform(|_| ())} onclick={on_move.reform(|_| ())}
+                        onblur={runtime.send_callback(ExampleMessage::EndTyping)} />
                 }
                 <ol aria-label={text!("Lines and answers")}>
-                    { for frame.text.split('\n').take(MAX_ROWS).zip(1..).map(|(line, number)| row(frame, line, number)) }
+                    { for lines.map(|(line, number)| row(frame, line, number)) }
                 </ol>
             </div>
         </div>

@@ -20,6 +20,7 @@ use ringside_language::text;
 
 use super::error::{ExampleError, Warning, displayed_word, first_names};
 use super::line::{check_size_and_characters, normalized};
+use super::narration::explain_misplaced;
 use super::warnings::MAX_WARNINGS;
 
 /// The maximum number of events that a sentence lists.
@@ -120,7 +121,8 @@ impl EventDiagram {
     pub fn parse(text: &str) -> Result<Self, ExampleError> {
         let text = normalized(text);
         check_size_and_characters(&text)?;
-        let (mut diagram, message_lines) = parse::parse(&text)?;
+        let (mut diagram, message_lines) =
+            parse::parse(&text).map_err(|error| explain_misplaced(error, &text))?;
         timestamps::assign(&mut diagram, &message_lines)?;
         Ok(diagram)
     }

@@ -16,6 +16,7 @@ use ringside_language::text;
 
 use super::error::{ExampleError, Suggestion, Warning};
 use super::line::{check_size_and_characters, normalized, strip_bullets};
+use super::narration::explain_misplaced;
 use super::{line::Line, statement};
 use crate::ordering::{Consistency, ExplainedVerdict, holds_from_zero};
 pub use bars::Bar;
@@ -129,6 +130,10 @@ impl TextbookHistory {
     pub fn parse(text: &str) -> Result<Self, ExampleError> {
         let text = normalized(text);
         check_size_and_characters(&text)?;
+        Self::parse_lines(&text).map_err(|error| explain_misplaced(error, &text))
+    }
+
+    fn parse_lines(text: &str) -> Result<Self, ExampleError> {
         let mut process_lines = Vec::new();
         let mut initial_values = InitialValues::default();
         let mut title = None;
@@ -155,7 +160,7 @@ impl TextbookHistory {
         let is_zero_assumed = initial.is_none() && keys_appear_to_start_at_zero(&record.history);
         let bars = if has_bars { bars } else { Vec::new() };
         let mut typed = Self { record, bars, initial, is_zero_assumed, title, warnings, summary };
-        typed.warnings = warnings::find(&typed, &text);
+        typed.warnings = warnings::find(&typed, text);
         Ok(typed)
     }
 }

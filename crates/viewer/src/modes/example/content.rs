@@ -26,6 +26,17 @@ pub(super) struct ParsedText {
     pub(super) summary: String,
     /// The view that shows the text best.
     pub(super) view: View,
+    /// Whether the run may differ from the text's own run, because it was made quickly.
+    pub(super) is_preview: bool,
+}
+
+/// How carefully a text is compiled.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Care {
+    /// The run is the one that the command line gives too.
+    Exact,
+    /// The run is made between two keystrokes, with little gossip in its long waits.
+    Preview,
 }
 
 pub(super) enum Content {
@@ -42,15 +53,24 @@ pub(super) enum Content {
 impl ParsedText {
     /// Parses a text, and returns it with its scenario. Only an example is simulated. The scenario of any other text
     /// has no events, and lets a link carry the text.
-    pub(super) fn parse(text: Rc<str>, title: &str) -> Result<(Self, Scenario), ExampleError> {
+    pub(super) fn parse(
+        text: Rc<str>,
+        title: &str,
+        care: Care,
+    ) -> Result<(Self, Scenario), ExampleError> {
         let text_only =
             |own_title: Option<&str>| text_only_scenario(&text, own_title.unwrap_or(title));
         let mut view = View::Diagram;
+        let mut is_preview = false;
         let summary;
         let (scenario, warnings, content) = match TextKind::of(&text) {
             TextKind::Script => {
                 let script = Script::parse(&text)?;
-                let example = script.compile(title)?;
+                let example = match care {
+                    Care::Exact => script.compile(title)?,
+                    Care::Preview => script.preview(title)?,
+                };
+                is_preview = care == Care::Preview && example.has_slowed_wait;
                 let scenario = example.scenario.clone();
                 if script.is_about_ring() {
                     view = View::Ranges;
@@ -87,7 +107,7 @@ impl ParsedText {
                 )
             }
         };
-        Ok((Self { text, content, warnings, summary, view }, scenario))
+        Ok((Self { text, content, warnings, summary, view, is_preview }, scenario))
     }
 }
 

@@ -17,12 +17,14 @@ use ringside_language::text;
 use ringside_sorted::SortedSet;
 use ringside_teaching::example::{Example, ExampleStep, Expectation, Script};
 
+use super::narrator::Narrator;
 use super::{ExampleFrame, LineAnswer, OpenQuestions};
 use crate::environment::Deadline;
 use crate::format;
 use crate::model::Snapshot;
 use crate::session::{Arrival, Goal, Session};
 use crate::state::place;
+use crate::state::step_row::{NextStep, StepRow};
 use crate::state::view::ViewKind;
 
 /// The maximum number of requests that the message diagram shows together.
@@ -42,6 +44,7 @@ pub(super) struct LinePlayer {
     /// What the `sync`, `join` and `leave` lines do.
     reports: Vec<Report>,
     expectations: Vec<Expectation>,
+    narrator: Narrator,
     /// The lines with an everyday wording, in the form of the manual.
     readings: Vec<(u32, String)>,
     /// The key to select before any request has run: the key of the first answer, or else the first key with a
@@ -66,7 +69,7 @@ const fn just_before(step: &ExampleStep) -> Instant {
 
 impl LinePlayer {
     pub(super) fn new(script: &Script, example: Example) -> Self {
-        let Example { scenario, steps, actions_begin_at: setup_end } = example;
+        let Example { scenario, steps, actions_begin_at: setup_end, .. } = example;
         let preloaded_key = scenario.events.iter().find_map(|event| match &event.command {
             Command::Preload { key, .. } => Some(key.clone()),
             _ => None,
@@ -87,6 +90,7 @@ impl LinePlayer {
             reports,
             expectations,
             readings: script.readings(),
+            narrator: Narrator::new(script.narration().clone()),
             first_key,
             current_index: None,
             revealed_starts: Vec::new(),
@@ -144,6 +148,9 @@ impl LinePlayer {
     pub(super) fn resume(&mut self, session: &mut Session, place: place::ExampleStep) {
         let count = self.steps.partition_point(|step| step.line <= place.line);
         self.current_index = count.checked_sub(1);
+        if session.run.has_begun() && !session.selection.is_following {
+            self.narrator.keep_view(session.layout, self.line_for_view(place.line));
+        }
         let Some(start) = self.current_step().map(|step| step.start) else {
             return self.move_to(session, place.line);
         };
@@ -174,8 +181,14 @@ impl LinePlayer {
         self.move_to(session, line);
     }
 
+    /// Returns the line whose view is shown at a line. The opening state has the view of the first step.
+    fn line_for_view(&self, line: u32) -> u32 {
+        line.max(self.steps.first().map_or(u32::MAX, |step| step.line))
+    }
+
     /// Tells the session which line, key and requests are shown.
-    fn update_selection(&self, session: &mut Session, line: u32) {
+    fn update_selection(&mut self, session: &mut Session, line: u32) {
+        self.narrator.show_view(session, self.line_for_view(line));
         let now = session.lab().now();
         let answers_so_far =
             &self.answers[..self.answers.partition_point(|answer| answer.at <= now)];
@@ -422,6 +435,35 @@ impl LinePlayer {
                 && !session.layout.shows_ranges());
         let caption = has_caption.then(|| self.caption(snapshot, frame.is_answer_hidden));
         snapshot.line_caption = caption;
+        frame.action_lines = self.steps.iter().map(|step| step.line).collect();
+        let mut questions = self.steps.iter().filter(|step| step.is_question);
+        let awaits_answer = is_under_way && questions.any(|step| Some(step.start) == current_start);
+        snapshot.own_words =
+            self.narrator.words(&self.steps, self.current_step()).filter(|_| !awaits_answer);
+        snapshot.step_row =
+            frame.is_presenting.then(|| self.step_row(&session.run.scenario.title, frame));
+    }
+
+    fn step_row(&self, title: &str, frame: &ExampleFrame) -> StepRow {
+        let groups = || self.steps.chunk_by(|one, next| one.start == next.start);
+        let current_start = self.current_step().map(|step| step.start);
+        let [has_previous, has_next] = frame.has_steps;
+        StepRow {
+            title: title.to_owned(),
+            number: groups().filter(|group| Some(group[0].start) <= current_start).count(),
+            count: groups().count(),
+            next: match (frame.is_answer_hidden, has_next) {
+                (true, _) => NextStep::Answer,
+                (false, true) => NextStep::Step,
+                (false, false) => NextStep::End,
+            },
+            has_previous,
+            widest: if self.steps.iter().any(|step| step.is_question) {
+                NextStep::Answer
+            } else {
+                NextStep::End
+            },
+        }
     }
 
     fn add_reports_and_readings(&self, frame: &mut ExampleFrame, now: Instant) {

@@ -17,12 +17,15 @@
 mod content;
 mod diagram;
 mod drafts;
+mod frame;
 mod history;
 mod lines;
+mod narrator;
 pub mod picture;
 mod puzzle;
 
 pub use diagram::DiagramFrame;
+pub use frame::{ExampleFrame, LineAnswer, OpenQuestions, Subject};
 pub use history::{Card, HistoryFrame};
 pub use puzzle::PuzzleNotes;
 
@@ -37,7 +40,6 @@ use ringside_language::text;
 use ringside_teaching::example::{
     ExampleError, STARTERS, Suggestion, normalized, text_only_scenario,
 };
-use ringside_teaching::ordering::Consistency;
 
 use crate::environment::Deadline;
 use crate::guide::ExamplePosition;
@@ -47,84 +49,13 @@ use crate::runs::navigation::sharing::copy_fragment;
 use crate::runs::url::puzzle_fragment;
 use crate::session::{Run, Session};
 use crate::state::history::Origin;
+use crate::state::layout::SidePanel;
 use crate::state::notice::Notice;
 use crate::state::place::{ExampleStep, Step};
 use crate::state::puzzle_address;
 use crate::state::view::ViewKind;
-use content::{Content, ParsedText};
+use content::{Care, Content, ParsedText};
 use drafts::Draft;
-
-/// The editor as the app draws it.
-#[derive(Debug, PartialEq)]
-pub struct ExampleFrame {
-    /// The text in the editor.
-    pub text: Rc<str>,
-    /// A counter that changes whenever the app, and not the user, changes the text. The text area is overwritten with
-    /// `text` only then, so that the cursor and Undo work as usual while the user types.
-    pub revision: u32,
-    /// The number of the current line, starting at 1, or 0 if no line is current.
-    pub line: u32,
-    /// The answers, each with its line.
-    pub answers: Vec<LineAnswer>,
-    /// The warnings about lines that probably mean something else, and the sentences that explain the verdict on a
-    /// textbook history.
-    pub notes: Vec<String>,
-    /// The line that says how the text was read, unless it has a mistake or is being presented.
-    pub summary: Option<String>,
-    /// The consistency models that a textbook history is checked against, each with whether its verdict is shown.
-    pub models: Vec<(Consistency, bool)>,
-    /// What the last valid text describes.
-    pub subject: Subject,
-    /// What is known about the last valid text, if it is a puzzle.
-    pub puzzle: Option<PuzzleNotes>,
-    /// The first mistake in the text, if any.
-    pub error: Option<ExampleError>,
-    /// Whether the lines are presented one by one.
-    pub is_presenting: bool,
-    /// Whether an answer is hidden so that the class can guess it.
-    pub is_answer_hidden: bool,
-    /// Whether there is a previous step, and whether there is a next step.
-    pub has_steps: [bool; 2],
-    /// The state of the questions that have not been revealed.
-    pub open_questions: OpenQuestions,
-    /// The names of the user's other stored texts, the latest first.
-    pub drafts: Vec<String>,
-}
-
-/// What a text describes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Subject {
-    /// Requests to the store.
-    Store,
-    /// A history or a diagram of events, for which N, R and W mean nothing.
-    Figure,
-    /// A figure whose columns give the time, so that its lines must not be wrapped.
-    Bars,
-}
-
-/// The state of the questions, up to the current line, whose answers have not been revealed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum OpenQuestions {
-    /// There are no such questions.
-    None,
-    /// Their answers are hidden.
-    AnswersHidden,
-    /// Their answers are shown for the moment, so that a picture can be saved with them.
-    AnswersShown,
-}
-
-/// The answer beside a line.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LineAnswer {
-    /// The number of the line.
-    pub line: u32,
-    /// The answer in a few words.
-    pub text: String,
-    /// The values that a read has returned.
-    pub values: Vec<String>,
-    /// Whether the request has failed or has no answer. If the line expects an answer: whether it got another.
-    pub is_warning: bool,
-}
 
 /// The feature that edits and presents typed examples.
 #[derive(Default)]
@@ -179,9 +110,9 @@ impl Editor {
         self.revision += 1;
         // Start from the empty text, which is valid, so that the editor opens even if `text` has an error.
         if self.last_valid_text.is_none() {
-            self.set_text(session, "");
+            self.set_text(session, "", Care::Exact);
         }
-        self.set_text(session, text);
+        self.set_text(session, text, Care::Exact);
         session.set_story_view(
             self.last_valid_text.as_ref().map_or(View::Diagram, |parsed| parsed.view),
         );
@@ -190,13 +121,13 @@ impl Editor {
     }
 
     /// Sets the editor's text. If the text is valid, its run replaces the run that is shown.
-    fn set_text(&mut self, session: &mut Session, typed: &str) {
+    fn set_text(&mut self, session: &mut Session, typed: &str, care: Care) {
         let text = normalized(typed);
         // If normalizing has changed the text, the text area must be overwritten.
         self.revision += u32::from(text != typed);
         self.text = text.into();
         self.error = None;
-        match ParsedText::parse(self.text.clone(), &self.default_title) {
+        match ParsedText::parse(self.text.clone(), &self.default_title, care) {
             Ok((parsed, scenario)) => {
                 let is_presenting =
                     session.guide.example().is_some_and(ExamplePosition::is_presenting);
@@ -217,17 +148,22 @@ impl Editor {
             self.last_valid_text = None;
             return self.load_draft(session, Draft::read(&session.environment.storage));
         };
-        let Ok((parsed, compiled_scenario)) =
-            ParsedText::parse(example.text.as_str().into(), &scenario.title)
-        else {
-            return;
-        };
+        let parse =
+            |care| ParsedText::parse(example.text.as_str().into(), text!("My example"), care);
+        let Ok((parsed, compiled_scenario)) = parse(Care::Exact) else { return };
         if session.run.timeline.has_commands() {
             return;
         }
-        self.default_title.clone_from(&scenario.title);
+        // A title that the text gives itself must not outlast its line.
+        let is_own_title = compiled_scenario.title == scenario.title;
+        if is_own_title { text!("My example") } else { &scenario.title }
+            .clone_into(&mut self.default_title);
         if !compiled_scenario.has_same_run(&scenario) {
-            if has_swapped_write(&scenario, &compiled_scenario) {
+            if parse(Care::Preview).is_ok_and(|(_, preview)| preview.has_same_run(&scenario)) {
+                // The tab was reloaded while the user was typing.
+                self.load_text(session, &example.text);
+                self.move_to(session, step.line);
+            } else if has_swapped_write(&scenario, &compiled_scenario) {
                 self.load_text(session, &example.text);
                 session.notify(Notice::info(text!(
                     "This link’s run had swapped the key and the value of a write, so the example was run again."
@@ -250,7 +186,7 @@ impl Editor {
         if let Some(draft) = Draft::read(&session.environment.storage).filter(|draft| {
             draft.valid_text == example.text && draft.text != example.text && !step.is_presenting
         }) {
-            self.set_text(session, &draft.text);
+            self.set_text(session, &draft.text, Care::Exact);
         }
         let line = self.nearest_line(step.line);
         if let Some(content) = self.content() {
@@ -269,6 +205,20 @@ impl Editor {
             session.set_view(ViewKind::Messages);
         }
         self.last_valid_text = Some(parsed);
+        if is_presenting && !session.guide.shows_figure() && session.embedding().is_none() {
+            session.show_panel(Some(SidePanel::Script));
+        }
+    }
+
+    /// Replaces a preview by the text's own run.
+    fn end_typing(&mut self, session: &mut Session) {
+        let line = session.guide.example().map_or(0, ExamplePosition::line);
+        if self.error.is_none()
+            && self.last_valid_text.as_ref().is_some_and(|parsed| parsed.is_preview)
+        {
+            self.set_text(session, &self.text.clone(), Care::Exact);
+            self.move_to(session, line);
+        }
     }
 
     fn open_linked_text(&mut self, session: &mut Session, text: &str, view: Option<ViewKind>) {
@@ -324,7 +274,7 @@ impl Editor {
 
     fn edit(&mut self, session: &mut Session, text: &str, line: u32) {
         let before = self.text.clone();
-        self.set_text(session, text);
+        self.set_text(session, text, Care::Preview);
         if self.error.is_none() {
             self.move_to(session, line);
         }
@@ -345,7 +295,7 @@ impl Editor {
         if is_presenting {
             // Restart the run. Otherwise the timeline would keep its marks for events that have already been simulated,
             // such as stale reads, and the marks would give the answers away.
-            self.set_text(session, &self.text.clone());
+            self.set_text(session, &self.text.clone(), Care::Exact);
             self.move_to(session, 0);
         }
     }
@@ -426,7 +376,11 @@ impl Feature for Editor {
                     self.move_to(session, line);
                 }
             }
-            ExampleMessage::ApplyCorrection => self.apply_correction(session),
+            ExampleMessage::EndTyping => self.end_typing(session),
+            ExampleMessage::ApplyCorrection => {
+                self.apply_correction(session);
+                self.end_typing(session);
+            }
             ExampleMessage::ShowModel(model) => {
                 if let Some(Content::TextbookHistory(slides)) = self.content() {
                     slides.show_model(&mut session.guide, model);
@@ -477,6 +431,9 @@ impl Feature for Editor {
         if session.guide.example().is_none() {
             self.last_valid_text = None;
         }
+        if !session.guide.example().is_some_and(ExamplePosition::is_presenting) {
+            session.layout.panel.take_if(|panel| *panel == SidePanel::Script);
+        }
         if let Some(Content::Example(player)) = self.content() {
             player.follow_time(session);
         }
@@ -493,6 +450,7 @@ impl Feature for Editor {
             revision: self.revision,
             line: position.line(),
             answers: Vec::new(),
+            action_lines: Vec::new(),
             notes: Vec::new(),
             summary: None,
             models: Vec::new(),

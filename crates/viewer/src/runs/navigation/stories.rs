@@ -165,7 +165,9 @@ pub(crate) fn go_to_story_position(
     if !story.has_original_run() {
         let prepared_story = story.prepared().cloned();
         let lesson = session.guide.lesson().cloned();
+        let form = session.form.clone();
         reopen_scenario(session, text!("The story continues in the run without your changes."));
+        session.form = form;
         session.guide.set_lesson(lesson);
         session.begin_story(prepared_story);
     }

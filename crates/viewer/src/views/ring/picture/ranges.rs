@@ -91,12 +91,13 @@ impl RingPicture<'_> {
     fn label_tokens(&mut self, frame: &RangesFrame) {
         if self.layout.has_band {
             for range in frame.ranges.iter().take(MAX_NUMBERS) {
-                if let Some(number) = frame.number_at(range.end) {
-                    self.label_near(
-                        Text::note(self.layout.ring.grown(32.0).at(range.end), number.to_string()),
-                        20.0,
-                    );
-                }
+                let Some(number) = frame.number_at(range.end) else { continue };
+                // The arc of a join or a leave runs outside the band.
+                let sides = if frame.handover.is_some() { [-1.0, 1.0] } else { [1.0, -1.0] };
+                _ = sides.into_iter().any(|side| {
+                    let at = self.layout.ring.grown(32.0 * side).at(range.end);
+                    self.label_near(Text::note(at, number.to_string()), 20.0)
+                });
             }
             return;
         }

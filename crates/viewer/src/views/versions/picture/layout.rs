@@ -15,7 +15,7 @@ const TALL: f64 = 395.0;
 const TIMESTAMP_WIDTH: f64 = 150.0;
 const VERDICT_WIDTH: f64 = 130.0;
 /// The minimum gap between two generations.
-const GAP: f64 = 36.0;
+const GAP: f64 = 26.0;
 /// The width to which a long value may be wrapped, to make room for another generation.
 const WRAPPED_WIDTH: f64 = 148.0;
 /// The maximum number of rows in a narrow picture. Each card takes one row.
@@ -182,7 +182,7 @@ impl<'frame> Cards<'frame> {
         let column_count = self.generations.len() as f64;
         let spare = self.spare_width(size);
         self.value_width += spare.min(0.0);
-        self.gap += (spare * column_count / (column_count + 1.0)).clamp(0.0, 58.0);
+        self.gap += (spare * column_count / (column_count + 1.0)).clamp(0.0, 68.0);
         let column_pitch = self.width() + self.gap;
         let whole_width = column_count * column_pitch - self.gap;
         let spare_width = size.width - whole_width;

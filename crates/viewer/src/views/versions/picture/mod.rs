@@ -135,12 +135,16 @@ impl Cards<'_> {
             let is_stacked = is_narrow || from.x >= to.x;
             let start = from.moved(if is_stacked { -half_width } else { half_width }, 0.0);
             let end = to.moved(-half_width, 0.0);
-            // An edge that passes a column changes its height before that column.
-            let level = if is_stacked { end } else { Point::new(start.x + self.gap, end.y) };
+            // An edge that passes a column changes its height before that column, unless a card stands in its way there.
+            let is_blocked = self.positions.iter().any(|(_, card)| {
+                from.x < card.x && card.x < to.x && (card.y - to.y).abs() < self.height() / 2.0
+            });
+            let bend_x = if is_blocked && !is_stacked { end.x - self.gap } else { start.x };
+            let level = if is_stacked { end } else { Point::new(bend_x + self.gap, end.y) };
             let control_x =
-                if is_stacked { start.x - 50.0 } else { f64::midpoint(start.x, level.x) };
+                if is_stacked { start.x - 50.0 } else { f64::midpoint(bend_x, level.x) };
             format!(
-                "M{}C{control_x:.1} {:.1} {control_x:.1} {:.1} {}H{:.1}",
+                "M{}H{bend_x:.1}C{control_x:.1} {:.1} {control_x:.1} {:.1} {}H{:.1}",
                 svg_point(start),
                 start.y,
                 end.y,

@@ -1,0 +1,44 @@
+//! The row under the caption that leads through a presented example, in place of the offers.
+
+use ringside_language::text;
+
+/// Where a presentation stands, and how it goes on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StepRow {
+    pub title: String,
+    /// The number of the shown step, which is 0 before the first one.
+    pub number: usize,
+    pub count: usize,
+    pub next: NextStep,
+    pub has_previous: bool,
+    /// The longest of the buttons that the presentation has. Every other one is as wide, so that nothing moves.
+    pub widest: NextStep,
+}
+
+/// What the forward key of a presentation does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NextStep {
+    Step,
+    Answer,
+    /// Nothing is left.
+    End,
+}
+
+impl StepRow {
+    /// Returns the title with the position, such as "Figure 3 · 2 of 7".
+    pub fn label(&self) -> String {
+        let title = ringside_lab::format::shortened(&self.title, 40);
+        format!("{title} · {}", text!("{part} of {cases}", part = self.number, cases = self.count))
+    }
+}
+
+impl NextStep {
+    /// Returns the words on the button.
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Step => text!("Next"),
+            Self::Answer => text!("Show the answer"),
+            Self::End => text!("The end"),
+        }
+    }
+}

@@ -1,0 +1,37 @@
+//! The row under the caption that leads through a presentation.
+
+use ringside_language::text;
+use ringside_viewer::Shortcut;
+use ringside_viewer::state::step_row::{NextStep, StepRow};
+use yew::prelude::*;
+
+use crate::runtime::use_runtime;
+use crate::widgets::{focus, is_focus_lost};
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct StepButtonsProps {
+    pub(crate) row: StepRow,
+    /// What a click on the title does.
+    pub(crate) on_title: Callback<MouseEvent>,
+}
+
+/// The title with the position, Next and Previous. They do what the keys of a remote do.
+#[component]
+pub(crate) fn StepButtons(StepButtonsProps { row, on_title }: &StepButtonsProps) -> Html {
+    let runtime = use_runtime();
+    let next = use_node_ref();
+    // The button that has begun the presentation is gone.
+    use_effect_with(next.clone(), |next| focus(next.cast().filter(|_| is_focus_lost())));
+    let press = |forward| runtime.send_callback(Shortcut::RemoteKey { forward });
+    let is_over = row.next == NextStep::End;
+    html! {
+        <div class="offers step-row" role="group" aria-label={text!("Next")}>
+            <button type="button" class="link step-title" onclick={on_title}>{ row.label() }</button>
+            <button type="button" ref={next} class={(!is_over).then_some("primary")} aria-disabled={is_over.then_some("true")}
+                data-twin={row.widest.label()} onclick={press(true)}>{ row.next.label() }</button>
+            <button type="button" class="link" aria-disabled={(!row.has_previous).then_some("true")} onclick={press(false)}>
+                { text!("Previous") }
+            </button>
+        </div>
+    }
+}
