@@ -1,6 +1,6 @@
 // Benchmark of the app in Chromium: work per frame, long tasks, seeks, memory, and the first paint.
 //
-//   node bench/bench.mjs --ringside PATH [--minutes 120] [--beside SITE] [--only first|frames|views|keys|motions|puzzles|ten|memory]
+//   node bench/bench.mjs --ringside PATH [--minutes 120] [--beside SITE] [--only first|frames|views|keys|motions|puzzles|lectures|ten|memory]
 //
 // prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the frames and
 // the seeks are also measured in the site of that folder, in turns.
@@ -10,6 +10,7 @@ import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
 import { headless } from '../browser/headless.mjs';
 import { answerFrom } from '../browser/server.mjs';
+import { lectures } from './lectures.mjs';
 import { SNAPSHOT_MARK, framesOf, quantile } from './trace.mjs';
 
 const { values: options } = parseArgs({
@@ -467,6 +468,7 @@ const MEASURES = {
   keys: allKeys,
   motions,
   puzzles,
+  lectures,
   ten: (browser, base) => inTurns(base, (site) => tenMinutes(browser, site), sumUpTenMinutes),
   memory: (browser, base) => memory(browser, base, Number(options.minutes)),
 };

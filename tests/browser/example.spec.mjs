@@ -32,14 +32,14 @@ test('an example is typed, corrected and presented by keyboard', async ({ page }
 
   await ringside.button('Present').press('Enter');
   await page.keyboard.press('PageDown');
-  await runUntilText(lines(page).nth(2), /Oslo\s*ok/);
+  await runUntilText(lines(page).first(), /Oslo\s*ok/);
   // While the line is still playing, the key would only end it.
   await runUntilVisible(ringside.button('Play'));
   await page.keyboard.press('PageDown');
   await runUntilVisible(ringside.button('Show the answer'));
-  await expect(lines(page).nth(3)).not.toContainText('new');
+  await expect(lines(page).last()).not.toContainText('new');
   await page.keyboard.press('PageDown');
-  await runUntilText(lines(page).nth(3), '<b>new');
+  await runUntilText(lines(page).last(), '<b>new');
   await runUntilText(ringside.sentence, 'Oslo answered old, but Rome has a newer version.');
   expect(await violations(page)).toEqual([]);
   await ringside.button('Edit').press('Enter');

@@ -15,7 +15,7 @@ export async function dropFile(page, name, text) {
     },
     [name, text],
   );
-  const hint = page.getByText('Drop a scenario, lesson, class list or latency file to open it');
+  const hint = page.getByText('Drop a scenario, lesson, lecture, class list or latency file to open it');
   await page.dispatchEvent('main', 'dragenter', { dataTransfer: transfer });
   await page.dispatchEvent('main', 'dragover', { dataTransfer: transfer });
   await expect(hint).toBeVisible();

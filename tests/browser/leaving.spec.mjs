@@ -55,12 +55,12 @@ test('the tour and its second window go on after a reload of the first', async (
   await button(page, 'Menu').click();
   const [second] = await Promise.all([context.waitForEvent('page'), button(page, 'Second window').click()]);
   await page.keyboard.press('PageDown');
-  await expect(second.locator('.copy')).toContainText('C has crashed');
+  await expect(second.locator('.copy')).toContainText('C is down');
   await reload(page);
   await expect(page.locator('.offers')).toContainText('Part 7 of 10');
   await page.keyboard.press('PageDown');
-  await expect(sentenceIn(page)).toContainText('Ann writes');
-  await expect(second.locator('.copy')).toContainText('Ann writes');
+  await expect(sentenceIn(page)).toContainText('Ann');
+  await expect(second.locator('.copy').getByRole('status').first()).toContainText('Ann');
   await second.close();
 });
 

@@ -48,6 +48,7 @@ pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
     html! {
         <ContextProvider<Runtime> context={runtime.clone()}>
             { view::view(runtime, &model) }
+            { loaded(Part::Lecture) }
             { stopped::stopped_alert(model.is_run_too_long) }
             { loaded(Part::Overlays) }
             { loaded(Part::Host) }

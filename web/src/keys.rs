@@ -269,8 +269,18 @@ const TABLE: &[Row] = &[
     ),
     global(
         Group::Actions,
+        &["A"],
+        label!("add a step to the lecture whose outline is open"),
+        &[
+            ("a", NO_SHIFT, Shortcut::AddStep),
+            ("A", NO_SHIFT, Shortcut::AddStep),
+            ("A", SHIFT, Shortcut::AddStep),
+        ],
+    ),
+    global(
+        Group::Actions,
         &["Esc"],
-        label!("deselect all nodes"),
+        label!("deselect all nodes, or return from a lecture to its outline"),
         &[("Escape", NO_SHIFT, Shortcut::DeselectNodes)],
     ),
     stage(

@@ -106,7 +106,11 @@ fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
 const fn acts_once(shortcut: Shortcut) -> bool {
     matches!(
         shortcut,
-        Shortcut::PlayOrPause | Shortcut::SendRequest(_) | Shortcut::Partition | Shortcut::Heal
+        Shortcut::PlayOrPause
+            | Shortcut::AddStep
+            | Shortcut::SendRequest(_)
+            | Shortcut::Partition
+            | Shortcut::Heal
     )
 }
 
@@ -126,7 +130,12 @@ fn is_taken(event: &KeyboardEvent, model: &ViewModel, led: bool) -> bool {
         return true;
     }
     // The board has only buttons, which work as they do anywhere else.
-    if model.guide.is_in_puzzle() && !matches!(event.key().as_str(), "Escape" | "?" | "z" | "Z") {
+    let is_for_lecture = model.is_presenting_lecture()
+        && matches!(event.key().as_str(), "PageUp" | "PageDown" | "ArrowLeft" | "ArrowRight");
+    if model.guide.is_in_puzzle()
+        && !is_for_lecture
+        && !matches!(event.key().as_str(), "Escape" | "?" | "z" | "Z")
+    {
         return true;
     }
     let written_in = "input:not([type=range]):not([type=checkbox]):not([type=radio]), textarea";

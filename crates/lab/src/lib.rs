@@ -76,8 +76,8 @@ pub use ringside_store::{
     Status, Token, Value, crdt, settings,
 };
 pub use run::{
-    CommandError, LinkError, Refusal, checksum, clean_link, formats, has_link, pack_commands,
-    unpack_commands, url_fragment,
+    CommandError, LINK_FORMAT, LinkError, Refusal, checksum, clean_link, formats, has_link,
+    pack_bytes, pack_commands, unpack_bytes, unpack_commands, url_fragment,
 };
 pub use scenario::{
     BUILT_IN, BuiltIn, Command, DirectedLink, Planned, Scenario, ScenarioError, UserRequest,

@@ -34,6 +34,12 @@ pub enum Part {
     Puzzles,
     /// Assignments, worksheets, and the grading of a class.
     Teach,
+    /// Lectures, with their outline and their dialogs.
+    Lecture,
+    /// The caption of a lecture's step, with the field for the teacher's words.
+    LectureCaption,
+    /// The words that take the place of a lecture's picture.
+    LectureSlide,
     /// Opening files.
     Files,
     /// The second window.
@@ -79,6 +85,9 @@ impl Part {
     pub(crate) const fn dependencies(self) -> &'static [Self] {
         match self {
             Self::Incident => &[Self::Lessons],
+            Self::Lecture => {
+                &[Self::Navigation, Self::Url, Self::LectureCaption, Self::LectureSlide]
+            }
             Self::Panel(SidePanel::Node) | Self::GroupPickers => &[Self::Inspector],
             Self::View(view) if view.spec().needs_predictions => &[Self::Staleness],
             Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],
@@ -111,6 +120,10 @@ impl Parts {
 
     pub(crate) fn is_installed(&self, part: Part) -> bool {
         self.state(part) == Some(Loading::Installed)
+    }
+
+    pub(crate) fn is_any_requested(&self) -> bool {
+        self.0.iter().any(|(_, state)| *state == Loading::Requested)
     }
 
     /// Lists the parts that did not arrive.

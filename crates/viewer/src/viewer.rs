@@ -88,10 +88,11 @@ impl Viewer {
         if message.is_action() {
             self.session.set_watched(true);
         }
-        let is_used_up = self.session.refuse_during_replay(&message)
+        let for_lecture = self.session.message_for_lecture(&message);
+        let is_used_up = (for_lecture.is_none() && self.session.refuse_during_replay(&message))
             || (message.is_action() && self.session.control_motion(&message));
         if !is_used_up {
-            self.session.post(message);
+            self.session.post(for_lecture.map_or(message, Message::Lecture));
         }
         self.dispatch();
         if is_work_due {
@@ -178,7 +179,11 @@ impl Viewer {
             return;
         }
         self.session.parts.set(part, Loading::Installed);
-        self.features.extend(feature.map(|feature| (part, feature)));
+        if let Some(feature) = feature {
+            // A lecture stands above what the other features show, and so stays the last.
+            let lecture = self.features.iter().position(|(other, _)| *other == Part::Lecture);
+            self.features.insert(lecture.unwrap_or(self.features.len()), (part, feature));
+        }
         for (recipient, message) in std::mem::take(&mut self.waiting_messages) {
             if recipient == part {
                 self.session.post(message);

@@ -1,6 +1,7 @@
 //! The code of each part of the app, and the file that it is loaded from.
 
 use ringside_viewer::modes::example::Editor;
+use ringside_viewer::modes::lecture::Lectures;
 use ringside_viewer::modes::lesson::Lessons;
 use ringside_viewer::modes::puzzle::Puzzles;
 use ringside_viewer::modes::teach::Teach;
@@ -34,6 +35,7 @@ use super::{dialogs, panels};
 use crate::lazy::{Loading, lazy};
 use crate::modes::example::{example_panel, script_panel};
 use crate::modes::incident::incident_screen;
+use crate::modes::lecture::{lecture_caption, lecture_slide, lecture_surroundings};
 use crate::modes::lesson::{illustration, lesson_caption};
 use crate::modes::puzzle::puzzles_screen;
 use crate::modes::teach::teach_screen;
@@ -75,6 +77,9 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Example => lazy!(example: PartCode = both::<Editor>(example_panel)),
         Part::Puzzles => lazy!(lessons: PartCode = both::<Puzzles>(puzzles_screen)),
         Part::Teach => lazy!(teach: PartCode = both::<Teach>(teach_screen)),
+        Part::Lecture => lazy!(lecture: PartCode = both::<Lectures>(lecture_surroundings)),
+        Part::LectureCaption => lazy!(lecture: PartCode = components(lecture_caption)),
+        Part::LectureSlide => lazy!(lecture: PartCode = components(lecture_slide)),
         Part::Files => lazy!(example: PartCode = feature::<Files>()),
         Part::Dialog(Dialog::Runs) => lazy!(lessons: PartCode = components(dialogs::runs)),
         Part::Dialog(Dialog::Find) => lazy!(panels: PartCode = both::<Find>(dialogs::find)),

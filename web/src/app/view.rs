@@ -63,14 +63,19 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
         (!model.has_picture() || model.selection.hidden.contains(&RingDetail::Votes))
             .then_some("hides-quorum"),
     );
-    let lesson_caption =
-        model.guide.lesson().and_then(|_| runtime.render(Part::LessonCaption, model));
+    let own_caption = match model.guide.lesson() {
+        Some(_) => runtime.render(Part::LessonCaption, model),
+        None if model.has_outline() && story.is_none() => {
+            runtime.render(Part::LectureCaption, model)
+        }
+        None => None,
+    };
     html! {
         <div {class}>
             { skip_links(has_tabs) }
             { bar(runtime, model) }
             <main>
-                { lesson_caption.unwrap_or_else(|| sentence(runtime, model, story_bar)) }
+                { own_caption.unwrap_or_else(|| sentence(runtime, model, story_bar)) }
                 { side(runtime, model) }
                 if has_tabs {
                     <ViewTabs {view} tiles={model.snapshot.tiles.clone()} marks={model.snapshot.value_marks.clone()} />
@@ -92,11 +97,14 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
             <h1 class="visually-hidden">{ "Ringside" }</h1>
             { sentence(runtime, model, Html::default()) }
             <div class="view-body">{ picture(runtime, model) }</div>
+            if model.is_presenting_lecture() && model.guide.has_lesson_card() {
+                <div class="card side-panel lesson-card">{ part(runtime, model, Part::Lessons) }</div>
+            }
             <div class="embedded-bar">
                 if model.snapshot.example.is_some() {
                     { part(runtime, model, Part::Example) }
                 } else {
-                    if embedding == Embedding::Interactive {
+                    if embedding == Embedding::Interactive && !(model.is_presenting_lecture() && model.is_lesson_shown()) {
                         { requests(model) }
                     }
                     { time_line(runtime, model) }
@@ -122,6 +130,9 @@ fn picture(runtime: &Runtime, model: &ViewModel) -> Html {
     let ring_part =
         ring_part.filter(|part| model.is_ready(*part) || model.has_download_failed(*part));
     match model.layout.view {
+        _ if model.snapshot.lecture.as_ref().is_some_and(|lecture| lecture.slide.is_some()) => {
+            part(runtime, model, Part::LectureSlide)
+        }
         _ if !model.has_picture() => part(runtime, model, Part::Illustration),
         ViewKind::Ring if let Some(ring_part) = ring_part => part(runtime, model, ring_part),
         ViewKind::Ring => {

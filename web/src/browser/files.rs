@@ -40,7 +40,12 @@ pub(crate) fn save(name: &str, blob: &Blob) -> bool {
 
 /// Names a file after the scenario, such as `ringside-a-healthy-cluster-series.csv`.
 pub(crate) fn name(scenario: &Scenario, what: &str) -> String {
-    let letters = scenario.title.chars().map(|character| {
+    name_after(&scenario.title, what)
+}
+
+/// Names a file after any title.
+pub(crate) fn name_after(title: &str, what: &str) -> String {
+    let letters = title.chars().map(|character| {
         if character.is_ascii_alphanumeric() { character.to_ascii_lowercase() } else { ' ' }
     });
     let plain_title: String = letters.collect();

@@ -3,6 +3,7 @@
 pub(crate) mod example;
 pub(crate) mod gallery;
 pub(crate) mod incident;
+pub(crate) mod lecture;
 pub(crate) mod lesson;
 mod name_field;
 pub(crate) mod puzzle;

@@ -1,6 +1,7 @@
 //! Carrying out the viewer's effects in the browser.
 
 use gloo::timers::callback::Timeout;
+use ringside_viewer::state::storage::with_line;
 use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{BrowserMessage, Effect, Message, Part, WindowMessage};
 use wasm_bindgen::JsCast;
@@ -40,6 +41,10 @@ impl Runtime {
                 if !storage::save(key, &text) {
                     self.send(BrowserMessage::NotStored(key));
                 }
+            }
+            Effect::StoreLine(key, name, rest) => {
+                let stored = storage::load(key).unwrap_or_default();
+                self.carry_out(Effect::Store(key, with_line(&stored, &name, rest.as_deref())));
             }
             Effect::CopyToClipboard { text, done, refused } => spawn_local(async move {
                 runtime.send(if url::copy_to_clipboard(&text).await { done } else { refused });

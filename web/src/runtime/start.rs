@@ -81,12 +81,7 @@ impl Runtime {
         let runtime = self.clone();
         let cancelable = EventListenerOptions::enable_prevent_default();
         EventListener::new_with_options(&window, "beforeunload", cancelable, move |event| {
-            if runtime
-                .0
-                .viewer
-                .try_borrow()
-                .is_ok_and(|viewer| viewer.model().snapshot.has_unsaved_class)
-            {
+            if runtime.0.viewer.try_borrow().is_ok_and(|viewer| viewer.model().has_unsaved_work()) {
                 event.prevent_default();
             }
         })

@@ -23,12 +23,16 @@ pub(super) const MORE_MENU: &str = "more-menu";
 pub(crate) const SHARE_MENU: &str = "share-menu";
 
 /// Renders a menu.
-fn menu(id: &'static str, name: &'static str, entries: Html) -> Html {
+pub(crate) fn menu(id: &'static str, name: &'static str, entries: Html) -> Html {
     html! { <div {id} class="menu" popover="auto" role="group" aria-label={name}>{ entries }</div> }
 }
 
 /// Renders an entry, which also closes its menu.
-fn entry(menu: &'static str, label: &'static str, onclick: Callback<MouseEvent>) -> Html {
+pub(crate) fn menu_entry(
+    menu: &'static str,
+    label: &'static str,
+    onclick: Callback<MouseEvent>,
+) -> Html {
     html! { <button type="button" popovertarget={menu} popovertargetaction="hide" {onclick}>{ label }</button> }
 }
 
@@ -44,7 +48,7 @@ pub(crate) fn dialog_entry(
         let opener = gloo::utils::document().query_selector(&format!("[popovertarget={menu}]"));
         focus(opener.ok().flatten());
     });
-    entry(menu, label, onclick)
+    menu_entry(menu, label, onclick)
 }
 
 /// Renders the further views, and the panels that inspect and change the cluster.
@@ -83,7 +87,8 @@ pub(crate) fn share_button(runtime: &Runtime, model: &ViewModel) -> Html {
 
 /// Renders the menu of the bar.
 pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
-    let entry = |label, message: Message| entry(MAIN_MENU, label, runtime.send_callback(message));
+    let entry =
+        |label, message: Message| menu_entry(MAIN_MENU, label, runtime.send_callback(message));
     let shows_run = !model.guide.is_in_puzzle();
     let theme = model.layout.theme.other();
     let theme_label =
@@ -104,7 +109,7 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
                 <span class="tiles-entry">{ entry(tabs_label, LayoutMessage::SetTabs(tabs).into()) }</span>
             }
             if offline::is_possible() {
-                { self::entry(MAIN_MENU, text!("Keep for offline use"), runtime.callback(keep_offline)) }
+                { menu_entry(MAIN_MENU, text!("Keep for offline use"), runtime.callback(keep_offline)) }
             }
             { entry(theme_label, LayoutMessage::SetTheme(theme).into()) }
             { for languages.map(|language| html! {

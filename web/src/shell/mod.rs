@@ -17,11 +17,12 @@ mod view_tabs;
 pub(crate) use bar::{bar, teach_and_manual};
 pub(crate) use help::Help;
 pub(crate) use menus::{
-    MAIN_MENU, SHARE_MENU, dialog_entry, keep_offline, main_menu, share_button,
+    MAIN_MENU, SHARE_MENU, dialog_entry, keep_offline, main_menu, menu, menu_entry, share_button,
 };
 pub(crate) use notice_bar::notices;
 pub(crate) use sentence::{CHOICES, caption_content, sentence, sentence_with};
 pub(crate) use side_panel::PanelFrame;
 pub(crate) use skip_links::{skip_links, skip_to_next_step};
+pub(crate) use step_row::StepButtons;
 pub(crate) use traffic_announcer::TrafficAnnouncer;
 pub(crate) use view_tabs::{VIEW_BODY, ViewTabs, back_to_ring, focus_view};

@@ -1,6 +1,7 @@
 //! Notices to the user.
 
 use ringside_language::text;
+use ringside_viewer::modes::lecture::LectureMessage;
 use ringside_viewer::modes::puzzle::PuzzleMessage;
 use ringside_viewer::state::notice::{Notice, NoticeAction, NoticeTone};
 use ringside_viewer::{BrowserMessage, Message, TimeMessage, ViewModel};
@@ -52,6 +53,8 @@ fn shown(runtime: &Runtime, notice: &Notice) -> Html {
         NoticeAction::Undo => (text!("Undo"), Message::Undo),
         NoticeAction::Reload => (text!("Reload"), BrowserMessage::Reload.into()),
         NoticeAction::CopyProgress => (text!("Copy link"), PuzzleMessage::CopySolutions.into()),
+        NoticeAction::UndoLectureChange => (text!("Undo"), LectureMessage::UndoChange.into()),
+        NoticeAction::ShowLectureLink => (text!("Show the link"), LectureMessage::ShowLink.into()),
     });
     html! {
         <p {class}>

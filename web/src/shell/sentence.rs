@@ -2,6 +2,7 @@
 
 use ringside_language::text;
 use ringside_viewer::guide::ShownCaption;
+use ringside_viewer::modes::lecture::LectureMessage;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
@@ -31,6 +32,12 @@ pub(crate) fn sentence_with(
     below: Html,
 ) -> Html {
     let longest = model.guide.longest_caption();
+    let is_lecture = model.is_presenting_lecture();
+    let on_title: Message = if is_lecture {
+        LectureMessage::ShowParts.into()
+    } else {
+        LayoutMessage::ShowPanel(Some(SidePanel::Script)).into()
+    };
     html! {
         <div class="caption">
             <div class="caption-room" aria-hidden="true" data-longest={longest.map(str::to_owned)} />
@@ -41,10 +48,10 @@ pub(crate) fn sentence_with(
             <div class="caption-acts">
                 { below }
                 <div id={CHOICES} />
-                if let Some(row) = model.snapshot.step_row.clone().filter(|_| model.embedding.is_none()) {
-                    <StepButtons {row} on_title={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Script)))} />
-                } else if matches!(model.embedding, None | Some(Embedding::Interactive))
-                    && (model.guide.has_row_of_offers() || model.guide.left_guide().is_some()) {
+                if let Some(row) = model.snapshot.step_row.clone().filter(|_| is_lecture || model.embedding.is_none()) {
+                    <StepButtons {row} on_title={runtime.send_callback(on_title)} is_plain={model.guide.has_lesson_card()} />
+                } else if is_lecture || (matches!(model.embedding, None | Some(Embedding::Interactive))
+                    && (model.guide.has_row_of_offers() || model.guide.left_guide().is_some())) {
                     { offers(runtime, model) }
                 }
             </div>
@@ -109,7 +116,7 @@ fn choice_list(choices: &[(String, u32)]) -> Html {
 /// Renders the actions that the caption offers, with the words that lead to them.
 fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
-    let prompt = model.prompt();
+    let prompt = model.prompt().filter(|_| !model.is_presenting_lecture());
     let offer = |(index, offer): (usize, &Offer)| {
         // A step's button and "Skip ahead" replace each other, so both are as wide as the wider label.
         let twin = match (index, snapshot.playing_step) {
@@ -127,7 +134,7 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
         };
         html! { <button type="button" {class} data-twin={twin} onclick={runtime.send_callback(*offer)}>{ snapshot.label_of(*offer) }</button> }
     };
-    let is_in_tour = model.guide.tour_part().is_some();
+    let is_in_tour = model.guide.tour_part().is_some() && !model.is_presenting_lecture();
     let reached_mark = model.reached_mark.filter(|_| model.embedding.is_none());
     html! {
         <div class="offers" role="group" aria-label={text!("Next")}>

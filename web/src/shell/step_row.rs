@@ -13,21 +13,29 @@ pub(crate) struct StepButtonsProps {
     pub(crate) row: StepRow,
     /// What a click on the title does.
     pub(crate) on_title: Callback<MouseEvent>,
+    /// Whether the screen has another filled button, such as that of a lesson.
+    #[prop_or_default]
+    pub(crate) is_plain: bool,
 }
 
 /// The title with the position, Next and Previous. They do what the keys of a remote do.
 #[component]
-pub(crate) fn StepButtons(StepButtonsProps { row, on_title }: &StepButtonsProps) -> Html {
+pub(crate) fn StepButtons(StepButtonsProps { row, on_title, is_plain }: &StepButtonsProps) -> Html {
     let runtime = use_runtime();
     let next = use_node_ref();
-    // The button that has begun the presentation is gone.
-    use_effect_with(next.clone(), |next| focus(next.cast().filter(|_| is_focus_lost())));
+    // The button that has begun the presentation is gone. An embedded app leaves the focus to the page around it.
+    use_effect_with(next.clone(), |next| {
+        focus(
+            next.cast()
+                .filter(|_| is_focus_lost() && gloo::utils::document().has_focus() == Ok(true)),
+        )
+    });
     let press = |forward| runtime.send_callback(Shortcut::RemoteKey { forward });
     let is_over = row.next == NextStep::End;
     html! {
         <div class="offers step-row" role="group" aria-label={text!("Next")}>
             <button type="button" class="link step-title" onclick={on_title}>{ row.label() }</button>
-            <button type="button" ref={next} class={(!is_over).then_some("primary")} aria-disabled={is_over.then_some("true")}
+            <button type="button" ref={next} class={(!is_over && !is_plain).then_some("primary")} aria-disabled={is_over.then_some("true")}
                 data-twin={row.widest.label()} onclick={press(true)}>{ row.next.label() }</button>
             <button type="button" class="link" aria-disabled={(!row.has_previous).then_some("true")} onclick={press(false)}>
                 { text!("Previous") }

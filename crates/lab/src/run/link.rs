@@ -21,7 +21,7 @@ use crate::scenario::Scenario;
 /// The version of the link format. It covers only the encoding, not the behaviour of the run: a fix in the store may
 /// change a run's journal, and the run's link still opens. Raise the version only if the decoder cannot tell a new
 /// encoding from the old encoding in any other way. The decoder must always be able to read version 3.
-pub(crate) const FORMAT: u8 = 3;
+pub const FORMAT: u8 = 3;
 
 /// The maximum length of a link that is accepted.
 const MAX_LINK_BYTES: usize = 200_000;
@@ -40,29 +40,17 @@ pub(crate) struct LinkContent {
 impl LinkContent {
     /// Packs a run into URL-safe text.
     pub(crate) fn pack(&self) -> String {
-        Self::pack_bytes(&self.to_bytes())
+        compress(FORMAT, &self.to_bytes())
     }
 
     /// Like [`LinkContent::pack`], but fails if the link would exceed the size limits of [`LinkContent::unpack`].
     pub(crate) fn try_pack(&self) -> Result<String, LinkError> {
-        let uncompressed = self.to_bytes();
-        let is_within_limit = uncompressed.len() <= MAX_UNPACKED_BYTES;
-        let link = is_within_limit.then(|| Self::pack_bytes(&uncompressed));
-        link.filter(|link| link.len() <= MAX_LINK_BYTES)
-            .ok_or(LinkError::TooLong { most: MAX_LINK_BYTES })
+        pack_bytes(FORMAT, &self.to_bytes())
     }
 
     fn to_bytes(&self) -> Vec<u8> {
         // Serialisation can only fail when memory runs out, which aborts the program.
         postcard::to_allocvec(self).unwrap_or_default()
-    }
-
-    fn pack_bytes(uncompressed: &[u8]) -> String {
-        let body = miniz_oxide::deflate::compress_to_vec(uncompressed, 9);
-        let mut bytes = vec![FORMAT];
-        bytes.extend(checksum(&body));
-        bytes.extend(body);
-        URL_SAFE_NO_PAD.encode(bytes)
     }
 
     /// Unpacks a link's text, in any form that [`clean_link`] reads.
@@ -74,26 +62,52 @@ impl LinkContent {
         let link = clean_link(link);
         // Drop the view part, which only the app reads.
         let run_part = link.split_once('?').map_or(&*link, |(run_part, _)| run_part);
-        if run_part.len() > MAX_LINK_BYTES {
-            return Err(LinkError::Damaged);
-        }
-        let bytes = URL_SAFE_NO_PAD.decode(run_part).map_err(|_| LinkError::Damaged)?;
-        // The header is the format byte and the four bytes of the checksum.
-        let (header, body) = bytes.split_at_checked(5).ok_or(LinkError::Damaged)?;
-        if header[1..] != checksum(body) {
-            return Err(LinkError::Damaged);
-        }
-        if header[0] != FORMAT {
-            return Err(LinkError::Format { found: header[0] });
-        }
-        let uncompressed =
-            miniz_oxide::inflate::decompress_to_vec_with_limit(body, MAX_UNPACKED_BYTES)
-                .map_err(|_| LinkError::Damaged)?;
-        match postcard::take_from_bytes(&uncompressed) {
+        match postcard::take_from_bytes(&unpack_bytes(FORMAT, run_part)?) {
             Ok((content, [])) => Ok(content),
             _ => Err(LinkError::Damaged),
         }
     }
+}
+
+/// Compresses bytes into URL-safe text, with a format number and a checksum.
+///
+/// # Errors
+///
+/// Fails if the text would exceed the size limits of [`unpack_bytes`].
+pub fn pack_bytes(format: u8, bytes: &[u8]) -> Result<String, LinkError> {
+    let text = (bytes.len() <= MAX_UNPACKED_BYTES).then(|| compress(format, bytes));
+    text.filter(|text| text.len() <= MAX_LINK_BYTES)
+        .ok_or(LinkError::TooLong { most: MAX_LINK_BYTES })
+}
+
+fn compress(format: u8, uncompressed: &[u8]) -> String {
+    let body = miniz_oxide::deflate::compress_to_vec(uncompressed, 9);
+    let mut bytes = vec![format];
+    bytes.extend(checksum(&body));
+    bytes.extend(body);
+    URL_SAFE_NO_PAD.encode(bytes)
+}
+
+/// Reads what [`pack_bytes`] wrote.
+///
+/// # Errors
+///
+/// Fails if the text is damaged, or has another format number.
+pub fn unpack_bytes(format: u8, text: &str) -> Result<Vec<u8>, LinkError> {
+    if text.len() > MAX_LINK_BYTES {
+        return Err(LinkError::Damaged);
+    }
+    let bytes = URL_SAFE_NO_PAD.decode(text).map_err(|_| LinkError::Damaged)?;
+    // The header is the format byte and the four bytes of the checksum.
+    let (header, body) = bytes.split_at_checked(5).ok_or(LinkError::Damaged)?;
+    if header[1..] != checksum(body) {
+        return Err(LinkError::Damaged);
+    }
+    if header[0] != format {
+        return Err(LinkError::Format { found: header[0] });
+    }
+    miniz_oxide::inflate::decompress_to_vec_with_limit(body, MAX_UNPACKED_BYTES)
+        .map_err(|_| LinkError::Damaged)
 }
 
 /// Packs commands with their times into a word of URL-safe characters.

@@ -20,8 +20,10 @@ mod schedule;
 
 pub use error::{CommandError, LinkError};
 pub use formats::formats;
-pub(crate) use link::FORMAT as LINK_FORMAT;
-pub use link::{checksum, clean_link, has_link, pack_commands, unpack_commands, url_fragment};
+pub use link::{
+    FORMAT as LINK_FORMAT, checksum, clean_link, has_link, pack_bytes, pack_commands, unpack_bytes,
+    unpack_commands, url_fragment,
+};
 pub(crate) use schedule::PlannedCommand;
 pub use schedule::Refusal;
 

@@ -420,7 +420,7 @@ impl Timeline {
 
     /// Replaces the user's commands. If the run has already passed the first command that differs, it rewinds to a
     /// checkpoint before that command.
-    pub(crate) fn replace_commands(&mut self, commands: Vec<(Instant, Command)>) {
+    pub fn replace_commands(&mut self, commands: Vec<(Instant, Command)>) {
         let old_commands = self.lab.run.all_commands();
         let common_count =
             old_commands.iter().zip(&commands).take_while(|(old, new)| old == new).count();

@@ -36,6 +36,7 @@ fn is_offered(message: &Message) -> bool {
         | Message::Layout(LayoutMessage::ToggleStage | LayoutMessage::ShowReviewPage(_))
         | Message::Shortcut(Shortcut::ToggleStage | Shortcut::RemoteKey { .. })
         | Message::Window(_)
+        | Message::Lecture(_)
         | Message::Run(RunMessage::CopyLink | RunMessage::HandIn | RunMessage::SetStudent(_) | RunMessage::CopySolution(_))
         // The browser's own events.
         | Message::Browser(_)

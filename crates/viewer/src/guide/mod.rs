@@ -41,6 +41,7 @@ pub(crate) use pace::{Cue, Pacer};
 pub(crate) use slide::Slide;
 pub(crate) use steps::{RemoteAction, Situation};
 pub use story::{Phase, PreparedStory, StoryState, story_of};
+pub(crate) use tour::tour_titles;
 
 use crate::state::layout::CompareTable;
 use crate::state::place::{Place, TourStep};

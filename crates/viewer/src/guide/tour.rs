@@ -53,6 +53,11 @@ const PARTS: [(Label, &[Offer]); 10] = [
 /// The index of the one part that does not begin on the ring.
 const STALENESS_PART: usize = 8;
 
+/// Lists the titles of the parts.
+pub(crate) fn tour_titles() -> impl Iterator<Item = &'static str> {
+    PARTS.iter().map(|(title, _)| title.text())
+}
+
 impl TourStep {
     /// Returns the offer of the last step that is done.
     pub(super) fn last(self) -> Option<Offer> {

@@ -8,6 +8,7 @@
 //! The messages of the features are defined here too, so that the session can post them without knowing the features.
 
 mod guides;
+mod lectures;
 mod puzzles;
 mod runs;
 mod settings;
@@ -15,6 +16,7 @@ mod teach;
 mod views;
 
 pub use guides::{ExampleMessage, IncidentMessage, LessonMessage, StoryMessage};
+pub use lectures::{LectureChange, LectureMessage, LibraryAction};
 pub use puzzles::{PendingChoice, PuzzleMessage};
 pub use runs::{
     FileMessage, FindMessage, HostMessage, ReadFileError, RunMessage, ShareMessage, UrlMessage,
@@ -120,6 +122,8 @@ pub enum Message {
     Lesson(LessonMessage),
     /// Edits or presents a typed example, which is a script with lines such as `Ann reads x`.
     Example(ExampleMessage),
+    /// Records, presents or hands out a lecture.
+    Lecture(LectureMessage),
     /// Sets or grades homework.
     Teach(TeachMessage),
     /// Plays a puzzle.
@@ -224,6 +228,7 @@ impl_from_for_message!(
     Url(UrlMessage),
     Run(RunMessage),
     Story(StoryMessage),
+    Lecture(LectureMessage),
     Lesson(LessonMessage),
     Example(ExampleMessage),
     Puzzle(PuzzleMessage),
@@ -265,6 +270,7 @@ macro_rules! impl_feature_message {
 impl_feature_message!(
     Explain(RequestId),
     Url(UrlMessage),
+    Lecture(LectureMessage),
     Lesson(LessonMessage),
     Example(ExampleMessage),
     Puzzle(PuzzleMessage),
@@ -462,6 +468,8 @@ pub enum Shortcut {
     ToggleStage,
     /// Tells the story of the scenario from its beginning.
     TellStory,
+    /// Adds a step to the lecture whose outline is open.
+    AddStep,
     /// Shows the list of keyboard shortcuts.
     Help,
 }

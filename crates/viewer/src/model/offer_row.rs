@@ -43,16 +43,17 @@ impl OfferRow {
 
 /// Whether an offer is never the next thing to do.
 const fn is_aside(offer: Offer) -> bool {
-    matches!(
-        offer,
-        Offer::SkipAhead
-            | Offer::SkipToSuspicion
-            | Offer::Measure
-            | Offer::WatchAgain
-            | Offer::Explain(_)
-            | Offer::ShowAlert
-            | Offer::BackTo(_)
-    )
+    !offer.returns_to_lecture()
+        && matches!(
+            offer,
+            Offer::SkipAhead
+                | Offer::SkipToSuspicion
+                | Offer::Measure
+                | Offer::WatchAgain
+                | Offer::Explain(_)
+                | Offer::ShowAlert
+                | Offer::BackTo(_)
+        )
 }
 
 fn are_alike(one: Offer, other: Offer) -> bool {

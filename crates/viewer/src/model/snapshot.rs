@@ -20,6 +20,7 @@ use super::OfferRow;
 use crate::drawing::Point;
 use crate::drawing::values::ValueMarks;
 use crate::modes::example::{DiagramFrame, ExampleFrame, HistoryFrame};
+use crate::modes::lecture::{LectureDialog, LectureFrame};
 use crate::modes::lesson::LessonFrame;
 use crate::modes::puzzle::PuzzleFrame;
 use crate::modes::teach::TeachFrame;
@@ -153,6 +154,9 @@ pub struct Snapshot {
     pub(crate) leading_offers: Vec<Offer>,
     /// The editor in which the user types an example script, while it is open.
     pub example: Option<Rc<ExampleFrame>>,
+    /// The open lecture.
+    pub lecture: Option<Rc<LectureFrame>>,
+    pub lecture_dialog: Option<LectureDialog>,
     /// The open lesson.
     pub lesson: Option<Rc<LessonFrame>>,
     /// The open puzzle, or the list of levels.
@@ -284,6 +288,8 @@ impl Snapshot {
             takeover: None,
             view_frame: ViewFrame::Nothing,
             example: None,
+            lecture: None,
+            lecture_dialog: None,
             lesson: None,
             puzzle: None,
             teach: None,
@@ -349,10 +355,12 @@ impl Snapshot {
             proposed.extend(can_repeat.then_some(Offer::WatchAgain));
             proposed.extend(self.alert.as_ref().map(|_| Offer::ShowAlert));
         }
-        if let Some(guide) = session.guide.left_guide().filter(|_| !session.is_read_only()) {
+        let to_lecture = self.lecture.as_ref().and_then(|lecture| lecture.way_back);
+        let to_guide = session.guide.left_guide().filter(|_| !session.is_read_only());
+        if let Some(way_back) = to_lecture.or(to_guide.map(Offer::BackTo)) {
             // A lesson's card has the other buttons.
             proposed.retain(|_| session.guide.has_row_of_offers());
-            proposed.push(Offer::BackTo(guide));
+            proposed.insert(if to_lecture.is_some() { 0 } else { proposed.len() }, way_back);
         }
         let row = OfferRow::new(&proposed, self.restartable_node(), session.guide.has_shown_all());
         self.has_filled_offer = row.button.is_some();

@@ -25,6 +25,7 @@ use crate::state::notice::Notice;
 use crate::state::request_form::RequestForm;
 use crate::state::selection::Selection;
 use crate::state::speed::SpeedChoice;
+use crate::state::step_row::NextStep;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 
@@ -100,8 +101,13 @@ impl ViewModel {
             .then_some(self.layout.review_page)
     }
 
-    /// Whether the open story or typed example has a next step (`is_forward`) or a previous step.
+    /// Whether the open lecture, story or typed example has a next step (`is_forward`) or a previous step.
     pub fn has_step(&self, is_forward: bool) -> bool {
+        if let Some(lecture) = &self.snapshot.lecture {
+            return lecture.row.as_ref().is_none_or(|row| {
+                if is_forward { row.next != NextStep::End } else { row.has_previous }
+            });
+        }
         if let Some(example) = &self.snapshot.example {
             return example.has_steps[usize::from(is_forward)];
         }
@@ -111,7 +117,11 @@ impl ViewModel {
     }
 
     pub(crate) fn new(session: &Session, snapshot: Rc<Snapshot>) -> Self {
+        let lecture = snapshot.lecture.as_ref();
         let title = match &snapshot.lesson {
+            _ if let Some(frame) = lecture.filter(|frame| frame.row.is_some()) => {
+                frame.lecture.title.clone()
+            }
             Some(frame) => frame.title.clone(),
             None if session.guide.teach_page().is_some() => text!("Teach").to_owned(),
             None if session.run.scenario.title == OWN_TITLE.english() => {
@@ -121,6 +131,7 @@ impl ViewModel {
             }
             None => translated(&session.run.scenario.title).to_owned(),
         };
+        let can_undo = session.can_undo() || lecture.is_some_and(|frame| frame.can_undo);
         let mut selection = session.selection.clone();
         selection.hidden.extend(snapshot.introduced.map_or(&[][..], OpeningStage::hidden_details));
         Self {
@@ -150,7 +161,7 @@ impl ViewModel {
             presentation: session.presentation(),
             embedding: session.embedding(),
             language: session.environment.language,
-            can_undo: session.can_undo(),
+            can_undo,
             guide: session.guide.clone(),
             leading_mode: session.leading_mode(),
             is_run_too_long: session.url_state.has_warned_of_length,
@@ -182,7 +193,25 @@ impl ViewModel {
 
     /// Whether the tabs are tiles, if the window has room.
     pub fn has_tiles(&self) -> bool {
-        self.layout.tabs == TabStyle::Tiles && !self.snapshot.tiles.is_empty()
+        self.layout.tabs == TabStyle::Tiles
+            && !self.snapshot.tiles.is_empty()
+            && !self.has_outline()
+    }
+
+    /// Whether leaving the app would lose a graded class, or a lecture that the browser has not stored.
+    pub fn has_unsaved_work(&self) -> bool {
+        self.snapshot.has_unsaved_class
+            || self.snapshot.lecture.as_ref().is_some_and(|lecture| lecture.is_unstored)
+    }
+
+    /// Whether the outline of a lecture is open, which takes the place of the tiles.
+    pub fn has_outline(&self) -> bool {
+        self.snapshot.lecture.as_ref().is_some_and(|lecture| lecture.is_editing)
+    }
+
+    /// Whether a lecture is presented, even if the user is away from it.
+    pub fn is_presenting_lecture(&self) -> bool {
+        self.snapshot.lecture.is_some() && !self.has_outline()
     }
 
     /// Returns the line of the Staleness tile, which stands in the footer where there are no tiles. That view has its own
@@ -234,7 +263,9 @@ impl ViewModel {
 
     /// Whether the buttons of a presenter's remote control work even inside a text field or in a document that scrolls.
     pub fn captures_presenter_keys(&self) -> bool {
-        self.leading_mode.is_some() || self.presentation == DisplayMode::Stage
+        self.leading_mode.is_some()
+            || self.is_presenting_lecture()
+            || self.presentation == DisplayMode::Stage
     }
 
     /// Whether `part` and all parts that it depends on are installed.

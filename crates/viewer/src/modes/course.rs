@@ -8,7 +8,12 @@ use crate::session::Session;
 use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
 
+/// Returns the progress. A lecture ignores it, so that its lessons and puzzles open at their beginning.
 pub(super) fn course_progress(session: &Session) -> CourseProgress {
+    if session.lecture.is_some() { CourseProgress::default() } else { stored_progress(session) }
+}
+
+fn stored_progress(session: &Session) -> CourseProgress {
     session
         .environment
         .storage
@@ -22,10 +27,10 @@ pub(super) fn change_course_progress(
     session: &mut Session,
     change: impl FnOnce(&mut CourseProgress),
 ) {
-    let before = course_progress(session);
+    let before = stored_progress(session);
     let mut progress = before.clone();
     change(&mut progress);
-    if progress != before {
+    if progress != before && !session.is_lecture_on_stage() {
         session.save_in_browser(StorageKey::Course, &progress.encode());
     }
 }

@@ -1,4 +1,4 @@
-//! Opening a file: a scenario, a typed example, a lesson, a workload, latencies or homework.
+//! Opening a file: a scenario, a typed example, a lesson, a lecture, a workload, latencies or homework.
 
 pub use crate::message::{FileMessage, ReadFileError};
 
@@ -13,9 +13,12 @@ use ringside_planning::file::{FileKind, decode};
 use ringside_planning::workload;
 use ringside_teaching::example::looks_like_example;
 use ringside_teaching::homework::{assignment_name, is_archive};
+use ringside_teaching::lecture::Lecture;
 
 use super::navigation::open_lab;
-use crate::message::{ExampleMessage, LessonMessage, SettingsMessage, TeachMessage};
+use crate::message::{
+    ExampleMessage, LectureMessage, LessonMessage, LibraryAction, SettingsMessage, TeachMessage,
+};
 use crate::model::Feature;
 use crate::session::Session;
 use crate::state::history::Origin;
@@ -50,6 +53,9 @@ fn open(session: &mut Session, name: String, bytes: Rc<Vec<u8>>) {
     let grade = |name| TeachMessage::AddFiles(vec![(name, Ok(bytes.as_slice().into()))]);
     if is_archive(Path::new(&name)) {
         return session.post(grade(name));
+    }
+    if Lecture::is_lecture(&bytes) {
+        return session.post(LectureMessage::Library(LibraryAction::OpenFile(name, bytes)));
     }
     if bytes.len() > LARGEST_SCENARIO {
         return session.post(SettingsMessage::ReadFile(name, bytes));

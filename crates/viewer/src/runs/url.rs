@@ -14,6 +14,7 @@ use crate::runs::navigation::sharing::{copy_fragment, present_fragment};
 use crate::session::Session;
 use crate::state::embedding::Embedding;
 use crate::state::language::Language;
+use crate::state::lecture::LectureMode;
 use crate::state::notice::Notice;
 use crate::state::place::Step;
 use crate::state::puzzle_address;
@@ -67,11 +68,16 @@ fn share(session: &mut Session) {
 
 /// Writes the URL now. If that is not possible yet, the URL stays outdated and the timer tries again.
 pub(crate) fn save_url(session: &mut Session) {
+    if session.lecture.is_some() && can_save(session) {
+        // A lecture's address stays as it was opened.
+        store_run_in_tab(session);
+        return session.mark_url_saved();
+    }
     if !can_save(session) || !try_reserve_url_write(session) {
         return;
     }
     match fragment(session) {
-        Ok(fragment) if session.url_state.fragment.is_none() => leave_empty_url(session, fragment),
+        Ok(fragment) if session.url_state.fragment.is_none() => push_url(session, fragment),
         Ok(fragment) => replace_url(session, fragment),
         Err(error) => {
             session.mark_url_saved();
@@ -92,14 +98,14 @@ fn warn_of_length(session: &mut Session, error: &LinkError) {
 fn can_save(session: &Session) -> bool {
     !session.url_state.is_navigation_pending
         && !session.is_seeking()
+        && session.lecture.as_ref().is_none_or(|place| place.mode != LectureMode::Handout)
         && (!session.is_replaying() || session.is_replaying_link())
         && !session.matches_empty_url()
         && session.embedding() != Some(Embedding::SecondWindow)
 }
 
-/// Gives the run of a first visit an entry of its own once the user has acted. Back then leads to the untouched
-/// opening, and does not leave the app.
-fn leave_empty_url(session: &mut Session, fragment: String) {
+/// Gives the shown run an entry of its own. Back then leads to the untouched opening, or to the lecture that was left.
+pub(crate) fn push_url(session: &mut Session, fragment: String) {
     session.url_state.entry = session.next_history_entry(session.url_state.entry.origin);
     session.url_state.fragment = Some(fragment.clone());
     session.emit(Effect::History(HistoryEffect::Push(session.url_state.entry, fragment)));
@@ -197,7 +203,11 @@ fn store_run_in_tab(session: &mut Session) {
     if !can_save(session) {
         return;
     }
-    match (full_fragment(session), session.url_state.next_language) {
+    let lecture =
+        ViewParams { lecture: session.lecture.clone(), ..ViewParams::default() }.append_to("");
+    // Every whole fragment has parameters.
+    let copy = full_fragment(session).map(|fragment| fragment + &lecture.replacen('?', "&", 1));
+    match (copy, session.url_state.next_language) {
         (Ok(fragment), Some(language)) => {
             tab_copy::store(session, &language.written_into(&fragment))
         }

@@ -168,9 +168,9 @@ impl Session {
         }
     }
 
-    /// Runs until a moment, or until the guide's time limit. Returns `false` if the deadline came first.
+    /// Runs until a moment, or until the guide's time limit or a lecture's stop. Returns `false` if the deadline came first.
     fn run_until(&mut self, until: Instant, deadline: &Deadline) -> bool {
-        let until = match self.guide.time_limit() {
+        let until = match self.guide.time_limit().or(self.stop_at) {
             Some(end) => until.min(end).max(self.run.timeline.now()),
             None => until,
         };
@@ -190,6 +190,7 @@ impl Session {
         self.run_until(until, deadline)
             && *remaining_ms > 0.0
             && !self.is_time_up()
+            && self.stop_at.is_none_or(|stop| self.lab().now() < stop)
             && !deadline.has_passed()
     }
 
@@ -449,7 +450,7 @@ impl Session {
     }
 
     /// Whether the automatic pace simply means real time in the open view.
-    fn has_real_time_pace(&self) -> bool {
+    pub(crate) fn has_real_time_pace(&self) -> bool {
         matches!(self.view_pace(), ViewPace::RealTime | ViewPace::JoinNews)
             && self.gossip_stretch().is_none()
     }

@@ -3,7 +3,7 @@
 //! The user acts as one of the *people* Ann, Ben and Cy. During a partition they are on different sides. At the *automatic
 //! pace*, the app chooses the playback speed and skips idle time.
 
-use ringside_lab::frame::{NodeGroup, have_others_seen_more, is_writing, planned_request_numbers};
+use ringside_lab::frame::{NodeGroup, have_others_seen_more, is_writing};
 use ringside_lab::timeline::Timeline;
 use ringside_lab::views::ring::shown_messages;
 use ringside_lab::{
@@ -11,7 +11,7 @@ use ringside_lab::{
 };
 use ringside_language::text;
 
-use super::remarks::{Remark, hint_count};
+use super::remarks::Remark;
 use super::{Cause, Change, Session, UndoKind, UndoPoint};
 use crate::guide::{Event, Permission, is_takeover};
 use crate::message::FormMessage;
@@ -182,13 +182,8 @@ impl Session {
             self.finish_open_write(&command);
         }
         self.prepare_for_command(&mut command);
-        let hints_before = hint_count(self.lab());
-        let motion = self.walk_of(&command);
+        let reaction = self.reaction_to(&command);
         let warning_cause = self.overlap_warning_cause(&command);
-        // Only a put makes the form propose a new value. After an add to a set, the value stays in the form, so that
-        // the user can remove it again.
-        let put = command.request().filter(|request| request.operation == Operation::Put);
-        let written_value = put.and_then(|request| request.value.map(str::to_owned));
         let starts_playback =
             self.guide.starts_time(&command, &self.run.timeline, self.speed.is_automatic);
         let request_id = match self.execute(command) {
@@ -199,22 +194,8 @@ impl Session {
         if let Some(left_branch) = left_branch {
             self.keep_branch(left_branch);
         }
-        self.report_destroyed_hints(hints_before);
-        self.pacing.on_user_action();
         self.guide.handle(Event::UserAction);
-        if let Some(motion) = motion {
-            self.begin_walk(motion);
-        }
-        if request_id.is_some() {
-            self.select_own_operation();
-            // Keep this request selected. Otherwise the caption would switch to the next scheduled request.
-            if !planned_request_numbers(self.lab()).is_empty() {
-                self.selection.operation = request_id;
-            }
-        }
-        if let Some(written_value) = written_value {
-            self.form.value.on_written(&written_value);
-        }
+        self.react(reaction, request_id);
         if let Some(warning_cause) = warning_cause {
             let text = text!("The last write is still on its way, so this one can’t replace it.");
             self.notify_while(Notice::info(text), warning_cause);

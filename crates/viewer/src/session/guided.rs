@@ -95,7 +95,7 @@ impl Session {
     }
 
     /// Does what the forward or the back key of a presenter's remote stands for.
-    pub(super) fn press_remote_key(&mut self, forward: bool) {
+    pub(crate) fn press_remote_key(&mut self, forward: bool) {
         let has_explained = std::mem::take(&mut self.motion.has_explained);
         let timeline = &self.run.timeline;
         match if forward { self.guide.next(timeline) } else { self.guide.previous(timeline) } {

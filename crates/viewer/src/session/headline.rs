@@ -70,7 +70,7 @@ impl Headline {
         let remaining_ms = self.since_ms + LEAD_MS - now_ms;
         if self.picture.is_none() {
             Lead::Over
-        } else if layout.view.spec().keeps_outcome && !layout.shows_all_keys() {
+        } else if layout.keeps_outcome() {
             Lead::Lasting
         } else if remaining_ms > 0.0 {
             Lead::ForMs(remaining_ms)

@@ -189,12 +189,14 @@ impl Session {
         if self.embedding() == Some(Embedding::SecondWindow) {
             return vec![Part::SecondWindow];
         }
+        let mut parts = Vec::from_iter(self.lecture.as_ref().map(|_| Part::Lecture));
         if self.guide.is_in_incident() {
-            return vec![Part::Incident, Part::Url, Part::Overlays];
+            parts.extend([Part::Incident, Part::Url, Part::Overlays]);
+            return parts;
         }
         let layout = &self.layout;
         let cover = if self.guide.teach_page().is_some() { Part::Teach } else { Part::Puzzles };
-        let mut parts = Vec::from_iter(self.guide.is_in_puzzle().then_some(cover));
+        parts.extend(self.guide.is_in_puzzle().then_some(cover));
         parts.extend(
             matches!(self.guide.awaited_step(), Some(Step::Example(_))).then_some(Part::Example),
         );

@@ -12,11 +12,13 @@ mod guided;
 mod headline;
 mod held_messages;
 mod layout;
+mod lecture;
 mod motion;
 mod notices;
 mod offers;
 mod opening;
 mod playback;
+mod reaction;
 mod remarks;
 mod run;
 mod second_window;
@@ -38,7 +40,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use ringside_lab::timeline::Mark;
-use ringside_lab::{Duration, Lab};
+use ringside_lab::{Duration, Instant, Lab};
 use ringside_teaching::lesson::Lesson;
 
 pub(crate) use notices::Cause;
@@ -63,6 +65,7 @@ use crate::part::{Loading, Part, Parts};
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::layout::{Dialog, Layout, SidePanel};
+use crate::state::lecture::LecturePlace;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
 use crate::state::request_form::Form;
@@ -89,6 +92,7 @@ pub(crate) enum PuzzleLink {
 
 /// The state that the viewer shares with its features. Each piece of the app's state is stored once, either here or in
 /// a feature.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Session {
     clock: Clock,
     pub(crate) environment: Environment,
@@ -112,6 +116,12 @@ pub struct Session {
     pub(crate) compare_with: Option<CompareWith>,
     /// The mode that leads the user, such as a story or a lesson.
     pub(crate) guide: Guide,
+    /// The lecture that stands above the guide, if one is open.
+    pub(crate) lecture: Option<LecturePlace>,
+    /// The moment at which playback waits for a lecture's next command or step.
+    pub(crate) stop_at: Option<Instant>,
+    /// Whether the browser has refused to store the last change of a lecture.
+    pub(crate) is_lecture_unstored: bool,
     /// The lessons that were opened from files, until Teach lists them. Its code may not be loaded yet.
     pub(crate) unlisted_lessons: Vec<Arc<Lesson>>,
     pub(crate) puzzle_link: PuzzleLink,
@@ -161,6 +171,9 @@ impl Session {
             layout: Layout::new(storage, environment.prefers_dark),
             compare_with: None,
             guide: Guide::default(),
+            lecture: None,
+            stop_at: None,
+            is_lecture_unstored: false,
             unlisted_lessons: Vec::new(),
             puzzle_link: PuzzleLink::Screen,
             notice: None,
@@ -256,6 +269,7 @@ impl Session {
             Message::Run(_) | Message::Story(_) => return Some((Part::Navigation, message)),
             Message::Lesson(_) => return Some((Part::Lessons, message)),
             Message::Example(_) => return Some((Part::Example, message)),
+            Message::Lecture(_) => return Some((Part::Lecture, message)),
             Message::Teach(_) => return Some((Part::Teach, message)),
             Message::Puzzle(_) => return Some((Part::Puzzles, message)),
             Message::File(_) => return Some((Part::Files, message)),

@@ -154,6 +154,12 @@ impl Session {
             StorageKey::Example | StorageKey::EarlierExamples => Notice::refused(text!(
                 "This browser does not store your text. Copy its link to keep it."
             )),
+            StorageKey::Lectures => {
+                self.is_lecture_unstored = true;
+                Notice::refused(text!(
+                    "This browser does not store your lecture. Save its file to keep it."
+                ))
+            }
             _ => return,
         };
         self.notify(notice);

@@ -148,6 +148,7 @@ impl Session {
             self.continue_replay(&self.deadline(FIRST_REPLAY_MS));
         }
         self.pacing = Pacing::default();
+        self.stop_at = None;
         self.value_marks = Rc::default();
         self.record_change(Change::Run);
         self.adapt_choices_to_new_run(&previous);

@@ -14,19 +14,7 @@ impl Session {
     pub(super) fn handle_selection(&mut self, message: SelectionMessage) {
         match message {
             SelectionMessage::FilterLog(filter) => self.selection.log_filter = filter,
-            SelectionMessage::SetKey(key) => {
-                self.remark = None;
-                let is_other_key = key != self.selection.key;
-                if is_other_key {
-                    self.interrupt_guide();
-                }
-                self.selection.stop_following();
-                self.selection.set_key(key);
-                self.layout.leave_all_keys();
-                if is_other_key {
-                    self.begin_walk(Motion::NewKey);
-                }
-            }
+            SelectionMessage::SetKey(key) => self.pick_key(key),
             SelectionMessage::SelectOperation(request) => {
                 if self.select_operation(request).is_none() {
                     self.report_forgotten_operation();
@@ -46,6 +34,21 @@ impl Session {
             }
             SelectionMessage::PointAt(range) => self.selection.pointed_range = range,
             SelectionMessage::ClearNodes => self.selection.clear_nodes(),
+        }
+    }
+
+    /// Selects a key that the user has picked, and walks to its replicas if it is another one.
+    pub(crate) fn pick_key(&mut self, key: String) {
+        self.remark = None;
+        let is_other_key = key != self.selection.key;
+        if is_other_key {
+            self.interrupt_guide();
+        }
+        self.selection.stop_following();
+        self.selection.set_key(key);
+        self.layout.leave_all_keys();
+        if is_other_key {
+            self.begin_walk(Motion::NewKey);
         }
     }
 

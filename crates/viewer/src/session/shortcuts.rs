@@ -25,6 +25,8 @@ impl Session {
             // An incident does not turn back time.
             Shortcut::RemoteKey { forward: false } if self.guide.is_in_incident() => {}
             Shortcut::RemoteKey { forward } => self.press_remote_key(forward),
+            // Only a lecture's outline takes this key.
+            Shortcut::AddStep => {}
             Shortcut::ToggleStage => self.post(LayoutMessage::ToggleStage),
             // The store takes no part in a figure.
             _ if self.guide.shows_figure() => {}

@@ -46,7 +46,7 @@ impl Session {
     }
 
     /// Returns a moment up to which the step that was taken at `began` still has effects, or `None` if it has had them all.
-    fn next_effect(&self, began: Instant) -> Option<Instant> {
+    pub(crate) fn next_effect(&self, began: Instant) -> Option<Instant> {
         let lab = self.lab();
         let is_traffic_watched = lab.workload().on && self.guide.view_of_step().is_some();
         if is_traffic_watched {
@@ -58,7 +58,7 @@ impl Session {
     }
 
     /// Advances the run until the last step has had its effects, but by at most `MAX_SKIP`.
-    pub(super) fn skip_ahead(&mut self) {
+    pub(crate) fn skip_ahead(&mut self) {
         if self.guide.has_opening() {
             return self.skip_to_answer();
         }

@@ -104,7 +104,7 @@ impl UrlState {
 }
 
 impl Session {
-    /// Returns the parameters that describe the view in a URL. The position in time is left out.
+    /// Returns the parameters that describe the view in a URL. The position in time and the lecture are left out.
     pub(crate) fn view_params(&self) -> ViewParams {
         let language = self.environment.language;
         ViewParams {
@@ -133,6 +133,7 @@ impl Session {
             speed: Some(self.speed),
             position: None,
             place: self.guide.place(),
+            lecture: None,
             way_back: self.selection.way_back.clone(),
             puzzle: self.guide.puzzle_address().map(str::to_owned),
             language: (language != Language::English).then_some(language),
@@ -142,6 +143,7 @@ impl Session {
     /// Shows the view and opens the guide that the parameters of a URL describe.
     pub(crate) fn apply_view_params(&mut self, params: ViewParams) {
         self.apply_view(&params);
+        self.lecture = params.lecture.or(self.lecture.take());
         self.run.student = params.student.or(self.run.student.take());
         match params.place {
             Some(place) => self.go_to_place(place),

@@ -103,6 +103,11 @@ impl Layout {
         matches!((self.view, self.ring_picture), (ViewKind::Ring, RingPictureKind::AllKeys))
     }
 
+    /// Whether the outcome of an action leads the caption until the next action, and not only for a few seconds.
+    pub(crate) fn keeps_outcome(&self) -> bool {
+        self.view.spec().keeps_outcome && !self.shows_all_keys()
+    }
+
     /// Whether both layouts show the same view, and in it the same picture or chart.
     pub(crate) fn has_picture_of(&self, other: &Self) -> bool {
         self.view == other.view

@@ -7,6 +7,7 @@ pub mod history;
 pub mod key_settings;
 pub mod language;
 pub mod layout;
+pub mod lecture;
 pub mod lesson;
 pub mod mechanism;
 pub mod motion;

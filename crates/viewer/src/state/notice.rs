@@ -35,6 +35,10 @@ pub enum NoticeAction {
     Reload,
     /// Copies a link with the student's progress.
     CopyProgress,
+    /// Takes back the last change of a lecture.
+    UndoLectureChange,
+    /// Shows the link of a lecture, which the clipboard has refused.
+    ShowLectureLink,
 }
 
 impl Notice {
@@ -48,9 +52,9 @@ impl Notice {
         Self { action: Some(NoticeAction::Undo), ..Self::info(text) }
     }
 
-    /// Whether the run that was left can be brought back.
+    /// Whether its button takes something back.
     pub fn can_undo(&self) -> bool {
-        self.action == Some(NoticeAction::Undo)
+        matches!(self.action, Some(NoticeAction::Undo | NoticeAction::UndoLectureChange))
     }
 
     /// Creates a notice that some of the app's code did not arrive.

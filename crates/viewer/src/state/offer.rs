@@ -117,16 +117,24 @@ pub enum Offer {
     ContinueCourse,
 }
 
-/// A guide that the user can leave and come back to.
+/// A guide or a lecture that the user can leave and come back to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GuideKind {
     Tour,
     Story,
     Lesson,
     Example,
+    /// The user's own lecture.
+    MyLecture,
+    /// A lecture from a link, or a class plan.
+    Lecture,
 }
 
 impl Offer {
+    pub(crate) const fn returns_to_lecture(self) -> bool {
+        matches!(self, Self::BackTo(GuideKind::MyLecture | GuideKind::Lecture))
+    }
+
     pub(crate) const fn opens_course(self) -> bool {
         matches!(self, Self::FirstLesson | Self::ContinueCourse)
     }
@@ -175,6 +183,8 @@ impl Offer {
             Self::BackTo(GuideKind::Story) => text!("Back to the story"),
             Self::BackTo(GuideKind::Lesson) => text!("Back to the lesson"),
             Self::BackTo(GuideKind::Example) => text!("Back to the example"),
+            Self::BackTo(GuideKind::MyLecture) => text!("Back to my lecture"),
+            Self::BackTo(GuideKind::Lecture) => text!("Back to the lecture"),
             Self::ShowNodes => text!("Show the nodes"),
             Self::Show(CaseKind::StaleRead) => text!("Show a stale read"),
             Self::Show(CaseKind::FailedRequest) => text!("Show a failed request"),

@@ -1,4 +1,4 @@
-//! The row under the caption that leads through a presented example, in place of the offers.
+//! The row under the caption that leads through a presented example or a lecture, in place of the offers.
 
 use ringside_language::text;
 
@@ -8,6 +8,7 @@ pub struct StepRow {
     pub title: String,
     /// The number of the shown step, which is 0 before the first one.
     pub number: usize,
+    /// The number of steps, or 0 if they are not counted.
     pub count: usize,
     pub next: NextStep,
     pub has_previous: bool,
@@ -28,6 +29,9 @@ impl StepRow {
     /// Returns the title with the position, such as "Figure 3 · 2 of 7".
     pub fn label(&self) -> String {
         let title = ringside_lab::format::shortened(&self.title, 40);
+        if self.count == 0 {
+            return title;
+        }
         format!("{title} · {}", text!("{part} of {cases}", part = self.number, cases = self.count))
     }
 }

@@ -35,11 +35,13 @@ pub enum StorageKey {
     Story,
     /// The texts that the user typed before the present one.
     EarlierExamples,
+    /// The user's own lectures, one in each line.
+    Lectures,
 }
 
 impl StorageKey {
     /// All keys.
-    pub const ALL: [Self; 15] = [
+    pub const ALL: [Self; 16] = [
         Self::View,
         Self::Disclosures,
         Self::Speed,
@@ -55,11 +57,18 @@ impl StorageKey {
         Self::SecondWindow,
         Self::Story,
         Self::EarlierExamples,
+        Self::Lectures,
     ];
 
     /// The keys whose texts a tab reads again when another tab has changed them.
-    pub const SHARED_BY_TABS: [Self; 5] =
-        [Self::Puzzles, Self::Course, Self::Student, Self::Example, Self::EarlierExamples];
+    pub const SHARED_BY_TABS: [Self; 6] = [
+        Self::Puzzles,
+        Self::Course,
+        Self::Student,
+        Self::Example,
+        Self::EarlierExamples,
+        Self::Lectures,
+    ];
 
     /// The name in the browser's storage. Released versions have stored texts under it, so it never changes.
     pub const fn name(self) -> &'static str {
@@ -79,6 +88,7 @@ impl StorageKey {
             Self::SecondWindow => "ringside.window",
             Self::Story => "ringside.story",
             Self::EarlierExamples => "ringside.examples",
+            Self::Lectures => "ringside.lectures",
         }
     }
 
@@ -86,6 +96,14 @@ impl StorageKey {
     pub const fn is_per_tab(self) -> bool {
         matches!(self, Self::Run | Self::Stage | Self::SecondWindow | Self::Story)
     }
+}
+
+/// Returns stored lines in which the one that begins with the word `name` has another rest, or is deleted for `None`. A
+/// changed line comes first.
+pub fn with_line(stored: &str, name: &str, rest: Option<&str>) -> String {
+    let own = rest.map(|rest| format!("{name} {rest}"));
+    let others = stored.lines().filter(|line| line.split(' ').next() != Some(name));
+    own.as_deref().into_iter().chain(others).collect::<Vec<_>>().join("\n")
 }
 
 /// The stored texts.

@@ -9,6 +9,7 @@
 //!   #?example=0
 //!   #?text=Ann%20reads%20x
 //!   #?puzzle=old-news
+//!   #?lecture=plan.45
 //! ```
 //!
 //! `<run>` is the packed run, which the `lab` crate writes and reads. It can be left out if a parameter names a
@@ -26,6 +27,7 @@ use ringside_planning::compare::Survival;
 use super::layout::{ChartSpan, StalenessChart};
 use super::puzzle_address::TEACH_PREFIX;
 use crate::state::language::Language;
+use crate::state::lecture::LecturePlace;
 use crate::state::place::{Place, Step};
 use crate::state::speed::SpeedChoice;
 use crate::state::view::{RingPictureKind, ViewKind};
@@ -71,6 +73,8 @@ pub struct ViewParams {
     pub position: Option<Position>,
     /// The place in the open guide, if any.
     pub place: Option<Place>,
+    /// The lecture that stands above the run, if any.
+    pub lecture: Option<LecturePlace>,
     /// Where "Back to the traffic" leads, while a case is open.
     pub way_back: Option<WayBackParams>,
     /// The [address](super::puzzle_address) of the open puzzle, if any.
@@ -163,6 +167,8 @@ impl ViewParams {
                         way_back.at = value.parse().ok().map(Instant::from_us);
                     }
                 }
+                "lecture" => params.lecture = Some(LecturePlace::new(value)),
+                "lecture-at" => params.lecture.iter_mut().for_each(|place| place.go_to(&value)),
                 "at" => params.position = Position::parse(&value),
                 _ => place_parameters.push((name, value)),
             }
@@ -178,7 +184,9 @@ impl ViewParams {
 
     /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
-        const KNOWN_NAMES: [&str; 22] = [
+        const KNOWN_NAMES: [&str; 24] = [
+            "lecture",
+            "lecture-at",
             "hide",
             "back",
             "back-at",
@@ -260,7 +268,14 @@ impl ViewParams {
             // The homework follows the name, so that a link that was cut off cannot pass for a shorter name.
             self.student.clone().map(|name| ("student", name)),
         ];
-        let after_place = [puzzle, language, self.text.clone().map(|text| ("text", text))];
+        let lecture = self.lecture.as_ref();
+        let after_place = [
+            puzzle,
+            lecture.map(|place| ("lecture", place.source.clone())),
+            lecture.and_then(LecturePlace::encode_step).map(|step| ("lecture-at", step)),
+            language,
+            self.text.clone().map(|text| ("text", text)),
+        ];
         let parameters = before_place
             .into_iter()
             .flatten()
@@ -328,6 +343,7 @@ pub(super) fn percent_decode(text: &str) -> Option<String> {
 mod tests {
     use ringside_lab::clean_link;
 
+    use crate::state::lecture::{LectureMode, Stop};
     use crate::state::place::StoryPosition;
 
     use super::*;
@@ -361,6 +377,11 @@ mod tests {
                     ring_picture: RingPictureKind::OneKey,
                     percentile: Some(Percentile::P99),
                     chart: (view == Some(ViewKind::Staleness)).then_some(StalenessChart::Nodes),
+                    lecture: Some(LecturePlace {
+                        source: "my.7".to_owned(),
+                        mode: LectureMode::Editing,
+                        stop: Stop { part: 2, step: 1 },
+                    }),
                     scenario: None,
                     text: None,
                     view,

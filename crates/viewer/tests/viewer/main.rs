@@ -31,6 +31,8 @@ mod incidents;
 mod inspector;
 mod labels;
 mod lecture;
+mod lecture_editing;
+mod lectures;
 mod lesson_hands;
 mod lesson_pictures;
 mod lessons;

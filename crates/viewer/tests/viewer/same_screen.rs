@@ -96,7 +96,7 @@ pub(crate) fn settle(tab: &mut Tab) {
 }
 
 #[track_caller]
-fn assert_equal(one: &[(&str, String)], other: &[(&str, String)], when: &str) {
+pub(crate) fn assert_equal(one: &[(&str, String)], other: &[(&str, String)], when: &str) {
     for ((name, expected), (_, found)) in one.iter().zip(other) {
         let common =
             expected.chars().zip(found.chars()).take_while(|(one, other)| one == other).count();

@@ -65,6 +65,7 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
         .pointer("/ten/beside")
         .map(|_| format!("; the other site: {}", ms("/ten/beside/seek_p90")));
     let mut rows = Vec::from(puzzle_rows(&report["puzzles"]));
+    rows.extend(report["lectures"].as_array().into_iter().flatten().map(lecture_row));
     rows.push([
         "tasks over 50 ms in ten virtual minutes at full speed".into(),
         format!(
@@ -150,6 +151,19 @@ fn frames_table(report: &Value, is_wanted: fn(&str) -> bool) -> String {
     let header =
         "| scene | CPU throttled | frames a second | with a snapshot | p95 | without | p95 | aim |";
     format!("{header}\n|---{}|\n{}", "|---:".repeat(7), rows.collect::<String>())
+}
+
+fn lecture_row(lecture: &Value) -> [String; 3] {
+    let times = ["open", "save", "next", "handout"]
+        .map(|name| format!("{:.0} ms", lecture[name].as_f64().unwrap_or(f64::NAN)));
+    [
+        format!(
+            "a lecture of {} steps: opening its link, saving a change, Next, the handout",
+            lecture["steps"]
+        ),
+        times.join(", "),
+        "grows no faster than the steps".into(),
+    ]
 }
 
 fn puzzle_rows(puzzles: &Value) -> [[String; 3]; 3] {

@@ -52,7 +52,7 @@ pub(crate) fn example_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
     let Some(frame) = &model.snapshot.example else { return Html::default() };
     if model.embedding.is_some() {
-        return embedded_steps(runtime, frame);
+        return embedded_steps(runtime, frame, model.is_presenting_lecture());
     }
     let title = text!("My example");
     html! {
@@ -87,13 +87,14 @@ pub(crate) fn example_panel(runtime: &Runtime, model: &ViewModel) -> Html {
 }
 
 /// Renders what an embedded example has in place of the editor: its current line, and the buttons that step.
-fn embedded_steps(runtime: &Runtime, frame: &ExampleFrame) -> Html {
+fn embedded_steps(runtime: &Runtime, frame: &ExampleFrame, is_in_lecture: bool) -> Html {
     let line = frame.text.lines().zip(1..).find(|(_, number)| *number == frame.line);
     let [has_previous, has_next] = frame.has_steps;
     html! {
         <div class="example-steps">
             <code>{ line.map(|(line, _)| statement_without_answer(line)) }</code>
-            <span>
+            // A lecture has its own row.
+            <span hidden={is_in_lecture}>
                 <button type="button" aria-disabled={(!has_previous).to_string()} onclick={runtime.send_callback(ExampleMessage::Previous)}>
                     { text!("Previous") }
                 </button>

@@ -8,6 +8,7 @@ use ringside_teaching::lesson::Lesson;
 use ringside_teaching::puzzle::LEVELS;
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::modes::example::ExampleMessage;
+use ringside_viewer::modes::lecture::LectureMessage;
 use ringside_viewer::modes::lesson::LessonMessage;
 use ringside_viewer::modes::teach::{Catalogue, TeachMessage};
 use ringside_viewer::runs::navigation::RunMessage;
@@ -94,7 +95,7 @@ fn cards(runtime: &Runtime) -> Html {
     };
     let lecture_links = html! {
         <>
-            { manual_link("teaching/index.html#class-plans", text!("Class plans")) }
+            { button("link", text!("Start the tour"), runtime.send_callback(RunMessage::OpenTour(0))) }
             { button("link", text!("My example"), runtime.send_callback(ExampleMessage::Open)) }
         </>
     };
@@ -109,11 +110,11 @@ fn cards(runtime: &Runtime) -> Html {
     let cards = [
         card(
             text!("Show it in a lecture"),
-            text!("Quorums, a partition, a conflict and its repair, in ten minutes."),
+            text!("Record your own, adapt a class plan, or take the tour."),
             Some(button(
                 "primary",
-                text!("Start the tour"),
-                runtime.send_callback(RunMessage::OpenTour(0)),
+                text!("My lectures"),
+                runtime.send_callback(LectureMessage::ShowList),
             )),
             Some(lecture_links),
         ),

@@ -30,7 +30,7 @@ pub(crate) fn DropTarget() -> Html {
     html! {
         <div {class} role="status">
             if *dragging {
-                <p>{ text!("Drop a scenario, lesson, class list or latency file to open it") }</p>
+                <p>{ text!("Drop a scenario, lesson, lecture, class list or latency file to open it") }</p>
             }
         </div>
     }

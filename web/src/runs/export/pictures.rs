@@ -112,6 +112,14 @@ pub(crate) fn save_view_as_png(runtime: &Runtime) -> Option<String> {
     Some(name)
 }
 
+/// Returns the picture of the open view as an SVG document, with N, R and W but without the caption.
+pub(crate) fn view_without_caption(runtime: &Runtime) -> Option<String> {
+    let model = runtime.model();
+    let texts =
+        PictureTexts { headline: String::new(), detail: String::new(), ..picture_texts(&model) };
+    Some(svg::export_svg(&main_subject(model.layout.view)?.element, &texts))
+}
+
 fn export(runtime: &Runtime, element: &Element) -> String {
     svg::export_svg(element, &picture_texts(&runtime.model()))
 }

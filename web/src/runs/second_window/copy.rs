@@ -7,8 +7,9 @@ use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, ImageData};
 use crate::browser::styles;
 use crate::browser::windows::{Screen, Signal};
 
-/// What only the teacher sees: menus, dialogs, notices, and a lesson's card with its notes.
-const PRIVATE: &str = ".bar > :not(h1), dialog, [popover], .lesson-card, #caption-choices";
+/// What only the teacher sees: menus, dialogs, notices, a lesson's card with its notes, and the field for her words.
+const PRIVATE: &str =
+    ".bar > :not(h1), dialog, [popover], .lesson-card, #caption-choices, .words-field";
 /// The attributes of the document that the second window takes over.
 pub(super) const DOCUMENT_ATTRIBUTES: [&str; 2] = ["lang", "data-theme"];
 

@@ -54,6 +54,12 @@ impl Draft {
     }
 }
 
+/// Lists the texts that the user has typed, the latest first.
+pub(in crate::modes) fn own_texts(storage: &Storage) -> Vec<String> {
+    let texts = Draft::others(storage, "").into_iter().map(|(_, draft)| draft.valid_text);
+    texts.filter(|text| !text.trim().is_empty()).collect()
+}
+
 fn earlier_texts(storage: &Storage) -> impl Iterator<Item = &str> {
     let stored = storage.get(StorageKey::EarlierExamples).unwrap_or_default();
     stored.split(SEPARATOR).filter(|text| !text.trim().is_empty())

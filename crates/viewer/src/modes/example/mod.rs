@@ -25,6 +25,7 @@ pub mod picture;
 mod puzzle;
 
 pub use diagram::DiagramFrame;
+pub(super) use drafts::own_texts;
 pub use frame::{ExampleFrame, LineAnswer, OpenQuestions, Subject};
 pub use history::{Card, HistoryFrame};
 pub use puzzle::PuzzleNotes;
@@ -290,7 +291,9 @@ impl Editor {
             return;
         }
         session.guide.set_presenting(is_presenting);
-        session.layout.is_stage_on = is_presenting;
+        if session.lecture.is_none() {
+            session.layout.is_stage_on = is_presenting;
+        }
         self.revision += 1;
         if is_presenting {
             // Restart the run. Otherwise the timeline would keep its marks for events that have already been simulated,

@@ -30,6 +30,8 @@ pub struct LessonFrame {
     pub awaited_action: Option<String>,
     /// Whether a missed question is being asked again. Its choices then have another order.
     pub is_retry: bool,
+    /// Whether a demo shows the last step of its last part.
+    pub is_demo_over: bool,
     /// The ID of the wrong choice that the picture shows. The right answer is not given away then.
     pub wrong_choice: Option<String>,
     /// How the goals of the challenge stand. It is empty until time has moved.

@@ -545,6 +545,7 @@ impl Feature for Lessons {
             awaited_action: None,
             wrong_choice: None,
             is_retry: self.questions_to_retry.is_some(),
+            is_demo_over: false,
             goals: self.goals.standings.clone(),
             illustration: None,
             earlier_captions: Vec::new(),
@@ -563,6 +564,8 @@ impl Feature for Lessons {
                 frame.title =
                     lesson.demo().map_or(frame.title, |demo| demo.title.text().to_owned());
                 frame.awaited_action = free_runs::next_demo_action(session, lesson, part);
+                frame.is_demo_over = part + 1 >= lesson.runs.len()
+                    && session.guide.story().is_some_and(StoryState::is_at_end);
             }
             (Some(lesson), Section::Goal) => {
                 frame.prerequisites =

@@ -155,7 +155,7 @@ impl Puzzles {
     fn change_progress(&mut self, session: &mut Session, change: impl FnOnce(&mut PuzzleProgress)) {
         let mut progress = self.progress(session).clone();
         change(&mut progress);
-        if progress != self.progress.1 {
+        if progress != self.progress.1 && !session.is_lecture_on_stage() {
             self.progress = (progress.encode(), progress);
             session.save_in_browser(StorageKey::Puzzles, &self.progress.0);
         }

@@ -18,7 +18,7 @@ use crate::state::view_params::ViewParams;
 
 /// The reason why a URL's fragment opens no run. Its text completes a sentence for the user.
 #[derive(Debug, Error)]
-enum FragmentError {
+pub(crate) enum FragmentError {
     #[error(transparent)]
     Link(#[from] LinkError),
     #[error(transparent)]
@@ -28,18 +28,18 @@ enum FragmentError {
 }
 
 /// The run and the view that a URL's fragment describes.
-struct Link {
+pub(crate) struct Link {
     /// The run at its beginning.
-    lab: Lab,
-    origin: Origin,
+    pub(crate) lab: Lab,
+    pub(super) origin: Origin,
     /// The moment up to which the run was played, or `None` if the fragment only names a scenario.
-    moment: Option<Instant>,
-    view: ViewParams,
+    pub(crate) moment: Option<Instant>,
+    pub(crate) view: ViewParams,
 }
 
 impl Link {
     /// Reads a fragment, which may have been passed on by mail or chat.
-    fn read(fragment: &str) -> Result<Self, FragmentError> {
+    pub(crate) fn read(fragment: &str) -> Result<Self, FragmentError> {
         let link = clean_link(fragment);
         let mut view = ViewParams::parse(&link);
         if !link.starts_with('?') || view == ViewParams::default() {
@@ -54,7 +54,9 @@ impl Link {
             let lab = Lab::open(super::puzzles_scenario())?;
             return Ok(Self { lab, origin: Origin::Own, moment: None, view });
         }
+        let is_lecture = view.lecture.is_some() && view.scenario.is_none();
         if view.text.is_some()
+            || is_lecture
             || matches!(view.step(), Some(Step::Opening(_) | Step::Tour(_) | Step::Example(_)))
         {
             let lab = Lab::open(opening::scenario())?;
@@ -69,7 +71,7 @@ impl Link {
         Ok(Self { lab, origin: Origin::BuiltIn(built_in.name), moment, view })
     }
 
-    fn replay(&self) -> Option<Replay> {
+    pub(super) fn replay(&self) -> Option<Replay> {
         self.moment.map(|until| Replay {
             until,
             position: self.view.position,
@@ -89,12 +91,18 @@ pub(super) fn start(session: &mut Session, fragment: &str) {
             return session.notify(Notice::damaged(text));
         }
     };
-    let origin = session.environment.entry.map_or(link.origin, |entry| entry.origin);
+    // The runs of a lecture share one entry.
+    let origin = session
+        .environment
+        .entry
+        .filter(|_| link.view.lecture.is_none())
+        .map_or(link.origin, |entry| entry.origin);
     session.url_state.entry.origin = origin;
     session.tag_history_entry();
     let replay = link.replay();
     session.replace_run(Run::new(link.lab, origin), replay);
-    show_linked_view(session, link.view, replay);
+    restore_actions(session);
+    show_linked_view(session, link.view, replay.is_some());
     // After a reload, the run comes from the tab's storage, and the URL may be older.
     if session.url_state.fragment.as_deref() == Some(fragment) {
         session.mark_url_saved();
@@ -103,9 +111,10 @@ pub(super) fn start(session: &mut Session, fragment: &str) {
 }
 
 /// Shows the view of a link whose run was just opened. A run stands at its moment, and a scenario begins.
-fn show_linked_view(session: &mut Session, mut view: ViewParams, replay: Option<Replay>) {
-    let has_run = replay.is_some();
-    let is_covered = view.text.is_some() || view.puzzle.is_some();
+pub(super) fn show_linked_view(session: &mut Session, mut view: ViewParams, has_run: bool) {
+    let is_covered = view.text.is_some()
+        || view.puzzle.is_some()
+        || (view.lecture.is_some() && view.place.is_none());
     let has_scenario = view.scenario.is_some();
     if !has_run
         && matches!(view.step(), Some(Step::Opening(_) | Step::Tour(TourStep { part: None, .. })))
@@ -114,7 +123,6 @@ fn show_linked_view(session: &mut Session, mut view: ViewParams, replay: Option<
         view.place = Some(Step::Opening(OpeningStage::default()).into());
     }
     let step = view.step().cloned();
-    restore_actions(session);
     return_to_view(session, view);
     match step {
         _ if has_run || is_covered => {}
@@ -163,7 +171,8 @@ pub(super) fn follow_url(
             let replay = link.replay();
             switch_run(session, Run::new(link.lab, entry.origin), replay, entry);
             session.tag_history_entry();
-            show_linked_view(session, link.view, replay);
+            restore_actions(session);
+            show_linked_view(session, link.view, replay.is_some());
         }
         Err(error) => {
             session.tag_history_entry();

@@ -4,7 +4,8 @@
 //! read that the app plays on a first visit. The guided tour uses the same scenario as the opening. Each run gets its
 //! own entry in the browser's history.
 
-mod links;
+pub(crate) mod lectures;
+pub(crate) mod links;
 pub(crate) mod other_cluster;
 pub(crate) mod sharing;
 pub(crate) mod stories;
@@ -18,7 +19,7 @@ use ringside_lab::{BuiltIn, Lab, LinkError, Scenario, ScenarioError};
 use ringside_language::{text, translated};
 use ringside_teaching::gallery::FOR_OPERATORS;
 
-use super::url::{fragment, save_url, try_reserve_url_write};
+use super::url::{fragment, replace_url, save_url, try_reserve_url_write};
 use crate::effect::{Effect, HistoryEffect};
 use crate::environment::Deadline;
 use crate::format;
@@ -95,6 +96,11 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
         RunMessage::AnchorFollowed => {
             session.tag_history_entry();
             session.url_state.mark_outdated();
+            if let Some(address) =
+                session.url_state.fragment.clone().filter(|_| session.lecture.is_some())
+            {
+                replace_url(session, address);
+            }
         }
         RunMessage::OpenBuiltIn(built_in) => open_built_in(session, built_in),
         RunMessage::OpenScenario(scenario) => {
@@ -171,7 +177,7 @@ pub(crate) fn set_slo_limit(
 
 /// Resets the run and the form. If the run is the opening or a lesson's challenge, it then stays paused until the
 /// user acts. Any other run keeps playing if it was playing.
-fn reset_run_and_form(session: &mut Session) {
+pub(crate) fn reset_run_and_form(session: &mut Session) {
     let is_playing = session.is_playing();
     let step = session.guide.place().map(|place| place.step);
     reopen_scenario(session, text!("The run was reset."));
@@ -358,6 +364,9 @@ pub(crate) fn open_lab(session: &mut Session, lab: Lab, origin: Origin) {
 }
 
 fn open_run(session: &mut Session, run: Run) {
+    if session.lecture.is_some() {
+        return lectures::switch_in_place(session, run, None);
+    }
     session.complete_seek();
     // Save the current run first, so that its history entry is up to date.
     save_url(session);
@@ -379,7 +388,9 @@ fn open_run(session: &mut Session, run: Run) {
 /// Shows the run of another history entry, and remembers the previous run.
 fn switch_run(session: &mut Session, run: Run, replay: Option<Replay>, entry: HistoryEntry) {
     session.complete_seek();
-    let view_params = session.view_params();
+    let view_params = ViewParams { lecture: session.lecture.clone(), ..session.view_params() };
+    // A lecture belongs to its entry.
+    session.lecture.take_if(|_| entry.run_id != session.url_state.entry.run_id);
     let form = session.form.clone();
     let (previous_run, previous_replay) = session.replace_run(run, replay);
     let previous_entry = std::mem::replace(&mut session.url_state.entry, entry);
@@ -396,7 +407,7 @@ fn switch_run(session: &mut Session, run: Run, replay: Option<Replay>, entry: Hi
 }
 
 /// Shows a view as the user has left it, with her place in its guide and the way back from its case.
-fn return_to_view(session: &mut Session, view: ViewParams) {
+pub(crate) fn return_to_view(session: &mut Session, view: ViewParams) {
     if let Some(way_back) = &view.way_back {
         session.post(CaseMessage::Resume(way_back.clone()));
     }
@@ -441,7 +452,11 @@ fn return_to_previous_run(session: &mut Session) {
 }
 
 /// Shows a previous run in the state in which the user left it.
-fn restore_previous_run(session: &mut Session, previous: PreviousRun, entry: HistoryEntry) {
+pub(crate) fn restore_previous_run(
+    session: &mut Session,
+    previous: PreviousRun,
+    entry: HistoryEntry,
+) {
     switch_run(session, previous.run, previous.replay, entry);
     session.form = previous.form;
     return_to_view(session, previous.view_params);

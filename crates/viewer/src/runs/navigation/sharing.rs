@@ -51,7 +51,11 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
         Ok(fragment) => fragment,
         Err(error) => return session.refuse(text!("No link was copied: {error}.")),
     };
-    replace_url(session, fragment.clone());
+    // A lecture keeps its own address.
+    let is_in_address_bar = session.lecture.is_none();
+    if is_in_address_bar {
+        replace_url(session, fragment.clone());
+    }
     let ViewParams { student, puzzle, .. } = ViewParams::parse(&fragment);
     let done = match puzzle {
         _ if let Some(name) = student => &text!("Link copied, signed “{name}”."),
@@ -59,7 +63,15 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
             text!("Link copied. It has the solutions of the puzzles.")
         }
         Some(_) => text!("Link copied. It holds no solution."),
-        None => text!("Link copied. It is in the address bar, too."),
+        None if is_in_address_bar => text!("Link copied. It is in the address bar, too."),
+        None => text!("Link copied. It opens this run, without the lecture."),
+    };
+    let refused = if is_in_address_bar {
+        text!(
+            "The link is in the address bar: copy it from there. The browser denies access to the clipboard."
+        )
+    } else {
+        text!("The browser denies access to the clipboard.")
     };
     session.emit(Effect::CopyToClipboard {
         text: format!(
@@ -67,10 +79,7 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
             session.environment.app_url, session.environment.parameters
         ),
         done: Notice::info(done),
-        refused: Notice::info(text!(
-            "The link is in the address bar: copy it from there. The browser denies access to the \
-             clipboard."
-        )),
+        refused: Notice::info(refused),
     });
 }
 

@@ -264,11 +264,7 @@ fn is_cut_short(lab: &Lab, summary: &ExchangeSummary, changed_at: Instant) -> bo
 
 /// Begins an exchange between the two shown nodes, and plays it.
 fn compare(session: &mut Session, [one, other]: [NodeId; 2]) {
-    if session.execute_for_offer(Offer::CompareTrees, Command::Sync(one, other)).is_ok()
-        && let Some(begun) =
-            exchanges(session.lab()).iter().find(|summary| summary.ends == [one, other])
-    {
-        session.follow_exchange(begun.id);
+    if session.execute_for_offer(Offer::CompareTrees, Command::Sync(one, other)).is_ok() {
         session.set_playing(true);
     }
 }

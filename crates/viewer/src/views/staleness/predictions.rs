@@ -63,9 +63,16 @@ pub struct Predictions {
     pub previous_curve: Option<(Quorum, Rc<Forecast>)>,
     /// The forecast for each row of the Compare table.
     rows: Vec<(QuorumChoice, ForecastResult)>,
+    /// Whether the worker has yet to answer for the latest curve, and for the last of the latest rows.
+    awaited: [bool; 2],
 }
 
 impl Predictions {
+    /// Whether some predictions are missing, or are still those of other settings.
+    pub(crate) fn is_awaited(&self) -> bool {
+        self.awaited.contains(&true)
+    }
+
     /// Returns the forecast of the curve, or `None` if there is none.
     pub fn curve(&self) -> Option<&Forecast> {
         self.curve.as_ref()?.as_deref().ok()
@@ -123,6 +130,7 @@ impl WorkerRequests {
             Err(error) => {
                 self.curve_inputs = None;
                 let predictions = Rc::make_mut(predictions);
+                predictions.awaited = [false; 2];
                 predictions.curve_choice = None;
                 predictions.previous_curve = None;
                 predictions.curve = Some(Err(WordedError::new(error)));
@@ -138,6 +146,7 @@ impl WorkerRequests {
             self.previous_quorum = previous_quorum;
             let job = prediction_job(wars, model_quorum, curve_times_ms(), CURVE_TRIALS);
             send(effects, &PredictorRequest::Curve(self.curve_request_number, Box::new(job)));
+            Rc::make_mut(predictions).awaited[0] = true;
             self.request_previous_curve(effects, wars, Rc::make_mut(predictions));
         }
         let rows_inputs = RowsInputs {
@@ -152,6 +161,7 @@ impl WorkerRequests {
                 ..prediction_job(wars, [quorum.n(), quorum.r(), quorum.w()], vec![0.0], ROW_TRIALS)
             };
             let jobs = rows_inputs.choices.iter().map(row_job).collect();
+            Rc::make_mut(predictions).awaited[1] = !rows_inputs.choices.is_empty();
             self.rows_request_number += 1;
             self.rows_inputs = Some(rows_inputs);
             send(effects, &PredictorRequest::Rows(self.rows_request_number, jobs));
@@ -183,6 +193,7 @@ impl WorkerRequests {
         let forecast = answer.outcome.map(Rc::new);
         match (answer.purpose, &self.curve_inputs, &self.rows_inputs) {
             (Purpose::Curve, Some(_), _) if answer.request_number == self.curve_request_number => {
+                predictions.awaited[0] = false;
                 predictions.curve_choice = self.curve_choice;
                 predictions.curve = Some(forecast);
             }
@@ -195,6 +206,7 @@ impl WorkerRequests {
                 if answer.request_number == self.rows_request_number =>
             {
                 let choice = rows_inputs.choices[index as usize];
+                predictions.awaited[1] &= index as usize + 1 < rows_inputs.choices.len();
                 predictions.rows.retain(|(other, _)| *other != choice);
                 predictions.rows.push((choice, forecast));
             }

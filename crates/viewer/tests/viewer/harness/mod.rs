@@ -169,6 +169,11 @@ impl Tab {
             Effect::LoadPart(part) => self.loading.push(part),
             Effect::History(effect) => self.change_history(effect),
             Effect::Store(key, text) => _ = self.browser.storage.insert(key.name(), text),
+            Effect::StoreLine(key, name, rest) => {
+                let stored = self.browser.storage.entry(key.name()).or_default();
+                *stored =
+                    ringside_viewer::state::storage::with_line(stored, &name, rest.as_deref());
+            }
             Effect::CopyToClipboard { done, .. } => self.viewer.handle(done.into()),
             Effect::SendToWorker(kind, order) => {
                 self.workers[kind as usize].get_or_insert_with(|| worker_of(kind)).receive(&order);
@@ -334,6 +339,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::Lessons => LoadedFeature::new::<lesson::Lessons>(),
         Part::View(ViewKind::Compare) => LoadedFeature::new::<compare::Compare>(),
         Part::Example => LoadedFeature::new::<example::Editor>(),
+        Part::Lecture => LoadedFeature::new::<ringside_viewer::modes::lecture::Lectures>(),
         Part::Teach => LoadedFeature::new::<teach::Teach>(),
         Part::Puzzles => LoadedFeature::new::<puzzle::Puzzles>(),
         Part::Share => LoadedFeature::new::<share::Share>(),
@@ -354,6 +360,8 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::RingMotion => LoadedFeature::new::<takeover::Takeovers>(),
         Part::Overlays
         | Part::SecondWindow
+        | Part::LectureCaption
+        | Part::LectureSlide
         | Part::LessonCaption
         | Part::Incident
         | Part::GroupPickers

@@ -355,3 +355,16 @@ pub(super) fn action() -> impl Strategy<Value = Action> {
         (5, waits),
     ])
 }
+
+/// An action of a teacher who records a lecture.
+pub(super) fn recorded_action() -> impl Strategy<Value = Action> {
+    let waits = select(vec![50, 800, 7_000]).prop_map(Action::Wait).boxed();
+    Union::new_weighted(vec![
+        (7, requests()),
+        (4, changes()),
+        (2, settings()),
+        (1, time()),
+        (3, views()),
+        (4, waits),
+    ])
+}

@@ -8,6 +8,7 @@ mod faults;
 mod groups;
 mod labels;
 mod laws;
+mod lectures;
 mod linked_views;
 mod one_write;
 mod pairs;

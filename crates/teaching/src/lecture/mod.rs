@@ -1,0 +1,226 @@
+//! A teacher's own lecture: its file, its link and its handout.
+//!
+//! A lecture has *parts*. A recorded part has *steps*, each of which is an address of the app with the teacher's words.
+//! A *ready part* has one address, which opens something with steps of its own, such as a lesson.
+
+mod handout;
+mod link;
+
+pub use handout::{HandoutEntry, HandoutPart, handout};
+
+use ringside_lab::ScenarioError;
+use ringside_lab::scenario::{deserialize, read_json};
+use ringside_language::text;
+use serde::{Deserialize, Serialize};
+
+/// The version of a lecture's JSON, which its file, its link and its entry in the browser's storage all hold.
+pub const FORMAT: u32 = 1;
+
+pub const MAX_PARTS: usize = 50;
+/// The most steps in a whole lecture. A ready part counts as one.
+pub const MAX_STEPS: usize = 500;
+/// The most characters of a title.
+pub const MAX_TITLE: usize = 100;
+/// The most characters of the words above a picture.
+pub const MAX_WORDS: usize = 120;
+/// The most characters of the words that take the place of a picture.
+pub const MAX_WORDS_ONLY: usize = 600;
+pub const MAX_FILE_BYTES: usize = 50_000_000;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Lecture {
+    format: u32,
+    pub title: String,
+    pub parts: Vec<LecturePart>,
+}
+
+/// A part, which has either an address or steps.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LecturePart {
+    pub title: String,
+    /// The fragment that opens a ready part.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub address: String,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub steps: Vec<LectureStep>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LectureStep {
+    /// The teacher's own words, as plain text.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub words: String,
+    /// Whether her words take the place of the picture and the caption.
+    #[serde(default, rename = "words_only", skip_serializing_if = "std::ops::Not::not")]
+    pub is_words_only: bool,
+    /// The app's headline when the step was recorded. It names a step without words in the outline.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub headline: String,
+    /// The digest of the run when the step was recorded.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub digest: String,
+    /// The fragment that opens the step's run and view.
+    pub address: String,
+}
+
+impl Lecture {
+    pub const fn new(title: String, parts: Vec<LecturePart>) -> Self {
+        Self { format: FORMAT, title, parts }
+    }
+
+    /// Whether a file is meant to be a lecture, even if it is damaged.
+    pub fn is_lecture(bytes: &[u8]) -> bool {
+        let beginning = bytes.iter().take(4_000).filter(|byte| byte.is_ascii_graphic());
+        let beginning: String = beginning.copied().map(char::from).collect();
+        beginning.starts_with('{') && beginning.contains("\"parts\":[")
+    }
+
+    /// Reads a lecture's JSON. It does not open the addresses, so a damaged step leaves the others whole.
+    ///
+    /// # Errors
+    ///
+    /// Names the field or the line at fault.
+    pub fn parse(json: &str) -> Result<Self, ScenarioError> {
+        if json.len() > MAX_FILE_BYTES {
+            let most = MAX_FILE_BYTES / 1_000_000;
+            return Err(ScenarioError::new("", text!("a lecture can have up to {most} MB")));
+        }
+        let value = read_json(json)?;
+        // Another format may have other fields.
+        if let Some(found) = value.get("format").filter(|format| **format != FORMAT) {
+            let reason =
+                text!("{found} is unknown: this program reads format {known}", known = FORMAT);
+            return Err(ScenarioError::new("format", reason));
+        }
+        let lecture: Self = deserialize(&value)?;
+        lecture.check()?;
+        Ok(lecture)
+    }
+
+    /// Checks the limits, and that each part has an address or steps.
+    ///
+    /// # Errors
+    ///
+    /// Names the field at fault.
+    pub fn check(&self) -> Result<(), ScenarioError> {
+        if self.parts.len() > MAX_PARTS || self.step_count() > MAX_STEPS {
+            let reason = text!(
+                "a lecture can have up to {parts} parts and {steps} steps",
+                parts = MAX_PARTS,
+                steps = MAX_STEPS
+            );
+            return Err(ScenarioError::new("parts", reason));
+        }
+        let check_length = |path: String, text: &str, most: usize| {
+            if text.chars().count() > most {
+                return Err(ScenarioError::new(path, text!("it can have up to {most} characters")));
+            }
+            Ok(())
+        };
+        check_length("title".to_owned(), &self.title, MAX_TITLE)?;
+        for (index, part) in self.parts.iter().enumerate() {
+            let path = format!("parts[{index}]");
+            if part.is_ready() != part.steps.is_empty() {
+                return Err(ScenarioError::new(
+                    path,
+                    text!("a part needs either an address or steps"),
+                ));
+            }
+            check_length(format!("{path}.title"), &part.title, MAX_TITLE)?;
+            for (index, step) in part.steps.iter().enumerate() {
+                check_length(
+                    format!("{path}.steps[{index}].words"),
+                    &step.words,
+                    step.max_words(),
+                )?;
+            }
+        }
+        Ok(())
+    }
+
+    pub fn step_count(&self) -> usize {
+        self.parts.iter().map(LecturePart::step_count).sum()
+    }
+
+    /// Returns the text of the lecture's file.
+    pub fn to_json(&self) -> String {
+        serde_json::to_string_pretty(self).unwrap_or_default() + "\n"
+    }
+
+    /// Returns the JSON in one line.
+    pub fn to_line(&self) -> String {
+        serde_json::to_string(self).unwrap_or_default()
+    }
+}
+
+impl LecturePart {
+    pub const fn is_ready(&self) -> bool {
+        !self.address.is_empty()
+    }
+
+    /// Returns the number of steps. A ready part counts as one.
+    pub fn step_count(&self) -> usize {
+        self.steps.len().max(1)
+    }
+
+    /// Returns the address of the step with this index, or else that of the ready part.
+    pub fn address_at(&self, step: usize) -> &str {
+        self.steps.get(step).map_or(&self.address, |step| &step.address)
+    }
+}
+
+impl LectureStep {
+    /// Returns her words, unless they are blank.
+    pub fn own_words(&self) -> Option<&str> {
+        Some(self.words.trim()).filter(|words| !words.is_empty())
+    }
+
+    pub const fn max_words(&self) -> usize {
+        if self.is_words_only { MAX_WORDS_ONLY } else { MAX_WORDS }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn with_parts(parts: &str) -> String {
+        format!(r#"{{"format": 1, "title": "Dynamo", "parts": [{parts}]}}"#)
+    }
+
+    #[test]
+    fn a_refusal_names_its_place() {
+        let ready = r#"{"title": "", "address": "?tour=1"}"#;
+        let step = |words: &str| format!(r#"{{"address": "x", "words": "{words}"}}"#);
+        let recorded = |steps: &str| format!(r#"{{"title": "", "steps": [{steps}]}}"#);
+        let cases = [
+            (r#"{"format": 2, "parts": [], "slides": 1}"#.to_owned(), "format: 2 is unknown"),
+            (with_parts(r#"{"title": ""}"#), "parts[0]: a part needs either"),
+            (with_parts(&[ready; 51].join(",")), "up to 50 parts and 500 steps"),
+            (with_parts(&recorded(&vec![step(""); 501].join(","))), "up to 50 parts and 500 steps"),
+            (
+                with_parts(&recorded(&step(&"ä".repeat(121)))),
+                "parts[0].steps[0].words: it can have up to 120",
+            ),
+            (with_parts(&recorded(r#"{"adress": "x"}"#)), "adress"),
+            (with_parts(ready)[..50].to_owned(), "line 1"),
+        ];
+        for (json, expected) in cases {
+            assert!(Lecture::is_lecture(json.as_bytes()), "{json}");
+            let error = Lecture::parse(&json).unwrap_err().to_string();
+            assert!(error.contains(expected), "{error}");
+        }
+        assert!(
+            Lecture::parse(&with_parts(&recorded(&vec![step(&"ä".repeat(120)); 500].join(","))))
+                .is_ok()
+        );
+    }
+
+    #[test]
+    fn a_scenario_with_a_key_named_parts_is_no_lecture() {
+        assert!(!Lecture::is_lecture(br#"{"format": 2, "keys": {"parts": "set"}}"#));
+    }
+}

@@ -1,0 +1,82 @@
+//! The messages that record, present and hand out a lecture.
+
+use std::rc::Rc;
+
+use crate::state::lecture::Stop;
+
+#[derive(Clone, Debug)]
+pub enum LectureMessage {
+    /// Opens the dialog "My lectures".
+    ShowList,
+    /// Opens the dialog with the lecture's parts.
+    ShowParts,
+    /// Opens the dialog that adds a ready part.
+    ShowReadyParts,
+    /// Shows the link in a dialog, because the clipboard has refused it.
+    ShowLink,
+    /// Closes the open dialog, and stops the making of a handout.
+    CloseDialog,
+    /// Acts on the list of lectures.
+    Library(LibraryAction),
+    /// Changes the open lecture.
+    Change(LectureChange),
+    /// Takes back the last change of the lecture, or the deletion of a lecture.
+    UndoChange,
+    /// Takes back the last change of the lecture, or the user's last action if that came later.
+    Undo,
+    /// Shows a step without playing.
+    GoTo(Stop),
+    /// Presents the lecture on Stage, from a step on.
+    Present(Stop),
+    /// Returns to the outline.
+    Edit,
+    /// Goes on, or returns to the lecture.
+    Next,
+    Previous,
+    /// Leaves the lecture. The run stays.
+    Close,
+    CopyLink,
+    /// Adds the open lecture to the user's own.
+    KeepCopy,
+    BeginHandout,
+    /// Delivers the picture of the step that is shown for the handout, as an SVG document.
+    HandoutPicture(Option<String>),
+}
+
+/// An action in "My lectures". A lecture is named by its source.
+#[derive(Clone, Debug)]
+pub enum LibraryAction {
+    New,
+    Present(String),
+    /// Opens the outline of one of her own lectures, or of a copy of any other.
+    Edit(String),
+    Duplicate(String),
+    Delete(String),
+    /// Adds the lecture in the file with this name, and opens its outline.
+    OpenFile(String, Rc<Vec<u8>>),
+}
+
+/// A change of the open lecture. It concerns the selected step or part.
+#[derive(Clone, Debug)]
+pub enum LectureChange {
+    AddStep,
+    /// Resets the run, and adds that state as the first step of a new part.
+    NewPart,
+    /// Adds a part that opens this link or fragment.
+    AddReadyPart(String),
+    SetTitle(String),
+    SetPartTitle(String),
+    SetWords(String),
+    SetWordsOnly(bool),
+    UseThisView,
+    MoveStep {
+        forward: bool,
+    },
+    MovePart {
+        forward: bool,
+    },
+    DeleteStep,
+    DeletePart,
+    /// Deletes the part's later steps.
+    RecordAgain,
+}

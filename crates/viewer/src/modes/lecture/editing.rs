@@ -1,0 +1,385 @@
+//! The changes of a lecture, and how they are undone.
+
+use std::mem::{Discriminant, discriminant};
+use std::rc::Rc;
+
+use ringside_lab::Duration;
+use ringside_lab::format::capitalised;
+use ringside_language::{count, text};
+use ringside_teaching::lecture::{Lecture, LecturePart, LectureStep, MAX_WORDS};
+
+use super::library;
+use super::open::{OpenLecture, Shown, mode_of, stop_of};
+use super::ready::{address_of_example, part_for};
+use super::step::{StepRun, record, view_at};
+use crate::message::LectureChange;
+use crate::runs::navigation::lectures::{open_blank_run, open_in_place};
+use crate::runs::navigation::links::Link;
+use crate::runs::navigation::reset_run_and_form;
+use crate::session::Session;
+use crate::state::lecture::{LectureMode, Stop};
+use crate::state::notice::{Notice, NoticeAction};
+
+const MAX_EDITS: usize = 50;
+
+/// A step with traffic beyond this time is slow to open.
+const SLOW_AFTER: Duration = Duration::from_secs(300);
+
+/// The state before a change.
+pub(super) struct Edit {
+    lecture: Rc<Lecture>,
+    stop: Stop,
+    was_at_step: bool,
+    /// The number of the user's actions in the run, which tells whether a later one is undone first.
+    pub(super) action_count: usize,
+    kind: Discriminant<LectureChange>,
+}
+
+/// A changed lecture that has not been stored yet.
+struct Draft {
+    lecture: Lecture,
+    stop: Stop,
+    /// What the user is told.
+    remark: Option<String>,
+}
+
+impl OpenLecture {
+    /// Changes and stores the lecture. Returns whether it has changed.
+    pub(super) fn change(&mut self, session: &mut Session, change: LectureChange) -> bool {
+        if mode_of(session) != LectureMode::Editing {
+            return false;
+        }
+        let typed_example =
+            typed_example(session).filter(|_| matches!(change, LectureChange::AddStep));
+        let remark = typed_example
+            .as_ref()
+            .map(|_| text!("Your example is added as a part, with all its lines.").to_owned());
+        let change = typed_example.map_or(change, LectureChange::AddReadyPart);
+        let edit = Edit {
+            lecture: self.lecture.clone(),
+            stop: stop_of(session),
+            was_at_step: !self.is_away(session),
+            action_count: session.run.undo_points.len(),
+            kind: discriminant(&change),
+        };
+        let is_typing = matches!(
+            change,
+            LectureChange::SetTitle(_)
+                | LectureChange::SetPartTitle(_)
+                | LectureChange::SetWords(_)
+        );
+        let opens_stop = match change {
+            LectureChange::AddReadyPart(_) | LectureChange::RecordAgain => true,
+            LectureChange::DeleteStep | LectureChange::DeletePart => edit.was_at_step,
+            _ => false,
+        };
+        let is_recorded = matches!(
+            change,
+            LectureChange::AddStep | LectureChange::NewPart | LectureChange::UseThisView
+        );
+        let mut draft = Draft { lecture: (*self.lecture).clone(), stop: edit.stop, remark };
+        let result = self.apply(session, &mut draft, change);
+        if let Err(notice) =
+            result.and_then(|()| draft.lecture.check().map_err(|error| refusal(&error.reason)))
+        {
+            session.notify(notice);
+            return false;
+        }
+        session.dismiss_action_notice();
+        if !(is_typing
+            && self
+                .edits
+                .last()
+                .is_some_and(|last| last.kind == edit.kind && last.stop == edit.stop))
+        {
+            self.edits.push(edit);
+            self.edits.drain(..self.edits.len().saturating_sub(MAX_EDITS));
+        }
+        self.store(session, Rc::new(draft.lecture));
+        session.url_state.previous = None;
+        // A step has no guide.
+        if opens_stop || (is_recorded && session.guide.place().is_some()) {
+            self.go_to(session, draft.stop);
+        } else {
+            self.select(session, draft.stop);
+        }
+        self.is_headline_due |= is_recorded;
+        if let Some(remark) = draft.remark {
+            session.notify(Notice {
+                action: Some(NoticeAction::UndoLectureChange),
+                ..Notice::info(remark)
+            });
+        }
+        true
+    }
+
+    fn apply(
+        &mut self,
+        session: &mut Session,
+        draft: &mut Draft,
+        change: LectureChange,
+    ) -> Result<(), Notice> {
+        match change {
+            LectureChange::AddStep => self.add_step(session, draft)?,
+            LectureChange::NewPart => {
+                if matches!(self.shown, Shown::Ready(_))
+                    || session.guide.place().is_some()
+                    || session.guide.is_in_puzzle()
+                {
+                    open_blank_run(session);
+                } else {
+                    reset_run_and_form(session);
+                }
+                draft.begin_part(self.record(session)?);
+            }
+            LectureChange::AddReadyPart(link) => {
+                if let Some(part) =
+                    part_for(link.trim()).map_err(|error| refusal(&error.to_string()))?
+                {
+                    draft.insert_part(part);
+                } else if let Ok(link) = Link::read(link.trim()) {
+                    open_in_place(session, link);
+                    draft.begin_part(self.record(session)?);
+                }
+            }
+            LectureChange::UseThisView => {
+                let (Shown::Step(run), Some(step)) = (&self.shown, draft.step()) else {
+                    return Ok(());
+                };
+                if !run.is_shown(session) {
+                    return Err(refusal(text!(
+                        "this run is not the step’s. Click the step, and then choose its view"
+                    )));
+                }
+                let packed_run = step.address.split('?').next().unwrap_or_default();
+                step.address = view_at(session, run.position).append_to(packed_run);
+                draft.remark = Some(text!("The step now has this view.").to_owned());
+            }
+            LectureChange::DeleteStep => {
+                let next =
+                    self.neighbour(draft.stop, true).map(|next| Shown::read(&self.lecture, next));
+                let plays_on = matches!((&self.shown, &next), (Shown::Step(step), Some(Shown::Step(next))) if next.continues(step));
+                draft.delete_step(plays_on);
+            }
+            other => draft.apply(other)?,
+        }
+        Ok(())
+    }
+
+    /// Stops time, and records the present moment.
+    fn record(&mut self, session: &mut Session) -> Result<LectureStep, Notice> {
+        session.pause_for_user();
+        let step = record(session).map_err(|error| refusal(&error.to_string()))?;
+        self.checks.trust(&step);
+        Ok(step)
+    }
+
+    fn add_step(&mut self, session: &mut Session, draft: &mut Draft) -> Result<(), Notice> {
+        if session.guide.is_in_puzzle()
+            || session.guide.is_in_incident()
+            || session.guide.shows_figure()
+        {
+            return Err(refusal(text!(
+                "a step needs a run on the screen. Use “Add a ready part” for this one"
+            )));
+        }
+        session.catch_up();
+        if session.is_playing() && !session.lab().workload().on && session.guide.example().is_none()
+        {
+            session.skip_ahead();
+        }
+        let step = self.record(session)?;
+        let run = StepRun::read(&step.address).map_err(|error| refusal(&error.to_string()))?;
+        let later = Stop { step: draft.stop.step + 1, ..draft.stop };
+        let later = self.step_at(later).and_then(|step| StepRun::read(&step.address).ok());
+        match &self.shown {
+            Shown::Step(selected)
+                if run.has_scenario(selected.start.lab().scenario())
+                    && session.run.timeline.commands().starts_with(selected.commands()) =>
+            {
+                let has_acted = run.commands().len() > selected.commands().len();
+                if has_acted && later.is_some_and(|later| !later.continues(&run)) {
+                    draft.begin_part(step);
+                    draft.remark = Some(text!("You have acted from an earlier step, so this one begins a new part. The later steps are unchanged.").to_owned());
+                } else {
+                    draft.stop.step += 1;
+                    draft.lecture.parts[draft.stop.part].steps.insert(draft.stop.step, step);
+                }
+            }
+            _ => draft.begin_part(step),
+        }
+        if session.lab().workload().on && run.position.at.as_us() > SLOW_AFTER.as_us() {
+            draft.remark = Some(
+                text!(
+                    "This step has more than five minutes of traffic, so it will be slow to open."
+                )
+                .to_owned(),
+            );
+        }
+        Ok(())
+    }
+
+    /// Gives the selected step the headline that the app shows for it.
+    pub(super) fn store_headline(&mut self, session: &mut Session) {
+        let mut draft =
+            Draft { lecture: (*self.lecture).clone(), stop: stop_of(session), remark: None };
+        if let Some(step) = draft.step().filter(|_| !self.is_away(session)) {
+            step.headline.clone_from(&self.headline);
+            self.store(session, Rc::new(draft.lecture));
+        }
+    }
+
+    fn store(&mut self, session: &mut Session, lecture: Rc<Lecture>) {
+        self.stored = lecture.to_line();
+        self.lecture = lecture;
+        library::store(session, &self.source, Some(&self.stored));
+    }
+
+    /// Takes back the last change or the last action, whichever came later.
+    pub(super) fn undo(&mut self, session: &mut Session) {
+        let has_other_run =
+            session.url_state.previous.as_ref().is_some_and(|previous| previous.is_undoable);
+        if !has_other_run
+            && self
+                .edits
+                .last()
+                .is_some_and(|edit| session.run.undo_points.len() <= edit.action_count)
+        {
+            self.undo_change(session);
+        } else {
+            session.undo();
+        }
+    }
+
+    pub(super) fn undo_change(&mut self, session: &mut Session) {
+        let Some(edit) = self.edits.pop() else { return };
+        let opens_stop = edit.was_at_step && !self.is_away(session);
+        self.store(session, edit.lecture);
+        self.is_headline_due = false;
+        self.select(session, edit.stop);
+        if opens_stop && (self.is_away(session) || matches!(self.shown, Shown::Step(_))) {
+            self.go_to(session, edit.stop);
+            session.url_state.previous = None;
+        }
+        session.notify(Notice::info(text!("The last change of the lecture is undone.")));
+    }
+}
+
+/// Returns the address of the text in the editor, if that is open.
+fn typed_example(session: &Session) -> Option<String> {
+    session.guide.example().filter(|position| !position.is_presenting())?;
+    Some(address_of_example(session.run.scenario.example.as_ref()?.text.clone()))
+}
+
+fn refusal(reason: &str) -> Notice {
+    Notice::refused(format!("{}.", capitalised(reason)))
+}
+
+impl Draft {
+    fn step(&mut self) -> Option<&mut LectureStep> {
+        self.lecture.parts.get_mut(self.stop.part)?.steps.get_mut(self.stop.step)
+    }
+
+    fn insert_part(&mut self, part: LecturePart) {
+        self.stop = Stop::start_of((self.stop.part + 1).min(self.lecture.parts.len()));
+        self.lecture.parts.insert(self.stop.part, part);
+    }
+
+    fn begin_part(&mut self, step: LectureStep) {
+        let title = text!("Part {number}", number = self.lecture.parts.len() + 1);
+        self.insert_part(LecturePart { title, address: String::new(), steps: vec![step] });
+    }
+
+    /// Applies a change that needs no run.
+    fn apply(&mut self, change: LectureChange) -> Result<(), Notice> {
+        let Stop { part: index, step } = self.stop;
+        let parts = &mut self.lecture.parts;
+        match change {
+            LectureChange::SetTitle(title) => self.lecture.title = title,
+            _ if index >= parts.len() => {}
+            LectureChange::SetPartTitle(title) => parts[index].title = title,
+            LectureChange::MovePart { forward } => {
+                let other = if forward {
+                    (index + 1).min(parts.len() - 1)
+                } else {
+                    index.saturating_sub(1)
+                };
+                parts.swap(index, other);
+                self.stop.part = other;
+            }
+            LectureChange::DeletePart => {
+                let title = parts.remove(index).title;
+                self.stop = Stop::start_of(index);
+                self.remark = Some(text!("“{title}” is deleted."));
+            }
+            _ if parts[index].is_ready() => {}
+            LectureChange::SetWords(words) => parts[index].steps[step].words = words,
+            LectureChange::SetWordsOnly(is_on) => {
+                let step = &mut parts[index].steps[step];
+                if !is_on && step.words.chars().count() > MAX_WORDS {
+                    return Err(refusal(&text!(
+                        "above a picture, your words can have up to {most} characters. Shorten them first",
+                        most = MAX_WORDS
+                    )));
+                }
+                step.is_words_only = is_on;
+            }
+            LectureChange::MoveStep { forward } => self.move_step(forward),
+            LectureChange::RecordAgain => {
+                let count = parts[index].steps.drain(step + 1..).count() as u64;
+                self.remark = Some(count!(
+                    count,
+                    "# later step is deleted. Act, and add new ones.",
+                    "# later steps are deleted. Act, and add new ones."
+                ));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Moves the step by one place. From the edge of its part, it moves into the nearest recorded part.
+    fn move_step(&mut self, forward: bool) {
+        let Stop { part, step } = self.stop;
+        let parts = &mut self.lecture.parts;
+        let within = if forward { Some(step + 1) } else { step.checked_sub(1) };
+        if let Some(other) = within.filter(|other| *other < parts[part].steps.len()) {
+            parts[part].steps.swap(step, other);
+            self.stop.step = other;
+            return;
+        }
+        let is_recorded = |index: &usize| !parts[*index].is_ready();
+        let other = if forward {
+            (part + 1..parts.len()).find(is_recorded)
+        } else {
+            (0..part).rfind(is_recorded)
+        };
+        let Some(other) = other else { return };
+        self.stop = Stop { part: other, step: if forward { 0 } else { parts[other].steps.len() } };
+        let moved = parts[part].steps.remove(step);
+        parts[other].steps.insert(self.stop.step, moved);
+        if parts[part].steps.is_empty() {
+            parts.remove(part);
+            self.stop.part -= usize::from(forward);
+        }
+    }
+
+    fn delete_step(&mut self, plays_on: bool) {
+        let Stop { part, step } = self.stop;
+        if self.step().is_none() {
+            return;
+        }
+        let steps = &mut self.lecture.parts[part].steps;
+        steps.remove(step);
+        if steps.is_empty() {
+            self.lecture.parts.remove(part);
+        }
+        self.stop.step = step.saturating_sub(1);
+        let remark = if plays_on {
+            text!("The step is deleted. Its actions still belong to the next step.")
+        } else {
+            text!("The step is deleted.")
+        };
+        self.remark = Some(remark.to_owned());
+    }
+}

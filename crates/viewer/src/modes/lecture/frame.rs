@@ -1,0 +1,175 @@
+//! What a lecture adds to the screen.
+
+use std::rc::Rc;
+
+use ringside_lab::views::ring::Caption;
+use ringside_teaching::lecture::{Lecture, LecturePart, LectureStep};
+
+use super::open::{OpenLecture, Shown};
+use crate::model::Snapshot;
+use crate::session::Session;
+use crate::state::lecture::{LectureMode, LecturePlace, Stop};
+use crate::state::offer::{GuideKind, Offer};
+use crate::state::step_row::{NextStep, StepRow};
+
+/// The open lecture.
+#[derive(Debug, PartialEq)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
+pub struct LectureFrame {
+    pub lecture: Rc<Lecture>,
+    /// The selected or presented step.
+    pub stop: Stop,
+    /// Whether it is one of the user's own, which she can edit.
+    pub is_own: bool,
+    /// Whether the outline is open.
+    pub is_editing: bool,
+    /// Whether the run is not that of the step.
+    pub is_away: bool,
+    /// Whether there is a change to undo.
+    pub can_undo: bool,
+    /// Whether the browser has refused the last change.
+    pub is_unstored: bool,
+    /// The steps that do not open, or whose run differs from what was recorded.
+    pub steps_to_check: Vec<Stop>,
+    /// What takes the place of the picture, if anything does.
+    pub slide: Option<Slide>,
+    /// Next and Previous, while the lecture is presented.
+    pub row: Option<StepRow>,
+    /// The offer that returns to the presented lecture, while the user is away.
+    pub way_back: Option<Offer>,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub enum Slide {
+    /// The step's own words.
+    Words,
+    /// The reason why the step does not open.
+    Broken(String),
+    /// The sentence after the last step.
+    End,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum LectureDialog {
+    /// "My lectures". `can_undo` says that a deleted one can be brought back.
+    List {
+        lectures: Rc<Vec<ListedLecture>>,
+        can_undo: bool,
+    },
+    /// The parts of the presented lecture.
+    Parts,
+    ReadyParts(Rc<Vec<ReadyGroup>>),
+    /// The link, or `None` if the lecture is too long for one.
+    Link(Option<String>),
+    /// The making of the handout. Once a step is ready, it waits for [`LectureMessage::HandoutPicture`](super::LectureMessage).
+    Handout {
+        done: usize,
+        count: usize,
+        has_picture: bool,
+        is_ready: bool,
+    },
+    /// The finished handout, to be saved.
+    HandoutDone(Rc<str>),
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub struct ListedLecture {
+    pub source: String,
+    pub title: String,
+    /// The number of parts of one of her own, unless it cannot be read.
+    pub part_count: Option<usize>,
+    pub is_own: bool,
+}
+
+/// Ready parts of one kind.
+#[derive(Debug, PartialEq, Eq)]
+pub struct ReadyGroup {
+    pub title: &'static str,
+    pub parts: Vec<LecturePart>,
+}
+
+impl LectureFrame {
+    /// Returns the recorded step that is shown, if one is.
+    pub fn shown_step(&self) -> Option<&LectureStep> {
+        self.lecture.parts.get(self.stop.part)?.steps.get(self.stop.step).filter(|_| !self.is_away)
+    }
+}
+
+/// Adds the lecture to a snapshot, which the other features have filled.
+pub(super) fn show(
+    open: &OpenLecture,
+    session: &Session,
+    place: &LecturePlace,
+    snapshot: &mut Snapshot,
+) {
+    let is_editing = place.mode == LectureMode::Editing;
+    let is_away = open.is_away(session);
+    let step = open.step_at(place.stop).filter(|_| !is_away);
+    let slide = match &open.shown {
+        _ if is_away => None,
+        // Another view uncovers the picture.
+        Shown::Step(run) if run.view.view == Some(session.layout.view) && open.play.is_none() => {
+            step.filter(|step| step.is_words_only).map(|_| Slide::Words)
+        }
+        Shown::Broken(reason) => Some(Slide::Broken(reason.clone())),
+        Shown::Nothing if !is_editing => Some(Slide::End),
+        _ => None,
+    };
+    if slide.is_some() {
+        snapshot.line_caption = Some(Caption::new("", ""));
+        snapshot.offers.clear();
+    } else if let Some(step) = step.filter(|step| !step.is_words_only && open.play.is_none()) {
+        snapshot.own_words = step.own_words().map(str::to_owned);
+    }
+    let row =
+        (!is_editing && !is_away).then(|| row(open, session, place.stop, snapshot.step_row.take()));
+    if !is_editing {
+        // A puzzle and an incident have the row in a bar.
+        snapshot.step_row = row
+            .clone()
+            .filter(|_| !session.guide.is_in_puzzle() && !session.guide.is_in_incident());
+    }
+    let guide = if open.is_own() { GuideKind::MyLecture } else { GuideKind::Lecture };
+    snapshot.lecture = Some(Rc::new(LectureFrame {
+        lecture: open.lecture.clone(),
+        stop: place.stop,
+        is_own: open.is_own(),
+        is_editing,
+        is_away,
+        can_undo: is_editing && !open.edits.is_empty(),
+        is_unstored: open.is_own() && session.is_lecture_unstored,
+        steps_to_check: steps_to_check(open),
+        slide,
+        row,
+        way_back: (!is_editing && is_away).then_some(Offer::BackTo(guide)),
+    }));
+}
+
+/// Returns the lecture's row. It keeps the count of a typed example's own row.
+fn row(open: &OpenLecture, session: &Session, stop: Stop, example_row: Option<StepRow>) -> StepRow {
+    let part = open.lecture.parts.get(stop.part);
+    let has_own_steps = matches!(&open.shown, Shown::Ready(ready) if ready.has_previous_step(session) || !ready.is_at_beginning(session));
+    let mut row = example_row.unwrap_or(StepRow {
+        title: String::new(),
+        number: stop.step + 1,
+        count: part.map_or(0, |part| part.steps.len()),
+        next: NextStep::Step,
+        has_previous: false,
+        widest: NextStep::End,
+    });
+    row.title.clone_from(part.map_or(&open.lecture.title, |part| &part.title));
+    row.has_previous = has_own_steps || stop != Stop::default();
+    if row.next != NextStep::Answer {
+        row.next = if part.is_some() { NextStep::Step } else { NextStep::End };
+    }
+    row
+}
+
+fn steps_to_check(open: &OpenLecture) -> Vec<Stop> {
+    let mut stops = Vec::new();
+    for (part, LecturePart { steps, .. }) in open.lecture.parts.iter().enumerate() {
+        let failed = (0..steps.len()).filter(|step| open.checks.has_failed(&steps[*step]));
+        stops.extend(failed.map(|step| Stop { part, step }));
+    }
+    stops
+}

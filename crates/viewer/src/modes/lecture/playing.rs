@@ -1,0 +1,134 @@
+//! Playing from one step to the next. The recorded commands are given one by one, each at its moment, so that the session
+//! reacts as it did to the teacher.
+
+use std::rc::Rc;
+
+use ringside_lab::{Command, Duration, Instant, Scenario};
+
+use super::step::StepRun;
+use crate::environment::Deadline;
+use crate::session::{Playback, Session};
+use crate::state::view::ViewKind;
+use crate::state::view_params::ViewParams;
+
+/// The virtual time for which traffic plays after each action, and before the step.
+const TRAFFIC_SHOWN: Duration = Duration::from_secs(5);
+/// The real time for which the outcome of an action stands before the next action, in milliseconds.
+const READING_MS: f64 = 1_200.0;
+/// The number of journal entries that are skipped between two deadline checks.
+const ENTRIES_PER_SLICE: u64 = 200;
+
+pub(super) struct Play {
+    /// The scenario of the playing run, whose allocation tells it from any other run.
+    scenario: Rc<Scenario>,
+    /// The time of the last recorded action, once there was one.
+    acted_at: Option<Instant>,
+    /// The real time since which that action has had all its effects, in milliseconds.
+    resting_since_ms: Option<f64>,
+}
+
+impl Play {
+    /// Starts time in the step's view. The run must stand at a step that `step` continues.
+    pub(super) fn begin(session: &mut Session, step: &StepRun) -> Self {
+        session.run.forget_actions();
+        session.url_state.previous = None;
+        let ViewParams { key, operation, dismissed, .. } = session.view_params();
+        session.apply_view(&ViewParams { key, operation, dismissed, ..step.view.clone() });
+        let mut coming = step.commands()[session.lab().commands().len()..].iter();
+        let requested_key = coming.find_map(|(_, command)| Some(command.request()?.key));
+        select_key(session, step, requested_key.or(step.view.key.as_deref()));
+        session.set_playing(true);
+        Self { scenario: session.run.scenario.clone(), acted_at: None, resting_since_ms: None }
+    }
+
+    /// Whether the user has acted, has gone back in time, or has opened something else.
+    pub(super) fn is_interrupted(&self, session: &Session) -> bool {
+        !Rc::ptr_eq(&self.scenario, &session.run.scenario)
+            || session.run.has_actions()
+            || session.run.timeline.is_in_the_past()
+            // Single steps are not held back.
+            || session.stop_at.is_some_and(|stop| session.lab().now() > stop)
+    }
+
+    /// Gives the commands that are due, and skips what need not be watched. Returns whether the step is due.
+    pub(super) fn advance(
+        &mut self,
+        session: &mut Session,
+        step: &StepRun,
+        deadline: &Deadline,
+    ) -> bool {
+        while matches!(session.playback, Playback::Playing) {
+            let next = step.commands().get(session.lab().commands().len());
+            let goal = next.map_or(step.position.at, |(at, _)| *at);
+            session.stop_at = Some(goal);
+            if let Some(until) = self.end_of_skip(session, goal, next.is_none()) {
+                let timeline = &mut session.run.timeline;
+                deadline.repeat_until(&mut || timeline.advance(until, ENTRIES_PER_SLICE));
+            }
+            if session.lab().now() < goal {
+                return false;
+            }
+            let Some((_, command)) = next else { return true };
+            select_key(session, step, command.request().map(|request| request.key));
+            // One action can have several commands, which are given together.
+            if session.motion.playing.has_explanation() && self.acted_at != Some(goal) {
+                return false;
+            }
+            if self.give(session, step, command.clone()).is_none() {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Returns `None` if the store refuses the command, as that of another release might.
+    fn give(&mut self, session: &mut Session, step: &StepRun, command: Command) -> Option<()> {
+        session.execute_recorded(command).ok()?;
+        step.show_picture(session);
+        self.acted_at = Some(session.lab().now());
+        self.resting_since_ms = None;
+        Some(())
+    }
+
+    /// Returns the moment up to which nothing needs to be watched, on the way to the next command or to the step.
+    fn end_of_skip(
+        &mut self,
+        session: &Session,
+        goal: Instant,
+        is_step_next: bool,
+    ) -> Option<Instant> {
+        let lab = session.lab();
+        let traffic = lab.workload();
+        let now = lab.now();
+        if traffic.on && traffic.insert_share >= 1.0 {
+            // The app has added keys, at once.
+            return Some(goal);
+        }
+        if lab.has_own_activity() || session.has_real_time_pace() {
+            let shown_us = if is_step_next { TRAFFIC_SHOWN.as_us() } else { 0 };
+            let until = Instant::from_us(goal.as_us().saturating_sub(shown_us));
+            return (now < until && self.acted_at.is_none_or(|at| at + TRAFFIC_SHOWN <= now))
+                .then_some(until);
+        }
+        let shows_exchange =
+            session.layout.view == ViewKind::Merkle && session.followed_exchange().is_some();
+        if shows_exchange
+            || !session.motion.playing.is_empty()
+            || session.next_effect(now).is_some()
+        {
+            self.resting_since_ms = None;
+            return None;
+        }
+        let now_ms = session.now_ms();
+        let is_read = now_ms - *self.resting_since_ms.get_or_insert(now_ms) >= READING_MS;
+        (is_read || is_step_next || self.acted_at.is_none()).then_some(goal)
+    }
+}
+
+/// Picks a key as the teacher did, with its walk.
+fn select_key(session: &mut Session, step: &StepRun, key: Option<&str>) {
+    if let Some(key) = key.filter(|key| *key != session.selection.key) {
+        session.pick_key(key.to_owned());
+        step.show_picture(session);
+    }
+}

@@ -1,0 +1,112 @@
+//! Next, Previous, and the way back from a question of the class.
+
+use super::open::{OpenLecture, Shown, mode_of, set_mode, stop_of};
+use super::playing::Play;
+use crate::environment::Deadline;
+use crate::session::Session;
+use crate::state::lecture::{LectureMode, Stop};
+
+impl OpenLecture {
+    pub(super) fn present(&mut self, session: &mut Session, stop: Stop) {
+        if !self.lecture.parts.is_empty() {
+            let was_editing = mode_of(session) == LectureMode::Editing;
+            set_mode(session, LectureMode::Presenting);
+            session.layout.is_stage_on = true;
+            self.go_to(session, stop);
+            // Undo brings her unrecorded actions back, and so must return to the outline.
+            let left = session
+                .url_state
+                .previous
+                .as_mut()
+                .and_then(|previous| previous.view_params.lecture.as_mut());
+            if let Some(place) = left.filter(|_| was_editing) {
+                place.mode = LectureMode::Editing;
+            }
+        }
+    }
+
+    /// Returns to the outline. A question's run stays, so that she can add it as a step.
+    pub(super) fn edit(&mut self, session: &mut Session) {
+        if !self.is_own() {
+            return;
+        }
+        let is_away = self.is_away(session);
+        set_mode(session, LectureMode::Editing);
+        session.layout.is_stage_on = false;
+        session.url_state.previous = None;
+        if self.play.is_some() || (!is_away && matches!(self.shown, Shown::Nothing)) {
+            self.go_to(session, stop_of(session));
+        }
+    }
+
+    pub(super) fn next(&mut self, session: &mut Session) {
+        let stop = stop_of(session);
+        if self.is_away(session) || self.play.is_some() {
+            return self.come_back(session);
+        }
+        if let Shown::Ready(ready) = &self.shown
+            && ready.has_next_step(session)
+        {
+            return ready.press_remote_key(session, true);
+        }
+        let Some(next) = self.neighbour(stop, true) else { return };
+        match (&self.shown, Shown::read(&self.lecture, next)) {
+            (Shown::Step(from), Shown::Step(to))
+                if to.continues(from)
+                    && !session.environment.reduced_motion
+                    && !session.is_replaying() =>
+            {
+                if !from.is_reached(session) {
+                    from.open(session);
+                }
+                session.show_panel(None);
+                self.select(session, next);
+                set_mode(session, LectureMode::Playing);
+                self.play = Some(Play::begin(session, &to));
+                self.continue_play(session, &session.deadline(0.0));
+            }
+            _ => self.go_to(session, next),
+        }
+    }
+
+    pub(super) fn previous(&mut self, session: &mut Session) {
+        if self.is_away(session) {
+            return self.come_back(session);
+        }
+        let stop = stop_of(session);
+        match &self.shown {
+            Shown::Ready(ready) if ready.has_previous_step(session) => {
+                ready.press_remote_key(session, false)
+            }
+            Shown::Ready(ready) if !ready.is_at_beginning(session) => self.go_to(session, stop),
+            _ => {
+                if let Some(previous) = self.neighbour(stop, false) {
+                    self.go_to(session, previous);
+                }
+            }
+        }
+    }
+
+    /// Shows the present step again, or the step at which the user has left a ready part.
+    fn come_back(&mut self, session: &mut Session) {
+        if !matches!(&self.shown, Shown::Ready(ready) if ready.come_back(session)) {
+            self.go_to(session, stop_of(session));
+        }
+    }
+
+    pub(super) fn continue_play(&mut self, session: &mut Session, deadline: &Deadline) {
+        let (Some(play), Shown::Step(step)) = (&mut self.play, &self.shown) else { return };
+        if !play.is_interrupted(session) && play.advance(session, step, deadline) {
+            step.arrive(session);
+            self.end_play(session);
+        }
+    }
+
+    pub(super) fn end_play(&mut self, session: &mut Session) {
+        self.play = None;
+        session.stop_at = None;
+        if mode_of(session) == LectureMode::Playing {
+            set_mode(session, LectureMode::Presenting);
+        }
+    }
+}

@@ -1,0 +1,141 @@
+//! The run of a recorded step: writing its address, reading it, and showing it.
+
+use ringside_lab::timeline::Timeline;
+use ringside_lab::{Command, Instant, LinkError, Scenario};
+use ringside_teaching::lecture::LectureStep;
+
+use crate::runs::navigation::lectures::switch_in_place;
+use crate::runs::navigation::links::{FragmentError, Link};
+use crate::runs::navigation::return_to_view;
+use crate::session::{Replay, Run, Session};
+use crate::state::history::Origin;
+use crate::state::view_params::{Position, ViewParams};
+
+pub(super) struct StepRun {
+    /// The run at its beginning, with the step's commands ahead of it.
+    pub(super) start: Timeline,
+    pub(super) position: Position,
+    pub(super) view: ViewParams,
+}
+
+/// Records the run up to the present moment, and the view.
+pub(super) fn record(session: &Session) -> Result<LectureStep, LinkError> {
+    Ok(LectureStep {
+        address: view_at(session, session.run.position()).append_to(&session.lab().link_to_now()?),
+        digest: session.lab().digest().to_string(),
+        ..LectureStep::default()
+    })
+}
+
+/// Returns the open view and the selection, for a step at this position.
+pub(super) fn view_at(session: &Session, position: Position) -> ViewParams {
+    ViewParams { position: Some(position), ..only_view(session.view_params()) }
+}
+
+/// Leaves out what belongs to one user or to a guide.
+fn only_view(view: ViewParams) -> ViewParams {
+    ViewParams {
+        scenario: None,
+        text: None,
+        speed: None,
+        place: None,
+        way_back: None,
+        puzzle: None,
+        student: None,
+        language: None,
+        lecture: None,
+        ..view
+    }
+}
+
+/// Whether two scenarios show the same. A link leaves a scenario's story out.
+pub(super) fn is_same_scenario(one: &Scenario, other: &Scenario) -> bool {
+    one.title == other.title
+        && one.slo == other.slo
+        && one.request_slo == other.request_slo
+        && one.has_same_run(other)
+}
+
+impl StepRun {
+    pub(super) fn read(address: &str) -> Result<Self, FragmentError> {
+        let Link { lab, moment, view, .. } = Link::read(address)?;
+        let end = Position { at: moment.unwrap_or_default(), entry_count: u64::MAX };
+        Ok(Self {
+            start: Timeline::new(lab),
+            position: view.position.unwrap_or(end),
+            view: only_view(view),
+        })
+    }
+
+    pub(super) fn commands(&self) -> &[(Instant, Command)] {
+        self.start.commands()
+    }
+
+    pub(super) fn has_scenario(&self, scenario: &Scenario) -> bool {
+        is_same_scenario(self.start.lab().scenario(), scenario)
+    }
+
+    /// Whether this step is not earlier than another of the same scenario, and only adds commands from that moment on.
+    pub(super) fn continues(&self, other: &Self) -> bool {
+        let added = self.commands().strip_prefix(other.commands());
+        self.has_scenario(other.start.lab().scenario())
+            && self.position.at >= other.position.at
+            && added.is_some_and(|added| added.iter().all(|(at, _)| *at >= other.position.at))
+    }
+
+    /// Whether the shown run is this step's, at any moment.
+    pub(super) fn is_shown(&self, session: &Session) -> bool {
+        self.has_scenario(&session.run.scenario)
+            && [session.run.timeline.commands(), session.lab().commands()]
+                .contains(&self.commands())
+            && session.guide.place().is_none()
+            && !session.guide.is_in_puzzle()
+    }
+
+    /// Whether the shown run, which must be this step's, ends exactly at the step.
+    pub(super) fn is_reached(&self, session: &Session) -> bool {
+        session.run.position() == self.position
+            && session.run.timeline.commands() == self.commands()
+            && !session.run.timeline.is_in_the_past()
+    }
+
+    /// Shows the step. If the shown run has passed it, that run is rewound, which is quicker than a replay.
+    pub(super) fn open(&self, session: &mut Session) {
+        session.complete_seek();
+        let Position { at, entry_count } = self.position;
+        let mut run = Run::new(self.start.lab().clone(), Origin::Link);
+        let shown = &session.run.timeline;
+        let has_passed = self.has_scenario(&session.run.scenario)
+            && shown.commands().starts_with(self.commands())
+            && at <= shown.furthest();
+        if has_passed {
+            run.timeline = shown.clone();
+            run.timeline.restore_with_commands(self.commands().to_vec(), at, entry_count);
+        }
+        let replay =
+            Replay { until: at, position: Some(self.position), then_play: false, skip_from: None };
+        switch_in_place(session, run, (!has_passed).then_some(replay));
+        return_to_view(session, self.view.clone());
+    }
+
+    /// Pauses a run that has played to this step. Its motions go on.
+    pub(super) fn arrive(&self, session: &mut Session) {
+        session.set_playing(false);
+        session.process_due_events();
+        if !self.is_reached(session) {
+            self.open(session);
+            session.url_state.previous = None;
+            return;
+        }
+        if let Some(key) = self.view.key.clone().filter(|key| *key != session.selection.key) {
+            session.pick_key(key);
+        }
+        session.selection.operation = None;
+        return_to_view(session, self.view.clone());
+    }
+
+    /// Returns to the step's picture, which a request or another key may have left.
+    pub(super) fn show_picture(&self, session: &mut Session) {
+        session.set_picture(self.view.view.unwrap_or_default(), self.view.ring_picture);
+    }
+}

@@ -1,0 +1,44 @@
+//! What the first screen needs to know of a lecture: which inputs it gets before the guide and the run.
+
+use super::Session;
+use crate::message::{LectureChange, LectureMessage, Message, Shortcut};
+use crate::state::layout::SidePanel;
+use crate::state::lecture::LectureMode;
+
+impl Session {
+    /// Returns what an input means to the open lecture, or `None` if it has its usual meaning.
+    pub(crate) fn message_for_lecture(&self, message: &Message) -> Option<LectureMessage> {
+        let is_editing = self.lecture.as_ref()?.mode == LectureMode::Editing;
+        let has_nothing_to_close = || {
+            matches!(self.layout.panel, None | Some(SidePanel::Script))
+                && self.selection.nodes.is_empty()
+                && self.selection.menu.is_none()
+        };
+        Some(match (message, is_editing) {
+            (Message::Shortcut(Shortcut::AddStep), true) => {
+                LectureMessage::Change(LectureChange::AddStep)
+            }
+            (Message::Undo, true) if !self.guide.is_in_puzzle() && !self.is_replaying_link() => {
+                LectureMessage::Undo
+            }
+            (Message::Shortcut(Shortcut::RemoteKey { forward: true }), false) => {
+                LectureMessage::Next
+            }
+            (Message::Shortcut(Shortcut::RemoteKey { forward: false }), false) => {
+                LectureMessage::Previous
+            }
+            (Message::TakeOffer(offer), false) if offer.returns_to_lecture() => {
+                LectureMessage::Next
+            }
+            (Message::Shortcut(Shortcut::DeselectNodes), false) if has_nothing_to_close() => {
+                LectureMessage::Edit
+            }
+            _ => return None,
+        })
+    }
+
+    /// Whether a lecture is shown to a class, so that what happens in it is nobody's progress.
+    pub(crate) const fn is_lecture_on_stage(&self) -> bool {
+        self.lecture.is_some() && self.layout.is_stage_on
+    }
+}

@@ -1,0 +1,69 @@
+//! Where the user is in a lecture. A lecture stands above the guide, so this adds to her [`Place`](super::place::Place).
+//!
+//! An address has only `lecture=SOURCE`. The tab's copy adds the step, as in `lecture-at=edit~0~2`.
+
+/// The open lecture, and its selected or presented step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LecturePlace {
+    /// `my.NUMBER` for one of her own, `plan.MINUTES` for a class plan, or else the packed lecture.
+    pub source: String,
+    pub mode: LectureMode,
+    pub stop: Stop,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum LectureMode {
+    /// The lecture has yet to show its step.
+    #[default]
+    Opening,
+    /// The outline is open.
+    Editing,
+    Presenting,
+    /// It is presented, and the run is on its way to the step.
+    Playing,
+    /// The steps are shown one after the other, for their pictures.
+    Handout,
+}
+
+/// A step or a ready part, by its indices. The index of the part after the last one means the lecture's end.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Stop {
+    pub part: usize,
+    pub step: usize,
+}
+
+const MODES: [(&str, LectureMode); 3] = [
+    ("edit", LectureMode::Editing),
+    ("present", LectureMode::Presenting),
+    ("play", LectureMode::Playing),
+];
+
+impl LecturePlace {
+    pub(crate) fn new(source: String) -> Self {
+        Self { source, mode: LectureMode::Opening, stop: Stop::default() }
+    }
+
+    /// Reads the value of `lecture-at`.
+    pub(super) fn go_to(&mut self, text: &str) {
+        let mut fields = text.split('~');
+        let name = fields.next();
+        self.mode = MODES
+            .iter()
+            .find(|(other, _)| Some(*other) == name)
+            .map_or(self.mode, |(_, mode)| *mode);
+        let mut index = || fields.next().and_then(|index| index.parse().ok()).unwrap_or_default();
+        self.stop = Stop { part: index(), step: index() };
+    }
+
+    /// Returns the value of `lecture-at`, or `None` before the first step.
+    pub(super) fn encode_step(&self) -> Option<String> {
+        let (name, _) = MODES.iter().find(|(_, mode)| *mode == self.mode)?;
+        Some(format!("{name}~{}~{}", self.stop.part, self.stop.step))
+    }
+}
+
+impl Stop {
+    pub const fn start_of(part: usize) -> Self {
+        Self { part, step: 0 }
+    }
+}

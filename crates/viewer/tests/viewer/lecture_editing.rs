@@ -1,0 +1,346 @@
+//! Changing a lecture, keeping it, and passing it on.
+
+use std::rc::Rc;
+
+use ringside_lab::{Command, NodeId};
+use ringside_teaching::lecture::{Lecture, MAX_PARTS};
+use ringside_viewer::modes::lecture::{
+    LectureChange, LectureDialog, LectureMessage, LibraryAction, Slide,
+};
+use ringside_viewer::state::lecture::Stop;
+use ringside_viewer::state::offer::{GuideKind, Offer};
+use ringside_viewer::state::storage::StorageKey;
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{BrowserMessage, Effect, Message};
+
+use crate::harness::{Browser, Tab, assert_says};
+use crate::lectures::{NEXT, hinted_handoff};
+
+const SECOND: Stop = Stop { part: 0, step: 1 };
+
+fn sizes(tab: &Tab) -> Vec<usize> {
+    tab.lecture().lecture.parts.iter().map(|part| part.steps.len()).collect()
+}
+
+fn listed(tab: &mut Tab) -> Vec<(String, String)> {
+    tab.send(LectureMessage::ShowList);
+    let Some(LectureDialog::List { lectures, .. }) = tab.model().snapshot.lecture_dialog.clone()
+    else {
+        panic!()
+    };
+    lectures
+        .iter()
+        .filter(|lecture| lecture.is_own)
+        .map(|lecture| (lecture.title.clone(), lecture.source.clone()))
+        .collect()
+}
+
+fn link_of(tab: &mut Tab) -> String {
+    tab.send(LectureMessage::CopyLink);
+    tab.clipboard().unwrap().split_once('#').unwrap().1.to_owned()
+}
+
+#[test]
+fn every_change_is_stored_at_once_and_can_be_undone() {
+    let changes = [
+        (LectureChange::NewPart, vec![4, 1, 1]),
+        (LectureChange::AddStep, vec![5, 1]),
+        (LectureChange::AddReadyPart("?tour=1".to_owned()), vec![4, 0, 1]),
+        (LectureChange::SetTitle("Dynamo".to_owned()), vec![4, 1]),
+        (LectureChange::SetPartTitle("Hints".to_owned()), vec![4, 1]),
+        (LectureChange::SetWords("Look!".to_owned()), vec![4, 1]),
+        (LectureChange::SetWordsOnly(true), vec![4, 1]),
+        (LectureChange::UseThisView, vec![4, 1]),
+        (LectureChange::MoveStep { forward: true }, vec![4, 1]),
+        (LectureChange::MovePart { forward: true }, vec![1, 4]),
+        (LectureChange::DeleteStep, vec![3, 1]),
+        (LectureChange::DeletePart, vec![1]),
+        (LectureChange::RecordAgain, vec![2, 1]),
+    ];
+    for (change, expected) in changes {
+        let mut tab = hinted_handoff();
+        tab.change(LectureChange::NewPart);
+        tab.send(LectureMessage::GoTo(SECOND));
+        tab.look(ViewKind::Versions);
+        let before = tab.lecture().lecture.clone();
+        tab.change(change.clone());
+        assert_eq!(sizes(&tab), expected, "{change:?}");
+        assert_ne!(tab.lecture().lecture, before, "{change:?}");
+        assert_eq!(
+            tab.reloaded_after_trap().lecture().lecture,
+            tab.lecture().lecture,
+            "{change:?}"
+        );
+        tab.send(Message::Undo);
+        let frame = tab.lecture();
+        assert_eq!(
+            (&frame.lecture, frame.stop, frame.is_away),
+            (&before, SECOND, false),
+            "{change:?}"
+        );
+    }
+}
+
+#[test]
+fn undo_takes_back_steps_and_actions_in_their_order() {
+    let mut tab = Tab::with_new_lecture();
+    tab.add_step("");
+    tab.send(Command::Crash(NodeId(0)));
+    tab.add_step("");
+    tab.send(Command::Crash(NodeId(1)));
+    let mut states = Vec::new();
+    for _ in 0..4 {
+        tab.send(Message::Undo);
+        states.push((sizes(&tab), tab.is_up(NodeId(0)), tab.is_up(NodeId(1))));
+    }
+    assert_eq!(
+        states,
+        [
+            (vec![2], false, true),
+            (vec![1], false, true),
+            (vec![1], true, true),
+            (vec![], true, true)
+        ]
+    );
+}
+
+#[test]
+fn an_action_from_the_middle_begins_a_new_part_and_a_click_on_a_step_loses_none() {
+    let mut tab = hinted_handoff();
+    tab.send(LectureMessage::GoTo(SECOND));
+    tab.click_read();
+    tab.wait_ms(500);
+    let moment = tab.moment();
+    tab.send(LectureMessage::GoTo(Stop::default()));
+    assert_says(tab.notice(), "not added as a step");
+    tab.send(Message::Undo);
+    assert_eq!((tab.moment(), tab.lecture().stop), (moment, SECOND));
+    tab.add_step("");
+    assert_says(tab.notice(), "The later steps are unchanged");
+    assert_eq!(sizes(&tab), [4, 1]);
+    // The only step of a part takes its part with it.
+    tab.change(LectureChange::MoveStep { forward: false });
+    assert_eq!((sizes(&tab), tab.lecture().stop), (vec![5], Stop { part: 0, step: 4 }));
+}
+
+#[test]
+fn the_actions_of_a_deleted_step_still_play() {
+    let mut tab = hinted_handoff();
+    tab.send(LectureMessage::GoTo(SECOND));
+    tab.change(LectureChange::DeleteStep);
+    assert_says(tab.notice(), "Its actions still belong to the next step");
+    tab.present();
+    tab.send(NEXT);
+    assert!(tab.model().playing && !tab.is_up(NodeId(0)));
+}
+
+#[test]
+fn words_only_hide_the_picture_and_are_never_cut() {
+    let mut tab = hinted_handoff();
+    tab.change(LectureChange::SetWordsOnly(true));
+    tab.change(LectureChange::SetWords("One\n".repeat(150)));
+    assert_eq!((&tab.lecture().slide, tab.caption().trim()), (&Some(Slide::Words), ""));
+    tab.change(LectureChange::SetWordsOnly(false));
+    assert_says(tab.notice(), "up to 120 characters");
+    assert_eq!(tab.lecture().shown_step().unwrap().words.len(), 600);
+}
+
+#[test]
+fn a_full_lecture_refuses_another_part() {
+    let mut tab = Tab::with_new_lecture();
+    for _ in 0..=MAX_PARTS {
+        tab.change(LectureChange::NewPart);
+    }
+    assert_says(tab.notice(), "up to 50 parts");
+    assert_eq!(sizes(&tab).len(), MAX_PARTS);
+}
+
+#[test]
+fn two_tabs_keep_each_others_lectures_and_a_deleted_one_comes_back() {
+    let mut first = hinted_handoff();
+    let mut second = Tab::first_visit();
+    second.wait_ms(60_000);
+    // The second tab has not heard of the first one's lecture.
+    second.browser.storage = first.browser.storage.clone();
+    second
+        .browser
+        .storage
+        .entry("ringside.lectures")
+        .or_default()
+        .push_str("\nmy.1 {\"format\":2}");
+    second.send(LectureMessage::Library(LibraryAction::New));
+    second.change(LectureChange::SetTitle("Other".to_owned()));
+    first.browser.storage = second.browser.storage.clone();
+    first.change(LectureChange::SetTitle("Dynamo".to_owned()));
+    first.reload();
+    let lectures = listed(&mut first);
+    assert_eq!([&lectures[0].0, &lectures[1].0], ["Dynamo", "Other"]);
+    assert_says(&lectures[2].0, "2 is unknown");
+    first.send(LectureMessage::Library(LibraryAction::Duplicate(lectures[0].1.clone())));
+    first.send(LectureMessage::Library(LibraryAction::Delete(lectures[0].1.clone())));
+    assert_eq!(
+        listed(&mut first).iter().take(2).map(|(title, _)| title).collect::<Vec<_>>(),
+        ["Dynamo (2)", "Other"]
+    );
+    first.send(LectureMessage::UndoChange);
+    assert_eq!(listed(&mut first)[0], lectures[0]);
+}
+
+#[test]
+fn a_lecture_that_the_browser_does_not_store_says_so_and_stays() {
+    let mut tab = hinted_handoff();
+    let stored = tab.browser.storage["ringside.lectures"].clone();
+    tab.add_step("Not stored");
+    tab.deliver(BrowserMessage::NotStored(StorageKey::Lectures));
+    assert_says(tab.notice(), "Save its file");
+    tab.deliver(Message::Stored(StorageKey::Lectures, stored));
+    assert!(tab.model().has_unsaved_work());
+    assert_eq!(sizes(&tab), [5]);
+}
+
+#[test]
+fn a_students_link_has_the_whole_lecture_and_changes_none_of_her_own() {
+    let mut teacher = hinted_handoff();
+    teacher.change(LectureChange::AddReadyPart("?lesson=keys".to_owned()));
+    let link = link_of(&mut teacher);
+    assert!(link.len() < 1_500, "{}", link.len());
+    let mut student = Browser::default().open(&link);
+    assert_eq!(student.lecture().lecture, teacher.lecture().lecture);
+    assert!(
+        !student.model().layout.is_stage_on && student.caption().starts_with("Three replicas.")
+    );
+    student.click_read();
+    assert_eq!(student.model().snapshot.offers[0], Offer::BackTo(GuideKind::Lecture));
+    student.press(NEXT);
+    student.press(NEXT);
+    student.reload();
+    assert_eq!((student.lecture().stop, student.fragment()), (SECOND, link.clone()));
+    assert!(!student.browser.storage.contains_key("ringside.lectures"));
+    student.send(LectureMessage::KeepCopy);
+    assert_eq!(listed(&mut student).len(), 1);
+    for (address, reason) in [
+        (&link[..link.len() - 9], "part of its link is missing"),
+        (&teacher.fragment(), "this browser does not have it"),
+    ] {
+        assert_says(Browser::default().open(address).notice(), reason);
+    }
+}
+
+#[test]
+fn a_lecture_that_is_too_long_for_a_link_offers_its_file() {
+    let mut lecture = Lecture::clone(&hinted_handoff().lecture().lecture);
+    let mut step = lecture.parts[0].steps[0].clone();
+    let mut seed = 1_u32;
+    let mut letter = || {
+        seed = seed.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
+        char::from_u32(0x4e00 + (seed >> 20)).unwrap()
+    };
+    step.is_words_only = true;
+    for _ in 0..400 {
+        step.words = (0..600).map(|_| letter()).collect();
+        lecture.parts[0].steps.push(step.clone());
+    }
+    let mut tab = Tab::first_visit();
+    tab.drop_file("long.json", &lecture.to_json());
+    tab.send(LectureMessage::CopyLink);
+    assert_eq!(
+        (tab.clipboard(), &tab.model().snapshot.lecture_dialog),
+        (None, &Some(LectureDialog::Link(None)))
+    );
+    tab.drop_file("cut.json", &lecture.to_json()[..3_000].to_owned());
+    assert_says(tab.notice(), "cut.json was not opened");
+}
+
+/// Makes the handout, with a picture that names each step's moment.
+fn handout_of(tab: &mut Tab) -> Rc<str> {
+    tab.send(LectureMessage::BeginHandout);
+    loop {
+        tab.wait_until(|model| {
+            !matches!(
+                model.snapshot.lecture_dialog,
+                Some(LectureDialog::Handout { is_ready: false, .. })
+            )
+        });
+        match tab.model().snapshot.lecture_dialog.clone() {
+            Some(LectureDialog::Handout { has_picture, .. }) => {
+                tab.send(LectureMessage::HandoutPicture(
+                    has_picture.then(|| format!("<svg id='{}'/>", tab.moment().1)),
+                ));
+            }
+            Some(LectureDialog::HandoutDone(html)) => return html,
+            other => panic!("{other:?}"),
+        }
+    }
+}
+
+#[test]
+fn the_handout_has_every_step_as_text_and_leaves_her_where_she_was() {
+    let mut tab = hinted_handoff();
+    tab.change(LectureChange::SetTitle("</title><script>".to_owned()));
+    tab.change(LectureChange::AddReadyPart(
+        "?text=x%20%3D%20old%0ABen%20reads%20x%20%3F".to_owned(),
+    ));
+    tab.change(LectureChange::AddReadyPart("?lesson=keys".to_owned()));
+    tab.send(LectureMessage::Present(SECOND));
+    tab.click_read();
+    tab.pause();
+    let before = (tab.picture(), format!("{:?}", tab.model().layout), tab.lecture());
+    tab.effects.clear();
+    let html = handout_of(&mut tab);
+    assert_eq!((tab.picture(), format!("{:?}", tab.model().layout), tab.lecture()), before);
+    assert!(
+        !tab.effects.iter().any(|effect| matches!(
+            effect,
+            Effect::History(_) | Effect::Store(StorageKey::Course, _)
+        ))
+    );
+    assert_eq!(html.matches("<img").count(), 5);
+    for step in &tab.lecture().lecture.parts[0].steps {
+        assert!(html.contains(&step.digest) && html.contains(&step.address.replace('&', "&amp;")));
+    }
+    for part in [
+        "Who keeps &lt;b&gt;A’s",
+        "write succeeds",
+        "<td>Ben reads x ?</td><td>old</td>",
+        "3. Where a key lives",
+        "#?lesson=keys",
+        "#?lecture=",
+    ] {
+        assert_says(&html, part);
+    }
+    assert!(!html.contains("<script") && !html.contains("<svg"));
+    tab.send(LectureMessage::CloseDialog);
+    tab.send(LectureMessage::BeginHandout);
+    tab.send(LectureMessage::CloseDialog);
+    assert_eq!((tab.picture(), format!("{:?}", tab.model().layout), tab.lecture()), before);
+}
+
+#[test]
+fn a_released_file_link_and_stored_entry_open_whole() {
+    let file = include_str!("../../../../tests/compatibility/lectures/format-1.json");
+    let link = include_str!("../../../../tests/compatibility/lectures/format-1-link.txt");
+    let stored = include_str!("../../../../tests/compatibility/lectures/format-1-stored.txt");
+    let mut dropped = Tab::first_visit();
+    dropped.drop_file("lecture.json", file);
+    let mut browser = Browser::default();
+    browser.storage.insert("ringside.lectures", stored.to_owned());
+    let own = browser.open(&format!("?lecture={}", stored.split(' ').next().unwrap()));
+    let expected: serde_json::Value = serde_json::from_str(file).unwrap();
+    for mut tab in [dropped, own, Browser::default().open(link.trim())] {
+        assert_eq!(
+            serde_json::from_str::<serde_json::Value>(&tab.lecture().lecture.to_json()).unwrap(),
+            expected
+        );
+        for (part, content) in tab.lecture().lecture.parts.iter().enumerate() {
+            for step in 0..content.step_count() {
+                tab.send(LectureMessage::GoTo(Stop { part, step }));
+                tab.wait_until(|model| model.snapshot.replay_progress.is_none());
+                assert!(
+                    !tab.lecture().is_away
+                        && !matches!(tab.lecture().slide, Some(Slide::Broken(_))),
+                    "{part} {step}"
+                );
+            }
+        }
+    }
+}

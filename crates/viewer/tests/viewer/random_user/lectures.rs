@@ -1,0 +1,86 @@
+//! A random user records a lecture. Each step must show what she saw, on every way that leads to it.
+
+use proptest::prelude::*;
+use ringside_lab::{Command, NodeId, Person};
+use ringside_test_size::large_size;
+use ringside_viewer::modes::lecture::{LectureChange, LectureMessage};
+use ringside_viewer::runs::navigation::RunMessage;
+use ringside_viewer::state::lecture::Stop;
+use ringside_viewer::{FormMessage, LayoutMessage, Message, Shortcut};
+
+use super::actions::{Action, recorded_action};
+use crate::harness::Tab;
+use crate::lectures::{NEXT, PREVIOUS};
+use crate::same_screen::{assert_equal, settle};
+
+type Picture = Vec<(&'static str, String)>;
+
+/// Returns the picture, once all motions and all work have ended.
+fn final_picture(tab: &mut Tab) -> Picture {
+    tab.send(LayoutMessage::ShowPanel(None));
+    settle(tab);
+    tab.picture()
+}
+
+fn record(takes: &[Vec<Action>]) -> (Tab, Vec<Picture>) {
+    let mut tab = Tab::with_new_lecture();
+    let mut pictures = Vec::new();
+    for actions in takes {
+        // Undo would take back a step.
+        for action in actions.iter().filter(|action| !matches!(action, Action::Send(Message::Undo)))
+        {
+            action.perform(&mut tab);
+        }
+        tab.send(LayoutMessage::ShowPanel(None));
+        // The form's choices are marked on the ring, but are no part of a step.
+        tab.send(FormMessage::SetPerson(Person::FIRST));
+        tab.send(FormMessage::SetCoordinator(None));
+        tab.change(LectureChange::AddStep);
+        assert_eq!(
+            tab.lecture().lecture.step_count(),
+            pictures.len() + 1,
+            "{:?} after {actions:?}",
+            tab.model().notice
+        );
+        pictures.push(final_picture(&mut tab));
+    }
+    (tab, pictures)
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(large_size(8, 100, 500)))]
+
+    #[test]
+    fn every_step_shows_what_was_recorded(takes in prop::collection::vec(prop::collection::vec(recorded_action(), 0..5), 2..6)) {
+        let (mut tab, pictures) = record(&takes);
+        let expect = |tab: &mut Tab, index: usize, way: &str| {
+            assert!(!tab.lecture().is_away, "step {index} {way}");
+            assert_equal(&pictures[index], &final_picture(tab), &format!("at step {index} {way}"));
+        };
+        tab.send(LectureMessage::Present(Stop::default()));
+        tab.send(Shortcut::ToggleStage);
+        expect(&mut tab, 0, "at first");
+        for index in 1..pictures.len() {
+            tab.press(NEXT);
+            expect(&mut tab, index, "after Next");
+        }
+        for index in (0..pictures.len() - 1).rev() {
+            tab.press(PREVIOUS);
+            expect(&mut tab, index, "after Previous");
+            if index % 2 == 0 {
+                tab.send(Command::Crash(NodeId(1)));
+            } else {
+                tab.send(RunMessage::Reset);
+            }
+            tab.wait_ms(300);
+            if tab.lecture().is_away {
+                tab.press(NEXT);
+            } else {
+                tab.send(LectureMessage::GoTo(tab.lecture().stop));
+            }
+            expect(&mut tab, index, "after a question");
+            tab.reload();
+            expect(&mut tab, index, "after a reload");
+        }
+    }
+}

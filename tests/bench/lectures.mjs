@@ -1,0 +1,54 @@
+// Times a lecture of 50 and of 500 steps, which is recorded through the app in parts of ten.
+const button = (page, name) => page.getByRole('button', { name, exact: true });
+
+async function record(page, steps) {
+  await button(page, 'My lectures').click();
+  await button(page, 'New lecture').click();
+  for (let step = 0; step < steps; step += 1) {
+    if (step % 10 === 0) {
+      await button(page, 'New part').click();
+    } else {
+      await page.keyboard.press(step % 2 === 1 ? 'p' : 'e');
+      await page.keyboard.press('a');
+    }
+  }
+}
+
+/** Returns the milliseconds from an action to the next painted frame, as the median of nine. */
+async function untilPainted(page, act) {
+  const times = [];
+  for (let turn = 0; turn < 9; turn += 1) {
+    const began = performance.now();
+    await act();
+    await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve))));
+    times.push(performance.now() - began);
+  }
+  return times.sort((one, other) => one - other)[4];
+}
+
+async function timed(work) {
+  const began = performance.now();
+  await work();
+  return performance.now() - began;
+}
+
+export async function lectures(browser, base) {
+  const rows = [];
+  for (const steps of [50, 500]) {
+    const context = await browser.newContext({ viewport: { width: 1366, height: 768 }, permissions: ['clipboard-read', 'clipboard-write'] });
+    const page = await context.newPage();
+    await page.goto(`${base}#?teach=all`);
+    await record(page, steps);
+    await page.getByLabel('Your words').focus();
+    const save = await untilPainted(page, () => page.keyboard.press('x'));
+    const handout = await timed(() => Promise.all([page.waitForEvent('download', { timeout: 600_000 }), button(page, 'Handout').click()]));
+    await button(page, 'Copy link').click();
+    const link = await page.evaluate(() => navigator.clipboard.readText());
+    const student = await context.newPage();
+    const open = await timed(() => student.goto(link).then(() => button(student, 'Next').waitFor()));
+    const next = await untilPainted(student, () => student.keyboard.press('PageDown'));
+    rows.push({ steps, link: link.length, open, save, next, handout });
+    await context.close();
+  }
+  return rows;
+}

@@ -1,0 +1,91 @@
+//! A teacher's own lecture: its outline, her words, its dialogs, and its bar.
+
+mod dialogs;
+mod handout;
+mod outline;
+mod words;
+
+pub(crate) use words::{lecture_caption, lecture_slide};
+
+use ringside_language::text;
+use ringside_teaching::lecture::Lecture;
+use ringside_viewer::ViewModel;
+use ringside_viewer::modes::lecture::{LectureFrame, LectureMessage};
+use yew::prelude::*;
+
+use crate::browser::{files, styles};
+use crate::runs::export::notify_of_download;
+use crate::runtime::Runtime;
+use crate::shell::StepButtons;
+
+const STYLES: &str = include_str!("../../../../static/styles/lecture.css");
+
+/// Renders what stands beside the screen: the outline or the bar, and the open dialog.
+pub(crate) fn lecture_surroundings(runtime: &Runtime, model: &ViewModel) -> Html {
+    styles::add(STYLES);
+    let frame = model.snapshot.lecture.as_ref();
+    let is_covered = model.guide.is_in_puzzle() || model.guide.is_in_incident();
+    html! {
+        <>
+            if let Some(frame) = frame {
+                if frame.is_editing {
+                    <outline::Outline frame={frame.clone()} />
+                } else if is_covered {
+                    { bar(runtime, frame) }
+                }
+            }
+            { dialogs::dialog(runtime, model) }
+        </>
+    }
+}
+
+/// Renders Next and Previous for a screen that has no caption of the run.
+fn bar(runtime: &Runtime, frame: &LectureFrame) -> Html {
+    html! {
+        <nav class="lecture-bar" aria-label={frame.lecture.title.clone()}>
+            if let Some(row) = frame.row.clone() {
+                <StepButtons {row} is_plain={true} on_title={runtime.send_callback(LectureMessage::ShowParts)} />
+            } else if let Some(offer) = frame.way_back {
+                { button(runtime, "primary", &offer.label(), LectureMessage::Next) }
+            }
+        </nav>
+    }
+}
+
+fn button(runtime: &Runtime, class: &'static str, label: &str, message: LectureMessage) -> Html {
+    html! { <button type="button" {class} onclick={runtime.send_callback(message)}>{ label }</button> }
+}
+
+/// Renders the ways to pass the lecture on.
+fn sharing_buttons(runtime: &Runtime, model: &ViewModel, class: &'static str) -> Html {
+    html! {
+        <>
+            { button(runtime, class, text!("Copy link"), LectureMessage::CopyLink) }
+            // An embedded app has no room for the handout's pictures.
+            if model.embedding.is_none() { { button(runtime, class, text!("Handout"), LectureMessage::BeginHandout) } }
+        </>
+    }
+}
+
+/// Renders "Edit" for her own lecture, and "Keep a copy" for any other.
+fn edit_button(runtime: &Runtime, frame: &LectureFrame) -> Html {
+    if frame.is_own {
+        button(runtime, "", text!("Edit"), LectureMessage::Edit)
+    } else {
+        button(runtime, "", text!("Keep a copy"), LectureMessage::KeepCopy)
+    }
+}
+
+fn save_button(runtime: &Runtime, class: &'static str) -> Html {
+    let onclick = runtime.callback(|runtime| {
+        if let Some(frame) = &runtime.model().snapshot.lecture {
+            save(runtime, &frame.lecture, ".json", "application/json", &frame.lecture.to_json());
+        }
+    });
+    html! { <button type="button" {class} {onclick}>{ text!("Save file") }</button> }
+}
+
+fn save(runtime: &Runtime, lecture: &Lecture, ending: &str, kind: &str, text: &str) {
+    let name = files::name_after(&lecture.title, ending);
+    notify_of_download(runtime, &name, files::save_text(&name, kind, text));
+}

@@ -1,0 +1,211 @@
+//! The outline, in which a lecture is recorded and changed.
+
+use std::rc::Rc;
+
+use gloo::utils::document;
+use ringside_language::{count, text};
+use ringside_teaching::lecture::{LecturePart, LectureStep, MAX_TITLE};
+use ringside_viewer::modes::lecture::{LectureChange, LectureFrame, LectureMessage, kind_of_part};
+use ringside_viewer::state::lecture::Stop;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use super::words::on_typing;
+use super::{button, save_button, sharing_buttons};
+use crate::runtime::{Runtime, use_runtime};
+use crate::shell::{menu, menu_entry};
+use crate::widgets::{Picture, focus, icon, is_focus_lost, reveal};
+
+/// The element ids of the menus.
+const PART_MENU: &str = "part-menu";
+const STEP_MENU: &str = "step-menu";
+
+#[derive(PartialEq, Properties)]
+pub(super) struct OutlineProps {
+    pub(super) frame: Rc<LectureFrame>,
+}
+
+#[component]
+pub(super) fn Outline(OutlineProps { frame }: &OutlineProps) -> Html {
+    let runtime = use_runtime();
+    let is_renaming = use_state_eq(|| false);
+    let lecture = &frame.lecture;
+    // A step that has moved or gone takes its button with it.
+    use_effect_with((frame.stop, lecture.step_count(), *is_renaming), |(.., is_renaming)| {
+        let find = |selector| document().query_selector(selector).ok().flatten();
+        let selected = find(".outline [aria-current]").or_else(|| find(".outline .primary"));
+        reveal(selected.clone());
+        if *is_renaming {
+            focus(find(".outline li input"));
+        } else if is_focus_lost() {
+            focus(selected);
+        }
+    });
+    let change = LectureMessage::Change;
+    let parts = lecture
+        .parts
+        .iter()
+        .enumerate()
+        .map(|(index, part)| part_item(&runtime, frame, index, part, &is_renaming));
+    html! {
+        <aside class="outline" aria-label={text!("My lecture")}>
+            <div class="outline-row">
+                <input type="text" value={lecture.title.clone()} maxlength={MAX_TITLE.to_string()} aria-label={text!("Title of the lecture")}
+                    oninput={on_typing(&runtime, LectureChange::SetTitle)} />
+                <button type="button" class="icon-button" aria-label={text!("Close the outline")} title={text!("Close the outline")}
+                    onclick={runtime.send_callback(LectureMessage::Close)}>{ icon(Picture::Close) }</button>
+            </div>
+            <div class="outline-actions">
+                <button type="button" class="primary" aria-keyshortcuts="Alt+A A" title={text!("Add this moment to the lecture (A)")}
+                    onclick={runtime.send_callback(change(LectureChange::AddStep))}>{ text!("Add step") }</button>
+                <button type="button" disabled={lecture.parts.is_empty()}
+                    onclick={runtime.send_callback(LectureMessage::Present(Stop::default()))}>{ text!("Present") }</button>
+            </div>
+            <div class="outline-parts">
+                <ol>{ for parts }</ol>
+                if let Some(hint) = hint(frame) { <p>{ hint }</p> }
+                <div class="outline-links">
+                    { button(&runtime, "link", text!("New part"), change(LectureChange::NewPart)) }
+                    { button(&runtime, "link", text!("Add a ready part"), LectureMessage::ShowReadyParts) }
+                </div>
+            </div>
+            <div class="outline-links">
+                if !lecture.parts.is_empty() { { sharing_buttons(&runtime, &runtime.model(), "link") } }
+                { save_button(&runtime, "link") }
+            </div>
+            <p class={frame.is_unstored.then_some("is-unstored")}>
+                { if frame.is_unstored { text!("Not kept: save the file.") } else { text!("Kept in this browser.") } }
+            </p>
+        </aside>
+    }
+}
+
+/// Says what to do next, until the lecture shows that she knows.
+fn hint(frame: &LectureFrame) -> Option<&'static str> {
+    let mut steps = frame.lecture.parts.iter().flat_map(|part| &part.steps);
+    if frame.lecture.parts.is_empty() {
+        Some(text!(
+            "Act first: write, crash a node, or open a view. Then click Add step wherever you want to stop and talk."
+        ))
+    } else if frame.shown_step().is_some() && steps.all(|step| step.words.is_empty()) {
+        Some(text!("To say it in your own words, type over the headline."))
+    } else {
+        None
+    }
+}
+
+fn part_item(
+    runtime: &Runtime,
+    frame: &LectureFrame,
+    index: usize,
+    part: &LecturePart,
+    is_renaming: &UseStateHandle<bool>,
+) -> Html {
+    let is_selected = index == frame.stop.part;
+    let size = if part.is_ready() {
+        kind_of_part(part).to_owned()
+    } else {
+        count!(part.steps.len() as u64, "# step", "# steps")
+    };
+    let needs_check = !is_selected && frame.steps_to_check.iter().any(|stop| stop.part == index);
+    let steps = part.steps.iter().enumerate().map(|(step_index, step)| {
+        step_item(runtime, frame, Stop { part: index, step: step_index }, step)
+    });
+    let rename = is_renaming.setter();
+    let end_renaming = is_renaming.setter().to_callback();
+    let on_key = end_renaming.filter_reform(|event: KeyboardEvent| {
+        // Enter would go on to press the button that gets the focus.
+        matches!(event.key().as_str(), "Enter" | "Escape")
+            .then(|| event.prevent_default())
+            .map(|()| false)
+    });
+    html! {
+        <li>
+            <div class={classes!("outline-row", (is_selected && part.is_ready()).then_some("is-selected"))}>
+                if is_selected && **is_renaming {
+                    <input type="text" value={part.title.clone()} maxlength={MAX_TITLE.to_string()} aria-label={text!("Title of the part")}
+                        oninput={on_typing(runtime, LectureChange::SetPartTitle)} onkeydown={move |event| _ = on_key.emit(event)}
+                        onfocus={|event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select()}
+                        onblur={end_renaming.reform(|_| false)} />
+                } else {
+                    <button type="button" class="outline-item" aria-current={(is_selected && part.is_ready()).then_some("step")}
+                        onclick={runtime.send_callback(LectureMessage::GoTo(Stop::start_of(index)))}>
+                        <b>{ &part.title }{ check_mark(needs_check) }</b>{ " " }<small>{ size }</small>
+                    </button>
+                }
+                if is_selected {
+                    { menu_button(PART_MENU, text!("Change this part")) }
+                    { part_menu(runtime, frame, Callback::from(move |_| rename.set(true))) }
+                }
+            </div>
+            if is_selected && !part.is_ready() { <ol>{ for steps }</ol> }
+        </li>
+    }
+}
+
+fn step_item(runtime: &Runtime, frame: &LectureFrame, stop: Stop, step: &LectureStep) -> Html {
+    let is_selected = stop == frame.stop;
+    html! {
+        <li class={classes!("outline-row", is_selected.then_some("is-selected"))}>
+            <button type="button" class="outline-item" aria-current={is_selected.then_some("step")} onclick={runtime.send_callback(LectureMessage::GoTo(stop))}>
+                <small>{ stop.step + 1 }</small>{ " " }
+                <span class={step.own_words().is_none().then_some("is-usual")}>
+                    { step.own_words().unwrap_or(&step.headline) }{ check_mark(frame.steps_to_check.contains(&stop)) }
+                </span>
+            </button>
+            if is_selected {
+                { menu_button(STEP_MENU, text!("Change this step")) }
+                { step_menu(runtime, frame, step) }
+            }
+        </li>
+    }
+}
+
+fn check_mark(needs_check: bool) -> Html {
+    html! { if needs_check { <em title={text!("Its run differs from what you recorded, or it does not open.")}>{ text!("Check this step") }</em> } }
+}
+
+fn menu_button(menu: &'static str, label: &'static str) -> Html {
+    html! { <button type="button" class="icon-button" aria-label={label} title={label} popovertarget={menu}>{ icon(Picture::More) }</button> }
+}
+
+fn part_menu(runtime: &Runtime, frame: &LectureFrame, on_rename: Callback<MouseEvent>) -> Html {
+    let index = frame.stop.part;
+    let entry = |label, change| {
+        menu_entry(PART_MENU, label, runtime.send_callback(LectureMessage::Change(change)))
+    };
+    let entries = html! {
+        <div>
+            { menu_entry(PART_MENU, text!("Rename"), on_rename) }
+            { menu_entry(PART_MENU, text!("Present from here"), runtime.send_callback(LectureMessage::Present(Stop::start_of(index)))) }
+            if index > 0 { { entry(text!("Move up"), LectureChange::MovePart { forward: false }) } }
+            if index + 1 < frame.lecture.parts.len() { { entry(text!("Move down"), LectureChange::MovePart { forward: true }) } }
+            { entry(text!("Delete this part"), LectureChange::DeletePart) }
+        </div>
+    };
+    menu(PART_MENU, text!("Change this part"), entries)
+}
+
+fn step_menu(runtime: &Runtime, frame: &LectureFrame, step: &LectureStep) -> Html {
+    let Stop { part, step: index } = frame.stop;
+    let parts = &frame.lecture.parts;
+    let has_steps = |parts: &[LecturePart]| parts.iter().any(|part| !part.is_ready());
+    let has_later_step = index + 1 < parts[part].steps.len();
+    let entry = |label, change| {
+        menu_entry(STEP_MENU, label, runtime.send_callback(LectureMessage::Change(change)))
+    };
+    let words_only =
+        if step.is_words_only { text!("Show the picture") } else { text!("Words only") };
+    let entries = html! {
+        <div>
+            { menu_entry(STEP_MENU, text!("Present from here"), runtime.send_callback(LectureMessage::Present(frame.stop))) }
+            { entry(words_only, LectureChange::SetWordsOnly(!step.is_words_only)) }
+            { entry(text!("Use this view"), LectureChange::UseThisView) }
+            if index > 0 || has_steps(&parts[..part]) { { entry(text!("Move up"), LectureChange::MoveStep { forward: false }) } }
+            if has_later_step || has_steps(&parts[part + 1..]) { { entry(text!("Move down"), LectureChange::MoveStep { forward: true }) } }
+            if has_later_step { { entry(text!("Record again from here"), LectureChange::RecordAgain) } }
+            { entry(text!("Delete this step"), LectureChange::DeleteStep) }
+        </div>
+    };
+    menu(STEP_MENU, text!("Change this step"), entries)
+}
