@@ -25,10 +25,8 @@ pub(crate) fn StepButtons(StepButtonsProps { row, on_title, is_plain }: &StepBut
     let next = use_node_ref();
     // The button that has begun the presentation is gone. An embedded app leaves the focus to the page around it.
     use_effect_with(next.clone(), |next| {
-        focus(
-            next.cast()
-                .filter(|_| is_focus_lost() && gloo::utils::document().has_focus() == Ok(true)),
-        )
+        let has_focus = gloo::utils::document().has_focus() == Ok(true);
+        focus(next.cast().filter(|_| has_focus && is_focus_lost()));
     });
     let press = |forward| runtime.send_callback(Shortcut::RemoteKey { forward });
     let is_over = row.next == NextStep::End;

@@ -56,7 +56,7 @@ impl Narration {
                 }
                 Some(NarrationLine::Say(words)) => narration.words.push((number, words.to_owned())),
                 Some(NarrationLine::View(name)) => {
-                    narration.views.push((number, find_view(number, name)?))
+                    narration.views.push((number, find_view(number, name)?));
                 }
                 None => {}
             }

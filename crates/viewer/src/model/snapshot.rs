@@ -227,12 +227,6 @@ impl Snapshot {
         let tiles = session.tiles(&frame, &ring);
         let is_outcome_news = session.is_outcome_news(&ring);
         let lab = session.lab();
-        let client_reads = match session.selection.shown_key() {
-            Some(key) if session.layout.panel == Some(SidePanel::Request) => {
-                Some(frame::client_reads(lab, key, session.request_form().person.client()))
-            }
-            _ => None,
-        };
         let sides = lab.sides();
         let replay = session.playback.replay();
         Self {
@@ -253,11 +247,7 @@ impl Snapshot {
             partition_command: session.partition_command(&frame, &ring.topology),
             ring: Rc::new(ring),
             value_marks: session.value_marks.clone(),
-            key_sample: if session.layout.shows_ring() && !session.layout.shows_all_keys() {
-                key_sample(lab, MAX_KEY_DOTS)
-            } else {
-                Vec::new()
-            },
+            key_sample: key_dots(session),
             members: lab.members(),
             dragged_partition_line: session.dragged_partition_line(&sides),
             sides,
@@ -265,7 +255,7 @@ impl Snapshot {
             opening: session.guide.opening_stage(&session.run.timeline),
             introduced: session.introduced(),
             alert: session.alert(),
-            client_reads,
+            client_reads: client_reads(session),
             motions: session.motion.playing.clone(),
             repeatable_motions: Vec::from_iter(session.repeatable_walk()),
             pace: session.pace(),
@@ -434,4 +424,18 @@ impl Snapshot {
             _ => caption,
         }
     }
+}
+
+/// Returns the reads of the form's person, while the form is open.
+fn client_reads(session: &Session) -> Option<ClientReads> {
+    let key = session
+        .selection
+        .shown_key()
+        .filter(|_| session.layout.panel == Some(SidePanel::Request))?;
+    Some(frame::client_reads(session.lab(), key, session.request_form().person.client()))
+}
+
+fn key_dots(session: &Session) -> Vec<KeyPoint> {
+    let has_dots = session.layout.shows_ring() && !session.layout.shows_all_keys();
+    if has_dots { key_sample(session.lab(), MAX_KEY_DOTS) } else { Vec::new() }
 }

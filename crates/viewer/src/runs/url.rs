@@ -209,7 +209,7 @@ fn store_run_in_tab(session: &mut Session) {
     let copy = full_fragment(session).map(|fragment| fragment + &lecture.replacen('?', "&", 1));
     match (copy, session.url_state.next_language) {
         (Ok(fragment), Some(language)) => {
-            tab_copy::store(session, &language.written_into(&fragment))
+            tab_copy::store(session, &language.written_into(&fragment));
         }
         (Ok(fragment), None) => tab_copy::store(session, &fragment),
         (Err(error), _) => warn_of_length(session, &error),

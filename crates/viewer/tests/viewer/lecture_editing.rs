@@ -247,7 +247,7 @@ fn a_lecture_that_is_too_long_for_a_link_offers_its_file() {
         (tab.clipboard(), &tab.model().snapshot.lecture_dialog),
         (None, &Some(LectureDialog::Link(None)))
     );
-    tab.drop_file("cut.json", &lecture.to_json()[..3_000].to_owned());
+    tab.drop_file("cut.json", &lecture.to_json()[..3_000]);
     assert_says(tab.notice(), "cut.json was not opened");
 }
 
@@ -324,9 +324,9 @@ fn a_released_file_link_and_stored_entry_open_whole() {
     dropped.drop_file("lecture.json", file);
     let mut browser = Browser::default();
     browser.storage.insert("ringside.lectures", stored.to_owned());
-    let own = browser.open(&format!("?lecture={}", stored.split(' ').next().unwrap()));
+    let mut own = browser.open(&format!("?lecture={}", stored.split(' ').next().unwrap()));
     let expected: serde_json::Value = serde_json::from_str(file).unwrap();
-    for mut tab in [dropped, own, Browser::default().open(link.trim())] {
+    for tab in [&mut dropped, &mut own, &mut Browser::default().open(link.trim())] {
         assert_eq!(
             serde_json::from_str::<serde_json::Value>(&tab.lecture().lecture.to_json()).unwrap(),
             expected

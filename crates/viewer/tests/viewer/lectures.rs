@@ -135,7 +135,8 @@ fn her_words_lead_and_the_app_says_what_happened() {
 
 #[test]
 fn recorded_actions_play_with_the_motions_and_captions_of_live_ones() {
-    let actions: [(ViewKind, fn(&mut Tab)); 6] = [
+    type Act = fn(&mut Tab);
+    let actions: [(ViewKind, Act); 6] = [
         (ViewKind::Ring, Tab::click_write),
         (ViewKind::Ring, |tab| tab.set_quorum(4, 2, 2)),
         (ViewKind::Ring, |tab| tab.send(Message::AddNode)),

@@ -132,7 +132,7 @@ fn an_action_cancels_what_an_example_or_a_rewound_story_had_planned() {
     let mut story = Browser::default().open("?scenario=partition&step=3");
     settle(&mut story);
     story.send(StoryMessage::Previous);
-    for mut tab in [example, story] {
+    for tab in [&mut example, &mut story] {
         let planned = tab.cluster().planned_command_count;
         tab.look(ViewKind::Versions);
         assert!(planned > 0 && tab.cluster().planned_command_count == planned);

@@ -66,14 +66,14 @@ fn list(runtime: &Runtime, model: &ViewModel, lectures: &[ListedLecture], can_un
             <li key={lecture.source.clone()}>
                 <span><b>{ &lecture.title }</b>{ " " }<small>{ lecture.part_count.map(|parts| count!(parts as u64, "# part", "# parts")) }</small></span>
                 if !lecture.is_own || lecture.part_count > Some(0) { { action(text!("Present"), LibraryAction::Present) } }
-                if !lecture.is_own {
-                    { action(text!("Adapt"), LibraryAction::Edit) }
-                } else {
+                if lecture.is_own {
                     if lecture.part_count.is_some() {
                         { action(text!("Edit"), LibraryAction::Edit) }
                         { action(text!("Duplicate" in "a lecture"), LibraryAction::Duplicate) }
                     }
                     { action(text!("Delete" in "button"), LibraryAction::Delete) }
+                } else {
+                    { action(text!("Adapt"), LibraryAction::Edit) }
                 }
             </li>
         }

@@ -26,7 +26,7 @@ pub(super) fn HandoutProgress(HandoutProps { dialog }: &HandoutProps) -> Html {
             LectureDialog::Handout { is_ready: true, has_picture: true, .. } => {
                 runtime.read_when_finished(|_| ());
                 Some(Timeout::new(LAYOUT_MS, move || {
-                    runtime.send(LectureMessage::HandoutPicture(view_without_caption(&runtime)))
+                    runtime.send(LectureMessage::HandoutPicture(view_without_caption(&runtime)));
                 }))
             }
             LectureDialog::Handout { is_ready: true, .. } => {

@@ -143,14 +143,14 @@ fn part_item(
     }
 }
 
-fn step_item(runtime: &Runtime, frame: &LectureFrame, stop: Stop, step: &LectureStep) -> Html {
-    let is_selected = stop == frame.stop;
+fn step_item(runtime: &Runtime, frame: &LectureFrame, place: Stop, step: &LectureStep) -> Html {
+    let is_selected = place == frame.stop;
     html! {
         <li class={classes!("outline-row", is_selected.then_some("is-selected"))}>
-            <button type="button" class="outline-item" aria-current={is_selected.then_some("step")} onclick={runtime.send_callback(LectureMessage::GoTo(stop))}>
-                <small>{ stop.step + 1 }</small>{ " " }
+            <button type="button" class="outline-item" aria-current={is_selected.then_some("step")} onclick={runtime.send_callback(LectureMessage::GoTo(place))}>
+                <small>{ place.step + 1 }</small>{ " " }
                 <span class={step.own_words().is_none().then_some("is-usual")}>
-                    { step.own_words().unwrap_or(&step.headline) }{ check_mark(frame.steps_to_check.contains(&stop)) }
+                    { step.own_words().unwrap_or(&step.headline) }{ check_mark(frame.steps_to_check.contains(&place)) }
                 </span>
             </button>
             if is_selected {

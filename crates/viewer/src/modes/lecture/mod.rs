@@ -98,7 +98,7 @@ impl Lectures {
                 ))));
             }
             LectureMessage::ShowLink => {
-                self.dialog = Some(LectureDialog::Link(url_of(session, open)))
+                self.dialog = Some(LectureDialog::Link(url_of(session, open)));
             }
             LectureMessage::Change(change) => {
                 if open.change(session, change) {
@@ -111,15 +111,15 @@ impl Lectures {
             LectureMessage::Previous => open.previous(session),
             other => {
                 self.dialog = None;
-                self.handle_choice(session, other);
+                self.handle_choice(session, &other);
             }
         }
     }
 
     /// Handles the messages that a dialog can send, and that close it.
-    fn handle_choice(&mut self, session: &mut Session, message: LectureMessage) {
+    fn handle_choice(&mut self, session: &mut Session, message: &LectureMessage) {
         let Some(open) = &mut self.open else { return };
-        match message {
+        match *message {
             LectureMessage::GoTo(stop) => open.go_to(session, stop),
             LectureMessage::Present(stop) => open.present(session, stop),
             LectureMessage::Edit => open.edit(session),

@@ -165,7 +165,7 @@ impl OpenLecture {
             session.show_panel(None);
         }
         match &mut self.shown {
-            Shown::Step(step) => step.open(session),
+            Shown::Step(run) => run.open(session),
             Shown::Ready(ready) => ready.open(session, mode_of(session) == LectureMode::Handout),
             Shown::Nothing | Shown::Broken(_) => open_blank_run(session),
         }

@@ -76,7 +76,7 @@ impl OpenLecture {
         let stop = stop_of(session);
         match &self.shown {
             Shown::Ready(ready) if ready.has_previous_step(session) => {
-                ready.press_remote_key(session, false)
+                ready.press_remote_key(session, false);
             }
             Shown::Ready(ready) if !ready.is_at_beginning(session) => self.go_to(session, stop),
             _ => {

@@ -15,6 +15,7 @@ use crate::state::lesson::{LessonPosition, Section};
 
 /// The open lesson.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct LessonFrame {
     /// The position in the lesson that the other fields describe.
     pub position: LessonPosition,
