@@ -23,8 +23,8 @@ pub(crate) struct StepButtonsProps {
 pub(crate) fn StepButtons(StepButtonsProps { row, on_title, is_plain }: &StepButtonsProps) -> Html {
     let runtime = use_runtime();
     let next = use_node_ref();
-    // The button that has begun the presentation is gone. An embedded app leaves the focus to the page around it.
-    use_effect_with(next.clone(), |next| {
+    // The button that has begun the presentation or its part may be gone. An embedded app leaves the focus to the page around it.
+    use_effect_with((next.clone(), row.title.clone()), |(next, _)| {
         let has_focus = gloo::utils::document().has_focus() == Ok(true);
         focus(next.cast().filter(|_| has_focus && is_focus_lost()));
     });

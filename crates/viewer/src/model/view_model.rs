@@ -227,7 +227,10 @@ impl ViewModel {
     pub fn folded_controls(&self) -> Option<FoldedControls> {
         if self.guide.lesson().is_some() || self.layout.disclosures.is_open(Disclosure::Controls) {
             None
-        } else if is_opening_scenario(&self.scenario) && self.layout.view == ViewKind::Ring {
+        } else if is_opening_scenario(&self.scenario)
+            && self.layout.view == ViewKind::Ring
+            && self.snapshot.lecture.is_none()
+        {
             Some(FoldedControls::AllButBasics)
         } else {
             Some(FoldedControls::Switches)

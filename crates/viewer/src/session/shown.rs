@@ -4,6 +4,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::crdt::DataType;
 use ringside_lab::format::indicator_name;
 use ringside_lab::frame::Frame;
 use ringside_lab::slo::Severity;
@@ -189,8 +190,16 @@ impl Session {
 
     /// Remembers which operation is shown, and assigns value marks to the values on the ring.
     fn record_shown(&mut self, frame: &Frame, ring: &RingFrame) {
-        let written = self.run.timeline.written_values(&self.selection.key);
-        ValueMarks::fix_first(&mut self.value_marks, written);
+        let key = &self.selection.key;
+        if self.run.scenario.data_type(key) == Some(DataType::Counter) {
+            // The replicas show totals, which nobody has written.
+            ValueMarks::fix_first(
+                &mut self.value_marks,
+                ["1", "2", "3", "4", "5", "6", "7", "8"].into_iter(),
+            );
+        } else {
+            ValueMarks::fix_first(&mut self.value_marks, self.run.timeline.written_values(key));
+        }
         ValueMarks::assign_shared(&mut self.value_marks, &shown_values(frame, ring));
         let request = frame.operation.as_ref().map(|operation| operation.request);
         if request != self.last_shown.operation

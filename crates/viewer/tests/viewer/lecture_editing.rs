@@ -135,6 +135,20 @@ fn the_actions_of_a_deleted_step_still_play() {
 }
 
 #[test]
+fn words_that_are_typed_over_another_picture_keep_that_picture() {
+    let mut tab = hinted_handoff();
+    tab.look(ViewKind::Merkle);
+    tab.change(LectureChange::SetWords("Two equal trees.".to_owned()));
+    assert_says(tab.notice(), "now has this view");
+    tab.send(LectureMessage::GoTo(SECOND));
+    tab.send(LectureMessage::Present(Stop { part: 0, step: 3 }));
+    assert!(
+        tab.model().layout.view == ViewKind::Merkle
+            && tab.caption().starts_with("Two equal trees.")
+    );
+}
+
+#[test]
 fn words_only_hide_the_picture_and_are_never_cut() {
     let mut tab = hinted_handoff();
     tab.change(LectureChange::SetWordsOnly(true));

@@ -1,5 +1,6 @@
 //! The law of the place: a new viewer that gets only the address and the tab's storage shows the same screen.
 
+use ringside_lab::crdt::DataType;
 use ringside_lab::{Command, Instant};
 use ringside_teaching::lesson::LESSONS;
 use ringside_test_size::one_in;
@@ -32,11 +33,12 @@ pub(crate) fn screen(tab: &Tab, has_walk: bool) -> Vec<(&'static str, String)> {
         ShownCaption::Picture(_) if snapshot.example.is_none() => format!("{:?}", snapshot.caption),
         caption => format!("{caption:?}"),
     };
-    // The traffic's values, and those after a key's eighth, may get other shapes.
+    // The traffic's values, those after a key's eighth, and the states of a set may get other shapes.
     let lab = tab.viewer.lab();
     let value_count = lab.commands().len() + lab.scenario().events.len();
     let keeps_marks = snapshot.frame.totals.writes.ok + snapshot.frame.totals.writes.failed <= 8
         && !snapshot.frame.workload.on
+        && model.form.data_type != Some(DataType::Set)
         && value_count < 100;
     let picture =
         match (scene_of(&tab.viewer, Size { width: 990.0, height: 470.0 }), &snapshot.view_frame) {

@@ -18,7 +18,7 @@ pub(crate) fn script_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     html! {
         <section class="card side-panel script" aria-label={SidePanel::Script.title()}>
             <header>
-                <h2>{ &model.scenario.title }</h2>
+                <h2>{ model.snapshot.step_row.as_ref().map_or(&model.scenario.title, |row| &row.title) }</h2>
                 <button type="button" class="link" onclick={runtime.send_callback(ExampleMessage::Present(false))}>{ text!("Edit") }</button>
                 <button type="button" class="icon-button" aria-label={text!("Close the panel")} title={text!("Close")}
                     onclick={runtime.send_callback(LayoutMessage::ShowPanel(None))}>{ icon(Picture::Close) }</button>

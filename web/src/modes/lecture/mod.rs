@@ -29,7 +29,7 @@ pub(crate) fn lecture_surroundings(runtime: &Runtime, model: &ViewModel) -> Html
         <>
             if let Some(frame) = frame {
                 if frame.is_editing {
-                    <outline::Outline frame={frame.clone()} />
+                    <outline::Outline frame={frame.clone()} is_typing_example={model.shows_editor()} />
                 } else if is_covered {
                     { bar(runtime, frame) }
                 }

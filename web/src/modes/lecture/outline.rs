@@ -5,7 +5,9 @@ use std::rc::Rc;
 use gloo::utils::document;
 use ringside_language::{count, text};
 use ringside_teaching::lecture::{LecturePart, LectureStep, MAX_TITLE};
-use ringside_viewer::modes::lecture::{LectureChange, LectureFrame, LectureMessage, kind_of_part};
+use ringside_viewer::modes::lecture::{
+    LectureChange, LectureFrame, LectureMessage, default_title, kind_of_part,
+};
 use ringside_viewer::state::lecture::Stop;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -23,10 +25,11 @@ const STEP_MENU: &str = "step-menu";
 #[derive(PartialEq, Properties)]
 pub(super) struct OutlineProps {
     pub(super) frame: Rc<LectureFrame>,
+    pub(super) is_typing_example: bool,
 }
 
 #[component]
-pub(super) fn Outline(OutlineProps { frame }: &OutlineProps) -> Html {
+pub(super) fn Outline(OutlineProps { frame, is_typing_example }: &OutlineProps) -> Html {
     let runtime = use_runtime();
     let is_renaming = use_state_eq(|| false);
     let lecture = &frame.lecture;
@@ -63,7 +66,7 @@ pub(super) fn Outline(OutlineProps { frame }: &OutlineProps) -> Html {
             </div>
             <div class="outline-parts">
                 <ol>{ for parts }</ol>
-                if let Some(hint) = hint(frame) { <p>{ hint }</p> }
+                if let Some(hint) = hint(frame, *is_typing_example) { <p>{ hint }</p> }
                 <div class="outline-links">
                     { button(&runtime, "link", text!("New part"), change(LectureChange::NewPart)) }
                     { button(&runtime, "link", text!("Add a ready part"), LectureMessage::ShowReadyParts) }
@@ -81,14 +84,19 @@ pub(super) fn Outline(OutlineProps { frame }: &OutlineProps) -> Html {
 }
 
 /// Says what to do next, until the lecture shows that she knows.
-fn hint(frame: &LectureFrame) -> Option<&'static str> {
+fn hint(frame: &LectureFrame, is_typing_example: bool) -> Option<&'static str> {
     let mut steps = frame.lecture.parts.iter().flat_map(|part| &part.steps);
-    if frame.lecture.parts.is_empty() {
+    let part = frame.lecture.parts.get(frame.stop.part);
+    if is_typing_example && (frame.is_away || part.is_none()) {
+        Some(text!("Add step adds your whole example as a part."))
+    } else if part.is_none() {
         Some(text!(
-            "Act first: write, crash a node, or open a view. Then click Add step wherever you want to stop and talk."
+            "Act first: write, crash a node, or open a view. Then click Add step wherever you want to stop and talk. In class, your actions play from one step to the next."
         ))
     } else if frame.shown_step().is_some() && steps.all(|step| step.words.is_empty()) {
         Some(text!("To say it in your own words, type over the headline."))
+    } else if part.is_some_and(|part| part.title == default_title(frame.stop.part)) {
+        Some(text!("To name this part, click its “…” and Rename."))
     } else {
         None
     }

@@ -19,6 +19,7 @@ use crate::runs::navigation::reset_run_and_form;
 use crate::session::Session;
 use crate::state::lecture::{LectureMode, Stop};
 use crate::state::notice::{Notice, NoticeAction};
+use crate::state::view::ViewKind;
 
 const MAX_EDITS: usize = 50;
 
@@ -73,10 +74,7 @@ impl OpenLecture {
             LectureChange::DeleteStep | LectureChange::DeletePart => edit.was_at_step,
             _ => false,
         };
-        let is_recorded = matches!(
-            change,
-            LectureChange::AddStep | LectureChange::NewPart | LectureChange::UseThisView
-        );
+        let is_recorded = matches!(change, LectureChange::AddStep | LectureChange::NewPart);
         let mut draft = Draft { lecture: (*self.lecture).clone(), stop: edit.stop, remark };
         let result = self.apply(session, &mut draft, change);
         if let Err(notice) =
@@ -105,7 +103,8 @@ impl OpenLecture {
         }
         self.is_headline_due |= is_recorded;
         if let Some(remark) = draft.remark {
-            session.notify(Notice {
+            // The editor of an example is about to replace the run, which ends any notice.
+            session.post(Notice {
                 action: Some(NoticeAction::UndoLectureChange),
                 ..Notice::info(remark)
             });
@@ -129,7 +128,11 @@ impl OpenLecture {
                     open_blank_run(session);
                 } else {
                     reset_run_and_form(session);
+                    session.set_view(ViewKind::Ring);
                 }
+                draft.remark = Some(
+                    text!("The run is reset, and that is the new part’s first step.").to_owned(),
+                );
                 draft.begin_part(self.record(session)?);
             }
             LectureChange::AddReadyPart(link) => {
@@ -142,18 +145,20 @@ impl OpenLecture {
                     draft.begin_part(self.record(session)?);
                 }
             }
-            LectureChange::UseThisView => {
-                let (Shown::Step(run), Some(step)) = (&self.shown, draft.step()) else {
-                    return Ok(());
-                };
-                if !run.is_shown(session) {
-                    return Err(refusal(text!(
-                        "this run is not the step’s. Click the step, and then choose its view"
-                    )));
+            LectureChange::UseThisView if self.is_away(session) => {
+                return Err(refusal(text!(
+                    "this run is not the step’s. Click the step, and then choose its view"
+                )));
+            }
+            LectureChange::UseThisView => self.use_view(session, draft),
+            LectureChange::SetWords(_) => {
+                // Her words belong to the picture that she sees while she types.
+                let shown = session.view_params();
+                if matches!(&self.shown, Shown::Step(run) if run.view.lens() != shown.lens() || run.view.key != shown.key)
+                {
+                    self.use_view(session, draft);
                 }
-                let packed_run = step.address.split('?').next().unwrap_or_default();
-                step.address = view_at(session, run.position).append_to(packed_run);
-                draft.remark = Some(text!("The step now has this view.").to_owned());
+                draft.apply(change)?;
             }
             LectureChange::DeleteStep => {
                 let next =
@@ -164,6 +169,15 @@ impl OpenLecture {
             other => draft.apply(other)?,
         }
         Ok(())
+    }
+
+    /// Gives the selected step the open view and the selection.
+    fn use_view(&mut self, session: &Session, draft: &mut Draft) {
+        let (Shown::Step(run), Some(step)) = (&self.shown, draft.step()) else { return };
+        let packed_run = step.address.split('?').next().unwrap_or_default();
+        step.address = view_at(session, run.position).append_to(packed_run);
+        draft.remark = Some(text!("The step now has this view.").to_owned());
+        self.is_headline_due = true;
     }
 
     /// Stops time, and records the present moment.
@@ -271,6 +285,11 @@ fn typed_example(session: &Session) -> Option<String> {
     Some(address_of_example(session.run.scenario.example.as_ref()?.text.clone()))
 }
 
+/// Returns the title of a new part with this index.
+pub fn default_title(index: usize) -> String {
+    text!("Part {number}", number = index + 1)
+}
+
 fn refusal(reason: &str) -> Notice {
     Notice::refused(format!("{}.", capitalised(reason)))
 }
@@ -286,7 +305,7 @@ impl Draft {
     }
 
     fn begin_part(&mut self, step: LectureStep) {
-        let title = text!("Part {number}", number = self.lecture.parts.len() + 1);
+        let title = default_title((self.stop.part + 1).min(self.lecture.parts.len()));
         self.insert_part(LecturePart { title, address: String::new(), steps: vec![step] });
     }
 

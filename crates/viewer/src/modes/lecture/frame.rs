@@ -129,6 +129,12 @@ pub(super) fn show(
             .clone()
             .filter(|_| !session.guide.is_in_puzzle() && !session.guide.is_in_incident());
     }
+    if let (Some(row), Some(part)) =
+        (&mut snapshot.step_row, open.lecture.parts.get(place.stop.part))
+        && !is_away
+    {
+        row.title.clone_from(&part.title);
+    }
     let guide = if open.is_own() { GuideKind::MyLecture } else { GuideKind::Lecture };
     snapshot.lecture = Some(Rc::new(LectureFrame {
         lecture: open.lecture.clone(),

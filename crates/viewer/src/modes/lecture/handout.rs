@@ -113,8 +113,12 @@ impl Handout {
         match &open.shown {
             _ if self.has_picture(open) => {
                 let caption = snapshot.shown_caption();
-                let Caption { headline, detail } =
-                    words.map_or(caption.clone(), |words| Caption::new(words, caption.headline));
+                let Caption { headline, detail } = match words {
+                    Some(words) => {
+                        Caption::new(words, format!("{} {}", caption.headline, caption.detail))
+                    }
+                    None => caption,
+                };
                 entry = HandoutEntry { headline, detail, url, ..entry };
             }
             Shown::Ready(_) => {

@@ -17,6 +17,7 @@ mod ready;
 mod step;
 
 pub use crate::message::{LectureChange, LectureMessage, LibraryAction};
+pub use editing::default_title;
 pub use frame::{LectureDialog, LectureFrame, ListedLecture, ReadyGroup, Slide};
 pub use plans::{PLAN_MINUTES, plan};
 pub use ready::kind_of_part;
@@ -29,6 +30,7 @@ use crate::effect::Effect;
 use crate::environment::Deadline;
 use crate::model::{Feature, Snapshot};
 use crate::runs::navigation::lectures::{leave_lecture, open_blank_run};
+use crate::runs::share::is_local;
 use crate::session::Session;
 use crate::state::lecture::{LectureMode, LecturePlace};
 use crate::state::notice::{Notice, NoticeAction};
@@ -156,12 +158,15 @@ fn url_of(session: &Session, open: &OpenLecture) -> Option<String> {
 }
 
 fn copy_link(url: String) -> Effect {
+    let done = if is_local(&url) {
+        text!("Link copied, without later changes. Its address works only on this computer.")
+    } else {
+        text!("Link copied. It has the lecture as it is now, without later changes.")
+    };
     let refused = Notice::refused(text!("The browser denies access to the clipboard."));
     Effect::CopyToClipboard {
         text: url,
-        done: Notice::info(text!(
-            "Link copied. It has the lecture as it is now, without later changes."
-        )),
+        done: Notice::info(done),
         refused: Notice { action: Some(NoticeAction::ShowLectureLink), ..refused },
     }
 }

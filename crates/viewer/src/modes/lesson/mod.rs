@@ -44,13 +44,14 @@ use super::course::way_on;
 use super::course::{change_course_progress, course_progress};
 use crate::environment::Deadline;
 use crate::guide::StoryState;
-use crate::message::Message;
+use crate::message::{LectureMessage, Message};
 use crate::model::{Feature, Snapshot};
 use crate::runs::files::refuse_file;
 use crate::runs::navigation::stories::tell_story;
 use crate::runs::navigation::{RunMessage, open_scenario, open_with_undo};
 use crate::session::{Change, Run, Session};
 use crate::state::history::Origin;
+use crate::state::lecture::LectureMode;
 use crate::state::lesson::{LessonPosition, Section};
 use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
@@ -581,7 +582,12 @@ impl Feature for Lessons {
                 self.way_on.take_if(|(name, _)| *name != position.name);
                 let (_, button) =
                     self.way_on.get_or_insert_with(|| (position.name, way_on(&lesson.name)));
-                frame.way_on = Some(button.clone());
+                frame.way_on = Some(match &session.lecture {
+                    Some(place) if place.mode != LectureMode::Editing => {
+                        (text!("Go on with the lecture").to_owned(), LectureMessage::Next.into())
+                    }
+                    _ => button.clone(),
+                });
             }
         }
         if frame.position.has_card() {
