@@ -7,6 +7,8 @@ import { sentenceIn } from './ringside.mjs';
 test.use({ storageState: { cookies: [], origins: [] }, permissions: ['clipboard-read', 'clipboard-write'] });
 
 const WORDS = 'Who keeps <b>A’s</b> copy?';
+/** A write with a hint plays in slow motion. */
+const PLAYING = { timeout: 30_000 };
 const button = (page, name) => page.getByRole('button', { name, exact: true });
 
 async function click(page, ...names) {
@@ -39,7 +41,7 @@ test('she records a lecture, gives it with one key, takes a question, and hands 
   await click(page, 'My lectures', 'Present: Dynamo');
   await expect(page.locator('html')).toHaveAttribute('data-layout', 'stage');
   await page.keyboard.press('PageDown');
-  await runUntilText(sentenceIn(page), WORDS);
+  await runUntilText(sentenceIn(page), WORDS, PLAYING);
   await expect(sentenceIn(page)).toContainText('write succeeds');
   await click(page, 'Partition');
   await expect(button(page, 'Back to my lecture')).toBeVisible();
@@ -62,7 +64,7 @@ test('she records a lecture, gives it with one key, takes a question, and hands 
   await page.goto(link);
   await page.reload();
   await click(page, 'Next');
-  await runUntilText(sentenceIn(page), WORDS);
+  await runUntilText(sentenceIn(page), WORDS, PLAYING);
   await page.goto('about:blank');
   await page.setContent(await readFile(await saved.path(), 'utf8'));
   await expect(page.getByRole('heading')).toHaveText(['Dynamo', '1. Part 1', '2. My example', '3. Old news']);

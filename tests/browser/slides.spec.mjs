@@ -132,3 +132,12 @@ for (const fragment of ['?scenario=partition&speed=auto', '?scenario=anti-entrop
     for (const area of await page.locator('html, .view-body, .board-net').all()) expect(await area.evaluate(scrolls)).toBe(false);
   });
 }
+
+test('an example shows its author’s words and view in a deck', async ({ page, host, baseURL }) => {
+  const text = 'say Nothing is stored.\nview Ring\nAnn writes x = v1\nsay Two of three suffice!';
+  await turnToFrame(page, host, embed(baseURL, `?text=${encodeURIComponent(text)}&lang=en`));
+  await expect(caption(page)).toContainText('Nothing is stored.');
+  await page.keyboard.press('PageDown');
+  await runUntilText(caption(page), 'Two of three suffice!');
+  await expect(page.frameLocator('iframe').getByRole('img', { name: /^A ring of/ })).toBeVisible();
+});

@@ -93,9 +93,9 @@ impl RingPicture<'_> {
             for range in frame.ranges.iter().take(MAX_NUMBERS) {
                 let Some(number) = frame.number_at(range.end) else { continue };
                 // The arc of a join or a leave runs outside the band.
-                let sides = if frame.handover.is_some() { [-1.0, 1.0] } else { [1.0, -1.0] };
-                _ = sides.into_iter().any(|side| {
-                    let at = self.layout.ring.grown(32.0 * side).at(range.end);
+                let offsets = if frame.handover.is_some() { [-32.0, 44.0] } else { [32.0, -32.0] };
+                _ = offsets.into_iter().any(|offset| {
+                    let at = self.layout.ring.grown(offset).at(range.end);
                     self.label_near(Text::note(at, number.to_string()), 20.0)
                 });
             }

@@ -131,14 +131,11 @@ impl Cards<'_> {
     fn draw_edges(&self, scene: &mut Scene) {
         let half_width = self.width() / 2.0;
         let is_narrow = scene.size.is_narrow();
-        let curve = |from: Point, to: Point| {
+        let curve = |from: Point, to: Point, is_blocked: bool| {
             let is_stacked = is_narrow || from.x >= to.x;
             let start = from.moved(if is_stacked { -half_width } else { half_width }, 0.0);
             let end = to.moved(-half_width, 0.0);
             // An edge that passes a column changes its height before that column, unless a card stands in its way there.
-            let is_blocked = self.positions.iter().any(|(_, card)| {
-                from.x < card.x && card.x < to.x && (card.y - to.y).abs() < self.height() / 2.0
-            });
             let bend_x = if is_blocked && !is_stacked { end.x - self.gap } else { start.x };
             let level = if is_stacked { end } else { Point::new(bend_x + self.gap, end.y) };
             let control_x =
@@ -157,7 +154,10 @@ impl Cards<'_> {
             for (older, from) in self.parents(*newer) {
                 let is_direct = self.frame.lineage.edges.contains(&(older, *newer));
                 let paint = if is_direct { Paint::Line } else { Paint::Dashed };
-                scene.path(paint, curve(from.moved(-to.x, -to.y), Point::default()));
+                let is_blocked = self.positions.iter().any(|(_, card)| {
+                    from.x < card.x && card.x < to.x && (card.y - to.y).abs() < self.height() / 2.0
+                });
+                scene.path(paint, curve(from.moved(-to.x, -to.y), Point::default(), is_blocked));
             }
         }
     }
