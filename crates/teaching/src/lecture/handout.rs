@@ -13,7 +13,7 @@ img{width:100%;box-sizing:border-box;border:1px solid #ccc;border-radius:6px}\
 .words b{padding:1em;border:1px solid #ccc;border-radius:6px;font-size:1.15em}\
 table{align-self:start;font:13px/1.5 ui-monospace,monospace}td{padding:0 1em 0 0;vertical-align:top}\
 @media screen and (max-width:640px){section>div{grid-template-columns:1fr}}\
-@media print{body{padding:0;font-size:10pt}}";
+@page{margin:14mm}@media print{body{padding:0;font-size:10pt}}";
 
 /// The characters that cannot stand in a data URL.
 const UNSAFE_IN_URL: &AsciiSet = &CONTROLS.add(b'%').add(b'#');

@@ -7,6 +7,7 @@ use ringside_lab::pbs::Preset;
 use ringside_lab::settings::{Ask, Order, ReadRepair};
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{CoordinatorChoice, Instant, Lab, RequestId, clean_link};
+use ringside_viewer::guide::StoryState;
 use ringside_viewer::state::disclosures::{Disclosure, Disclosures, MechanismGroup};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::history::{HistoryEntry, Origin};
@@ -22,6 +23,9 @@ use crate::harness::{Browser, Tab};
 
 /// The links of the command line's test, each after a name and a tab.
 const LINKS: &str = include_str!("../../../../tests/compatibility/links.txt");
+
+/// The one link among them that has no run.
+const SHORT_ADDRESS: &str = "?scenario=partition&step=3";
 
 /// The views with their names in URLs and in storage.
 const VIEWS: [(&str, &str, ViewKind); 12] = [
@@ -157,7 +161,7 @@ fn a_link_sets_the_run_before_its_question_mark_and_the_view_after_it() {
         position: Some(Position { at: Instant::from_us(1_500_000), entry_count: 4_711 }),
         ..ViewParams::default()
     };
-    for row in LINKS.lines() {
+    for row in LINKS.lines().filter(|row| !row.contains(SHORT_ADDRESS)) {
         let (name, link) = row.split_once('\t').expect("a name and a link");
         let run = link.split('?').next().expect("a run");
         assert_eq!(view(&format!("{run}?{written}")), expected, "{name}");
@@ -173,6 +177,13 @@ fn a_link_sets_the_run_before_its_question_mark_and_the_view_after_it() {
             "{name}"
         );
     }
+}
+
+#[test]
+fn a_short_address_opens_its_story_at_its_step() {
+    let mut tab = open(SHORT_ADDRESS);
+    tab.wait_until(|model| !model.guide.is_preparing());
+    assert_eq!(tab.model().guide.story().and_then(StoryState::step_index), Some(2));
 }
 
 #[test]
