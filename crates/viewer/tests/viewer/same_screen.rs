@@ -1,6 +1,7 @@
 //! The law of the place: a new viewer that gets only the address and the tab's storage shows the same screen.
 
 use ringside_lab::crdt::DataType;
+use ringside_lab::timeline::CaseKind;
 use ringside_lab::{Command, Instant};
 use ringside_teaching::lesson::LESSONS;
 use ringside_test_size::one_in;
@@ -74,12 +75,15 @@ pub(crate) fn screen(tab: &Tab, has_walk: bool) -> Vec<(&'static str, String)> {
     ]
 }
 
-/// Lists the offers without those that belong to a motion, to a jump to a mark, or to the previous run.
+/// Lists the offers without those that belong to a motion, to a jump to a mark, to the previous run, or to the journal.
 fn lasting_offers(tab: &Tab) -> Vec<Offer> {
     let mut offers = tab.model().snapshot.offers.clone();
     let is_at_mark = tab.model().reached_mark.is_some();
     offers.retain(|offer| match offer {
-        Offer::WatchAgain | Offer::BackToOwnRun => false,
+        // A case is offered while the journal has its request, and a restored checkpoint has a shorter journal.
+        Offer::Show(CaseKind::FailedRequest | CaseKind::Conflict)
+        | Offer::WatchAgain
+        | Offer::BackToOwnRun => false,
         Offer::Explain(_) => !is_at_mark,
         _ => true,
     });
