@@ -25,7 +25,7 @@ pub enum Effect {
     Reload,
     /// Stores a text.
     Store(StorageKey, String),
-    /// Reads a stored text anew, and changes one line as [`with_line`](crate::state::storage::with_line) does. What another
+    /// Reads a stored text again, and changes one line as [`with_line`](crate::state::storage::with_line) does. What another
     /// tab has stored in the other lines stays.
     StoreLine(StorageKey, String, Option<String>),
     /// Puts a text on the clipboard, and shows one of two notices.

@@ -13,7 +13,7 @@ pub(crate) fn ignore_second_clicks() {
     let was_on_offer = Cell::new(false);
     let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
     EventListener::new_with_options(&gloo::utils::window(), "click", options, move |event| {
-        // A key's click has the count 0. Whoever goes on clicking means every other click.
+        // A key's click has the count 0. In a longer series, every second click counts.
         let count = event.dyn_ref::<MouseEvent>().map_or(0, |click| click.detail());
         if count > 0 && count % 2 == 0 && was_on_offer.get() {
             event.stop_propagation();

@@ -119,7 +119,7 @@ pub(super) fn without_narration(text: &str) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
-/// Words the error of a text that is no script anew, if the error is in a `say` or `view` line.
+/// Rewords the error of a text that is no script, if the error is in a `say` or `view` line.
 pub(super) fn explain_misplaced(error: ExampleError, text: &str) -> ExampleError {
     match text.lines().nth((error.line as usize).saturating_sub(1)).and_then(NarrationLine::of) {
         Some(_) => refusal(

@@ -174,7 +174,7 @@ impl Session {
             (is_rewound && !self.guide.can_replay_run()).then(|| self.run.timeline.clone());
         self.suspend_guide();
         self.dismiss_action_notice();
-        // Whoever cancels one planned event wants the others to stay.
+        // A user who cancels one planned event wants the others to stay.
         if !matches!(command, Command::Cancel(_)) {
             self.cancel_guide_plan();
         }

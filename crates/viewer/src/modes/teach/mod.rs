@@ -173,7 +173,7 @@ impl Feature for Teach {
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
-        // Whoever changes the language has already been asked.
+        // A user who changes the language has already been asked.
         snapshot.has_unsaved_class =
             !self.class.is_empty() && session.url_state.next_language.is_none();
         let Some(name) = session.guide.teach_page() else { return };
