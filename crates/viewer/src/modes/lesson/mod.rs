@@ -26,7 +26,7 @@ use std::sync::Arc;
 
 use ringside_lab::scenario::duplicate_field_warnings;
 use ringside_lab::views::tiles::{Miniature, Tile};
-use ringside_lab::{BuiltIn, Lab, Scenario, ScenarioError};
+use ringside_lab::{BuiltIn, Instant, Lab, Scenario, ScenarioError};
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Challenge, ChallengeGrade, Grader, LESSONS, Lesson, built_in};
 
@@ -523,7 +523,8 @@ impl Feature for Lessons {
                 {
                     hide_unexplained(session, &lesson.runs[0]);
                 }
-                let is_untouched = !session.run.has_begun();
+                let lab = session.lab();
+                let is_untouched = lab.now() == Instant::ZERO && lab.commands().is_empty();
                 session.guide.set_lesson_caption(
                     is_untouched.then(|| translated(lesson.text.get("goal")).to_owned()),
                 );
