@@ -26,7 +26,7 @@ use std::sync::Arc;
 
 use ringside_lab::scenario::duplicate_field_warnings;
 use ringside_lab::views::tiles::{Miniature, Tile};
-use ringside_lab::{BuiltIn, Instant, Lab, Scenario, ScenarioError};
+use ringside_lab::{BuiltIn, Lab, Scenario, ScenarioError};
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Challenge, ChallengeGrade, Grader, LESSONS, Lesson, built_in};
 
@@ -523,8 +523,8 @@ impl Feature for Lessons {
                 {
                     hide_unexplained(session, &lesson.runs[0]);
                 }
-                let lab = session.lab();
-                let is_untouched = lab.now() == Instant::ZERO && lab.commands().is_empty();
+                // After a reload, a command that has written no entry still lies ahead.
+                let is_untouched = !session.run.has_begun() && !session.run.timeline.has_commands();
                 session.guide.set_lesson_caption(
                     is_untouched.then(|| translated(lesson.text.get("goal")).to_owned()),
                 );
