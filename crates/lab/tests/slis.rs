@@ -8,8 +8,8 @@ use proptest::prelude::*;
 use ringside_lab::{BuiltIn, Command, Lab, Scenario};
 use ringside_sim::{ClientId, Entry, EntryKind, Outcome};
 use ringside_store::settings::Order;
-use ringside_store::version::{Siblings, Version};
-use ringside_store::{Duration, Instant, Key, NodeId, RequestId, Response};
+use ringside_store::version::{Dot, Siblings, Version};
+use ringside_store::{Duration, Event, Instant, Key, NodeId, RequestId, Response};
 
 /// An acknowledged write.
 #[derive(Clone, Debug)]
@@ -23,6 +23,10 @@ struct Acknowledged {
     converged: Option<Instant>,
     /// Whether one of them had a later write then whose writer had not seen it.
     lost: bool,
+    /// The replicas that held it at the last look.
+    holders: Vec<NodeId>,
+    /// Whether one of these has replaced it with a write that began after its ok, and had no answer yet.
+    is_overwritten: bool,
 }
 
 /// A read that met its quorum.
@@ -55,6 +59,9 @@ struct Naive {
     writes: Vec<Acknowledged>,
     reads: Vec<Read>,
     failed: u64,
+    /// The key and the dot of each write that has no answer yet, with the number of writes that had been acknowledged
+    /// when it began.
+    unanswered: BTreeMap<RequestId, (Key, Dot, usize)>,
 }
 
 /// Whether versions hold a write, or a version whose writer had seen it.
@@ -70,8 +77,15 @@ impl Naive {
                 let begun = Begun { key: key.clone(), at: entry.at, before };
                 self.begun.insert(*request, begun);
             }
+            EntryKind::Node {
+                event: Event::Coordinating { request, dot: Some(dot), .. }, ..
+            } if let Some(begun) = self.begun.get(request) => {
+                self.unanswered.insert(*request, (begun.key.clone(), *dot, begun.before.0));
+            }
             EntryKind::Returned { request, outcome } => {
-                let Begun { key, at: began, before } = self.begun[request].clone();
+                self.unanswered.remove(request);
+                let Begun { key, at: began, before } =
+                    self.begun.remove(request).expect("it has begun");
                 let client = ClientId::of(*request);
                 let at = entry.at;
                 match outcome {
@@ -81,16 +95,16 @@ impl Naive {
                     }
                     Outcome::Answered(Response::Stored { version }) => {
                         let version = Arc::clone(version);
-                        let converged = None;
-                        let lost = false;
                         self.writes.push(Acknowledged {
                             key,
                             version,
                             client,
                             began,
                             at,
-                            converged,
-                            lost,
+                            converged: None,
+                            lost: false,
+                            holders: Vec::new(),
+                            is_overwritten: false,
                         });
                     }
                     _ => self.failed += 1,
@@ -117,14 +131,30 @@ impl Naive {
             };
             let replicas = lab.cluster().preference_list(key);
             let held = |node: &NodeId| disks[node.index()].get(key);
-            if replicas
-                .iter()
-                .all(|node| held(node).is_some_and(|siblings| self.has(siblings, version)))
-            {
-                let seen = |node| held(node).is_some_and(|siblings| has_seen(siblings, version));
-                let lost = !replicas.iter().all(seen);
-                (self.writes[index].converged, self.writes[index].lost) = (Some(lab.now()), lost);
-            }
+            let holds =
+                |node: &NodeId, dot| held(node).is_some_and(|siblings| siblings.contains(dot));
+            let holds_next_write = |node: &NodeId| {
+                let mut open = self.unanswered.values();
+                self.latest_wins
+                    && open
+                        .any(|(of, dot, before)| of == key && *before > index && holds(node, *dot))
+            };
+            let holders: Vec<NodeId> =
+                replicas.iter().copied().filter(|node| holds(node, version.dot)).collect();
+            let is_overwritten = self.writes[index].is_overwritten
+                || self.writes[index].holders.iter().any(holds_next_write);
+            let has = |node| held(node).is_some_and(|siblings| self.has(siblings, version));
+            let seen = |node| held(node).is_some_and(|siblings| has_seen(siblings, version));
+            let lost = !is_overwritten && !replicas.iter().all(seen);
+            let must_wait = lost && !holders.is_empty() && replicas.iter().any(holds_next_write);
+            let converged = (replicas.iter().all(has) && !must_wait).then(|| lab.now());
+            self.writes[index] = Acknowledged {
+                converged,
+                lost,
+                holders,
+                is_overwritten,
+                ..self.writes[index].clone()
+            };
         }
     }
 

@@ -10,7 +10,7 @@ use crate::toy::{CAUSAL, LAST_WRITE, Ring, Toy, Versions};
 
 const KEY: u8 = 0;
 
-/// What a client does on a store of one node, which keeps only the newest write and claims that it follows all others.
+/// What a client does on a store whose nodes keep only the newest write, and claim that it follows all others.
 #[derive(Clone, Copy, Debug)]
 enum Step {
     Read,
@@ -19,13 +19,12 @@ enum Step {
     Blind,
     /// A write that is stored, but whose client gets no answer.
     Unanswered,
+    /// A write that the node stores only after its answer, as if it came from the other side of a partition.
+    Late,
 }
 
-fn steps() -> impl Strategy<Value = Vec<(u8, Step)>> {
-    let step = prop::sample::select(
-        &[Step::Read, Step::Read, Step::Write, Step::Blind, Step::Unanswered][..],
-    );
-    prop::collection::vec((0..3_u8, step), 0..40)
+fn steps(kinds: &'static [Step]) -> impl Strategy<Value = Vec<(u8, Step)>> {
+    prop::collection::vec((0..3_u8, prop::sample::select(kinds)), 0..40)
 }
 
 /// Returns the requests of the writes that the oracle counts as lost, and of those that a naive model does.
@@ -39,6 +38,7 @@ fn lost(first: u32, steps: &[(u8, Step)]) -> (BTreeSet<u64>, BTreeSet<u64>) {
     let mut seen: [BTreeSet<u32>; 3] = Default::default();
     let mut acknowledged = BTreeSet::new();
     let mut overwritten = BTreeSet::new();
+    let mut replaced_late = BTreeSet::new();
     for (request, &(client, step)) in (0..).zip(steps) {
         let at = u64::from(request);
         let seen = &mut seen[usize::from(client)];
@@ -55,12 +55,18 @@ fn lost(first: u32, steps: &[(u8, Step)]) -> (BTreeSet<u64>, BTreeSet<u64>) {
             past.clear();
         }
         past.insert(request);
-        let replaced = held.0.keys().map(|write| write - first);
-        overwritten
-            .extend(replaced.filter(|old| acknowledged.contains(old) && !past.contains(old)));
+        let replaced =
+            held.0.keys().map(|write| write - first).find(|old| acknowledged.contains(old));
+        overwritten.extend(replaced.filter(|old| !past.contains(old)));
         held = Versions::of(first + request, first..first + request);
         oracle.named(request, &KEY, first + request);
-        oracle.holds(at, 0, &KEY, &held);
+        if matches!(step, Step::Late) {
+            // A fallback node has acknowledged it.
+            oracle.holds(at, 2, &KEY, &held);
+            replaced_late.extend(replaced);
+        } else {
+            oracle.holds(at, 0, &KEY, &held);
+        }
         if matches!(step, Step::Unanswered) {
             oracle.ended(at, request, false);
         } else {
@@ -68,25 +74,79 @@ fn lost(first: u32, steps: &[(u8, Step)]) -> (BTreeSet<u64>, BTreeSet<u64>) {
             acknowledged.insert(request);
             seen.extend(&past);
         }
+        oracle.holds(at, 0, &KEY, &held);
     }
     oracle.holds(steps.len() as u64, 1, &KEY, &held);
-    let counted = oracle.drain().filter_map(|finding| match finding {
+    let expected = if first == CAUSAL { overwritten } else { &replaced_late - &past };
+    (lost_requests(&mut oracle), expected.into_iter().map(u64::from).collect())
+}
+
+fn lost_requests(oracle: &mut Oracle<Toy>) -> BTreeSet<u64> {
+    let lost = oracle.drain().filter_map(|finding| match finding {
         Finding::Lost { request, .. } => Some(request),
         _ => None,
     });
-    let expected = if first == CAUSAL { overwritten } else { &acknowledged - &past };
-    (counted.collect(), expected.into_iter().map(u64::from).collect())
+    lost.collect()
+}
+
+/// Writes to replica 0 and then, as another client, to replica 1, which has missed the first write.
+fn with_second_write_under_way(does_overlap: bool) -> (Oracle<Toy>, Versions) {
+    let mut oracle = Oracle::<Toy>::new(Ring { nodes: vec![0, 1], n: 2 }, OracleLimits::default());
+    let first = Versions::of(LAST_WRITE, []);
+    let second = Versions::of(LAST_WRITE + 1, [LAST_WRITE]);
+    oracle.invoked(0, 0, 0, &KEY, OperationKind::Write, false);
+    oracle.named(0, &KEY, LAST_WRITE);
+    oracle.holds(0, 0, &KEY, &first);
+    if !does_overlap {
+        oracle.wrote(1, 0, LAST_WRITE, &first, None);
+    }
+    oracle.invoked(1, 1, 1, &KEY, OperationKind::Write, false);
+    if does_overlap {
+        oracle.wrote(1, 0, LAST_WRITE, &first, None);
+    }
+    oracle.named(1, &KEY, LAST_WRITE + 1);
+    oracle.holds(2, 1, &KEY, &second);
+    (oracle, second)
+}
+
+#[test]
+fn the_verdict_waits_while_a_restarted_replica_is_the_first_to_store_the_next_write() {
+    let (mut waiting, second) = with_second_write_under_way(false);
+    assert_eq!(lost_requests(&mut waiting), [].into());
+
+    let mut overwritten = waiting.clone();
+    overwritten.holds(3, 0, &KEY, &second);
+    overwritten.wrote(4, 1, LAST_WRITE + 1, &second, None);
+    assert_eq!(lost_requests(&mut overwritten), [].into());
+    assert_eq!(overwritten.gauges().pending, 0);
+
+    let mut answered = waiting.clone();
+    answered.wrote(3, 1, LAST_WRITE + 1, &second, None);
+    assert_eq!(lost_requests(&mut answered), [0].into());
+
+    waiting.ended(3, 1, false);
+    assert_eq!(lost_requests(&mut waiting), [0].into());
+}
+
+#[test]
+fn a_write_that_overlaps_the_next_is_lost_at_once() {
+    let (mut oracle, _) = with_second_write_under_way(true);
+    assert_eq!(lost_requests(&mut oracle), [0].into());
 }
 
 proptest! {
     #[test]
-    fn a_store_with_siblings_loses_what_the_next_writer_had_not_seen(steps in steps()) {
+    fn a_store_with_siblings_loses_what_the_next_writer_had_not_seen(
+        steps in steps(&[Step::Read, Step::Read, Step::Write, Step::Blind, Step::Unanswered]),
+    ) {
         let (counted, expected) = lost(CAUSAL, &steps);
         prop_assert_eq!(counted, expected);
     }
 
     #[test]
-    fn the_last_write_loses_the_pending_writes_that_its_writer_had_not_seen(steps in steps()) {
+    fn the_last_write_loses_the_unseen_writes_that_met_no_ordinary_overwrite(
+        steps in steps(&[Step::Read, Step::Write, Step::Blind, Step::Unanswered, Step::Late, Step::Late]),
+    ) {
         let (counted, expected) = lost(LAST_WRITE, &steps);
         prop_assert_eq!(counted, expected);
     }

@@ -57,6 +57,20 @@ struct Vertex {
     /// vertices.
     parents: VertexIds,
     is_open: bool,
+    progress: Progress,
+}
+
+/// What has become of a write, as far as last write wins needs to know.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Progress {
+    /// Its client still waits. The write began after this many writes of its key had been acknowledged.
+    Unanswered { acknowledged_count: u64 },
+    /// It has this ordinal among the acknowledged writes of its key.
+    Acknowledged { number: u64 },
+    /// It has failed, or the vertex is no write.
+    Ended,
+    /// It was acknowledged, and then met an ordinary overwrite.
+    Overwritten,
 }
 
 /// The causal past of a set of versions: the writes that created the versions, and all writes that those writers had
@@ -88,7 +102,7 @@ impl<S: StoreModel> Causality<S> {
     }
 
     /// Adds an open write. Its parents are all the writes that its client has received so far.
-    pub(super) fn begin_write(&mut self, request: u64, client: S::Client) {
+    pub(super) fn begin_write(&mut self, request: u64, client: S::Client, acknowledged_count: u64) {
         let mut parents = VertexIds::new();
         if let Some(received) = self.received.get_mut(&client) {
             // If the list has outgrown the inline storage of its `SmallVec`, replace it by one summary vertex.
@@ -96,11 +110,22 @@ impl<S: StoreModel> Causality<S> {
             if received.len() > received.inline_size() {
                 let summary_id = self.first_id + self.vertices.len() as u64;
                 let parents = std::mem::replace(received, VertexIds::from_slice(&[summary_id]));
-                self.vertices.push_back(Vertex { request: None, parents, is_open: false });
+                self.vertices.push_back(Vertex {
+                    request: None,
+                    parents,
+                    is_open: false,
+                    progress: Progress::Ended,
+                });
             }
             parents = VertexIds::from_slice(received);
         }
-        self.vertices.push_back(Vertex { request: Some(request), parents, is_open: true });
+        let progress = Progress::Unanswered { acknowledged_count };
+        self.vertices.push_back(Vertex {
+            request: Some(request),
+            parents,
+            is_open: true,
+            progress,
+        });
         self.forget_old_vertices();
     }
 
@@ -140,6 +165,7 @@ impl<S: StoreModel> Causality<S> {
     pub(super) fn close_failed_write(&mut self, request: u64) {
         if let Some(index) = self.index_of(request) {
             self.vertices[index].is_open = false;
+            self.vertices[index].progress = Progress::Ended;
             self.forget_old_vertices();
         }
     }
@@ -149,6 +175,18 @@ impl<S: StoreModel> Causality<S> {
         if let Some(id) = self.vertex_id(write) {
             self.vertices[(id - self.first_id) as usize].is_open = false;
             self.forget_old_vertices();
+        }
+    }
+
+    /// Returns what has become of a write, or `None` if the write is forgotten.
+    pub(super) fn progress(&self, write: S::Write) -> Option<Progress> {
+        self.vertex_id(write).map(|id| self.vertices[(id - self.first_id) as usize].progress)
+    }
+
+    /// Records what has become of a write, unless the write is forgotten.
+    pub(super) fn set_progress(&mut self, write: S::Write, progress: Progress) {
+        if let Some(id) = self.vertex_id(write) {
+            self.vertices[(id - self.first_id) as usize].progress = progress;
         }
     }
 

@@ -47,6 +47,9 @@
 //! - A pending write is *lost* if no node stores it any more, and either no hint has the write or an intended replica
 //!   dropped the write in a merge. A write that had converged is lost when the last disk that has it is wiped. A write
 //!   is also lost when the store replaces it although the write's [`WriteOrder`] does not allow that.
+//! - Under last write wins, a write X meets an *ordinary overwrite* if an intended replica that held X replaces it with
+//!   a write that began after X's acknowledgement and has no answer yet. X is then not lost. X stays pending while one
+//!   replica holds such a write and another still holds X, because a restarted replica can store the new write first.
 //!
 //! # Cost
 //!
@@ -227,10 +230,12 @@ impl<S: StoreModel> Oracle<S> {
         let session_at_start = match kind {
             OperationKind::Read => self.sessions.get_mut(session_slot).state.clone(),
             OperationKind::Write => {
-                self.keys[key_index as usize]
-                    .overwrites
-                    .causality
-                    .begin_write(request.into(), client);
+                let KeyState { overwrites, history, .. } = &mut self.keys[key_index as usize];
+                overwrites.causality.begin_write(
+                    request.into(),
+                    client,
+                    history.acknowledged_count(),
+                );
                 SessionState::default()
             }
         };
@@ -384,6 +389,7 @@ impl<S: StoreModel> Oracle<S> {
             let state = &mut self.keys[operation.key_index as usize];
             if operation.kind == OperationKind::Write {
                 state.overwrites.causality.close_failed_write(request.into());
+                state.remove_converged(at, &mut self.ledger);
                 self.abandoned_writes.truncate(MAX_ABANDONED_WRITES - 1);
                 self.abandoned_writes.push_front((
                     request.into(),

@@ -12,7 +12,7 @@
 
 use smallvec::SmallVec;
 
-use super::causality::{Causality, Past};
+use super::causality::{Causality, Past, Progress};
 use super::store_model::{contains, is_empty};
 use super::write_history::WriteHistory;
 use super::{StoreModel, WriteOrder};
@@ -59,6 +59,8 @@ impl<S: StoreModel> Overwrites<S> {
     /// the new write's version.
     pub(super) fn acknowledge(&mut self, new_write: GuardedWrite<S::Write>, versions: &S::Copy) {
         let Self { causality, guarded } = self;
+        causality
+            .set_progress(new_write.write, Progress::Acknowledged { number: new_write.number });
         guarded.retain(|old| {
             // Call `S::has` first, because it is cheap. If it is false, the store keeps both writes, and the graph
             // search in `has_seen` is not needed.
@@ -75,6 +77,41 @@ impl<S: StoreModel> Overwrites<S> {
             }
             guarded.push(new_write);
         }
+    }
+
+    /// Records that an intended replica has replaced its `old` versions, and notes an ordinary overwrite.
+    pub(super) fn replace(&mut self, old: &S::Copy, new: &S::Copy) {
+        for write in S::writes(old).filter(|write| S::order(*write) == WriteOrder::LastWriteWins) {
+            if !contains::<S>(new, write)
+                && let Some(Progress::Acknowledged { number }) = self.causality.progress(write)
+                && self.has_next_write(new, number)
+            {
+                self.causality.set_progress(write, Progress::Overwritten);
+            }
+        }
+    }
+
+    /// Whether an ordinary overwrite of a write may be under way: one replica still holds the write, and another holds
+    /// the next write already. `number` is the write's ordinal.
+    pub(super) fn awaits_overwrite<'a>(
+        &self,
+        write: S::Write,
+        number: u64,
+        mut version_sets: impl Iterator<Item = &'a S::Copy> + Clone,
+    ) -> bool
+    where
+        S::Copy: 'a,
+    {
+        S::order(write) == WriteOrder::LastWriteWins
+            && version_sets.clone().any(|versions| contains::<S>(versions, write))
+            && version_sets.any(|versions| self.has_next_write(versions, number))
+    }
+
+    /// Whether `versions` contains a write that has no answer yet, and began after the write `number` was acknowledged.
+    fn has_next_write(&self, versions: &S::Copy, number: u64) -> bool {
+        S::writes(versions).filter_map(|write| self.causality.progress(write)).any(|progress| {
+            matches!(progress, Progress::Unanswered { acknowledged_count } if acknowledged_count >= number)
+        })
     }
 
     /// Records that a write is no longer pending: it has reached all replicas, or is no longer tracked. The graph may
@@ -186,6 +223,11 @@ impl<S: StoreModel> Overwrites<S> {
                 let is_earlier =
                     |other| history.known_at(other).is_some_and(|at| Some(at) < invoked_at);
                 version_sets.any(|versions| S::writes(versions).all(is_earlier))
+            }
+            WriteOrder::LastWriteWins
+                if self.causality.progress(write) == Some(Progress::Overwritten) =>
+            {
+                false
             }
             WriteOrder::LastWriteWins => {
                 // The replacement is wrong if some replica holds only versions whose writers had not seen this write.

@@ -74,7 +74,8 @@ pub trait StoreModel: Clone + Debug {
 pub enum WriteOrder {
     /// Only a writer who had seen the write may replace it. Concurrent writes stay as siblings.
     Causal,
-    /// Once the write has converged, any write may replace it. Before that, only a writer who had seen it may.
+    /// Once the write has converged, any write may replace it. Before that, only a writer who had seen it may, or an
+    /// [ordinary overwrite](super#convergence-and-lost-writes).
     LastWriteWins,
     /// Any write may replace it, except one that a client already knew when it began: the key is a register.
     Linearized,

@@ -185,15 +185,16 @@ impl<S: StoreModel> WriteChain<S> {
         self.prefix_lengths = SmallVec::from_elem(0, replica_count);
     }
 
-    /// Removes and returns the oldest write, if all intended replicas have it.
-    pub(super) fn pop_converged(&mut self) -> Option<PendingWrite<S::Write>> {
-        if self.prefix_lengths.iter().min().is_none_or(|min_len| *min_len == 0) {
-            return None;
-        }
-        self.prefix_lengths.iter_mut().for_each(|len| *len -= 1);
-        let write = self.writes.pop_front()?;
-        while self.vanishing.pop_front_if(|entry| entry.up_to_number <= write.number).is_some() {}
-        Some(write)
+    /// Returns the oldest write, if all intended replicas have it.
+    pub(super) fn first_converged(&self) -> Option<PendingWrite<S::Write>> {
+        let min_len = self.prefix_lengths.iter().min()?;
+        self.writes.front().copied().filter(|_| *min_len > 0)
+    }
+
+    /// Removes the write that `first_converged` has returned.
+    pub(super) fn remove_converged(&mut self, number: u64) {
+        self.remove(number);
+        while self.vanishing.pop_front_if(|entry| entry.up_to_number <= number).is_some() {}
     }
 
     /// Whether some intended replicas have more of the writes than others.

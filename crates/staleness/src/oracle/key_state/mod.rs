@@ -162,6 +162,9 @@ impl<S: StoreModel> KeyState<S> {
         };
         let old_versions = std::mem::replace(&mut self.holders[slot].versions, versions.clone());
         let old_sibling_count = S::branches(&old_versions);
+        if slot < self.n && !self.is_settled() {
+            self.overwrites.replace(&old_versions, versions);
+        }
         // A merge has increased the number of siblings, which counts as a conflict.
         if sibling_count >= 2 && sibling_count > old_sibling_count {
             ledger.findings.push(Finding::Merged { branches: sibling_count });
@@ -523,7 +526,7 @@ impl<S: StoreModel> KeyState<S> {
     /// Removes the pending writes that all intended replicas have. Such a write has converged, unless the replicas
     /// hold only a version that was not allowed to replace it. In that case, the write is lost.
     /// [`WriteOrder`](super::WriteOrder) defines which versions may replace a write.
-    fn remove_converged(&mut self, at: u64, ledger: &mut Ledger<S::Node>) {
+    pub(super) fn remove_converged(&mut self, at: u64, ledger: &mut Ledger<S::Node>) {
         let Self { holders, n, chains, overwrites, history, has_hidden_write, .. } = self;
         let version_sets = holders[..*n]
             .iter()
@@ -531,15 +534,25 @@ impl<S: StoreModel> KeyState<S> {
             .filter(|versions| !is_empty::<S>(versions));
         let mut causal_past_cache = Vec::new();
         for chain in chains {
-            while let Some(pending) = chain.pop_converged() {
-                let invoked_at = history.invoked_at_by_number(pending.number);
-                if overwrites.is_wrongly_replaced(
+            while let Some(pending) = chain.first_converged() {
+                let is_lost = overwrites.is_wrongly_replaced(
                     pending.write,
-                    invoked_at,
+                    history.invoked_at_by_number(pending.number),
                     history,
                     version_sets.clone(),
                     &mut causal_past_cache,
-                ) {
+                );
+                if is_lost
+                    && overwrites.awaits_overwrite(
+                        pending.write,
+                        pending.number,
+                        version_sets.clone(),
+                    )
+                {
+                    break;
+                }
+                chain.remove_converged(pending.number);
+                if is_lost {
                     *has_hidden_write = true;
                     ledger.lost(&pending);
                 } else {
