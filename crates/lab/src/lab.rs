@@ -433,7 +433,7 @@ impl Lab {
                 let phases = &mut self.observers.phases;
                 match entry.kind {
                     EntryKind::Intervention(_) => {
-                        phases.on_intervention(entry, &self.checker.metrics);
+                        phases.on_intervention(entry, &self.checker);
                     }
                     EntryKind::Returned { .. } => {
                         phases.on_return(entry, &self.checker, &reads_without_write);

@@ -25,6 +25,7 @@ pub fn present_scenario(lab: &Lab) -> Scenario {
         description: first.description.clone(),
         seed: first.seed,
         duration: first.duration,
+        saved_at: None,
         names: first.names.clone(),
         keys: first.keys.clone(),
         cluster: present_cluster(lab),

@@ -17,7 +17,7 @@ pub(super) fn request(_: &Runtime, model: &ViewModel) -> Html {
     let frame = &model.snapshot.frame;
     html! {
         <RequestOptions node_count={frame.nodes.len()} form={model.form.clone()}
-            client_reads={model.snapshot.client_reads.clone()} default_ttl={frame.settings.deletes.default_ttl} />
+            client_reads={model.snapshot.client_reads.clone()} settings={frame.settings.clone()} />
     }
 }
 

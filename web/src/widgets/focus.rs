@@ -65,13 +65,12 @@ pub(crate) fn reveal(element: Option<Element>) {
     element.inspect(|element| element.scroll_into_view_with_scroll_into_view_options(&options));
 }
 
-/// Returns the reference for a section that is revealed each time that it opens.
+/// Returns the reference for a section that is revealed each time that it opens, or appears open.
 #[hook]
 pub(crate) fn use_reveal_on_opening(is_open: bool) -> NodeRef {
     let section = use_node_ref();
-    let was_open = use_mut_ref(|| is_open);
     use_effect_with((section.clone(), is_open), move |(section, is_open)| {
-        if !was_open.replace(*is_open) && *is_open {
+        if *is_open {
             reveal(section.cast());
         }
     });

@@ -35,6 +35,8 @@ pub(crate) enum Picture {
     HeldWithoutGuarantee,
     /// Three dots in a row.
     More,
+    /// Two sliders.
+    Sliders,
 }
 
 impl Picture {
@@ -60,6 +62,7 @@ impl Picture {
                  1v.3M8 11v.6"
             }
             Self::HeldWithoutGuarantee => "M8 1.8a6.2 6.2 0 1 0 0 12.4A6.2 6.2 0 0 0 8 1.8zM5 8h6",
+            Self::Sliders => "M2 5h12M2 11h12M6 2.5v5M10 8.5v5",
             Self::More => "M2 6.8h2.4v2.4H2zM6.8 6.8h2.4v2.4H6.8zM11.6 6.8H14v2.4h-2.4z",
         }
     }
@@ -77,6 +80,7 @@ impl Picture {
             | Self::Warning
             | Self::SevereAlert
             | Self::HeldWithoutGuarantee
+            | Self::Sliders
             | Self::Unknown => "icon lines",
             _ => "icon",
         }

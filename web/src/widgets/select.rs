@@ -1,5 +1,7 @@
 //! A list to choose from.
 
+use std::cell::Cell;
+
 use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
@@ -14,10 +16,17 @@ pub(crate) fn Select(props: &ChoiceProps) -> Html {
     let tries = use_state(|| 0_u32);
     // The "selected" attribute of an option only sets the initial choice. The current one is a property of the
     // list, which is set once its options exist, and again after a choice that was refused.
-    let dependencies = (select.clone(), props.value.clone(), props.choices.clone(), *tries);
-    use_effect_with(dependencies, |(select, value, ..)| {
-        if let Some(select) = select.cast::<HtmlSelectElement>() {
-            select.set_value(value);
+    // The options may change and change back before an effect runs, so an effect's dependencies would miss that.
+    let is_outdated =
+        use_memo((props.value.clone(), props.choices.clone(), *tries), |_| Cell::new(true));
+    use_effect({
+        let select = select.clone();
+        let value = props.value.clone();
+        move || {
+            if let Some(select) = select.cast::<HtmlSelectElement>().filter(|_| is_outdated.take())
+            {
+                select.set_value(&value);
+            }
         }
     });
     let on_change = {

@@ -28,6 +28,7 @@ mod people;
 mod phrases;
 mod quantities;
 mod reasons;
+mod settings;
 mod slo;
 
 pub use clocks::{bracketed, stamp, timestamp};
@@ -50,6 +51,7 @@ pub use quantities::{
 };
 pub use reasons::Reason;
 pub use ringside_language::grouped as thousands;
+pub(crate) use settings::{first_changed_setting, setting_label};
 pub use slo::{
     describe_alert_end, describe_runbook_entry, indicator_name, indicator_value, severity_name,
     standing_name,

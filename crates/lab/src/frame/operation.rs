@@ -89,6 +89,15 @@ pub(crate) fn operation_frame<'a>(
             replica.vote = Vote::NoAnswerComing;
         }
     }
+    // A fallback that has kept its hint without a reply has no vote, as when hints do not count towards W.
+    frame.replicas.retain(|replica| {
+        let has_kept = |hint: &HintFrame| {
+            hint.holder == replica.node && matches!(hint.stage, HintStage::Kept(_))
+        };
+        replica.request_kind != ReplicaRequest::Hint
+            || replica.vote != Vote::NoAnswerComing
+            || !frame.hints.iter().any(has_kept)
+    });
     Some(frame)
 }
 
@@ -124,8 +133,14 @@ impl OperationFrame {
 
     /// Whether a node was asked to keep the write as a hint.
     pub(crate) fn is_fallback(&self, node: NodeId) -> bool {
-        let mut replicas = self.replicas.iter();
-        replicas.any(|replica| replica.node == node && replica.request_kind == ReplicaRequest::Hint)
+        let asked = self.replicas.iter().find(|replica| replica.node == node);
+        self.hints.iter().any(|hint| hint.holder == node)
+            && asked.is_none_or(|replica| replica.request_kind == ReplicaRequest::Hint)
+    }
+
+    /// Whether a node was asked for its vote.
+    pub(crate) fn has_asked(&self, node: NodeId) -> bool {
+        self.replicas.iter().any(|replica| replica.node == node)
     }
 
     /// Lists the nodes that were asked, and whose vote `is_wanted` accepts.
@@ -278,8 +293,13 @@ impl OperationFrame {
                 // The read is slow, so the coordinator asks one more replica.
                 self.add_replica(node, *replica, ReplicaRequest::Versions);
             }
-            Event::Hinting { holder, .. } => {
-                self.add_replica(node, *holder, ReplicaRequest::Hint);
+            Event::Hinting { target, holder, .. } => {
+                // Only the first holder of a hint can vote, and only in place of a replica that was not asked.
+                if self.replica_mut(*target).is_none()
+                    && self.hints.iter().all(|hint| hint.target != *target)
+                {
+                    self.add_replica(node, *holder, ReplicaRequest::Hint);
+                }
                 self.observe_hint_or_repair(at, node, event);
             }
             Event::Answered { from, siblings, counts, .. } => {

@@ -26,6 +26,13 @@ pub struct Outcomes {
     pub untried_writes: u64,
 }
 
+impl Outcomes {
+    /// Returns the numbers of the requests that have failed, and of all that were sent.
+    pub const fn failed_and_sent(self) -> [u64; 2] {
+        [self.failed_reads + self.failed_writes, self.reads + self.writes - self.untried_writes]
+    }
+}
+
 impl AddAssign for Outcomes {
     fn add_assign(&mut self, other: Self) {
         self.reads += other.reads;
@@ -85,6 +92,12 @@ impl RecentOutcomes {
             }
         }
         (number > 0).then_some(sum)
+    }
+
+    /// Returns the number of seconds that [`Self::sum`] covers.
+    pub(crate) fn covered_seconds(&self, now: Instant) -> u64 {
+        let number = self.number_of(now);
+        self.covered(number).last().map_or(0, |first| number - first.number)
     }
 
     fn number_of(&self, at: Instant) -> u64 {

@@ -7,9 +7,9 @@ use ringside_staleness::slo::RequestEnd;
 use ringside_staleness::{Latencies, LatencySeries};
 use ringside_store::{Duration, HashTable, Instant, Operation, RequestId, Response};
 
-use super::metrics::{MetricsObserver, RepairCounts, request_end};
+use super::metrics::{RareCounts, RepairCounts, request_end};
 use super::outcomes::{Outcomes, RecentOutcomes};
-use super::{Anomalies, Anomaly, Observer, RunChecker};
+use super::{Anomalies, Anomaly, Mechanisms, Observer, RunChecker};
 use crate::faults::{ActiveFaults, Transition};
 
 /// The number of the latest phases that are kept. Chaos at its highest rate begins 120 in a minute.
@@ -41,6 +41,10 @@ pub struct Phase {
     pub worst_age: Duration,
     /// The number of reads that returned siblings.
     pub conflicts: u64,
+    /// The number of reads that missed their client's own write.
+    pub missed_own: u64,
+    /// The last of these.
+    pub last_missed_own: LastCase,
     /// The last failed request.
     pub last_failed: LastCase,
     /// The last stale read.
@@ -49,8 +53,10 @@ pub struct Phase {
     pub last_conflict: LastCase,
     /// The number of faults that last throughout the phase.
     pub faults: usize,
-    /// The stale copies at the end of the last second before the phase.
+    /// The stale copies just before the phase.
     pub backlog_before: u64,
+    /// The lost writes and refused hints of all earlier phases.
+    pub rare_before: RareCounts,
     /// The time of the oldest write that had not converged when the phase began.
     pub oldest_pending_before: Option<Instant>,
     /// The repairs of all earlier phases.
@@ -80,6 +86,8 @@ pub(crate) struct Phases {
     /// The latencies of all requests, including those that straddle a change.
     pub(crate) series: LatencySeries,
     pub(crate) recent: RecentOutcomes,
+    /// The counters of the mechanisms when the present phase began.
+    pub(crate) counters_before: Mechanisms,
     pub(crate) last_failure: Instant,
     pub(crate) last_stale_read: Instant,
     open: HashTable<RequestId, OpenRequest>,
@@ -94,7 +102,8 @@ struct OpenRequest {
 
 impl Phases {
     /// Begins a phase if an intervention, which the metrics have read, changes the members or the workload.
-    pub(crate) fn on_intervention(&mut self, entry: &Entry, metrics: &MetricsObserver) {
+    pub(crate) fn on_intervention(&mut self, entry: &Entry, checker: &RunChecker) {
+        let metrics = &checker.metrics;
         let is_change =
             Transition::of(entry).is_some_and(|change| metrics.faults.concerns_members(change));
         if is_change && self.list.last().is_some_and(|phase| entry.at > phase.from) {
@@ -103,21 +112,22 @@ impl Phases {
                 self.past_latencies.remove(0);
                 self.ages.remove(0);
             }
-            let meter = &metrics.node_meter;
-            let backlog = meter.past.back().map_or(&[][..], |second| &second.backlog);
+            let end = metrics.before_change(entry.at);
             self.list.push(Phase {
                 from: entry.at,
                 first_entry: entry.number,
-                backlog_before: backlog.iter().map(|(_, count)| count).sum(),
+                backlog_before: end.backlog,
+                rare_before: end.rare,
                 oldest_pending_before: metrics
                     .monitor
                     .gauges()
                     .oldest_pending
                     .map(Instant::from_us),
-                repairs_before: RepairCounts::sum(&meter.current.totals),
+                repairs_before: RepairCounts::sum(&metrics.node_meter.current.totals),
                 ..Phase::default()
             });
             self.recent = RecentOutcomes::new(entry.at);
+            self.counters_before.clone_from(checker.summary.mechanisms());
             self.ages.push(Arc::default());
             self.past_latencies.push(Arc::new(std::mem::take(&mut self.latencies)));
         }
@@ -140,8 +150,8 @@ impl Phases {
     ) {
         let EntryKind::Returned { request, outcome } = &entry.kind else { return };
         let Some(open) = self.open.swap_remove(request) else { return };
-        let age = checker.anomalies.for_request(*request).iter().find_map(Anomaly::age);
-        self.count(entry.at, open, outcome, age);
+        let anomalies = checker.anomalies.for_request(*request);
+        self.count(entry.at, open, outcome, anomalies);
         if self.list.last().is_some_and(|phase| phase.first_entry <= open.entry_number) {
             let failed = u64::from(!outcome.is_ok());
             let outcomes = if open.operation == Operation::Get {
@@ -149,7 +159,7 @@ impl Phases {
                 Outcomes {
                     reads: 1,
                     failed_reads: failed,
-                    stale_reads: age.is_some().into(),
+                    stale_reads: anomalies.iter().any(Anomaly::is_stale).into(),
                     writes: untried,
                     failed_writes: 0,
                     untried_writes: untried,
@@ -162,14 +172,15 @@ impl Phases {
         }
     }
 
-    /// Counts a request that has ended. A stale read has an age.
+    /// Counts a request that has ended.
     fn count(
         &mut self,
         at: Instant,
         request: OpenRequest,
         outcome: &Outcome,
-        age: Option<Duration>,
+        anomalies: &[Anomaly],
     ) {
+        let age = anomalies.iter().find_map(Anomaly::age);
         let end = request_end(request.operation, at.since(request.began), outcome);
         self.series.record(at.as_us(), end);
         if end.has_failed {
@@ -197,6 +208,10 @@ impl Phases {
                 if siblings.len() > 1 {
                     phase.conflicts += 1;
                     phase.last_conflict = LastCase { at, whole: phase.reads };
+                }
+                if anomalies.contains(&Anomaly::MissedOwnWrite) {
+                    phase.missed_own += 1;
+                    phase.last_missed_own = LastCase { at, whole: phase.reads };
                 }
             }
             _ if straddles || !end.has_failed => {}

@@ -36,6 +36,7 @@ impl Default for Scenario {
             clients: ClientPlacement::default(),
             events: Vec::new(),
             example: None,
+            saved_at: None,
             story: None,
         }
     }

@@ -79,6 +79,9 @@ pub struct Scenario {
     pub seed: u64,
     /// The virtual time at which a non-interactive run ends, for example on the command line.
     pub duration: Duration,
+    /// The moment at which the app has saved this run, and at which it opens the file. It does not affect the run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub saved_at: Option<Duration>,
     /// The names of the nodes, and of the people: the named clients of a typed example, such as Ann. If a person's
     /// request names no coordinator, a hidden node that belongs to that person coordinates it.
     #[serde(skip_serializing_if = "Names::is_empty")]

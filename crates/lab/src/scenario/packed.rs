@@ -134,6 +134,7 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
             example,
             // A link omits the story, because the story does not affect the run.
             story: None,
+            saved_at: None,
         })
     }
 }

@@ -16,6 +16,7 @@ impl Scenario {
             story: _,
             example: _,
             duration: _,
+            saved_at: _,
             slo: _,
             request_slo: _,
             seed,

@@ -123,6 +123,12 @@ pub fn is_opening_scenario(other: &Scenario) -> bool {
         && other.events.iter().all(|event| event.at == Duration::ZERO)
 }
 
+/// Whether `other` is the scenario of the opening, or a run that was saved from it.
+pub fn begins_with_opening(other: &Scenario) -> bool {
+    let first_write = other.events.get(OTHER_KEYS.len());
+    is_opening_scenario(other) || first_write.is_some_and(|event| event.command == put(0))
+}
+
 /// Returns the write of a round. Round 0 is the initial write, which happens before the run is shown.
 fn put(round: usize) -> Command {
     let value = PROPOSED_VALUES[round % PROPOSED_VALUES.len()].to_owned();

@@ -1,6 +1,6 @@
 //! Comparison of the operations of two runs: their answers and their latencies.
 
-use ringside_sorted::{SortedMap, sort_few};
+use ringside_sorted::{SortedMap, SortedSet, sort_few};
 
 use ringside_language::{in_english, text};
 use ringside_sim::{ClientId, Entry, EntryKind, Outcome};
@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::answered::{AnswerChecker, AnswerMeasurements, Meter};
 use crate::format::{capitalised, client_name, operation_name, read_result};
-use crate::scenario::Scenario;
+use crate::scenario::{Command, Scenario};
 
 /// The maximum number of operations per run that wait for their counterpart in the other run to end. A limit is needed
 /// because an operation that exists in only one run would wait forever.
@@ -21,6 +21,8 @@ const MAX_UNPAIRED: usize = 10_000;
 /// Each journal must be read in order from its beginning. Entries of the two journals may be interleaved in any way.
 #[derive(Clone, Debug)]
 pub(super) struct Comparison {
+    /// The times and keys of the writes that only fill the cluster. No client sends them, so they are not compared.
+    preloads: SortedSet<(Instant, String)>,
     /// The requests of the operations in progress.
     open_requests: [SortedMap<RequestId, ClientRequest>; 2],
     /// For each run, the operations that have ended in that run but not yet in the other run.
@@ -133,7 +135,12 @@ pub struct DifferingOperation {
 impl Comparison {
     /// Creates the comparison of two runs of these scenarios.
     pub(super) fn new(scenarios: [&Scenario; 2]) -> Self {
+        let preloads = scenarios[0].events.iter().filter_map(|event| match &event.command {
+            Command::Preload { key, .. } => Some((Instant::ZERO + event.at, key.clone())),
+            _ => None,
+        });
         Self {
+            preloads: preloads.collect(),
             open_requests: Default::default(),
             unpaired_operations: Default::default(),
             checkers: scenarios.map(AnswerChecker::new),
@@ -161,6 +168,11 @@ impl Comparison {
                     return;
                 };
                 let latency_us = entry.at.since(client_request.at).as_us();
+                if latency_us == 0
+                    && self.preloads.contains(&(entry.at, client_request.key.name().to_owned()))
+                {
+                    return;
+                }
                 let answer = answer_of(outcome);
                 let outcome = outcome.clone();
                 self.pair_with_other_run(

@@ -39,7 +39,7 @@ use ringside_planning::compare::Situation;
 use crate::drawing::Point;
 use crate::effect::Timer;
 use crate::part::Part;
-use crate::state::disclosures::Disclosure;
+use crate::state::disclosures::{Disclosure, MechanismGroup};
 use crate::state::group_action::GroupAction;
 use crate::state::key_settings::KeySettings;
 use crate::state::layout::{
@@ -335,6 +335,8 @@ pub enum LayoutMessage {
     ShowPanel(Option<SidePanel>),
     /// Opens Settings with one group unfolded, or with none.
     ShowSettings(Option<SettingsGroup>),
+    /// Opens Settings with one group of its mechanisms unfolded.
+    ShowMechanism(MechanismGroup),
     /// Opens a dialog, or closes the dialog for `None`.
     ShowDialog(Option<Dialog>),
     /// Chooses which page of an incident's review Stage shows.

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use ringside_lab::present::present_traffic;
 use ringside_lab::scenario::duplicate_field_warnings;
-use ringside_lab::{Command, Lab, Scenario};
+use ringside_lab::{Command, Instant, Lab, Scenario};
 use ringside_language::text;
 use ringside_planning::file::{FileKind, decode};
 use ringside_planning::workload;
@@ -20,7 +20,7 @@ use crate::message::{
     ExampleMessage, LectureMessage, LessonMessage, LibraryAction, SettingsMessage, TeachMessage,
 };
 use crate::model::Feature;
-use crate::session::Session;
+use crate::session::{Playback, Replay, Session};
 use crate::state::history::Origin;
 use crate::state::notice::Notice;
 
@@ -89,12 +89,23 @@ fn open_scenario(session: &mut Session, name: &str, text: &str) {
             let was_playing = session.is_playing();
             let warnings =
                 [duplicate_field_warnings(text), lab.scenario().warnings()].concat().join("; ");
+            let saved_at = lab.scenario().saved_at.map(|at| Instant::ZERO + at);
             open_lab(session, lab, Origin::Own);
-            session.set_playing(was_playing);
-            session.notify(Notice::undoable(if warnings.is_empty() {
+            match saved_at {
+                Some(until) => session.set_playback(Playback::Replaying(Replay {
+                    until,
+                    position: None,
+                    then_play: false,
+                    skip_from: None,
+                })),
+                None => session.set_playing(was_playing),
+            }
+            session.notify(Notice::undoable(if !warnings.is_empty() {
+                text!("{name} is open, with a warning: {warnings}.")
+            } else if was_playing || saved_at.is_some() {
                 text!("{name} is open.")
             } else {
-                text!("{name} is open, with a warning: {warnings}.")
+                text!("{name} is open. Click Play to run it.")
             }));
         }
         Err(error) => refuse_file(session, name, &error.to_string()),

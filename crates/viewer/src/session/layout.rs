@@ -27,6 +27,10 @@ impl Session {
             LayoutMessage::ShowRing(picture) => self.show_picture(ViewKind::Ring, picture),
             LayoutMessage::ShowPanel(panel) => self.show_panel(panel),
             LayoutMessage::ShowSettings(group) => self.show_settings(group),
+            LayoutMessage::ShowMechanism(group) => {
+                self.layout.disclosures = self.layout.disclosures.with_only(group);
+                self.show_settings(Some(SettingsGroup::Mechanisms));
+            }
             LayoutMessage::ShowDialog(dialog) => self.layout.dialog = dialog,
             LayoutMessage::ShowTable(table) => {
                 self.layout.compare_table = Some(table);

@@ -49,6 +49,8 @@ pub(crate) struct UrlState {
     pub(crate) write_times_ms: Vec<f64>,
     /// The run that was shown before this one.
     pub(crate) previous: Option<Box<PreviousRun>>,
+    /// The id of the run that has a second entry in the history, so that the browser's Back button closes a case.
+    pub(crate) run_with_case_entry: Option<u64>,
     /// Whether the user has been told that the run is too long for a URL.
     pub(crate) has_warned_of_length: bool,
     /// Whether the browser has moved to another history entry, but the code that opens that entry's run is still being
@@ -85,6 +87,7 @@ impl UrlState {
             saved_at_ms: 0.0,
             write_times_ms: Vec::new(),
             previous: None,
+            run_with_case_entry: None,
             has_warned_of_length: false,
             is_navigation_pending: false,
         }
@@ -92,6 +95,18 @@ impl UrlState {
 
     pub(crate) fn mark_outdated(&mut self) {
         self.saved = None;
+    }
+
+    /// Returns the effect that gives the shown run a second entry, unless it has one.
+    pub(crate) fn add_case_entry(&mut self) -> Option<HistoryEffect> {
+        let fragment = self.fragment.clone()?;
+        if self.run_with_case_entry.replace(self.entry.run_id) == Some(self.entry.run_id) {
+            return None;
+        }
+        if let Some(previous) = &mut self.previous {
+            previous.is_reachable_by_back = false;
+        }
+        Some(HistoryEffect::Push(self.entry, fragment))
     }
 
     /// Records that a URL could not be written. The previous run may then have no history entry to go back to.

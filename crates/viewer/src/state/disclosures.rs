@@ -68,6 +68,15 @@ impl Disclosures {
         Self(self.0 ^ disclosure.bit())
     }
 
+    /// Returns the set in which one group of mechanisms is open, and the other groups are closed.
+    #[must_use]
+    pub const fn with_only(self, group: MechanismGroup) -> Self {
+        let others = Disclosure::Mechanisms.bit()
+            | Disclosure::MoreFaults.bit()
+            | Disclosure::Controls.bit();
+        Self(self.0 & others | Disclosure::Group(group).bit())
+    }
+
     /// Reads the form that [`Self::encode`] returns; bits without a meaning do nothing.
     pub fn read(text: &str) -> Self {
         let bits: u16 = text.parse().unwrap_or_default();

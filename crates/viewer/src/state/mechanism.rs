@@ -4,6 +4,8 @@ use ringside_lab::Settings;
 use ringside_lab::settings::{Holder, ReadRepair};
 use ringside_language::text;
 
+use super::disclosures::MechanismGroup;
+
 /// A mechanism with a switch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mechanism {
@@ -39,6 +41,18 @@ impl Mechanism {
             Self::SloppyQuorum => text!("Sloppy quorum"),
             Self::Gossip => text!("Gossip"),
             Self::Streaming => text!("Streaming"),
+        }
+    }
+
+    /// Returns the group of Settings that has its controls.
+    pub const fn group(self) -> MechanismGroup {
+        match self {
+            Self::ReadRepair => MechanismGroup::ReadRepair,
+            Self::HintedHandoff => MechanismGroup::Hints,
+            Self::AntiEntropy => MechanismGroup::AntiEntropy,
+            Self::SloppyQuorum => MechanismGroup::Quorums,
+            Self::Gossip => MechanismGroup::Gossip,
+            Self::Streaming => MechanismGroup::Streaming,
         }
     }
 

@@ -386,3 +386,18 @@ fn a_picture_from_before_the_fault_says_so_and_twins_name_their_key() {
     tab.look(ViewKind::Twins);
     assert_says(tab.caption(), "“colour”");
 }
+
+#[test]
+fn the_browsers_back_button_closes_a_case() {
+    let mut tab = in_partition(2, 2, 3_000);
+    tab.pause();
+    for _ in 0..2 {
+        tab.send(CaseMessage::Show(CaseKind::FailedRequest, Among::Period([0.0, f64::MAX])));
+        assert!(!tab.model().layout.shows_all_keys());
+        tab.wait_ms(800);
+        let moment = tab.moment();
+        tab.back();
+        assert!(tab.model().layout.shows_all_keys());
+        assert_eq!(tab.moment(), moment);
+    }
+}

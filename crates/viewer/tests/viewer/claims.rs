@@ -2,19 +2,24 @@
 //!
 //! A claim starts on the first screen with traffic, at N = 3, R = 1 and W = 2. To add one, add a row to [`CLAIMS`].
 
-use ringside_lab::Command;
+use ringside_lab::settings::{Ask, Order, Truncation};
+use ringside_lab::twins::TwinSetting;
+use ringside_lab::{Command, CoordinatorChoice, Duration, Settings};
 use ringside_viewer::Mechanism::{AntiEntropy, HintedHandoff, ReadRepair, SloppyQuorum};
 use ringside_viewer::drawing::scene::Size;
 use ringside_viewer::runs::navigation::RunMessage;
+use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::tokens::TokenChoice;
-use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::state::view::{RingPictureKind, ViewKind};
+use ringside_viewer::views::cases::CaseMessage;
 use ringside_viewer::views::staleness::picture::Chart;
-use ringside_viewer::{Mechanism, Message};
+use ringside_viewer::views::twins::{CompareWith, TwinsMessage};
+use ringside_viewer::{LayoutMessage, Mechanism, Message, ViewFrame};
 
 use self::Step::{
-    AddNode, Crash, Falls, IsAtMost, LargestShare, Partition, Quorum, Restart, Rises, Says, Slow,
-    Stays, Switch, Take, Tokens, Watch,
+    AddNode, Coordinator, Crash, Falls, HasRow, Heal, IsAtMost, LargestShare, Partition, Quorum,
+    Restart, Rises, Says, Set, SharedKeys, Slow, Stays, Switch, Take, Tokens, Wait, Watch,
 };
 use crate::harness::{A, B, Tab, assert_says};
 use crate::pictures::scene_texts;
@@ -34,8 +39,15 @@ enum Step {
     Slow,
     Tokens(TokenChoice),
     AddNode,
+    /// Changes a field in Settings.
+    Set(fn(&mut Settings)),
+    SharedKeys,
+    Coordinator(CoordinatorChoice),
+    Heal,
     /// Lets this many seconds pass, in which the caption must not flicker.
     Watch(u32),
+    /// Lets this many seconds pass, in which the caption may change as rare events add up.
+    Wait(u32),
     Rises(&'static str),
     Falls(&'static str),
     /// The figure changes by less than half.
@@ -43,6 +55,8 @@ enum Step {
     IsAtMost(&'static str, f64),
     LargestShare(&'static str),
     Says(&'static str),
+    /// The chart has a row with this title, and a figure above zero in it.
+    HasRow(&'static str),
     /// Takes an offer of the caption.
     Take(Offer),
 }
@@ -52,6 +66,9 @@ const FAILED: &str = "failed requests";
 const READ: &str = "the median read";
 const WRITE: &str = "the median write";
 const BACKLOG: &str = "stale replicas";
+
+const LAST_WRITE_WINS: fn(&mut Settings) =
+    |settings| settings.versions.order = Order::LastWriteWins;
 
 /// The stale replicas of the writes that are on their way.
 const USUAL_BACKLOG: f64 = 6.0;
@@ -120,6 +137,28 @@ const CLAIMS: &[(&str, &[Step])] = &[
         Tokens(TokenChoice::Even), AddNode, Says("F relieves only"),
         Tokens(TokenChoice::Random(64)), AddNode, Says("relieves every other node"),
     ]),
+    ("hints stop at their limit", &[
+        Switch(HintedHandoff, true), Set(|settings| settings.hints.most_per_target = 2), Watch(5), Crash, Watch(10),
+        Says("hints were refused"), Says("keeps at most 2 hints for each replica"), HasRow("Refused hints"),
+    ]),
+    ("vector clocks keep both sides' writes", &[
+        SharedKeys, Quorum(3, 1, 1), Watch(5), Partition, Watch(20), Heal, Wait(10), HasRow("Conflicts"),
+        Set(LAST_WRITE_WINS), Watch(5), Says("Last write wins: "), Says("keys have siblings, of which only the latest will survive"),
+        HasRow("Lost writes"),
+    ]),
+    ("last write wins loses writes instead", &[
+        Set(LAST_WRITE_WINS), SharedKeys, Quorum(3, 1, 1), Watch(5), Partition, Watch(20), Says("writes were lost"),
+        Heal, Wait(10), HasRow("Lost writes"),
+    ]),
+    ("busy clients conflict without a fault", &[
+        Watch(10), SharedKeys, Watch(30), Rises("conflicts"), Says("two clients can write one key at once"),
+    ]),
+    ("a fixed node helps a client to read its own write", &[
+        Quorum(3, 1, 1), Watch(60), Coordinator(CoordinatorChoice::Any), Wait(55), Rises("reads that miss their own write"),
+    ]),
+    ("frequent anti-entropy converges soon", &[
+        Partition, Watch(20), Switch(AntiEntropy, true), Heal, Watch(15), Says("Converged within"), Says("every 5 s"),
+    ]),
 ];
 
 #[test]
@@ -154,6 +193,152 @@ fn stale_copies_fall_further_with_read_repair_than_by_new_writes_alone() {
     }
 }
 
+#[test]
+fn the_replicas_agree_later_if_anti_entropy_is_rare() {
+    for seed in 1..=3 {
+        let rare = Set(|settings| settings.anti_entropy.period = Duration::from_secs(30));
+        let [soon, late] = [Watch(0), rare].map(|period| {
+            let steps = [
+                period,
+                Switch(AntiEntropy, true),
+                Partition,
+                Watch(20),
+                Heal,
+                Watch(45),
+                Says("Converged within"),
+            ];
+            chart(&try_claim(&steps, seed)).phases.last().and_then(|phase| phase.convergence_ms)
+        });
+        assert!(soon < late, "{soon:?} and {late:?}");
+    }
+}
+
+#[test]
+fn nodes_shows_who_takes_the_requests_of_a_crashed_node() {
+    for seed in 1..=3 {
+        let mut tab = try_claim(&[Watch(15), Crash, Watch(15)], seed);
+        tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
+        assert_says(tab.caption(), "Requests for A now go to B");
+        assert_says(tab.caption(), "that is the clients’ failover, and no property of the ring");
+        let ViewFrame::Nodes(table) = &tab.model().snapshot.view_frame else {
+            panic!("Nodes is open")
+        };
+        let load = |row: usize| {
+            let cell = &table.rows[row].cells[0];
+            let former = cell
+                .note
+                .as_deref()
+                .and_then(|note| note.strip_prefix("was "))
+                .expect("a former load");
+            assert!(cell.former > Some(0));
+            [former, &cell.figure].map(|figure| figure.parse::<f64>().expect("a number"))
+        };
+        let [[crashed, none], [before, after]] = [0, 1].map(load);
+        let sum_before: f64 = (0..5).map(|row| load(row)[0]).sum();
+        assert!((180.0..220.0).contains(&sum_before), "{sum_before} of 200 requests a second");
+        assert!(
+            none < 1.0 && after > before + crashed / 5.0,
+            "B has {after} after {before}, and A had {crashed}"
+        );
+    }
+}
+
+#[test]
+fn twins_shows_conflicts_beside_lost_writes() {
+    let mut tab = try_claim(&[SharedKeys, Quorum(3, 1, 1), Partition, Watch(20), Heal, Wait(5)], 1);
+    tab.pause();
+    tab.look(ViewKind::Twins);
+    tab.send(TwinsMessage::Compare(CompareWith::Setting(TwinSetting::Versions(
+        Order::LastWriteWins,
+    ))));
+    tab.wait_until(|model| matches!(&model.snapshot.view_frame, ViewFrame::Twins(frame) if frame.runs.is_some() && frame.catch_up_progress.is_none()));
+    let texts = scene_texts(&tab.scene());
+    let are_zero = |name: &str| -> Vec<bool> {
+        texts
+            .iter()
+            .filter(|text| text.ends_with(name))
+            .map(|text| text.starts_with("0 "))
+            .collect()
+    };
+    assert_eq!(are_zero("reads with siblings"), [false, true], "{texts:?}");
+    assert_eq!(are_zero("lost writes"), [true, false], "{texts:?}");
+}
+
+#[test]
+fn every_field_of_the_settings_gets_its_answer_in_over_time_and_in_all_keys() {
+    type Field = (fn(&mut Settings), &'static str, &'static str);
+    let fields: [Field; 14] = [
+        (|settings| settings.versions.order = Order::Plain, "Plain version vectors: ", "conflicts"),
+        (LAST_WRITE_WINS, "Last write wins: ", "lost"),
+        (
+            |settings| {
+                settings.versions.truncation =
+                    Some(Truncation { entries: 2, age: Duration::from_secs(1) })
+            },
+            "Clocks cut to 2 writers after 1 s: ",
+            "truncated clocks since then",
+        ),
+        (|settings| settings.quorum.ask = Ask::Quorum, "Reads ask only R: ", "the p99 of reads"),
+        (|settings| settings.quorum.digests = true, "Digest reads on: ", "digests since then"),
+        (
+            |settings| settings.quorum.speculation = Some(0.95),
+            "Speculative reads after p95: ",
+            "speculative reads since then",
+        ),
+        (
+            |settings| settings.quorum.register = true,
+            "Linearizable register on: ",
+            "the median write",
+        ),
+        (
+            |settings| settings.quorum.most_in_progress = Some(1),
+            "At most 1 request in progress: ",
+            "refused requests since then",
+        ),
+        (
+            |settings| settings.hints.most_per_target = 5,
+            "At most 5 hints per replica: ",
+            "no hint was refused",
+        ),
+        (
+            |settings| settings.hints.window = Duration::from_secs(5),
+            "Hint window 5 s: ",
+            "expired hints since then: 0",
+        ),
+        (
+            |settings| settings.anti_entropy.depth = 8,
+            "Merkle trees of depth 8: ",
+            "hashes compared since then",
+        ),
+        (
+            |settings| settings.gossip.period = Duration::from_secs(1),
+            "Gossip every 1 s: ",
+            "suspicions since then: 0",
+        ),
+        (
+            |settings| settings.streaming.keys_per_message = 5,
+            "Streaming in batches of 5 keys: ",
+            "streamed keys since then: 0",
+        ),
+        (
+            |settings| settings.deletes.default_ttl = Some(Duration::from_secs(1)),
+            "Values kept for 1 s: ",
+            "expired values since then",
+        ),
+    ];
+    for (change, label, answer) in fields {
+        let mut tab = try_claim(&[Crash, Watch(5), Set(change), Wait(8)], 1);
+        for view in [
+            LayoutMessage::ShowView(ViewKind::Staleness),
+            LayoutMessage::ShowRing(RingPictureKind::AllKeys),
+        ] {
+            tab.send(view);
+            assert_says(tab.caption(), label);
+            assert_says(tab.caption().to_lowercase(), answer);
+        }
+    }
+}
+
 fn try_claim(steps: &[Step], seed: u64) -> Tab {
     let mut tab = Tab::first_visit();
     tab.send(RunMessage::SetSeed(seed));
@@ -178,8 +363,18 @@ fn take(tab: &mut Tab, step: Step) {
             tab.show_ranges();
             tab.send(RunMessage::SetVirtualNodes(choice));
         }
+        Set(change) => tab.change_settings(change),
+        SharedKeys => tab.send(CaseMessage::ShareKeys),
+        Coordinator(choice) => tab.send(Command::Coordinator(choice)),
+        Heal => tab.send(Command::Heal),
+        HasRow(title) => {
+            let data = chart(tab);
+            let strip = data.strips.iter().find(|strip| strip.title == title).expect(title);
+            assert!(strip.lines[0].figures.iter().any(|figure| figure.value > 0.0), "{strip:?}");
+        }
         AddNode => tab.send(Message::AddNode),
-        Watch(seconds) => watch(tab, seconds),
+        Watch(seconds) => assert_no_flicker(watch(tab, seconds)),
+        Wait(seconds) => _ = watch(tab, seconds),
         Rises(name) => check_figures(tab, name, " rose", &|old, new| new > old),
         Falls(name) => check_figures(tab, name, " fell", &|old, new| new < old),
         Stays(name) => check_figures(tab, name, "", &|old, new| (new - old).abs() < old / 2.0),
@@ -193,7 +388,8 @@ fn take(tab: &mut Tab, step: Step) {
     }
 }
 
-fn watch(tab: &mut Tab, seconds: u32) {
+/// Checks the chart and its caption for some seconds, and returns the headline of each second without its figures.
+fn watch(tab: &mut Tab, seconds: u32) -> Vec<String> {
     tab.play();
     let mut wordings = Vec::new();
     for _ in 0..seconds {
@@ -205,12 +401,16 @@ fn watch(tab: &mut Tab, seconds: u32) {
         );
     }
     println!("  {:?}", tab.model().snapshot.caption);
+    check_chart(tab);
+    wordings
+}
+
+fn assert_no_flicker(mut wordings: Vec<String>) {
     wordings.retain(|wording| wording != "Measuring");
     wordings.dedup();
     // A share that has fallen to zero may add one last wording.
     wordings.pop_if(|last| last.ends_with("toafters"));
     assert!(wordings.len() <= 2, "{wordings:?}");
-    check_chart(tab);
 }
 
 /// Checks the last two figures of a line, that both are drawn, and that the caption names them.

@@ -201,7 +201,7 @@ fn speculation_hides_a_slow_node_from_the_p99() {
     assert_says(finding(&lab_at("slow-node", 24)), "E slow: the p99 of reads rose from");
     assert_says(
         finding(&lab_at("slow-node", 39)),
-        "Speculative reads on: the p99 of reads fell from",
+        "Speculative reads after p50: the p99 of reads fell from",
     );
 }
 

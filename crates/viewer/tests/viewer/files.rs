@@ -1,6 +1,6 @@
 //! Files that are opened.
 
-use ringside_lab::Command;
+use ringside_lab::{Command, Instant, Scenario};
 use ringside_viewer::state::history::Origin;
 
 use crate::harness::{B, Tab, assert_says, at_ms};
@@ -13,10 +13,30 @@ fn a_saved_scenario_leads_to_the_same_moment() {
     author.play_to(at_ms(2_000));
     let mut tab = Tab::quiet();
     tab.drop_file("run.json", &author.viewer.lab().to_scenario().to_json());
-    assert_eq!((tab.notice().as_str(), tab.model().origin), ("run.json is open.", Origin::Own));
+    assert_eq!(
+        (tab.notice().as_str(), tab.model().origin),
+        ("run.json is open. Click Play to run it.", Origin::Own)
+    );
     tab.play_to(author.now());
     tab.scrub_to(author.now());
     assert_eq!(tab.moment(), author.moment());
+}
+
+#[test]
+fn a_saved_run_opens_at_its_moment_with_the_ring_as_it_was() {
+    let mut author = Tab::first_visit();
+    author.send(Command::Crash(B));
+    author.play_to(at_ms(2_000));
+    let saved_at = Some(author.now().since(Instant::ZERO));
+    let mut tab = Tab::quiet();
+    tab.drop_file(
+        "run.json",
+        &Scenario { saved_at, ..author.viewer.lab().to_scenario() }.to_json(),
+    );
+    tab.wait_until(|model| model.snapshot.replay_progress.is_none());
+    assert_eq!((tab.now(), tab.model().playing, tab.is_up(B)), (author.now(), false, false));
+    let top = |tab: &Tab| tab.scene().ring.expect("a ring").ring.at(0.0);
+    assert!(top(&tab).distance(top(&author)) < 40.0);
 }
 
 #[test]

@@ -1,10 +1,12 @@
 //! What a larger quorum costs: the times on the ring, and a slow replica.
 
 use ringside_lab::Command;
+use ringside_lab::settings::Holder;
+use ringside_lab::views::ring::Role;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::{Mechanism, Message};
 
-use crate::harness::{A, B, C, Tab, assert_says};
+use crate::harness::{A, B, C, D, E, Tab, assert_says};
 use crate::lecture::{after_one_write, click, settle};
 
 fn wait_ms(tab: &mut Tab, verb: Verb) -> f64 {
@@ -76,4 +78,56 @@ fn a_failed_write_has_waited_for_the_whole_timeout() {
     assert_says(tab.scene().description, "Ann got an error. (after 504 ms).");
     let wait = tab.model().snapshot.ring.answer.clone().and_then(|answer| answer.wait);
     assert_eq!(wait.map(|wait| wait.timeout_share), Some(1.0));
+}
+
+#[test]
+fn under_a_strict_quorum_a_hint_has_no_slot_and_is_not_waited_for() {
+    for holder in [Holder::StandIn, Holder::Coordinator] {
+        for has_gossip in [false, true] {
+            let mut tab = Tab::first_visit();
+            tab.set_quorum(3, 1, 3);
+            tab.change_settings(|settings| {
+                settings.hints.on = true;
+                settings.hints.holder = holder;
+                settings.gossip.on = has_gossip;
+            });
+            tab.play_for_ms(2_000);
+            tab.send(Command::Crash(C));
+            tab.play_for_ms(5_000);
+            assert!(!tab.write_at(E, "red").ok);
+            tab.play_for_ms(200);
+            assert_says(
+                tab.caption(),
+                "It waited in vain for C. A hint is no vote without a sloppy quorum.",
+            );
+            let ring = &tab.model().snapshot.ring;
+            assert_eq!(
+                ring.answer.as_ref().and_then(|answer| Some(answer.votes.as_ref()?.asked)),
+                Some(3)
+            );
+            let written = ring.holders.iter().filter(|holder| holder.has_write);
+            assert_eq!(written.map(|holder| holder.node).collect::<Vec<_>>(), [A, B]);
+            assert!(ring.holders.iter().any(|holder| holder.hints_for == [C]));
+        }
+    }
+}
+
+#[test]
+fn the_fallback_of_a_sloppy_read_is_no_former_replica() {
+    let mut tab = Tab::first_visit();
+    tab.send(Message::SwitchMechanism(Mechanism::SloppyQuorum, true));
+    tab.play_for_ms(2_000);
+    tab.click_partition();
+    tab.play_for_ms(5_000);
+    for node in [A, B, C, D, E, A, B, C, D, E] {
+        tab.read_at(node);
+        tab.play_for_ms(300);
+        let roles: Vec<Role> =
+            tab.model().snapshot.ring.holders.iter().map(|holder| holder.role).collect();
+        assert!(
+            roles.contains(&Role::Fallback) && !roles.contains(&Role::FormerReplica),
+            "{roles:?}"
+        );
+        tab.write_at(node, "red");
+    }
 }

@@ -101,6 +101,9 @@ impl SvgBuilder {
         match element.tag_name().to_ascii_lowercase().as_str() {
             "svg" => self.draw_svg(element),
             "canvas" => self.draw_canvas(element),
+            "input" if element.matches("[type=checkbox]").unwrap_or(false) => {
+                self.draw_checkbox(element, &style)
+            }
             _ => {
                 self.draw_box(element, &style);
                 self.draw_children(element, &style);
@@ -191,10 +194,12 @@ impl SvgBuilder {
         if text.starts_with(char::is_whitespace) && previous_sibling.is_some() {
             collapsed_text.insert(0, ' ');
         }
+        if text.ends_with(char::is_whitespace) && node.next_sibling().is_some() {
+            collapsed_text.push(' ');
+        }
         let font_size = parse_pixels(&property(style, "font-size")).max(1.0);
-        // The browser wraps long text, but SVG does not. Estimate the number of lines from the height, assuming 1.5
-        // times the font size per line, and wrap the text into that many lines.
-        let line_count = ((height / (font_size * 1.5)).round() as usize).max(1);
+        // The browser wraps long text, but SVG does not. Wrap the text into as many lines as it has on the screen.
+        let line_count = range.get_client_rects().map_or(1, |lines| lines.length().max(1) as usize);
         let line_height = height / line_count as f64;
         let lines = if line_count == 1 {
             vec![collapsed_text]
@@ -219,6 +224,19 @@ impl SvgBuilder {
                 escaped(&line)
             );
         }
+    }
+
+    /// Draws a checkbox, which the browser paints without any style.
+    fn draw_checkbox(&mut self, element: &Element, style: &CssStyleDeclaration) {
+        let [x, y, width, _] = self.relative_bounds(&element.get_bounding_client_rect());
+        let tick =
+            if element.matches(":checked").unwrap_or(false) { "M3 8.5l3.5 3.5L13 4.5" } else { "" };
+        _ = writeln!(
+            self.markup,
+            "<path transform=\"translate({x:.2} {y:.2}) scale({:.2})\" d=\"M1 1h14v14H1z{tick}\" fill=\"none\" stroke=\"{}\" stroke-width=\"1.5\"/>",
+            width / 16.0,
+            escaped(&property(style, "color"))
+        );
     }
 
     /// Draws a copy of an SVG element.

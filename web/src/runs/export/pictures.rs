@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
-use ringside_lab::Scenario;
+use ringside_lab::format::describe_levels;
 use ringside_lab::views::ring::Caption;
+use ringside_lab::{Levels, Scenario};
 use ringside_language::text;
 use ringside_viewer::ViewModel;
 use ringside_viewer::guide::ShownCaption;
@@ -166,6 +167,8 @@ fn picture_texts(model: &ViewModel) -> PictureTexts {
             .is_some_and(|example| example.subject != example::Subject::Store)
     {
         String::new()
+    } else if snapshot.frame.levels != Levels::default() {
+        format!("N = {}, {}", quorum.n(), describe_levels(snapshot.frame.levels))
     } else {
         format!("N = {}, R = {}, W = {}", quorum.n(), quorum.r(), quorum.w())
     };

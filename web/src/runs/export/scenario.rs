@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::Scenario;
+use ringside_lab::{Instant, Scenario};
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::state::notice::Notice;
@@ -22,7 +22,11 @@ pub(super) fn scenario_button(runtime: &Runtime, scenario: &Rc<Scenario>) -> Htm
         Callback::from(move |_: MouseEvent| {
             let name = files::name(&scenario, ".json");
             // Let any pending jump in time finish first, so that the whole run is saved.
-            let saved_scenario = runtime.read_when_finished(|viewer| viewer.lab().to_scenario());
+            let saved_scenario = runtime.read_when_finished(|viewer| {
+                let lab = viewer.lab();
+                let saved_at = (!lab.commands().is_empty()).then(|| lab.now().since(Instant::ZERO));
+                Scenario { saved_at, ..lab.to_scenario() }
+            });
             match saved_scenario.check().map(|()| saved_scenario.to_json()) {
                 Ok(text) => {
                     // `save_text` starts the download, and returns whether the browser allowed it.

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::guarantees::{CentresGuarantee, ReadGuarantee, Strength};
 use ringside_lab::views::ring::RingFrame;
 use ringside_lab::{Command, Level, Levels, MAX_NODES, Quorum};
-use ringside_language::text;
+use ringside_language::{count, text};
 use ringside_planning::compare::level_name;
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::runs::navigation::RunMessage;
@@ -91,6 +91,9 @@ pub(crate) fn QuorumPanel(props: &QuorumPanelProps) -> Html {
             </div>
             if in_each.is_some() && centre_count > 1 {
                 <small>{ text!("N counts each data centre: {n} replicas in all.") }</small>
+            }
+            if props.nodes < n.into() {
+                <small>{ count!(props.nodes as u64, "Only # node is left, so no key has N replicas.", "Only # nodes are left, so no key has N replicas.") }</small>
             }
             if centres.is_some() {
                 { level_choices(&runtime, props.levels) }

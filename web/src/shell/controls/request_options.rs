@@ -1,5 +1,6 @@
 //! The options of the next request: its person, its coordinator and its time to live.
 
+use ringside_lab::Settings;
 use ringside_lab::frame::ClientReads;
 use ringside_lab::{Duration, NodeId, Person};
 use ringside_language::text;
@@ -24,8 +25,8 @@ pub(crate) struct RequestOptionsProps {
     /// replaces those versions.
     #[prop_or_default]
     pub(crate) client_reads: Option<ClientReads>,
-    /// The store's default time to live (TTL), or `None` if values never expire by default.
-    pub(crate) default_ttl: Option<Duration>,
+    /// The store's settings, which have the default time to live (TTL) and the rule for versions.
+    pub(crate) settings: Settings,
 }
 
 /// The option value that lets the app choose the coordinator.
@@ -51,7 +52,7 @@ pub(crate) fn RequestOptions(props: &RequestOptionsProps) -> Html {
                     { ttl_select(&runtime, props) }
                 }
             </div>
-            <Writer client_reads={props.client_reads.clone()} />
+            <Writer client_reads={props.client_reads.clone()} settings={props.settings.clone()} />
         </Panel>
     }
 }
@@ -94,7 +95,11 @@ fn ttl_select(runtime: &Runtime, props: &RequestOptionsProps) -> Html {
         let seconds = option_value.parse().ok().filter(|seconds| *seconds > 0);
         runtime.send(FormMessage::SetTtl(seconds.map(Duration::from_secs)));
     });
-    let default = props.default_ttl.map_or(text!("never").to_owned(), format::configured_duration);
+    let default = props
+        .settings
+        .deletes
+        .default_ttl
+        .map_or(text!("never").to_owned(), format::configured_duration);
     let mut choices = vec![Choice::new(DEFAULT_TTL_OPTION, text!("Default ({default})"))];
     choices.extend(TTL_CHOICES_S.map(|seconds| {
         Choice::new(seconds.to_string(), format::configured_duration(Duration::from_secs(seconds)))

@@ -4,13 +4,13 @@ use ringside_lab::Settings;
 use ringside_language::text;
 
 use ringside_viewer::state::disclosures::Disclosure;
-use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::layout::{SettingsGroup, SidePanel};
 use ringside_viewer::{LayoutMessage, Mechanism, Message};
 use yew::prelude::*;
 
 use crate::runtime::Runtime;
 use crate::shell::focus_view;
-use crate::widgets::{described_switch, named_switch};
+use crate::widgets::{Picture, described_switch, icon, named_switch};
 
 /// Renders the switches. Each turns on whatever its mechanism needs.
 pub(crate) fn switches(runtime: &Runtime, settings: &Settings) -> Html {
@@ -19,11 +19,12 @@ pub(crate) fn switches(runtime: &Runtime, settings: &Settings) -> Html {
     }
     let switch = |mechanism: Mechanism| {
         let on = mechanism.is_on(settings);
-        named_switch(
-            mechanism.title(),
-            on,
-            runtime.send_callback(Message::SwitchMechanism(mechanism, !on)),
-        )
+        html! {
+            <div>
+                { named_switch(mechanism.title(), on, runtime.send_callback(Message::SwitchMechanism(mechanism, !on))) }
+                { group_button(runtime, mechanism.title(), LayoutMessage::ShowMechanism(mechanism.group())) }
+            </div>
+        }
     };
     html! {
         <div class="switches" role="group" aria-label={text!("Repairs and fallbacks")}>
@@ -39,7 +40,18 @@ pub(crate) fn traffic_switch(runtime: &Runtime, is_on: Option<bool>) -> Option<H
     Some(html! {
         <div class="traffic">
             { described_switch(text!("Traffic"), Some(text!("requests of other clients")), is_on, onclick) }
+            { group_button(runtime, text!("Traffic"), LayoutMessage::ShowSettings(Some(SettingsGroup::Traffic))) }
         </div>
+    })
+}
+
+/// Renders the button beside a switch, which opens Settings at that switch's group.
+fn group_button(runtime: &Runtime, name: &str, message: LayoutMessage) -> Option<Html> {
+    let label = text!("Options of {name}");
+    runtime.model().offers_settings().then(|| html! {
+        <button type="button" class="icon-button switch-options" aria-label={label.clone()} title={label} onclick={runtime.send_callback(message)}>
+            { icon(Picture::Sliders) }
+        </button>
     })
 }
 

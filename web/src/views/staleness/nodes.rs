@@ -80,6 +80,9 @@ fn row(
                 <span>{ &cell.figure }</span>{ " " }<small>{ cell.note.clone() }</small>
                 <svg viewBox={format!("0 -100 {} 100", cell.history.len().max(1))} preserveAspectRatio="none" aria-hidden="true">
                     <path d={outline(&cell.history)} />
+                    if let Some(height) = cell.former {
+                        <path class="former" d={format!("M0 -{height}h{}", cell.history.len())} />
+                    }
                 </svg>
             </td>
         }

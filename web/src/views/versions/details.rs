@@ -6,6 +6,7 @@ use ringside_lab::settings::Order;
 use ringside_lab::views::versions::{Dropped, Lineage, WriteOutcome};
 use ringside_language::{count, text};
 use ringside_viewer::format;
+use ringside_viewer::state::notice::Notice;
 use ringside_viewer::views::versions::{
     StatesFrame, StatesRow, VersionsFrame, VersionsMessage, value_name,
 };
@@ -111,7 +112,12 @@ fn resolve_siblings_form(runtime: &Runtime, lineage: &Lineage) -> Html {
             .target_dyn_into::<Element>()
             .and_then(|form| form.query_selector("input").ok()?);
         if let Some(field) = field.and_then(|field| field.dyn_into::<HtmlInputElement>().ok()) {
-            submit_runtime.send(VersionsMessage::Replace(Some(field.value())));
+            match field.value() {
+                value if value.is_empty() => {
+                    submit_runtime.send(Notice::refused(text!("Type the merged value first.")))
+                }
+                value => submit_runtime.send(VersionsMessage::Replace(Some(value))),
+            }
         }
     };
     html! {
@@ -119,7 +125,7 @@ fn resolve_siblings_form(runtime: &Runtime, lineage: &Lineage) -> Html {
             <>{ for lineage.current.iter().map(keep_button) }</>
             <label class="field">
                 <span class="field-name">{ text!("Or merge by hand") }</span>
-                <input type="text" required=true maxlength="200" spellcheck="false" autocapitalize="off" />
+                <input type="text" maxlength="200" spellcheck="false" autocapitalize="off" />
             </label>
             <button type="submit" class="primary">{ text!("Write merged") }</button>
         </form>

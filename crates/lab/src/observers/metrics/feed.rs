@@ -5,7 +5,7 @@ use ringside_store::{Event, Instant};
 
 use super::recovery::Recovery;
 use super::store_adapter::Replicas;
-use super::{MetricsObserver, Sample};
+use super::{MetricsObserver, RareCounts, Sample};
 use crate::faults::{Fault, Transition};
 
 impl MetricsObserver {
@@ -48,15 +48,17 @@ impl MetricsObserver {
                 self.true_values.attempt(request, key, update);
             }
             ObservationKind::Wiped(node) => {
-                let lost_before = self.lost_writes;
+                self.before_change = Some((at, self.before_change(at)));
+                let lost_before = self.rare_events.total.lost_writes;
                 self.feed_oracle(at, |oracle, at| oracle.wiped(at, node));
-                self.wiped_writes += self.lost_writes - lost_before;
+                self.wiped_writes += self.rare_events.total.lost_writes - lost_before;
             }
             ObservationKind::Hints { node, held, bytes, oldest, .. } => {
                 let oldest = oldest.map(Instant::as_us);
                 self.feed_oracle(at, |oracle, at| oracle.hints(at, node, held, bytes, oldest));
             }
             ObservationKind::Ring { ring, n } => {
+                self.before_change = Some((at, self.before_change(at)));
                 self.n = n;
                 self.node_meter.has_ring_changed |= at > Instant::ZERO;
                 self.follow(at, Transition::Ring(ring.nodes()));
@@ -113,6 +115,10 @@ impl MetricsObserver {
             Event::QuorumMet { request, have, .. } => {
                 let n = self.n;
                 self.feed_oracle(at, |oracle, at| oracle.committed(at, *request, *have, n));
+            }
+            Event::HintRefused { .. } => {
+                self.rare_events
+                    .record(at, RareCounts { refused_hints: 1, ..RareCounts::default() });
             }
             Event::Repaired { changed: true, .. } => {
                 self.feed_oracle(at, |oracle, _| oracle.read_repaired());

@@ -9,6 +9,7 @@ mod alert_metrics;
 mod feed;
 mod nodes;
 mod operations;
+mod rare_events;
 mod recovery;
 mod store_adapter;
 mod summary;
@@ -20,6 +21,7 @@ pub use alert_metrics::{AlertMetrics, Buckets};
 pub(crate) use nodes::{CoordinatedRequest, KEPT_SECONDS, request_end};
 pub use nodes::{NodeTotals, RepairCounts};
 pub(crate) use operations::OracleRules;
+pub use rare_events::RareCounts;
 pub use recovery::RepairTally;
 pub(crate) use store_adapter::{Replicas, RingsideStore, VersionSet, Write};
 pub use summary::{
@@ -62,10 +64,11 @@ pub(crate) struct MetricsObserver {
     read_time_us: u64,
     /// The number of reads that were answered, but took longer.
     pub(crate) slow_reads: u64,
-    /// The number of acknowledged writes that were lost.
-    pub(crate) lost_writes: u64,
-    /// The number of these that were lost at the moment of a wipe.
+    pub(crate) rare_events: rare_events::RareEvents,
+    /// The number of acknowledged writes that were lost at the moment of a wipe.
     pub(crate) wiped_writes: u64,
+    /// The figures from before the latest wipe or change of the ring, whose effects precede its entry in the journal.
+    before_change: Option<(Instant, PhaseEnd)>,
     pub(crate) node_meter: nodes::NodeMeter,
     pub(crate) windows: windows::RecentWindows,
     /// Counts read-modify-writes, and detects lost updates.
@@ -90,6 +93,13 @@ pub(crate) struct MetricsObserver {
     alert_metrics: Option<AlertMetrics>,
     /// The samples that the caller has not taken yet, or `None` if it wants none.
     pub(crate) samples: Option<Vec<(Instant, Sample)>>,
+}
+
+/// The figures with which a phase ends.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct PhaseEnd {
+    pub(crate) backlog: u64,
+    pub(crate) rare: RareCounts,
 }
 
 /// A single measurement of a run.
@@ -132,8 +142,9 @@ impl MetricsObserver {
             request_watch: RequestWatch::new(targets, &scenario.slo, COMPRESSION),
             read_time_us: (targets.read_time_ms * 1e3) as u64,
             slow_reads: 0,
-            lost_writes: 0,
+            rare_events: rare_events::RareEvents::default(),
             wiped_writes: 0,
+            before_change: None,
             node_meter: nodes::NodeMeter::default(),
             windows: windows::RecentWindows::default(),
             stale_reads: 0,
@@ -162,7 +173,7 @@ impl MetricsObserver {
         let Self {
             monitor,
             stale_reads,
-            lost_writes,
+            rare_events,
             anomalies,
             alert_metrics,
             samples,
@@ -180,6 +191,10 @@ impl MetricsObserver {
                 match finding {
                     Finding::Read(read) => {
                         *stale_reads += u64::from(read.is_stale());
+                        if read.missed_own {
+                            rare_events
+                                .record(at, RareCounts { missed_own: 1, ..RareCounts::default() });
+                        }
                         if let Some(last) = node_meter.current.requests.last_mut() {
                             last.is_stale = read.is_stale();
                         }
@@ -191,7 +206,8 @@ impl MetricsObserver {
                         }));
                     }
                     Finding::Lost { request, .. } => {
-                        *lost_writes += 1;
+                        rare_events
+                            .record(at, RareCounts { lost_writes: 1, ..RareCounts::default() });
                         let request = Some(RequestId(*request));
                         let anomaly = Anomaly::Lost { at };
                         anomalies.push(FoundAnomaly { at, request, anomaly });
@@ -224,6 +240,14 @@ impl MetricsObserver {
             let request = Some(lost);
             let anomaly = Anomaly::Overwritten { by };
             self.anomalies.push(FoundAnomaly { at: entry.at, request, anomaly });
+        }
+    }
+
+    /// Returns the figures from just before a change that is made now.
+    pub(crate) fn before_change(&self, now: Instant) -> PhaseEnd {
+        match self.before_change {
+            Some((at, end)) if at == now => end,
+            _ => PhaseEnd { backlog: self.monitor.gauges().debt, rare: self.rare_events.total },
         }
     }
 

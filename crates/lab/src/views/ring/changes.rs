@@ -12,7 +12,7 @@ use super::caption::{Caption, list_nodes, list_sibling_values};
 use super::groups::group_caption;
 use super::holdings::ReplicaVersions;
 use super::join::{larger_n_caption, smaller_n_caption};
-use super::settings::settings_caption;
+use super::settings::{settings_caption, with_doomed_siblings};
 use super::topology::{WalkStepKind, walk};
 use crate::faults::{Aspect, Fault, Transition};
 use crate::format::short_key;
@@ -63,7 +63,7 @@ fn single_change_caption(
     let name_key = |sentence| replica_versions.name_key(lab, sentence);
     let quorum_warning = || quorum_warning(lab, frame, replica_versions);
     let summary = || format!("{}.", capitalised(&summarise_intervention(change)));
-    let departure = |headline, node| departure_caption(headline, node, replica_versions);
+    let departure = |headline, node| departure_caption(lab, headline, node, replica_versions);
     let transition = Transition::of(entry);
     let affected = transition.and_then(Transition::fault).map(Fault::nodes).unwrap_or_default();
     match change {
@@ -99,8 +99,8 @@ fn single_change_caption(
             if let Some(caption) = settings_caption(lab, entry, settings) =>
         {
             Caption {
+                headline: with_doomed_siblings(lab, entry, caption.headline),
                 detail: replica_versions.repair_obstacle(lab).map_or(caption.detail, name_key),
-                ..caption
             }
         }
         Intervention::Slow { node, by } if *by > Duration::ZERO => {
@@ -112,7 +112,7 @@ fn single_change_caption(
         Intervention::Clock { node, skew } if skew.skew_us != 0 && skew.drift_ppm == 0 => {
             clock_caption(lab, *node, skew.skew_us)
         }
-        Intervention::Leave(node) if frame.nodes[node.index()].status.is_gone() => {
+        Intervention::Leave(node) if !lab.cluster().ring().nodes().contains(node) => {
             departure(text!("{node} has left the ring."), *node)
         }
         Intervention::Leave(node) => {
@@ -232,6 +232,7 @@ pub(super) fn clock_caption(lab: &Lab, node: NodeId, skew_us: i64) -> Caption {
 
 /// Returns the caption for a node that leaves or is removed, which names the key's replicas.
 fn departure_caption(
+    lab: &Lab,
     headline: String,
     node: NodeId,
     replica_versions: &ReplicaVersions,
@@ -240,8 +241,11 @@ fn departure_caption(
         replica_versions.replicas.iter().map(|(replica, _)| *replica).collect();
     let key = short_key(replica_versions.key.name());
     let nodes = list_nodes(&replicas);
+    let n = lab.cluster().quorum().n();
     let detail = if replicas.contains(&node) {
         text!("The replicas of “{key}” are still {nodes}.")
+    } else if replicas.len() < n.into() {
+        text!("Fewer nodes than N = {n} are left, so “{key}” is only on {nodes}.")
     } else {
         text!("The replicas of “{key}” are now {nodes}.")
     };

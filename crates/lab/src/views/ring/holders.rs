@@ -4,6 +4,7 @@ use ringside_sim::NodeView;
 use ringside_store::version::{Siblings, Version};
 use ringside_store::{Key, NodeId, Status};
 
+use crate::analysis::fault_history::settings_at;
 use crate::format::stamp;
 use crate::frame::OperationFrame;
 use crate::lab::Lab;
@@ -154,8 +155,11 @@ fn role_of_other_node(
         return Some(Role::Fallback);
     }
     let operation = operation
-        .filter(|operation| operation.replicas.iter().any(|asked| asked.node == view.id))?;
-    let is_sloppy_read = lab.cluster().settings().uses_fallbacks() && view.disk.get(key).is_none();
+        .filter(|operation| operation.has_asked(view.id) || operation.is_fallback(view.id))?;
+    let skips_replica =
+        lab.cluster().preference_list(key).iter().any(|replica| !operation.has_asked(*replica));
+    let is_sloppy_read = settings_at(lab, operation.invoked).uses_fallbacks()
+        && (skips_replica || view.disk.get(key).is_none());
     let is_fallback = operation.is_fallback(view.id) || is_sloppy_read;
     Some(if is_fallback { Role::Fallback } else { Role::FormerReplica })
 }

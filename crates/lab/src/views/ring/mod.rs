@@ -38,6 +38,7 @@ pub use repairs::can_arrive;
 pub use repairs::is_repair_expected;
 pub use repairs::repair_task;
 pub use repairs::{Repair, RepairKind};
+pub use settings::describe_doomed_siblings;
 pub use topology::{Member, RingToken, Side, Topology, WalkStep, WalkStepKind};
 pub use wait::Wait;
 
@@ -49,6 +50,7 @@ use crate::analysis::OperationAnalysis;
 use crate::frame::{Frame, OperationFrame};
 use crate::guarantees::Strength;
 use crate::lab::Lab;
+use crate::observers::OperationRecord;
 use caption::choose_subject;
 use caption::{cluster_caption, news_during};
 use holdings::ReplicaVersions;
@@ -234,9 +236,20 @@ fn mark_operation(
         return mark_read(operation, analysis, holders);
     }
     for holder in holders {
-        holder.has_write = analysis.operation.had_reached(holder.node, u64::MAX)
+        holder.has_write = counts_as_written(&analysis.operation, holder.node, u64::MAX, operation)
             || analysis.voters.contains(&holder.node);
     }
+}
+
+/// Whether a node had a write before an entry of the journal. A hint counts only on a node that has a vote in `shown`.
+fn counts_as_written(
+    write: &OperationRecord,
+    node: NodeId,
+    before_entry: u64,
+    shown: &OperationFrame,
+) -> bool {
+    write.had_reached(node, before_entry)
+        && (shown.has_asked(node) || write.replicas_stored_before(before_entry).contains(&node))
 }
 
 /// Marks the replicas that answered a read, and the replicas that had the latest write. If the read was stale, none
@@ -260,8 +273,8 @@ fn mark_read(read: &OperationFrame, analysis: &OperationAnalysis<'_>, holders: &
         let has_returned_version = counted_replica.is_some_and(|replica| {
             replica.versions.iter().any(|version| returned_versions.contains(version))
         });
-        let had_last_write =
-            last_write.is_some_and(|write| write.had_reached(holder.node, invoked_entry_number));
+        let had_last_write = last_write
+            .is_some_and(|write| counts_as_written(write, holder.node, invoked_entry_number, read));
         holder.has_write =
             !(has_missed && holder.counted_for_read) && (has_returned_version || had_last_write);
     }

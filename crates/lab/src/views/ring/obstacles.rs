@@ -93,6 +93,13 @@ impl ReplicaVersions {
     }
 }
 
+/// Says that a hint has not saved a write that its coordinator gave up, because the quorum is strict.
+pub(super) fn strict_obstacle(lab: &Lab, write: &OperationFrame) -> Option<&'static str> {
+    let has_failed = write.decided_at.is_some() && write.counted_votes.len() < write.needed.into();
+    (has_failed && !write.hints.is_empty() && !settings_at(lab, write.invoked).quorum.sloppy)
+        .then(|| text!("A hint is no vote without a sloppy quorum."))
+}
+
 /// Says why a sloppy quorum has not saved a write that its coordinator gave up.
 pub(crate) fn sloppy_obstacle(lab: &Lab, write: &OperationFrame) -> Option<String> {
     let has_failed = write.decided_at.is_some() && write.counted_votes.len() < write.needed.into();

@@ -13,6 +13,7 @@ use ringside_store::{NodeId, Operation};
 
 use super::caption::{Caption, list_nodes, list_sibling_values, list_values, version_name};
 use super::changes::clock_caption;
+use super::obstacles::strict_obstacle;
 use super::repairs::{Repair, can_arrive};
 use super::{HolderFrame, sloppy_obstacle};
 use crate::analysis::{AcknowledgedWrite, OperationAnalysis, Unconfirmed};
@@ -75,6 +76,9 @@ impl OperationContext<'_> {
             } else {
                 format!("{} {sentence}", caption.detail)
             };
+        }
+        if let Some(sentence) = strict_obstacle(lab, self.operation) {
+            caption.detail = format!("{} {sentence}", caption.detail);
         }
         let fault = self.analysis.coordinator_fault(lab).map(coordinator_fault);
         if let Some(sentence) = fault.or(news) {

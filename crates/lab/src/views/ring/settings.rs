@@ -2,24 +2,17 @@
 
 use ringside_language::{count, text};
 use ringside_sim::{Entry, EntryKind, Intervention};
+use ringside_staleness::oracle::KeyStatus;
 use ringside_store::Settings;
 use ringside_store::settings::{Order, ReadRepair};
 
 use super::caption::Caption;
-use crate::format::configured_duration;
+use crate::format::{capitalised, configured_duration, first_changed_setting};
 use crate::lab::Lab;
 
 /// Returns the caption for new settings, or `None` if they equal the old ones.
 pub(super) fn settings_caption(lab: &Lab, entry: &Entry, settings: &Settings) -> Option<Caption> {
-    // The journal entry holds only the new settings. Compare them with the settings of the previous change. If
-    // there was no previous change, compare them with the scenario's initial settings.
-    let mut earlier_changes =
-        lab.interventions().rev().skip_while(|other| other.number >= entry.number);
-    let previous = earlier_changes.find_map(|other| match &other.kind {
-        EntryKind::Intervention(Intervention::Settings(previous)) => Some(&**previous),
-        _ => None,
-    });
-    let previous = previous.unwrap_or(&lab.scenario().store);
+    let previous = previous_settings(lab, entry);
     let has_read_repair = |settings: &Settings| settings.read_repair != ReadRepair::Off;
     let (headline, detail) = if settings.quorum.sloppy != previous.quorum.sloppy {
         if settings.quorum.sloppy {
@@ -56,6 +49,27 @@ pub(super) fn settings_caption(lab: &Lab, entry: &Entry, settings: &Settings) ->
         (text!("Read repair is off."), text!("A read leaves stale replicas as they are."))
     };
     Some(Caption::new(headline, detail))
+}
+
+/// Returns the settings that an entry has replaced. The entry holds only the new ones.
+fn previous_settings<'run>(lab: &'run Lab, entry: &Entry) -> &'run Settings {
+    let mut earlier_changes =
+        lab.interventions().rev().skip_while(|other| other.number >= entry.number);
+    let previous = earlier_changes.find_map(|other| match &other.kind {
+        EntryKind::Intervention(Intervention::Settings(previous)) => Some(&**previous),
+        _ => None,
+    });
+    previous.unwrap_or(&lab.scenario().store)
+}
+
+/// Adds the price of a switch to last write wins to its headline, which the other views show too.
+pub(super) fn with_doomed_siblings(lab: &Lab, entry: &Entry, headline: String) -> String {
+    let is_switch = previous_settings(lab, entry).order() != Order::LastWriteWins
+        && lab.cluster().settings().order() == Order::LastWriteWins;
+    match is_switch.then(|| describe_doomed_siblings(lab)).flatten() {
+        Some(price) => format!("{headline} {price}"),
+        None => headline,
+    }
 }
 
 /// Returns the caption for a change that none of the four main switches makes.
@@ -111,18 +125,20 @@ fn other_caption(previous: &Settings, settings: &Settings) -> Option<Caption> {
         let headline = describe_depth(previous.anti_entropy.depth, settings.anti_entropy.depth);
         return Some(Caption::new(headline, text!("It applies from now on.")));
     }
-    let groups = [
-        (settings.versions != previous.versions, text!("Versions")),
-        (settings.quorum != previous.quorum, text!("Quorum")),
-        (settings.read_repair != previous.read_repair, text!("Read repair")),
-        (settings.hints != previous.hints, text!("Hinted handoff")),
-        (settings.anti_entropy != previous.anti_entropy, text!("Anti-entropy")),
-        (settings.gossip != previous.gossip, text!("Gossip")),
-        (settings.streaming != previous.streaming, text!("Streaming")),
-        (settings.deletes != previous.deletes, text!("Deletes")),
-    ];
-    let (_, group) = groups.into_iter().find(|(has_changed, _)| *has_changed)?;
-    Some(Caption::new(text!("{group}: a setting has changed."), text!("It applies from now on.")))
+    let label = first_changed_setting(previous, settings)?;
+    Some(Caption::new(format!("{}.", capitalised(&label)), text!("It applies from now on.")))
+}
+
+/// Says how many keys have siblings that last write wins will drop, if any have.
+pub fn describe_doomed_siblings(lab: &Lab) -> Option<String> {
+    let keys = lab.checker.metrics.key_statuses().filter(KeyStatus::has_siblings).count() as u64;
+    (keys > 0).then(|| {
+        count!(
+            keys,
+            "# key has siblings, of which only the latest will survive.",
+            "# keys have siblings, of which only the latest will survive."
+        )
+    })
 }
 
 /// Says what another depth of the Merkle trees trades.

@@ -13,7 +13,8 @@ pub mod windows;
 
 pub use crate::observers::metrics::{
     AlertMetrics, Buckets, COMPRESSION, MessageReport, NodeTotals, OperationReport, Quantiles,
-    RepairCounts, RepairTally, RingReport, SECOND_US, Sample, Summary, SummaryReport, Updates,
+    RareCounts, RepairCounts, RepairTally, RingReport, SECOND_US, Sample, Summary, SummaryReport,
+    Updates,
 };
 pub use crate::observers::{LastCase, Outcomes, Phase};
 pub use changes::{ClusterChange, Subject, changes, lasting_state, resulting_state};
@@ -36,6 +37,7 @@ use ringside_staleness::slo::{Sli, SloStatus, SloStatusOf, Timescale};
 use ringside_store::{Instant, NodeId};
 
 use crate::lab::Lab;
+use crate::observers::Mechanisms;
 
 impl Lab {
     /// Returns all measurements of the run so far.
@@ -116,7 +118,7 @@ impl Lab {
 
     /// Counts the acknowledged writes that were lost.
     pub const fn lost_writes(&self) -> u64 {
-        self.checker.metrics.lost_writes
+        self.checker.metrics.rare_events.total.lost_writes
     }
 
     /// Counts the acknowledged writes that were lost because their last disk was wiped.
@@ -180,6 +182,11 @@ pub fn recent_outcomes(lab: &Lab, is_counted: &dyn Fn(Option<NodeId>) -> bool) -
     lab.observers.phases.recent.sum(lab.now(), is_counted)
 }
 
+/// Returns the number of seconds that [`recent_outcomes`] covers.
+pub fn recent_seconds_of_outcomes(lab: &Lab) -> u64 {
+    lab.observers.phases.recent.covered_seconds(lab.now())
+}
+
 /// Whether each key of the traffic has always had one writer, whose writes replace all her earlier ones.
 pub fn has_one_writer_for_each_key(lab: &Lab) -> bool {
     let later = lab.interventions().filter_map(|entry| match &entry.kind {
@@ -209,6 +216,24 @@ pub fn typical_age_ms(lab: &Lab, phase: usize) -> Option<f64> {
     let median = lab.observers.phases.ages[phase].quantile_ms(OperationKind::Read, 0.5)?;
     // The median is the edge of a bin, which may lie above all ages.
     Some(median.min(lab.phases()[phase].worst_age.as_ms()))
+}
+
+/// Counts the rare events of the phase with this index.
+pub fn rare_counts_of_phase(lab: &Lab, phase: usize) -> RareCounts {
+    let next = lab.phases().get(phase + 1);
+    next.map_or(lab.checker.metrics.rare_events.total, |next| next.rare_before)
+        - lab.phases()[phase].rare_before
+}
+
+/// Counts the rare events of one of the [`chart_windows`].
+pub fn rare_counts_of_window(lab: &Lab, window: &Window) -> RareCounts {
+    let [from_s, to_s] = [window.from_ms, window.to_ms].map(|ms| (ms / 1e3).round() as u64);
+    lab.checker.metrics.rare_events.within(from_s..to_s)
+}
+
+/// Returns by how much a counter of the mechanisms has grown in the present phase.
+pub fn counted_in_phase(lab: &Lab, counter: fn(&Mechanisms) -> u64) -> u64 {
+    counter(lab.checker.summary.mechanisms()) - counter(&lab.observers.phases.counters_before)
 }
 
 /// Lists the latencies of each of [`Lab::phases`].

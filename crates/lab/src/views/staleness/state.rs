@@ -1,12 +1,11 @@
 //! The value that a change gives to its subject, and the short label for it.
 
 use ringside_language::{count, text};
-use ringside_sim::{Intervention, Workload};
-use ringside_store::settings::ReadRepair;
+use ringside_sim::{Intervention, PopularKeys, Workload};
 use ringside_store::{Level, Levels, NodeId, Quorum, Settings};
 
 use crate::faults::Fault;
-use crate::format::{configured_duration, describe_intervention, percent, rounded};
+use crate::format::{configured_duration, describe_intervention, percent, rounded, setting_label};
 use crate::frame::NodeGroup;
 
 /// What holds after a change. Two states can differ although they have the same label.
@@ -74,10 +73,8 @@ impl State {
             Self::Rate(Some(rate)) => text!("{rate} requests/s", rate = rounded(*rate, 1)),
             Self::ReadShare(share) => text!("{share} reads", share = percent(*share)),
             Self::KeyCount(keys) => count!(*keys, "# key", "# keys"),
-            Self::OtherTraffic(_) => text!("other traffic").to_owned(),
-            Self::Setting(SettingValue { path, value, settings }) => {
-                setting_label(path, settings).unwrap_or_else(|| format!("{path} = {value}"))
-            }
+            Self::OtherTraffic(workload) => traffic_label(workload),
+            Self::Setting(SettingValue { path, settings, .. }) => setting_label(path, settings),
             Self::Holds(fault) => fault_label(*fault, true),
             Self::Ended(fault) => fault_label(*fault, false),
             Self::Partition => text!("partition").to_owned(),
@@ -107,32 +104,16 @@ fn quorum_label(names_n: bool, quorum: Quorum, levels: Levels) -> String {
     if names_n { format!("N {}, {label}", quorum.n()) } else { label }
 }
 
-/// Words the value of a setting, or returns `None` for the rarer ones.
-fn setting_label(path: &str, settings: &Settings) -> Option<String> {
-    let Settings { hints, anti_entropy, streaming, quorum, .. } = settings;
-    let switch =
-        |name: &str, is_on: bool| if is_on { text!("{name} on") } else { text!("{name} off") };
-    let every =
-        |name: &str, period| text!("{name} every {time}", time = configured_duration(period));
-    let limited = |name: &str, rate: u32| text!("{name} at {rate} keys/s");
-    Some(match path {
-        "read_repair" => switch(text!("Read repair"), settings.read_repair != ReadRepair::Off),
-        "quorum.sloppy" => switch(text!("Sloppy quorum"), quorum.sloppy),
-        "quorum.speculation" => switch(text!("Speculative reads"), quorum.speculation.is_some()),
-        "gossip.on" => switch(text!("Gossip"), settings.gossip.on),
-        "hints.on" => switch(text!("Hinted handoff"), hints.on),
-        "hints.period" => every(text!("Hints"), hints.period),
-        "hints.keys_per_second" => limited(text!("Hints"), hints.keys_per_second),
-        "hints.window" => text!("hint window {time}", time = configured_duration(hints.window)),
-        "anti_entropy.on" => switch(text!("Anti-entropy"), anti_entropy.on),
-        "anti_entropy.period" => every(text!("Anti-entropy"), anti_entropy.period),
-        "anti_entropy.keys_per_second" => {
-            limited(text!("Anti-entropy"), anti_entropy.keys_per_second)
-        }
-        "streaming.on" => switch(text!("Streaming"), streaming.on),
-        "streaming.keys_per_second" => limited(text!("Streaming"), streaming.keys_per_second),
-        _ => return None,
-    })
+/// Says who writes the traffic's keys, and which keys are popular.
+fn traffic_label(workload: &Workload) -> String {
+    let writers =
+        if workload.shared_keys { text!("shared keys") } else { text!("one writer per key") };
+    let popularity = match workload.popular {
+        PopularKeys::First if workload.exponent == 0.0 => return writers.to_owned(),
+        PopularKeys::First | PopularKeys::Hotspot { .. } => text!("hot keys"),
+        PopularKeys::Newest => text!("newest keys first"),
+    };
+    format!("{writers}, {popularity}")
 }
 
 fn intervention_label(intervention: &Intervention) -> String {

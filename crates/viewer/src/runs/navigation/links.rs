@@ -15,6 +15,7 @@ use crate::state::language::Language;
 use crate::state::notice::Notice;
 use crate::state::place::{ExampleStep, Step, TourStep};
 use crate::state::view_params::ViewParams;
+use crate::views::cases::CaseMessage;
 
 /// The reason why a URL's fragment opens no run. Its text completes a sentence for the user.
 #[derive(Debug, Error)]
@@ -144,6 +145,10 @@ pub(super) fn follow_url(
     session.url_state.fragment.clone_from(&fragment);
     if let Some(entry) = marked {
         if entry.run_id == session.url_state.entry.run_id {
+            if session.url_state.run_with_case_entry.take().is_some() {
+                session.post(CaseMessage::Back);
+                session.url_state.mark_outdated();
+            }
             return;
         }
         if let Some(previous) =

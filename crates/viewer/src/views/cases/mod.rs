@@ -10,8 +10,10 @@ use ringside_lab::timeline::{Among, Case, CaseKind, Column, Timeline};
 use ringside_lab::{Command, Instant, RequestId};
 use ringside_language::text;
 
+use crate::effect::Effect;
 use crate::message::Message;
 use crate::model::{Feature, Snapshot};
+use crate::runs::url::save_url;
 use crate::session::{Arrival, Change, Goal, Session};
 use crate::state::layout::{ChartChooser, Layout, SidePanel, StalenessChart};
 use crate::state::offer::Offer;
@@ -104,6 +106,11 @@ impl Cases {
     fn open(&mut self, session: &mut Session, case: Case, view: ViewKind) {
         let way_back = self.take_way_back(session);
         session.pause_for_user();
+        if session.embedding().is_none() && session.lecture.is_none() {
+            save_url(session);
+            let push = session.url_state.add_case_entry();
+            session.effects.extend(push.map(Effect::History));
+        }
         session.dismiss_result();
         session.selection.stop_following();
         session.selection.take_key(case.key);

@@ -5,12 +5,12 @@
 //!
 //! `tests/viewer/claims.rs` checks that each control shows its effect.
 
-use ringside_lab::fault_history::{former_quorums, settings_at};
+use ringside_lab::fault_history::former_quorums;
 use ringside_lab::faults::{Aspect, Fault, Impact};
 use ringside_lab::format::{configured_duration, configured_duration_ms, first_few};
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::{Strength, guarantee_under, read_guarantee};
-use ringside_lab::settings::Ask;
+use ringside_lab::settings::{Ask, Order};
 use ringside_lab::story::Percentile;
 use ringside_lab::timeline::ChangeKind;
 use ringside_lab::views::staleness::{
@@ -21,7 +21,10 @@ use ringside_lab::{Lab, Levels, Quorum, Settings};
 use ringside_language::{count, text};
 
 use super::quantity::Quantity;
-use super::quantity::Quantity::{Backlog, Conflicts, Failed, Stale, Wait};
+use super::quantity::Quantity::{
+    Backlog, Conflicts, Failed, LostWrites, MissedOwn, RefusedHints, Stale, Wait,
+};
+use super::setting_claims::describe_hint_limit;
 use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
 use crate::views::staleness::strips::{MAX_NAMED_CHANGES, NamedPhase, main_changes};
@@ -38,8 +41,13 @@ pub(super) struct Claim {
 }
 
 impl Claim {
-    fn new(quantities: [Quantity; 2], reason: Option<String>) -> Self {
+    pub(super) fn new(quantities: [Quantity; 2], reason: Option<String>) -> Self {
         Self { quantities: quantities.into(), teaches_no_change: false, reason, next_step: None }
+    }
+
+    /// Creates a claim whose first quantity is quoted even if it has not moved.
+    pub(super) fn always(quantities: [Quantity; 2], reason: Option<String>) -> Self {
+        Self { teaches_no_change: true, ..Self::new(quantities, reason) }
     }
 
     /// Gives all latencies the chosen percentile, or else that of the first, because they share a row.
@@ -65,16 +73,43 @@ impl Experiment<'_> {
         let Some(before) = self.before else {
             return Claim::new([Stale, Failed], self.describe_outage());
         };
-        match &main_changes(&self.present.changes)[..] {
+        let changes = main_changes(&self.present.changes);
+        let mut claim = match &changes[..] {
             [only] => self.of_change(only, &before.counts),
             several => {
                 let mut claim = Claim::new([Failed, Stale], None);
                 for change in several.iter().rev().take(MAX_NAMED_CHANGES) {
                     claim.quantities.extend(self.of_change(change, &before.counts).quantities);
                 }
+                // These reasons are true whichever of the changes has caused them.
+                match several.last() {
+                    Some(last)
+                        if last.kind == ChangeKind::Recovery && self.lab.faults().is_empty() =>
+                    {
+                        claim.reason = self.describe_repair();
+                    }
+                    Some(last) if is_of_settings_panel(last) => {
+                        let own = self.of_change(last, &before.counts);
+                        claim = Claim {
+                            quantities: [own.quantities, claim.quantities].concat(),
+                            ..own
+                        };
+                    }
+                    _ => {}
+                }
                 claim
             }
+        };
+        if self.present.rare.lost_writes > 0 {
+            claim.quantities.insert(1, LostWrites);
         }
+        // The answer to a new setting comes first.
+        if self.present.rare.refused_hints > 0 && !changes.last().is_some_and(is_of_settings_panel)
+        {
+            claim.quantities.insert(0, RefusedHints);
+            claim.reason = describe_hint_limit(self.frame).or(claim.reason);
+        }
+        claim
     }
 
     fn of_change(&self, change: &ClusterChange, before: &Phase) -> Claim {
@@ -87,7 +122,9 @@ impl Experiment<'_> {
         let quorum = self.frame.quorum;
         match (&change.subject, change.kind) {
             (Subject::Quorum, _) => self.of_quorum(before),
-            (Subject::Setting(_), _) => self.of_settings(settings_at(self.lab, before.from)),
+            (Subject::Setting(path), _) => self.of_setting(path, before),
+            (Subject::Other(Aspect::Coordinator), _) => Claim::always([MissedOwn, Stale], None),
+            (Subject::OtherTraffic, _) if self.lab.workload().shared_keys => self.of_shared_keys(),
             (_, ChangeKind::Cut) if before.faults > 0 => {
                 let trade = blame_earlier_writes(self.lab, &self.present.counts).map(|_| {
                     text!("With R + W > N, only writes from before can still be missed.").to_owned()
@@ -155,6 +192,18 @@ impl Experiment<'_> {
         Claim { next_step, ..Claim::new(quantities, slowness.or(blame).or(outage).or(replicas)) }
     }
 
+    fn of_shared_keys(&self) -> Claim {
+        let (harm, number) = match self.frame.settings.order() {
+            Order::LastWriteWins => (LostWrites, self.present.rare.lost_writes),
+            Order::Dotted | Order::Plain => (Conflicts, self.present.counts.conflicts),
+        };
+        let is_race = number > 0 && self.lab.phases().iter().all(|phase| phase.faults == 0);
+        let reason = is_race.then(|| {
+            text!("Even without a fault, two clients can write one key at once.").to_owned()
+        });
+        Claim::always([harm, Stale], reason)
+    }
+
     fn of_slow_node(&self) -> Claim {
         // A read that asks only R replicas has no spare answer, so the tail is its point.
         if self.frame.settings.quorum.ask != Ask::All {
@@ -168,64 +217,8 @@ impl Experiment<'_> {
         Claim { teaches_no_change: reason.is_some(), ..Claim::new(kinds.map(median), reason) }
     }
 
-    fn of_settings(&self, old: &Settings) -> Claim {
-        let new = &self.frame.settings;
-        let phase = &self.present.counts;
-        let is_healthy = self.lab.faults().is_empty();
-        let timeout = self.lab.scenario().cluster.request_timeout;
-        let had_backlog = phase.oldest_pending_before.is_some_and(|at| at + timeout < phase.from);
-        let without_effect = |quantities, reason: &str| Claim {
-            teaches_no_change: true,
-            next_step: Some(Offer::Partition),
-            ..Claim::new(quantities, Some(reason.to_owned()))
-        };
-        if old.quorum.sloppy != new.quorum.sloppy {
-            if is_healthy {
-                without_effect([Failed, Stale], text!("Without a fault, no fallback is needed."))
-            } else if new.uses_fallbacks() {
-                let reason = text!("Fallbacks vote, so a read can be stale although R + W > N.");
-                Claim::new(
-                    [Failed, Stale],
-                    (self.has_outage() && self.frame.read_guarantee.overlap > 0)
-                        .then(|| reason.to_owned()),
-                )
-            } else {
-                Claim::new([Stale, Failed], self.describe_outage())
-            }
-        } else if old.quorum.speculation != new.quorum.speculation
-            || old.quorum.ask != new.quorum.ask
-        {
-            Claim::new([Quantity::READ_P99, Failed], None)
-        } else if old.versions != new.versions {
-            Claim::new([Conflicts, Stale], None)
-        } else if old.read_repair == new.read_repair
-            && old.hints == new.hints
-            && old.anti_entropy == new.anti_entropy
-        {
-            Claim::new([Stale, Failed], self.describe_outage())
-        } else if is_healthy && !had_backlog {
-            without_effect(
-                [Stale, Backlog],
-                text!("Without a fault, every write reaches all replicas anyway."),
-            )
-        } else if self.is_a_replica_out_of_reach() {
-            // The outage goes on making stale copies, which must not be put down to the repair.
-            Claim {
-                teaches_no_change: true,
-                ..Claim::new([Stale, Backlog], self.describe_repair())
-            }
-        } else {
-            let has_other_rate = old.hints.period != new.hints.period
-                || old.hints.keys_per_second != new.hints.keys_per_second
-                || old.anti_entropy.period != new.anti_entropy.period
-                || old.anti_entropy.keys_per_second != new.anti_entropy.keys_per_second;
-            let price = if has_other_rate { Quantity::READ_P99 } else { Stale };
-            Claim::new([Backlog, price], self.describe_repair())
-        }
-    }
-
     /// Whether a node or a link is out of service.
-    fn has_outage(&self) -> bool {
+    pub(super) fn has_outage(&self) -> bool {
         self.lab
             .faults()
             .list()
@@ -233,7 +226,7 @@ impl Experiment<'_> {
             .any(|fault| matches!(fault.impact(), Impact::Stops(_) | Impact::Blocks))
     }
 
-    fn is_a_replica_out_of_reach(&self) -> bool {
+    pub(super) fn is_a_replica_out_of_reach(&self) -> bool {
         !self.lab.sides().is_empty() || !self.lab.faults().nodes_with(Impact::Stops).is_empty()
     }
 
@@ -260,7 +253,7 @@ impl Experiment<'_> {
     }
 
     /// Says what a partition or a stopped node costs, if that is the only kind of fault.
-    fn describe_outage(&self) -> Option<String> {
+    pub(super) fn describe_outage(&self) -> Option<String> {
         let now = &self.present.counts;
         let mut faults = self.lab.faults().list();
         let has_passed = |harm: Quantity| harm.zero_after_ms(self.present).is_some();
@@ -307,7 +300,7 @@ impl Experiment<'_> {
     }
 
     /// Says what repairs the stale copies, and how soon they were gone.
-    fn describe_repair(&self) -> Option<String> {
+    pub(super) fn describe_repair(&self) -> Option<String> {
         let settings = &self.frame.settings;
         let repairs = repair_tally(self.lab, &self.present.counts);
         if self.is_a_replica_out_of_reach() {
@@ -327,7 +320,16 @@ impl Experiment<'_> {
     }
 }
 
-const fn median(kind: OperationKind) -> Quantity {
+/// Whether only Settings can make a change, and no control beside the picture.
+pub(crate) fn is_of_settings_panel(change: &ClusterChange) -> bool {
+    match &change.subject {
+        Subject::Setting(path) => !["read_repair", "hints.on", "anti_entropy.on", "quorum.sloppy"]
+            .contains(&path.as_str()),
+        subject => matches!(subject, Subject::Other(Aspect::Coordinator | Aspect::Service)),
+    }
+}
+
+pub(super) const fn median(kind: OperationKind) -> Quantity {
     Wait(kind, Percentile::Median)
 }
 
@@ -394,7 +396,7 @@ pub(super) fn list_repairs(
 }
 
 /// Says how soon a phase has converged, with the setting of the background repair that has done most of the work.
-fn describe_convergence(settings: &Settings, repairs: RepairTally, ms: f64) -> String {
+pub(super) fn describe_convergence(settings: &Settings, repairs: RepairTally, ms: f64) -> String {
     let time = configured_duration_ms(ms);
     if repairs.anti_entropy > repairs.hints {
         text!(

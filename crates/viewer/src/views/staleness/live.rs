@@ -7,7 +7,7 @@ use ringside_lab::fault_history::{FaultSpan, faults_since};
 use ringside_lab::timeline::ChangeKind;
 use ringside_lab::views::staleness::{
     ClusterChange, Limits, OperationKind, Subject, Window, changes, chart_windows, lasting_state,
-    phase_latencies, resulting_state, typical_age_ms,
+    phase_latencies, rare_counts_of_phase, resulting_state, typical_age_ms,
 };
 use ringside_lab::{Instant, Lab};
 
@@ -88,6 +88,7 @@ fn named_phases(lab: &Lab, changes: &[ClusterChange], windows: &[Window]) -> Vec
                 intervals(OperationKind::Write, phase.requests - phase.reads),
             ],
             backlog: next.map_or(lab.backlog(), |next| next.backlog_before),
+            rare: rare_counts_of_phase(lab, index),
             convergence_ms: convergence_ms(lab, windows, span),
         };
         let previous = if new.is_comparable() || next.is_none() {

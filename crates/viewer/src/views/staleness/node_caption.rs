@@ -16,6 +16,9 @@ use crate::state::offer::Offer;
 /// A node stands out if its p99 is this many times that of every other node.
 const SLOW_FACTOR: f64 = 2.0;
 
+/// A node has taken over from a stopped node if it has gained this share of that node's load.
+const NOTABLE_GAIN: f64 = 0.2;
+
 /// A caption, with the cells that it is about.
 pub(super) struct NodeFinding {
     pub(super) finding: Finding,
@@ -54,6 +57,28 @@ pub(super) fn node_finding(lab: &Lab, frame: &Frame, members: &[NodeFigures]) ->
         column,
         nodes,
     }
+}
+
+/// Says which nodes have taken the requests of a node that the last change has stopped. `former` has the figures from
+/// before that change.
+pub(super) fn describe_failover(
+    frame: &Frame,
+    members: &[NodeFigures],
+    former: &[NodeFigures],
+) -> Option<String> {
+    let load_before =
+        |figures: &NodeFigures| Some(former.get(figures.node.index())?.requests_per_s);
+    let mut stopped = members.iter().filter(|figures| {
+        !frame.nodes[figures.node.index()].up && load_before(figures) > Some(0.0)
+    });
+    let down = stopped.next().filter(|_| stopped.next().is_none())?;
+    let gain = |figures: &NodeFigures| Some(figures.requests_per_s - load_before(figures)?);
+    let least_gain = NOTABLE_GAIN * load_before(down)?;
+    let takers = members.iter().filter(|figures| gain(figures) >= Some(least_gain));
+    let takers: Vec<NodeId> = takers.map(|figures| figures.node).collect();
+    (!takers.is_empty()).then(|| {
+        text!("Requests for {node} now go to {nodes}: that is the clients’ failover, and no property of the ring.", node = down.node, nodes = first_few(&takers, 4))
+    })
 }
 
 /// Says what keeps writes and repairs from a node, with the remedy.

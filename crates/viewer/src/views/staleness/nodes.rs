@@ -5,14 +5,16 @@ use std::cmp::Reverse;
 use ringside_lab::axis::{Unit, format_value};
 use ringside_lab::format::rough_share_of;
 use ringside_lab::frame::{Frame, NodeFrame, NodeGroup};
-use ringside_lab::views::staleness::{NodeFigures, SECOND_US, node_figures, present_node_figures};
+use ringside_lab::views::staleness::{
+    NodeFigures, RECENT_SECONDS, SECOND_US, node_figures, present_node_figures,
+};
 use ringside_lab::{EntryKind, Intervention, Lab, NodeId, Status};
 use ringside_language::{count, text};
 use ringside_sorted::sort_by_key;
 
 use super::Finding;
 use super::live::share;
-use super::node_caption::{NodeFinding, node_finding};
+use super::node_caption::{NodeFinding, describe_failover, node_finding};
 use crate::format;
 use crate::views::staleness::strips::SPAN;
 
@@ -88,6 +90,8 @@ pub struct NodeCell {
     pub is_marked: bool,
     /// Its past values, oldest first, in percent of the column's scale.
     pub history: Vec<u8>,
+    /// Its value before the last change, on the same scale.
+    pub former: Option<u8>,
 }
 
 impl NodeColumn {
@@ -173,7 +177,12 @@ pub(super) fn table(lab: &Lab, frame: &Frame, is_incident: bool) -> (NodeTable, 
         figures.failed = 0;
         figures.reads = 0;
     }
-    let NodeFinding { finding, column, nodes: marked } = node_finding(lab, frame, &members);
+    let NodeFinding { mut finding, column, nodes: marked } = node_finding(lab, frame, &members);
+    // In an incident, the time of the last change would give the fault away.
+    let former = if is_incident { Vec::new() } else { figures_before_last_change(lab) };
+    if let Some(sentence) = describe_failover(frame, &members, &former) {
+        finding.caption.detail = sentence;
+    }
     let history = history(lab);
     let tops = NodeColumn::ALL.map(|column| {
         history
@@ -185,7 +194,7 @@ pub(super) fn table(lab: &Lab, frame: &Frame, is_incident: bool) -> (NodeTable, 
     let cells = |group: &[NodeFigures]| {
         NodeColumn::ALL.map(|own| NodeCell {
             is_marked: own == column && group.iter().any(|figures| marked.contains(&figures.node)),
-            ..cell(own, group, &history, tops[own as usize])
+            ..cell(own, group, &history, &former, tops[own as usize])
         })
     };
     sort_by_key(&mut members, |figures| {
@@ -232,10 +241,28 @@ fn history(lab: &Lab) -> Vec<Vec<NodeFigures>> {
         .collect()
 }
 
+/// Returns the figures of all nodes in the last seconds before the last change, if there was traffic. It returns none once
+/// those seconds have left the history.
+fn figures_before_last_change(lab: &Lab) -> Vec<NodeFigures> {
+    let oldest = (lab.now().as_us() / SECOND_US).saturating_sub(HISTORY_POINTS * POINT_SECONDS);
+    // A shorter phase is only a step on the way, as between a change of R and one of W.
+    let before = lab.phases().array_windows().rev().find_map(|[phase, next]| {
+        let end = next.from.as_us() / SECOND_US;
+        let start = phase.from.as_us().div_ceil(SECOND_US).max(end.saturating_sub(RECENT_SECONDS));
+        (start + POINT_SECONDS <= end)
+            .then_some((phase.has_traffic && phase.reads > 0).then_some(start.max(oldest)..end))
+    });
+    let seconds = before
+        .flatten()
+        .filter(|seconds| seconds.start + POINT_SECONDS <= seconds.end && lab.workload().on);
+    seconds.map(|seconds| node_figures(lab, seconds)).unwrap_or_default()
+}
+
 fn cell(
     column: NodeColumn,
     group: &[NodeFigures],
     history: &[Vec<NodeFigures>],
+    former: &[NodeFigures],
     top: f64,
 ) -> NodeCell {
     let worst = group.iter().fold(&group[0], |worst, other| {
@@ -247,10 +274,15 @@ fn cell(
         (100.0 * values.fold(0.0, f64::max) / top).ceil() as u8
     };
     let hints_expired = worst.totals.hints_expired;
+    let former = former.get(worst.node.index()).filter(|_| column == NodeColumn::Load);
     NodeCell {
         figure: column.figure(worst),
-        note: (column == NodeColumn::Hints && hints_expired > 0)
-            .then(|| text!("{hints_expired} expired")),
+        note: match former {
+            Some(former) => Some(text!("was {load}", load = column.figure(former))),
+            None => (column == NodeColumn::Hints && hints_expired > 0)
+                .then(|| text!("{hints_expired} expired")),
+        },
+        former: former.map(|former| (100.0 * former.requests_per_s / top).min(100.0) as u8),
         is_marked: false,
         history: history.iter().map(height).collect(),
     }

@@ -6,11 +6,11 @@ use ringside_lab::frame::Frame;
 use ringside_lab::story::Percentile;
 use ringside_lab::timeline::CaseKind;
 use ringside_lab::views::staleness::{
-    Limits, OperationKind, Window, are_conflicts_from_failed_writes, repair_tally,
+    Limits, OperationKind, RepairTally, Window, are_conflicts_from_failed_writes, repair_tally,
 };
 use ringside_language::text;
 
-use super::experiment::list_repairs;
+use super::experiment::{describe_convergence, list_repairs};
 use super::live::{empty_chart, fault_bands, points};
 use super::phase_caption::{Trends, phase_finding};
 use super::quantity::Quantity;
@@ -93,9 +93,9 @@ pub(super) fn strips(
         chart.phases.iter().filter(|phase| phase.is_compared || phase.span.to_ms >= chart.time.from)
     };
     let line = |quantity: Quantity, name: &str| Series {
-        values: points(seconds, &|second| quantity.in_second(second)),
+        values: points(seconds, &|second| quantity.in_second(lab, second)),
         name: name.to_owned(),
-        is_harm: matches!(quantity, Quantity::Stale | Quantity::Failed),
+        is_harm: matches!(quantity, Quantity::Stale | Quantity::Failed | Quantity::LostWrites),
         limit: quantity.limit(Limits::of(lab)).unwrap_or(0.0),
         figures: phases()
             .map(|phase| quantity.in_phase(phase).unwrap_or_else(|| Figure::unmeasured(phase.span)))
@@ -126,10 +126,9 @@ pub(super) fn strips(
     };
 
     let mut backlog = strip(text!("Stale replicas"), Quantity::Backlog, Unit::Count, 20.0);
-    backlog.note = phases()
-        .find(|phase| phase.span.to_ms >= chart.time.from)
-        .and_then(|first| list_repairs(repair_tally(lab, &first.counts), &|_| false))
-        .map(|counts| text!("repaired: {counts}"));
+    if let Some(first) = phases().find(|phase| phase.span.to_ms >= chart.time.from) {
+        add_repairs(&mut backlog, repair_tally(lab, &first.counts));
+    }
     if !lab.workload().on {
         let at_ms = chart.marks.last().map_or(chart.time.from, |mark| mark.at_ms);
         backlog.lines[0].figures.push(Figure::at(
@@ -146,14 +145,39 @@ pub(super) fn strips(
         text!("reads with siblings")
     };
     conflicts.note = Some(note.to_owned());
+    let lost = strip(text!("Lost writes"), Quantity::LostWrites, Unit::Count, 5.0);
+    let refused = strip(text!("Refused hints"), Quantity::RefusedHints, Unit::Count, 5.0);
+    let missed_own = strip(text!("Own write missed"), Quantity::MissedOwn, Unit::Share, 0.05);
     let mut strips = vec![stale, failed, waiting, backlog];
-    strips.extend(Some(conflicts).filter(|strip| strip.is_subject || !strip.is_idle()));
     strips
+        .extend([conflicts, lost].into_iter().filter(|strip| strip.is_subject || !strip.is_idle()));
+    strips.extend([refused, missed_own].into_iter().filter(|strip| strip.is_subject));
+    strips
+}
+
+/// Notes beside the stale replicas what has repaired them.
+fn add_repairs(strip: &mut Strip, repairs: RepairTally) {
+    let RepairTally { hints, reads, anti_entropy, streaming, new_writes, late_writes } = repairs;
+    let total = hints + reads + anti_entropy + streaming + new_writes + late_writes;
+    strip.note = list_repairs(repairs, &|_| false).map(|counts| text!("repaired: {counts}"));
+    strip.short_note = Some(text!("{total} repaired"));
+}
+
+/// Says how soon the present phase has cleared the backlog with which it began, once it has.
+pub(crate) fn describe_present_convergence(lab: &Lab) -> Option<String> {
+    let (chart, _) = empty_chart(lab, ChartSpan::LastMinute);
+    let present = chart.phases.last().filter(|_| lab.workload().on)?;
+    Some(describe_convergence(
+        lab.cluster().settings(),
+        repair_tally(lab, &present.counts),
+        present.convergence_ms?,
+    ))
 }
 
 fn folding(quantity: Quantity, phases: &[NamedPhase]) -> Folding {
     let has_left_zero = |phase: &NamedPhase| {
-        quantity.counts(&phase.counts).map_or(phase.backlog, |[part, _]| part) > 0
+        let part = quantity.counts(&phase.counts).map(|[part, _]| part);
+        part.or(quantity.events(phase.rare)).unwrap_or(phase.backlog) > 0
     };
     match quantity {
         Quantity::Stale => Folding::Never,

@@ -10,12 +10,13 @@ use ringside_lab::story::Percentile;
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::staleness::{Limits, OperationKind};
 use ringside_lab::{Instant, Lab};
-use ringside_language::text;
+use ringside_language::{count, text};
 use ringside_sorted::sort_by_key;
 
 use super::Finding;
 use super::experiment::{Claim, Experiment};
 use super::quantity::Quantity;
+use super::setting_claims::describe_refused_hints;
 use crate::state::offer::Offer;
 use crate::views::cases::conflicts::blame_failed_writes;
 use crate::views::staleness::strips::{NamedPhase, Strips};
@@ -30,8 +31,9 @@ const LEAST_FACTOR: f64 = 1.3;
 const FEW_STALE_COPIES: f64 = 12.0;
 
 /// The quantities that may lead although the change is not meant to move them, the most important first.
-const BY_IMPORTANCE: [Quantity; 7] = [
+const BY_IMPORTANCE: [Quantity; 8] = [
     Quantity::Failed,
+    Quantity::LostWrites,
     Quantity::Stale,
     Quantity::READ_P99,
     Quantity::Wait(OperationKind::Write, Percentile::P99),
@@ -147,7 +149,21 @@ fn describe_alone(phase: &NamedPhase) -> Vec<Shift> {
         };
         Shift { quantity, has_moved: false, sentence }
     };
-    [Quantity::Stale, Quantity::Failed].map(describe).into()
+    let events = [Quantity::LostWrites, Quantity::RefusedHints].into_iter().find_map(|quantity| {
+        let number = quantity.events(phase.rare).filter(|number| *number > 0)?;
+        Some(Shift { quantity, has_moved: true, sentence: describe_events(quantity, number) })
+    });
+    [Quantity::Stale, Quantity::Failed].map(describe).into_iter().chain(events).collect()
+}
+
+/// Counts the lost writes or the refused hints of the present phase.
+fn describe_events(quantity: Quantity, number: u64) -> String {
+    match (quantity, number) {
+        (Quantity::LostWrites, 0) => text!("no write was lost.").to_owned(),
+        (Quantity::LostWrites, _) => count!(number, "# write was lost.", "# writes were lost."),
+        (_, 0) => text!("no hint was refused.").to_owned(),
+        _ => describe_refused_hints(number),
+    }
 }
 
 /// Two phases, and what the changes between them are meant to show.
@@ -203,6 +219,9 @@ impl Comparison<'_> {
     }
 
     fn has_crossed_slo(&self, quantity: Quantity) -> bool {
+        if quantity == Quantity::LostWrites {
+            return true;
+        }
         let is_missed = |phase: &NamedPhase| {
             Some(quantity.in_phase(phase)?.value > quantity.limit(phase.limits)?)
         };
@@ -211,6 +230,14 @@ impl Comparison<'_> {
 
     /// Compares a quantity in the two phases, or returns `None` if one of them has not measured it.
     fn shift(&self, quantity: Quantity, trends: &mut Trends) -> Option<Shift> {
+        if let Some(number) = quantity.events(self.present.rare) {
+            let shift = Shift {
+                quantity,
+                has_moved: number > 0,
+                sentence: describe_events(quantity, number),
+            };
+            return (number > 0 || self.claim.quantities.contains(&quantity)).then_some(shift);
+        }
         let mut old = quantity.in_phase(self.before)?;
         let new = quantity.in_phase(self.present)?;
         if quantity.zero_after_ms(self.before).is_some() {
@@ -266,7 +293,13 @@ impl Comparison<'_> {
             Some(([part, whole], now)) => {
                 let has_ended = quantity == Quantity::Stale && self.are_reads_fresh && new == 0.0;
                 let before = [if old > 0.0 { part } else { 0 }, whole];
-                has_ended || high - low >= LARGE_DIFFERENCE || is_significant(before, now)
+                // Until a change lets clients share their keys, they cannot conflict.
+                let has_begun =
+                    quantity == Quantity::Conflicts && self.claim.teaches_no_change && old == 0.0;
+                has_ended
+                    || has_begun
+                    || high - low >= LARGE_DIFFERENCE
+                    || is_significant(before, now)
             }
             None if quantity == Quantity::Backlog && high - low < FEW_STALE_COPIES => false,
             None if let Quantity::Wait(kind, percentile) = quantity

@@ -1,9 +1,12 @@
 //! The quantities of "Over time". The chart and its caption take their figures from here.
 
-use ringside_lab::format::{measured_duration_ms, percent, share_beside_limit};
+use ringside_lab::Lab;
+use ringside_lab::format::{measured_duration_ms, percent, share_beside_limit, thousands};
 use ringside_lab::story::Percentile;
 use ringside_lab::timeline::CaseKind;
-use ringside_lab::views::staleness::{Limits, OperationKind, Phase, Window};
+use ringside_lab::views::staleness::{
+    Limits, OperationKind, Phase, RareCounts, Window, rare_counts_of_window,
+};
 use ringside_language::text;
 
 use super::live::share;
@@ -22,6 +25,10 @@ pub(super) enum Quantity {
     Wait(OperationKind, Percentile),
     Backlog,
     Conflicts,
+    /// The share of the reads that miss their client's own write.
+    MissedOwn,
+    LostWrites,
+    RefusedHints,
 }
 
 impl Quantity {
@@ -38,6 +45,9 @@ impl Quantity {
             Self::Wait(OperationKind::Write, Percentile::P99) => text!("the p99 of writes"),
             Self::Backlog => text!("stale replicas" in "rose or fell"),
             Self::Conflicts => text!("conflicts" in "rose or fell"),
+            Self::MissedOwn => text!("reads that miss their own write" in "rose or fell"),
+            Self::LostWrites => text!("lost writes" in "rose or fell"),
+            Self::RefusedHints => text!("refused hints" in "rose or fell"),
         }
     }
 
@@ -57,7 +67,7 @@ impl Quantity {
             Self::Stale => Some(CaseKind::StaleRead),
             Self::Failed => Some(CaseKind::FailedRequest),
             Self::Conflicts => Some(CaseKind::Conflict),
-            Self::Wait(..) | Self::Backlog => None,
+            _ => None,
         }
     }
 
@@ -71,7 +81,18 @@ impl Quantity {
             Self::Stale => Some([phase.stale, phase.reads]),
             Self::Failed => Some([phase.failed, phase.requests]),
             Self::Conflicts => Some([phase.conflicts, phase.reads]),
-            Self::Wait(..) | Self::Backlog => None,
+            Self::MissedOwn => Some([phase.missed_own, phase.reads]),
+            Self::Wait(..) | Self::Backlog | Self::LostWrites | Self::RefusedHints => None,
+        }
+    }
+
+    /// Returns the number of events, if the quantity is such a number. It grows with the length of a phase, so two phases
+    /// cannot be compared by it.
+    pub(super) const fn events(self, counts: RareCounts) -> Option<u64> {
+        match self {
+            Self::LostWrites => Some(counts.lost_writes),
+            Self::RefusedHints => Some(counts.refused_hints),
+            _ => None,
         }
     }
 
@@ -81,7 +102,8 @@ impl Quantity {
             Self::Stale => phase.counts.last_stale,
             Self::Failed => phase.counts.last_failed,
             Self::Conflicts => phase.counts.last_conflict,
-            Self::Wait(..) | Self::Backlog => return None,
+            Self::MissedOwn => phase.counts.last_missed_own,
+            Self::Wait(..) | Self::Backlog | Self::LostWrites | Self::RefusedHints => return None,
         };
         let [part, whole] = self.counts(&phase.counts)?;
         let expected = share(part, whole)? * (whole - last.whole) as f64;
@@ -95,7 +117,11 @@ impl Quantity {
             Self::Wait(OperationKind::Read, rank) => time(phase.read_ms[rank as usize]?),
             Self::Wait(OperationKind::Write, rank) => time(phase.write_ms[rank as usize]?),
             Self::Backlog => (phase.backlog as f64, phase.backlog.to_string()),
-            Self::Stale | Self::Failed | Self::Conflicts => {
+            Self::LostWrites | Self::RefusedHints => {
+                let number = self.events(phase.rare)?;
+                (number as f64, thousands(number))
+            }
+            Self::Stale | Self::Failed | Self::Conflicts | Self::MissedOwn => {
                 let [part, whole] = self.counts(&phase.counts)?;
                 let text = share_beside_limit(part, whole, self.limit(phase.limits).unwrap_or(0.0));
                 match self.zero_after_ms(phase) {
@@ -112,7 +138,7 @@ impl Quantity {
         })
     }
 
-    pub(super) fn in_second(self, second: &Window) -> Option<f64> {
+    pub(super) fn in_second(self, lab: &Lab, second: &Window) -> Option<f64> {
         match self {
             Self::Stale => share(second.stale, second.reads),
             Self::Failed => share(second.failed, second.reads + second.writes + second.failed),
@@ -120,6 +146,10 @@ impl Quantity {
             Self::Wait(OperationKind::Write, rank) => second.write_ms[rank as usize],
             Self::Backlog => Some(second.debt as f64),
             Self::Conflicts => share(second.conflicts, second.reads),
+            Self::MissedOwn => share(rare_counts_of_window(lab, second).missed_own, second.reads),
+            Self::LostWrites | Self::RefusedHints => {
+                self.events(rare_counts_of_window(lab, second)).map(|number| number as f64)
+            }
         }
     }
 }

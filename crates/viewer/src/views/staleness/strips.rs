@@ -8,7 +8,7 @@ use ringside_lab::plot::Table;
 use ringside_lab::slo::{READS_FOR_A_RATE, Severity};
 use ringside_lab::story::Percentile;
 use ringside_lab::timeline::CaseKind;
-use ringside_lab::views::staleness::{ClusterChange, Limits, Phase, State, Subject};
+use ringside_lab::views::staleness::{ClusterChange, Limits, Phase, RareCounts, State, Subject};
 use ringside_language::text;
 
 /// The longest span of virtual time that a scrolling chart shows.
@@ -61,6 +61,8 @@ pub struct NamedPhase {
     pub intervals_ms: [[[f64; 2]; 2]; 2],
     /// Its last number of stale copies.
     pub backlog: u64,
+    /// Its lost writes and refused hints.
+    pub rare: RareCounts,
     /// If the phase began with a backlog: the time within which all earlier writes reached their replicas.
     pub convergence_ms: Option<f64>,
 }
@@ -112,6 +114,8 @@ pub struct Strip {
     pub slo: Option<SloRow>,
     /// A remark beside the title.
     pub note: Option<String>,
+    /// What stands in place of that remark where it does not fit.
+    pub short_note: Option<String>,
     /// The percentile that it shows, if the user can choose that.
     pub percentile: Option<Percentile>,
     /// The kind of case that a click on the plot opens.
@@ -356,6 +360,7 @@ impl Strip {
             lines,
             slo: None,
             note: None,
+            short_note: None,
             percentile: None,
             case: None,
         }

@@ -2,19 +2,19 @@
 //! selected operation, the number of stale reads, and their price: the waits and the failures.
 
 use ringside_lab::format::duration;
-use ringside_lab::twins::AnswerMeasurements;
-use ringside_language::text;
+use ringside_lab::twins::{AnswerMeasurements, TwinSetting};
+use ringside_language::{count, text};
 
 use crate::drawing::Point;
 use crate::drawing::scene::{Paint, Rect, Scene, Size, Text, TextStyle};
 use crate::format;
 use crate::model::ViewModel;
 use crate::views::ring::picture::RingPicture;
-use crate::views::twins::TwinsFrame;
+use crate::views::twins::{CompareWith, RunSnapshot, TwinsFrame};
 
 /// The height reserved above each ring, for the run's name.
 const NAME_HEIGHT: f64 = 30.0;
-/// The height reserved below each ring, for the figures.
+/// The height reserved below each ring, for the stale reads and three lines of their price.
 const COUNT_HEIGHT: f64 = 122.0;
 /// The height of each line of the price.
 const LINE_HEIGHT: f64 = 20.0;
@@ -33,6 +33,8 @@ pub(crate) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
         scene.describe(text!("The other run is being opened."));
         return scene;
     };
+    let compares_versions =
+        matches!(frame.compare_with, Some(CompareWith::Setting(TwinSetting::Versions(_))));
     let outer_radius =
         (size.width / 4.0 - 2.0).min((size.height - NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
     for ((run, name), x_fraction) in runs.iter().zip(frame.names()).zip([0.25, 0.75]) {
@@ -55,7 +57,7 @@ pub(crate) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
                 .bad_if(staleness.stale > 0),
         );
         scene.text(Text::note(centre.moved(0.0, outer_radius + 50.0), text!("reads were stale")));
-        for (line, number) in price(&run.answered_in_both).into_iter().zip(1..) {
+        for (line, number) in price(run, compares_versions).into_iter().zip(1..) {
             scene.describe(&format!("{line}."));
             let place = centre.moved(0.0, outer_radius + 52.0 + LINE_HEIGHT * f64::from(number));
             scene.text(Text::new(
@@ -68,14 +70,28 @@ pub(crate) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
     scene
 }
 
-/// Lists the median waits, and any failures.
-fn price(AnswerMeasurements { reads, writes, .. }: &AnswerMeasurements) -> Vec<String> {
+/// Lists up to three figures: the median waits, and any lost writes and failures. The rules for versions do not differ in
+/// their waits, but in their conflicts.
+fn price(run: &RunSnapshot, compares_versions: bool) -> Vec<String> {
+    let AnswerMeasurements { reads, writes, reads_with_siblings, .. } = &run.answered_in_both;
     let wait = |ms| format::wait(duration(ms));
     let failed = reads.failed + writes.failed;
-    let lines = [
-        reads.p50_ms.map(|ms| text!("median read {time}", time = wait(ms))),
-        writes.p50_ms.map(|ms| text!("median write {time}", time = wait(ms))),
-        (failed > 0).then(|| text!("{count} failed", count = format::thousands(failed))),
-    ];
-    lines.into_iter().flatten().collect()
+    let lost = run.measured.convergence_ms.lost;
+    let mut lines = Vec::new();
+    if compares_versions {
+        lines.push(count!(*reads_with_siblings, "# read with siblings", "# reads with siblings"));
+    } else {
+        lines.extend(reads.p50_ms.map(|ms| text!("median read {time}", time = wait(ms))));
+        lines.extend(
+            writes
+                .p50_ms
+                .filter(|_| lost == 0 || failed == 0)
+                .map(|ms| text!("median write {time}", time = wait(ms))),
+        );
+    }
+    lines.extend(
+        (compares_versions || lost > 0).then(|| count!(lost, "# lost write", "# lost writes")),
+    );
+    lines.extend((failed > 0).then(|| text!("{count} failed", count = format::thousands(failed))));
+    lines
 }

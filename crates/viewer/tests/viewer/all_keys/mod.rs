@@ -17,6 +17,7 @@ use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::{RingPictureKind, ViewKind};
+use ringside_viewer::views::cases::CaseMessage;
 use ringside_viewer::views::ring::all_keys::AllKeysFrame;
 use ringside_viewer::{Message, Part, SelectionMessage, ViewFrame};
 
@@ -157,7 +158,7 @@ fn a_partition_at_one_and_one_makes_both_sides_stale_and_fails_one_range() {
             "the replicas drift apart. Ben cannot use 20% of the ring: too few replicas are in reach.",
         );
         assert_says(tab.scene().description, "On 20% of the ring: only Ann’s side.");
-        assert_says(tab.scene().description, "Ben’s side: C, D. Reads: ");
+        assert_says(tab.scene().description, "Ben’s side: C, D. Requests: ");
         tab.take(Offer::UseMajorities(2));
         watch(&mut tab, 3_000);
         tab.take(Offer::PartitionAgain);
@@ -193,13 +194,24 @@ fn a_partition_with_majorities_gives_each_range_to_one_side() {
 }
 
 #[test]
-fn a_card_says_why_fewer_writes_fail_than_reads() {
-    let mut tab = under_traffic(1, 2, 2);
-    tab.click_partition();
-    watch(&mut tab, 20_000);
-    let Outcomes { reads, failed_reads, writes, failed_writes, .. } = card(&tab, 1);
-    assert!(failed_writes * reads < failed_reads * writes);
-    assert_says(tab.scene().description, "so fewer writes fail than reads.");
+fn at_equal_quorums_a_card_has_the_failed_requests_and_the_stale_reads() {
+    for size in 1..=2 {
+        let mut tab = under_traffic(1, size, size);
+        tab.click_partition();
+        watch(&mut tab, 10_000);
+        let Outcomes { reads, failed_reads, stale_reads, writes, failed_writes, .. } =
+            card(&tab, 1);
+        let failed = 100.0 * (failed_reads + failed_writes) as f64 / (reads + writes) as f64;
+        let stale = match 100.0 * stale_reads as f64 / (reads - failed_reads) as f64 {
+            0.0 => "none stale for 3 s".to_owned(),
+            share => format!("{share:.0}% stale"),
+        };
+        assert_says(
+            tab.scene().description,
+            &format!("C, D. Requests: {failed:.0}% fail. Reads: {stale}."),
+        );
+        assert!(!drawn(&tab).contains("Writes"), "{}", drawn(&tab));
+    }
 }
 
 #[test]
@@ -234,14 +246,14 @@ fn with_fallbacks_no_side_is_named_and_the_cards_forget_the_failures() {
 
 #[test]
 fn a_card_names_the_writes_that_were_not_tried() {
-    let mut tab = under_traffic(1, 1, 1);
+    let mut tab = under_traffic(1, 1, 2);
     tab.click_partition();
-    tab.take(Offer::ShareKeys);
+    tab.send(CaseMessage::ShareKeys);
     watch(&mut tab, 6_000);
     let Outcomes { writes, failed_writes, untried_writes, reads, stale_reads, .. } = card(&tab, 1);
     let share = untried_writes as f64 / writes as f64;
     assert!(
-        failed_writes == 0 && (0.1..0.3).contains(&share),
+        failed_writes > 0 && (0.1..0.3).contains(&share),
         "Ben lacks a fifth of the ring: {share}"
     );
     assert_eq!(card(&tab, 0).untried_writes, 0);

@@ -2,9 +2,11 @@
 
 use ringside_lab::views::ring::all_keys::TransferKind;
 use ringside_lab::{Command, Duration};
+use ringside_viewer::Mechanism;
 use ringside_viewer::Mechanism::{AntiEntropy, HintedHandoff, SloppyQuorum};
 use ringside_viewer::pictures::moving_layer_of;
 use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Message, ViewFrame};
 
 use super::{all_keys, census, drawn, seeds, stale_on, under_traffic, watch};
@@ -140,5 +142,44 @@ fn a_join_a_leave_and_a_larger_n_show_arrows_at_the_pace_of_the_traffic() {
         let played = tab.now().since(start);
         assert!(played > Duration::from_secs(11), "{result}: {played} in 12 s");
         assert_says(tab.caption(), result);
+    }
+}
+
+#[test]
+fn a_switch_after_a_finished_recovery_gets_its_own_answer() {
+    let mut tab = under_traffic(1, 1, 1);
+    tab.click_partition();
+    watch(&mut tab, 5_000);
+    tab.send(Command::Heal);
+    tab.send(Message::SwitchMechanism(AntiEntropy, true));
+    watch(&mut tab, 12_000);
+    assert_says(tab.caption(), "the replicas have caught up. Converged within ");
+    tab.send(Message::SwitchMechanism(Mechanism::ReadRepair, false));
+    watch(&mut tab, 4_000);
+    assert_says(tab.caption(), "Read repair off: ");
+}
+
+#[test]
+fn after_a_partition_at_w_3_the_caption_allows_for_the_failed_writes() {
+    let mut tab = under_traffic(1, 1, 3);
+    tab.click_partition();
+    watch(&mut tab, 6_000);
+    tab.send(Command::Heal);
+    watch(&mut tab, 1_500);
+    assert_says(tab.caption(), "have the acknowledged writes. A failed write is not undone");
+}
+
+#[test]
+fn an_ended_phase_keeps_the_stale_replicas_that_it_ended_with() {
+    for change in [Command::Heal, Command::Wipe(B), Command::Quorum { n: 4, r: 1, w: 1 }] {
+        let mut tab = under_traffic(1, 1, 1);
+        tab.click_partition();
+        watch(&mut tab, 4_500);
+        let shown = all_keys(&tab).stale_count;
+        tab.send(change.clone());
+        watch(&mut tab, 5_000);
+        tab.look(ViewKind::Staleness);
+        let phases = crate::staleness::chart(&tab).phases.clone();
+        assert_eq!(phases[phases.len() - 2].backlog, shown, "{change:?}");
     }
 }

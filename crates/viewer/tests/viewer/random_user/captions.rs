@@ -331,18 +331,21 @@ impl Claims<'_> {
         let frame = self.frame;
         Some(if text.starts_with("Traffic is o") {
             frame.workload.on != (text == "Traffic is off.")
-        } else if text == "The last write wins." {
+        } else if let Some(price) = text.strip_prefix("The last write wins.") {
+            let has_siblings = frame
+                .key
+                .iter()
+                .flat_map(|key| &key.replicas)
+                .any(|replica| replica.versions.len() > 1);
             frame.settings.order() == Order::LastWriteWins
+                && (price.ends_with("of which only the latest will survive.")
+                    || (price.is_empty() && !has_siblings))
         } else if text == "Vector clocks order the versions." {
             frame.settings.order() == Order::Dotted
         } else if let Some([number, _]) = parts(text, "The trees now have * lea*") {
             number.parse() == Ok(1_u32 << self.frame.settings.anti_entropy.depth)
-        } else if text == "Anti-entropy: a setting has changed." {
-            // Only "Add 200 keys" changes such a setting.
-            frame.settings.anti_entropy.depth == 5
-        } else if text == "Hinted handoff: a setting has changed." {
-            // Only the lesson about SLOs changes such a setting.
-            frame.settings.hints.keys_per_second == 100
+        } else if let Some([rate]) = parts(text, "Hints at * keys/s.") {
+            rate.parse() == Ok(frame.settings.hints.keys_per_second)
         } else if let Some([node]) = parts(text, "* is slow: its messages take 200 ms longer.") {
             self.node(node).send_delay.as_us() == 200_000
         } else if let Some([n, nodes, _]) = parts(text, "With N = *, * become* too.") {

@@ -216,14 +216,15 @@ fn named_line<'chart>(chart: &'chart Strips, name: &str) -> Option<&'chart Serie
     let strip =
         chart.strips.iter().filter(|strip| strip.is_subject).find(|strip| match &strip.note {
             Some(percentile) if strip.title == "Latency" => name.contains(percentile),
+            _ if strip.title == "Own write missed" => name.ends_with("that miss their own write"),
             _ => strip.title.eq_ignore_ascii_case(name),
         })?;
-    strip.lines.get(usize::from(name.contains("write")))
+    strip.lines.get(usize::from(strip.title == "Latency" && name.contains("write")))
 }
 
 /// Checks a sentence, without its full stop, that compares the present figure of a line with an earlier one.
 fn of_shift(sentence: &str, chart: &Strips) -> Option<bool> {
-    if let Some(is_true) = of_fall_to_zero(sentence, chart) {
+    if let Some(is_true) = of_fall_to_zero(sentence, chart).or_else(|| of_events(sentence, chart)) {
         return Some(is_true);
     }
     let ([name, old, new], has_risen) = if let Some(shift) = parts(sentence, "* fell from * to *") {
@@ -245,6 +246,15 @@ fn of_shift(sentence: &str, chart: &Strips) -> Option<bool> {
             && is_old
             && has_risen.is_none_or(|has_risen| has_risen == (present.value > before.value)),
     )
+}
+
+/// Checks a sentence that counts the lost writes or the refused hints of the present phase.
+fn of_events(sentence: &str, chart: &Strips) -> Option<bool> {
+    let lost = parts(sentence, "* write* lost").map(|[number, _]| (number, "Lost writes"));
+    let (number, title) =
+        lost.or(parts(sentence, "* hint* refused").map(|[number, _]| (number, "Refused hints")))?;
+    let [present, _] = compared_figures(chart, title);
+    Some(present?.text == if number.eq_ignore_ascii_case("no") { "0" } else { number })
 }
 
 /// Returns the figures of a line in the present phase, and in the phase with which it is compared.

@@ -53,9 +53,14 @@ impl Claims<'_> {
             .or_else(|| self.of_conditions(text))
     }
 
-    /// Checks and removes the sentence that says why a sloppy quorum has not saved a write.
+    /// Checks and removes the sentence that says why a sloppy quorum or a hint has not saved a write.
     pub(super) fn without_sloppy_obstacle<'text>(&self, text: &'text str) -> &'text str {
-        let starts = [" No fallback voted for", " Too few fallbacks", " Without gossip, nobody"];
+        let starts = [
+            " No fallback voted for",
+            " Too few fallbacks",
+            " Without gossip, nobody",
+            " A hint is no vote",
+        ];
         let Some(start) = starts.iter().find_map(|start| text.find(start)) else { return text };
         let write = self.frame.operation.as_ref().expect("the caption is about a write");
         assert!(write.counted_votes.len() < write.needed.into(), "{text}");

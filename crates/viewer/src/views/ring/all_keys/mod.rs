@@ -10,12 +10,13 @@ use std::cmp::Reverse;
 use std::convert::Infallible;
 use std::rc::Rc;
 
+use ringside_lab::frame::Frame;
 use ringside_lab::settings::Order;
 use ringside_lab::views::ring::all_keys::{
     Census, CensusPass, KeyTransfer, Reach, ReachInputs, RecentTransfers, Spot,
 };
 use ringside_lab::views::ring::ranges::{FetchFrame, fetches};
-use ringside_lab::views::staleness::{Outcomes, recent_outcomes};
+use ringside_lab::views::staleness::{Outcomes, recent_outcomes, recent_seconds_of_outcomes};
 use ringside_lab::{Duration, Lab, NodeId};
 use ringside_sorted::sort_by_key;
 
@@ -52,6 +53,10 @@ pub struct AllKeysFrame {
     pub fetches: Vec<FetchFrame>,
     /// What clients get: on each side, or in the whole cluster. There is no card without traffic.
     pub cards: Vec<ClientCard>,
+    /// Whether reads and writes need the same replicas, so that a card does not tell them apart.
+    pub are_quorums_equal: bool,
+    /// The number of seconds that the cards cover, once the present phase has had a failed request or a stale read.
+    pub card_seconds: Option<u64>,
 }
 
 /// The ticks that have gone between two counts of the keys, after they had stood for longer than a request takes.
@@ -164,6 +169,7 @@ impl Feature for AllKeys {
         let mut stale_nodes = lab.backlog_by_node().to_vec();
         stale_nodes.retain(|(_, count)| *count > 0);
         sort_by_key(&mut stale_nodes, |(node, count)| (Reverse(*count), *node));
+        let Frame { quorum, levels, .. } = snapshot.frame;
         let frame = AllKeysFrame {
             reach: self.reach(lab),
             census: self.census.clone(),
@@ -174,6 +180,12 @@ impl Feature for AllKeys {
             transfers: self.transfers.list.clone(),
             fetches: if settings.streaming.on { fetches(lab) } else { Vec::new() },
             cards: cards(lab, &snapshot.sides),
+            are_quorums_equal: quorum.r() == quorum.w()
+                && (levels.read == levels.write || snapshot.frame.centres_guarantee.is_none()),
+            card_seconds: lab
+                .traffic_phase()
+                .filter(|phase| phase.failed + phase.stale > 0)
+                .map(|_| recent_seconds_of_outcomes(lab)),
         };
         let (caption, offers) = caption::finding(
             &session.run.timeline,

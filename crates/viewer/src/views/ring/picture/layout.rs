@@ -127,7 +127,7 @@ impl<'view> LayoutInput<'view> {
 
 /// Returns the turn that every ring of a scenario has at its top.
 pub(crate) fn top_turn(scenario: &Scenario) -> f64 {
-    if opening::is_opening_scenario(scenario) { opening::TOP_OF_RING } else { 0.0 }
+    if opening::begins_with_opening(scenario) { opening::TOP_OF_RING } else { 0.0 }
 }
 
 impl PlacedNode {

@@ -21,6 +21,8 @@ const LIT_RADIUS: f64 = 6.5;
 const MAX_NAMED_ARCS: usize = 5;
 /// A message with more keys than this shows their count.
 const MAX_CARRIED_DOTS: usize = 8;
+/// The distance between two dots of one message, as a share of their way.
+const DOT_SPACING: f64 = 0.07;
 
 impl RingPicture<'_> {
     pub(super) fn draw_takeover(&mut self, takeover: &TakeoverFrame, model: &ViewModel) {
@@ -117,37 +119,51 @@ impl RingPicture<'_> {
                 node = join.node,
                 arrived = join.arrived
             );
-            self.label_near(Text::word(node.disc.centre, words), 130.0);
+            let node_centre = node.disc.centre;
+            self.label_near(Text::word(node_centre, words), 130.0);
+            let staying = count!(
+                join.keys - join.keys_to_fetch,
+                "# key stays where it is",
+                "# keys stay where they are"
+            );
+            let opposite = self.layout.ring.centre.towards(node_centre, -0.4);
+            self.label_near(Text::note(opposite, staying).strong(), 130.0);
         }
     }
 }
 
-/// Draws each message of a stream as the dots of the keys that it really carries. A dot sets out from its key's place on
-/// the ring, and stops before the receiver.
+/// Draws each message of a stream as the dots of the keys that it really carries. The dots go from the sender to the
+/// receiver in single file, and each key's place on the ring is marked meanwhile.
 pub(crate) fn carry_keys(layer: &mut MovingLayer, layout: &RingLayout, lab: &Lab) {
     for message in
         layer.messages.iter_mut().filter(|message| message.flight.kind == MessageKind::StreamPart)
     {
         let turns = streamed_keys(lab, message.flight.id);
-        let Endpoint::Node(receiver) = message.flight.to else { continue };
-        let Some(disc) = layout.node(receiver).map(PlacedNode::outline) else { continue };
+        let outline = |end| match end {
+            Endpoint::Node(node) => layout.node(node).map(PlacedNode::outline),
+            Endpoint::Client(_) => None,
+        };
+        let Some((sender, receiver)) = outline(message.flight.from).zip(outline(message.flight.to))
+        else {
+            continue;
+        };
         if !(1..=MAX_CARRIED_DOTS).contains(&turns.len()) {
             continue;
         }
         let centre = layout.ring.centre;
-        let clearance = disc.radius + 2.0 * LIT_RADIUS;
-        let goal = disc.centre.stepped(centre, clearance);
+        let [start, goal] = [sender, receiver]
+            .map(|disc| disc.centre.stepped(centre, disc.radius + 2.0 * LIT_RADIUS));
+        let way = Curve([start, start.towards(goal, 0.5).towards(centre, 0.6), goal]);
+        layer.shapes.push(Shape::Path(Paint::Dotted, way.path()));
         message.look = MessageLook::Clear;
-        for turn in turns {
+        let file_length = DOT_SPACING * (turns.len() - 1) as f64;
+        let last_share = message.flight.progress(lab.now()) * (1.0 - file_length);
+        for (place, turn) in (0..).zip(turns) {
             let home = layout.key_circle().at(turn);
-            let way = Curve([home, home.towards(goal, 0.5).towards(centre, 0.6), goal]);
-            let on_way = way.at(message.flight.progress(lab.now()));
-            // A dot whose way crosses the receiver goes round it.
-            let at = disc.centre.stepped(on_way, clearance.max(on_way.distance(disc.centre)));
+            let at = way.at(last_share + DOT_SPACING * f64::from(place));
             if layout.space.covers_nothing(Rect::square(home, 1.0)) {
                 layer.shapes.push(Shape::Box(Paint::Strong, Rect::square(home, 24.0), 12.0));
             }
-            layer.shapes.push(Shape::Path(Paint::Dotted, way.path()));
             layer.shapes.push(Shape::Box(
                 Paint::Ink,
                 Rect::square(at, 2.0 * LIT_RADIUS),

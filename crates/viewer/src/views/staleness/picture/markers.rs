@@ -51,17 +51,22 @@ impl Chart {
         compared: Vec<PlacedMark>,
         right: f64,
     ) {
+        // Among many markers, the labels take turns in two rows, so that each has the room up to the next but one.
+        let is_staggered =
+            compared.is_empty() && data.marks.len() as f64 * AMPLE_ROOM > right - field.left;
         let mut taken = Vec::new();
         for label in compared {
             let x = field.x(label.mark.at_ms);
             taken.push(x..x + margin_for(label.lines.iter()));
-            self.label(field, label);
+            self.label(field, label, 0.0);
         }
         let mut unlabelled = Vec::new();
         for (index, mark) in data.marks.iter().enumerate() {
             let x = field.x(mark.at_ms);
-            let end = data.marks.get(index + 1).map_or(right, |next| field.x(next.at_ms));
-            let room = end - x - GAP;
+            let end_at =
+                |next: usize| data.marks.get(next).map_or(right, |next| field.x(next.at_ms));
+            let room = end_at(index + 1) - x - GAP;
+            let end = end_at(index + if is_staggered { 2 } else { 1 });
             // The first mark only gives the state at the start of the axis.
             let is_within_phase = mark.at_ms <= data.time.from
                 && matches!(data.compared_phases(), [_, Some(before)] if before.span.from_ms < mark.at_ms && mark.at_ms < before.span.to_ms);
@@ -80,16 +85,17 @@ impl Chart {
             unlabelled = resulting_state(unlabelled.iter().chain(&mark.changes));
             let later_starts = taken.iter().map(|span| span.start).filter(|start| *start > x);
             let room = later_starts.fold(end, f64::min) - x - GAP;
-            if let Some(lines) = label_lines(&unlabelled, room) {
+            if let Some(lines) = label_lines(&unlabelled, room, if is_staggered { 1 } else { 2 }) {
                 let mark = Mark { at_ms: mark.at_ms, changes: std::mem::take(&mut unlabelled) };
-                self.label(field, PlacedMark { mark, lines });
+                let lift = if is_staggered && index % 2 == 1 { LINE } else { 0.0 };
+                self.label(field, PlacedMark { mark, lines }, lift);
             }
         }
         sort_by(&mut self.marks, |one, other| one.mark.at_ms.total_cmp(&other.mark.at_ms));
     }
 
-    fn label(&mut self, field: &Field<'_>, label: PlacedMark) {
-        let y = field.top - 8.0 + LINE * (0.5 - label.lines.len() as f64);
+    fn label(&mut self, field: &Field<'_>, label: PlacedMark, lift: f64) {
+        let y = field.top - 8.0 - lift + LINE * (0.5 - label.lines.len() as f64);
         let at = Point::new(field.x(label.mark.at_ms) + GAP - 1.0, y);
         self.try_lines(
             &Text::new(TextStyle::StrongNote, at, "").aligned(Align::Start),
@@ -111,9 +117,10 @@ pub(super) fn compared_labels(field: &Field<'_>, data: &Strips, right: f64) -> V
 }
 
 /// Names as many of the last changes as have room, or returns `None` if the label is left to the next marker.
-fn label_lines(changes: &[ClusterChange], room: f64) -> Option<Vec<String>> {
+fn label_lines(changes: &[ClusterChange], room: f64, max_lines: usize) -> Option<Vec<String>> {
     let mut names =
         (1..=MAX_NAMED_CHANGES).rev().map(|count| wrap(&short_name(changes, count), room));
-    let whole = names.find(|lines| room >= LEAST_ROOM && fits(lines, room, 2));
-    whole.or_else(|| (room >= AMPLE_ROOM).then(|| abridge(&short_name(changes, 1), room, 2)))
+    let whole = names.find(|lines| room >= LEAST_ROOM && fits(lines, room, max_lines));
+    whole
+        .or_else(|| (room >= AMPLE_ROOM).then(|| abridge(&short_name(changes, 1), room, max_lines)))
 }

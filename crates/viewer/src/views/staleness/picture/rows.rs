@@ -4,7 +4,7 @@ use ringside_lab::axis::Unit;
 use ringside_lab::plot::Stroke;
 use ringside_lab::timeline::{Among, CaseKind};
 
-use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING, Trace, abridge, margin_for};
+use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING, Trace, abridge, fits, margin_for, wrap};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Rect, Size, Text, TextColour, TextStyle};
 use crate::views::cases::CaseMessage;
@@ -144,9 +144,12 @@ impl Chart {
             self.percentile_button = Some(Rect::from_left(start, width, LINE + GAP));
             self.scene.text(Text::note(start, note).aligned(Align::Start));
         } else if max_lines > 0 {
+            let width = right - start.x;
+            let short_note =
+                strip.short_note.as_ref().filter(|_| !fits(&wrap(note, width), width, max_lines));
             self.try_lines(
                 &Text::note(start, "").aligned(Align::Start),
-                &abridge(note, right - start.x, max_lines),
+                &abridge(short_note.unwrap_or(note), width, max_lines),
             );
         }
     }

@@ -6,7 +6,9 @@ use std::collections::BTreeMap;
 
 use ringside_lab::settings::Order;
 use ringside_lab::views::staleness::Phase;
-use ringside_lab::{Command, Instant, Lab, NodeId, Operation, Person, RequestId};
+use ringside_lab::{
+    ClientId, Command, Duration, Instant, Lab, NodeId, Operation, Person, RequestId,
+};
 use ringside_viewer::Snapshot;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::views::ring::all_keys::AllKeysFrame;
@@ -290,7 +292,14 @@ impl Claims<'_> {
                 as u64
         });
         let card = self.keys.cards[0].outcomes.unwrap_or_default();
-        let shares = [[card.failed_reads, card.reads], [card.failed_writes, card.writes]];
+        let shares = if self.keys.are_quorums_equal {
+            vec![[
+                card.failed_reads + card.failed_writes,
+                card.reads + card.writes - card.untried_writes,
+            ]]
+        } else {
+            vec![[card.failed_reads, card.reads], [card.failed_writes, card.writes]]
+        };
         2 * hot.iter().map(|(_, count)| count).sum::<usize>() > self.requests.len()
             && lost_counts.contains(&inside)
             && shares.into_iter().any(|[part, whole]| is_share(share, part, whole))
@@ -390,15 +399,42 @@ impl Claims<'_> {
         }))
     }
 
+    /// Whether no way to divide a key's replicas in two gives both parts a quorum, and no fallback can help out.
+    fn do_quorums_meet(&self, operation: Operation) -> bool {
+        let cluster = self.lab.cluster();
+        let needed = cluster.levels().needed(operation, cluster.quorum(), None, 0);
+        let replicas: Vec<NodeId> = (0..cluster.quorum().n()).map(NodeId).collect();
+        let mut divisions = (0..=replicas.len()).map(|size| replicas.split_at(size));
+        !cluster.settings().uses_fallbacks()
+            && !divisions.any(|(one, other)| needed.is_met_by(one) && needed.is_met_by(other))
+    }
+
+    /// Whether the traffic's writes of each key have gone to one side, if they followed a read of the present phase.
+    fn has_each_key_one_writing_side(&self) -> bool {
+        let sides = self.lab.sides();
+        let mut side_of_key = BTreeMap::new();
+        let mut reads = of_present_phase(self.requests)
+            .filter(|(id, read)| read.operation == Operation::Get && !ClientId::of(**id).is_user());
+        reads.all(|(id, read)| {
+            let coordinator = self
+                .requests
+                .get(&ClientId::modification_of(*id))
+                .and_then(|write| write.coordinator);
+            let side =
+                sides.iter().position(|side| coordinator.is_some_and(|node| side.contains(&node)));
+            side.is_none() || *side_of_key.entry(&read.key).or_insert(side) == side
+        })
+    }
+
     fn of_shared_keys(&self, text: &str) -> Option<bool> {
         let quorum = self.lab.cluster().quorum();
         let settings = self.lab.cluster().settings();
-        let [reads_meet, writes_meet] = [quorum.r(), quorum.w()]
-            .map(|size| 2 * size > quorum.n() && !(settings.quorum.sloppy && settings.gossip.on));
+        let [reads_meet, writes_meet] =
+            [Operation::Get, Operation::Put].map(|operation| self.do_quorums_meet(operation));
         let conflicts = self.keys.census.as_ref().map(|census| census.conflicts);
         let holds = match text {
             "A client that cannot read does not write, so only one side writes each key." => {
-                reads_meet
+                reads_meet && self.has_each_key_one_writing_side()
             }
             "Both sides can read, and a write that fails still leaves its version." => {
                 !reads_meet && writes_meet
@@ -411,7 +447,9 @@ impl Claims<'_> {
                 reads_meet && conflicts > Some(0)
             }
             _ if let Some([r]) = parts(text, "With R = *, the sides do not conflict.") => {
-                reads_meet && number(r) == u64::from(quorum.r())
+                reads_meet
+                    && self.has_each_key_one_writing_side()
+                    && number(r) == u64::from(quorum.r())
             }
             "With shared keys, writes will be lost."
             | "Last write wins makes no siblings: it drops one side’s write." => {
@@ -457,7 +495,33 @@ impl Claims<'_> {
                     number(count) <= self.total_repairs(by)
                 })
             }
-            _ if let Some([event]) = parts(text, "*: the replicas have caught up.") => {
+            "A failed write is not undone, so they can still differ." => self
+                .requests
+                .values()
+                .any(|request| request.operation != Operation::Get && request.has_failed()),
+            _ if let Some([seconds]) =
+                parts(text, "Converged within * s, with anti-entropy every *.")
+                    .or(parts(text, "Converged within * s, with hints at *."))
+                    .map(|[seconds, _]| [seconds])
+                    .or(parts(text, "Converged within * s.")) =>
+            {
+                let converged_at = self.phase.from + Duration::from_secs(number(seconds));
+                let oldest_pending_ms = self.lab.recent_seconds().last()?.oldest_pending_ms;
+                converged_at < self.lab.now() + Duration::from_secs(1)
+                    && oldest_pending_ms < Some(self.lab.now().since(self.phase.from).as_ms())
+            }
+            _ if let Some([limit, _]) =
+                parts(text, "A node keeps at most * hint* for each replica.") =>
+            {
+                number(limit) == u64::from(settings.hints.most_per_target)
+            }
+            _ if let Some([count, _]) = parts(text, "* hint* refused.") => {
+                (1..=self.snapshot.frame.mechanisms.hints.refused).contains(&number(count))
+            }
+            _ if let Some([event]) = parts(text, "*: the replicas have caught up.")
+                .or(parts(text, "*: the replicas have the acknowledged writes."))
+                .or(parts(text, "*: the fault has left no stale replica.")) =>
+            {
                 let lagging = ringside_lab::views::ring::ranges::lagging_copy_counts(self.lab);
                 self.has_recovered(event)? && lagging.iter().all(|count| *count == 0)
             }
@@ -524,8 +588,15 @@ impl Claims<'_> {
                 _ => true,
             });
         }
-        let others =
-            [" to 0% after ", " stayed at ", " did not clearly change", "no read gets an answer"];
+        let others = [
+            " to 0% after ",
+            " stayed at ",
+            " did not clearly change",
+            "no read gets an answer",
+            " was lost.",
+            " were lost.",
+            " refused.",
+        ];
         others.iter().any(|words| claim.contains(words)).then_some(self.lab.workload().on)
     }
 }

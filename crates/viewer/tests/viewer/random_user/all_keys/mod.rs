@@ -269,8 +269,11 @@ fn the_cards_count_the_last_seconds(
         let untried_writes = shown.untried_writes;
         let mut counted =
             Outcomes { writes: untried_writes, untried_writes, ..Outcomes::default() };
-        for (_, request) in own {
+        let mut failed_reads_of_traffic = 0;
+        for (id, request) in own {
             if request.operation == Operation::Get {
+                failed_reads_of_traffic +=
+                    u64::from(request.has_failed() && !ClientId::of(*id).is_user());
                 counted.reads += 1;
                 counted.failed_reads += u64::from(request.has_failed());
                 counted.stale_reads += u64::from(request.is_stale);
@@ -280,7 +283,24 @@ fn the_cards_count_the_last_seconds(
             }
         }
         assert_eq!(shown, counted, "{card:?}");
-        assert!(untried_writes <= counted.failed_reads);
-        assert!(untried_writes == 0 || lab.workload().modify_share > 0.0);
+        untried_writes_match_the_workload(lab, untried_writes, failed_reads_of_traffic);
     }
+}
+
+/// The workload says which share of its reads a write would have followed. Chance allows five standard deviations.
+fn untried_writes_match_the_workload(lab: &Lab, untried_writes: u64, failed_reads: u64) {
+    let workload = lab.workload();
+    let modifications =
+        (1.0 - workload.read_share) * (1.0 - workload.delete_share) * workload.modify_share;
+    let share = if modifications > 0.0 {
+        modifications / (modifications + workload.read_share)
+    } else {
+        0.0
+    };
+    let expected = share * failed_reads as f64;
+    let tolerance = 5.0 * (expected * (1.0 - share)).sqrt() + share.ceil();
+    assert!(
+        untried_writes <= failed_reads && (untried_writes as f64 - expected).abs() <= tolerance,
+        "{untried_writes} writes were not tried after {failed_reads} failed reads"
+    );
 }

@@ -5,18 +5,24 @@
 mod outages;
 mod repairs;
 
-use ringside_lab::Lab;
 use ringside_lab::faults::{Fault, Impact};
 use ringside_lab::frame::Frame;
 use ringside_lab::timeline::{CaseKind, Timeline};
 use ringside_lab::views::ring::Caption;
-use ringside_lab::views::staleness::Phase;
+use ringside_lab::views::staleness::{Phase, changes, rare_counts_of_phase};
+use ringside_lab::{Duration, Instant, Lab};
 use ringside_language::{count, text};
 
 use super::{AllKeysFrame, RangeWords};
 use crate::model::Snapshot;
 use crate::state::offer::Offer;
+use crate::views::staleness::experiment::is_of_settings_panel;
+use crate::views::staleness::setting_claims::{describe_hint_limit, describe_refused_hints};
+use crate::views::staleness::strips::main_changes;
 use crate::views::staleness::{Trends, caption_of_over_time};
+
+/// The time for which a change that has had all its effects stays in the caption.
+const NEWS: Duration = Duration::from_secs(20);
 
 /// A caption with its offers.
 struct Finding {
@@ -67,7 +73,7 @@ pub(super) fn finding(
         phase: lab.traffic_phase().filter(|_| lab.workload().on),
     };
     let Finding { caption, mut offers, cases } = match store.of_picture() {
-        Some(finding) => finding,
+        Some(finding) => store.with_refused_hints(finding),
         None if store.phase.is_some() => store.of_over_time(is_paused, trends),
         None => store.of_stored_keys(),
     };
@@ -94,9 +100,24 @@ impl Store<'_> {
         self.keys.census.as_ref().map(|census| census.conflicts)
     }
 
+    /// Whether the last change was made in Settings a short while ago. "Over time" has the figures that answer it.
+    fn has_new_setting(&self) -> bool {
+        let Some(phase) = self.phase.filter(|phase| self.lab.now().since(phase.from) <= NEWS)
+        else {
+            return false;
+        };
+        let changes = main_changes(&changes(self.lab));
+        phase.from > Instant::ZERO
+            && changes
+                .last()
+                .is_some_and(|last| last.at == phase.from && is_of_settings_panel(last))
+    }
+
     /// Words what the picture draws, if that tells the story.
     fn of_picture(&self) -> Option<Finding> {
-        if self.lab.faults().list().iter().all(|fault| fault.impact() == Impact::Misdates) {
+        if self.has_new_setting() {
+            None
+        } else if self.lab.faults().list().iter().all(|fault| fault.impact() == Impact::Misdates) {
             let Some(census) = &self.keys.census else { return Some(Finding::counting()) };
             self.of_new_ring().or_else(|| self.of_recovery(census))
         } else if !self.keys.reach.is_exact {
@@ -107,6 +128,17 @@ impl Store<'_> {
         } else {
             Some(self.of_partition())
         }
+    }
+
+    /// Replaces the second line by the number of refused hints, if the present phase has any.
+    fn with_refused_hints(&self, mut finding: Finding) -> Finding {
+        let refused = rare_counts_of_phase(self.lab, self.lab.phases().len() - 1).refused_hints;
+        if refused > 0 {
+            let sentences =
+                [Some(describe_refused_hints(refused)), describe_hint_limit(self.frame)];
+            finding.caption.detail = sentences.into_iter().flatten().collect::<Vec<_>>().join(" ");
+        }
+        finding
     }
 
     fn of_over_time(&self, is_paused: bool, trends: &mut Trends) -> Finding {

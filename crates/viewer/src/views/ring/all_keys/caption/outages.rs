@@ -294,6 +294,10 @@ impl Store<'_> {
         // A write of a busy key moves to another key, so the reads show the hot keys best.
         let (operation, failed, requests) = match loss.stops {
             Stops::Writes => (Operation::Put, outcomes.failed_writes, outcomes.writes),
+            Stops::Both if self.keys.are_quorums_equal => {
+                let [failed, sent] = outcomes.failed_and_sent();
+                (Operation::Get, failed, sent)
+            }
             Stops::Reads | Stops::Both => (Operation::Get, outcomes.failed_reads, outcomes.reads),
         };
         let fails = |turn: &&f64| {

@@ -10,16 +10,14 @@ use ringside_lab::views::staleness::{RepairTally, State, Subject, changes, repai
 use ringside_lab::{Duration, Instant};
 use ringside_language::{count, text};
 
-use super::{Finding, Store};
+use super::{Finding, NEWS, Store};
 use crate::format;
 use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
 use crate::views::cases::conflicts::PartitionEffect;
 use crate::views::ring::all_keys::rough_percent;
+use crate::views::staleness::describe_present_convergence;
 use crate::views::staleness::experiment::describe_repairs;
-
-/// The time for which a change that has had all its effects stays in the caption.
-const NEWS: Duration = Duration::from_secs(20);
 
 impl Store<'_> {
     /// Words a join, a leave or a change of N, while its keys move and for a while after that.
@@ -82,8 +80,14 @@ impl Store<'_> {
         let age = self.lab.now().since(recovery.at);
         let is_behind = self.keys.stale_count > 0
             && (census.overdue > 0 || age <= self.lab.scenario().cluster.request_timeout);
+        let phase = self.lab.phases().last()?;
+        let timeout = self.lab.scenario().cluster.request_timeout;
+        // A later change is a part of the recovery only if it has found the replicas still behind.
+        let is_of_recovery = phase.from <= recovery.at
+            || phase.oldest_pending_before.is_some_and(|at| at + timeout < phase.from);
         let is_superseded = changes[index..].iter().any(|later| later.subject == Subject::Quorum)
-            || self.lab.now().since(self.lab.phases().last()?.from) > NEWS;
+            || !is_of_recovery
+            || self.lab.now().since(phase.from) > NEWS;
         if is_superseded && !is_behind {
             return None;
         }
@@ -116,11 +120,32 @@ impl Store<'_> {
             let finding = Finding::new(headline, detail).about(CaseKind::StaleRead);
             return Some(Finding { offers: Vec::from_iter(offer), ..finding });
         }
-        let tally = describe_repairs(self.lab, self.tally_since(recovery.at), &|_| false);
-        Some(Finding::new(
-            text!("{event}: the replicas have caught up."),
-            tally.unwrap_or_default(),
-        ))
+        Some(self.of_finished_recovery(&event, recovery.at))
+    }
+
+    /// Words the end of a fault that has left no stale replica, or whose stale replicas are repaired.
+    fn of_finished_recovery(&self, event: &str, at: Instant) -> Finding {
+        let phases = self.lab.phases();
+        let has_failed_writes = phases.iter().any(|phase| phase.own_failed_writes > 0);
+        let (headline, first_sentence) = if has_failed_writes
+            && !self.frame.settings.anti_entropy.on
+        {
+            let warning = text!("A failed write is not undone, so they can still differ.");
+            (text!("{event}: the replicas have the acknowledged writes."), Some(warning.to_owned()))
+        } else if phases
+            .iter()
+            .rfind(|phase| phase.from <= at)
+            .is_some_and(|phase| phase.backlog_before == 0)
+        {
+            (text!("{event}: the fault has left no stale replica."), None)
+        } else {
+            (text!("{event}: the replicas have caught up."), describe_present_convergence(self.lab))
+        };
+        let tally = describe_repairs(self.lab, self.tally_since(at), &|_| false);
+        Finding::new(
+            headline,
+            first_sentence.into_iter().chain(tally).collect::<Vec<_>>().join(" "),
+        )
     }
 
     /// Words the first seconds after a partition with shared keys, in which its conflicts come to light.

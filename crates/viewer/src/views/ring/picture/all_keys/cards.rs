@@ -1,7 +1,6 @@
 //! The cards, which show what the clients of each side have got in the last seconds.
 
 use ringside_lab::timeline::{Among, CaseKind};
-use ringside_lab::views::ring::all_keys::Stops;
 use ringside_lab::views::staleness::Outcomes;
 use ringside_language::text;
 
@@ -33,10 +32,21 @@ enum Harm {
     Untried,
 }
 
-/// The reads or the writes of a card.
+/// The requests that a bar counts.
+#[derive(Clone, Copy, PartialEq)]
+enum Counted {
+    Reads,
+    Writes,
+    /// The failures of all requests.
+    Requests,
+    /// The staleness of the reads that were answered.
+    Answers,
+}
+
+/// A bar of a card.
 struct Row {
     name: &'static str,
-    is_read: bool,
+    counted: Counted,
     /// The parts of its bar, each with its share of all requests of the row.
     parts: Vec<(Harm, f64)>,
     /// The shares in words, or else a word for their absence.
@@ -44,21 +54,23 @@ struct Row {
 }
 
 impl Row {
-    fn new(is_read: bool, outcomes: Option<Outcomes>) -> Self {
-        let counted = outcomes.unwrap_or_default();
-        let (all, counts) = if is_read {
-            (
-                counted.reads,
-                [(Harm::Failed, counted.failed_reads), (Harm::Stale, counted.stale_reads)],
-            )
-        } else {
-            (
-                counted.writes,
-                [(Harm::Failed, counted.failed_writes), (Harm::Untried, counted.untried_writes)],
-            )
+    fn new(counted: Counted, outcomes: Option<Outcomes>, seconds: Option<u64>) -> Self {
+        let sums = outcomes.unwrap_or_default();
+        let [failed, sent] = sums.failed_and_sent();
+        let stale = (Harm::Stale, sums.stale_reads);
+        let (all, counts) = match counted {
+            Counted::Reads => (sums.reads, vec![(Harm::Failed, sums.failed_reads), stale]),
+            Counted::Writes => (
+                sums.writes,
+                vec![(Harm::Failed, sums.failed_writes), (Harm::Untried, sums.untried_writes)],
+            ),
+            Counted::Requests => (sent, vec![(Harm::Failed, failed)]),
+            Counted::Answers => (sums.reads - sums.failed_reads, vec![stale]),
         };
-        let mut parts =
-            Vec::from(counts.map(|(harm, count)| (harm, count as f64 / all.max(1) as f64)));
+        let mut parts: Vec<(Harm, f64)> = counts
+            .into_iter()
+            .map(|(harm, count)| (harm, count as f64 / all.max(1) as f64))
+            .collect();
         parts.retain(|(harm, share)| {
             *share > if *harm == Harm::Untried { NOTABLE_UNTRIED } else { 0.0 }
         });
@@ -73,15 +85,19 @@ impl Row {
         let figures = match outcomes {
             None => text!("counting …").to_owned(),
             Some(_) if all == 0 => text!("none yet").to_owned(),
-            Some(_) if parts.is_empty() => text!("all ok").to_owned(),
+            Some(_) if parts.is_empty() => {
+                let words =
+                    if counted == Counted::Answers { text!("none stale") } else { text!("all ok") };
+                seconds.map_or(words.to_owned(), |seconds| text!("{words} for {seconds} s"))
+            }
             Some(_) => parts.iter().map(figure).collect::<Vec<_>>().join(", "),
         };
-        let name = if is_read { text!("Reads" in "card") } else { text!("Writes" in "card") };
-        Self { name, is_read, parts, figures }
-    }
-
-    fn share(&self, wanted: Harm) -> f64 {
-        self.parts.iter().find(|(harm, _)| *harm == wanted).map_or(0.0, |(_, share)| *share)
+        let name = match counted {
+            Counted::Reads | Counted::Answers => text!("Reads" in "card"),
+            Counted::Writes => text!("Writes" in "card"),
+            Counted::Requests => text!("Requests" in "card"),
+        };
+        Self { name, counted, parts, figures }
     }
 }
 
@@ -121,10 +137,17 @@ impl AllKeysPicture<'_> {
         };
         self.ring.scene.rect(Paint::Sheet, area, 10.0);
         let title = self.draw_title(card.clients, title_area);
-        let rows = [true, false].map(|is_read| Row::new(is_read, card.outcomes));
+        // With equal quorums, the failures of reads and writes differ only because each hot key has one writer.
+        let bars = if self.keys.are_quorums_equal {
+            [Counted::Requests, Counted::Answers]
+        } else {
+            [Counted::Reads, Counted::Writes]
+        };
+        let rows = bars.map(|counted| Row::new(counted, card.outcomes, self.keys.card_seconds));
         let sentences = rows.each_ref().map(|row| format!("{}: {}.", row.name, row.figures));
         self.ring.scene.describe(&format!("{title}. {}", sentences.join(" ")));
-        let reason = self.explain_writes(&rows);
+        let has_untried = rows[1].parts.iter().any(|(harm, _)| *harm == Harm::Untried);
+        let reason = has_untried.then(|| text!("A client that cannot read does not write."));
         if let Some(reason) = reason {
             self.ring.scene.describe(reason);
         }
@@ -132,24 +155,6 @@ impl AllKeysPicture<'_> {
         for (row, area) in rows.iter().zip(row_areas) {
             self.draw_row(row, area, name_width);
             self.add_buttons(card.clients, &title, row, area, reason);
-        }
-    }
-
-    /// Says why fewer writes fail than reads, if they do although a write needs at least as many replicas.
-    fn explain_writes(&self, [reads, writes]: &[Row; 2]) -> Option<&'static str> {
-        let mut outages = self.keys.reach.ranges.iter().flat_map(|range| &range.outages);
-        if writes.share(Harm::Untried) > 0.0 {
-            Some(text!("A client that cannot read does not write."))
-        } else if writes.share(Harm::Failed) < 0.75 * reads.share(Harm::Failed)
-            && !self.ring.frame.workload.shared_keys
-            && self.keys.reach.is_exact
-            && outages.all(|outage| outage.stops != Stops::Reads)
-        {
-            Some(text!(
-                "While a client waits for its write of a key, it writes another key, so fewer writes fail than reads."
-            ))
-        } else {
-            None
         }
     }
 
@@ -218,7 +223,8 @@ impl AllKeysPicture<'_> {
             let kind =
                 if *harm == Harm::Stale { CaseKind::StaleRead } else { CaseKind::FailedRequest };
             // A write that was not tried leads to the read that has failed before it.
-            let is_read = Some(row.is_read || *harm == Harm::Untried);
+            let is_read = (row.counted != Counted::Requests)
+                .then_some(row.counted != Counted::Writes || *harm == Harm::Untried);
             let name = if *harm == Harm::Untried { text!("not tried") } else { row.name };
             let left = area.centre.moved(index as f64 * width - area.width / 2.0, 0.0);
             self.ring.scene.case_buttons.push(CaseButton {
