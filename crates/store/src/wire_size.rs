@@ -142,7 +142,7 @@ fn versions_size(siblings: &Siblings) -> u64 {
 /// Returns the size of a version: its dot, causal past, rank, timestamps and value, and the entries of a counter or
 /// the dots of a set.
 fn version_size(version: &Version) -> u64 {
-    let past_entries = version.past.vector().iter().count() + version.past.beyond().len();
+    let past_entries = version.past.entry_count();
     let value = version.value.as_ref().map_or(0, |value| text_size(value.as_str()));
     let state = match version.state.as_deref() {
         Some(State::Counter(counter)) => COUNTER_ENTRY_BYTES * counter.entries().len() as u64,

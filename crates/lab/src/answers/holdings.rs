@@ -216,7 +216,7 @@ fn describe_clock(version: &Version, name: &str, settings: &Settings) -> String 
         text!("The rank of {name} is {rank}.", rank = version.rank)
     } else if settings.order() == Order::LastWriteWins {
         text!("The timestamp of {name} is {time} ms.", time = version.written.as_ms())
-    } else if version.past.beyond().is_empty() && clock.get(actor) + 1 >= counter {
+    } else if !version.past.has_gaps() && clock.get(actor) + 1 >= counter {
         clock.raise(actor, counter);
         text!("The clock of {name} is {clock}.", clock = format_clock_entries(clock.iter()))
     } else {

@@ -57,7 +57,7 @@ pub(crate) fn vector_clock(
 ) -> String {
     let mut clock = past.clone();
     clock.insert(dot);
-    if clock.beyond().is_empty() || order == Order::Plain {
+    if !clock.has_gaps() || order == Order::Plain {
         return format!("[{}]", entries(clock.to_vector().iter(), is_shown));
     }
     format!("{}:{}, {}", dot.actor, dot.counter, describe_context(past, is_shown))
@@ -69,11 +69,11 @@ pub(crate) fn describe_context(past: &Context, is_shown: &dyn Fn(Actor) -> bool)
     let seen = entries(past.vector().iter().chain(single_writes), is_shown);
     if seen.is_empty() {
         text!("saw none").to_owned()
-    } else if past.beyond().is_empty() {
-        text!("saw {seen}")
-    } else {
+    } else if past.has_gaps() {
         // The numbers do not stand for all earlier writes.
         text!("saw only {seen}")
+    } else {
+        text!("saw {seen}")
     }
 }
 

@@ -6,6 +6,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
+use super::runs::{Run, Runs};
 use super::{Actor, Dot, VersionVector};
 
 /// A causal context: the set of writes that a client has seen, directly or through a later write.
@@ -20,17 +21,11 @@ use super::{Actor, Dot, VersionVector};
 /// two writes that its client never saw. Almeida, Shoker and Baquero ("Delta state replicated data
 /// types", 2018) compress contexts in this way. [`Context::insert`] moves a dot into the vector as soon as there is
 /// no gap before it, so contexts stay small while replicas are up to date.
-#[derive(Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Context {
     vector: VersionVector,
-    /// The dots beyond the vector, sorted. There is a gap between the vector and each of them.
-    beyond: SmallVec<[Dot; 1]>,
-}
-
-impl Clone for Context {
-    fn clone(&self) -> Self {
-        Self { vector: self.vector.clone(), beyond: SmallVec::from_slice(&self.beyond) }
-    }
+    /// The dots beyond the vector. There is a gap between the vector and each of them.
+    beyond: Runs,
 }
 
 impl Context {
@@ -41,8 +36,7 @@ impl Context {
 
     /// Whether the write was seen.
     pub fn contains(&self, dot: Dot) -> bool {
-        self.vector.contains(dot)
-            || (!self.beyond.is_empty() && self.beyond.binary_search(&dot).is_ok())
+        self.vector.contains(dot) || self.beyond.contains(dot)
     }
 
     /// Adds one write.
@@ -53,16 +47,16 @@ impl Context {
         if dot.counter == self.vector.get(dot.actor) + 1 {
             self.vector.raise(dot.actor, dot.counter);
             self.compact();
-        } else if let Err(index) = self.beyond.binary_search(&dot) {
-            self.beyond.insert(index, dot);
+        } else {
+            self.beyond.insert(Run::of(dot));
         }
     }
 
     /// Adds all writes that the other context contains.
     pub fn merge(&mut self, other: &Self) {
         self.vector.merge(&other.vector);
+        self.beyond.merge(&other.beyond);
         self.compact();
-        other.beyond.iter().for_each(|&dot| self.insert(dot));
     }
 
     /// Whether nothing was seen.
@@ -77,26 +71,41 @@ impl Context {
 
     /// The dots beyond the vector, sorted.
     pub fn beyond(&self) -> &[Dot] {
-        &self.beyond
+        self.beyond.as_dots()
+    }
+
+    /// Whether the context has dots beyond its vector.
+    pub const fn has_gaps(&self) -> bool {
+        !self.beyond.is_empty()
+    }
+
+    /// Returns the number of the vector's entries and of the dots beyond it.
+    pub fn entry_count(&self) -> usize {
+        self.vector.iter().count() + self.beyond.len()
+    }
+
+    /// The dots beyond the vector, as sorted runs.
+    pub(super) fn runs_beyond(&self) -> &[Run] {
+        self.beyond.runs()
     }
 
     /// Creates the context of all writes that a vector contains.
     pub fn from_vector(vector: VersionVector) -> Self {
-        Self { vector, beyond: SmallVec::new() }
+        Self { vector, beyond: Runs::default() }
     }
 
     /// Returns the smallest vector that contains this context. If the context has gaps, the vector also covers writes
     /// that were not seen.
     pub fn to_vector(&self) -> VersionVector {
         let mut vector = self.vector.clone();
-        self.beyond.iter().for_each(|dot| vector.raise(dot.actor, dot.counter));
+        self.runs_beyond().iter().for_each(|run| vector.raise(run.actor, run.last));
         vector
     }
 
     /// Iterates over the actors that the context names, each once, sorted.
     pub fn actors(&self) -> impl Iterator<Item = Actor> {
         let mut actors: SmallVec<[Actor; 8]> = self.vector.iter().map(|(actor, _)| actor).collect();
-        actors.extend(self.beyond.iter().map(|dot| dot.actor));
+        actors.extend(self.runs_beyond().iter().map(|run| run.actor));
         sort_few(&mut actors);
         actors.dedup();
         actors.into_iter()
@@ -105,7 +114,7 @@ impl Context {
     /// Removes all writes of an actor.
     pub fn forget(&mut self, actor: Actor) {
         self.vector.forget(actor);
-        self.beyond.retain(|dot| dot.actor != actor);
+        self.beyond.retain(|run| run.actor != actor);
     }
 
     /// Moves the dots that directly follow the vector into the vector.
@@ -114,12 +123,12 @@ impl Context {
             return;
         }
         let vector = &mut self.vector;
-        // Dots are sorted by actor and counter, so one pass moves every consecutive run.
-        self.beyond.retain(|dot| {
-            if dot.counter == vector.get(dot.actor) + 1 {
-                vector.raise(dot.actor, dot.counter);
+        self.beyond.retain(|run| {
+            let has_gap = run.first > vector.get(run.actor).saturating_add(1);
+            if !has_gap {
+                vector.raise(run.actor, run.last);
             }
-            !vector.contains(*dot)
+            has_gap
         });
     }
 }
@@ -127,7 +136,7 @@ impl Context {
 impl fmt::Display for Context {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.vector)?;
-        self.beyond.iter().try_for_each(|dot| write!(f, " + {dot}"))
+        self.beyond().iter().try_for_each(|dot| write!(f, " + {dot}"))
     }
 }
 
@@ -165,6 +174,9 @@ mod tests {
             for dot in probe.iter().chain(&model) {
                 prop_assert_eq!(merged.contains(*dot), model.contains(dot), "{} in {}", dot, merged);
             }
+            let beyond = model.iter().copied().filter(|dot| !merged.vector().contains(*dot));
+            prop_assert_eq!(merged.beyond(), beyond.collect::<Vec<_>>());
+            prop_assert_eq!(merged.entry_count(), merged.vector().iter().count() + merged.beyond().len());
         }
 
         /// A set has one form in memory, in whatever order it was made.
@@ -192,5 +204,13 @@ mod tests {
         context.insert(Dot { actor, counter: 1 });
         context.insert(Dot { actor, counter: 2 });
         assert_eq!(context.to_string(), "{C:3}");
+    }
+
+    #[test]
+    fn the_writes_after_a_gap_take_the_room_of_one() {
+        let actor = Actor { node: NodeId(2), generation: 0 };
+        let mut context = Context::new();
+        (2..=10_000).for_each(|counter| context.insert(Dot { actor, counter }));
+        assert_eq!(context.runs_beyond(), [Run { actor, first: 2, last: 10_000 }]);
     }
 }

@@ -5,6 +5,7 @@
 
 mod context;
 mod dot;
+mod runs;
 mod siblings;
 mod vector;
 mod write;

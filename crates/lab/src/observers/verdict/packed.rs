@@ -396,12 +396,11 @@ impl DeltaCodec {
 
     fn encode_context(&self, new_context: &Context) -> PackedContext {
         let last_context = self.versions.last().map(|version| &version.past);
-        // Deltas can describe only a vector, so the context must have no dots outside its vector. `beyond` returns
-        // those dots.
+        // Deltas can describe only a vector, so the context must have no dots outside its vector.
         let base = last_context.filter(|last_context| {
             let [base_actors, actors] = [last_context, new_context]
                 .map(|context| context.vector().iter().map(|(actor, _)| actor));
-            new_context.beyond().is_empty() && base_actors.eq(actors)
+            !new_context.has_gaps() && base_actors.eq(actors)
         });
         base.map_or_else(
             || PackedContext::Other(new_context.clone()),

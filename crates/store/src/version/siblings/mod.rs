@@ -316,8 +316,12 @@ impl Siblings {
         let mut merged_vector = VersionVector::new();
         for other in others.iter().filter(|other| !other.past.contains(other.dot)) {
             merged_vector.merge(other.past.vector());
-            for index in other.past.beyond().iter().filter_map(|dot| self.search_dot(*dot).ok()) {
-                is_replaced[index] = true;
+            for run in other.past.runs_beyond() {
+                let first = Dot { actor: run.actor, counter: run.first };
+                let last = Dot { counter: run.last, ..first };
+                let begin = self.versions.partition_point(|version| version.dot < first);
+                let end = self.versions.partition_point(|version| version.dot <= last);
+                is_replaced[begin..end].fill(true);
             }
         }
         for (is_replaced, version) in is_replaced.iter_mut().zip(&self.versions) {
