@@ -2,6 +2,7 @@
 //! step.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::Arc;
 
 use proptest::prelude::*;
@@ -19,6 +20,8 @@ struct Acknowledged {
     client: ClientId,
     began: Instant,
     at: Instant,
+    /// The journal entries of its invocation and its answer.
+    entries: Range<u64>,
     /// The time at which all replicas were first seen to have it, or a later write.
     converged: Option<Instant>,
     /// Whether one of them had a later write then whose writer had not seen it.
@@ -36,6 +39,7 @@ struct Read {
     client: ClientId,
     began: Instant,
     ended: Instant,
+    entries: Range<u64>,
     /// The number of writes of all keys that had been acknowledged, and of reads that had ended, when it
     /// began.
     before: (usize, usize),
@@ -46,6 +50,7 @@ struct Read {
 struct Begun {
     key: Key,
     at: Instant,
+    entry: u64,
     before: (usize, usize),
 }
 
@@ -74,7 +79,7 @@ impl Naive {
         match &entry.kind {
             EntryKind::Invoked { request, key, .. } => {
                 let before = (self.writes.len(), self.reads.len());
-                let begun = Begun { key: key.clone(), at: entry.at, before };
+                let begun = Begun { key: key.clone(), at: entry.at, entry: entry.number, before };
                 self.begun.insert(*request, begun);
             }
             EntryKind::Node {
@@ -84,14 +89,23 @@ impl Naive {
             }
             EntryKind::Returned { request, outcome } => {
                 self.unanswered.remove(request);
-                let Begun { key, at: began, before } =
+                let Begun { key, at: began, entry: first_entry, before } =
                     self.begun.remove(request).expect("it has begun");
                 let client = ClientId::of(*request);
                 let at = entry.at;
+                let entries = first_entry..entry.number;
                 match outcome {
                     Outcome::Answered(Response::Found { siblings, .. }) => {
                         let answer = siblings.clone();
-                        self.reads.push(Read { key, client, began, ended: at, before, answer });
+                        self.reads.push(Read {
+                            key,
+                            client,
+                            began,
+                            ended: at,
+                            entries,
+                            before,
+                            answer,
+                        });
                     }
                     Outcome::Answered(Response::Stored { version }) => {
                         let version = Arc::clone(version);
@@ -101,6 +115,7 @@ impl Naive {
                             client,
                             began,
                             at,
+                            entries,
                             converged: None,
                             lost: false,
                             holders: Vec::new(),
@@ -158,20 +173,22 @@ impl Naive {
         }
     }
 
-    /// Returns the time from which on clients knew all that a read returned.
-    fn known(&self, read: &Read) -> Instant {
+    /// Returns the journal entry from which on clients knew all that a read returned, or `None` for the initial state.
+    fn known(&self, read: &Read) -> Option<u64> {
         let first = |version: &Arc<Version>| {
             let wrote = self.writes.iter().filter(|write| write.key == read.key);
-            let wrote =
-                wrote.filter(|write| write.version.dot == version.dot).map(|write| write.at);
+            let wrote = wrote
+                .filter(|write| write.version.dot == version.dot)
+                .map(|write| write.entries.end);
             let shows = |other_read: &&Read| {
                 other_read.key == read.key
                     && other_read.answer.iter().any(|other| other.dot == version.dot)
             };
-            wrote.chain(self.reads.iter().filter(shows).map(|other_read| other_read.ended)).min()
+            wrote
+                .chain(self.reads.iter().filter(shows).map(|other_read| other_read.entries.end))
+                .min()
         };
-        let known = read.answer.iter().filter_map(first).max();
-        known.map_or(Instant::ZERO, |known| known.min(read.ended))
+        read.answer.iter().filter_map(first).max()
     }
 
     /// Returns the writes that a read missed: those after the last one that it contains.
@@ -182,14 +199,14 @@ impl Naive {
         // One that overlapped the answer's own write may have come first.
         let known = self.known(read);
         let later = earlier[highest.map_or(0, |index| index + 1)..].iter().copied();
-        later.skip_while(|write| write.began <= known).collect()
+        later.skip_while(|write| Some(write.entries.start) < known).collect()
     }
 
     fn missed_own(&self, read: &Read) -> bool {
         let known = self.known(read);
         let mut earlier = self.writes[..read.before.0].iter();
         let is_own = |own: &&Acknowledged| own.key == read.key && own.client == read.client;
-        earlier.any(|own| is_own(&own) && known < own.began)
+        earlier.any(|own| is_own(&own) && known < Some(own.entries.start))
     }
 
     /// Whether a read and an earlier one of the same client returned two of its own latest eight writes that overlapped,
@@ -221,7 +238,7 @@ impl Naive {
             .filter(|earlier| earlier.key == read.key && earlier.client == read.client);
         let known = self.known(read);
         earlier.any(|earlier| {
-            known < earlier.began
+            known < Some(earlier.entries.start)
                 && earlier.answer.iter().any(|version| !self.has(&read.answer, version))
         })
     }

@@ -457,7 +457,8 @@ fn an_acknowledgement_and_a_write_of_one_instant_have_an_order() {
                 acknowledge(&mut scenario);
             }
             scenario.end_write(30, &Versions::of(1, []), &[A], None);
-            assert_eq!(scenario.read(40, 1, &version).missed_own, is_acknowledged_first, "{first}");
+            let read = scenario.read(40, 1, &version);
+            assert_eq!([read.missed_own, read.is_stale()], [is_acknowledged_first; 2], "{first}");
         }
     }
 }
@@ -487,6 +488,21 @@ fn a_wiped_delete_can_be_missed_only_if_a_value_remains() {
             scenario.oracle.key_statuses().any(|status| status.is_lost())
         });
         assert_eq!(is_lost_after_wipe, [false, false, does_value_remain]);
+        scenario.hold(40, A, &Versions::of(0, []));
+        assert!(scenario.oracle.key_statuses().any(|status| status.is_lost()), "a late message");
+    }
+}
+
+#[test]
+fn a_delete_in_progress_excuses_a_read_of_nothing_unless_it_is_refused() {
+    for is_refused in [false, true] {
+        let mut scenario = Scenario::new();
+        scenario.write(10, 1, &Versions::of(0, []), &[A, B]);
+        scenario.oracle.invoked(20, 0, 2, &KEY, OperationKind::Write, true);
+        assert!(!scenario.read(30, 1, &nothing()).missed_own);
+        scenario.oracle.ended(40, 0, is_refused);
+        assert_eq!(scenario.oracle.sessions().read_your_writes, u64::from(is_refused));
+        assert_eq!(scenario.oracle.drain_late_violations().count(), usize::from(is_refused));
     }
 }
 

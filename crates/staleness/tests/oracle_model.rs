@@ -10,7 +10,7 @@ use ringside_staleness::{Finding, OperationKind, Read, Sessions};
 
 use crate::toy::naive::Naive;
 use crate::toy::world::{Run, first_ring, runs};
-use crate::toy::{Call, Toy, Versions};
+use crate::toy::{Toy, Versions};
 
 /// Sorts findings by their text, because within one call their order has no meaning.
 fn sorted(findings: impl IntoIterator<Item = Finding>) -> Vec<String> {
@@ -25,7 +25,6 @@ fn compare(run: &Run) -> Result<Vec<Finding>, TestCaseError> {
     let mut naive = Naive::new(first_ring());
     let mut oracle = Oracle::<Toy>::new(first_ring(), OracleLimits::default());
     let mut all = Vec::new();
-    let mut violations = BTreeMap::new();
     for (index, (at, call)) in run.calls().iter().enumerate() {
         call.make(*at, &mut oracle);
         let found: Vec<Finding> = oracle.drain().collect();
@@ -38,32 +37,11 @@ fn compare(run: &Run) -> Result<Vec<Finding>, TestCaseError> {
         );
         prop_assert_eq!(oracle.gauges(), naive.gauges(), "call {}: {:?}", index, call);
         prop_assert_eq!(oracle.pending_by_second(), &naive.pending_by_second());
-        count_violations(call, run, &found, &mut violations);
         all.extend(found);
     }
     prop_assert_eq!(oracle.given_up(), 0);
-    check_sessions(&oracle.sessions(), &violations)?;
+    check_sessions(&oracle.sessions(), &naive.violations())?;
     Ok(all)
-}
-
-fn count_violations(
-    call: &Call,
-    run: &Run,
-    found: &[Finding],
-    violations: &mut BTreeMap<u8, [u64; 2]>,
-) {
-    let Call::Read { request, .. } = call else { return };
-    let client = run.calls().iter().find_map(|(_, call)| match call {
-        Call::Invoked { request: invoked, client, .. } if invoked == request => Some(*client),
-        _ => None,
-    });
-    for finding in found {
-        if let (Finding::Read(read), Some(client)) = (finding, client) {
-            let [back, own] = violations.entry(client).or_default();
-            *back += u64::from(read.went_back);
-            *own += u64::from(read.missed_own);
-        }
-    }
 }
 
 fn check_sessions(
@@ -128,7 +106,7 @@ fn compare_deep(late: &[u8], reads: &[(u16, u8, u8)]) -> Result<(), TestCaseErro
     order.sort_by_key(|write| write + usize::from(late[*write]));
     let mut oracle = Oracle::<Toy>::new(first_ring(), OracleLimits::default());
     let mut open: Vec<(usize, u32, usize)> = Vec::new();
-    // The position in the order from which clients knew each version.
+    // For each version, the first position in the order whose write began after clients knew that version.
     let mut known: BTreeMap<usize, usize> = BTreeMap::new();
     for (at, write) in order.iter().enumerate() {
         let starting =
@@ -144,14 +122,14 @@ fn compare_deep(late: &[u8], reads: &[(u16, u8, u8)]) -> Result<(), TestCaseErro
                 .iter()
                 .rposition(|written| *written <= version)
                 .map_or(0, |index| index + 1);
-            let had = had.max(*known.entry(version).or_insert(at) + 1);
+            let had = had.max(*known.entry(version).or_insert(at));
             let expected = (had < began).then(|| (began - had, began - had));
             let found: Vec<Finding> = oracle.drain().collect();
             let [Finding::Read(read)] = found[..] else { panic!("a read alone: {found:?}") };
             let found = read.is_stale().then_some((read.lag as usize, read.age_us as usize));
             prop_assert_eq!(found, expected, "version {} after {} writes", version, began);
         }
-        known.entry(*write).or_insert(at);
+        known.entry(*write).or_insert(at + 1);
         let request = u32::MAX - at as u32;
         oracle.invoked(at as u64, request, 0, &0, OperationKind::Write, false);
         oracle.wrote(

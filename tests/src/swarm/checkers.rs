@@ -111,7 +111,7 @@ impl Checkers {
     /// Checks that three sources agree on each session guarantee: the run's metrics, its invariants, and a check of the
     /// exported history. If the run counts lost updates, the check of the history must also find read-modify-writes that
     /// conflict or may conflict.
-    fn check_agreement(&self, lab: &Lab, invariants: &[InvariantStatus]) -> Result<()> {
+    fn check_agreement(&self, lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<()> {
         // A history without any successful operation cannot be parsed, and there is nothing to check in it.
         let Ok(parsed) = read(&self.history) else { return Ok(()) };
         let update_report = updates::check(&parsed.history, &Datum::Nil, Datum::as_list);
@@ -162,7 +162,8 @@ impl Checkers {
                     };
                 let name = guarantee.name();
                 bail!(
-                    "{name}: {says_holds} say that it holds, {says_broken} that it does not{why}"
+                    "{name}: {says_holds} say that it holds, {says_broken} that it does not{why} #{}",
+                    lab.link()
                 );
             }
         }

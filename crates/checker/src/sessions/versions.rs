@@ -208,7 +208,7 @@ impl KeyOps {
         writes_by_value
     }
 
-    /// Returns the first operation that took effect and that the history marks as unordered. The store may treat such
+    /// Returns the first operation that may have been seen to take effect, and that the history marks as unordered. The store may treat such
     /// an operation's version as concurrent with, or older than, a version that the same client had already seen.
     ///
     /// Looks at writes if `is_write` is set, and otherwise at reads.
@@ -223,7 +223,20 @@ impl KeyOps {
         };
         let mut unordered_ops = self.ops.iter().filter(|op| is_unordered(op));
         let was_read = |op: &SessionOp| self.ops.iter().any(|other| other.read == op.written);
-        unordered_ops.find(|op| op.returned != u32::MAX || was_read(op)).map(|op| op.id)
+        // A value that expires has a later write of the initial value, whose outcome is unknown too. A read of the initial
+        // value may then have found the expired write.
+        let is_initial = |version: Option<VersionId>| {
+            version.is_some_and(|version| self.value_ids[version as usize] == self.value_ids[0])
+        };
+        let expiries =
+            self.ops.iter().filter(|op| op.returned == u32::MAX && is_initial(op.written));
+        let last_expiry = expiries.map(|op| op.invoked).max();
+        let last_empty_read =
+            self.ops.iter().filter(|op| is_initial(op.read)).map(|op| op.returned).max();
+        let may_have_expired = |op: &SessionOp| Some(op.invoked) < last_expiry.min(last_empty_read);
+        unordered_ops
+            .find(|op| op.returned != u32::MAX || may_have_expired(op) || was_read(op))
+            .map(|op| op.id)
     }
 
     /// Records the key's first ambiguity, but prefers any other kind to `RepeatedValue`. A [`SourceAssumption`] can

@@ -56,13 +56,15 @@ impl Anomaly {
         let stale = Self::Stale { writes: read.lag, age: Duration::from_us(read.age_us) };
         let sibling_count = read.branches;
         let conflict = Self::Conflict { versions: sibling_count };
-        let all = [
-            read.is_stale().then_some(stale),
-            read.went_back.then_some(Self::BackwardRead),
-            read.missed_own.then_some(Self::MissedOwnWrite),
-            (sibling_count > 1).then_some(conflict),
-        ];
-        all.into_iter().flatten()
+        let sessions = Self::of_sessions(read.went_back, read.missed_own);
+        let stale = read.is_stale().then_some(stale);
+        stale.into_iter().chain(sessions).chain((sibling_count > 1).then_some(conflict))
+    }
+
+    /// Lists the violations of the two session guarantees for reads.
+    pub(crate) fn of_sessions(went_back: bool, missed_own: bool) -> impl Iterator<Item = Self> {
+        let backward = went_back.then_some(Self::BackwardRead);
+        backward.into_iter().chain(missed_own.then_some(Self::MissedOwnWrite))
     }
 
     /// Whether this is a stale read.
@@ -143,6 +145,8 @@ pub(crate) struct FirstAnomaly {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Anomalies {
     by_request: HashTable<RequestId, Vec<Anomaly>>,
+    /// The latest request whose end has revealed anomalies of other operations, and these operations.
+    revealed: Option<(RequestId, Vec<RequestId>)>,
     /// The first anomaly of each kind.
     first_of_each_kind: Vec<FirstAnomaly>,
     /// The workload operations that have anomalies, in the order in which the anomalies were found.
@@ -173,6 +177,17 @@ impl Anomalies {
     /// Returns the earliest anomaly whose kind matches a predicate.
     pub(crate) fn find_first(&self, predicate: impl Fn(Anomaly) -> bool) -> Option<&FirstAnomaly> {
         self.first_of_each_kind.iter().find(|first| predicate(first.anomaly))
+    }
+
+    /// Records that the end of the request `by` has revealed an anomaly of another operation on its key.
+    pub(crate) fn reveal(&mut self, request: RequestId, by: RequestId) {
+        self.revealed.take_if(|(earlier, _)| *earlier != by);
+        self.revealed.get_or_insert_with(|| (by, Vec::new())).1.push(request);
+    }
+
+    /// Lists the other operations whose anomalies the request that has just ended has revealed.
+    pub(crate) fn revealed_by(&self, request: RequestId) -> &[RequestId] {
+        self.revealed.as_ref().filter(|(by, _)| *by == request).map_or(&[], |(_, others)| others)
     }
 
     /// The anomalies of an operation.

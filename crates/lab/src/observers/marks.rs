@@ -5,8 +5,8 @@ use ringside_sim::{Entry, EntryKind};
 use ringside_store::{Instant, RequestId};
 use serde::Serialize;
 
-use super::Anomalies;
 use super::metrics::{FoundAnomaly, MetricsObserver};
+use super::{Anomalies, Anomaly};
 use crate::faults::{Aspect, Transition};
 
 /// The number of recent marks that [`MarkLog`] always keeps. When the log grows beyond twice this number, it drops the
@@ -137,6 +137,11 @@ impl MarkLog {
         let alert_mark = |at| Mark { at, entry_number, kind: MarkKind::Alert, request: None };
         metrics.take_alert_times().into_iter().map(alert_mark).for_each(|mark| self.push(mark));
         for FoundAnomaly { at, request, anomaly } in metrics.take_anomalies() {
+            if let Some((request, by)) = request.zip(ended_request)
+                && matches!(anomaly, Anomaly::BackwardRead | Anomaly::MissedOwnWrite)
+            {
+                anomalies.reveal(request, by);
+            }
             let request = request.or(ended_request);
             if let Some(request) = request {
                 anomalies.add(request, anomaly);

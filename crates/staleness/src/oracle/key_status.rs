@@ -168,8 +168,10 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
 
     /// Whether reads can miss a write that was lost with its disks: the last acknowledged write, or any acknowledged
     /// update of a counter or a set.
-    pub const fn is_lost(&self) -> bool {
-        self.state.has_unrecovered_loss || self.state.lost_delete.is_some()
+    pub fn is_lost(&self) -> bool {
+        // A message can bring a deleted value back long after the delete was lost.
+        self.state.has_unrecovered_loss
+            || (self.state.lost_delete.is_some() && self.state.held_and_hinted().any(S::has_value))
     }
 
     /// Whether the last write has lost to a rank or a timestamp that should not have won.
@@ -177,8 +179,8 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
         // An older version can also win after the write has converged, if a former replica hands it back.
         let history = &self.state.history;
         // A delayed write is acknowledged last, although others have begun after it.
-        let began_at = history.latest_invoked_at;
-        let is_older = |write| history.known_at(write).is_some_and(|at| at < began_at);
+        let began = history.latest_invoked_sequence;
+        let is_older = |write| history.known_sequence(write).is_some_and(|known| known < began);
         let mut held = self.state.replicas().flat_map(|(_, versions, _)| S::writes(versions));
         self.state.has_hidden_write || (self.is_held() && held.all(is_older))
     }

@@ -83,6 +83,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 pub use key_status::{Agreement, KeyStatus};
 pub use limits::OracleLimits;
+pub use reads::LateViolation;
 pub use store_model::{StoreModel, WriteOrder};
 pub use updates::UpdateId;
 
@@ -92,7 +93,7 @@ use self::key_index::KeyIndex;
 use self::key_state::KeyState;
 use self::ledger::Ledger;
 use self::open_operation::{OpenOperation, OpenOperations};
-use self::session::{Invocation, SessionState, SessionTable};
+use self::session::{SessionState, SessionTable};
 use self::write_history::{AcknowledgedWrite, NEVER};
 use crate::report::Sessions;
 use crate::{Finding, Gauges, OperationKind, Write};
@@ -114,9 +115,12 @@ pub struct Oracle<S: StoreModel> {
     keys: Vec<KeyState<S>>,
     /// The operations that clients have invoked and that have not ended yet.
     operations: OpenOperations<S>,
-    /// The request, key index and start of the latest failed writes. A slow node may still coordinate them.
+    /// The request, key index and sequence number of the latest failed writes. A slow node may still coordinate them.
     abandoned_writes: VecDeque<(u64, u32, u64)>,
     sessions: SessionTable<S>,
+    /// The reads that only deletes in progress excuse, and those that have lost that excuse since the last drain.
+    excused_reads: Vec<reads::ExcusedRead<S>>,
+    late_violations: Vec<LateViolation>,
     /// The key index of each acknowledged write that the oracle still remembers, oldest write first. It tells which key
     /// must forget a write when there are more than `limits.writes`.
     key_of_each_write: ChunkedQueue<u32, CHUNK_LEN>,
@@ -138,6 +142,8 @@ impl<S: StoreModel> Oracle<S> {
             operations: OpenOperations::new(),
             abandoned_writes: VecDeque::new(),
             sessions: SessionTable::new(limits.sessions),
+            excused_reads: Vec::new(),
+            late_violations: Vec::new(),
             key_of_each_write: ChunkedQueue::new(),
             hint_totals: Hints::new(),
             wake_ups: BTreeSet::new(),
@@ -294,13 +300,13 @@ impl<S: StoreModel> Oracle<S> {
             operation.coordinated_at = Some(at);
             if let Some(name) = name {
                 let history = &mut self.keys[operation.key_index as usize].history;
-                history.announced.add(name, operation.start);
+                history.announced.add(name, operation.sequence);
             }
         } else if let Some(name) = name
-            && let Some(&(_, key_index, start)) =
+            && let Some(&(_, key_index, sequence)) =
                 self.abandoned_writes.iter().find(|(other, ..)| *other == request.into())
         {
-            self.keys[key_index as usize].history.announced.add(name, start);
+            self.keys[key_index as usize].history.announced.add(name, sequence);
         }
         self.finish_call();
     }
@@ -329,12 +335,13 @@ impl<S: StoreModel> Oracle<S> {
         self.process_wake_ups(at);
         if let Some(operation) = self.operations.remove(request) {
             let OpenOperation { key_index, client, session_slot, start, sequence, .. } = operation;
+            let answer_sequence = self.operations.next_sequence();
             let (committed_at, replica_lag) = operation.committed.unwrap_or((at, 0));
             let latency_us = at.saturating_sub(start);
             self.ledger.findings.push(Finding::Write(Write { latency_us, replica_lag }));
             let state = &mut self.keys[key_index as usize];
             if let (Some(updates), Some(update)) = (&mut state.updates, S::update(write)) {
-                updates.acknowledge(client.into(), update, at, self.operations.next_sequence());
+                updates.acknowledge(client.into(), update, at, answer_sequence);
             }
             state.overwrites.causality.set_name(request.into(), S::announced(write));
             state.overwrites.causality.receive(client, versions);
@@ -345,7 +352,7 @@ impl<S: StoreModel> Oracle<S> {
                 Some(_) if S::has_value(versions) => {
                     state.history.vanishing_writes.may_vanish_at_any_time();
                 }
-                Some(_) => state.history.vanishing_writes.delete(at),
+                Some(_) => state.history.vanishing_writes.delete(answer_sequence),
                 None if operation.vanishes => state.history.vanishing_writes.undo(),
                 None => {}
             }
@@ -353,8 +360,8 @@ impl<S: StoreModel> Oracle<S> {
             let acknowledged = AcknowledgedWrite {
                 write,
                 acknowledged_at: at,
-                invoked_at: start,
-                known_at: at,
+                invoked_sequence: sequence,
+                known_sequence: answer_sequence,
                 vanishes_at,
             };
             let ledger = &mut self.ledger;
@@ -362,10 +369,9 @@ impl<S: StoreModel> Oracle<S> {
             schedule_wake_up(state, key_index, at, &mut self.wake_ups);
             let session_slot = self.sessions.find_again(session_slot, key_index, client);
             let session = self.sessions.get_mut(session_slot);
-            let acknowledged_count = operation.newest_write.map_or(0, |newest| newest.number);
-            let invocation = Invocation { at: start, acknowledged_count };
-            session.state.last_write = session.state.last_write.max(Some(invocation));
-            session.own_writes.add(write, sequence, self.operations.next_sequence());
+            session.state.last_write = session.state.last_write.max(Some(sequence));
+            session.own_writes.add(write, sequence, answer_sequence);
+            self.settle_excused_reads(&operation, vanishes_at == NEVER);
             self.remember_write(key_index);
         }
         self.finish_call();
@@ -375,7 +381,7 @@ impl<S: StoreModel> Oracle<S> {
     pub fn read(&mut self, at: u64, request: S::Request, answer: &S::Copy) {
         self.process_wake_ups(at);
         if let Some(operation) = self.operations.remove(request) {
-            let read = self.check_read(at, &operation, answer);
+            let read = self.check_read(at, request, &operation, answer);
             self.ledger.findings.push(Finding::Read(read));
         }
         self.finish_call();
@@ -394,7 +400,7 @@ impl<S: StoreModel> Oracle<S> {
                 self.abandoned_writes.push_front((
                     request.into(),
                     operation.key_index,
-                    operation.start,
+                    operation.sequence,
                 ));
             }
             let vanishing_writes = &mut state.history.vanishing_writes;
@@ -404,6 +410,7 @@ impl<S: StoreModel> Oracle<S> {
                 (true, true) => vanishing_writes.undo(),
                 (true, false) => vanishing_writes.may_vanish_at_any_time(),
             }
+            self.settle_excused_reads(&operation, has_no_effect);
             self.ledger.findings.push(Finding::Failed(operation.kind));
         }
         self.finish_call();
@@ -462,6 +469,11 @@ impl<S: StoreModel> Oracle<S> {
     /// Returns how many writes the oracle stopped tracking before they converged, because a limit was reached.
     pub const fn given_up(&self) -> u64 {
         self.ledger.given_up
+    }
+
+    /// Returns the number of sessions that the oracle remembers, each a pair of client and key.
+    pub const fn session_count(&self) -> usize {
+        self.sessions.len()
     }
 
     /// Returns the violations of session guarantees so far.

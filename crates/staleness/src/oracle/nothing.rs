@@ -2,7 +2,7 @@
 
 use super::write_history::NEVER;
 
-/// The latest instant at which a read of nothing may have been right.
+/// The latest point at which a read of nothing may have been right.
 ///
 /// A read that returns no value shows the beginning of the key, a delete, or the expiry of a value, and its
 /// answer does not tell which. A delete without an answer may take effect at any time, and a value with a time to
@@ -13,7 +13,7 @@ pub(super) struct VanishingWrites {
     open: u32,
     /// Whether there was a delete without an answer, or a value that expires.
     at_any_time: bool,
-    /// The instant of the latest acknowledgement of a delete, or 0.
+    /// The sequence number of the latest acknowledgement of a delete, or 0.
     deleted: u64,
 }
 
@@ -24,9 +24,9 @@ impl VanishingWrites {
     }
 
     /// Records that a delete was acknowledged.
-    pub(super) fn delete(&mut self, at: u64) {
+    pub(super) fn delete(&mut self, sequence: u64) {
         self.open = self.open.saturating_sub(1);
-        self.deleted = self.deleted.max(at);
+        self.deleted = self.deleted.max(sequence);
     }
 
     /// Records that a write will never take effect.
@@ -39,9 +39,15 @@ impl VanishingWrites {
         self.at_any_time = true;
     }
 
-    /// Returns the instant from which on clients knew that there was nothing, or [`NEVER`] if it may still
+    /// Returns the number of the writes in progress, and what [`Self::absence_known_sequence`] would be without them.
+    /// Returns `None` if they make no difference.
+    pub(super) fn without_open(self) -> Option<(u32, u64)> {
+        (self.open > 0 && !self.at_any_time).then_some((self.open, self.deleted))
+    }
+
+    /// Returns the sequence number from which on clients knew that there was nothing, or [`NEVER`] if it may still
     /// become true.
-    pub(super) const fn absence_known_at(self) -> u64 {
+    pub(super) const fn absence_known_sequence(self) -> u64 {
         if self.at_any_time || self.open > 0 { NEVER } else { self.deleted }
     }
 }

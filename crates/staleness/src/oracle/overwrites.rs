@@ -196,15 +196,15 @@ impl<S: StoreModel> Overwrites<S> {
     }
 
     /// Whether the store replaced a write against the rule of its `WriteOrder`. `version_sets` are the nonempty version
-    /// sets of the key's replicas, and `S::has` must be true for each of them. `invoked_at` is the time at which the
-    /// write was invoked.
+    /// sets of the key's replicas, and `S::has` must be true for each of them. `invoked_sequence` belongs to the
+    /// invocation of the write.
     ///
     /// `pasts` is a cache with one [`Past`] for each version set. A set's past is the writes that the writers of its
     /// versions had seen. Pass an empty vector at first, and reuse it for further calls with the same `version_sets`.
     pub(super) fn is_wrongly_replaced<'a>(
         &self,
         write: S::Write,
-        invoked_at: Option<u64>,
+        invoked_sequence: Option<u64>,
         history: &WriteHistory<S>,
         mut version_sets: impl Iterator<Item = &'a S::Copy> + Clone,
         pasts: &mut Vec<Past>,
@@ -220,8 +220,11 @@ impl<S: StoreModel> Overwrites<S> {
             WriteOrder::Linearized => {
                 // The replacement is wrong if some replica holds only older versions: versions that clients already
                 // knew before this write began.
-                let is_earlier =
-                    |other| history.known_at(other).is_some_and(|at| Some(at) < invoked_at);
+                let is_earlier = |other| {
+                    history
+                        .known_sequence(other)
+                        .is_some_and(|known| Some(known) < invoked_sequence)
+                };
                 version_sets.any(|versions| S::writes(versions).all(is_earlier))
             }
             WriteOrder::LastWriteWins

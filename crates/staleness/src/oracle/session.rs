@@ -17,12 +17,14 @@
 use ringside_sorted::{SortedMap, sort_few_by_key};
 use std::collections::BTreeMap;
 use std::ops::Range;
+use std::sync::Arc;
 
 use smallvec::SmallVec;
 
 use super::StoreModel;
-use super::store_model::{adjusted_start, is_empty};
-use super::write_history::{NewestWrite, WriteHistory};
+use super::open_operation::OpenOperation;
+use super::store_model::is_empty;
+use super::write_history::WriteHistory;
 use crate::report::{ClientSessions, Sessions};
 
 /// The maximum number of versions that a session remembers having read.
@@ -33,7 +35,7 @@ const MAX_SEEN_VERSIONS: usize = 32;
 pub(super) enum SeenValue {
     /// The latest read returned the value.
     Present,
-    /// A read returned the value, but a later read, which began at this time, found it deleted or expired.
+    /// A read returned the value, but a later read, which began at this sequence number, found it deleted or expired.
     Gone(u64),
     /// No read has returned the value.
     NeverRead,
@@ -46,8 +48,8 @@ pub(super) struct SeenVersion<W> {
     /// How many writes to the key had been acknowledged when the read returned. If the history has no write number for
     /// `write`, because the write is unacknowledged or forgotten, this count is used in its place.
     pub(super) acknowledged_count: u64,
-    /// The start time of the latest read that returned the version.
-    pub(super) read_began_at: u64,
+    /// The sequence number at which the latest read began that returned the version.
+    pub(super) read_sequence: u64,
     pub(super) value: SeenValue,
     /// Whether a later read of the client *superseded* this version: its answer lacked the version, but did not count
     /// as going back.
@@ -66,16 +68,8 @@ pub(super) struct SessionState<S: StoreModel> {
     /// The versions that the client has read, oldest first. A version is removed once a later nonempty answer contains
     /// or replaces it.
     pub(super) seen_versions: SmallVec<[SeenVersion<S::Write>; 1]>,
-    /// The latest invocation among the client's acknowledged writes.
-    pub(super) last_write: Option<Invocation>,
-}
-
-/// The moment at which a client invoked a write.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Invocation {
-    pub(super) at: u64,
-    /// How many writes to the key had been acknowledged, which orders the acknowledgements of the same instant.
-    pub(super) acknowledged_count: u64,
+    /// The sequence number of the latest invocation among the client's acknowledged writes.
+    pub(super) last_write: Option<u64>,
 }
 
 impl<S: StoreModel> Default for SessionState<S> {
@@ -198,25 +192,25 @@ pub(super) struct ReadAnswer<'a, S: StoreModel> {
     /// The highest write number that `includes` may guess for a write that is not in the history. It is `u64::MAX` if
     /// no write is forgotten.
     max_guessed_number: u64,
-    /// The time at which the read began.
-    read_began_at: u64,
-    /// The earliest time by which every version in the answer had reached some client. A write that began before this
-    /// time may have taken effect before these versions, so the answer may lack that write without a violation. For an
-    /// empty answer, it is the time from which clients knew that the key had no value.
-    known_at: u64,
+    /// The sequence number of the read's invocation.
+    read_sequence: u64,
+    /// The sequence number by which every version in the answer had reached some client. A write that began
+    /// earlier may have taken effect before these versions, so the answer may lack that write without a violation. For an
+    /// empty answer, it is the point from which clients knew that the key had no value.
+    known_sequence: u64,
 }
 
 impl<'a, S: StoreModel> ReadAnswer<'a, S> {
-    /// Prepares an answer for the checks. `newest` is the newest write that was acknowledged before the read began.
+    /// Prepares the answer to `read` for the checks.
     pub(super) fn new(
         versions: &'a S::Copy,
         history: &'a WriteHistory<S>,
-        newest: Option<&NewestWrite<S::Write>>,
-        read_began_at: u64,
-        known_at: u64,
+        read: &OpenOperation<S>,
+        known_sequence: u64,
     ) -> Self {
+        let newest = read.newest_write.as_ref();
         let highest_vanished =
-            || newest.map_or(0, |newest| history.highest_vanished(newest, read_began_at));
+            || newest.map_or(0, |newest| history.highest_vanished(newest, read.start));
         // A forgotten write has lost its write number, so `includes` guesses it. The guess is limited, so that
         // forgetting a write does not make a correct answer look like a violation.
         let max_guessed_number = match (history.forgotten_count(), newest) {
@@ -226,7 +220,15 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
             }
         };
         let vanished_up_to = is_empty::<S>(versions).then(highest_vanished);
-        Self { versions, history, vanished_up_to, max_guessed_number, read_began_at, known_at }
+        let read_sequence = read.sequence;
+        Self {
+            versions,
+            history,
+            vanished_up_to,
+            max_guessed_number,
+            read_sequence,
+            known_sequence,
+        }
     }
 
     /// Whether the answer contains a version that the client read earlier, or replaces that version.
@@ -238,16 +240,18 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
                 let write_number = self.history.number_of(seen.write);
                 let write_number =
                     write_number.unwrap_or(seen.acknowledged_count.min(self.max_guessed_number));
-                // An unacknowledged write that was invoked after `known_at` is newer than the empty answer.
+                // An unacknowledged write that was invoked after `known_sequence` is newer than the empty answer.
                 write_number <= vanished_up_to
-                    && !self.history.is_unacknowledged_and_invoked_after(seen.write, self.known_at)
+                    && !self
+                        .history
+                        .is_unacknowledged_and_invoked_after(seen.write, self.known_sequence)
             }
             None if S::writes(self.versions).any(|write| write == seen.write) => true,
             // `S::has` asks the store whether the answer replaces the version, and the store may rely on skewed
-            // timestamps. So also require that the version's write began no later than `known_at`.
+            // timestamps. So also require that the version's write began no later than `known_sequence`.
             None => {
                 S::has(self.versions, seen.write)
-                    && self.history.invoked_at(seen.write) <= Some(self.known_at)
+                    && self.history.invoked_sequence(seen.write) <= Some(self.known_sequence)
             }
         }
     }
@@ -259,14 +263,12 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         let has_value = S::has_value(self.versions);
         let mut seen_versions =
             state.seen_versions.iter().filter(|seen| has_value || seen.last_read_had_value());
-        // A seen version is newer than the answer if `known_at` is earlier than one of these two times:
-        // 1. the start of the read that returned the seen version;
-        // 2. the invocation of the seen version's write. A tie counts here, because a read-modify-write invokes its
-        //    write at the very instant at which its read returns.
+        // A seen version is newer than the answer if `known_sequence` is earlier than the start of the read
+        // that returned the version, or than the invocation of its write.
         let is_newer_than_answer = |seen: &SeenVersion<S::Write>| {
-            self.known_at < seen.read_began_at
+            self.known_sequence < seen.read_sequence
                 || seen.last_read_had_value()
-                    && self.history.invoked_at(seen.write) >= Some(self.known_at)
+                    && self.history.invoked_sequence(seen.write) > Some(self.known_sequence)
         };
         seen_versions.any(|seen| !self.includes(seen) && is_newer_than_answer(seen))
             || self.has_only_outdated_values(state)
@@ -278,7 +280,8 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     fn has_only_outdated_values(&self, state: &SessionState<S>) -> bool {
         let is_outdated = |write| {
             let mut same_write = state.seen_versions.iter().filter(|seen| seen.write == write);
-            same_write.any(|seen| seen.is_superseded) || state.has_found_gone(write, self.known_at)
+            same_write.any(|seen| seen.is_superseded)
+                || state.has_found_gone(write, self.known_sequence)
         };
         S::has_value(self.versions) && S::writes(self.versions).all(is_outdated)
     }
@@ -286,33 +289,16 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     /// Whether the answer violates read-your-writes. It does if its versions had already reached some client before
     /// this client's latest write began, because the versions are then older than that write.
     pub(super) fn missed_own(&self, state: &SessionState<S>) -> bool {
-        // `adjusted_start` normally returns `write.at` unchanged. For an answer without a value, it turns time 0
-        // into 1, so that the key's initial empty state counts as older even than a write at time 0.
-        state.last_write.is_some_and(|write| {
-            self.known_at < adjusted_start::<S>(self.versions, write.at)
-                || self.known_at == write.at && self.is_from_first_writes(write.acknowledged_count)
-        })
-    }
-
-    /// Whether the answer can only come from the key's first `count` acknowledged writes.
-    fn is_from_first_writes(&self, count: u64) -> bool {
-        let history = self.history;
-        if S::has_value(self.versions) {
-            S::writes(self.versions)
-                .all(|write| history.number_of(write).is_some_and(|number| number <= count))
-        } else {
-            history
-                .newest()
-                .is_some_and(|newest| history.highest_vanished(&newest, self.known_at) <= count)
-        }
+        state.last_write.is_some_and(|invoked| self.known_sequence < invoked)
     }
 }
 
 impl<S: StoreModel> SessionState<S> {
-    /// Whether a read that began after `known_at` has found the value of a write gone.
-    fn has_found_gone(&self, write: S::Write, known_at: u64) -> bool {
+    /// Whether a read that began after `known_sequence` has found the value of a write gone.
+    fn has_found_gone(&self, write: S::Write, known_sequence: u64) -> bool {
         let mut same_write = self.seen_versions.iter().filter(|seen| seen.write == write);
-        same_write.any(|seen| matches!(seen.value, SeenValue::Gone(at) if known_at < at))
+        same_write
+            .any(|seen| matches!(seen.value, SeenValue::Gone(since) if known_sequence < since))
     }
 
     /// Records the answer to a read. `state_at_start` is the session's state when the read began. If `went_back` is
@@ -324,12 +310,12 @@ impl<S: StoreModel> SessionState<S> {
         went_back: bool,
     ) {
         let acknowledged_count = answer.history.acknowledged_count();
-        let read_began_at = answer.read_began_at;
+        let read_sequence = answer.read_sequence;
         let has_value = S::has_value(answer.versions);
         let seen_version_of = |write, value| SeenVersion {
             write,
             acknowledged_count,
-            read_began_at,
+            read_sequence,
             value,
             is_superseded: false,
         };
@@ -337,7 +323,7 @@ impl<S: StoreModel> SessionState<S> {
         let after_read_without_value = |seen: &SeenVersion<S::Write>| {
             let mut earlier = state_at_start.seen_versions.iter();
             if earlier.any(|old| old.write == seen.write && old.value != SeenValue::NeverRead) {
-                SeenValue::Gone(read_began_at)
+                SeenValue::Gone(read_sequence)
             } else {
                 seen.value
             }
@@ -345,7 +331,7 @@ impl<S: StoreModel> SessionState<S> {
         let returned: SmallVec<[SeenVersion<S::Write>; 1]> = if has_value {
             // A value stays outdated if an overlapping read has found it gone.
             let present = |write| SeenVersion {
-                is_superseded: !went_back && self.has_found_gone(write, answer.known_at),
+                is_superseded: !went_back && self.has_found_gone(write, answer.known_sequence),
                 ..seen_version_of(write, SeenValue::Present)
             };
             S::values(answer.versions).map(present).collect()
@@ -393,7 +379,8 @@ impl<S: StoreModel> SessionState<S> {
 /// The sessions of all clients for all keys. Once there are `limit` sessions, a new session evicts an old one.
 #[derive(Clone, Debug)]
 pub(super) struct SessionTable<S: StoreModel> {
-    sessions: Vec<Session<S>>,
+    /// A clone of the table shares each session until it changes, which keeps the checkpoints of a run small.
+    sessions: Vec<Arc<Session<S>>>,
     /// For each key, a map from a client to its session's *slot*, which is an index into `sessions`.
     slots_by_key: Vec<BTreeMap<S::Client, u32>>,
     limit: usize,
@@ -421,13 +408,13 @@ impl<S: StoreModel> SessionTable<S> {
         if self.slots_by_key.len() <= key as usize {
             self.slots_by_key.resize_with(key as usize + 1, BTreeMap::new);
         }
-        if let Some(slot) = self.slots_by_key[key as usize].get(&client) {
-            self.sessions[*slot as usize].is_recently_used = true;
-            return *slot;
+        if let Some(&slot) = self.slots_by_key[key as usize].get(&client) {
+            self.get_mut(slot).is_recently_used = true;
+            return slot;
         }
         let state = SessionState::default();
         let own_writes = OwnWrites(SmallVec::new());
-        let session = Session { key, client, state, own_writes, is_recently_used: false };
+        let session = Arc::new(Session { key, client, state, own_writes, is_recently_used: false });
         let slot = if self.sessions.len() < self.limit {
             self.sessions.push(session);
             self.sessions.len() - 1
@@ -444,15 +431,19 @@ impl<S: StoreModel> SessionTable<S> {
     /// Like `find_or_create`, but first tries `slot`, where the session was last found. The session may have been
     /// evicted from there in the meantime.
     pub(super) fn find_again(&mut self, slot: u32, key: u32, client: S::Client) -> u32 {
-        let is_match = |session: &Session<S>| session.key == key && session.client == client;
+        let is_match = |session: &Arc<Session<S>>| session.key == key && session.client == client;
         if self.sessions.get(slot as usize).is_some_and(is_match) {
             return slot;
         }
         self.find_or_create(key, client)
     }
 
+    pub(super) const fn len(&self) -> usize {
+        self.sessions.len()
+    }
+
     pub(super) fn get_mut(&mut self, slot: u32) -> &mut Session<S> {
-        &mut self.sessions[slot as usize]
+        Arc::make_mut(&mut self.sessions[slot as usize])
     }
 
     /// Counts the violations of a read.
@@ -492,7 +483,7 @@ impl<S: StoreModel> SessionTable<S> {
         loop {
             let slot = self.next_candidate;
             self.next_candidate = (self.next_candidate + 1) % self.sessions.len();
-            if !std::mem::take(&mut self.sessions[slot].is_recently_used) {
+            if !std::mem::take(&mut self.get_mut(slot as u32).is_recently_used) {
                 return slot;
             }
         }

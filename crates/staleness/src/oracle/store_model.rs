@@ -92,10 +92,3 @@ pub(super) fn contains<S: StoreModel>(versions: &S::Copy, write: S::Write) -> bo
 pub(super) fn is_empty<S: StoreModel>(versions: &S::Copy) -> bool {
     S::branches(versions) == 0
 }
-
-/// Returns an operation's start time, adjusted for comparison with the time at which `answer` became known. For an
-/// answer without a value the result is at least 1, because a key's initial empty state precedes operations at time
-/// zero.
-pub(super) fn adjusted_start<S: StoreModel>(answer: &S::Copy, began: u64) -> u64 {
-    if S::has_value(answer) { began } else { began.max(1) }
-}

@@ -3,14 +3,15 @@
 //!
 //! An answer (of type `S::Copy`) *has*, or *includes*, a write if it contains the write or a version that replaces it.
 //! A write *vanishes* when its value is deleted or expires. To bound the memory, old writes are *forgotten*. Times are
-//! in microseconds.
+//! in microseconds. *Sequence numbers* order all invocations and answers, also those of one instant. They begin at 1, so
+//! that a key's initial state, which is known from 0 on, comes before all of them.
 
 use smallvec::SmallVec;
 
 use super::StoreModel;
 use super::chunked_queue::ChunkedQueue;
 use super::nothing::VanishingWrites;
-use super::store_model::{adjusted_start, is_empty};
+use super::store_model::is_empty;
 use super::version_times::VersionTimes;
 
 /// The vanishing time of a write that never vanishes.
@@ -20,7 +21,7 @@ pub(super) const NEVER: u64 = u64::MAX;
 /// cloning cheap.
 const CHUNK_LEN: usize = 32;
 
-/// How many writes `find_known_at` searches in each of two places: back from the newest write, and back from the
+/// How many writes `find_known_sequence` searches in each of two places: back from the newest write, and back from the
 /// caller's guess.
 const SEARCH_DISTANCE: u64 = 256;
 /// If an answer is more than this many writes behind, the result of comparing it is cached.
@@ -33,10 +34,10 @@ pub(super) struct AcknowledgedWrite<W> {
     pub(super) write: W,
     /// The time at which the client received the acknowledgement.
     pub(super) acknowledged_at: u64,
-    /// The time at which the client invoked the write.
-    pub(super) invoked_at: u64,
-    /// The time at which any client first learned of the write, from its acknowledgement or from an earlier read.
-    pub(super) known_at: u64,
+    /// The sequence number of the write's invocation.
+    pub(super) invoked_sequence: u64,
+    /// The sequence number at which any client first learned of the write, from its acknowledgement or an earlier read.
+    pub(super) known_sequence: u64,
     /// The time at which the value is deleted or expires, or [`NEVER`].
     pub(super) vanishes_at: u64,
 }
@@ -63,9 +64,9 @@ pub(super) struct MissedWrites {
 /// The result of comparing an answer with the acknowledged writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Comparison {
-    /// The earliest time by which every version in the answer had reached some client. An operation that began later is
-    /// ordered after the answer.
-    pub(super) known_at: u64,
+    /// The sequence number by which every version in the answer had reached some client. An operation that began later
+    /// is ordered after the answer.
+    pub(super) known_sequence: u64,
     /// The writes that the answer missed, or `None` for a fresh answer.
     pub(super) missed: Option<MissedWrites>,
 }
@@ -79,12 +80,12 @@ pub(super) struct WriteHistory<S: StoreModel> {
     newest_committed_at: u64,
     /// The time at which the very first write was acknowledged.
     first_acknowledged_at: u64,
-    /// The latest invocation time among the acknowledged writes.
-    pub(super) latest_invoked_at: u64,
-    /// The versions that clients read before their writes were acknowledged, each with the time of the first such read.
+    /// The latest invocation among the acknowledged writes.
+    pub(super) latest_invoked_sequence: u64,
+    /// The versions that clients read before their writes were acknowledged, each with the sequence number of the first such answer.
     read_before_ack: VersionTimes<S::Write>,
-    /// The *announced* writes: a coordinator has accepted them, but they are not acknowledged yet. Each has the time of
-    /// its invocation.
+    /// The *announced* writes: a coordinator has accepted them, but they are not acknowledged yet. Each has the sequence
+    /// number of its invocation.
     pub(super) announced: VersionTimes<S::Announced>,
     /// Tracks deletes and expiring values, to tell since when an answer without a value has been correct.
     pub(super) vanishing_writes: VanishingWrites,
@@ -118,7 +119,7 @@ impl<S: StoreModel> WriteHistory<S> {
             newest_number: 0,
             newest_committed_at: 0,
             first_acknowledged_at: 0,
-            latest_invoked_at: 0,
+            latest_invoked_sequence: 0,
             read_before_ack: VersionTimes::new(),
             announced: VersionTimes::new(),
             vanishing_writes: VanishingWrites::default(),
@@ -151,11 +152,11 @@ impl<S: StoreModel> WriteHistory<S> {
     ) -> u64 {
         self.newest_number += 1;
         self.newest_committed_at = committed_at;
-        self.latest_invoked_at = self.latest_invoked_at.max(write.invoked_at);
-        write.known_at = self
+        self.latest_invoked_sequence = self.latest_invoked_sequence.max(write.invoked_sequence);
+        write.known_sequence = self
             .read_before_ack
             .take(write.write)
-            .map_or(write.known_at, |at| at.min(write.known_at));
+            .map_or(write.known_sequence, |at| at.min(write.known_sequence));
         self.announced.take(S::announced(write.write));
         if self.newest_number == 1 {
             self.first_acknowledged_at = write.acknowledged_at;
@@ -200,27 +201,34 @@ impl<S: StoreModel> WriteHistory<S> {
         Some(self.newest_number - distance as u64)
     }
 
-    /// Returns the time at which a write was invoked, or `None` if the write is forgotten. The write need not be
+    /// Returns the sequence number of a write's invocation, or `None` if the write is forgotten. The write need not be
     /// acknowledged.
-    pub(super) fn invoked_at(&self, write: S::Write) -> Option<u64> {
-        let acknowledged =
-            || Some(self.writes.newest_first().find(|entry| entry.write == write)?.invoked_at);
+    pub(super) fn invoked_sequence(&self, write: S::Write) -> Option<u64> {
+        let acknowledged = || {
+            Some(self.writes.newest_first().find(|entry| entry.write == write)?.invoked_sequence)
+        };
         self.announced.get(S::announced(write)).or_else(acknowledged)
     }
 
-    /// Returns the time at which the acknowledged write with this number was invoked, or `None` if it is forgotten.
-    pub(super) fn invoked_at_by_number(&self, number: u64) -> Option<u64> {
-        self.get(number).map(|write| write.invoked_at)
+    /// Returns the sequence number of the invocation of the write with this number, or `None` if it is forgotten.
+    pub(super) fn invoked_sequence_by_number(&self, number: u64) -> Option<u64> {
+        self.get(number).map(|write| write.invoked_sequence)
     }
 
-    /// Returns the time at which a client first learned of a recent write, or `None` if no client knows of it.
-    pub(super) fn known_at(&self, write: S::Write) -> Option<u64> {
-        self.read_before_ack.get(write).or_else(|| self.find_known_at(write, self.newest_number))
+    /// Returns the sequence number at which a client first learned of a recent write, or `None` if no client knows of it.
+    pub(super) fn known_sequence(&self, write: S::Write) -> Option<u64> {
+        self.read_before_ack
+            .get(write)
+            .or_else(|| self.find_known_sequence(write, self.newest_number))
     }
 
-    /// Whether `write` is unacknowledged and was invoked after `time`.
-    pub(super) fn is_unacknowledged_and_invoked_after(&self, write: S::Write, time: u64) -> bool {
-        self.announced.get(S::announced(write)).is_some_and(|invoked_at| invoked_at > time)
+    /// Whether `write` is unacknowledged and was invoked after a sequence number.
+    pub(super) fn is_unacknowledged_and_invoked_after(
+        &self,
+        write: S::Write,
+        sequence: u64,
+    ) -> bool {
+        self.announced.get(S::announced(write)).is_some_and(|invoked| invoked > sequence)
     }
 
     /// Compares the answer to a read with the writes that were acknowledged before the read began. `newest` is the last
@@ -230,11 +238,11 @@ impl<S: StoreModel> WriteHistory<S> {
         answer: &S::Copy,
         newest: Option<&NewestWrite<S::Write>>,
         read_began_at: u64,
-        read_returned_at: u64,
+        answer_sequence: u64,
     ) -> Comparison {
         let Some(newest) = newest else {
             return Comparison {
-                known_at: self.record_answer_known_at(answer, 0, read_returned_at),
+                known_sequence: self.record_answer_known_sequence(answer, 0, answer_sequence),
                 missed: None,
             };
         };
@@ -245,67 +253,69 @@ impl<S: StoreModel> WriteHistory<S> {
         } else {
             self.highest_included_write(answer, newest.number - 1)
         };
-        let known_at = self.record_answer_known_at(answer, highest_included, read_returned_at);
-        // A write counts as missed only if it was invoked after `known_at`. A write that was invoked earlier may have
+        let known_sequence =
+            self.record_answer_known_sequence(answer, highest_included, answer_sequence);
+        // A write counts as missed only if it was invoked after `known_sequence`. A write that was invoked earlier may have
         // taken effect before the versions in the answer, so the answer need not have it.
-        //
-        // `adjusted_start` changes an invocation time only for an answer without a value, and only from 0 to 1. This
-        // puts the key's initial empty state before a write that was invoked at time 0.
         let first_missed_number = if highest_included == newest.number
-            || known_at >= adjusted_start::<S>(answer, self.latest_invoked_at)
+            || known_sequence > self.latest_invoked_sequence
         {
             None
         } else {
             let is_invoked_after_answer = |number: &u64| {
                 let newest_entry = (*number == newest.number).then_some(&newest.acknowledged);
-                // A forgotten write's invocation time is unknown. The write counts as later only if `known_at` is 0,
+                // A forgotten write's invocation is unknown. The write counts as later only if `known_sequence` is 0,
                 // which means that the answer is the key's initial state.
-                newest_entry.or_else(|| self.get(*number)).map_or(known_at == 0, |entry| {
-                    adjusted_start::<S>(answer, entry.invoked_at) > known_at
-                })
+                newest_entry
+                    .or_else(|| self.get(*number))
+                    .map_or(known_sequence == 0, |entry| entry.invoked_sequence > known_sequence)
             };
             (highest_included + 1..=newest.number).find(is_invoked_after_answer)
         };
         Comparison {
-            known_at,
+            known_sequence,
             missed: first_missed_number.map(|first_missed| self.missed_from(first_missed, newest)),
         }
     }
 
-    /// Returns the earliest time by which every version in an answer had reached some client. Versions that no client
-    /// knew before are recorded in `read_before_ack` with the time `read_returned_at`.
+    /// Returns the sequence number by which every version in an answer had reached some client. Versions that no client
+    /// knew before are recorded in `read_before_ack` with `answer_sequence`.
     /// `highest_included` is the number of the newest write that the answer has, or 0 if it has none.
-    fn record_answer_known_at(
+    fn record_answer_known_sequence(
         &mut self,
         answer: &S::Copy,
         highest_included: u64,
-        read_returned_at: u64,
+        answer_sequence: u64,
     ) -> u64 {
-        let mut known_at = 0;
+        let mut known_sequence = 0;
         for write in S::writes(answer) {
-            let write_known_at = self
+            let write_known_sequence = self
                 .read_before_ack
                 .get(write)
-                .or_else(|| self.find_known_at(write, highest_included));
-            known_at = known_at.max(write_known_at.unwrap_or_else(|| {
+                .or_else(|| self.find_known_sequence(write, highest_included));
+            known_sequence = known_sequence.max(write_known_sequence.unwrap_or_else(|| {
                 // The write is not acknowledged yet, or is forgotten. Treat this read as the first to learn of it.
                 if S::has_value(answer) {
-                    self.read_before_ack.add(write, read_returned_at);
+                    self.read_before_ack.add(write, answer_sequence);
                 }
-                read_returned_at
+                answer_sequence
             }));
         }
-        // A client that gets no value cannot tell which delete it has found. So use the time of the latest acknowledged
+        // A client that gets no value cannot tell which delete it has found. So use the latest acknowledged
         // delete, or `NEVER` while a delete or an expiry may still take effect.
-        if S::has_value(answer) { known_at } else { self.vanishing_writes.absence_known_at() }
+        if S::has_value(answer) {
+            known_sequence
+        } else {
+            self.vanishing_writes.absence_known_sequence()
+        }
     }
 
-    /// Returns the time at which a client first learned of an acknowledged write, or `None` if the write is not found.
+    /// Returns the sequence number at which a client first learned of an acknowledged write, if the write is found.
     /// The search covers only the write with `guessed_number`, the writes shortly before it, and the newest writes.
-    fn find_known_at(&self, write: S::Write, guessed_number: u64) -> Option<u64> {
+    fn find_known_sequence(&self, write: S::Write, guessed_number: u64) -> Option<u64> {
         // The guess is nearly always right.
         if let Some(acknowledged) = self.get(guessed_number).filter(|entry| entry.write == write) {
-            return Some(acknowledged.known_at);
+            return Some(acknowledged.known_sequence);
         }
         let newest_numbers =
             (guessed_number.max(self.newest_number.saturating_sub(SEARCH_DISTANCE)) + 1
@@ -315,7 +325,7 @@ impl<S: StoreModel> WriteHistory<S> {
             (guessed_number.saturating_sub(SEARCH_DISTANCE)..guessed_number).rev();
         let numbers = std::iter::once(guessed_number).chain(newest_numbers).chain(earlier_numbers);
         let mut candidates = numbers.filter_map(|number| self.get(number));
-        candidates.find(|entry| entry.write == write).map(|entry| entry.known_at)
+        candidates.find(|entry| entry.write == write).map(|entry| entry.known_sequence)
     }
 
     /// Finds the writes up to `newest` that had vanished when a read began. Returns the highest of their

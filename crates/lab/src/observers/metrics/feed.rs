@@ -1,12 +1,13 @@
 //! Passes journal entries and observations to the oracle and the meters.
 
 use ringside_sim::{Entry, EntryKind, Intervention, Observation, ObservationKind};
-use ringside_store::{Event, Instant};
+use ringside_store::{Event, Instant, RequestId};
 
 use super::recovery::Recovery;
 use super::store_adapter::Replicas;
-use super::{MetricsObserver, RareCounts, Sample};
+use super::{FoundAnomaly, MetricsObserver, RareCounts, Sample};
 use crate::faults::{Fault, Transition};
+use crate::observers::Anomaly;
 
 impl MetricsObserver {
     /// Processes an observation.
@@ -88,7 +89,20 @@ impl MetricsObserver {
         match &entry.kind {
             EntryKind::Invoked { .. } | EntryKind::Returned { .. } => {
                 let rules = self.oracle_rules;
-                self.feed_oracle(at, |oracle, _| rules.pass_operation(oracle, entry));
+                let mut late = Vec::new();
+                self.feed_oracle(at, |oracle, _| {
+                    rules.pass_operation(oracle, entry);
+                    late.extend(oracle.drain_late_violations());
+                });
+                for violation in late {
+                    let request = Some(RequestId(violation.request));
+                    let anomalies = Anomaly::of_sessions(violation.went_back, violation.missed_own);
+                    self.anomalies.extend(anomalies.map(|anomaly| FoundAnomaly {
+                        at,
+                        request,
+                        anomaly,
+                    }));
+                }
                 self.observe_updates(entry);
                 self.true_values.observe(&entry.kind);
             }

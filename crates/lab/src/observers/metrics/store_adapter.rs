@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use ringside_staleness::oracle::{StoreModel, UpdateId, WriteOrder};
 use ringside_store::version::{Actor, Dot, LastWriteRank, Siblings, Version};
-use ringside_store::{Key, NodeId, RequestId, Ring};
+use ringside_store::{Instant, Key, NodeId, RequestId, Ring};
 use smallvec::SmallVec;
 
 /// The replicas of keys.
@@ -33,11 +33,15 @@ impl VersionSet {
     }
 }
 
-/// A write, identified by its dot, with its place in the order of last writes.
+/// A write, identified by its dot, with its place in the order of last writes. The oracle keeps one for each write and
+/// each session, so the fields of [`Dot`] and [`LastWriteRank`] are spread out, which halves its size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Write {
-    dot: Dot,
-    rank: LastWriteRank,
+    actor: Actor,
+    counter: u64,
+    register_rank: u64,
+    written: Instant,
+    is_delete: bool,
     /// Whether the last write won when the write was made or read. It is then compared by its rank for good:
     /// a store that has dropped it keeps no trace of it, whatever rule comes later.
     latest_wins: bool,
@@ -49,19 +53,28 @@ impl Write {
     pub(crate) const fn new(version: &Version, latest_wins: bool) -> Self {
         let is_update = version.state.is_some();
         let latest_wins = latest_wins && !is_update;
-        Self { dot: version.dot, rank: version.last_write_rank(), latest_wins, is_update }
+        let (register_rank, written, is_delete, Dot { actor, counter }) = version.last_write_rank();
+        Self { actor, counter, register_rank, written, is_delete, latest_wins, is_update }
+    }
+
+    const fn dot(self) -> Dot {
+        Dot { actor: self.actor, counter: self.counter }
+    }
+
+    const fn rank(self) -> LastWriteRank {
+        (self.register_rank, self.written, self.is_delete, self.dot())
     }
 
     /// Whether a version is this write or replaces it by the store's order.
     pub(crate) fn is_replaced_by(self, version: &Version) -> bool {
         if self.latest_wins {
-            return version.last_write_rank() >= self.rank;
+            return version.last_write_rank() >= self.rank();
         }
         // The writes of a register have a total order.
-        let in_order = || version.last_write_rank() > self.rank;
-        version.dot == self.dot
-            || version.past.contains(self.dot)
-            || (self.rank.0 > 0 && version.rank > 0 && in_order())
+        let in_order = || version.last_write_rank() > self.rank();
+        version.dot == self.dot()
+            || version.past.contains(self.dot())
+            || (self.register_rank > 0 && version.rank > 0 && in_order())
     }
 }
 
@@ -80,20 +93,19 @@ impl StoreModel for RingsideStore {
     }
 
     fn announced(write: Write) -> Dot {
-        write.dot
+        write.dot()
     }
 
     fn has(version_set: &VersionSet, write: Write) -> bool {
         // Among many siblings, the search for the write itself is much quicker.
-        (version_set.versions.len() > 1 && version_set.versions.contains(write.dot))
+        (version_set.versions.len() > 1 && version_set.versions.contains(write.dot()))
             || version_set.versions.iter().any(|version| write.is_replaced_by(version))
     }
 
     fn order(write: Write) -> WriteOrder {
-        let (register_rank, ..) = write.rank;
         if write.is_update {
             WriteOrder::Merged
-        } else if register_rank > 0 {
+        } else if write.register_rank > 0 {
             WriteOrder::Linearized
         } else if write.latest_wins {
             WriteOrder::LastWriteWins
@@ -124,7 +136,7 @@ impl StoreModel for RingsideStore {
     }
 
     fn update(write: Write) -> Option<UpdateId> {
-        write.is_update.then(|| update_id((write.dot.actor, write.dot.counter)))
+        write.is_update.then(|| update_id((write.actor, write.counter)))
     }
 
     fn updates(version_set: &VersionSet) -> Vec<UpdateId> {

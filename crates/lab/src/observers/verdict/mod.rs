@@ -163,7 +163,9 @@ impl Observer for Histories {
                 self.record_dot(entry.at, *request, *dot);
             }
             EntryKind::Returned { request, outcome } => {
-                self.remember_violations(*request, anomalies.for_request(*request));
+                for read in [request].into_iter().chain(anomalies.revealed_by(*request)) {
+                    self.remember_violations(*request, *read, anomalies.for_request(*read));
+                }
                 self.record_outcome(entry.at, *request, outcome);
             }
             EntryKind::Intervention(Intervention::Settings(settings)) => {
@@ -267,15 +269,16 @@ impl Histories {
         }
     }
 
-    /// Remembers a read if it is the first on its key to violate a session guarantee.
-    fn remember_violations(&mut self, request: RequestId, anomalies: &[Anomaly]) {
-        let Some(open) = self.open_operations.get(&request) else { return };
+    /// Remembers a read if it is the first on its key to violate a session guarantee. The request that has just `ended`
+    /// is that read, or another operation on its key.
+    fn remember_violations(&mut self, ended: RequestId, read: RequestId, anomalies: &[Anomaly]) {
+        let Some(open) = self.open_operations.get(&ended) else { return };
         let SessionViolations { monotonic_reads, read_your_writes } =
             &mut self.key_states[open.key_index as usize].violations;
         for anomaly in anomalies {
             match anomaly {
-                Anomaly::BackwardRead => _ = monotonic_reads.get_or_insert(request),
-                Anomaly::MissedOwnWrite => _ = read_your_writes.get_or_insert(request),
+                Anomaly::BackwardRead => _ = monotonic_reads.get_or_insert(read),
+                Anomaly::MissedOwnWrite => _ = read_your_writes.get_or_insert(read),
                 _ => {}
             }
         }
@@ -349,9 +352,7 @@ pub(crate) const fn had_no_effect(outcome: &Outcome) -> bool {
 /// Returns how much a version's clock (`version.past`) adds to `total_size`: one operation for every eight clock
 /// entries.
 fn clock_size(version: &Version) -> u32 {
-    // `beyond` lists the single dots that the clock has in addition to its vector.
-    let clock_entry_count = version.past.vector().iter().count() + version.past.beyond().len();
-    clock_entry_count as u32 / 8
+    version.past.entry_count() as u32 / 8
 }
 
 #[cfg(test)]

@@ -56,7 +56,7 @@ pub(super) struct KeyState<S: StoreModel> {
     pub(super) chains: SmallVec<[WriteChain<S>; 1]>,
     /// Whether a write was lost because the disks that held it were wiped, and no write has replaced it since.
     pub(super) has_unrecovered_loss: bool,
-    /// A delete that was wiped with its last disk while a value remained, until all replicas have it again.
+    /// A delete that was wiped with its last disk, until all replicas have it again.
     pub(super) lost_delete: Option<S::Write>,
     /// Whether a write has lost to a rank or a timestamp that should not have won, and no write has followed.
     pub(super) has_hidden_write: bool,
@@ -243,7 +243,7 @@ impl<S: StoreModel> KeyState<S> {
         let had_versions = !is_empty::<S>(&wiped);
         if had_versions {
             self.hints.retain(|(hint_holder, _)| *hint_holder != node);
-            self.lost_delete = self.needed_delete_among(at, &wiped).or(self.lost_delete);
+            self.lost_delete = self.delete_only_among(at, &wiped).or(self.lost_delete);
             self.set_versions(at, node, &no_versions, ledger);
         } else if had_hints {
             self.set_hints(at, node, &no_versions, ledger);
@@ -251,13 +251,13 @@ impl<S: StoreModel> KeyState<S> {
         had_versions || had_hints
     }
 
-    /// Returns a delete that was only among the `wiped` versions, if a value remains that reads can return instead.
-    fn needed_delete_among(&self, at: u64, wiped: &S::Copy) -> Option<S::Write> {
+    /// Returns a delete that was only among the `wiped` versions.
+    fn delete_only_among(&self, at: u64, wiped: &S::Copy) -> Option<S::Write> {
         let held = || self.holders.iter().map(|holder| &holder.versions);
         let is_lost = |write| S::has(wiped, write) && !held().any(|other| S::has(other, write));
         let mut writes = self.frontier.writes_at(at);
         let (delete, _) = writes.find(|(write, has_vanished)| *has_vanished && is_lost(*write))?;
-        self.held_and_hinted().any(S::has_value).then_some(delete)
+        Some(delete)
     }
 
     /// Records an acknowledged write. `committed_at` is the time at which the write reached its quorum at the
@@ -276,11 +276,11 @@ impl<S: StoreModel> KeyState<S> {
             self.frontier.add(request.into(), write.write, versions, write.vanishes_at);
         // A new value replaces a lost value. A delayed write may be older than that value, and an update of a counter
         // or a set replaces no other update.
-        let is_delayed = write.invoked_at < self.history.latest_invoked_at;
+        let is_delayed = write.invoked_sequence < self.history.latest_invoked_sequence;
         self.has_unrecovered_loss &= is_delayed || self.updates.is_some();
         // A delete can be wiped while its acknowledgement is on the way.
         self.lost_delete = (write.vanishes_at != NEVER)
-            .then(|| self.needed_delete_among(write.acknowledged_at, versions))
+            .then(|| self.delete_only_among(write.acknowledged_at, versions))
             .flatten();
         self.has_hidden_write = false;
         let AcknowledgedWrite { acknowledged_at: at, vanishes_at: own_vanishing, .. } = write;
@@ -537,7 +537,7 @@ impl<S: StoreModel> KeyState<S> {
             while let Some(pending) = chain.first_converged() {
                 let is_lost = overwrites.is_wrongly_replaced(
                     pending.write,
-                    history.invoked_at_by_number(pending.number),
+                    history.invoked_sequence_by_number(pending.number),
                     history,
                     version_sets.clone(),
                     &mut causal_past_cache,

@@ -54,6 +54,13 @@ struct Returned<'a> {
     client: u8,
     key: u8,
     answer: &'a Versions,
+    /// Whether its check knows which of the deletes in progress were refused later.
+    has_hindsight: bool,
+}
+
+/// Returns the moment of an index in the log. A key's initial state is known from the moment 0 on.
+const fn moment(index: usize) -> u64 {
+    index as u64 + 1
 }
 
 impl Naive {
@@ -167,7 +174,7 @@ impl Naive {
             }
             Call::Read { .. } => {
                 let position = self.events.len() - 1;
-                let read = self.check_read(position);
+                let read = self.check_read(position, false);
                 self.went_back.extend(read.went_back.then_some(position));
                 let is_refuted =
                     self.returned(position).is_some_and(|read| self.contradicts(&read));
@@ -390,23 +397,23 @@ impl Naive {
     fn returned(&self, ended: usize) -> Option<Returned<'_>> {
         let Call::Read { request, answer } = &self.events[ended].1 else { return None };
         let (began, start, (client, key), _) = self.began(*request);
-        Some(Returned { began, ended, start, client, key, answer })
+        Some(Returned { began, ended, start, client, key, answer, has_hindsight: false })
     }
 
     /// Lists the writes to a key that were acknowledged before an index in the log: the write, its client,
-    /// the index and the instant of its acknowledgement, when it vanishes, when it was committed, and when it
-    /// was invoked.
+    /// the index and the instant of its acknowledgement, when it vanishes, when it was committed, and the moment of
+    /// its invocation.
     fn acknowledged(&self, key: u8, before: usize) -> Vec<(u32, u8, usize, u64, u64, u64, u64)> {
         let mut found = Vec::new();
         for (index, (at, call)) in self.events[..before].iter().enumerate() {
             let Call::Wrote { request, write, vanishes, .. } = call else { continue };
-            let (_, start, (client, of), _) = self.began(*request);
+            let (began, _, (client, of), _) = self.began(*request);
             if of == key {
                 let commits = self.events[..index].iter().rev();
                 let committed = commits.filter(|(_, call)| matches!(call, Call::Committed { request: other_request, .. } if other_request == request));
                 let committed = committed.map(|event| event.0).next().unwrap_or(*at);
                 let vanishes = vanishes.unwrap_or(u64::MAX);
-                found.push((*write, client, index, *at, vanishes, committed, start));
+                found.push((*write, client, index, *at, vanishes, committed, moment(began)));
             }
         }
         found

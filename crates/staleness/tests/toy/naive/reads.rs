@@ -1,9 +1,11 @@
 //! The naive model's check of a read: its staleness, and the session guarantees that it breaks.
 
+use std::collections::BTreeMap;
+
 use ringside_staleness::Read;
 use ringside_staleness::oracle::StoreModel;
 
-use super::{Naive, Returned};
+use super::{Naive, Returned, moment};
 use crate::toy::{Call, Toy, Versions, is_delete};
 
 /// What a client remembers of a write: the log position of the latest read that returned it, whether there is a value
@@ -39,7 +41,7 @@ impl Naive {
         self.vanished(read) > 0 && number <= self.vanished(read) && !is_later
     }
 
-    /// Returns the instant at which a write was invoked that was acknowledged by the end of a read, or announced
+    /// Returns the moment at which a write was invoked that was acknowledged by the end of a read, or announced
     /// while its client still waited.
     fn invoked_at(&self, write: u32, read: &Returned<'_>) -> Option<u64> {
         let is_end = |(_, call): &(u64, Call), of: u32| matches!(call, Call::Wrote { request, .. } | Call::Ended { request, .. } if *request == of);
@@ -53,10 +55,10 @@ impl Naive {
         });
         let acknowledged = self.acknowledged(read.key, read.ended);
         let acknowledged = acknowledged.iter().find(|entry| entry.0 == write).map(|entry| entry.6);
-        acknowledged.or_else(|| request.next().map(|request| self.began(request).1))
+        acknowledged.or_else(|| request.next().map(|request| moment(self.began(request).0)))
     }
 
-    /// Returns the instant from which on clients knew all that a read returned.
+    /// Returns the moment from which on clients knew all that a read returned.
     fn known_since(&self, read: &Returned<'_>) -> u64 {
         let log = &self.events[..=read.ended];
         if Toy::has_value(read.answer) {
@@ -68,7 +70,7 @@ impl Naive {
                     }
                     _ => false,
                 };
-                log.iter().find(|(_, call)| shows(call)).map(|event| event.0)
+                log.iter().position(|(_, call)| shows(call)).map(moment)
             };
             return read.answer.0.keys().filter_map(first).max().unwrap_or(0);
         }
@@ -79,9 +81,14 @@ impl Naive {
             _ => None,
         });
         let over = |asked: u32| {
-            let end = log.iter().find_map(|(at, call)| match call {
+            let log = if read.has_hindsight { &self.events[..] } else { log };
+            let end = log.iter().enumerate().find_map(|(index, (_, call))| match call {
                 Call::Wrote { request, write, .. } if *request == asked => {
-                    Some(if is_delete(*write) { *at } else { u64::MAX })
+                    Some(if is_delete(*write) && index < read.ended {
+                        moment(index)
+                    } else {
+                        u64::MAX
+                    })
                 }
                 Call::Ended { request, undone } if *request == asked => {
                     Some(if *undone { 0 } else { u64::MAX })
@@ -145,7 +152,7 @@ impl Naive {
                     if !read.answer.0.is_empty() {
                         None
                     } else if memories[read.began].is_some_and(has_read_value) {
-                        Some((seen, false, Some(read.start)))
+                        Some((seen, false, Some(moment(read.began))))
                     } else {
                         memories[index]
                     }
@@ -154,24 +161,6 @@ impl Naive {
             });
         }
         memories[at]
-    }
-
-    /// Whether a read's answer is older than the write that was acknowledged at this log position, although the answer
-    /// became known at the very instant of that write's invocation.
-    fn is_just_older(&self, read: &Returned<'_>, acknowledged: usize) -> bool {
-        let Call::Wrote { request, .. } = self.events[acknowledged].1 else {
-            unreachable!("it is a write")
-        };
-        let (invoked, invoked_at, ..) = self.began(request);
-        let writes = self.acknowledged(read.key, read.ended);
-        let is_earlier =
-            |write: &u32| writes.iter().any(|entry| entry.0 == *write && entry.2 < invoked);
-        let are_sources_earlier = if Toy::has_value(read.answer) {
-            read.answer.0.keys().all(is_earlier)
-        } else {
-            writes.iter().all(|entry| !is_delete(entry.0) || is_earlier(&entry.0))
-        };
-        self.known_since(read) == invoked_at && are_sources_earlier
     }
 
     /// Whether all that a read returned had been returned before, and then something else, which may be newer, or nothing.
@@ -196,8 +185,21 @@ impl Naive {
         Toy::has_value(read.answer) && read.answer.0.keys().all(is_left)
     }
 
-    pub(super) fn check_read(&self, ended: usize) -> Read {
-        let read = self.returned(ended).expect("a read");
+    /// Checks every read again, now that it is known which deletes were refused. Returns, for each client, the reads
+    /// that went back and those that missed its own write.
+    pub(crate) fn violations(&self) -> BTreeMap<u8, [u64; 2]> {
+        let mut violations: BTreeMap<u8, [u64; 2]> = BTreeMap::new();
+        for read in (0..self.events.len()).filter_map(|index| self.returned(index)) {
+            let [went_back, missed_own] = violations.entry(read.client).or_default();
+            let checked = self.check_read(read.ended, true);
+            *went_back += u64::from(checked.went_back);
+            *missed_own += u64::from(checked.missed_own);
+        }
+        violations
+    }
+
+    pub(super) fn check_read(&self, ended: usize, has_hindsight: bool) -> Read {
+        let read = Returned { has_hindsight, ..self.returned(ended).expect("a read") };
         let Returned { began, start, client, key, answer, .. } = read;
         let known = self.acknowledged(key, began);
         let newest = known.len();
@@ -207,9 +209,7 @@ impl Naive {
             known.iter().rposition(|entry| Toy::has(answer, entry.0)).map_or(0, |index| index + 1)
         };
         let since = self.known_since(&read);
-        // The beginning of a key, when there was nothing, is before an operation at time zero.
-        let begun = |began: u64| if Toy::has_value(answer) { began } else { began.max(1) };
-        let missed = (had..newest).find(|index| begun(known[*index].6) > since);
+        let missed = (had..newest).find(|index| known[*index].6 > since);
         let Call::Read { request, .. } = &self.events[ended].1 else {
             unreachable!("it is a read")
         };
@@ -251,13 +251,11 @@ impl Naive {
         };
         let went_back = expected.clone().any(|(other, write)| {
             let is_value = shows_more(other, write);
-            (since < other.start || is_value && self.invoked_at(write, &read) >= Some(since))
+            (since < moment(other.began) || is_value && self.invoked_at(write, &read) > Some(since))
                 && (has_value || shows_more(other, write))
                 && !self.has_seen(&read, write, other.ended)
         }) || self.returns_to_left(&read);
-        let is_older = known.iter().any(|entry| {
-            entry.1 == client && (since < begun(entry.6) || self.is_just_older(&read, entry.2))
-        });
+        let is_older = known.iter().any(|entry| entry.1 == client && since < entry.6);
         let missed_own = is_older || self.contradicts(&read);
         Read {
             latency_us: self.events[ended].0 - start,
