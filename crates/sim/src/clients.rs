@@ -8,6 +8,7 @@
 //! called.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 use ringside_sorted::SortedMap;
 use ringside_store::crdt::Update;
@@ -75,8 +76,8 @@ pub(crate) struct Clients {
     /// The deadlines of operations, earliest first. All operations have the same timeout, so appending keeps the
     /// order. The deadline of a finished operation stays until it reaches the front.
     deadlines: VecDeque<(Instant, RequestId)>,
-    /// The session of each client for each key.
-    sessions: HashTable<SessionKey, Session>,
+    /// The session of each client for each key. A clone shares each session until it changes.
+    sessions: HashTable<SessionKey, Arc<Session>>,
     /// The writes that were offered to each client, by key. Requests do not use these writes until
     /// [`Clients::accept_offered_writes`] adds them to the client's session.
     offered_writes: HashTable<(ClientId, Key), Context>,
@@ -127,7 +128,7 @@ impl Clients {
     pub(crate) fn accept_offered_writes(&mut self, client: ClientId, key: &Key) -> Option<Context> {
         let offered = self.offered_writes.get(&(client, key.clone()))?;
         let session_key = SessionKey { client, key: key.clone() };
-        self.sessions.entry(session_key).or_default().context.merge(offered);
+        Arc::make_mut(self.sessions.entry(session_key).or_default()).context.merge(offered);
         Some(offered.clone())
     }
 
@@ -213,7 +214,7 @@ impl Clients {
             _ => return,
         };
         let session_key = SessionKey { client: ClientId::of(id), key: request.key().clone() };
-        let session = self.sessions.entry(session_key).or_default();
+        let session = Arc::make_mut(self.sessions.entry(session_key).or_default());
         add_response_writes(&mut session.context, response);
         if let (Request::Update { update: Update::Add(member), .. }, Response::Stored { version }) =
             (request, response)

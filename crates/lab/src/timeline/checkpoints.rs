@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use crate::lab::Lab;
 
-/// The maximum number of checkpoints. It is odd, so that the last checkpoint is never one of the halfway checkpoints
-/// that get dropped. Checkpoints take most of a long run's memory, but with fewer of them a seek takes longer.
-const MAX_CHECKPOINTS: usize = 25;
-/// The first distance between two checkpoints, in journal entries. It doubles each time that there would be too
-/// many checkpoints.
+/// The maximum number of checkpoints. They take most of a long run's memory, but with fewer of them a seek takes longer.
+const MAX_CHECKPOINTS: usize = 14;
+/// The memory for all checkpoints, in bytes. A run with many keys or clients keeps fewer checkpoints, down to two.
+const BUDGET_BYTES: usize = 200_000_000;
+/// The least distance between two checkpoints, in journal entries.
 const FIRST_DISTANCE: u64 = 16_000;
 /// The number of nodes for which that distance is meant. A larger cluster takes longer to copy, so its distance grows with it.
 const NODES_PER_DISTANCE: u64 = 8;
@@ -19,36 +19,36 @@ pub(super) struct Checkpoints {
     labs: Vec<Arc<Lab>>,
     /// A copy shortly before the present moment, for going back step by step.
     near: Option<Arc<Lab>>,
-    distance: u64,
-    /// The number of checkpoints at half the distance that were dropped.
-    thinned: usize,
+    /// The least distance between two checkpoints of this cluster.
+    first_distance: u64,
+    /// The number of checkpoints that fit into the memory, judging by the last one.
+    max_count: usize,
 }
 
 impl Checkpoints {
     /// Creates checkpoints with a run at time zero, which is always kept.
     pub(super) fn new(start: Lab) -> Self {
-        let distance =
+        let first_distance =
             FIRST_DISTANCE * (start.cluster().nodes().count() as u64).div_ceil(NODES_PER_DISTANCE);
-        Self { labs: vec![Arc::new(start)], near: None, distance, thinned: 0 }
+        Self { labs: vec![Arc::new(start)], near: None, first_distance, max_count: MAX_CHECKPOINTS }
     }
 
-    /// Keeps the present state, if it is far enough from the last checkpoint.
-    ///
-    /// Once there are the most checkpoints, each new one replaces one halfway between two others, from the
-    /// oldest on. So neither memory nor time is used in bursts.
+    /// Keeps the present state, if it is far enough from the last checkpoint. If there is no room for it, it replaces
+    /// the checkpoint whose neighbours are closest, so the checkpoints stay about evenly spaced.
     pub(super) fn save_if_due(&mut self, lab: &mut Lab) {
         if lab.entries_written() < self.next() {
             return;
         }
-        if self.labs.len() == MAX_CHECKPOINTS {
-            self.thinned += 1;
-            self.labs.remove(self.thinned);
-            self.thinned %= MAX_CHECKPOINTS / 2;
+        self.max_count = (BUDGET_BYTES / estimated_bytes(lab)).clamp(2, MAX_CHECKPOINTS);
+        while self.labs.len() >= self.max_count {
+            let gap_without = |index: &usize| {
+                let later = self.labs.get(index + 1).map_or(&*lab, Arc::as_ref);
+                later.entries_written() - self.labs[index - 1].entries_written()
+            };
+            let index = (1..self.labs.len()).min_by_key(gap_without);
+            self.labs.remove(index.expect("there are at least two checkpoints"));
         }
         self.labs.push(Arc::new(lab.checkpoint()));
-        if self.labs.len() == MAX_CHECKPOINTS && self.thinned == 0 {
-            self.distance *= 2;
-        }
     }
 
     /// Keeps the present state as the near checkpoint, in place of the previous one.
@@ -59,7 +59,7 @@ impl Checkpoints {
     /// Returns the number of entries up to the next checkpoint; at least one.
     pub(super) fn entries_until_next(&self, lab: &Lab) -> u64 {
         let next = self.next();
-        if lab.entries_written() < next { next - lab.entries_written() } else { self.distance }
+        if lab.entries_written() < next { next - lab.entries_written() } else { self.distance() }
     }
 
     /// Returns the last checkpoint that `fits`, or the start of the run.
@@ -78,29 +78,36 @@ impl Checkpoints {
 
     /// Drops the checkpoints after `written` entries, because the run will take another course.
     pub(super) fn forget_after(&mut self, written: u64) {
-        let kept = self.labs.iter().take_while(|lab| lab.entries_written() < written).count();
-        self.truncate(kept);
-        self.near = self.near.take().filter(|near| near.entries_written() < written);
+        self.keep(|lab| lab.entries_written() < written);
     }
 
     /// Keeps the oldest checkpoints up to the first that does not fit, and the start of the run.
     pub(super) fn keep(&mut self, fits: impl Fn(&Lab) -> bool) {
         let kept = self.labs.iter().take_while(|lab| fits(lab)).count();
-        self.truncate(kept);
+        self.labs.truncate(kept.max(1));
         self.near = self.near.take().filter(|near| fits(near));
     }
 
-    /// Keeps the `kept` oldest checkpoints, and the start of the run.
-    fn truncate(&mut self, kept: usize) {
-        if kept < self.labs.len() {
-            self.labs.truncate(kept.max(1));
-            self.thinned = 0;
-        }
+    /// Returns the distance from the last checkpoint to the next, which grows with the run.
+    fn distance(&self) -> u64 {
+        self.first_distance.max(self.last_position() / self.max_count as u64)
+    }
+
+    fn last_position(&self) -> u64 {
+        self.labs.last().map_or(0, |lab| lab.entries_written())
     }
 
     fn next(&self) -> u64 {
-        self.labs.last().map_or(0, |lab| lab.entries_written()).saturating_add(self.distance)
+        self.last_position().saturating_add(self.distance())
     }
+}
+
+/// Estimates the memory that a checkpoint takes if it shares no session with another. The factors come from a heap
+/// profile of the app.
+fn estimated_bytes(lab: &Lab) -> usize {
+    let oracle = lab.checker.metrics.monitor.oracle();
+    let bytes_per_key = 2_000 + 250 * usize::from(lab.cluster().quorum().n());
+    2_000_000 + 800 * oracle.session_count() + bytes_per_key * oracle.used_key_count()
 }
 
 #[cfg(test)]
@@ -111,27 +118,42 @@ mod tests {
     use crate::scenario::BuiltIn;
     use crate::timeline::Timeline;
 
-    #[test]
-    fn checkpoints_are_bounded_and_evenly_spaced() {
+    fn timeline(keys: u32) -> Timeline {
         let mut scenario = BuiltIn::find("healthy").unwrap().scenario().unwrap();
         scenario.workload.rate = 5_000.0;
-        let mut timeline = Timeline::new(Lab::open(scenario).unwrap());
-        let mut most = 0;
-        while timeline.lab().entries_written() < 9 * FIRST_DISTANCE * MAX_CHECKPOINTS as u64 / 8 {
+        scenario.workload.keys = keys;
+        Timeline::new(Lab::open(scenario).unwrap())
+    }
+
+    #[test]
+    fn checkpoints_are_bounded_and_about_evenly_spaced() {
+        let mut timeline = timeline(10);
+        while timeline.lab().entries_written() < 3 * FIRST_DISTANCE * MAX_CHECKPOINTS as u64 {
             timeline.advance_to(timeline.now() + Duration::from_ms(20));
-            let Checkpoints { labs, distance, .. } = &timeline.checkpoints;
-            let kept = labs
-                .iter()
-                .map(|lab| lab.entries_written())
-                .chain([timeline.lab().entries_written()]);
-            let kept: Vec<u64> = kept.collect();
+            let labs = &timeline.checkpoints.labs;
+            let written = timeline.lab().entries_written();
+            let kept: Vec<u64> =
+                labs.iter().map(|lab| lab.entries_written()).chain([written]).collect();
+            let widest = (2 * written / (MAX_CHECKPOINTS as u64 - 1)).max(FIRST_DISTANCE);
             // A single step can write a few more entries.
             let gaps = kept.windows(2).map(|pair| pair[1] - pair[0]);
-            assert!(gaps.max() <= Some(distance + 50), "{kept:?}");
+            assert!(gaps.max() <= Some(widest + 50), "{kept:?}");
             assert!(kept[0] == 0 && labs.len() <= MAX_CHECKPOINTS);
-            most = most.max(labs.len());
         }
-        assert_eq!(most, MAX_CHECKPOINTS);
-        assert_eq!(timeline.checkpoints.distance, 2 * FIRST_DISTANCE);
+        assert_eq!(timeline.checkpoints.labs.len(), MAX_CHECKPOINTS);
+    }
+
+    #[test]
+    fn a_run_with_many_keys_keeps_fewer_checkpoints_and_can_still_be_rewound() {
+        let mut timeline = timeline(100_000);
+        let middle = timeline.now() + Duration::from_secs(2);
+        timeline.advance_to(middle);
+        let digest = timeline.lab().digest();
+        timeline.advance_to(middle + Duration::from_secs(2));
+        let labs = &timeline.checkpoints.labs;
+        assert!((2..=MAX_CHECKPOINTS / 2).contains(&labs.len()), "{}", labs.len());
+        assert!(labs.iter().map(|lab| estimated_bytes(lab)).sum::<usize>() <= BUDGET_BYTES);
+        timeline.seek(middle);
+        assert_eq!(timeline.lab().digest(), digest);
     }
 }
