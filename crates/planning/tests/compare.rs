@@ -326,6 +326,34 @@ fn a_wrong_clock_under_last_write_wins_is_blamed_for_lost_writes() {
 }
 
 #[test]
+fn an_undecided_victim_does_not_hide_one_that_misses() {
+    let mut scenario = parsed(
+        r#"{"cluster": {"nodes": 3, "time_of_day": "1h", "clocks": [{"node": "A", "skew": "1ms"}]},
+            "load": {"rate": 200},
+            "store": {"hints": {"on": true}, "versions": {"order": "last_write_wins"}}}"#,
+    );
+    lossy_link(&mut scenario, [0, 1], 0.05);
+    let cell = measure_cell(&scenario, "R 2, W 2", Node);
+    assert!(cell.misses(Harm::FailedRequests), "{:?}", cell.lines());
+}
+
+#[test]
+fn last_write_wins_on_shared_keys_runs_until_lost_writes_are_decided() {
+    let measure_with = |keys: u32| {
+        let mut scenario = parsed(
+            r#"{"store": {"versions": {"order": "last_write_wins"}},
+                "load": {"rate": 20, "shared_keys": true}}"#,
+        );
+        scenario.workload.keys = keys;
+        measure_cell(&scenario, "R 1, W 3", Healthy)
+    };
+    assert!(measure_with(50).misses(Harm::LostWrites));
+    let cell = measure_with(1_000_000);
+    assert_eq!(cell.verdict, Verdict::Meets);
+    assert!(cell.phases[0].writes > 1_000 && cell.lines()[1].starts_with("0 of "), "{cell:?}");
+}
+
+#[test]
 #[ignore = "measures many cells"]
 fn the_row_that_is_called_too_close_says_so_itself() {
     let mut scenario = parsed(

@@ -237,7 +237,9 @@ impl Table {
     fn describe_doubt(&self, candidates: &[Candidate<'_>], closest: &Candidate<'_>) -> String {
         let lacks_only_victims =
             |cell: &Cell| cell.verdict == Verdict::Meets || cell.too_many_victims.is_some();
-        let has_met = |cell: &Cell| cell.verdict_of_runs() == Verdict::Meets;
+        let has_met = |cell: &Cell| {
+            cell.verdict_of_runs() == Verdict::Meets && cell.too_many_victims.is_none()
+        };
         let could_get_tick =
             |cell: &Cell| cell.verdict != Verdict::Misses && !cell.longer_outage_may_miss;
         let is_close = |cell: &Cell| cell.verdict == Verdict::TooClose;

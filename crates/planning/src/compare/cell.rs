@@ -3,7 +3,7 @@
 use ringside_lab::format::{
     configured_duration_ms, duration, indicator_value, measured_duration_ms, percent, rounded, wait,
 };
-use ringside_language::text;
+use ringside_language::{count, text};
 use ringside_staleness::slo::Sli;
 use ringside_store::Operation;
 use serde::{Deserialize, Serialize};
@@ -131,8 +131,10 @@ pub struct Cell {
     pub phases: Vec<PhaseFigures>,
     /// Whether the quorums overlap, and only wrong clocks under last write wins withhold that guarantee.
     pub(super) has_only_wrong_clocks: bool,
-    /// The number of victims, if those that were tried met the SLOs, and the budget had no room for the others.
+    /// The number of victims, if those that were tried missed no SLO, and the budget had no room for the others.
     pub(super) too_many_victims: Option<usize>,
+    /// Whether these are healthy runs that can lose writes, because clients share keys under last write wins.
+    pub(super) can_lose_writes: bool,
     /// The victim of these runs.
     pub(super) column: Option<Column>,
     /// The failures that a tick would hide, because they are too few to miss the SLO on all requests.
@@ -163,6 +165,12 @@ impl Cell {
             .fold(Verdict::Meets, Verdict::max)
     }
 
+    /// Returns the evidence on lost writes, if the runs could have lost a write and have not.
+    pub(super) fn writes_without_loss(&self) -> Option<&Evidence> {
+        let mut slos = self.phases[0].slos.iter().filter(|_| self.can_lose_writes);
+        slos.find(|slo| slo.harm == Harm::LostWrites && slo.bad == 0)
+    }
+
     /// Returns the largest part of an error budget that the runs have used. Above 1, they were beyond a limit.
     pub(super) fn burn_rate(&self) -> f64 {
         let slos = self.phases.iter().flat_map(|phase| &phase.slos);
@@ -181,12 +189,17 @@ impl Cell {
         evidence
     }
 
-    /// Returns the lines of the cell: its verdict, the failures that a tick would hide, and the skipped writes if they are more than 1%.
+    /// Returns the lines of the cell: its verdict, the failures that a tick would hide, the writes among which none was
+    /// lost, and the skipped writes if they are more than 1%.
     pub fn lines(&self) -> Vec<String> {
         let writes: u64 = self.phases.iter().map(|phase| phase.writes).sum();
         let skipped = ratio(self.skipped_writes, writes + self.skipped_writes);
         let mut lines = self.describe_verdict();
         lines.extend(self.hidden_failures.map(OneSidedFailures::describe));
+        let kept = self.writes_without_loss().filter(|_| self.verdict == Verdict::Meets);
+        lines.extend(
+            kept.map(|kept| count!(kept.events, "0 of # write lost", "0 of # writes lost")),
+        );
         lines.extend(
             (skipped > 0.01)
                 .then(|| text!("{share} of writes skipped", share = share_text(skipped))),

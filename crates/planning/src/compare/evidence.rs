@@ -82,6 +82,11 @@ impl Evidence {
         self.bad as f64 / self.events.max(1) as f64
     }
 
+    /// Whether there were enough events for the SLO to count as met if none was bad.
+    pub(super) fn has_enough_events(&self) -> bool {
+        self.events as f64 * self.error_budget >= ALLOWED_WITHOUT_ANY
+    }
+
     /// Adds a run, and decides again. If the SLO `is_presumed` to be met, only an observed miss counts against it.
     pub(super) fn add_run(&mut self, events: u64, bad: u64, is_presumed: bool) {
         self.runs.push([events, bad]);
@@ -97,11 +102,7 @@ impl Evidence {
             return Verdict::Meets;
         }
         if self.bad == 0 {
-            return if allowed >= ALLOWED_WITHOUT_ANY {
-                Verdict::Meets
-            } else {
-                Verdict::NotMeasured
-            };
+            return if self.has_enough_events() { Verdict::Meets } else { Verdict::NotMeasured };
         }
         let margin = DEVIATIONS * (allowed * (1.0 - self.error_budget) * self.dispersion()).sqrt();
         if excess <= -margin {

@@ -1,4 +1,4 @@
-//! Measures one cell: runs against one victim after another, until one of them gets no tick.
+//! Measures one cell: runs against one victim after another, until one of them misses an SLO.
 
 use ringside_store::Operation;
 
@@ -18,7 +18,7 @@ pub struct Measurement {
     place: Place,
     /// All victims, beginning with the ring's worst.
     victims: Vec<Column>,
-    /// The finished runs against the first victims. Each has met the SLOs.
+    /// The finished runs against the first victims. None has missed an SLO.
     passed: Vec<Series>,
     /// The runs against the next victim, and the run in progress.
     series: Series,
@@ -51,23 +51,29 @@ impl Measurement {
     /// Does a few milliseconds of work. Call it until it returns the cell.
     pub fn advance(&mut self) -> Option<Cell> {
         if self.table.cells_that_fit() == 0 {
-            return Some(self.unmeasured_cell());
+            return Some(self.series.cell.clone());
         }
         match self.series.advance(&mut self.run) {
             RunState::Unfinished => return None,
-            RunState::GivenUp => return Some(self.unmeasured_cell()),
+            RunState::GivenUp => return Some(self.unfinished_cell()),
             RunState::Finished => {}
         }
         if self.series.is_settled() || self.series.spent_entries >= VICTIM_BUDGET {
-            if self.series.cell.verdict != Verdict::Meets {
+            if self.series.cell.verdict == Verdict::Misses {
                 return Some(self.series.cell.clone());
             }
+            let can_get_tick = self.worst_cell().verdict == Verdict::Meets;
             let Some(victim) = self.victims.get(self.passed.len() + 1) else {
-                return Some(self.ticked_cell());
+                return Some(if can_get_tick {
+                    self.ticked_cell()
+                } else {
+                    self.worst_cell().clone()
+                });
             };
-            if self.estimated_entries() > CELL_BUDGET {
-                let too_many_victims = Some(self.victims.len());
-                return Some(Cell { too_many_victims, ..self.unmeasured_cell() });
+            // A tick needs all remaining victims, but any one of them can turn an undecided cell into a miss.
+            let needed = if can_get_tick { self.victims.len() - self.passed.len() - 1 } else { 1 };
+            if self.estimated_entries(needed) > CELL_BUDGET {
+                return Some(self.unfinished_cell());
             }
             let next = Series::new(&self.table, self.place.choice, victim.clone());
             self.passed.push(std::mem::replace(&mut self.series, next));
@@ -81,24 +87,33 @@ impl Measurement {
         self.passed.iter().chain([&self.series])
     }
 
-    /// Estimates the cost of the whole cell, if each remaining victim costs as much as the first.
-    fn estimated_entries(&self) -> u64 {
+    /// Estimates the cost of the cell after some more victims, if each of them costs as much as the first.
+    fn estimated_entries(&self, victim_count: usize) -> u64 {
         let spent: u64 = self.all_series().map(|series| series.spent_entries).sum();
-        let remaining = (self.victims.len() - self.passed.len() - 1) as u64;
-        spent + remaining * self.passed.first().unwrap_or(&self.series).spent_entries
+        spent + victim_count as u64 * self.passed.first().unwrap_or(&self.series).spent_entries
     }
 
-    /// Returns the cell of the present victim, without a tick.
-    fn unmeasured_cell(&self) -> Cell {
-        let cell = self.series.cell.clone();
-        Cell { verdict: cell.verdict.max(Verdict::NotMeasured), ..cell }
-    }
-
-    /// Returns the cell of the first victim that came closest to a limit, once all victims have met the SLOs.
-    fn ticked_cell(&self) -> Cell {
+    /// Returns the cell of the first victim with the worst verdict that came closest to a limit.
+    fn worst_cell(&self) -> &Cell {
+        let verdicts = |cell: &Cell| (cell.verdict, cell.verdict_of_runs());
         let cells = self.all_series().map(|series| &series.cell);
-        let worst = cells.min_by(|one, other| other.burn_rate().total_cmp(&one.burn_rate()));
-        let worst = worst.unwrap_or(&self.series.cell);
+        let worst = cells.min_by(|one, other| {
+            verdicts(other).cmp(&verdicts(one)).then(other.burn_rate().total_cmp(&one.burn_rate()))
+        });
+        worst.unwrap_or(&self.series.cell)
+    }
+
+    /// Returns the worst cell without a tick, because the budget has ended.
+    fn unfinished_cell(&self) -> Cell {
+        let cell = self.worst_cell().clone();
+        let has_untried_victims = self.passed.len() + 1 < self.victims.len();
+        let too_many_victims = has_untried_victims.then_some(self.victims.len());
+        Cell { verdict: cell.verdict.max(Verdict::NotMeasured), too_many_victims, ..cell }
+    }
+
+    /// Returns the worst cell, once all victims have met the SLOs.
+    fn ticked_cell(&self) -> Cell {
+        let worst = self.worst_cell();
         let scenario = self.table.scenario();
         let kinds = [(Operation::Put, has_writes(scenario)), (Operation::Get, has_reads(scenario))];
         let hidden_failures = kinds

@@ -6,6 +6,7 @@ use ringside_lab::{Interest, Lab, Scenario};
 use ringside_sim::EntryKind;
 use ringside_staleness::slo::{RequestEnd, Sli, SloCounter};
 use ringside_staleness::{Finding, Latencies, OperationKind};
+use ringside_store::settings::Order;
 use ringside_store::{Duration, Instant};
 
 use super::{Cell, Column, Evidence, Harm, PhaseFigures, QuorumChoice, Situation, Table, Verdict};
@@ -97,6 +98,10 @@ impl Series {
             longer_outage_may_miss: limits_staleness
                 && has_reads(&scenario)
                 && !(is_healthy || never_stale || outvotes_fallback),
+            can_lose_writes: is_healthy
+                && has_writes(&scenario)
+                && scenario.workload.shared_keys
+                && scenario.store.order() == Order::LastWriteWins,
             phases: vec![phase; if is_healthy { 1 } else { 2 }],
             column: Some(column),
             ..Cell::default()
@@ -262,7 +267,7 @@ impl Series {
             }
             for (slo, counter) in phase.slos.iter_mut().zip(counters) {
                 let is_presumed = match slo.harm {
-                    Harm::LostWrites => true,
+                    Harm::LostWrites => !cell.can_lose_writes || slo.bad + counter.bad() == 0,
                     // After one lost message, a write can wait for minutes.
                     Harm::Convergence => !self.has_loss || !has_writes(&self.scenario),
                     Harm::StaleReads | Harm::StalenessAge => cell.never_stale || has_no_reads,
@@ -288,7 +293,10 @@ impl Series {
     /// Whether further runs are needless.
     pub(super) fn is_settled(&self) -> bool {
         let is_decided = match self.cell.verdict_of_runs() {
-            Verdict::Meets => self.cell.runs >= RUNS_MIN,
+            Verdict::Meets => {
+                self.cell.runs >= RUNS_MIN
+                    && self.cell.writes_without_loss().is_none_or(Evidence::has_enough_events)
+            }
             Verdict::Misses => true,
             Verdict::NotMeasured | Verdict::TooClose => false,
         };
