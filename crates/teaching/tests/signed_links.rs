@@ -56,6 +56,10 @@ fn link(name: &str, attempt: usize) -> String {
 
 /// Returns the sorted rows as `name: result`, with a question mark for a doubt.
 fn rows(items: &[Item], layout: Layout) -> Vec<String> {
+    rows_with_doubts(items, layout, |_| true)
+}
+
+fn rows_with_doubts(items: &[Item], layout: Layout, counts: fn(&&String) -> bool) -> Vec<String> {
     let mut gradebook = Gradebook::new(Assignment::Challenge(LESSON.clone()));
     let class = Class::read(items, layout).expect("a class");
     let grades = class.submissions.iter().map(|student| gradebook.grade(student));
@@ -65,7 +69,7 @@ fn rows(items: &[Item], layout: Layout) -> Vec<String> {
                 "{}: {}{}",
                 grade.submission.name,
                 grade.word(),
-                grade.submission.doubt.as_ref().map_or("", |_| "?")
+                grade.submission.doubt.as_ref().filter(counts).map_or("", |_| "?")
             )
         })
         .collect();
@@ -102,8 +106,10 @@ proptest! {
         }
         expected.sort();
         let items = Item::tree(files.iter().map(|(path, text)| file(&format!("{folder}{path}"), text)).collect());
-        prop_assert_eq!(&rows(&items, layout), &expected);
-        prop_assert_eq!(rows(&pasted(&files.into_values().collect::<String>()), layout), expected);
+        // Some of the files and lines name other people, which is a doubt of its own.
+        let rows = |items: &[Item]| rows_with_doubts(items, layout, |doubt| !doubt.contains("” is signed “"));
+        prop_assert_eq!(&rows(&items), &expected);
+        prop_assert_eq!(rows(&pasted(&files.into_values().collect::<String>())), expected);
     }
 }
 
@@ -211,4 +217,42 @@ fn unsigned_work_beside_signed_links_keeps_its_row() {
         file("all/red/tom.pdf", "%PDF-"),
     ];
     assert_eq!(rows(&Item::tree(files), Layout::Auto), ["Max: fail", "Mia: pass", "tom: refused"]);
+}
+
+/// Returns the rows of a list with a header, in which each student has signed a solution with some name.
+fn rows_of_list(students: &[(&str, &str)]) -> Vec<String> {
+    let lines = students.iter().map(|(name, signer)| format!("{name},{}\n", link(signer, 1)));
+    let text = format!("Name,Link\n{}", lines.collect::<Vec<_>>().concat());
+    rows(&[file("class.csv", &text)], Layout::Auto)
+}
+
+#[test]
+fn a_link_with_another_name_needs_a_look_where_most_links_match() {
+    let doubtful = |rows: Vec<String>| -> Vec<String> {
+        let rows = rows.into_iter().filter(|row| row.ends_with('?'));
+        rows.filter_map(|row| Some(row.split_once(':')?.0.to_owned())).collect()
+    };
+    let class = [
+        ("Eve Schmidt", "Mia Müller"),
+        ("Tom Weber", "tom"),
+        ("joergl", "Jörg Lind"),
+        ("ZOE PERRIN", "Zoë P."),
+        ("李明", "李明"),
+    ];
+    assert_eq!(doubtful(rows_of_list(&class)), ["Eve Schmidt"]);
+    let nicknames = [("Eve Schmidt", "Blue Fox"), ("Tom Weber", "tom"), ("Ida Berg", "Red Owl")];
+    assert_eq!(doubtful(rows_of_list(&nicknames)), [""; 0]);
+    let files = [("Eve Schmidt.txt", "Mia Müller"), ("Tom Weber.txt", "Tom Weber")]
+        .map(|(path, signer)| file(path, &link(signer, 1)));
+    assert_eq!(doubtful(rows(&files, Layout::Auto)), ["Mia Müller"]);
+}
+
+#[test]
+fn the_sentence_below_a_pasted_link_is_handed_in_with_it() {
+    let sentence = "The quorums overlap, so no read is stale.";
+    let text = format!("{}\n{sentence}\n{}\nI raised W to three.", link("Mia", 1), link("Tom", 1));
+    let class = Class::read(&pasted(&text), Layout::Auto).expect("a class");
+    let [mia, tom] = &class.submissions[..] else { panic!("{class:?}") };
+    assert!(mia.texts[0].contains(sentence), "{mia:?}");
+    assert!(tom.texts[0].contains("I raised W to three."), "{tom:?}");
 }

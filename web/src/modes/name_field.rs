@@ -11,7 +11,7 @@ use crate::shell::controls::TextField;
 /// The most characters of a name. They suffice for the names of a group.
 const MAX_NAME_LENGTH: usize = 120;
 
-/// Renders the field, which stands beside each button that hands in.
+/// Renders the field, which stands on each screen with a button that hands in.
 pub(super) fn name_field(runtime: &Runtime) -> Html {
     styles::add(include_str!("../../../static/styles/name-field.css"));
     let text = runtime.model().own_name.clone();

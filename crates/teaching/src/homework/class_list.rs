@@ -144,8 +144,16 @@ pub(super) fn read(text: &str) -> ClassList {
         let is_above_header = header_index.is_some_and(|header_index| index < header_index);
         let is_other_text =
             is_clear_header(&row) || is_remark(&row) || (is_above_students && is_title(&row));
+        let words = filled_cells(&row).collect::<Vec<_>>().join(", ");
+        // The assignment asks for a link, and for a sentence below it.
+        let above = list.entries.last_mut().filter(|above| !has_header && !above.links.is_empty());
+        if let Some(above) =
+            above.filter(|_| best_link_score(&row) == 0 && names::is_phrase(&words))
+        {
+            above.text = excerpt(&format!("{}\n{words}", above.text));
+        }
         if is_above_header || (best_link_score(&row) == 0 && is_other_text) {
-            list.remarks.push(filled_cells(&row).collect::<Vec<_>>().join(", "));
+            list.remarks.push(words);
         } else {
             list.entries.push(read_entry(row, &header, &columns, separator));
         }

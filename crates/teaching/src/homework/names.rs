@@ -2,6 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use unicode_normalization::UnicodeNormalization as _;
+use unicode_normalization::char::is_combining_mark;
+
 use crate::lesson::LESSONS;
 
 /// Lower-case words that can follow a first name.
@@ -16,6 +19,19 @@ const LABEL_WORDS: &str = "answer assignment attempt backup best better bonus ch
 const FILE_WORDS: &str = "again explanation group lab late reason report screenshot sheet student team text week why work gruppe woche";
 /// A number with fewer digits counts tasks or attempts, and a longer number can be a student's.
 const MIN_STUDENT_NUMBER_DIGITS: usize = 3;
+/// A shorter word occurs within other names by chance.
+const MIN_PART_BYTES: usize = 3;
+/// The letters whose accent is no character of its own, and the spellings of umlauts.
+const SPELLINGS: [(&str, &str); 8] = [
+    ("ß", "ss"),
+    ("ø", "o"),
+    ("ł", "l"),
+    ("ı", "i"),
+    ("đ", "d"),
+    ("ae", "a"),
+    ("oe", "o"),
+    ("ue", "u"),
+];
 
 fn is_listed(word: &str, list: &str) -> bool {
     list.split(' ').any(|listed| listed == word)
@@ -92,4 +108,23 @@ pub(super) fn personal_words(name: &str) -> BTreeSet<String> {
         (word.len() > 1 && !is_common).then_some(word)
     };
     words(name).filter_map(personal).collect()
+}
+
+/// Whether two names share a word or a part of one, whatever their case and accents: `Mia Müller` and `muellerm`.
+pub(super) fn are_similar(name: &str, other: &str) -> bool {
+    let [words, others] = [name, other].map(|name| personal_words(&without_accents(name)));
+    let is_part = |part: &str, word: &str| {
+        part == word || (part.len() >= MIN_PART_BYTES && word.contains(part))
+    };
+    without_accents(name) == without_accents(other)
+        || words
+            .iter()
+            .any(|word| others.iter().any(|other| is_part(word, other) || is_part(other, word)))
+}
+
+/// Returns a name in lower case, in the letters that remain when a platform writes it in ASCII.
+fn without_accents(name: &str) -> String {
+    let plain: String =
+        name.to_lowercase().nfd().filter(|letter| !is_combining_mark(*letter)).collect();
+    SPELLINGS.iter().fold(plain, |name, (from, to)| name.replace(from, to))
 }

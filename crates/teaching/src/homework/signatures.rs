@@ -10,7 +10,7 @@ use ringside_language::text;
 
 use super::Submission;
 use super::links::{assignment_name, is_homework_link};
-use super::names::{names_person, personal_words};
+use super::names::{are_similar, names_person, personal_words};
 use super::submission::Source;
 
 /// The number of files or lines that a doubt names.
@@ -54,6 +54,7 @@ pub(super) fn replaces_name(links: &[String], name: &str) -> bool {
 /// of the teacher's layout stay apart.
 pub(super) fn assign_by_name(mut rows: Vec<Submission>) -> Vec<Submission> {
     mark_cut_links(&mut rows);
+    mark_other_names(&mut rows);
     mark_shared_signatures(&mut rows);
     let mut rows: Vec<Submission> = rows.into_iter().flat_map(split).collect();
     let mut listed_rows = listed_rows_by(&rows, |row| {
@@ -115,6 +116,8 @@ fn split(mut row: Submission) -> Vec<Submission> {
     }
     let mut signed_rows: Vec<Submission> = Vec::new();
     let mut indices = BTreeMap::new();
+    // A doubt about a link without a name stays with that link.
+    let has_unsigned = row.links.iter().any(|link| is_unsigned_homework(link));
     for link in &row.links {
         let Some(name) = signature(link) else { continue };
         let index = *indices.entry(name.to_lowercase()).or_insert(signed_rows.len());
@@ -132,6 +135,7 @@ fn split(mut row: Submission) -> Vec<Submission> {
             files: row.files.clone(),
             origins: row.origins.clone(),
             is_declared: row.is_declared,
+            signature_doubt: row.signature_doubt.clone().filter(|_| !has_unsigned),
             source: Source::Signature,
             ..Submission::default()
         });
@@ -159,6 +163,29 @@ fn listed_rows_by(
         }
     }
     indices
+}
+
+/// Marks the rows whose link is signed with another name than their own, if most of the other rows match their
+/// signatures. Otherwise the rows are probably named by numbers or accounts.
+fn mark_other_names(rows: &mut [Submission]) {
+    let is_one_students = |row: &Submission| match signers(&row.links).len() {
+        0 => false,
+        1 => true,
+        _ => row.is_listed(),
+    };
+    let other_name = |row: &Submission| {
+        let mut signatures = row.links.iter().filter_map(|link| signature(link));
+        signatures.find(|signature| !are_similar(signature, &row.name))
+    };
+    let named = rows.iter_mut().filter(|row| names_person(&row.name) && is_one_students(row));
+    let (matching, others): (Vec<_>, Vec<_>) = named.partition(|row| other_name(row).is_none());
+    if matching.len() < others.len() {
+        return;
+    }
+    for row in others {
+        row.signature_doubt = other_name(row)
+            .map(|signer| text!("the link of “{name}” is signed “{signer}”", name = row.name));
+    }
 }
 
 fn mark_shared_signatures(rows: &mut [Submission]) {

@@ -103,6 +103,7 @@ impl Submission {
         self.id = self.id.take().or(other.id);
         self.email = self.email.take().or(other.email);
         self.doubt = self.doubt.take().or(other.doubt);
+        self.signature_doubt = self.signature_doubt.take().or(other.signature_doubt);
         self.origins.extend(other.origins);
         self.unread.extend(other.unread);
         self.texts.extend(other.texts);

@@ -16,7 +16,6 @@ fn card(runtime: &Runtime, card: &UnitCard) -> Html {
                 <small>{ &card.kind }</small>{ " " }<b>{ &card.title }</b>{ " " }<span>{ card.result.clone() }</span>
             </button>
             for action in card.challenge.iter().chain(&card.hand_in).chain(&card.summary) {
-                if action.hands_in() { { name_field(runtime) } }
                 <button type="button" class="link" aria-label={format!("{}: {}", action.label, card.title)}
                     onclick={action.message.clone().map(|message| runtime.send_callback(message))}>{ &action.label }</button>
             }
@@ -35,6 +34,8 @@ pub(super) fn course(runtime: &Runtime, frame: &CourseFrame) -> Html {
             </section>
         }
     };
+    let mut cards = frame.chapters.iter().flat_map(|chapter| &chapter.cards);
+    let can_hand_in = cards.any(|card| card.hand_in.is_some());
     let (heading, about) = if frame.is_from_link {
         (
             text!("The progress in this link"),
@@ -59,6 +60,7 @@ pub(super) fn course(runtime: &Runtime, frame: &CourseFrame) -> Html {
                 if let Some(action) = &frame.main_action {
                     <button type="button" class="primary" onclick={action.message.clone().map(|message| runtime.send_callback(message))}>{ &action.label }</button>
                 }
+                if can_hand_in { { name_field(runtime) } }
             </header>
             { for frame.chapters.iter().zip(1..).map(chapter) }
             if !frame.is_from_link {
