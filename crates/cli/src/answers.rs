@@ -210,6 +210,7 @@ fn report_json(report: &Report) -> Value {
             fields["hashes"] = hashes.collect();
         }
         ReportSubject::MemberChange { ranges } => fields["ranges"] = moves(ranges, "range"),
+        ReportSubject::Remark => {}
     }
     fields
 }

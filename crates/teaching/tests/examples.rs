@@ -154,7 +154,7 @@ fn a_stale_read_names_the_hint_only_while_it_waits() {
     };
     assert!(read_after("wait 1min").contains("The hint for D was still waiting."));
     assert!(read_after("deliver hints").starts_with("new"));
-    assert!(!read_after("wipe C").contains("hint"));
+    assert!(read_after("wipe C").contains("The hint for D was lost with its holder’s disk."));
     let error = compile("Ann writes x = b, without context").expect_err("no such clause");
     assert!(error.to_string().contains("another person"), "{error}");
 }

@@ -301,6 +301,18 @@ impl Claims<'_> {
                         .lines
                         .iter()
                         .any(|line| line.contains("hint") || line.contains("sloppy"))
+            } else if let Some([nodes, holder]) =
+                parts(text, "The hint for * was on *, which was down")
+            {
+                are_nodes(nodes) && self.has_earlier_line(&format!("crash {holder}"))
+            } else if let Some([nodes, _]) =
+                parts(text, "The hint for * was on *, on the other side of the partition")
+            {
+                are_nodes(nodes) && self.lines.iter().any(|line| line.starts_with("partition"))
+            } else if let Some([nodes]) =
+                parts(text, "The hint for * was lost with its holder’s disk")
+            {
+                are_nodes(nodes) && self.lines.iter().any(|line| line.starts_with("wipe"))
             } else if text.starts_with("In a typed example, the line") {
                 self.lines.iter().any(|line| line.contains("hint") || line.contains("sloppy"))
             } else if let Some([nodes, _, _]) = parts(text, "* had stored *, but then lost *") {

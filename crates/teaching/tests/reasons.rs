@@ -1,5 +1,8 @@
 //! The reasons of typed examples in which a simpler explanation would be wrong.
 
+use ringside_lab::answers::Recorder;
+use ringside_teaching::example::Script;
+
 use crate::examples::last;
 
 #[track_caller]
@@ -122,4 +125,54 @@ fn a_request_succeeds_where_enough_replicas_are_up() {
     ] {
         assert!(last(lines).starts_with("ok"), "{lines}");
     }
+}
+
+/// Returns the reasons of a text's answers and reports, one to a line. Slashes separate the lines of the text.
+fn all_reasons(lines: &str) -> String {
+    let script = Script::parse(&lines.replace(" / ", "\n")).expect(lines);
+    let scenario = script.compile("").expect(lines).scenario;
+    scenario.names.clone().in_texts(|| {
+        let (recorder, lab) = Recorder::of_whole_run(scenario).expect(lines);
+        let answers = recorder.answers(&lab).into_iter();
+        let answers = answers.map(|answer| format!("{} {}", answer.summary, answer.reason));
+        let reports = recorder.reports(&lab).into_iter().map(|report| report.reason);
+        answers.chain(reports).collect::<Vec<_>>().join("\n")
+    })
+}
+
+#[test]
+fn a_stale_read_and_a_delivery_say_what_became_of_a_hint() {
+    let setup = "nodes 4 / with hinted handoff / x on A B C / x = old / crash C";
+    for (lines, fate) in [
+        (
+            "Ann writes x = new / wait 1 day / restart C",
+            "had expired at the end of the hint window, after 3 h",
+        ),
+        ("wait 4h / Ann writes x = new / restart C", "No hint was kept for C"),
+        ("Ann writes x = new / crash D / restart C", "was on D, which was down"),
+        ("Ann writes x = new / wipe D / restart C", "was lost with its holder’s disk"),
+        ("Ann writes x = new / restart C / partition others | D", "was on D, on the other side"),
+    ] {
+        for ending in
+            ["Ben reads x from C, R=1", "deliver hints", "deliver hints / Ben reads x from C, R=1"]
+        {
+            let reasons = all_reasons(&format!("{setup} / {lines} / {ending}"));
+            assert_eq!(reasons.matches(fate).count(), ending.split(" / ").count(), "{reasons}");
+            assert!(!reasons.contains("sends it"), "{reasons}");
+        }
+    }
+    let reasons = |lines| all_reasons(&format!("{setup} / Ann writes x = new / {lines}"));
+    assert!(reasons("deliver hints").contains("is kept, because that node is down"));
+    assert!(!reasons("wait 2h / restart C / deliver hints").contains("hint"));
+}
+
+#[test]
+fn two_dead_nodes_can_be_removed_and_a_removed_one_can_restart() {
+    let two = all_reasons("nodes 5 / x on A B C / x = v / crash B C / leave B / leave C / show x");
+    assert!(two.starts_with("A: v; D: v; E: v"), "{two}");
+    let back = all_reasons(
+        "nodes 4 / x on A B C / x = v / crash B / leave B / Ann writes x = w, lost to A / restart B / Ben reads x via B",
+    );
+    assert!(back.contains("The vote of B counted, although it had been removed"), "{back}");
+    assert!(back.contains("B was removed from the ring, and comes back"), "{back}");
 }

@@ -1,6 +1,6 @@
 //! Everyday wordings, and answers that a line expects.
 
-use ringside_teaching::example::{Script, statement_without_answer};
+use ringside_teaching::example::{Script, TextKind, TextbookHistory, statement_without_answer};
 
 use crate::examples::{answers_in, compile};
 
@@ -19,6 +19,8 @@ fn an_everyday_wording_is_the_same_run_as_the_form_of_the_manual() {
         ("add node D", "join D"),
         ("remove C from the cluster", "leave C"),
         ("A and B sync", "sync A B"),
+        ("compare the Merkle trees of A and C", "sync A C"),
+        ("forget node C", "leave C"),
         ("C is partitioned from A and B", "partition A B | C"),
         ("isolate C", "partition others | C"),
         ("partition {A, B} {C}", "partition A B | C"),
@@ -157,4 +159,47 @@ fn a_line_that_is_not_understood_gets_the_advice_for_its_topic() {
         let error = compile(line).expect_err(line).to_string();
         assert!(error.contains(advice), "{line}: {error}");
     }
+}
+
+#[test]
+fn a_first_attempt_is_answered_with_the_line_that_works() {
+    for (typed, advice) in [
+        ("5 nodes, N=3, R=2, W=2", "Type “nodes 5”, and below it “N=3, R=2, W=2”."),
+        ("3 nodes: a, b, c", "“nodes a b c”"),
+        ("nodes 5\ncrash B C\nforget B and C", "Type “leave B”, and below it “leave C”."),
+        ("nodes A at 10,000, B at 25,000", "thousands. Try: nodes A at 10000, B at 25000"),
+        (
+            "with tombstones kept for 864,000 seconds",
+            "Try: with tombstones kept for 864000 seconds",
+        ),
+        ("c is a counter\nAnn adds 1,000 to c", "Try: Ann adds 1000 to c"),
+        ("c is a counter\nAnn adds -5 to c", "For example: Ann subtracts 5 from c"),
+        ("P1: send m1\nP2: receive m1", "“P1: send(m1)”"),
+    ] {
+        let error = Script::parse(typed).and_then(|script| script.compile("")).expect_err(typed);
+        assert!(error.to_string().contains(advice), "{typed}: {error}");
+    }
+    let warnings = Script::parse("RF=5\nAnn writes x = 1").expect("valid").warnings();
+    assert!(warnings[0].message().ends_with("type “RF 5”."), "{warnings:?}");
+    let events = |text| compile(text).expect(text).events;
+    assert_eq!(events("wait 2 weeks\nAnn reads x"), events("wait 14 days\nAnn reads x"));
+    assert_eq!(events("servers A B C\nAnn reads x"), events("nodes A B C\nAnn reads x"));
+}
+
+#[test]
+fn a_history_takes_other_notations_and_words_for_nil() {
+    let history = |text: &str| {
+        assert_eq!(TextKind::of(text), TextKind::History, "{text}");
+        TextbookHistory::parse(text).expect(text).record
+    };
+    let plain = history("A: W(r)1\nB: R(r)NIL R(r)1");
+    for text in [
+        "A: r.write(1)\nB: r.read() -> null r.read(1)",
+        "A: W(r)1\nB: nil = R(r), 1 = R(r)",
+        "A: W(r)1\nB: R(r)nothing R(r)1",
+        "A: W(r)1\nB: R(r)None R(r)1",
+    ] {
+        assert_eq!(history(text), plain, "{text}");
+    }
+    assert_ne!(history("A: W(r)none\nB: R(r)none"), history("A: W(r)none\nB: R(r)NIL"));
 }

@@ -2,87 +2,197 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_language::text;
 use ringside_sim::{ClientId, Entry, EntryKind, Intervention};
-use ringside_store::{Event, HintRefusal, Key, NodeId, RequestId};
+use ringside_store::{Duration, Event, HintRefusal, Instant, Key, NodeId, RequestId};
 
-/// How a hint has ended, with the number of the journal entry.
-#[derive(Clone, Copy, Debug)]
-pub(super) enum Fate {
-    Expired(u64),
-    Delivered(u64),
-    Wiped(u64),
+use crate::faults::{ActiveFaults, Transition};
+use crate::format::configured_duration;
+use crate::lab::Lab;
+
+/// Why a write does not reach a replica as a hint.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Obstacle {
+    /// The replica had been silent for longer than the hint window.
+    AfterWindow,
+    /// The node that should keep the hint had no room for it.
+    Full,
+    /// The hint is older than this hint window.
+    Expired(Duration),
+    Wiped,
+    HolderDown(NodeId),
+    TargetDown,
+    /// The hint's holder is partitioned from the replica.
+    CutOff(NodeId),
+    /// Nothing is in its way, but nobody has delivered it.
+    Waiting,
 }
 
-#[derive(Debug, Default)]
+impl Obstacle {
+    /// Says what has become of the hint for `nodes`.
+    pub(super) fn describe(self, nodes: &str) -> String {
+        match self {
+            Self::AfterWindow => text!(
+                "No hint was kept for {nodes}, because the outage had already outlasted the hint window."
+            ),
+            Self::Full => text!("The hint for {nodes} was refused, because its holder was full."),
+            Self::Expired(window) => text!(
+                "The hint for {nodes} had expired at the end of the hint window, after {time}. Cassandra would keep it for the grace period of tombstones.",
+                time = configured_duration(window)
+            ),
+            Self::Wiped => text!("The hint for {nodes} was lost with its holder’s disk."),
+            Self::HolderDown(holder) => {
+                text!("The hint for {nodes} was on {holder}, which was down.")
+            }
+            Self::TargetDown => text!("The hint for {nodes} is kept, because that node is down."),
+            Self::CutOff(holder) => {
+                text!("The hint for {nodes} was on {holder}, on the other side of the partition.")
+            }
+            Self::Waiting => text!(
+                "The hint for {nodes} was still waiting. In a typed example, the line “deliver hints” sends it."
+            ),
+        }
+    }
+}
+
+#[derive(Debug)]
+struct Hint {
+    key: Key,
+    writes: Vec<RequestId>,
+    last_kept_at: Instant,
+}
+
+#[derive(Debug)]
 pub(super) struct HintFates {
-    /// For each holder and target, the hints that wait, each with its key and writes. The last written comes last.
+    faults: ActiveFaults,
+    window: Duration,
+    /// For each holder and target, the hints that wait. The last written comes last.
     waiting: BTreeMap<(NodeId, NodeId), Vec<Hint>>,
-    /// For each write and target, the journal entry in which a hint was first kept.
-    kept: BTreeMap<(RequestId, NodeId), u64>,
-    ended: BTreeMap<(RequestId, NodeId), Fate>,
-    /// The writes that got no hint for a target, because that had been silent for longer than the hint window.
-    after_window: BTreeSet<(RequestId, NodeId)>,
+    /// For each write and target, the journal entry in which its hint was delivered.
+    delivered: BTreeMap<(RequestId, NodeId), u64>,
+    /// For each write and target, why it has no hint, and since which journal entry.
+    missing: BTreeMap<(RequestId, NodeId), (Obstacle, u64)>,
+    /// For each request of the user, write and target, what held up the hint when the request began.
+    held_up: BTreeMap<(RequestId, RequestId, NodeId), Obstacle>,
+    /// The hints that were refused or wiped since the last delivery.
+    unreported: BTreeSet<(NodeId, Obstacle)>,
 }
-
-type Hint = (Key, Vec<RequestId>);
 
 impl HintFates {
+    pub(super) fn new(lab: &Lab) -> Self {
+        Self {
+            faults: ActiveFaults::of_cluster(lab.cluster()),
+            window: lab.cluster().settings().hints.window,
+            waiting: BTreeMap::new(),
+            delivered: BTreeMap::new(),
+            missing: BTreeMap::new(),
+            held_up: BTreeMap::new(),
+            unreported: BTreeSet::new(),
+        }
+    }
+
     pub(super) fn observe(&mut self, entry: &Entry) {
-        if let EntryKind::Intervention(Intervention::Wipe(node)) = entry.kind {
-            for ((_, target), hints) in
-                self.waiting.extract_if(.., |(holder, _), _| *holder == node)
-            {
-                let writes = hints.into_iter().flat_map(|(_, writes)| writes);
-                self.ended.extend(writes.map(|write| ((write, target), Fate::Wiped(entry.number))));
+        Transition::of(entry).into_iter().for_each(|transition| self.faults.apply(transition));
+        match &entry.kind {
+            EntryKind::Intervention(Intervention::Settings(settings)) => {
+                self.window = settings.hints.window;
             }
+            EntryKind::Intervention(Intervention::Wipe(node)) => {
+                let wiped = self.waiting.extract_if(.., |(holder, _), _| holder == node);
+                for ((_, target), hints) in wiped.collect::<Vec<_>>() {
+                    self.unreported.extend(hints.first().map(|_| (target, Obstacle::Wiped)));
+                    self.lose(hints, target, Obstacle::Wiped, entry.number);
+                }
+            }
+            EntryKind::Invoked { request, key, .. } if ClientId::of(*request).is_user() => {
+                let hints = self.obstacles(entry.at).filter(|(_, hint, _)| hint.key == *key);
+                let held_up = hints.flat_map(|(target, hint, obstacle)| {
+                    hint.writes.iter().map(move |write| ((*request, *write, target), obstacle))
+                });
+                self.held_up.extend(held_up.collect::<Vec<_>>());
+            }
+            EntryKind::Node { node, event } => self.observe_event(entry, *node, event),
+            _ => {}
         }
-        let EntryKind::Node { node, event } = &entry.kind else { return };
-        if let Event::HintRefused { request, target, why: HintRefusal::Window, .. } = event
-            && ClientId::of(*request).is_user()
-        {
-            self.after_window.insert((*request, *target));
+    }
+
+    fn observe_event(&mut self, entry: &Entry, node: NodeId, event: &Event) {
+        match event {
+            Event::HintRefused { request, target, why, .. } if ClientId::of(*request).is_user() => {
+                let is_late = *why == HintRefusal::Window;
+                let obstacle = if is_late { Obstacle::AfterWindow } else { Obstacle::Full };
+                self.missing.insert((*request, *target), (obstacle, entry.number));
+                self.unreported.insert((*target, obstacle));
+            }
+            Event::HintKept { request, key, target, .. } if ClientId::of(*request).is_user() => {
+                let hints = self.waiting.entry((node, *target)).or_default();
+                let earlier = hints.extract_if(.., |hint| hint.key == *key);
+                let writes = earlier.flat_map(|hint| hint.writes).chain([*request]).collect();
+                hints.push(Hint { key: key.clone(), writes, last_kept_at: entry.at });
+                self.missing.remove(&(*request, *target));
+            }
+            Event::HandedOff { key, target, hint: true, .. } => {
+                let hints = self.waiting.entry((node, *target)).or_default();
+                let delivered = hints.extract_if(.., |hint| hint.key == *key);
+                let writes = delivered.flat_map(|hint| hint.writes);
+                self.delivered.extend(writes.map(|write| ((write, *target), entry.number)));
+            }
+            Event::HintsExpired { target, dropped, .. } => {
+                let hints = self.waiting.entry((node, *target)).or_default();
+                let oldest = hints.drain(..hints.len().min(*dropped as usize)).collect();
+                self.lose(oldest, *target, Obstacle::Expired(self.window), entry.number);
+            }
+            _ => {}
         }
-        let (Event::HintKept { target, .. }
-        | Event::HintsExpired { target, .. }
-        | Event::HandedOff { target, hint: true, .. }) = event
-        else {
-            return;
-        };
-        let hints = self.waiting.entry((*node, *target)).or_default();
-        let mut take = |key: &Key| -> Vec<RequestId> {
-            hints.extract_if(.., |(other, _)| other == key).flat_map(|(_, writes)| writes).collect()
-        };
-        let (writes, fate) = match event {
-            Event::HintKept { request, key, .. } if ClientId::of(*request).is_user() => {
-                let mut writes = take(key);
-                writes.push(*request);
-                self.kept.entry((*request, *target)).or_insert(entry.number);
-                return hints.push((key.clone(), writes));
-            }
-            Event::HandedOff { key, .. } => (take(key), Fate::Delivered(entry.number)),
-            Event::HintsExpired { dropped, .. } => {
-                let oldest = hints.drain(..hints.len().min(*dropped as usize));
-                (oldest.flat_map(|(_, writes)| writes).collect(), Fate::Expired(entry.number))
-            }
-            _ => return,
-        };
-        self.ended.extend(writes.into_iter().map(|write| ((write, *target), fate)));
     }
 
-    /// Whether a write's hint for `target` was waiting at the journal entry `number`.
-    pub(super) fn was_waiting(&self, write: RequestId, target: NodeId, number: u64) -> bool {
-        let ends_later = |(Fate::Expired(at) | Fate::Delivered(at) | Fate::Wiped(at))| at > number;
-        self.kept.get(&(write, target)).is_some_and(|at| *at < number)
-            && self.of(write, target).is_none_or(ends_later)
+    fn lose(&mut self, hints: Vec<Hint>, target: NodeId, why: Obstacle, entry: u64) {
+        let writes = hints.into_iter().flat_map(|hint| hint.writes);
+        self.missing.extend(writes.map(|write| ((write, target), (why, entry))));
     }
 
-    /// Whether a write got no hint for `target`, because it came after the hint window.
-    pub(super) fn came_after_window(&self, write: RequestId, target: NodeId) -> bool {
-        self.after_window.contains(&(write, target)) && !self.kept.contains_key(&(write, target))
+    /// Lists the waiting hints, each with its target and with what holds it up now.
+    fn obstacles(&self, now: Instant) -> impl Iterator<Item = (NodeId, &Hint, Obstacle)> {
+        self.waiting.iter().flat_map(move |(&(holder, target), hints)| {
+            let fault = if self.faults.stop_of(holder).is_some() {
+                Obstacle::HolderDown(holder)
+            } else if self.faults.stop_of(target).is_some() && !self.faults.is_removed(target) {
+                Obstacle::TargetDown
+            } else if self.faults.cuts().any(|link| link == (holder, target)) {
+                Obstacle::CutOff(holder)
+            } else {
+                Obstacle::Waiting
+            };
+            hints.iter().map(move |hint| {
+                let has_expired = now.since(hint.last_kept_at) > self.window;
+                (target, hint, if has_expired { Obstacle::Expired(self.window) } else { fault })
+            })
+        })
     }
 
-    /// Returns the fate of a write's hint for `target`. It is reliable only without a workload, whose hints expire too.
-    pub(super) fn of(&self, write: RequestId, target: NodeId) -> Option<Fate> {
-        self.ended.get(&(write, target)).copied()
+    /// Describes the hints that a delivery at `now` does not bring to their replicas.
+    pub(super) fn describe_undelivered(&mut self, now: Instant) -> Vec<String> {
+        let mut undelivered = std::mem::take(&mut self.unreported);
+        undelivered.extend(self.obstacles(now).map(|(target, _, obstacle)| (target, obstacle)));
+        let obstacles = undelivered.iter().filter(|(_, obstacle)| *obstacle != Obstacle::Waiting);
+        obstacles.map(|(target, obstacle)| obstacle.describe(&target.to_string())).collect()
+    }
+
+    /// Returns why a write had not reached `target` as a hint when a read began at the journal entry `read_start`. It
+    /// is reliable only without a workload, whose hints expire too.
+    pub(super) fn obstacle(
+        &self,
+        read: RequestId,
+        read_start: u64,
+        write: RequestId,
+        target: NodeId,
+    ) -> Option<Obstacle> {
+        let missing = self.missing.get(&(write, target)).filter(|(_, entry)| *entry < read_start);
+        self.held_up.get(&(read, write, target)).or(missing.map(|(obstacle, _)| obstacle)).copied()
+    }
+
+    /// Returns the journal entry in which a write's hint was delivered to `target`.
+    pub(super) fn delivery(&self, write: RequestId, target: NodeId) -> Option<u64> {
+        self.delivered.get(&(write, target)).copied()
     }
 }

@@ -22,6 +22,7 @@ mod read_reasons;
 mod reasons;
 mod record;
 mod recorder;
+mod remarks;
 mod ring_reports;
 mod sync_reports;
 mod update_reasons;
@@ -70,7 +71,7 @@ pub enum AnswerSubject {
     Show(KeyHoldings),
 }
 
-/// What a `sync`, `join` or `leave` line of a typed example has done.
+/// What a `sync`, `join` or `leave` line of a typed example has done, or what is surprising about another line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
     /// The number of the line.
@@ -98,6 +99,8 @@ pub enum ReportSubject {
         /// The ranges that get a new owner.
         ranges: Vec<Move>,
     },
+    /// A delivery that leaves hints out, or the restart of a removed node.
+    Remark,
 }
 
 /// A request with its result.

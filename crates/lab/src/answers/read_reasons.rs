@@ -10,7 +10,6 @@ use ringside_store::version::Siblings;
 use ringside_store::{Event, NodeId};
 
 use super::erasures::Erasure;
-use super::hint_fates::Fate;
 use super::recorder::Recorder;
 use super::update_reasons::explain_surprising_update;
 use super::{describe_values, values_of};
@@ -123,49 +122,45 @@ impl ReadExplainer<'_> {
             ));
         }
         reasons.extend(self.explain_erasures(&write.record));
+        reasons.extend(self.explain_removed_voters());
         reasons.extend(self.explain_hints(&write.record));
         Some(reasons.join(" "))
     }
 
-    /// Says that the hint with a missed write was not kept, has expired or still waits, or that an older hint has
-    /// outlived a missed delete.
+    /// Names the voters that had been removed from the ring.
+    fn explain_removed_voters(&self) -> Option<String> {
+        let read_start = self.analysis.operation.invoked.number;
+        let mut removed = self.analysis.voters.clone();
+        removed.retain(|node| self.recorder.remarks.was_removed(*node, read_start));
+        (!removed.is_empty()).then(|| {
+            text!(
+                "The vote of {nodes} counted, although it had been removed from the ring.",
+                nodes = list_nodes(&removed)
+            )
+        })
+    }
+
+    /// Says what has become of the hint with a missed write, or that an older hint has outlived a missed delete.
     fn explain_hints(&self, missed: &OperationRecord) -> Option<String> {
         if self.recorder.has_workload() {
             return None;
         }
         let Recorder { hint_fates, erasures, .. } = self.recorder;
         let read_start = self.analysis.operation.invoked.number;
-        let mut unhinted = self.analysis.voters.clone();
-        unhinted.retain(|node| hint_fates.came_after_window(missed.request, *node));
-        if !unhinted.is_empty() {
-            return Some(text!(
-                "No hint was kept for {nodes}, because the outage had already outlasted the hint window.",
-                nodes = list_nodes(&unhinted)
-            ));
-        }
-        let mut unserved = self.analysis.voters.clone();
-        unserved.retain(|node| matches!(hint_fates.of(missed.request, *node), Some(Fate::Expired(at)) if at < read_start));
-        if !unserved.is_empty() {
-            return Some(text!(
-                "The hint for {nodes} had expired at the end of the hint window. Cassandra would keep it for the grace period of tombstones.",
-                nodes = list_nodes(&unserved)
-            ));
-        }
-        let mut awaiting = self.analysis.voters.clone();
-        awaiting.retain(|node| hint_fates.was_waiting(missed.request, *node, read_start));
-        if !awaiting.is_empty() {
-            return Some(text!(
-                "The hint for {nodes} was still waiting. In a typed example, the line “deliver hints” sends it.",
-                nodes = list_nodes(&awaiting)
-            ));
+        let read = self.analysis.operation.request;
+        let obstacle_of =
+            |node: &NodeId| hint_fates.obstacle(read, read_start, missed.request, *node);
+        let mut voters = self.analysis.voters.clone();
+        if let Some(obstacle) = voters.iter().filter_map(obstacle_of).min() {
+            voters.retain(|node| obstacle_of(node) == Some(obstacle));
+            return Some(obstacle.describe(&list_nodes(&voters)));
         }
         let has_revived = |write: &OperationRecord| {
-            self.analysis.voters.iter().any(|node| match hint_fates.of(write.request, *node) {
-                Some(Fate::Delivered(at)) => {
+            voters.iter().any(|node| {
+                hint_fates.delivery(write.request, *node).is_some_and(|at| {
                     at < read_start
                         && erasures.of(missed, *node, at) == Some(Erasure::DroppedTombstone)
-                }
-                _ => false,
+                })
             })
         };
         self.analysis.returned_writes().any(has_revived).then(|| {

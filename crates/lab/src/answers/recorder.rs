@@ -17,6 +17,7 @@ use super::holdings::{describe_clocks, describe_states};
 use super::member_changes::MemberChanges;
 use super::read_reasons::ReadExplainer;
 use super::record::RecordedRequest;
+use super::remarks::Remarks;
 use super::sync_reports::Syncs;
 use super::{
     Answer, AnswerSubject, Report, RequestResult, Status, describe_values, reasons, update_reasons,
@@ -44,6 +45,7 @@ pub struct Recorder {
     has_workload: bool,
     pub(super) erasures: Erasures,
     pub(super) hint_fates: HintFates,
+    pub(super) remarks: Remarks,
     syncs: Syncs,
     member_changes: MemberChanges,
 }
@@ -68,7 +70,8 @@ impl Recorder {
             version_rule: VersionRule::of(&lab.scenario().store),
             has_workload: false,
             erasures: Erasures::default(),
-            hint_fates: HintFates::default(),
+            hint_fates: HintFates::new(lab),
+            remarks: Remarks::default(),
             syncs: Syncs::new(lab.scenario()),
             member_changes: MemberChanges::new(lab),
         }
@@ -142,6 +145,7 @@ impl Recorder {
     fn observe(&mut self, entry: &Entry) {
         self.erasures.observe(entry);
         self.hint_fates.observe(entry);
+        self.remarks.observe(entry, &mut self.hint_fates);
         self.syncs.observe(entry);
         self.member_changes.observe(entry);
         match &entry.kind {
@@ -228,6 +232,7 @@ impl Recorder {
     pub fn reports(&self, lab: &Lab) -> Vec<Report> {
         let mut reports = self.syncs.reports(lab.scenario());
         reports.extend(self.member_changes.reports(lab.now()));
+        reports.extend(self.remarks.reports(lab.scenario()));
         sort_by_key(&mut reports, |report| report.line);
         reports
     }

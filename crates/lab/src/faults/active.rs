@@ -102,6 +102,11 @@ impl ActiveFaults {
         self.set(Fault::Down(node), true);
     }
 
+    /// Whether a node was declared gone for good, and has not joined again.
+    pub(crate) fn is_removed(&self, node: NodeId) -> bool {
+        self.removed.contains(&node)
+    }
+
     /// Whether a node has left or was removed, and is no longer in the cluster's ring.
     pub fn is_gone(&self, node: NodeId) -> bool {
         node.person().is_none() && !self.ring.contains(&node) && !self.joined.contains(&node)

@@ -27,11 +27,13 @@ pub(super) enum ClockMistake {
     RepeatedName { name: String },
 }
 
-/// Rewrites each bracketed pair of a name and a counter with a colon, so that `(A,2)` and `[A,2]` become `A:2`.
+/// Rewrites each bracketed pair of a name and a counter with a colon, so that `(A,2)`, `[A,2]` and `{A,2}` become `A:2`.
 fn pairs_with_colons(text: &str) -> String {
     let mut rewritten = String::new();
-    for piece in text.split_inclusive([')', ']']) {
-        let pair = piece.strip_suffix([')', ']']).and_then(|piece| piece.rsplit_once(['(', '[']));
+    for piece in text.split_inclusive([')', ']', '}']) {
+        let pair = piece
+            .strip_suffix([')', ']', '}'])
+            .and_then(|piece| piece.rsplit_once(['(', '[', '{']));
         let pair = pair.and_then(|(before, pair)| Some((before, pair.split_once(',')?)));
         match pair {
             // Rewrite only a name followed by a number. `(2,7)` and `(A:2,7)` are whole clocks, and stay as they are.

@@ -334,10 +334,11 @@ impl<'script> ActionRunner<'script> {
     }
 }
 
-/// Runs the simulation until all lines in `group` have finished.
+/// Runs the simulation until all lines in `group` have finished. `next` is the line after them.
 pub(super) fn wait_for_group(
     scheduler: &mut Scheduler<'_>,
     group: &[&ParsedLine],
+    next: Option<&ParsedLine>,
 ) -> Result<(), ExampleError> {
     for parsed in group {
         match &parsed.statement {
@@ -346,10 +347,14 @@ pub(super) fn wait_for_group(
                 scheduler.wait_for_detectors(nodes_and_people(&scheduler.lab))?;
             }
             Statement::Join(_) | Statement::Leave(_) => {
-                if !scheduler.wait_until(&mut is_ring_settled)? {
+                // The ranges wait for a node that is down, until a line removes that node too.
+                let is_leave_next =
+                    next.is_some_and(|next| matches!(next.statement, Statement::Leave(_)));
+                if scheduler.wait_until(&mut is_ring_settled)? {
+                    scheduler.wait_until(&mut has_no_misplaced_keys)?;
+                } else if !is_leave_next {
                     return Err(stuck_ranges_error(scheduler, parsed));
                 }
-                scheduler.wait_until(&mut has_no_misplaced_keys)?;
             }
             _ => {}
         }
@@ -363,7 +368,10 @@ fn stuck_ranges_error(scheduler: &Scheduler<'_>, parsed: &ParsedLine) -> Example
     let is_member = |node: &NodeId| cluster.ring().nodes().contains(node);
     match cluster.nodes().find(|node| !node.up && is_member(&node.id)) {
         Some(node) => parsed.error(
-            text!("The ranges cannot move, because {node} is down.", node = node.id),
+            text!(
+                "The ranges cannot move, because {node} is down. Restart it first, or remove it in the next line with “leave {node}”.",
+                node = node.id
+            ),
             format!("restart {}", node.id),
         ),
         None => parsed.run_error(text!("the ranges cannot move")),

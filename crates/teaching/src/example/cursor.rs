@@ -20,7 +20,7 @@ pub(super) const RESERVED_WORDS: &str = "and at via through only from lost late 
 const FILLER_WORDS: &str = "the partition network now again please";
 
 /// Word processors turn a hyphen into an en dash, an em dash or a minus sign.
-const MINUS_SIGNS: [char; 3] = ['\u{2013}', '\u{2014}', '\u{2212}'];
+pub(super) const MINUS_SIGNS: [char; 3] = ['\u{2013}', '\u{2014}', '\u{2212}'];
 
 /// The maximum time that a line can specify, in microseconds: 30 days.
 const MAX_TIME_US: u64 = 30 * 86_400_000_000;
@@ -218,9 +218,11 @@ impl<'line> TokenCursor<'line> {
             "day" => "d",
             other => other,
         };
+        let (unit, factor) = if unit == "week" { ("d", 7) } else { (unit, 1) };
         let time = format!("{number}{unit}")
             .parse::<Skew>()
             .ok()
+            .map(|time| Skew(time.0.saturating_mul(factor)))
             .filter(|time| time.0.unsigned_abs() <= MAX_TIME_US);
         let time = time.ok_or_else(|| {
             self.error(text!(

@@ -1,9 +1,9 @@
-//! Warns about the numbers of a typed example that may have a separator for thousands.
+//! Finds the numbers of a typed example that may have a separator for thousands.
 
 use ringside_language::text;
 
 use super::cast::Cast;
-use super::error::Warning;
+use super::error::{ExampleError, Suggestion, Warning};
 use super::line::{Line, Token, TokenKind};
 use super::statement::{ParsedLine, Statement};
 
@@ -19,6 +19,32 @@ pub(super) fn find(
             about_time(line, &line.tokens[after_name..])
         }
         _ => about_split_number(line, cast),
+    }
+}
+
+/// Rewords an error that is at a number with a comma for thousands, such as `864,000`. `typed` is its line.
+pub(super) fn explain_separator(error: ExampleError, typed: &str) -> ExampleError {
+    let Ok(line) = Line::tokenize(error.line, typed) else { return error };
+    let is_number = |tokens: &&[Token; 3]| {
+        let [first, comma, second] = tokens;
+        first.is_number()
+            && comma.kind == TokenKind::Comma
+            && first.end + 1 == second.start
+            && leading_digits(&second.text).len() == 3
+    };
+    let numbers: Vec<&[Token; 3]> = line.tokens.array_windows().filter(is_number).collect();
+    let Some([first, _, second]) =
+        numbers.iter().find(|tokens| tokens.iter().any(|token| token.text == error.word))
+    else {
+        return error;
+    };
+    let mut corrected = typed.to_owned();
+    numbers.iter().rev().for_each(|[_, comma, _]| _ = corrected.remove(comma.start));
+    ExampleError {
+        word: typed[first.start..second.end].to_owned(),
+        reason: text!("Type numbers without a separator for thousands.").to_owned(),
+        suggestion: Suggestion::Correction(corrected),
+        ..error
     }
 }
 

@@ -108,7 +108,8 @@ fn run_lines<'script>(
         setup_lines.iter().filter(|parsed| matches!(parsed.statement, Statement::Clock(..)));
     let lines_to_run: Vec<&ParsedLine> = clock_lines.chain(action_lines).collect();
     // A group is one line together with the `meanwhile` lines after it. All lines of a group start at the same time.
-    for (index, group) in lines_to_run.chunk_by(|_, next| next.is_meanwhile).enumerate() {
+    let groups: Vec<_> = lines_to_run.chunk_by(|_, next| next.is_meanwhile).collect();
+    for (index, group) in groups.iter().copied().enumerate() {
         if index == 0 && group[0].is_meanwhile {
             return Err(group[0].line.error_with_correction(
                 &group[0].line.tokens[0],
@@ -132,7 +133,7 @@ fn run_lines<'script>(
                 sentence,
             });
         }
-        wait_for_group(scheduler, group)?;
+        wait_for_group(scheduler, group, groups.get(index + 1).map(|next| next[0]))?;
         steps[first_step_index..].iter_mut().for_each(|step| step.end = scheduler.lab.now());
     }
     scheduler.wait(LINE_GAP)?;

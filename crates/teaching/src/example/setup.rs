@@ -13,6 +13,7 @@ use ringside_store::settings::{Holder, Order, ReadRepair};
 use ringside_store::{Duration, Operation};
 
 use super::cast::Cast;
+use super::cursor::MINUS_SIGNS;
 use super::cursor::Number;
 use super::error::{ExampleError, Suggestion};
 use super::line::Line;
@@ -187,7 +188,12 @@ fn declare_types(
         // `Update::of` is called only for its check that the operation and the value suit the key's type.
         if let Err(error) = Update::of(data_type, operation, value) {
             let name = &line.text[key.start..key.end];
+            let negative = value.strip_prefix(MINUS_SIGNS).or(value.strip_prefix('-'));
             let suggested_line = match data_type {
+                Some(DataType::Counter) if let Some(amount) = negative => match operation {
+                    Operation::Subtract => format!("Ann adds {amount} to {name}"),
+                    _ => format!("Ann subtracts {amount} from {name}"),
+                },
                 Some(DataType::Counter) => format!("Ann adds 1 to {name}"),
                 Some(DataType::Set) => format!("Ann adds milk to {name}"),
                 None if operation != Operation::Remove && value.parse::<u32>().is_ok() => {

@@ -8,6 +8,7 @@ use super::cursor::RESERVED_WORDS;
 use super::error::{ExampleError, Suggestion};
 use super::forms::{DEFAULT_SAMPLE, keyword_and_sample, nearest_sample};
 use super::line::{Line, Token, TokenKind, check_size_and_characters};
+use super::number_warnings::explain_separator;
 use super::request::operation_for_verb;
 use super::statement::{self, ParsedLine, Statement};
 use super::waits::Pace;
@@ -23,8 +24,9 @@ const CLAUSE_WORDS: &str = "on is n r w meanwhile retries quorum using";
 
 /// Keeps the correction that `error` suggests for `text` if it is harmless, and otherwise replaces it with a sample.
 pub(super) fn checked(error: ExampleError, text: &str) -> ExampleError {
+    let typed = text.lines().nth((error.line as usize).saturating_sub(1)).unwrap_or_default();
+    let error = explain_separator(error, typed);
     let Suggestion::Correction(corrected) = &error.suggestion else { return error };
-    let typed = text.lines().nth(error.line as usize - 1).unwrap_or_default();
     let correction = Correction { text, number: error.line, typed, corrected };
     ExampleError { suggestion: correction.suggestion(), ..error }
 }

@@ -179,7 +179,7 @@ const TOPICS: &[Topic] = &[
     topic(
         "sends receives",
         label!(
-            "A diagram of events needs a line for each process, such as “P1: a b”, and an arrow for each message."
+            "A diagram of events needs a line for each process, such as “P1: a b”, and an arrow for each message. A message with a name needs none: type “P1: send(m1)” and “P2: receive(m1)”."
         ),
         "b -> c",
     ),

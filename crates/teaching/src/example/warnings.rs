@@ -37,7 +37,7 @@ pub(super) fn find(lines: &[ParsedLine], cast: &Cast) -> Vec<Warning> {
             Statement::Request(request) => about_person(&parsed.line, request)
                 .or_else(|| about_write(&parsed.line, request, cast, &uses)),
             Statement::StartingValue { key, value } => {
-                about_setting(&parsed.line, key, &uses).or_else(|| about_braces(&parsed.line, value, lines))
+                about_setting(&parsed.line, key, value, &uses).or_else(|| about_braces(&parsed.line, value, lines))
             }
             Statement::Show(key) | Statement::ShowClocks(key) => {
                 about_shown_key(&parsed.line, key, cast, &uses)
@@ -205,11 +205,23 @@ fn about_person(line: &Line, request: &Request) -> Option<Warning> {
 }
 
 /// Warns about a line such as `RF = 3`, which gives a value to a key that nobody reads.
-fn about_setting(line: &Line, key: &Token, uses: &KeyUses<'_>) -> Option<Warning> {
+fn about_setting(line: &Line, key: &Token, value: &Token, uses: &KeyUses<'_>) -> Option<Warning> {
     const SETTINGS: &str = "rf nr nw replicas replication quorum nodes cl consistency";
-    let reason = text!(
-        "This word is read as a key. A setting is a line such as “N=3 R=2 W=2”, “nodes 5” or “with read repair”."
-    );
+    let setting = match key.lowercase().as_str() {
+        _ if !value.is_number() => None,
+        "rf" | "nodes" => Some(format!("{} {}", key.text, value.text)),
+        "replicas" | "replication" | "replication_factor" | "n_val" => {
+            Some(format!("N={}", value.text))
+        }
+        "gc_grace_seconds" => Some(format!("with tombstones kept for {} s", value.text)),
+        _ => None,
+    };
+    let reason = match setting {
+        Some(setting) => text!("This word is read as a key. For the setting, type “{setting}”."),
+        None => text!(
+            "This word is read as a key. A setting is a line such as “N=3 R=2 W=2”, “nodes 5” or “with read repair”."
+        ).to_owned(),
+    };
     let key_use = &uses[&key.lowercase()];
     // Other stores spell their settings like `gc_grace_seconds`, `writeQuorum` or `PW`.
     let is_spelt_like_setting =

@@ -24,6 +24,11 @@ fn message_name(event_name: &str, verbs: &[&str]) -> Option<String> {
     Some(brackets.strip_prefix('(')?.strip_suffix(')')?.to_lowercase())
 }
 
+/// Whether an event's name is only a verb, such as `send`.
+pub(super) fn is_verb(event_name: &str) -> bool {
+    SEND_VERBS.iter().chain(&RECEIVE_VERBS).any(|verb| verb.eq_ignore_ascii_case(event_name))
+}
+
 pub(super) fn sends_named_message(event_name: &str) -> bool {
     message_name(event_name, &SEND_VERBS).is_some()
 }

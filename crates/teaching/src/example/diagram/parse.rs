@@ -208,11 +208,16 @@ fn add_events(
     sort_by_key(&mut diagram.events, |event| event.process);
     let mut indices = BTreeMap::new();
     let mut previous_process = None;
+    let mut follows_verb = false;
     for (index, event) in diagram.events.iter_mut().enumerate() {
         if indices.insert(event.name.to_lowercase(), index).is_some() {
             let reason = if named_messages::receives_named_message(&event.name) {
                 text!(
                     "Another event has this name. Number the receivers of one message, as in “recv1(m)” and “recv2(m)”, or draw arrows."
+                )
+            } else if follows_verb {
+                text!(
+                    "Another event has this name. Put the name of a message in brackets, as in “send(m1)”."
                 )
             } else {
                 text!("Another event has this name. Letter case does not matter in names.")
@@ -226,6 +231,7 @@ fn add_events(
         }
         event.previous = (previous_process == Some(event.process)).then(|| index - 1);
         previous_process = Some(event.process);
+        follows_verb = named_messages::is_verb(&event.name);
     }
     Ok(indices)
 }

@@ -21,7 +21,8 @@ use super::{line::Line, statement};
 use crate::ordering::{Consistency, ExplainedVerdict, holds_from_zero};
 pub use bars::Bar;
 use operation::{
-    Operation, begins_with_other_bar, lacks_brackets, parse_start, parse_whole_value, skip_gap,
+    Operation, begins_with_other_bar, lacks_brackets, nil_unless_written, parse_start,
+    parse_whole_value, skip_gap,
 };
 use processes::{ProcessLine, Processes};
 
@@ -111,7 +112,7 @@ impl TextbookHistory {
             let Some((name, rest)) = line.split_once(':') else { return false };
             // `nodes: Wx1` is a line of an example.
             let is_example_line = || Line::tokenize(1, line).and_then(statement::parse).is_ok();
-            let is_short_or_bar = Operation::parse_short(skip_gap(rest)).is_some()
+            let is_short_or_bar = Operation::parse(skip_gap(rest)).is_some()
                 || bars::begins_with_bar(rest)
                 || lacks_brackets(skip_gap(rest));
             !name.contains(['{', '"'])
@@ -202,7 +203,9 @@ impl InitialValues {
             .find(|key| !self.keys.is_empty() && !self.keys.contains(&key.to_lowercase()))
         {
             Some(key) => Err(single_value_error(line_number, &key)),
-            None => Ok(Some(value)),
+            None => Ok(Some(nil_unless_written(value, |value| {
+                history.operations().iter().any(|operation| operation.call.written() == Some(value))
+            }))),
         }
     }
 }

@@ -25,9 +25,12 @@ pub(super) struct Operation<'text> {
 }
 
 impl<'text> Operation<'text> {
-    /// Parses `W(x)a`, `W(x)=a`, `R(x)->a`, `W(x,a)`, `W(x=a)` or `Wx1`.
+    /// Parses `W(x)a`, `W(x)=a`, `R(x)->a`, `W(x,a)`, `W(x=a)`, `Wx1`, `x.write(a)` or `a = R(x)`.
     pub(super) fn parse(text: &'text str) -> Option<Self> {
-        let Some((is_write, inside)) = parse_start(text) else { return Self::parse_short(text) };
+        let Some((is_write, inside)) = parse_start(text) else {
+            let other = Self::parse_short(text).or_else(|| Self::parse_method(text));
+            return other.or_else(|| Self::parse_assignment(text));
+        };
         let (inside, after) = inside.split_once(')')?;
         let (key, value, rest) = if let Some((key, value)) = inside.split_once([',', '=']) {
             (key.trim().trim_end_matches(':').trim_end(), parse_whole_value(value)?, after)
@@ -37,6 +40,32 @@ impl<'text> Operation<'text> {
         };
         let verb = text.split('(').next()?.trim_end();
         is_word(key).then_some(Self { is_write, verb, key, value, rest })
+    }
+
+    /// Parses `x.write(a)`, `x.read(a)` or `x.read() -> a`, in the style of Herlihy and Wing.
+    fn parse_method(text: &'text str) -> Option<Self> {
+        let (key, call) = text.split_once('.')?;
+        let (is_write, inside) = parse_start(call)?;
+        let (inside, after) = inside.split_once(')')?;
+        let (value, rest) = if inside.trim().is_empty() && !is_write {
+            parse_value(strip_value_prefix(after.trim_start()).trim_start())?
+        } else {
+            (parse_whole_value(inside)?, after)
+        };
+        let verb = call.split('(').next()?.trim_end();
+        is_word(key).then_some(Self { is_write, verb, key, value, rest })
+    }
+
+    /// Parses a read with its result in front, as in `1 = R(x)`.
+    fn parse_assignment(text: &'text str) -> Option<Self> {
+        let (value, call) = text.split_once('=')?;
+        let call = call.trim_start();
+        let (false, inside) = parse_start(call)? else { return None };
+        let (key, rest) = inside.split_once(')')?;
+        let key = key.trim();
+        let value = parse_whole_value(value)?;
+        let verb = call.split('(').next()?.trim_end();
+        is_word(key).then_some(Self { is_write: false, verb, key, value, rest })
     }
 
     /// Parses a capital W or R, one letter and a number, as in `Wx1`.
@@ -125,6 +154,12 @@ fn parse_value(text: &str) -> Option<(Datum, &str)> {
         _ => word.parse().map_or(Datum::Text(word), Datum::Int),
     };
     Some((value, rest))
+}
+
+/// Reads `nothing` and `none` as `NIL`, unless an operation writes that word.
+pub(super) fn nil_unless_written(value: Datum, is_written: impl Fn(&Datum) -> bool) -> Datum {
+    let is_word_for_nil = matches!(&value, Datum::Text(word) if ["nothing", "none"].contains(&word.to_lowercase().as_str()));
+    if is_word_for_nil && !is_written(&value) { Datum::Nil } else { value }
 }
 
 fn is_word(word: &str) -> bool {

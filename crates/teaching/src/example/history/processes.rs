@@ -1,6 +1,6 @@
 //! Collects the operations of all processes, and puts their beginnings and ends into one order.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_lab::checker::{Call, Datum, History, OperationId, RecordedHistory};
 use ringside_lab::format::first_few;
@@ -8,7 +8,7 @@ use ringside_language::{count, text};
 use ringside_sorted::sort_by;
 
 use super::bars::{self, Bar};
-use super::operation::{Operation, begins_with_other_bar, skip_gap};
+use super::operation::{Operation, begins_with_other_bar, nil_unless_written, skip_gap};
 use super::{error, strip_decoration};
 use crate::example::error::{ExampleError, Suggestion, Warning, displayed_word, first_names};
 
@@ -200,6 +200,8 @@ impl<'text> Processes<'text> {
         for (name, process) in self.names.iter().zip(0..) {
             history.name_process(process, (*name).to_owned());
         }
+        let writes = self.operations.iter().filter(|timed| timed.operation.is_write);
+        let written: BTreeSet<&Datum> = writes.map(|timed| &timed.operation.value).collect();
         let mut is_busy = vec![false; self.names.len()];
         for (_, id, is_end) in events {
             let TimedOperation { operation, process, line_number, .. } =
@@ -212,7 +214,8 @@ impl<'text> Processes<'text> {
                 return Err(ExampleError { suggestion: Suggestion::Nothing, ..error });
             }
             let key = || Datum::Text(operation.key.to_owned());
-            let value = operation.value.clone();
+            let value =
+                nil_unless_written(operation.value.clone(), |value| written.contains(value));
             match (is_end, operation.is_write) {
                 (false, true) => _ = history.invoke(*process, key(), Call::Write(value)),
                 (false, false) => _ = history.invoke(*process, key(), Call::Read(None)),

@@ -73,7 +73,7 @@ pub(super) fn resolve_unknown_nodes(lines: &mut [ParsedLine]) -> Result<(), Exam
 ///
 /// # Errors
 ///
-/// Returns an error with both meanings if the line has two.
+/// Returns an error with both lines if the line has two meanings or two statements.
 fn rewrite(
     mut line: Line,
     is_valid: &dyn Fn(&ParsedLine) -> bool,
@@ -82,13 +82,13 @@ fn rewrite(
         return Ok(None);
     }
     for (pattern, replacement) in WORDINGS {
-        if let Some((first, second)) = replacement.split_once(" OR ") {
+        let two_lines = replacement.split_once(" AND ");
+        if let Some((first, second)) = two_lines.or(replacement.split_once(" OR ")) {
             if let [Some(first), Some(second)] =
                 [first, second].map(|meaning| apply(&line, pattern, meaning))
             {
-                return Err(
-                    level_error(&line).unwrap_or_else(|| two_meanings_error(&first, &second))
-                );
+                let error = two_lines_error(&first, &second, two_lines.is_some());
+                return Err(level_error(&line).unwrap_or(error));
             }
             continue;
         }
@@ -128,16 +128,13 @@ fn apply(line: &Line, pattern: &'static str, replacement: &str) -> Option<Line> 
     Line::tokenize(line.number, &text).ok()
 }
 
-fn two_meanings_error(first: &Line, second: &Line) -> ExampleError {
-    let reason = text!(
-        "This line has two meanings. Type either “{first}” or “{second}”.",
-        first = first.statement_text(),
-        second = second.statement_text()
-    );
-    ExampleError {
-        line: first.number,
-        word: String::new(),
-        reason,
-        suggestion: Suggestion::Nothing,
-    }
+fn two_lines_error(first: &Line, second: &Line, are_both_meant: bool) -> ExampleError {
+    let line = first.number;
+    let [first, second] = [first, second].map(Line::statement_text);
+    let reason = if are_both_meant {
+        text!("Each statement needs a line of its own. Type “{first}”, and below it “{second}”.")
+    } else {
+        text!("This line has two meanings. Type either “{first}” or “{second}”.")
+    };
+    ExampleError { line, word: String::new(), reason, suggestion: Suggestion::Nothing }
 }

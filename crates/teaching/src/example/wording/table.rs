@@ -1,7 +1,8 @@
 //! The everyday wordings, each with the line of the manual that it means. `pattern` describes the notation.
 //!
 //! The rules are tried from top to bottom. A rule with `...` rewrites a part of the line, and later rules see its
-//! result. A rule for a whole line counts only if its result is valid. ` OR ` joins two meanings, and refuses the line.
+//! result. A rule for a whole line counts only if its result is valid. A replacement with ` OR ` has two meanings, and one with
+//! ` AND ` needs two lines. Both refuse the line.
 
 /// Pairs of a pattern and its replacement.
 pub(super) const WORDINGS: &[(&str, &str)] = &[
@@ -173,6 +174,8 @@ pub(super) const WORDINGS: &[(&str, &str)] = &[
     ("remove/leave the? node/server $name", "leave $name"),
     ("remove/take $node from/out_of the cluster/ring", "leave $node"),
     ("decommission/retire $node", "leave $node"),
+    ("forget/evict/removenode $label", "leave $label"),
+    ("forget/evict the? node/server $name", "leave $name"),
     (
         "$node and/, $node2 sync/synchronize/synchronise/run_anti-entropy/do_anti-entropy up?",
         "sync $node $node2",
@@ -182,6 +185,11 @@ pub(super) const WORDINGS: &[(&str, &str)] = &[
         "run? sync/synchronize/synchronise/anti-entropy/anti_entropy between? $node and/with/,? $node2",
         "sync $node $node2",
     ),
+    (
+        "compare/exchange the? merkle? trees/tree/hashes of/between? $node and/with/, $node2",
+        "sync $node $node2",
+    ),
+    ("$node and/, $node2 compare/exchange their? merkle? trees/hashes", "sync $node $node2"),
     ("deliver/replay/hand_off the/all? hints", "deliver hints"),
     ("the? hints are/get? delivered/replayed", "deliver hints"),
     ("deliver the/all? late/delayed? messages/all/everything", "deliver"),
@@ -211,7 +219,8 @@ pub(super) const WORDINGS: &[(&str, &str)] = &[
     ("set/change? the? read quorum size? is/of/to/=? $number", "R=$number"),
     ("set/change? the? write quorum size? is/of/to/=? $number", "W=$number"),
     ("set/change/use/with/let $letter:n/r/w =/to $number ...", "$letter=$number"),
-    ("a? cluster_of/cluster_with/there_are? $number nodes/servers", "nodes $number"),
+    ("a? cluster_of/cluster_with/there_are? $number nodes/servers/hosts/machines", "nodes $number"),
+    ("servers/hosts/machines $rest", "nodes $rest"),
     ("initially/at_first/start_with ,? $key =/is $value", "$key = $value"),
     ("$key =/is $value initially/everywhere/on_all_nodes/on_all_replicas", "$key = $value"),
     ("key? $key hashes_to/has_token/has_hash/is_at/at $rest", "$key at $rest"),
@@ -227,7 +236,15 @@ pub(super) const WORDINGS: &[(&str, &str)] = &[
     ("$key is an empty_set/or-set/add-wins_set", "$key is a set"),
     ("enable/use/turn_on/switch_on/activate? $rest", "with $rest"),
     ("turn/switch? $rest is/=? on/enabled", "with $rest"),
+    // Wordings that need two lines.
+    (
+        "a? cluster_of/cluster_with? $number nodes/servers ,? with/and? $letter:n/r/w = $rest",
+        "nodes $number AND $letter=$rest",
+    ),
+    ("nodes $number ,? with/and? $letter:n/r/w = $rest", "nodes $number AND $letter=$rest"),
+    ("leave/remove/forget/decommission $node and/, $node2", "leave $node AND leave $node2"),
     // Wordings with two meanings.
+    ("$number nodes/servers ,? $nodes", "nodes $nodes OR nodes $number"),
     (
         "$name reads/gets $key at/on $node",
         "$name reads $key via $node OR $name reads $key from $node",
