@@ -1,22 +1,23 @@
 // Benchmark of the app in Chromium: work per frame, long tasks, seeks, memory, and the first paint.
 //
-//   node bench/bench.mjs --ringside PATH [--minutes 120] [--beside SITE] [--only first|frames|views|keys|motions|puzzles|lectures|ten|memory]
+//   node bench/bench.mjs --ringside PATH [--minutes 90] [--beside SITE] [--only first|frames|views|keys|motions|puzzles|lectures|ten|class]
 //
-// prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the frames and
-// the seeks are also measured in the site of that folder, in turns.
+// prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the frames, the
+// seeks and the class are also measured in the site of that folder, in turns.
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
 import { headless } from '../browser/headless.mjs';
 import { answerFrom } from '../browser/server.mjs';
+import { classScenario } from './class-run.mjs';
 import { lectures } from './lectures.mjs';
 import { SNAPSHOT_MARK, framesOf, quantile } from './trace.mjs';
 
 const { values: options } = parseArgs({
   options: {
     ringside: { type: 'string' },
-    minutes: { type: 'string', default: '120' },
+    minutes: { type: 'string', default: '90' },
     beside: { type: 'string' },
     only: { type: 'string' },
   },
@@ -67,8 +68,8 @@ function link(settings, until = '1ms') {
 
 const button = (page, name) => page.getByRole('button', { name, exact: true });
 
-/** Opens a run in a new window, paused at the moment of its link. */
-async function open(browser, base, fragment, { throttle = 1 } = {}) {
+/** Opens a window that plays in real time, and that records its long tasks and the program's memory. */
+async function newPage(browser) {
   const page = await (await browser.newContext({ viewport: VIEWPORT })).newPage();
   await page.addInitScript(() => {
     // A first visit has the automatic pace.
@@ -83,6 +84,12 @@ async function open(browser, base, fragment, { throttle = 1 } = {}) {
       window.programMemory = event.detail?.wasm?.memory;
     });
   });
+  return page;
+}
+
+/** Opens a run in a new window, paused at the moment of its link. */
+async function open(browser, base, fragment, { throttle = 1 } = {}) {
+  const page = await newPage(browser);
   const devtools = await page.context().newCDPSession(page);
   await devtools.send('Emulation.setCPUThrottlingRate', { rate: throttle });
   await page.goto(`${base}${fragment}`);
@@ -93,8 +100,8 @@ async function open(browser, base, fragment, { throttle = 1 } = {}) {
   return { page, devtools };
 }
 
-/** Speeds, as the number of notches above real time, at which each run opens. */
-const [HUNDRED_TIMES, FULL_SPEED] = [8, 12];
+/** The highest speed, as the number of notches above real time, at which each run opens. */
+const FULL_SPEED = 12;
 
 async function speedUp(page, notches) {
   for (let notch = 0; notch < notches; notch += 1) await page.keyboard.press('+');
@@ -365,14 +372,20 @@ async function tenMinutes(browser, base) {
     const tasks = window.longTasks.filter(({ at }) => at >= from).map(({ ms }) => ms);
     return [performance.now() - from, tasks];
   }, began);
+  const seeks = await seekAtRandom(page, 60);
+  await page.context().close();
+  return { took, tasks, seeks };
+}
+
+/** Seeks to random moments, which are the same in every turn, and returns the milliseconds of each seek. */
+async function seekAtRandom(page, count) {
   const seeks = [];
   let random = 1;
-  for (let seek = 0; seek < 60; seek += 1) {
+  while (seeks.length < count) {
     random = (random * 48_271) % 2_147_483_647;
     seeks.push(await seekTo(page, random / 2_147_483_647));
   }
-  await page.context().close();
-  return { took, tasks, seeks };
+  return seeks;
 }
 
 /** Sums up several turns of ten minutes. The time and the long tasks are those of the last turn. */
@@ -412,23 +425,48 @@ function seekTo(page, share) {
   );
 }
 
-/** Measures memory, in megabytes, after twenty and after more virtual minutes of the live chart. */
-async function memory(browser, base, minutes) {
-  const { page, devtools } = await open(browser, base, link({}));
-  await page.keyboard.press('s');
-  await page.waitForTimeout(1_000);
-  await speedUp(page, HUNDRED_TIMES);
-  const after = async (played) => {
-    if (await button(page, 'Play').isVisible()) await button(page, 'Play').click();
-    while ((await seconds(page)) < played * 60) await page.waitForTimeout(50);
-    await button(page, 'Pause').click();
-    await devtools.send('HeapProfiler.collectGarbage');
-    const { usedSize } = await devtools.send('Runtime.getHeapUsage');
-    const program = await page.evaluate(() => window.programMemory.buffer.byteLength);
-    return { minutes: Math.floor((await seconds(page)) / 60), heap: usedSize / 1e6, program: program / 1e6 };
-  };
-  const measured = [await after(20), await after(minutes)];
+/** Returns the milliseconds from a click on Undo until the app shows the earlier moment. */
+function timeUndo(page) {
+  return button(page, 'Undo').evaluate(async (undo) => {
+    const clock = document.querySelector('[role=timer]');
+    const before = clock.textContent;
+    const began = performance.now();
+    undo.click();
+    while (clock.textContent === before) await new Promise(setTimeout);
+    return performance.now() - began;
+  });
+}
+
+/** Opens the link of a whole class, takes a partition back, and seeks to random moments. */
+async function wholeClass(browser, base, fragment, minutes) {
+  const page = await newPage(browser);
+  await page.goto(`${base}${fragment}`);
+  await page.locator('.notice progress').waitFor();
+  await page.waitForFunction(() => !document.querySelector('.notice progress'), null, { timeout: 0, polling: 100 });
+  const openMs = await page.evaluate(() => performance.now());
+  if ((await seconds(page)) < minutes * 60) throw new Error('The replay has not reached its end.');
+  await button(page, 'Partition').first().click();
+  if (await button(page, 'Play').isVisible()) await button(page, 'Play').click();
+  while ((await seconds(page)) < minutes * 60 + 1) await page.waitForTimeout(250);
+  await button(page, 'Pause').click();
+  const undoMs = await timeUndo(page);
+  const seeks = await seekAtRandom(page, 20);
+  const bytes = await page.evaluate(() => window.programMemory.buffer.byteLength);
   await page.context().close();
+  return { open_s: openMs / 1e3, memory_mb: bytes / 1e6, undo_ms: undoMs, seek_p90_ms: quantile(seeks, 0.9) };
+}
+
+/** Measures a class with the keys of the Traffic switch, and one with shared keys. Each site has one turn, which is long. */
+async function classes(browser, base) {
+  const minutes = Number(options.minutes);
+  const measured = [];
+  for (const hasSharedKeys of [false, true]) {
+    const fields = Object.entries(classScenario(minutes, hasSharedKeys)).map(([field, value]) => [field, JSON.stringify(value)]);
+    const fragment = link(Object.fromEntries(fields), `${minutes * 60}s`);
+    const own = await wholeClass(browser, base, fragment, minutes);
+    const beside = otherSite && (await wholeClass(browser, otherSite, fragment, minutes));
+    measured.push({ minutes, has_shared_keys: hasSharedKeys, ...own, beside });
+  }
   return measured;
 }
 
@@ -470,7 +508,7 @@ const MEASURES = {
   puzzles,
   lectures,
   ten: (browser, base) => inTurns(base, (site) => tenMinutes(browser, site), sumUpTenMinutes),
-  memory: (browser, base) => memory(browser, base, Number(options.minutes)),
+  class: classes,
 };
 
 const report = await headless(async (browser, base) => {

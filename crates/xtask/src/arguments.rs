@@ -84,8 +84,8 @@ pub(crate) struct BenchOptions {
     /// Measure the app in Chromium instead, and write the table into docs/performance.md.
     #[arg(long)]
     pub(crate) browser: bool,
-    /// The virtual minutes after which the memory of the app is measured.
-    #[arg(long, default_value_t = 120, requires = "browser", value_parser = clap::value_parser!(u32).range(1..))]
+    /// The length of the class whose run is measured, in virtual minutes.
+    #[arg(long, default_value_t = 90, requires = "browser", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) minutes: u32,
     /// The folder of another built site, such as that of an earlier commit. Its views are measured in the same run.
     #[arg(long, requires = "browser", value_name = "SITE")]

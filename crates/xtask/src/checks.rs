@@ -4,13 +4,13 @@ use std::env;
 use std::path::PathBuf;
 
 use anyhow::{Result, bail};
-use ringside_test_size::{Suite, THOROUGH_VARIABLE};
+use ringside_test_size::{Sizes, THOROUGH_VARIABLE};
 
 use crate::arguments::TestOptions;
 use crate::bench;
 use crate::browser;
 use crate::changes::Changes;
-use crate::context::Context;
+use crate::context::{Context, Suite};
 use crate::invocation::Invocation;
 use crate::licences;
 use crate::node;
@@ -287,14 +287,18 @@ fn check_bundler(context: &Context) -> Result<()> {
 ///
 /// `seed` replaces the fixed seed of the property tests, and `advice` is printed if a test fails.
 pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &str) -> Result<()> {
-    let suite = if seed.is_some() { Suite::All } else { context.suite.get() };
+    let sizes = match context.suite.get() {
+        _ if seed.is_some() => Sizes::Large,
+        Suite::Quick => Sizes::Quick,
+        Suite::Ci | Suite::All => Sizes::Ci,
+    };
     let has_nextest = crate::program::succeeds("cargo", &["nextest", "--version"]);
     let subcommand: &[&str] =
         if has_nextest { &["nextest", "run", "--cargo-profile"] } else { &["test", "--profile"] };
     let cargo = || test_command(context, subcommand).arg("--tests");
     context.times.run_compilation(cargo().arg("--no-run"), SEE_ABOVE)?;
     let mut tests = cargo().arg("--no-fail-fast");
-    if let Some(value) = suite.variable_value() {
+    if let Some(value) = sizes.variable_value() {
         tests = tests.env(THOROUGH_VARIABLE, value);
         tests = tests.args(["--", "--include-ignored", "--skip", MANUAL_TEST]);
     }

@@ -4,7 +4,6 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::sync::Arc;
 
 use anyhow::Result;
-use ringside_test_size::Suite;
 
 use crate::changes::Changes;
 use crate::packages::Packages;
@@ -12,6 +11,14 @@ use crate::progress::Progress;
 use crate::project::Project;
 use crate::site::BackgroundBuild;
 use crate::times::Times;
+
+/// Which checks `cargo xtask test` runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Suite {
+    Quick,
+    Ci,
+    All,
+}
 
 /// The project with its packages.
 #[derive(Debug)]

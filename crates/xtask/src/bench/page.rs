@@ -24,7 +24,7 @@ const SCENES_IN_MANUAL: [&str; 6] = [
 
 /// Builds the app, measures it, prints the table and writes it into the documentation.
 ///
-/// The memory is that after a number of virtual minutes. `beside` is another built site, whose views are measured too.
+/// `minutes` is the length of a class. `beside` is another built site, whose views are measured too.
 pub(crate) fn measure(context: &Context, minutes: u32, beside: Option<&Path>) -> Result<()> {
     let project = &context.project;
     let beside = beside.map(|site| {
@@ -51,14 +51,14 @@ pub(crate) fn measure(context: &Context, minutes: u32, beside: Option<&Path>) ->
         .read("The app could not be measured.")?;
     let report: Value = serde_json::from_str(&output)
         .map_err(|error| anyhow!("The browser returned no report ({error}): {output}"))?;
-    let table = table(&report, weight::brotli(context)?);
+    let table = table(&report, weight::downloads(context)?);
     print!("\n{}\n{table}", frames_table(&report, |_| true));
     let frames = frames_table(&report, |view| SCENES_IN_MANUAL.contains(&view));
     manual::write(project, "page", &[frames, table].map(|table| without_aims(&table)).join("\n"))
 }
 
 /// The table of measurements and their aims.
-fn table(report: &Value, [first, all]: [u64; 2]) -> String {
+fn table(report: &Value, [first, all]: [[u64; 3]; 2]) -> String {
     let at = |path: &str| report.pointer(path).and_then(Value::as_f64).unwrap_or(f64::NAN);
     let ms = |path: &str| format!("{:.1} ms", at(path));
     let other_seeks = report
@@ -85,19 +85,7 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
             + &other_seeks.unwrap_or_default(),
         "100 ms".into(),
     ]);
-    for (index, aim) in ["", "10 MB more at most, and 60 MB of the program"].into_iter().enumerate()
-    {
-        let memory = |name: &str| at(&format!("/memory/{index}/{name}"));
-        rows.push([
-            format!("memory after {} virtual minutes of the live chart", memory("minutes")),
-            format!(
-                "{:.1} MB of the program, {:.1} MB of scripts",
-                memory("program"),
-                memory("heap")
-            ),
-            aim.into(),
-        ]);
-    }
+    rows.extend(report["class"].as_array().into_iter().flatten().map(class_row));
     rows.push([
         format!(
             "time until the app responds (CPU throttled 4x), median of {} visits",
@@ -106,10 +94,12 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
         format!("{:.2} s", at("/first/p50") / 1e3),
         "0.8 s".into(),
     ]);
-    for (what, bytes, aim) in [("first screen", first, "700 KB"), ("whole app", all, "2600 KB")] {
+    for (what, [_, gzip, brotli], aim) in
+        [("first screen", first, "750 KB"), ("whole app", all, "2900 KB")]
+    {
         rows.push([
-            format!("the {what}, brotli"),
-            format!("{:.0} KB", bytes as f64 / 1e3),
+            format!("the {what}, in brotli (in gzip)"),
+            format!("{:.0} KB ({:.0} KB)", brotli as f64 / 1e3, gzip as f64 / 1e3),
             aim.into(),
         ]);
     }
@@ -151,6 +141,30 @@ fn frames_table(report: &Value, is_wanted: fn(&str) -> bool) -> String {
     let header =
         "| scene | CPU throttled | frames a second | with a snapshot | p95 | without | p95 | aim |";
     format!("{header}\n|---{}|\n{}", "|---:".repeat(7), rows.collect::<String>())
+}
+
+/// The row of a whole class with traffic. The ratios to the other site, if one was measured, stand beside the aim.
+fn class_row(class: &Value) -> [String; 3] {
+    let names = ["open_s", "memory_mb", "undo_ms", "seek_p90_ms"];
+    let figures = |site: &Value| names.map(|name| site[name].as_f64().unwrap_or(f64::NAN));
+    let describe = |[open, memory, undo, seek]: [f64; 4]| {
+        format!("{open:.0} s, {memory:.0} MB, {undo:.0} ms, {seek:.0} ms")
+    };
+    let own = figures(class);
+    let beside = class.get("beside").map(figures).map(|other| {
+        let ratios = own.iter().zip(other).map(|(own, other)| format!("{:.2}", own / other));
+        let ratios = ratios.collect::<Vec<_>>().join(", ");
+        format!("; the other site: {}, ratios: {ratios}", describe(other))
+    });
+    let keys = if class["has_shared_keys"] == true { " on shared keys" } else { "" };
+    [
+        format!(
+            "{} minutes of Traffic{keys}: opening the link, memory, Undo, p90 of 20 seeks",
+            class["minutes"]
+        ),
+        describe(own),
+        format!("grows no faster than the run{}", beside.unwrap_or_default()),
+    ]
 }
 
 fn lecture_row(lecture: &Value) -> [String; 3] {
@@ -201,10 +215,11 @@ mod tests {
             "views": [{ "view": "Twins", "throttle": 4, "aim": "25 ms", "snapshots": work(2.0, 30.0), "others": work(58.0, 2.0),
                 "beside": { "snapshots": work(2.0, 40.0), "others": work(30.0, 8.0) } }],
             "puzzles": { "taps": 9, "tap_p95": 20.0, "tap_frames": 1, "hints": 5, "hint_p95": 90.0, "longest_search": 700.0 },
-            "memory": [{ "minutes": 20, "program": 40.0, "heap": 2.5 }, { "minutes": 120, "program": 45.2, "heap": 2.6 }],
+            "class": [{ "minutes": 90, "has_shared_keys": true, "open_s": 20.0, "memory_mb": 150.0, "undo_ms": 90.0, "seek_p90_ms": 900.0,
+                "beside": { "open_s": 40.0, "memory_mb": 600.0, "undo_ms": 90.0, "seek_p90_ms": 750.0 } }],
         });
-        let table = table(&report, [299_600, 899_600]);
-        assert_eq!(table.lines().count(), 12, "{table}");
+        let table = table(&report, [[0, 400_000, 299_600], [0, 999_000, 899_600]]);
+        assert_eq!(table.lines().count(), 11, "{table}");
         let frames = frames_table(&report, |_| true);
         let lines: Vec<_> = frames.lines().collect();
         assert_eq!(
@@ -219,9 +234,9 @@ mod tests {
         assert!(!table.contains("NaN"), "{table}");
         assert!(without_aims(&table).starts_with("| what | measured |\n|---|---:|\n"));
         assert!(
-            table.contains("45.2 MB")
+            table.contains("ratios: 0.50, 0.25, 1.00, 1.20")
                 && table.contains("1.23 s")
-                && table.contains("| 300 KB | 700 KB")
+                && table.contains("| 300 KB (400 KB) | 750 KB")
         );
     }
 }

@@ -64,9 +64,9 @@ pub(crate) fn check(context: &Context) -> Result<()> {
     browser::playwright(context, "download", |playwright| playwright)
 }
 
-/// Returns the brotli sizes of the first screen and of the whole site, in bytes.
-pub(crate) fn brotli(context: &Context) -> Result<[u64; 2]> {
-    Ok(sums(&weights(context)?).map(|[.., brotli]| brotli))
+/// Returns the sizes of the first screen and of the whole site, in bytes: raw, gzip, brotli.
+pub(crate) fn downloads(context: &Context) -> Result<[[u64; 3]; 2]> {
+    Ok(sums(&weights(context)?))
 }
 
 /// The sums over the files of the first screen, and over all files but the languages and the notices.
