@@ -5,10 +5,19 @@ const FATAL = /RuntimeError|Maximum call stack size exceeded|too much recursion/
 const sayWhy = (event) => {
   const message = document.querySelector('.loading');
   const why = event.reason?.message ?? event.message ?? 'a file did not arrive';
-  if (message) message.textContent = `Ringside could not start: ${why}. Reload the page to try again.`;
+  if (message) showStartFailure(message, why);
   // An error of a worker ends only that worker, and the app reports it.
   else if (FATAL.test(event.reason ?? event.error ?? why) && !why.includes('The worker ')) showStop(why);
 };
+
+function showStartFailure(message, why) {
+  // A sandboxed frame without an origin may load no file of the program, however often it is reloaded.
+  const isForbidden = top !== self && origin === 'null';
+  message.textContent = isForbidden ? 'Ringside could not start: this frame forbids it.' : `Ringside could not start: ${why}. Reload the page to try again.`;
+  if (top === self) return;
+  const href = location.href.replace(/^([^?#]*)\?[^#]*/, '$1');
+  message.append(Object.assign(document.createElement('a'), { href, target: '_blank', textContent: 'Open in its own tab' }));
+}
 
 /** Opens the alert that the app has prepared in the user's language. Only the first error tells the cause. */
 function showStop(why) {

@@ -10,7 +10,7 @@ function content(name) {
   if (name !== 'worker.js') return files[name];
   const program = text('program').replace(/^export .*$/m, '').replaceAll('import.meta', '({ url: "" })');
   const bytes = `Uint8Array.from(atob('${text('wasm')}'), (letter) => letter.charCodeAt(0))`;
-  return `${program}\n__wbg_init({ module_or_path: ${bytes} });`;
+  return `${program}\nself.ringsideStart = () => __wbg_init({ module_or_path: ${bytes} });\n{\n${files[name]}\n}`;
 }
 
 /** Returns the address of a file of the site by its name. */

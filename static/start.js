@@ -10,5 +10,24 @@ self.ringsideKeep = async () => {
   if (installing?.state === 'redundant') throw new Error('A file of the site did not arrive.');
 };
 
-const wasm = await start({ module_or_path: new URL('main_bg.wasm', import.meta.url) });
+/** The bytes of the downloads that have begun since the last time that none was under way. */
+let downloads = { open: 0, arrived: 0, total: 0 };
+
+/** Fetches a file of the program, whose size is known, and shows the progress of all downloads in the app's bars. */
+self.ringsideFetch = (url, bytes) => {
+  if (downloads.open === 0) downloads = { open: 0, arrived: 0, total: 0 };
+  downloads.open += 1;
+  downloads.total += bytes;
+  const write = (chunk) => {
+    downloads.arrived += chunk.length;
+    for (const bar of document.querySelectorAll('progress.download')) bar.value = downloads.arrived / downloads.total;
+  };
+  const end = () => (downloads.open -= 1);
+  const answer = fetch(url);
+  answer.then((response) => response.clone().body.pipeTo(new WritableStream({ write }))).then(end, end);
+  return answer;
+};
+
+const bytes = Number(document.querySelector('meta[name=program-bytes]').content);
+const wasm = await start({ module_or_path: ringsideFetch(new URL('main_bg.wasm', import.meta.url), bytes) });
 dispatchEvent(new CustomEvent('TrunkApplicationStarted', { detail: { wasm } }));

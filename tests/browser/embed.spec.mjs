@@ -2,6 +2,7 @@
 import { createServer } from 'node:http';
 import { violationsInBothThemes } from './axe.mjs';
 import { expect, runUntilText, runUntilVisible, test } from './clock.mjs';
+import { ringside } from './command.mjs';
 import { sentenceIn } from './ringside.mjs';
 
 /** Serves a page that contains only `body`, under a policy that allows it nothing but this frame. */
@@ -31,6 +32,48 @@ for (const [name, sandbox] of [['plain', ''], ['sandboxed', ' sandbox="allow-scr
     }
   });
 }
+
+/** Shows the app in a frame of another origin, and calls `use` with that frame. */
+async function inFrame(page, source, attributes, use) {
+  const host = await serve(`<iframe src="${source}" width="1200" height="700" title="Ringside" ${attributes}></iframe>`, source);
+  try {
+    await page.goto(host.address);
+    await use(page.frameLocator('iframe'));
+  } finally {
+    host.close();
+  }
+}
+
+test('a puzzle is handed in from a frame that forbids the clipboard', async ({ page, baseURL }) => {
+  await inFrame(page, `${baseURL}?embed=1#?puzzle=deliver-the-news`, '', async (frame) => {
+    for (const name of ['Ann: Write yellow through A', 'Deliver yellow from A to B, for Ann’s write.', 'Ben: Read']) {
+      await frame.getByRole('button', { name }).click();
+    }
+    await frame.getByLabel('Your name').fill('Mia Stone');
+    await frame.getByRole('button', { name: 'Copy my solution' }).click();
+    const field = frame.getByRole('dialog', { name: 'Copy it from here' }).getByRole('textbox');
+    await expect(field).toBeFocused();
+    const link = await field.inputValue();
+    expect(link).not.toContain('embed');
+    expect(await ringside('grade', 'puzzles', '--levels', 'deliver-the-news', link)).toMatch(/Mia Stone.*pass/);
+  });
+});
+
+test('a frame that forbids downloads and tabs shows the address for a tab of its own', async ({ page, baseURL }) => {
+  await inFrame(page, `${baseURL}#?scenario=partition`, 'sandbox="allow-scripts allow-same-origin"', async (frame) => {
+    await frame.getByRole('button', { name: 'Menu' }).click();
+    await frame.getByRole('button', { name: 'Second window' }).click();
+    await frame.getByRole('button', { name: 'Open in its own tab' }).click();
+    await expect(frame.getByRole('textbox', { name: 'The text to copy' })).toHaveValue(new RegExp(`^${baseURL}#.`));
+  });
+});
+
+test('a frame that forbids the program offers a tab of its own', async ({ page, baseURL }) => {
+  await inFrame(page, `${baseURL}?embed=1#?scenario=partition`, 'sandbox="allow-scripts"', async (frame) => {
+    await expect(frame.getByRole('status')).toContainText('this frame forbids it');
+    await expect(frame.getByRole('link', { name: 'Open in its own tab' })).toHaveAttribute('href', `${baseURL}#?scenario=partition`);
+  });
+});
 
 test('a frame for watching tells a story in one view, and has no way to act', async ({ page }) => {
   await page.setViewportSize({ width: 480, height: 320 });

@@ -45,3 +45,28 @@ test('a view that does not arrive says so in its place, and can be asked for aga
   await ringside.click('Try again');
   await expect(ringside.picture).toHaveAccessibleName(/^The Merkle trees of/);
 });
+
+test('without a network, the app offers no reload, and goes on when the network returns', { tag: '@release' }, async ({ page, context }) => {
+  const ringside = await Ringside.open(page);
+  await context.setOffline(true);
+  try {
+    await ringside.click('Learn');
+    await expect(ringside.button('Try again').first()).toBeVisible();
+    await expect(ringside.button('Runs')).toBeVisible();
+    await expect(ringside.button('Reload')).toHaveCount(0);
+  } finally {
+    await context.setOffline(false);
+  }
+  await expect(page.getByRole('heading', { name: 'Learn how replication works' })).toBeVisible();
+});
+
+test('a part that is slow shows its progress below the top bar', { tag: '@release' }, async ({ page }) => {
+  const ringside = await Ringside.open(page);
+  const { promise: isReleased, resolve: release } = Promise.withResolvers();
+  await page.route('**/split_puzzles.wasm', (route) => isReleased.then(() => route.continue()));
+  await ringside.button('Learn').click();
+  await expect(page.locator('progress.download')).toBeVisible();
+  await expect(ringside.button('Runs')).toBeVisible();
+  release();
+  await expect(page.getByRole('heading', { name: 'Learn how replication works' })).toBeVisible();
+});

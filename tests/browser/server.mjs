@@ -13,6 +13,7 @@ export const SUB_PATH = '/a/sub.js/path/';
 /** The folder with the site. */
 export const DIST = process.env.RINGSIDE_DIST ?? fileURLToPath(new URL('../../dist', import.meta.url));
 
+/** Like some older servers, this one knows no type for `.wasm`. */
 const TYPES = {
   '.css': 'text/css',
   '.html': 'text/html; charset=utf-8',
@@ -23,7 +24,6 @@ const TYPES = {
   '.png': 'image/png',
   '.svg': 'image/svg+xml',
   '.txt': 'text/plain; charset=utf-8',
-  '.wasm': 'application/wasm',
   '.woff2': 'font/woff2',
 };
 

@@ -9,12 +9,13 @@ mod view;
 use ringside_language::text;
 use ringside_viewer::state::layout::Dialog;
 use ringside_viewer::state::notice::Notice;
-use ringside_viewer::{BrowserMessage, Part, ViewModel};
+use ringside_viewer::{Part, ViewModel};
 use yew::prelude::*;
 
 pub(crate) use parts::load;
 
 use crate::runtime::Runtime;
+use crate::shell::{copy_dialog, retry_buttons};
 use crate::shortcuts::use_shortcuts;
 
 /// The props of `App`.
@@ -59,6 +60,7 @@ pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
                     { part(runtime, &model, Part::Dialog(dialog)) }
                 }
             }
+            { copy_dialog(runtime, &model) }
         </ContextProvider<Runtime>>
     }
 }
@@ -69,11 +71,13 @@ fn part(runtime: &Runtime, model: &ViewModel, part: Part) -> Html {
         return html! {
             <div class="awaited" role="alert">
                 <p>{ Notice::missing_code().text }</p>
-                <button type="button" onclick={runtime.send_callback(BrowserMessage::RetryParts)}>{ text!("Try again") }</button>
-                <button type="button" onclick={runtime.send_callback(BrowserMessage::Reload)}>{ text!("Reload") }</button>
+                { retry_buttons(runtime, model) }
             </div>
         };
     }
     let rendered = if model.is_ready(part) { runtime.render(part, model) } else { None };
-    rendered.unwrap_or_else(|| html! { <p class="awaited" role="status">{ text!("Loading…") }</p> })
+    // `static/start.js` gives the bar its value.
+    rendered.unwrap_or_else(|| html! {
+        <p class="awaited" role="status">{ text!("Loading…") }<progress class="download" aria-hidden="true" /></p>
+    })
 }

@@ -21,7 +21,7 @@ pub(crate) async fn run() {
         _ = language.load().await;
     }
     let Ok(worker) = loading.await else {
-        // worker.js passes an unhandled rejection on to the app, which offers a reload.
+        // worker.js passes an unhandled rejection on to the app, which offers to try again.
         _ = js_sys::Promise::reject(&"its code did not arrive".into());
         return;
     };

@@ -1,4 +1,4 @@
-// Loads the parts of the app. The bundler appends one export for each part.
+// Loads the parts of the app. The bundler appends BYTES, the size of each file, and one export for each part.
 import { initSync } from './main.js';
 
 const loads = new Map();
@@ -14,7 +14,11 @@ function load(name) {
 }
 
 async function instantiate(name) {
-  const file = await WebAssembly.compileStreaming(fetch(new URL(`./${name}.wasm`, import.meta.url)));
+  const url = new URL(`./${name}.wasm`, import.meta.url);
+  // A worker shows no progress.
+  const response = await (self.ringsideFetch?.(url, BYTES[name]) ?? fetch(url));
+  // `compileStreaming` would need a server that knows the type of the file.
+  const file = await WebAssembly.compile(await response.arrayBuffer());
   // A file of shared code has its modules in custom sections. A module only fills its own places in the program's
   // memory and function table, so the order does not matter.
   const modules = [file, ...WebAssembly.Module.customSections(file, 'module')];

@@ -49,6 +49,11 @@ fn split(app: &Path, folder: &Path) -> Result<()> {
     }
     let files = pack_shared_modules(split.prefetch_map.into_iter().collect(), folder)?;
     let mut script = LOADER.to_owned();
+    let mut sizes = BTreeMap::new();
+    for name in files.values().flatten() {
+        sizes.insert(name, fs::metadata(folder.join(name).with_extension("wasm"))?.len());
+    }
+    writeln!(script, "const BYTES = {sizes:?};")?;
     for (part, files) in files {
         writeln!(script, "export const __wasm_split_load_{part} = part(...{files:?});")?;
     }

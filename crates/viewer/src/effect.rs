@@ -28,14 +28,12 @@ pub enum Effect {
     /// Reads a stored text again, and changes one line as [`with_line`](crate::state::storage::with_line) does. What another
     /// tab has stored in the other lines stays.
     StoreLine(StorageKey, String, Option<String>),
-    /// Puts a text on the clipboard, and shows one of two notices.
+    /// Puts a text on the clipboard, or else shows it in a field.
     CopyToClipboard {
         /// The text to copy.
         text: String,
         /// The notice if the text was copied.
         done: Notice,
-        /// The notice if the browser refuses.
-        refused: Notice,
     },
     /// Sends an order to a worker, which starts with its first order.
     SendToWorker(WorkerKind, Vec<u8>),

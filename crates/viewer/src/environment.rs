@@ -29,6 +29,8 @@ pub struct Environment {
     pub language: Language,
     /// The language whose texts did not arrive, if any.
     pub missing_language: Option<Language>,
+    /// Whether the app is in a frame of another page, which may forbid downloads and windows.
+    pub is_in_frame: bool,
     /// Whether the system is set to dark colours.
     pub prefers_dark: bool,
     /// Whether the system is set to reduced motion.

@@ -58,6 +58,6 @@ pub use message::{
 };
 pub use model::{Feature, FoldedControls, LoadedFeature, Snapshot, ViewFrame, ViewModel};
 pub use part::Part;
-pub use session::{Change, Session};
+pub use session::{Change, ReplayProgress, Session};
 pub use state::mechanism::Mechanism;
 pub use viewer::Viewer;

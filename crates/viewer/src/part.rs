@@ -135,6 +135,14 @@ impl Parts {
             .collect()
     }
 
+    /// Lets the parts that did not arrive be requested again once they are needed. The parts that load unasked wait
+    /// for "Try again".
+    pub(crate) fn forget_failures(&mut self) {
+        self.0.retain(|(part, state)| {
+            *state != Loading::Failed || matches!(part, Part::Url | Part::Overlays)
+        });
+    }
+
     pub(crate) fn set(&mut self, part: Part, state: Loading) {
         self.0.retain(|(other, _)| *other != part);
         self.0.push((part, state));

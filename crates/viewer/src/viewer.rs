@@ -44,6 +44,8 @@ pub struct Viewer {
     features: Vec<(Part, LoadedFeature)>,
     /// The messages for features that are not loaded yet, oldest first.
     waiting_messages: Vec<(Part, Message)>,
+    /// The messages of the user's last action, if their code did not arrive. "Try again" sends them again.
+    dropped_messages: Vec<Message>,
     model: Rc<ViewModel>,
     animation: AnimationLoop,
 }
@@ -74,6 +76,7 @@ impl Viewer {
             session,
             features: Vec::new(),
             waiting_messages: Vec::new(),
+            dropped_messages: Vec::new(),
             model,
             animation: AnimationLoop::default(),
         };
@@ -87,6 +90,7 @@ impl Viewer {
         let is_work_due = matches!(message, Message::Browser(BrowserMessage::Timer(Timer::Work)));
         if message.is_action() {
             self.session.set_watched(true);
+            self.dropped_messages.clear();
         }
         let for_lecture = self.session.message_for_lecture(&message);
         let is_used_up = (for_lecture.is_none() && self.session.refuse_during_replay(&message))
@@ -170,6 +174,15 @@ impl Viewer {
     pub fn record_paint_time(&mut self, paint_ms: f64) {
         // The same weight as in `tick`, which has already added the rest of this frame's work.
         self.animation.average_work_ms += paint_ms * 0.1;
+    }
+
+    /// Records the size of the program's memory, in bytes. Call it before [`Viewer::tick`]. The run pauses before the
+    /// memory ends.
+    pub fn record_memory(&mut self, bytes: u64) {
+        self.session.record_memory(bytes);
+        if self.session.is_view_model_outdated && self.session.playback.is_paused() {
+            self.rebuild_model();
+        }
     }
 
     /// Installs a part whose code has arrived, with its feature if it has one. The feature receives the messages that
@@ -264,8 +277,13 @@ impl Viewer {
     /// Passes a message to the session or to its feature. If the feature is not installed, this queues the message and
     /// requests the feature's code.
     fn deliver(&mut self, message: Message) {
-        if let Message::Browser(BrowserMessage::PartMissing(part)) = message {
-            self.drop_waiting_messages(part);
+        match message {
+            Message::Browser(BrowserMessage::PartMissing(part)) => self.drop_waiting_messages(part),
+            Message::Browser(BrowserMessage::RetryParts) => {
+                self.session.inbox.extend(self.dropped_messages.drain(..));
+                self.features.iter_mut().for_each(|(_, feature)| feature.state.on_retry());
+            }
+            _ => {}
         }
         // An action must not overtake a reset that waits for its code, because the reset would undo it.
         let is_reset =
@@ -296,8 +314,8 @@ impl Viewer {
 
     /// Drops the messages that wait for a part that could not be downloaded, and tells the user.
     fn drop_waiting_messages(&mut self, part: Part) {
-        let count_before = self.waiting_messages.len();
-        self.waiting_messages.retain(|(recipient, _)| *recipient != part);
+        let dropped = self.waiting_messages.extract_if(.., |(recipient, _)| *recipient == part);
+        let dropped: Vec<Message> = dropped.map(|(_, message)| message).collect();
         // Without the navigation code, a pending change of the URL will never be followed.
         self.session.url_state.is_navigation_pending &= part != Part::Navigation;
         let is_story_waiting = part == Part::Navigation
@@ -307,10 +325,11 @@ impl Viewer {
         }
         // `Part::Url` only saves the run in the URL, so its failure gets no notice: the user did not ask for the save,
         // and the next change of the run tries again.
-        let is_action_dropped = self.waiting_messages.len() < count_before && part != Part::Url;
+        let is_action_dropped = !dropped.is_empty() && part != Part::Url;
+        self.dropped_messages.extend(dropped.into_iter().filter(Message::is_action));
         // `Part::Overlays` is loaded once, at the first input. A reload at that moment has no actions to lose.
         if is_story_waiting || is_action_dropped || part == Part::Overlays {
-            self.session.notify_while(Notice::missing_code(), Cause::MissingPart(part));
+            self.session.notify_while(Notice::missing_code(), Cause::MissingCode(Some(part)));
         }
     }
 

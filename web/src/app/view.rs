@@ -32,13 +32,13 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
         return part(runtime, model, Part::SecondWindow);
     }
     if model.guide.is_in_incident() {
-        return part(runtime, model, Part::Incident);
+        return screen(runtime, model, Part::Incident);
     }
     if model.guide.teach_page().is_some() {
-        return part(runtime, model, Part::Teach);
+        return screen(runtime, model, Part::Teach);
     }
     if model.guide.is_in_puzzle() {
-        return part(runtime, model, Part::Puzzles);
+        return screen(runtime, model, Part::Puzzles);
     }
     if let Some(embedding) = model.embedding {
         return embedded(runtime, model, embedding);
@@ -88,6 +88,14 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
             if has_store { { time_line(runtime, model) } }
         </div>
     }
+}
+
+/// Renders a part that fills the window. Until it is there, the top bar stays.
+fn screen(runtime: &Runtime, model: &ViewModel, name: Part) -> Html {
+    if model.is_ready(name) || model.embedding.is_some() {
+        return part(runtime, model, name);
+    }
+    html! { <div class="awaited-screen">{ bar(runtime, model) }{ part(runtime, model, name) }</div> }
 }
 
 /// Renders the caption and the picture. An embedded run also has the timeline, and the requests if they are allowed.

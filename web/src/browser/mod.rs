@@ -5,6 +5,7 @@ pub(crate) mod double_click;
 pub(crate) mod files;
 pub(crate) mod folders;
 pub(crate) mod history;
+pub(crate) mod memory;
 pub(crate) mod offline;
 pub(crate) mod resize_observer;
 pub(crate) mod storage;

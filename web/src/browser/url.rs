@@ -1,7 +1,8 @@
-//! The address bar and the clipboard.
+//! The address bar, the network and the clipboard.
 
-use wasm_bindgen::JsValue;
+use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
+use web_sys::{RequestCache, RequestInit, Response};
 
 /// Reads the fragment without its `#`, or returns `None` if it is empty.
 pub(crate) fn fragment() -> Option<String> {
@@ -53,4 +54,12 @@ pub(crate) async fn copy_to_clipboard(text: &str) -> bool {
     }
     let writing = gloo::utils::window().navigator().clipboard().write_text(text);
     JsFuture::from(writing).await.is_ok()
+}
+
+/// Whether a file can be downloaded now, whatever the browser's cache has.
+pub(crate) async fn is_reachable(url: &str) -> bool {
+    let options = RequestInit::new();
+    options.set_cache(RequestCache::NoStore);
+    let answer = JsFuture::from(gloo::utils::window().fetch_with_str_and_init(url, &options)).await;
+    answer.is_ok_and(|answer| answer.unchecked_into::<Response>().ok())
 }

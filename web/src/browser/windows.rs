@@ -1,4 +1,4 @@
-//! The second window, and the channel between the two windows.
+//! Other windows and tabs, and the channel to the second window.
 
 use std::rc::{Rc, Weak};
 
@@ -19,6 +19,17 @@ fn name() -> String {
 /// Opens the second window. Returns whether the browser allowed it.
 pub(crate) fn open(url: &str) -> bool {
     matches!(gloo::utils::window().open_with_url_and_target(url, &name()), Ok(Some(_)))
+}
+
+/// Opens a new tab. Returns whether the browser allowed it.
+pub(crate) fn open_tab(url: &str) -> bool {
+    matches!(gloo::utils::window().open_with_url(url), Ok(Some(_)))
+}
+
+/// Whether the app is in a frame of another page.
+pub(crate) fn is_in_frame() -> bool {
+    let window = gloo::utils::window();
+    window.top().ok().flatten().is_some_and(|top| top != window)
 }
 
 /// A copy of the first window's screen.

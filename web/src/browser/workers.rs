@@ -43,8 +43,7 @@ pub(crate) fn start(kind: WorkerKind, on_answer: impl Fn(Vec<u8>) + 'static) -> 
     if let Some(language) = LanguageFile::loaded() {
         arguments.extend([language.tag, language.url]);
     }
-    let script = file_url(SCRIPT).unwrap_or_else(|| SCRIPT.to_owned());
-    let mut url = format!("{script}#{}", kind.name());
+    let mut url = format!("{}#{}", script_url(), kind.name());
     for argument in arguments {
         url.push('&');
         url.push_str(&String::from(js_sys::encode_uri_component(&argument)));
@@ -52,18 +51,24 @@ pub(crate) fn start(kind: WorkerKind, on_answer: impl Fn(Vec<u8>) + 'static) -> 
     Host::spawner().encoding::<Postcard>().callback(on_answer).spawn_with_loader(&url)
 }
 
-/// Whether an error that has reached the window comes from the script that starts the workers.
-pub(crate) fn is_start_failure(error: &web_sys::Event) -> bool {
-    let file = Reflect::get(error, &"filename".into()).ok().and_then(|file| file.as_string());
-    file.is_some_and(|file| file.contains(SCRIPT))
+/// Returns the URL of the script that starts a worker.
+pub(crate) fn script_url() -> String {
+    file_url(SCRIPT).unwrap_or_else(|| SCRIPT.to_owned())
 }
 
-/// Returns the worker that an error reports as stopped: see `static/worker.js`.
-pub(crate) fn stopped_by(error: &web_sys::Event) -> Option<WorkerKind> {
+/// How a worker has ended.
+pub(crate) enum Failure {
+    /// Its code did not arrive.
+    Missing,
+    Trap,
+}
+
+/// Returns the worker whose end an error reports: see `static/worker.js`.
+pub(crate) fn failure_in(error: &web_sys::Event) -> Option<(WorkerKind, Failure)> {
     let message = Reflect::get(error, &"message".into()).ok()?.as_string()?;
-    let is_named =
-        |kind: &WorkerKind| message.contains(&format!("The worker {} has stopped", kind.name()));
-    WorkerKind::ALL.into_iter().find(is_named)
+    let (name, what) = message.split_once("The worker ")?.1.split_once(' ')?;
+    let kind = WorkerKind::ALL.into_iter().find(|kind| kind.name() == name)?;
+    Some((kind, if what.starts_with("could not start") { Failure::Missing } else { Failure::Trap }))
 }
 
 /// In a worker, returns what [`start`] has written into its address: its kind, and its language unless that is English.

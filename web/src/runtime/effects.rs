@@ -1,6 +1,8 @@
 //! Carrying out the viewer's effects in the browser.
 
 use gloo::timers::callback::Timeout;
+use ringside_language::text;
+use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::storage::with_line;
 use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{BrowserMessage, Effect, Message, Part, WindowMessage};
@@ -9,7 +11,8 @@ use wasm_bindgen::closure::Closure;
 use wasm_bindgen_futures::spawn_local;
 
 use super::{PartCode, Runtime};
-use crate::browser::{history, storage, url, windows, workers};
+use crate::browser::workers::Failure;
+use crate::browser::{history, memory, storage, url, windows, workers};
 
 /// The budget of the simulation in one frame, in milliseconds.
 const FRAME_BUDGET_MS: f64 = 8.0;
@@ -28,7 +31,7 @@ impl Runtime {
             Effect::LoadPart(part) => spawn_local(async move {
                 match (runtime.0.load_part)(part).await {
                     Ok(code) => runtime.install(part, code),
-                    Err(_) => runtime.send(BrowserMessage::PartMissing(part)),
+                    Err(_) => runtime.report_missing(BrowserMessage::PartMissing(part)),
                 }
             }),
             Effect::History(effect) => {
@@ -46,8 +49,10 @@ impl Runtime {
                 let stored = storage::load(key).unwrap_or_default();
                 self.carry_out(Effect::Store(key, with_line(&stored, &name, rest.as_deref())));
             }
-            Effect::CopyToClipboard { text, done, refused } => spawn_local(async move {
-                runtime.send(if url::copy_to_clipboard(&text).await { done } else { refused });
+            Effect::CopyToClipboard { text, done } => spawn_local(async move {
+                let is_copied = url::copy_to_clipboard(&text).await;
+                let reason = text!("The browser denies access to the clipboard.");
+                runtime.send(if is_copied { done } else { Notice::copy_by_hand(reason, text) });
             }),
             Effect::SendToWorker(kind, order) => self.send_to_worker(kind, order),
             Effect::StopWorker(kind) => self.0.workers.borrow_mut()[kind as usize] = None,
@@ -63,6 +68,22 @@ impl Runtime {
         self.0.renderers.borrow_mut().extend(code.render.map(|render| (part, render)));
         self.0.viewer.borrow_mut().install(part, code.feature);
         self.flush();
+    }
+
+    /// Reports that some code did not arrive, and then whether a reload would succeed.
+    fn report_missing(&self, message: BrowserMessage) {
+        self.send(message);
+        let runtime = self.clone();
+        spawn_local(async move {
+            runtime.send(BrowserMessage::PageReachable(url::is_reachable(&url::page()).await));
+        });
+    }
+
+    pub(super) fn report_failure(&self, worker: WorkerKind, failure: &Failure) {
+        self.send(Message::WorkerStopped(worker));
+        if matches!(failure, Failure::Missing) {
+            self.report_missing(BrowserMessage::WorkerMissing);
+        }
     }
 
     /// Requests an animation frame. The browser holds it back while the tab is hidden.
@@ -88,7 +109,9 @@ impl Runtime {
     }
 
     fn tick(&self, now_ms: f64) {
+        memory::reserve();
         let mut viewer = self.0.viewer.borrow_mut();
+        viewer.record_memory(memory::size());
         viewer.record_paint_time(self.0.paint_ms.take());
         viewer.tick(now_ms, FRAME_BUDGET_MS);
         drop(viewer);
@@ -98,6 +121,13 @@ impl Runtime {
     fn send_to_worker(&self, kind: WorkerKind, order: Vec<u8>) {
         let mut bridges = self.0.workers.borrow_mut();
         let bridge = bridges[kind as usize].get_or_insert_with(|| {
+            // The app hears nothing if the worker's own script does not arrive.
+            let runtime = self.clone();
+            spawn_local(async move {
+                if !url::is_reachable(&workers::script_url()).await {
+                    runtime.report_failure(kind, &Failure::Missing);
+                }
+            });
             let runtime = self.clone();
             workers::start(kind, move |answer| {
                 let runtime = runtime.clone();

@@ -13,7 +13,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::MediaQueryList;
 
 use super::{PartCode, Runtime, RuntimeState, clock_ms};
-use crate::browser::{double_click, history, storage, url, workers};
+use crate::browser::{double_click, history, storage, url, windows, workers};
 use crate::lazy::{Loading, Missing};
 use crate::translations::LanguageFile;
 
@@ -67,6 +67,8 @@ impl Runtime {
         // Not every browser has both events for a link that is entered into the address bar.
         on("popstate", Self::report_url);
         on("hashchange", Self::report_url);
+        on("online", |runtime| runtime.send(BrowserMessage::RetryParts));
+        on("offline", |runtime| runtime.send(BrowserMessage::PageReachable(false)));
         on("pagehide", |runtime| {
             // To navigate, Firefox may stop a frame halfway. That frame then never releases the viewer.
             if runtime.0.viewer.try_borrow_mut().is_ok() {
@@ -88,10 +90,8 @@ impl Runtime {
         .forget();
         let runtime = self.clone();
         EventListener::new(&window, "error", move |event| {
-            if let Some(kind) = workers::stopped_by(event) {
-                runtime.send(Message::WorkerStopped(kind));
-            } else if workers::is_start_failure(event) {
-                runtime.send(BrowserMessage::WorkerMissing);
+            if let Some((kind, failure)) = workers::failure_in(event) {
+                runtime.report_failure(kind, &failure);
             }
         })
         .forget();
@@ -129,6 +129,7 @@ fn environment() -> Environment {
         started_ms: (js_sys::Date::now() - clock_ms()) as u64,
         language: Language::English,
         missing_language: None,
+        is_in_frame: windows::is_in_frame(),
         prefers_dark: matches(PREFERS_DARK),
         reduced_motion: matches(REDUCED_MOTION),
     }

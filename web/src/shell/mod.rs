@@ -19,7 +19,7 @@ pub(crate) use help::Help;
 pub(crate) use menus::{
     MAIN_MENU, SHARE_MENU, dialog_entry, keep_offline, main_menu, menu, menu_entry, share_button,
 };
-pub(crate) use notice_bar::notices;
+pub(crate) use notice_bar::{copy_dialog, notices, retry_buttons};
 pub(crate) use sentence::{CHOICES, caption_content, sentence, sentence_with};
 pub(crate) use side_panel::PanelFrame;
 pub(crate) use skip_links::{skip_links, skip_to_next_step};

@@ -131,8 +131,8 @@ fn hint_labels(hints: &Hints) -> [Labelled; 7] {
             "hints.most_per_target",
             count!(
                 hints.most_per_target,
-                "at most # hint per replica",
-                "at most # hints per replica"
+                "a limit of # hint per replica",
+                "a limit of # hints per replica"
             ),
         ),
         ("hints.period", every(text!("Hints"), hints.period)),

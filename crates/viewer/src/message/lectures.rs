@@ -12,8 +12,6 @@ pub enum LectureMessage {
     ShowParts,
     /// Opens the dialog that adds a ready part.
     ShowReadyParts,
-    /// Shows the link in a dialog, because the clipboard has refused it.
-    ShowLink,
     /// Closes the open dialog, and stops the making of a handout.
     CloseDialog,
     /// Acts on the list of lectures.

@@ -164,7 +164,10 @@ impl Message {
         match self {
             Self::Time(message) => !matches!(
                 message,
-                TimeMessage::Play(_) | TimeMessage::SetSpeed(_) | TimeMessage::StopReplay
+                TimeMessage::Play(_)
+                    | TimeMessage::SetSpeed(_)
+                    | TimeMessage::StopReplay
+                    | TimeMessage::ContinueReplay
             ),
             Self::Shortcut(
                 Shortcut::Step { .. }
@@ -397,6 +400,8 @@ pub enum TimeMessage {
     SkipTenMinutes,
     /// Ends that skip, or the replay of a link, where it is.
     StopReplay,
+    /// Continues a replay that waits because memory is running out.
+    ContinueReplay,
 }
 
 /// An event of the browser.
@@ -408,10 +413,12 @@ pub enum BrowserMessage {
     Timer(Timer),
     /// A part of the app's code could not be downloaded.
     PartMissing(Part),
-    /// The user asks to download the missing parts again.
+    /// The user asks to download the missing code again, or the network has returned.
     RetryParts,
     /// The code of a worker did not arrive.
     WorkerMissing,
+    /// Says whether the app's own page can be downloaded, so that a reload would succeed.
+    PageReachable(bool),
     /// Reloads the app, because an update has removed the parts that it still needs.
     Reload,
     /// The browser has refused to store a text.

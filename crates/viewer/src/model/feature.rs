@@ -32,6 +32,9 @@ pub trait Feature: Any {
     /// Gives up the job of the feature's worker, which has stopped with an error.
     fn on_worker_stopped(&mut self, _session: &mut Session) {}
 
+    /// Lets the jobs that a stopped worker has left be ordered again.
+    fn on_retry(&mut self) {}
+
     /// Forgets what no longer holds after a change of the run.
     fn on_change(&mut self, _session: &mut Session, _change: Change) {}
 

@@ -31,7 +31,7 @@ use crate::panels::readings::KeyVerdict;
 use crate::panels::settings::GroupFrame;
 use crate::panels::why::Why;
 use crate::runs::share::ShareFrame;
-use crate::session::{Remark, Session, shown_values};
+use crate::session::{Remark, ReplayProgress, Session, shown_values};
 use crate::state::layout::SidePanel;
 use crate::state::motion::{Motion, Motions};
 use crate::state::offer::Offer;
@@ -108,7 +108,7 @@ pub struct Snapshot {
     /// The moment from which the run is skipping ahead, if it is.
     pub skip_from: Option<Instant>,
     /// The progress of a skip or of the replay of a run, from 0 to 1.
-    pub replay_progress: Option<f64>,
+    pub replay_progress: Option<ReplayProgress>,
     /// The last lines of the event log, oldest first.
     pub log: Rc<Vec<LogLine>>,
     /// The SLOs and their states.
@@ -263,7 +263,7 @@ impl Snapshot {
             skipped_time: session.skipped_time(),
             position: session.timeline_position(),
             skip_from: replay.and_then(|replay| replay.skip_from),
-            replay_progress: replay.map(|replay| replay.progress(lab.now())),
+            replay_progress: session.replay_progress(),
             // The remaining fields are placeholders, which the features fill in.
             log: Rc::default(),
             slo_status: Rc::default(),

@@ -79,6 +79,8 @@ pub struct ViewModel {
     pub is_run_too_long: bool,
     /// Whether the browser has refused to store the student's progress.
     pub is_progress_unstored: bool,
+    /// Whether a reload would succeed, after some code did not arrive.
+    pub can_reload: bool,
     /// The notice, if there is one.
     pub notice: Option<Notice>,
     /// The download state of each part.
@@ -166,6 +168,7 @@ impl ViewModel {
             leading_mode: session.leading_mode(),
             is_run_too_long: session.url_state.has_warned_of_length,
             is_progress_unstored: session.is_progress_unstored,
+            can_reload: session.can_reload,
             notice: session.notice().cloned(),
             parts: session.parts.clone(),
         }

@@ -78,7 +78,10 @@ impl Share {
         let url =
             escaped(&format!("{app_url}{}#{}", embedding.url_parameters(), self.embedded_fragment));
         let title = escaped(&format!("Ringside: {}", self.title));
-        format!("<iframe src=\"{url}\" width=\"640\" height=\"400\" title=\"{title}\"></iframe>")
+        format!(
+            "<iframe src=\"{url}\" width=\"640\" height=\"400\" title=\"{title}\" \
+             allow=\"clipboard-write\"></iframe>"
+        )
     }
 }
 
@@ -98,8 +101,7 @@ impl Feature for Share {
                 text!("The Markdown is copied. Put the saved picture next to your document."),
             ),
         };
-        let refused = Notice::refused(text!("The browser denies access to the clipboard."));
-        session.emit(Effect::CopyToClipboard { text, done: Notice::info(done), refused });
+        session.emit(Effect::CopyToClipboard { text, done: Notice::info(done) });
     }
 
     fn show(&mut self, _session: &Session, snapshot: &mut Snapshot) {

@@ -109,7 +109,11 @@ impl Session {
         match self.playback {
             Playback::Paused | Playback::PreparingStory(..) => {}
             Playback::Seeking(_) => self.continue_seek(&self.deadline(SEEK_BUDGET_MS)),
-            Playback::Replaying(_) => self.continue_replay(&deadline),
+            Playback::Replaying(_) if self.replay_timing.is_held => {}
+            Playback::Replaying(replay) => {
+                self.replay_timing.count_frame(now_ms, replay, self.run.timeline.now());
+                self.continue_replay(&deadline);
+            }
             Playback::Measuring(_) => self.continue_measuring(&deadline),
             Playback::Playing => {
                 let watched = self.watched_messages();

@@ -6,6 +6,7 @@
 mod advance;
 mod automatic_pace;
 mod branches;
+mod browser;
 mod commands;
 mod fixed_speed;
 mod guided;
@@ -13,6 +14,7 @@ mod headline;
 mod held_messages;
 mod layout;
 mod lecture;
+mod memory;
 mod motion;
 mod notices;
 mod offers;
@@ -44,6 +46,7 @@ use ringside_lab::{Duration, Instant, Lab};
 use ringside_teaching::lesson::Lesson;
 
 pub(crate) use notices::Cause;
+pub use playback::ReplayProgress;
 pub(crate) use playback::{Playback, Replay};
 pub(crate) use remarks::Remark;
 pub use run::Change;
@@ -58,8 +61,7 @@ use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Deadline, Environment};
 use crate::guide::Guide;
 use crate::message::{
-    BrowserMessage, LayoutMessage, LessonMessage, Message, PuzzleMessage, RunMessage,
-    SelectionMessage, UrlMessage,
+    LayoutMessage, LessonMessage, Message, PuzzleMessage, RunMessage, SelectionMessage,
 };
 use crate::part::{Loading, Part, Parts};
 use crate::state::embedding::Embedding;
@@ -101,6 +103,8 @@ pub struct Session {
     pub(crate) playback: Playback,
     pub(crate) speed: SpeedChoice,
     pacing: Pacing,
+    replay_timing: playback::ReplayTiming,
+    memory: memory::MemoryWatch,
     pub(crate) motion: motion::MotionState,
     /// The timeline's mark (a notable event) that the user has just jumped to, if any.
     pub(crate) reached_mark: Option<Mark>,
@@ -143,6 +147,8 @@ pub struct Session {
     /// Whether the user has moved the pointer or pressed a key. Until then, the app preloads no further code.
     has_user_interacted: bool,
     pub(crate) parts: Parts,
+    /// Whether the app's page could be downloaded after the last download that failed.
+    pub(crate) can_reload: bool,
     /// For each kind of `Timer`, whether it is running.
     running_timers: [bool; Timer::COUNT],
     /// Whether a new view model has to be built in the current animation frame.
@@ -162,6 +168,8 @@ impl Session {
             playback: Playback::Paused,
             speed: storage.get(StorageKey::Speed).and_then(SpeedChoice::parse).unwrap_or_default(),
             pacing: Pacing::default(),
+            replay_timing: playback::ReplayTiming::default(),
+            memory: memory::MemoryWatch::default(),
             motion: motion::MotionState::default(),
             reached_mark: None,
             step_count: 0,
@@ -188,6 +196,7 @@ impl Session {
             is_progress_unstored: false,
             has_user_interacted: false,
             parts: Parts::default(),
+            can_reload: false,
             running_timers: [false; Timer::COUNT],
             is_view_model_outdated: false,
             inbox: VecDeque::new(),
@@ -260,7 +269,11 @@ impl Session {
             Message::DismissNotice => self.notice = None,
             Message::Form(message) => self.handle_form(message),
             Message::Selection(message) => self.handle_selection(message),
-            Message::Layout(message) => self.handle_layout(message),
+            Message::Layout(message) => {
+                // A click on a view that did not arrive asks for it again.
+                self.parts.forget_failures();
+                self.handle_layout(message);
+            }
             Message::Time(message) => self.handle_time(message),
             Message::Browser(message) => self.handle_browser(message),
             Message::Window(message) => self.handle_window(message),
@@ -290,48 +303,6 @@ impl Session {
             Message::View(ref view_message) => return Some((view_message.part(), message)),
         }
         None
-    }
-
-    fn handle_browser(&mut self, message: BrowserMessage) {
-        match message {
-            BrowserMessage::FirstInput => self.has_user_interacted = true,
-            BrowserMessage::Timer(timer) => {
-                self.running_timers[timer as usize] = false;
-                match timer {
-                    Timer::SaveUrl if self.is_url_outdated() => {
-                        self.post(UrlMessage::Save);
-                    }
-                    Timer::Notice => self.expire_notice(),
-                    Timer::Puzzle => self.post(PuzzleMessage::Tick),
-                    Timer::SaveUrl | Timer::Refresh | Timer::Headline | Timer::Work => {}
-                }
-            }
-            BrowserMessage::PartMissing(part) => {
-                self.parts.set(part, Loading::Failed);
-                if part == Part::Url {
-                    // The code that writes the URL could not be downloaded. Pretend that the URL is saved, so that the
-                    // download is retried at the next change and not each time the timer expires.
-                    self.mark_url_saved();
-                }
-            }
-            BrowserMessage::RetryParts => {
-                for part in self.parts.failed() {
-                    self.load_part(part);
-                }
-            }
-            BrowserMessage::WorkerMissing => self.notify(Notice::missing_code()),
-            BrowserMessage::Reload => {
-                // A run that is on its way to a moment would not be stored.
-                self.complete_seek();
-                self.emit(Effect::Reload);
-            }
-            BrowserMessage::NotStored(key) => self.report_not_stored(key),
-            BrowserMessage::UrlRefused => self.url_state.on_write_refused(),
-            BrowserMessage::ReducedMotion(is_reduced) => {
-                self.environment.reduced_motion = is_reduced;
-                self.end_motion();
-            }
-        }
     }
 
     /// Returns the run at the current moment.

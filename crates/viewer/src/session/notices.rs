@@ -42,8 +42,8 @@ pub(crate) enum Cause {
     HealthyLinks,
     /// The key field is empty.
     NoKey,
-    /// This part is not loaded.
-    MissingPart(Part),
+    /// This part is not loaded, or else the code of a worker.
+    MissingCode(Option<Part>),
 }
 
 impl Session {
@@ -125,7 +125,7 @@ impl Session {
             Cause::Replay => self.is_replaying_link(),
             Cause::HealthyLinks => self.are_links_healthy(),
             Cause::NoKey => self.selection.key.is_empty(),
-            Cause::MissingPart(part) => !self.parts.is_installed(*part),
+            Cause::MissingCode(part) => part.is_none_or(|part| !self.parts.is_installed(part)),
         });
         if !holds {
             self.notice = None;

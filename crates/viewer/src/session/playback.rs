@@ -15,6 +15,12 @@ use crate::message::Message;
 use crate::state::notice::Notice;
 use crate::state::view_params::Position;
 
+/// A longer time between two frames of a replay means that the tab was hidden or the replay held, in milliseconds.
+const MAX_FRAME_MS: f64 = 500.0;
+
+/// The real time after which a replay's speed is known, in milliseconds.
+const MIN_TIMED_MS: f64 = 1_000.0;
+
 /// What moves the run. Every state but `Paused` needs animation frames.
 pub(crate) enum Playback {
     Paused,
@@ -55,9 +61,44 @@ pub(crate) struct Replay {
 
 impl Replay {
     /// Returns the part of the way that lies before `now`, from 0 to 1.
-    pub(crate) fn progress(self, now: Instant) -> f64 {
+    fn share(self, now: Instant) -> f64 {
         let from = self.skip_from.unwrap_or_default();
         (now.as_ms() - from.as_ms()) / self.until.since(from).as_ms().max(1.0)
+    }
+}
+
+/// How far a replay has come.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct ReplayProgress {
+    /// The part of the way that is done, from 0 to 1.
+    pub share: f64,
+    /// The real time that the rest will take at the speed so far, once that speed is known.
+    pub seconds_left: Option<u64>,
+    /// Whether the replay waits for the user, because memory is running out.
+    pub is_held: bool,
+}
+
+/// The real time that the present replay has taken.
+#[derive(Debug, Default)]
+pub(super) struct ReplayTiming {
+    first_share: Option<f64>,
+    last_frame_ms: Option<f64>,
+    spent_ms: f64,
+    pub(super) is_held: bool,
+}
+
+impl ReplayTiming {
+    /// Counts a frame at which the replay stands at `now`.
+    pub(super) fn count_frame(&mut self, now_ms: f64, replay: Replay, now: Instant) {
+        self.first_share.get_or_insert(replay.share(now));
+        let last_ms = self.last_frame_ms.replace(now_ms).unwrap_or(now_ms);
+        self.spent_ms += (now_ms - last_ms).min(MAX_FRAME_MS);
+    }
+
+    fn seconds_left(&self, share: f64) -> Option<u64> {
+        let done = share - self.first_share?;
+        let is_known = self.spent_ms >= MIN_TIMED_MS && done > 0.0 && !self.is_held;
+        is_known.then(|| (self.spent_ms / 1e3 * (1.0 - share) / done).ceil() as u64)
     }
 }
 
@@ -94,6 +135,12 @@ impl Session {
         matches!(self.playback, Playback::Replaying(_))
     }
 
+    pub(crate) fn replay_progress(&self) -> Option<ReplayProgress> {
+        let share = self.playback.replay()?.share(self.lab().now());
+        let seconds_left = self.replay_timing.seconds_left(share);
+        Some(ReplayProgress { share, seconds_left, is_held: self.replay_timing.is_held })
+    }
+
     /// Whether the run has commands and time that its replay has yet to reach.
     pub(crate) const fn is_replaying_link(&self) -> bool {
         matches!(self.playback, Playback::Replaying(Replay { skip_from: None, .. }))
@@ -112,6 +159,7 @@ impl Session {
             Playback::PreparingStory(..) => self.end_story(),
             Playback::Paused | Playback::Playing | Playback::Replaying(_) => {}
         }
+        self.replay_timing = ReplayTiming::default();
         self.pacing.restart();
         self.is_view_model_outdated = true;
     }

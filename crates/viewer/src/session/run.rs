@@ -132,6 +132,7 @@ impl Session {
             Playback::Replaying(replay) => Some(Replay { then_play: false, ..replay }),
             _ => None,
         };
+        self.memory.forget_warning();
         // A story can override the user's view and speed. Restore them.
         let choices_before_story = self.guide.leave_run(run.scenario == self.run.scenario);
         if choices_before_story.restores_view {

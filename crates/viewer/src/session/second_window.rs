@@ -7,6 +7,7 @@ use crate::effect::Effect;
 use crate::message::WindowMessage;
 use crate::part::Part;
 use crate::state::embedding::Embedding;
+use crate::state::notice::Notice;
 use crate::state::storage::StorageKey;
 
 impl Session {
@@ -32,10 +33,19 @@ impl Session {
                 )));
                 self.load_part(Part::SecondWindow);
                 self.has_second_window = true;
+                if self.environment.is_in_frame {
+                    let text = text!("In a frame, the second window may stay empty.");
+                    self.notify(Notice::framed(text));
+                }
             }
             WindowMessage::Blocked => {
                 self.has_second_window = false;
-                self.refuse(text!("The browser has blocked the second window."));
+                let text = text!("The browser has blocked the second window.");
+                if self.environment.is_in_frame {
+                    self.notify(Notice::framed(text));
+                } else {
+                    self.refuse(text);
+                }
             }
             WindowMessage::Connected(is_connected) => self.has_second_window = is_connected,
         }

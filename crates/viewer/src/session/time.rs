@@ -54,6 +54,10 @@ impl Session {
             TimeMessage::SkipTenMinutes => self.skip_ten_minutes(),
             TimeMessage::StopReplay if self.is_replaying_link() => self.post(RunMessage::CutReplay),
             TimeMessage::StopReplay => self.end_skip(),
+            TimeMessage::ContinueReplay => {
+                self.replay_timing.is_held = false;
+                self.notice = None;
+            }
         }
     }
 

@@ -24,6 +24,8 @@ pub struct Notice {
     pub text: String,
     /// The button beside the text, if there is one.
     pub action: Option<NoticeAction>,
+    /// A text for the user to copy by hand. Such a notice is shown as a dialog with a field.
+    pub to_copy: Option<String>,
 }
 
 /// The button of a notice.
@@ -31,20 +33,20 @@ pub struct Notice {
 pub enum NoticeAction {
     /// Brings back the run that was left.
     Undo,
-    /// Reloads the app.
-    Reload,
+    /// Downloads the missing code again.
+    TryAgain,
+    /// Opens the app outside the frame that it is in.
+    OpenOwnTab,
     /// Copies a link with the student's progress.
     CopyProgress,
     /// Takes back the last change of a lecture.
     UndoLectureChange,
-    /// Shows the link of a lecture, which the clipboard has refused.
-    ShowLectureLink,
 }
 
 impl Notice {
     /// Creates a notice that something was done.
     pub fn info(text: impl Into<String>) -> Self {
-        Self { tone: NoticeTone::Info, text: text.into(), action: None }
+        Self { tone: NoticeTone::Info, text: text.into(), action: None, to_copy: None }
     }
 
     /// Creates a notice that another run was opened, with a button that brings back the one that was left.
@@ -59,10 +61,18 @@ impl Notice {
 
     /// Creates a notice that some of the app's code did not arrive.
     pub fn missing_code() -> Self {
-        let text = text!(
-            "Part of the app could not be loaded. Check the network, or reload in case the app was updated."
-        );
-        Self { action: Some(NoticeAction::Reload), ..Self::refused(text) }
+        let text = text!("Part of the app could not be loaded. Check the network.");
+        Self { action: Some(NoticeAction::TryAgain), ..Self::refused(text) }
+    }
+
+    /// Creates a notice that says why the user has to copy a text by hand.
+    pub fn copy_by_hand(reason: &str, text: String) -> Self {
+        Self { to_copy: Some(text), ..Self::refused(reason) }
+    }
+
+    /// Creates a notice about something that the frame around the app may forbid.
+    pub fn framed(text: impl Into<String>) -> Self {
+        Self { action: Some(NoticeAction::OpenOwnTab), ..Self::refused(text) }
     }
 
     /// Creates the notice that a worker has ended in a trap.
@@ -80,15 +90,12 @@ impl Notice {
 
     /// Creates a notice that something was refused.
     pub fn refused(text: impl Into<String>) -> Self {
-        Self {
-            tone: NoticeTone::Refused,
-            text: ringside_lab::format::shortened_message(&text.into()),
-            action: None,
-        }
+        let text = ringside_lab::format::shortened_message(&text.into());
+        Self { tone: NoticeTone::Refused, ..Self::info(text) }
     }
 
     /// Creates a notice that the app could not open the run in its URL.
     pub fn damaged(text: impl Into<String>) -> Self {
-        Self { tone: NoticeTone::Damaged, text: text.into(), action: None }
+        Self { tone: NoticeTone::Damaged, ..Self::info(text) }
     }
 }

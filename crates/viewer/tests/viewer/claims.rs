@@ -230,7 +230,7 @@ fn nodes_shows_who_takes_the_requests_of_a_crashed_node() {
                 .as_deref()
                 .and_then(|note| note.strip_prefix("was "))
                 .expect("a former load");
-            assert!(cell.former > Some(0));
+            assert!(cell.former > Some(0), "seed {seed}, row {row}: {cell:?}");
             [former, &cell.figure].map(|figure| figure.parse::<f64>().expect("a number"))
         };
         let [[crashed, none], [before, after]] = [0, 1].map(load);
@@ -297,7 +297,7 @@ fn every_field_of_the_settings_gets_its_answer_in_over_time_and_in_all_keys() {
         ),
         (
             |settings| settings.hints.most_per_target = 5,
-            "At most 5 hints per replica: ",
+            "A limit of 5 hints per replica: ",
             "no hint was refused",
         ),
         (

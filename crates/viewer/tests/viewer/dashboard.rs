@@ -139,7 +139,7 @@ fn a_skip_shows_the_whole_run_and_can_be_stopped() {
     let mut tab = lab_at("long-outage", 1);
     let start = tab.now();
     tab.send(TimeMessage::SkipTenMinutes);
-    assert_eq!(tab.model().snapshot.replay_progress, Some(0.0));
+    assert_eq!(tab.model().snapshot.replay_progress.map(|progress| progress.share), Some(0.0));
     tab.send(TimeMessage::StopReplay);
     tab.wait_ms(1_000);
     assert_eq!(tab.now(), start);

@@ -259,7 +259,7 @@ fn a_lecture_that_is_too_long_for_a_link_offers_its_file() {
     tab.send(LectureMessage::CopyLink);
     assert_eq!(
         (tab.clipboard(), &tab.model().snapshot.lecture_dialog),
-        (None, &Some(LectureDialog::Link(None)))
+        (None, &Some(LectureDialog::TooLongForLink))
     );
     tab.drop_file("cut.json", &lecture.to_json()[..3_000]);
     assert_says(tab.notice(), "cut.json was not opened");

@@ -95,6 +95,32 @@ fn an_action_whose_part_does_not_arrive_says_so_and_can_be_repeated() {
 }
 
 #[test]
+fn try_again_repeats_the_action_and_a_reload_is_offered_only_if_it_can_succeed() {
+    let mut tab = Tab::first_visit();
+    tab.browser.missing = vec![Part::Navigation];
+    tab.open_built_in("crash");
+    assert!(!tab.model().can_reload);
+    tab.send(BrowserMessage::PageReachable(true));
+    assert!(tab.model().can_reload);
+    tab.send(BrowserMessage::RetryParts);
+    assert_says(tab.notice(), "could not be loaded");
+    assert!(!tab.model().can_reload);
+    tab.browser.missing.clear();
+    tab.send(BrowserMessage::RetryParts);
+    assert_eq!(tab.model().title, Tab::scenario("crash").model().title);
+}
+
+#[test]
+fn a_click_on_a_view_that_did_not_arrive_asks_for_it_again() {
+    let mut tab = Tab::quiet();
+    tab.browser.missing = vec![Part::View(ViewKind::Merkle)];
+    tab.look(ViewKind::Merkle);
+    tab.browser.missing.clear();
+    tab.look(ViewKind::Merkle);
+    assert!(tab.model().is_ready(Part::View(ViewKind::Merkle)));
+}
+
+#[test]
 fn without_the_code_for_the_url_only_a_change_tries_again() {
     let mut browser = Browser::with_fixed_speed();
     browser.missing = vec![Part::Url];

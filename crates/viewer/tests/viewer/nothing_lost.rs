@@ -250,3 +250,42 @@ fn the_first_window_sends_to_the_second_again_after_its_reload() {
         "a duplicate of the tab does not send"
     );
 }
+
+const GIGABYTE: u64 = 1_000_000_000;
+
+#[test]
+fn a_run_pauses_when_the_memory_grows_beyond_two_gigabytes_and_can_go_on() {
+    let mut tab = Tab::scenario("healthy");
+    let plays_with = |tab: &mut Tab, bytes| {
+        tab.send(TimeMessage::Play(true));
+        tab.viewer.record_memory(bytes);
+        tab.frame();
+        tab.model().playing
+    };
+    assert!(plays_with(&mut tab, 2 * GIGABYTE));
+    assert!(!plays_with(&mut tab, 2 * GIGABYTE + GIGABYTE / 10));
+    assert_says(tab.notice(), "2.1 GB of memory, and stops at about 4 GB. Lower the requests");
+    assert!(plays_with(&mut tab, 2 * GIGABYTE + GIGABYTE / 2), "she goes on at her own risk");
+    assert!(!plays_with(&mut tab, 3 * GIGABYTE));
+    tab.open_built_in("crash");
+    assert!(plays_with(&mut tab, 3 * GIGABYTE), "a small run fits into the memory that is free");
+    assert!(!plays_with(&mut tab, 3 * GIGABYTE + 1));
+}
+
+#[test]
+fn a_replay_tells_its_time_left_and_waits_when_memory_runs_out() {
+    let (mut tab, end) = replaying();
+    let progress = |tab: &Tab| tab.model().snapshot.replay_progress.expect("a replay");
+    assert_eq!(progress(&tab).seconds_left, None);
+    tab.wait_until(|model| {
+        model.snapshot.replay_progress.is_some_and(|progress| progress.seconds_left > Some(0))
+    });
+    tab.viewer.record_memory(3 * GIGABYTE);
+    tab.frame();
+    let held = progress(&tab);
+    (0..20).for_each(|_| tab.frame());
+    assert!(held.is_held && progress(&tab) == held, "{held:?}");
+    tab.send(TimeMessage::ContinueReplay);
+    finish_replay(&mut tab);
+    assert_eq!(tab.moment(), end);
+}

@@ -114,7 +114,7 @@ fn a_long_link_is_replayed_over_several_frames() {
     let browser = Browser::default();
     browser.work_ms.set(20.0);
     let mut other = browser.open(&tab.share());
-    assert!(other.model().snapshot.replay_progress.is_some_and(|share| share < 1.0));
+    assert!(other.model().snapshot.replay_progress.is_some_and(|progress| progress.share < 1.0));
     other.wait_until(|model| model.snapshot.replay_progress.is_none());
     assert_eq!((other.moment(), other.model().playing), (tab.moment(), false));
 }

@@ -11,7 +11,7 @@ use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::worker::WorkerKind;
-use ringside_viewer::{LayoutMessage, Message, ViewModel};
+use ringside_viewer::{BrowserMessage, LayoutMessage, Message, ViewModel};
 
 use crate::harness::{Tab, assert_says};
 
@@ -191,4 +191,27 @@ fn a_trap_in_a_worker_ends_only_its_work() {
     assert!(!tab.run_worker(WorkerKind::Comparer), "the same table would stop again");
     tab.set_quorum(2, 2, 2);
     assert!(tab.run_worker(WorkerKind::Comparer));
+}
+
+#[test]
+fn the_questions_of_a_stopped_worker_get_an_answer_and_can_be_asked_again() {
+    let mut tab = Tab::quiet();
+    tab.send(LayoutMessage::ShowPanel(Some(SidePanel::Guarantees)));
+    tab.send(Message::WorkerStopped(WorkerKind::Prover));
+    let snapshot = tab.model().snapshot.clone();
+    let answer = snapshot.model_check_results.get(snapshot.frame.quorum, Question::StaleRead);
+    assert_says(answer.expect("an answer").describe(), "has stopped with an error");
+    assert!(!tab.run_worker(WorkerKind::Prover));
+    tab.send(BrowserMessage::RetryParts);
+    assert!(tab.run_worker(WorkerKind::Prover));
+
+    let mut tab = Tab::scenario("healthy");
+    tab.send(LayoutMessage::ShowPanel(Some(SidePanel::Measurements)));
+    tab.send(Message::WorkerStopped(WorkerKind::Predictor));
+    assert!(matches!(tab.model().snapshot.predictions.curve, Some(Err(_))));
+    assert!(!tab.run_worker(WorkerKind::Predictor));
+    tab.send(BrowserMessage::RetryParts);
+    tab.run_worker_until(WorkerKind::Predictor, |model| {
+        model.snapshot.predictions.curve().is_some()
+    });
 }

@@ -192,6 +192,8 @@ fn write_site(context: &Context, program_folder: &Path, site_folder: &Path) -> R
     }
     manual::write(&context.project, site_folder)?;
     document.add_meta("manual", manual::FOLDER);
+    let program_bytes = read(&program_folder.join("main_bg.wasm"))?.len();
+    document.add_meta("program-bytes", &program_bytes.to_string());
     document.add_security_policy(policy::of_site);
     let index_path = site_folder.join("index.html");
     write_file(&index_path, &document.text)?;

@@ -31,8 +31,8 @@ pub(super) fn dialog(runtime: &Runtime, model: &ViewModel) -> Html {
         (Some(LectureDialog::ReadyParts(groups)), _) => {
             (text!("Add a ready part"), ready_parts(runtime, model, groups))
         }
-        (Some(LectureDialog::Link(url)), _) => {
-            (text!("The lecture’s link"), link(runtime, url.clone()))
+        (Some(LectureDialog::TooLongForLink), _) => {
+            (text!("The lecture’s link"), too_long_for_link(runtime))
         }
         (Some(dialog), _) => {
             (text!("Handout"), html! { <HandoutProgress dialog={dialog.clone()} /> })
@@ -156,14 +156,11 @@ fn ready_parts(runtime: &Runtime, model: &ViewModel, groups: &[ReadyGroup]) -> H
     }
 }
 
-fn link(runtime: &Runtime, url: Option<String>) -> Html {
-    let select = |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
+fn too_long_for_link(runtime: &Runtime) -> Html {
     html! {
-        if let Some(url) = url {
-            <label class="field">{ text!("Copy link") }<input type="text" readonly={true} value={url} onfocus={select} /></label>
-        } else {
+        <>
             <p>{ text!("This lecture is too long for a link. Pass its file on instead: it opens by a drop on the app.") }</p>
             <div>{ save_button(runtime, "primary") }</div>
-        }
+        </>
     }
 }

@@ -41,6 +41,8 @@ pub(crate) fn puzzles_screen(runtime: &Runtime, model: &ViewModel) -> Html {
         <div class="puzzles">
             if model.embedding.is_none() {
                 { bar(runtime, model, frame.table()) }
+            } else {
+                { notices(runtime, model) }
             }
             { match &**frame {
                 PuzzleFrame::Course(frame) => course(runtime, frame),

@@ -59,8 +59,8 @@ pub enum LectureDialog {
     /// The parts of the presented lecture.
     Parts,
     ReadyParts(Rc<Vec<ReadyGroup>>),
-    /// The link, or `None` if the lecture is too long for one.
-    Link(Option<String>),
+    /// The advice for a lecture that is too long for a link.
+    TooLongForLink,
     /// The making of the handout. Once a step is ready, it waits for [`LectureMessage::HandoutPicture`](super::LectureMessage).
     Handout {
         done: usize,

@@ -33,7 +33,7 @@ use crate::runs::navigation::lectures::{leave_lecture, open_blank_run};
 use crate::runs::share::is_local;
 use crate::session::Session;
 use crate::state::lecture::{LectureMode, LecturePlace};
-use crate::state::notice::{Notice, NoticeAction};
+use crate::state::notice::Notice;
 use crate::state::view_params::ViewParams;
 use handout::Handout;
 use library::Library;
@@ -99,9 +99,6 @@ impl Lectures {
                     &session.environment.storage,
                 ))));
             }
-            LectureMessage::ShowLink => {
-                self.dialog = Some(LectureDialog::Link(url_of(session, open)));
-            }
             LectureMessage::Change(change) => {
                 if open.change(session, change) {
                     self.dialog = None;
@@ -132,7 +129,7 @@ impl Lectures {
             }
             LectureMessage::CopyLink => match url_of(session, open) {
                 Some(url) => session.emit(copy_link(url)),
-                None => self.dialog = Some(LectureDialog::Link(None)),
+                None => self.dialog = Some(LectureDialog::TooLongForLink),
             },
             LectureMessage::BeginHandout if !open.lecture.parts.is_empty() => {
                 let mut handout = Handout::new(session, open, url_of(session, open));
@@ -163,12 +160,7 @@ fn copy_link(url: String) -> Effect {
     } else {
         text!("Link copied. It has the lecture as it is now, without later changes.")
     };
-    let refused = Notice::refused(text!("The browser denies access to the clipboard."));
-    Effect::CopyToClipboard {
-        text: url,
-        done: Notice::info(done),
-        refused: Notice { action: Some(NoticeAction::ShowLectureLink), ..refused },
-    }
+    Effect::CopyToClipboard { text: url, done: Notice::info(done) }
 }
 
 impl Feature for Lectures {

@@ -100,13 +100,7 @@ fn copy_effect(text: String, app_url: &str) -> Effect {
     } else {
         text!("The assignment is copied. Paste it into your course site or an email.")
     };
-    Effect::CopyToClipboard {
-        done: Notice::info(done),
-        refused: Notice::refused(text!(
-            "The browser denies access to the clipboard. Copy the text below the row."
-        )),
-        text,
-    }
+    Effect::CopyToClipboard { text, done: Notice::info(done) }
 }
 
 /// Turns a clause into a sentence.

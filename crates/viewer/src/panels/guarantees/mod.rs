@@ -9,6 +9,7 @@ use std::rc::Rc;
 use ringside_lab::Quorum;
 use ringside_lab::guarantees::Invariant;
 use ringside_lab::model_checking::{ModelCheckResult, ModelSetup, Question};
+use ringside_language::text;
 
 use crate::effect::Effect;
 use crate::model::{Feature, Snapshot};
@@ -40,6 +41,8 @@ pub struct Proofs {
     next_number: u32,
     /// The numbers of the questions that the worker is working on.
     ordered: Vec<u32>,
+    /// The numbers of the questions that a stopped worker has left.
+    given_up: Vec<u32>,
 }
 
 #[derive(Debug)]
@@ -77,6 +80,20 @@ impl Feature for Proofs {
         if let Some(asked) = self.asked.iter_mut().find(|asked| asked.number == number) {
             asked.answer = Some(Rc::new(answer));
         }
+    }
+
+    fn on_worker_stopped(&mut self, _session: &mut Session) {
+        let reason = text!("Model checking has stopped with an error.").to_owned();
+        let answer = Rc::new(ModelCheckResult::Unsupported(reason));
+        for asked in self.asked.iter_mut().filter(|asked| self.ordered.contains(&asked.number)) {
+            asked.answer = Some(answer.clone());
+        }
+        self.given_up.append(&mut self.ordered);
+    }
+
+    fn on_retry(&mut self) {
+        let given_up = std::mem::take(&mut self.given_up);
+        self.asked.retain(|asked| !given_up.contains(&asked.number));
     }
 
     fn poll_effect(&mut self) -> Option<Effect> {

@@ -171,6 +171,10 @@ impl Feature for Settings {
         session.show_settings(Some(SettingsGroup::Network));
     }
 
+    fn on_worker_stopped(&mut self, _session: &mut Session) {
+        self.reading = None;
+    }
+
     fn on_change(&mut self, _session: &mut Session, _change: Change) {
         self.refusal = None;
     }

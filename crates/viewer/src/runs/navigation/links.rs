@@ -15,7 +15,7 @@ use crate::state::language::Language;
 use crate::state::notice::Notice;
 use crate::state::place::{ExampleStep, Step, TourStep};
 use crate::state::view_params::ViewParams;
-use crate::views::cases::CaseMessage;
+use crate::views::cases::spec::CaseMessage;
 
 /// The reason why a URL's fragment opens no run. Its text completes a sentence for the user.
 #[derive(Debug, Error)]

@@ -5,6 +5,7 @@ use ringside_language::text;
 use ringside_teaching::puzzle::SOLVED_PREFIX;
 
 use crate::effect::Effect;
+use crate::environment::Environment;
 use crate::runs::url::{puzzle_fragment, replace_url, whole_run};
 use crate::session::{PuzzleLink, Session};
 use crate::state::notice::Notice;
@@ -63,24 +64,15 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
             text!("Link copied. It has the solutions of the puzzles.")
         }
         Some(_) => text!("Link copied. It holds no solution."),
+        None if is_in_address_bar && session.environment.is_in_frame => text!("Link copied."),
         None if is_in_address_bar => text!("Link copied. It is in the address bar, too."),
         None => text!("Link copied. It opens this run, without the lecture."),
     };
-    let refused = if is_in_address_bar {
-        text!(
-            "The link is in the address bar: copy it from there. The browser denies access to the clipboard."
-        )
-    } else {
-        text!("The browser denies access to the clipboard.")
-    };
-    session.emit(Effect::CopyToClipboard {
-        text: format!(
-            "{}{}#{fragment}",
-            session.environment.app_url, session.environment.parameters
-        ),
-        done: Notice::info(done),
-        refused: Notice::info(refused),
-    });
+    // The reader of a link from an embedded app wants the whole app.
+    let Environment { app_url, parameters, .. } = &session.environment;
+    let parameters = if session.embedding().is_some() { "" } else { parameters };
+    let text = format!("{app_url}{parameters}#{fragment}");
+    session.emit(Effect::CopyToClipboard { text, done: Notice::info(done) });
 }
 
 /// Returns the fragment for Share: the name of an untouched story, or else the [`present_fragment`].

@@ -172,6 +172,10 @@ impl Feature for Compare {
         self.frame = None;
     }
 
+    fn on_retry(&mut self) {
+        self.settings.take_if(|_| self.has_stopped);
+    }
+
     fn update(&mut self, session: &mut Session) {
         if session.shows_measured_table() {
             // A replay passes through settings that the user has left behind.

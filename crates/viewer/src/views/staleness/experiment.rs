@@ -124,7 +124,11 @@ impl Experiment<'_> {
             (Subject::Quorum, _) => self.of_quorum(before),
             (Subject::Setting(path), _) => self.of_setting(path, before),
             (Subject::Other(Aspect::Coordinator), _) => Claim::always([MissedOwn, Stale], None),
-            (Subject::OtherTraffic, _) if self.lab.workload().shared_keys => self.of_shared_keys(),
+            (Subject::ReadShare | Subject::KeyCount | Subject::OtherTraffic, _)
+                if self.lab.workload().shared_keys =>
+            {
+                self.of_shared_keys()
+            }
             (_, ChangeKind::Cut) if before.faults > 0 => {
                 let trade = blame_earlier_writes(self.lab, &self.present.counts).map(|_| {
                     text!("With R + W > N, only writes from before can still be missed.").to_owned()
@@ -325,6 +329,7 @@ pub(crate) fn is_of_settings_panel(change: &ClusterChange) -> bool {
     match &change.subject {
         Subject::Setting(path) => !["read_repair", "hints.on", "anti_entropy.on", "quorum.sloppy"]
             .contains(&path.as_str()),
+        Subject::ReadShare | Subject::KeyCount | Subject::OtherTraffic => true,
         subject => matches!(subject, Subject::Other(Aspect::Coordinator | Aspect::Service)),
     }
 }

@@ -302,6 +302,14 @@ impl Feature for Staleness {
         self.worker_requests.store_answer(decode(answer), Rc::make_mut(&mut self.predictions));
     }
 
+    fn on_worker_stopped(&mut self, _session: &mut Session) {
+        self.worker_requests.give_up(Rc::make_mut(&mut self.predictions));
+    }
+
+    fn on_retry(&mut self) {
+        self.worker_requests.retry();
+    }
+
     fn on_change(&mut self, _session: &mut Session, _change: Change) {
         self.follower = one_write::WriteFollower::default();
         self.readings_inputs = None;

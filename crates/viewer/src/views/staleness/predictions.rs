@@ -12,6 +12,7 @@ use ringside_lab::fault_history::previous_quorum;
 use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
 use ringside_lab::views::staleness::{ModelError, ModelParameters, model_level};
 use ringside_lab::{Lab, Quorum};
+use ringside_language::text;
 use ringside_planning::compare::QuorumChoice;
 use ringside_sorted::sort_by;
 
@@ -105,6 +106,8 @@ pub(super) struct WorkerRequests {
     previous_quorum: Option<Quorum>,
     rows_request_number: u32,
     rows_inputs: Option<RowsInputs>,
+    /// Whether a stopped worker has left a request unanswered.
+    has_given_up: bool,
 }
 
 /// The inputs that the rows of the Compare table depend on.
@@ -186,6 +189,29 @@ impl WorkerRequests {
         let sizes = [quorum.n(), quorum.r(), quorum.w()];
         let job = prediction_job(wars, sizes, curve_times_ms(), CURVE_TRIALS);
         send(effects, &PredictorRequest::PreviousCurve(self.curve_request_number, Box::new(job)));
+    }
+
+    /// Answers the open requests with an error, because the worker has stopped. Other inputs start it again.
+    pub(super) fn give_up(&mut self, predictions: &mut Predictions) {
+        self.has_given_up = true;
+        let [is_curve_awaited, are_rows_awaited] = std::mem::take(&mut predictions.awaited);
+        if is_curve_awaited {
+            predictions.curve_choice = None;
+            predictions.previous_curve = None;
+            let reason = text!("the prediction has stopped with an error");
+            predictions.curve = Some(Err(WordedError::new(reason)));
+        }
+        if are_rows_awaited {
+            predictions.rows.clear();
+        }
+    }
+
+    /// Lets the requests that were given up be sent again.
+    pub(super) fn retry(&mut self) {
+        if std::mem::take(&mut self.has_given_up) {
+            self.curve_inputs = None;
+            self.rows_inputs = None;
+        }
     }
 
     /// Stores an answer to one of the latest requests, and drops any other answer.

@@ -341,11 +341,27 @@ impl Feature for Twins {
         }
         snapshot.view_frame = ViewFrame::Twins(self.last_frame.clone());
         snapshot.caption = caption(&self.last_frame);
-        snapshot.name_key(session);
+        // Only a differing answer belongs to the selected key. The counts are those of all keys.
+        if has_different_answers(&self.last_frame) {
+            snapshot.name_key(session);
+        }
         if !session.lab().workload().on {
             snapshot.add_offers(session, vec![Offer::StartTraffic]);
         }
     }
+}
+
+/// Whether the selected operation has returned different values in the two runs.
+fn has_different_answers(frame: &TwinsFrame) -> bool {
+    let answers = frame.runs.iter().flatten().filter_map(|run| run.ring.answer.as_ref());
+    let answers: Vec<_> = answers.filter(|answer| !answer.is_waiting).collect();
+    matches!(answers[..], [one, other] if one.values != other.values)
+}
+
+/// Compares the lost writes of the two runs, if their numbers differ.
+fn describe_lost_writes(frame: &TwinsFrame) -> Option<String> {
+    let [left, right] = frame.runs.as_ref()?.each_ref().map(|run| run.measured.convergence_ms.lost);
+    (left != right).then(|| text!("Lost writes: {left} in the first run, {right} in the second."))
 }
 
 fn caption(frame: &TwinsFrame) -> Caption {
@@ -357,6 +373,7 @@ fn caption(frame: &TwinsFrame) -> Caption {
         Some(progress) => {
             text!("The other run is catching up: {percent:.0}%", percent = progress * 100.0)
         }
+        None if let Some(lost_writes) = describe_lost_writes(frame) => lost_writes,
         None => count!(
             compared,
             "So far, {different} of # answer has differed.",
@@ -367,29 +384,23 @@ fn caption(frame: &TwinsFrame) -> Caption {
         return Caption::new(text!("Two runs at the same time."), progress_text);
     };
     let setting_name = twin_setting.display_name();
-    // Collect the values that the selected operation returned in each run.
-    let answers = frame.runs.iter().flatten().filter_map(|run| run.ring.answer.as_ref());
-    let answers: Vec<_> =
-        answers.filter(|answer| !answer.is_waiting).map(|answer| &answer.values).collect();
-    match answers[..] {
-        _ if frame.shown_setting == Some(twin_setting) => Caption::new(
-            text!("Both runs now have the same {setting}.", setting = setting_name),
-            progress_text,
-        ),
-        [one, other] if one != other => Caption::new(
-            text!("Only {setting} differs, and so does this answer.", setting = setting_name),
-            if frame.runs.iter().flatten().all(RunSnapshot::shows_fresh_read) {
-                text!("Neither read is stale, because neither has missed an acknowledged write.")
-                    .to_owned()
-            } else {
-                progress_text
-            },
-        ),
-        _ => Caption::new(
-            text!("Two runs that differ only in {setting}.", setting = setting_name),
-            progress_text,
-        ),
+    if frame.shown_setting == Some(twin_setting) {
+        let headline = text!("Both runs now have the same {setting}.", setting = setting_name);
+        return Caption::new(headline, progress_text);
     }
+    if !has_different_answers(frame) {
+        let headline = text!("Two runs that differ only in {setting}.", setting = setting_name);
+        return Caption::new(headline, progress_text);
+    }
+    let detail = if frame.runs.iter().flatten().all(RunSnapshot::shows_fresh_read) {
+        text!("Neither read is stale, because neither has missed an acknowledged write.").to_owned()
+    } else {
+        progress_text
+    };
+    Caption::new(
+        text!("Only {setting} differs, and so does this answer.", setting = setting_name),
+        detail,
+    )
 }
 
 /// Returns the default setting to compare with: another R if there is one, and otherwise 5% message loss.

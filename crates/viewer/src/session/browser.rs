@@ -1,0 +1,57 @@
+//! The events of the browser: timers, downloads that failed, and refusals.
+
+use super::{Cause, Session};
+use crate::effect::{Effect, Timer};
+use crate::message::{BrowserMessage, PuzzleMessage, UrlMessage};
+use crate::part::{Loading, Part};
+use crate::state::notice::Notice;
+
+impl Session {
+    pub(super) fn handle_browser(&mut self, message: BrowserMessage) {
+        match message {
+            BrowserMessage::FirstInput => self.has_user_interacted = true,
+            BrowserMessage::Timer(timer) => {
+                self.running_timers[timer as usize] = false;
+                match timer {
+                    Timer::SaveUrl if self.is_url_outdated() => {
+                        self.post(UrlMessage::Save);
+                    }
+                    Timer::Notice => self.expire_notice(),
+                    Timer::Puzzle => self.post(PuzzleMessage::Tick),
+                    Timer::SaveUrl | Timer::Refresh | Timer::Headline | Timer::Work => {}
+                }
+            }
+            BrowserMessage::PartMissing(part) => {
+                self.parts.set(part, Loading::Failed);
+                self.can_reload = false;
+                if part == Part::Url {
+                    // The code that writes the URL could not be downloaded. Pretend that the URL is saved, so that the
+                    // download is retried at the next change and not each time the timer expires.
+                    self.mark_url_saved();
+                }
+            }
+            BrowserMessage::RetryParts => {
+                self.notice.take_if(|(_, cause)| matches!(cause, Cause::MissingCode(_)));
+                for part in self.parts.failed() {
+                    self.load_part(part);
+                }
+            }
+            BrowserMessage::WorkerMissing => {
+                self.can_reload = false;
+                self.notify_while(Notice::missing_code(), Cause::MissingCode(None));
+            }
+            BrowserMessage::PageReachable(is_reachable) => self.can_reload = is_reachable,
+            BrowserMessage::Reload => {
+                // A run that is on its way to a moment would not be stored.
+                self.complete_seek();
+                self.emit(Effect::Reload);
+            }
+            BrowserMessage::NotStored(key) => self.report_not_stored(key),
+            BrowserMessage::UrlRefused => self.url_state.on_write_refused(),
+            BrowserMessage::ReducedMotion(is_reduced) => {
+                self.environment.reduced_motion = is_reduced;
+                self.end_motion();
+            }
+        }
+    }
+}
