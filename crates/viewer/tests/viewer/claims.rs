@@ -230,7 +230,7 @@ fn nodes_shows_who_takes_the_requests_of_a_crashed_node() {
                 .as_deref()
                 .and_then(|note| note.strip_prefix("was "))
                 .expect("a former load");
-            assert!(cell.former > Some(0), "seed {seed}, row {row}: {cell:?}");
+            assert_eq!(cell.former.map(|height| height > 0), Some(former != "0"), "{cell:?}");
             [former, &cell.figure].map(|figure| figure.parse::<f64>().expect("a number"))
         };
         let [[crashed, none], [before, after]] = [0, 1].map(load);

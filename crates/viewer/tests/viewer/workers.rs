@@ -206,7 +206,7 @@ fn the_questions_of_a_stopped_worker_get_an_answer_and_can_be_asked_again() {
     assert!(tab.run_worker(WorkerKind::Prover));
 
     let mut tab = Tab::scenario("healthy");
-    tab.send(LayoutMessage::ShowPanel(Some(SidePanel::Measurements)));
+    tab.look(ViewKind::Compare);
     tab.send(Message::WorkerStopped(WorkerKind::Predictor));
     assert!(matches!(tab.model().snapshot.predictions.curve, Some(Err(_))));
     assert!(!tab.run_worker(WorkerKind::Predictor));

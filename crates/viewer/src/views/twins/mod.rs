@@ -341,10 +341,7 @@ impl Feature for Twins {
         }
         snapshot.view_frame = ViewFrame::Twins(self.last_frame.clone());
         snapshot.caption = caption(&self.last_frame);
-        // Only a differing answer belongs to the selected key. The counts are those of all keys.
-        if has_different_answers(&self.last_frame) {
-            snapshot.name_key(session);
-        }
+        snapshot.name_key(session);
         if !session.lab().workload().on {
             snapshot.add_offers(session, vec![Offer::StartTraffic]);
         }
@@ -361,7 +358,8 @@ fn has_different_answers(frame: &TwinsFrame) -> bool {
 /// Compares the lost writes of the two runs, if their numbers differ.
 fn describe_lost_writes(frame: &TwinsFrame) -> Option<String> {
     let [left, right] = frame.runs.as_ref()?.each_ref().map(|run| run.measured.convergence_ms.lost);
-    (left != right).then(|| text!("Lost writes: {left} in the first run, {right} in the second."))
+    (left != right)
+        .then(|| text!("Lost writes of all keys: {left} in the first run, {right} in the second."))
 }
 
 fn caption(frame: &TwinsFrame) -> Caption {
