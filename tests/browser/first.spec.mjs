@@ -53,7 +53,7 @@ test('a student sees a stale value without a click, prevents it, and goes throug
   await ringside.click('Check and copy the link');
   await runUntilVisible(page.getByRole('heading', { name: 'Not yet.' }));
   await expect(ringside.clock).toHaveText('5.000000 s');
-  await expect(page.getByText(/The link is in the address bar|Link copied/)).toBeVisible();
+  await expect(page.getByText(/Copy the link from the menu|Link copied/)).toBeVisible();
   const failed = await command('grade', 'replicas', page.url()).catch((error) => error);
   expect([failed.code, failed.stdout]).toEqual([1, expect.stringMatching(/^1: fail/)]);
   const other = await command('grade', 'keys', page.url()).catch((error) => error);
@@ -73,7 +73,7 @@ test('a lecturer shows a stale read, R and W, and a partition, and hands out the
   await ringside.click('Stage');
   await ringside.pause();
   await ringside.click('Share');
-  await expect(page.getByText(/The link is in the address bar|Link copied/)).toBeVisible();
+  await expect(page.getByText(/Copy the link from the menu|Link copied/)).toBeVisible();
   const summary = JSON.parse(await command('run', page.url(), '--json'));
   expect([summary.staleness.stale, summary.digest]).toEqual([1, await ringside.digestText()]);
 });
@@ -107,7 +107,10 @@ test('Write, Read, N, R, W, the faults and the switches are in sight at once, am
     }
     for (const part of ofTheDemo) await expect(part, `${width} px`).toBeInViewport({ ratio: 0.99 });
     const controls = await page.locator('button:visible:not(.ring *)').count();
-    expect(controls - ofTheDemo.length).toBeLessThanOrEqual(35);
+    // Each of the five switches has a button without words, which opens its settings.
+    const options = page.getByRole('button', { name: /^Options of / });
+    await expect(options).toHaveText(['', '', '', '', '']);
+    expect(controls - ofTheDemo.length - (await options.count())).toBeLessThanOrEqual(35);
   }
   await expectNoViolations(page);
 });

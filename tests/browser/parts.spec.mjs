@@ -62,7 +62,8 @@ test('without a network, the app offers no reload, and goes on when the network 
 
 test('a part that is slow shows its progress below the top bar', { tag: '@release' }, async ({ page }) => {
   const ringside = await Ringside.open(page);
-  const { promise: isReleased, resolve: release } = Promise.withResolvers();
+  let release;
+  const isReleased = new Promise((resolve) => (release = resolve));
   await page.route('**/split_puzzles.wasm', (route) => isReleased.then(() => route.continue()));
   await ringside.button('Learn').click();
   await expect(page.locator('progress.download')).toBeVisible();

@@ -13,7 +13,6 @@ export const SUB_PATH = '/a/sub.js/path/';
 /** The folder with the site. */
 export const DIST = process.env.RINGSIDE_DIST ?? fileURLToPath(new URL('../../dist', import.meta.url));
 
-/** Like some older servers, this one knows no type for `.wasm`. */
 const TYPES = {
   '.css': 'text/css',
   '.html': 'text/html; charset=utf-8',
@@ -24,6 +23,7 @@ const TYPES = {
   '.png': 'image/png',
   '.svg': 'image/svg+xml',
   '.txt': 'text/plain; charset=utf-8',
+  '.wasm': 'application/wasm',
   '.woff2': 'font/woff2',
 };
 
@@ -49,14 +49,15 @@ export function fileFor(folder, url) {
   return isInside && existsSync(file) && statSync(file).isFile() ? file : null;
 }
 
-/** Answers a request with a file of a folder, or with 404. */
+/** Answers a request with a file of a folder, or with 404. Below the second path it knows no type for `.wasm`, like some older servers. */
 export function answerFrom(folder, request, response, cacheControl = 'no-store') {
   const file = fileFor(folder, request.url);
   if (!file) {
     response.writeHead(404, { 'content-type': 'text/plain' }).end('There is no such file.\n');
     return;
   }
-  const type = TYPES[extname(file)] ?? 'application/octet-stream';
+  const isUnknown = request.url.startsWith(SUB_PATH) && extname(file) === '.wasm';
+  const type = (!isUnknown && TYPES[extname(file)]) || 'application/octet-stream';
   response.writeHead(200, { 'content-type': type, 'cache-control': cacheControl });
   createReadStream(file).pipe(response);
 }

@@ -41,7 +41,7 @@ test('the app loads without an error, and axe finds nothing at any size', { tag:
   expect(wrong).toEqual([]);
 });
 
-test('the app works below a path', { tag: '@quick' }, async ({ page, baseURL }) => {
+test('the app works below a path, on a server that knows no type for .wasm', { tag: '@quick' }, async ({ page, baseURL }) => {
   expect(await open(page, baseURL, SUB_PATH)).toEqual([]);
 });
 

@@ -1,5 +1,7 @@
 //! Effects: what the viewer asks the browser to do.
 
+use ringside_language::text;
+
 use crate::part::Part;
 use crate::state::history::HistoryEntry;
 use crate::state::notice::Notice;
@@ -28,12 +30,14 @@ pub enum Effect {
     /// Reads a stored text again, and changes one line as [`with_line`](crate::state::storage::with_line) does. What another
     /// tab has stored in the other lines stays.
     StoreLine(StorageKey, String, Option<String>),
-    /// Puts a text on the clipboard, or else shows it in a field.
+    /// Puts a text on the clipboard, and shows one of two notices.
     CopyToClipboard {
         /// The text to copy.
         text: String,
         /// The notice if the text was copied.
         done: Notice,
+        /// The notice if the browser refuses.
+        refused: Notice,
     },
     /// Sends an order to a worker, which starts with its first order.
     SendToWorker(WorkerKind, Vec<u8>),
@@ -41,6 +45,15 @@ pub enum Effect {
     StopWorker(WorkerKind),
     /// Opens the second window at this URL.
     OpenSecondWindow(String),
+}
+
+impl Effect {
+    /// Returns the effect that copies a text, or else shows it in a field.
+    pub(crate) fn copy(text: String, done: &str) -> Self {
+        let reason = text!("The browser denies access to the clipboard.");
+        let refused = Notice::copy_by_hand(reason, text.clone());
+        Self::CopyToClipboard { text, done: Notice::info(done), refused }
+    }
 }
 
 /// A change of the tab's history. If the browser refuses a URL, the runtime sends

@@ -22,6 +22,7 @@ use crate::shell::story::story_bar;
 use crate::shell::time::time_line;
 use crate::shell::{
     PanelFrame, VIEW_BODY, ViewTabs, bar, notices, sentence, skip_links, skip_to_next_step,
+    waiting_bar,
 };
 use crate::views::ring::ring;
 use crate::widgets::set_marks;
@@ -95,7 +96,7 @@ fn screen(runtime: &Runtime, model: &ViewModel, name: Part) -> Html {
     if model.is_ready(name) || model.embedding.is_some() {
         return part(runtime, model, name);
     }
-    html! { <div class="awaited-screen">{ bar(runtime, model) }{ part(runtime, model, name) }</div> }
+    html! { <div class="awaited-screen">{ waiting_bar(runtime, model) }{ part(runtime, model, name) }</div> }
 }
 
 /// Renders the caption and the picture. An embedded run also has the timeline, and the requests if they are allowed.

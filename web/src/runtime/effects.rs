@@ -1,8 +1,6 @@
 //! Carrying out the viewer's effects in the browser.
 
 use gloo::timers::callback::Timeout;
-use ringside_language::text;
-use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::storage::with_line;
 use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{BrowserMessage, Effect, Message, Part, WindowMessage};
@@ -49,10 +47,8 @@ impl Runtime {
                 let stored = storage::load(key).unwrap_or_default();
                 self.carry_out(Effect::Store(key, with_line(&stored, &name, rest.as_deref())));
             }
-            Effect::CopyToClipboard { text, done } => spawn_local(async move {
-                let is_copied = url::copy_to_clipboard(&text).await;
-                let reason = text!("The browser denies access to the clipboard.");
-                runtime.send(if is_copied { done } else { Notice::copy_by_hand(reason, text) });
+            Effect::CopyToClipboard { text, done, refused } => spawn_local(async move {
+                runtime.send(if url::copy_to_clipboard(&text).await { done } else { refused });
             }),
             Effect::SendToWorker(kind, order) => self.send_to_worker(kind, order),
             Effect::StopWorker(kind) => self.0.workers.borrow_mut()[kind as usize] = None,

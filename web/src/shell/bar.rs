@@ -44,9 +44,7 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
                 { undo_and_reset(runtime, model.can_undo) }
             }
             if model.offers_settings() { { settings_button(runtime) } }
-            <button type="button" aria-haspopup="dialog" onclick={runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)))}>
-                { text!("Runs") }
-            </button>
+            { runs_button(runtime) }
             <button type="button" class="bar-learn" onclick={runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()))}>
                 { text!("Learn") }
             </button>
@@ -57,6 +55,26 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
             <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Picture::More) }</button>
             { main_menu(runtime, model) }
         </header>
+    }
+}
+
+/// Renders the bar while a screen with a bar of its own is loading.
+pub(crate) fn waiting_bar(runtime: &Runtime, model: &ViewModel) -> Html {
+    html! {
+        <header class="bar">
+            <h1 aria-label="Ringside"><span>{ "Ringside" }</span></h1>
+            { notices(runtime, model) }
+            { runs_button(runtime) }
+            { teach_and_manual(runtime) }
+        </header>
+    }
+}
+
+fn runs_button(runtime: &Runtime) -> Html {
+    html! {
+        <button type="button" aria-haspopup="dialog" onclick={runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)))}>
+            { text!("Runs") }
+        </button>
     }
 }
 

@@ -14,7 +14,7 @@ pub(crate) mod time;
 mod traffic_announcer;
 mod view_tabs;
 
-pub(crate) use bar::{bar, teach_and_manual};
+pub(crate) use bar::{bar, teach_and_manual, waiting_bar};
 pub(crate) use help::Help;
 pub(crate) use menus::{
     MAIN_MENU, SHARE_MENU, dialog_entry, keep_offline, main_menu, menu, menu_entry, share_button,

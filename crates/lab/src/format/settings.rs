@@ -186,7 +186,7 @@ mod tests {
         for (group, fields) in groups {
             match fields {
                 Value::Object(fields) => {
-                    paths.extend(fields.keys().map(|field| format!("{group}.{field}")))
+                    paths.extend(fields.keys().map(|field| format!("{group}.{field}")));
                 }
                 _ => paths.push(group),
             }

@@ -108,6 +108,7 @@ impl OneSidedFailures {
 
 /// What one choice does in one situation.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Cell {
     /// The worst verdict of any SLO in any phase.
     pub verdict: Verdict,

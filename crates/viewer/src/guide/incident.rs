@@ -45,7 +45,7 @@ fn is_offered(message: &Message) -> bool {
         | Message::Notify(_)
         | Message::DismissNotice
         | Message::WorkerAnswer(..)
-| Message::WorkerStopped(_) => true,
+        | Message::WorkerStopped(_) => true,
         other => opens_another_run(other),
     }
 }

@@ -62,6 +62,8 @@ pub enum RunMessage {
     CutReplay,
     /// Puts the link to the run into the address bar and on the clipboard.
     CopyLink,
+    /// Like [`Self::CopyLink`], for the menu "Share".
+    ShareLink,
     /// Like [`Self::CopyLink`], with the student's name in the link.
     HandIn,
     /// Stores the name with which the student signs her links.

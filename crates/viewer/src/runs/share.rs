@@ -15,7 +15,6 @@ use crate::model::{Feature, Snapshot};
 use crate::runs::navigation::sharing::shared_fragment;
 use crate::session::Session;
 use crate::state::embedding::Embedding;
-use crate::state::notice::Notice;
 use crate::state::place::{ExampleStep, Step};
 use crate::state::speed::SpeedChoice;
 use crate::state::view_params::ViewParams;
@@ -101,7 +100,7 @@ impl Feature for Share {
                 text!("The Markdown is copied. Put the saved picture next to your document."),
             ),
         };
-        session.emit(Effect::CopyToClipboard { text, done: Notice::info(done) });
+        session.emit(Effect::copy(text, done));
     }
 
     fn show(&mut self, _session: &Session, snapshot: &mut Snapshot) {

@@ -10,7 +10,7 @@ use crate::effect::{Effect, HistoryEffect};
 use crate::guide::{Phase, StoryState};
 use crate::message::{RunMessage, ShareMessage};
 use crate::model::Feature;
-use crate::runs::navigation::sharing::{copy_fragment, present_fragment};
+use crate::runs::navigation::sharing::{present_fragment, share_fragment};
 use crate::session::Session;
 use crate::state::embedding::Embedding;
 use crate::state::language::Language;
@@ -57,11 +57,11 @@ impl Feature for UrlWriter {
 fn share(session: &mut Session) {
     // Only a story's link needs the built-in scenarios, and a story has loaded them.
     if session.guide.standalone_story().is_some() {
-        session.post(RunMessage::CopyLink);
+        session.post(RunMessage::ShareLink);
     } else {
         session.complete_seek();
         let fragment = present_fragment(session);
-        copy_fragment(session, fragment);
+        share_fragment(session, fragment);
     }
     session.post(ShareMessage::Open);
 }

@@ -273,7 +273,7 @@ fn every_field_of_the_settings_gets_its_answer_in_over_time_and_in_all_keys() {
         (
             |settings| {
                 settings.versions.truncation =
-                    Some(Truncation { entries: 2, age: Duration::from_secs(1) })
+                    Some(Truncation { entries: 2, age: Duration::from_secs(1) });
             },
             "Clocks cut to 2 writers after 1 s: ",
             "truncated clocks since then",
@@ -327,15 +327,19 @@ fn every_field_of_the_settings_gets_its_answer_in_over_time_and_in_all_keys() {
         ),
     ];
     for (change, label, answer) in fields {
-        let mut tab = try_claim(&[Crash, Watch(5), Set(change), Wait(8)], 1);
-        for view in [
-            LayoutMessage::ShowView(ViewKind::Staleness),
-            LayoutMessage::ShowRing(RingPictureKind::AllKeys),
-        ] {
-            tab.send(view);
-            assert_says(tab.caption(), label);
-            assert_says(tab.caption().to_lowercase(), answer);
-        }
+        assert_answered(change, label, answer);
+    }
+}
+
+fn assert_answered(change: fn(&mut Settings), label: &str, answer: &str) {
+    let mut tab = try_claim(&[Crash, Watch(5), Set(change), Wait(8)], 1);
+    for view in [
+        LayoutMessage::ShowView(ViewKind::Staleness),
+        LayoutMessage::ShowRing(RingPictureKind::AllKeys),
+    ] {
+        tab.send(view);
+        assert_says(tab.caption(), label);
+        assert_says(tab.caption().to_lowercase(), answer);
     }
 }
 

@@ -102,7 +102,7 @@ impl SvgBuilder {
             "svg" => self.draw_svg(element),
             "canvas" => self.draw_canvas(element),
             "input" if element.matches("[type=checkbox]").unwrap_or(false) => {
-                self.draw_checkbox(element, &style)
+                self.draw_checkbox(element, &style);
             }
             _ => {
                 self.draw_box(element, &style);

@@ -114,7 +114,7 @@ fn resolve_siblings_form(runtime: &Runtime, lineage: &Lineage) -> Html {
         if let Some(field) = field.and_then(|field| field.dyn_into::<HtmlInputElement>().ok()) {
             match field.value() {
                 value if value.is_empty() => {
-                    submit_runtime.send(Notice::refused(text!("Type the merged value first.")))
+                    submit_runtime.send(Notice::refused(text!("Type the merged value first.")));
                 }
                 value => submit_runtime.send(VersionsMessage::Replace(Some(value))),
             }

@@ -160,7 +160,7 @@ fn copy_link(url: String) -> Effect {
     } else {
         text!("Link copied. It has the lecture as it is now, without later changes.")
     };
-    Effect::CopyToClipboard { text: url, done: Notice::info(done) }
+    Effect::copy(url, done)
 }
 
 impl Feature for Lectures {

@@ -23,7 +23,6 @@ use crate::message::RunMessage;
 use crate::model::{Feature, Snapshot};
 use crate::runs::share::is_local;
 use crate::session::Session;
-use crate::state::notice::Notice;
 use crate::state::puzzle_address;
 use class::ClassGrading;
 
@@ -100,7 +99,7 @@ fn copy_effect(text: String, app_url: &str) -> Effect {
     } else {
         text!("The assignment is copied. Paste it into your course site or an email.")
     };
-    Effect::CopyToClipboard { text, done: Notice::info(done) }
+    Effect::copy(text, done)
 }
 
 /// Turns a clause into a sentence.

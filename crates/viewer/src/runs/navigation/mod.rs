@@ -135,6 +135,7 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
         RunMessage::BackToGuide => way_back::return_to_guide(session),
         RunMessage::CutReplay => cut_replay(session),
         RunMessage::CopyLink => copy_link(session),
+        RunMessage::ShareLink => sharing::share_link(session),
         RunMessage::CopySolution(fragment) => hand_in(session, Ok(fragment)),
         RunMessage::HandIn => hand_in_run(session),
         RunMessage::SetStudent(name) => session.save_in_browser(StorageKey::Student, &name),

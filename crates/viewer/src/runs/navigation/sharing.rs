@@ -19,6 +19,12 @@ pub(super) fn copy_link(session: &mut Session) {
     copy_fragment(session, fragment);
 }
 
+pub(super) fn share_link(session: &mut Session) {
+    session.complete_seek();
+    let fragment = shared_fragment(session);
+    share_fragment(session, fragment);
+}
+
 /// Hands in the open challenge. The run in its link lasts to the end, so it need not wait for the check.
 pub(crate) fn hand_in_run(session: &mut Session) {
     let fragment = match session.guide.time_limit() {
@@ -48,10 +54,28 @@ pub(crate) fn signed(storage: &Storage, fragment: &str) -> String {
 
 /// Puts a link with this fragment into the address bar and on the clipboard.
 pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, LinkError>) {
-    let fragment = match fragment {
-        Ok(fragment) => fragment,
-        Err(error) => return session.refuse(text!("No link was copied: {error}.")),
-    };
+    if let Some((link, done)) = publish(session, fragment) {
+        session.emit(Effect::copy(link, &done));
+    }
+}
+
+/// Like [`copy_fragment`], for the menu "Share", which has the link in a field already.
+pub(crate) fn share_fragment(session: &mut Session, fragment: Result<String, LinkError>) {
+    if let Some((text, done)) = publish(session, fragment) {
+        let refused =
+            text!("The browser denies access to the clipboard. Copy the link from the menu.");
+        session.emit(Effect::CopyToClipboard {
+            text,
+            done: Notice::info(done),
+            refused: Notice::info(refused),
+        });
+    }
+}
+
+/// Puts a fragment into the address bar. Returns its link, and the words that say that the link is copied.
+fn publish(session: &mut Session, fragment: Result<String, LinkError>) -> Option<(String, String)> {
+    let fragment =
+        fragment.inspect_err(|error| session.refuse(text!("No link was copied: {error}."))).ok()?;
     // A lecture keeps its own address.
     let is_in_address_bar = session.lecture.is_none();
     if is_in_address_bar {
@@ -71,8 +95,7 @@ pub(crate) fn copy_fragment(session: &mut Session, fragment: Result<String, Link
     // The reader of a link from an embedded app wants the whole app.
     let Environment { app_url, parameters, .. } = &session.environment;
     let parameters = if session.embedding().is_some() { "" } else { parameters };
-    let text = format!("{app_url}{parameters}#{fragment}");
-    session.emit(Effect::CopyToClipboard { text, done: Notice::info(done) });
+    Some((format!("{app_url}{parameters}#{fragment}"), done.to_owned()))
 }
 
 /// Returns the fragment for Share: the name of an untouched story, or else the [`present_fragment`].
