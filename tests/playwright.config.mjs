@@ -57,6 +57,8 @@ export default defineConfig({
         },
       ],
     },
+    // In an ordinary browser, a click may copy.
+    permissions: ['clipboard-read', 'clipboard-write'],
     // Opening a window for each test would take a third as long as loading the app. Between tests the storage, the emulation and the
     // scripts are set back; permissions and the history of the tab stay.
     reuseContext: true,

@@ -1,7 +1,7 @@
 // Export of links, scenarios, pictures, reports, series, histories and alert rules, and import of files.
 import { readFileSync } from 'node:fs';
 import { WIDTHS } from './axe.mjs';
-import { expect, test } from './clock.mjs';
+import { expect, runFor, test } from './clock.mjs';
 import { ringside as ringsideRun } from './command.mjs';
 import { dropFile } from './files.mjs';
 import { Ringside, show, unfold } from './ringside.mjs';
@@ -62,7 +62,8 @@ test('a scenario that is saved and dropped on the app leads to the same digest a
 
   await dropFile(page, file.name, file.bytes.toString());
   await expect(page.getByRole('status').filter({ hasText: 'is open' })).toBeVisible();
-  await ringside.pause();
+  await runFor(page, 500);
+  await expect(ringside.clock).toHaveText(clock);
   await ringside.click('Reset');
   await ringside.pause();
   await expect(ringside.clock).toContainText('0.000');
@@ -98,7 +99,7 @@ test('files are refused with the place of the error, and opened by a drop and by
     await expect(ringside.digest).toHaveText(digest);
   });
   await test.step('one with a byte order mark is read, and a refused command of its schedule is reported', async () => {
-    const join = { ...scenario, events: [{ at: '10ms', do: { join: 'F' } }] };
+    const join = { ...scenario, saved_at: undefined, events: [{ at: '10ms', do: { join: 'F' } }] };
     await dropFile(page, 'join.json', `\ufeff${JSON.stringify(join)}`);
     await expect(ringside.node('B')).toHaveAccessibleName(/up/);
     await ringside.pause();

@@ -53,7 +53,7 @@ test('a student sees a stale value without a click, prevents it, and goes throug
   await ringside.click('Check and copy the link');
   await runUntilVisible(page.getByRole('heading', { name: 'Not yet.' }));
   await expect(ringside.clock).toHaveText('5.000000 s');
-  await expect(page.getByText(/Copy the link from the menu|Link copied/)).toBeVisible();
+  await expect(page.getByText('Link copied')).toBeVisible();
   const failed = await command('grade', 'replicas', page.url()).catch((error) => error);
   expect([failed.code, failed.stdout]).toEqual([1, expect.stringMatching(/^1: fail/)]);
   const other = await command('grade', 'keys', page.url()).catch((error) => error);
@@ -73,7 +73,7 @@ test('a lecturer shows a stale read, R and W, and a partition, and hands out the
   await ringside.click('Stage');
   await ringside.pause();
   await ringside.click('Share');
-  await expect(page.getByText(/Copy the link from the menu|Link copied/)).toBeVisible();
+  await expect(page.getByText('Link copied')).toBeVisible();
   const summary = JSON.parse(await command('run', page.url(), '--json'));
   expect([summary.staleness.stale, summary.digest]).toEqual([1, await ringside.digestText()]);
 });

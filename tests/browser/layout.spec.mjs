@@ -76,9 +76,7 @@ test('the event log keeps four lines in sight beside an operation with a repair'
   }
 });
 
-test('nothing moves while counters grow, budgets appear and notices come', async ({ page, context }) => {
-  // With the clipboard denied, the notice is longer.
-  await context.grantPermissions(['clipboard-read', 'clipboard-write']);
+test('nothing moves while counters grow, budgets appear and notices come', async ({ page }) => {
   const ringside = await Ringside.open(page, { quiet: false });
   await ringside.click('Reset');
   await ringside.pause();

@@ -4,7 +4,7 @@ import { expectNoViolations } from './axe.mjs';
 import { expect, idle, runFor, runUntil, runUntilText, test } from './clock.mjs';
 import { sentenceIn } from './ringside.mjs';
 
-test.use({ storageState: { cookies: [], origins: [] }, permissions: ['clipboard-read', 'clipboard-write'] });
+test.use({ storageState: { cookies: [], origins: [] } });
 
 const WORDS = 'Who keeps <b>A’s</b> copy?';
 /** A write with a hint plays in slow motion. */

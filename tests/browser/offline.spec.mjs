@@ -306,6 +306,6 @@ test('a worker whose program is gone leads to the offer of a reload', async ({ p
   const program = readdirSync(site.folder).find((name) => name.startsWith('program-'));
   rmSync(join(site.folder, program, 'main_bg.wasm'));
   await expireHttpCache(page);
-  await page.goto(`${site.address}#?scenario=healthy&lens=compare`);
+  await ringside.look('Compare');
   await expect.poll(() => runFor(page, 100).then(() => ringside.button('Reload').count())).toBe(1);
 });

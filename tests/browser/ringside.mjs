@@ -107,7 +107,7 @@ export class Ringside {
   static async open(page, { quiet = true, fragment = '' } = {}) {
     const ringside = new Ringside(page);
     const isLinked = quiet && !fragment;
-    await page.goto(`./${isLinked ? await quietLink() : fragment || '#?scenario=healthy'}`);
+    await page.goto(`${process.env.RINGSIDE_PAGE ?? './'}${isLinked ? await quietLink() : fragment || '#?scenario=healthy'}`);
     // The first test of a worker compiles the whole program, which takes long on a busy machine.
     await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
     if (!isLinked) await runFor(page, LEAD_IN_MS);

@@ -5,8 +5,6 @@ import { violations } from './axe.mjs';
 import { expect, test } from './clock.mjs';
 import { Time } from './time.mjs';
 
-test.use({ permissions: ['clipboard-read', 'clipboard-write'] });
-
 const clipboard = (page) => page.evaluate(() => navigator.clipboard.readText());
 
 async function shareAWrite(page) {

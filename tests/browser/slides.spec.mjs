@@ -94,7 +94,6 @@ test.describe('in real time', () => {
 });
 
 test('a typed example is presented in its frame', async ({ page, host }) => {
-  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await page.goto('./#?example=0');
   await page.getByRole('textbox', { name: 'The text of the example' }).fill('P: a\nQ: b\na -> b');
   await page.getByRole('button', { name: 'Share' }).click();

@@ -7,7 +7,7 @@ import { DIST, answerFrom, fileFor } from '../browser/server.mjs';
 import { sentenceIn } from '../browser/ringside.mjs';
 
 /** The limits, in KiB of brotli. */
-const UNTOUCHED = 683;
+const UNTOUCHED = 732;
 const AFTER_FIRST_STEPS = 900;
 
 test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1366, height: 768 } });

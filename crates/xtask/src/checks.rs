@@ -81,7 +81,7 @@ const CHECKS: [Check; 26] = [
     Check { name: "wide-font", description: "the layout tests in Noto Sans", prerequisites: &["site"], programs: &[CHROMIUM, NOTO_SANS], is_affected_by: Changes::affects_app, run: check_wide_font },
     Check { name: "smoke", description: "only the smoke test of the site in Chromium", prerequisites: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: check_smoke },
     Check { name: "trunk", description: "the smoke test of the app that trunk builds", prerequisites: &[], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: trunk::check },
-    Check { name: "single-file", description: "the smoke test of the app in one file", prerequisites: &[], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: check_single_file },
+    Check { name: "single-file", description: "the smoke test and traps in the single file", prerequisites: &[], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: check_single_file },
     Check { name: "firefox", description: "the smoke test and every screen in Firefox", prerequisites: &["site"], programs: &[CHROMIUM, FIREFOX], is_affected_by: Changes::affects_site_build, run: check_firefox },
     Check { name: "webkit", description: "the smoke test and every screen in WebKit", prerequisites: &["site"], programs: &[CHROMIUM, WEBKIT], is_affected_by: Changes::affects_site_build, run: check_webkit },
 ];
@@ -456,7 +456,7 @@ fn check_single_file(context: &Context) -> Result<()> {
     site::build_single_in(context, Profile::LOCAL, &folder)?;
     let app_url = format!("file://{}", folder.join(site::SINGLE_FILE_NAME).display());
     browser::playwright(context, "chromium", |playwright| {
-        playwright.arg("engines/").env("RINGSIDE_PAGE", app_url)
+        playwright.args(["engines/", "browser/stopped"]).env("RINGSIDE_PAGE", app_url)
     })
 }
 
