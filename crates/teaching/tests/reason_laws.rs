@@ -492,8 +492,8 @@ fn check(lines: &[String]) {
         };
         let claims = Claims { lines, answers: &answers, answer, result };
         for text in sentences(answer) {
-            let is_true = (claims.of_outcome(text))
-                .or_else(|| claims.of_missing_write(text))
+            let is_true = (claims.of_missing_write(text))
+                .or_else(|| claims.of_outcome(text))
                 .or_else(|| claims.of_result(text));
             assert_eq!(
                 is_true,

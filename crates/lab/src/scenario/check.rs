@@ -54,6 +54,7 @@ impl Scenario {
         check_length("title", &self.title, MAX_TEXT_BYTES)?;
         check_length("description", &self.description, MAX_TEXT_BYTES)?;
         check_positive("duration", self.duration)?;
+        self.saved_at.map_or(Ok(()), |at| check_positive("saved_at", at))?;
         // `within` prepends a field's name to the error's path. Fields are spelled as in scenario files, where the
         // workload is `load` and an event's command is `do`.
         self.cluster.check().map_err(|error| error.within("cluster"))?;

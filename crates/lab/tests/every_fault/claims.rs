@@ -1,6 +1,6 @@
 //! Every sentence that "Why?" and the caption may say of the script, with the facts that make it true.
 
-use ringside_sim::{Endpoint, EntryKind, Intervention, Loss, MessageKind, Outcome};
+use ringside_sim::{Endpoint, Entry, EntryKind, Intervention, Loss, MessageKind, Outcome};
 use ringside_store::{Duration, Event, NodeId, Response, Status};
 
 use super::facts::Facts;
@@ -381,6 +381,16 @@ const REPAIRS: &[Claim] = &[
     }),
     ("The hint is delivered once its replica can be reached", |facts, _| {
         facts.lab.cluster().settings().hints.on
+    }),
+    ("A hint is no vote without a sloppy quorum", |facts, _| {
+        let write = facts.write();
+        let is_hinting = |entry: &&Entry| {
+            matches!(entry.kind, EntryKind::Node { event: Event::Hinting { .. }, .. })
+        };
+        !facts.lab.cluster().settings().quorum.sloppy
+            && !write.has_quorum()
+            && write.entries.iter().any(is_hinting)
+            && write.voters.iter().all(|voter| facts.replicas().contains(voter))
     }),
     ("* has kept a write that * had not confirmed", |facts, parts| {
         !facts.write().voters.contains(&node(parts[1]))

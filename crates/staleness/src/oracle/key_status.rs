@@ -21,12 +21,13 @@ pub enum Agreement {
 pub struct KeyStatus<'a, S: StoreModel> {
     pub(super) key: &'a S::Key,
     pub(super) state: &'a KeyState<S>,
+    is_lost: bool,
 }
 
 impl<S: StoreModel> Oracle<S> {
     /// Lists the status of every key ever used, in the order of first use. Visiting all of them takes linear time.
     pub fn key_statuses(&self) -> impl Iterator<Item = KeyStatus<'_, S>> {
-        self.key_indices.keys().zip(&self.keys).map(|(key, state)| KeyStatus { key, state })
+        self.key_indices.keys().zip(&self.keys).map(|(key, state)| KeyStatus::new(key, state))
     }
 
     /// Returns the number of keys that were ever used.
@@ -36,17 +37,24 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Returns the item of [`Self::key_statuses`] at an index, in constant time.
     pub fn key_status_at(&self, index: usize) -> Option<KeyStatus<'_, S>> {
-        Some(KeyStatus { key: self.key_indices.key(index)?, state: &self.keys[index] })
+        Some(KeyStatus::new(self.key_indices.key(index)?, &self.keys[index]))
     }
 
     /// Returns the status of a key, or `None` if it has never been used.
     pub fn key_status(&self, key: &S::Key) -> Option<KeyStatus<'_, S>> {
         let (index, key) = self.key_indices.get(key)?;
-        Some(KeyStatus { key, state: &self.keys[index as usize] })
+        Some(KeyStatus::new(key, &self.keys[index as usize]))
     }
 }
 
 impl<'a, S: StoreModel> KeyStatus<'a, S> {
+    fn new(key: &'a S::Key, state: &'a KeyState<S>) -> Self {
+        // A message can bring a deleted value back long after the delete was lost.
+        let is_lost = state.has_unrecovered_loss
+            || (state.lost_delete.is_some() && state.held_and_hinted().any(S::has_value));
+        Self { key, state, is_lost }
+    }
+
     /// The key.
     pub const fn key(&self) -> &'a S::Key {
         self.key
@@ -168,10 +176,8 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
 
     /// Whether reads can miss a write that was lost with its disks: the last acknowledged write, or any acknowledged
     /// update of a counter or a set.
-    pub fn is_lost(&self) -> bool {
-        // A message can bring a deleted value back long after the delete was lost.
-        self.state.has_unrecovered_loss
-            || (self.state.lost_delete.is_some() && self.state.held_and_hinted().any(S::has_value))
+    pub const fn is_lost(&self) -> bool {
+        self.is_lost
     }
 
     /// Whether the last write has lost to a rank or a timestamp that should not have won.

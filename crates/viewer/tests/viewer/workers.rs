@@ -205,8 +205,10 @@ fn the_questions_of_a_stopped_worker_get_an_answer_and_can_be_asked_again() {
     tab.send(BrowserMessage::RetryParts);
     assert!(tab.run_worker(WorkerKind::Prover));
 
-    let mut tab = Tab::scenario("healthy");
-    tab.look(ViewKind::Compare);
+    let mut tab = Tab::scenario("latency-alone");
+    tab.play_for_ms(100);
+    tab.look(ViewKind::Staleness);
+    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
     tab.send(Message::WorkerStopped(WorkerKind::Predictor));
     assert!(matches!(tab.model().snapshot.predictions.curve, Some(Err(_))));
     assert!(!tab.run_worker(WorkerKind::Predictor));

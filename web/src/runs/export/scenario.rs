@@ -24,7 +24,8 @@ pub(super) fn scenario_button(runtime: &Runtime, scenario: &Rc<Scenario>) -> Htm
             // Let any pending jump in time finish first, so that the whole run is saved.
             let saved_scenario = runtime.read_when_finished(|viewer| {
                 let lab = viewer.lab();
-                let saved_at = (!lab.commands().is_empty()).then(|| lab.now().since(Instant::ZERO));
+                let has_begun = lab.now() > Instant::ZERO && !lab.commands().is_empty();
+                let saved_at = has_begun.then(|| lab.now().since(Instant::ZERO));
                 Scenario { saved_at, ..lab.to_scenario() }
             });
             match saved_scenario.check().map(|()| saved_scenario.to_json()) {

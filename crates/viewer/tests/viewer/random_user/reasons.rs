@@ -2,12 +2,14 @@
 
 use ringside_lab::format::short_value;
 use ringside_lab::frame::{OperationFrame, ReplicaRequest, VersionFrame, Vote};
-use ringside_lab::{Anomaly, Command, Endpoint, Lab, NodeId, Operation, Person, Status};
+use ringside_lab::{
+    Anomaly, Command, Endpoint, EntryKind, Intervention, Lab, NodeId, Operation, Person, Status,
+};
 
 use super::captions::{Claims, items, names_nodes, names_values, names_voters, parts, voters};
 
 /// Reasons that state a rule, each with a part of the headline under which the rule applies.
-const RULES: [(&str, &str); 21] = [
+const RULES: [(&str, &str); 20] = [
     ("A read has reached replicas that differed.", "Read repair"),
     ("", "No key is selected"),
     ("A fallback node votes in place of a suspected replica.", "is sloppy"),
@@ -20,7 +22,6 @@ const RULES: [(&str, &str); 21] = [
     ("A read leaves stale replicas as they are.", "repair is off"),
     ("Nodes exchange heartbeats, and suspect a node that falls silent.", "Gossip is on"),
     ("No node notices a failure.", "Gossip is off"),
-    ("It applies from now on.", ": "),
     ("The hint is delivered once its replica can be reached.", " hint"),
     ("They exchange only hashes, until they find the keys that differ.", "Merkle trees"),
     ("The store keeps them side by side until a write replaces them.", "gets siblings"),
@@ -36,11 +37,21 @@ pub(super) fn named_nodes(list: &str) -> impl Iterator<Item = String> {
     items(list).into_iter().filter(|item| !item.ends_with(" more"))
 }
 
+/// Whether the settings have changed at the moment of the run's last change.
+fn is_last_change_of_settings(lab: &Lab) -> bool {
+    let last_at = lab.interventions().next_back().map(|entry| entry.at);
+    let mut last = lab.interventions().filter(|entry| Some(entry.at) == last_at);
+    last.any(|entry| matches!(entry.kind, EntryKind::Intervention(Intervention::Settings(_))))
+}
+
 impl Claims<'_> {
     /// Checks a reason. Returns `None` for any other sentence.
     pub(super) fn of_reason(&self, text: &str) -> Option<bool> {
         if let Some((_, subject)) = RULES.iter().find(|(rule, _)| *rule == text) {
             return Some(self.headline.contains(subject));
+        }
+        if text == "It applies from now on." {
+            return Some(self.lab.is_none_or(is_last_change_of_settings));
         }
         let about_request = self.frame.operation.as_ref().and_then(|operation| {
             self.of_votes(text, operation)
