@@ -106,14 +106,7 @@ impl Lecture {
     ///
     /// Names the field at fault.
     pub fn check(&self) -> Result<(), ScenarioError> {
-        if self.parts.len() > MAX_PARTS || self.step_count() > MAX_STEPS {
-            let reason = text!(
-                "a lecture can have up to {parts} parts and {steps} steps",
-                parts = MAX_PARTS,
-                steps = MAX_STEPS
-            );
-            return Err(ScenarioError::new("parts", reason));
-        }
+        check_size(self.parts.len(), self.step_count())?;
         let check_length = |path: String, text: &str, most: usize| {
             if text.chars().count() > most {
                 return Err(ScenarioError::new(path, text!("it can have up to {most} characters")));
@@ -141,6 +134,15 @@ impl Lecture {
         Ok(())
     }
 
+    /// Checks that one more part would fit.
+    ///
+    /// # Errors
+    ///
+    /// Names the limits.
+    pub fn check_room_for_part(&self) -> Result<(), ScenarioError> {
+        check_size(self.parts.len() + 1, self.step_count() + 1)
+    }
+
     pub fn step_count(&self) -> usize {
         self.parts.iter().map(LecturePart::step_count).sum()
     }
@@ -154,6 +156,18 @@ impl Lecture {
     pub fn to_line(&self) -> String {
         serde_json::to_string(self).unwrap_or_default()
     }
+}
+
+fn check_size(parts: usize, steps: usize) -> Result<(), ScenarioError> {
+    if parts > MAX_PARTS || steps > MAX_STEPS {
+        let reason = text!(
+            "a lecture can have up to {parts} parts and {steps} steps",
+            parts = MAX_PARTS,
+            steps = MAX_STEPS
+        );
+        return Err(ScenarioError::new("parts", reason));
+    }
+    Ok(())
 }
 
 impl LecturePart {

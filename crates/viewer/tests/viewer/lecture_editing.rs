@@ -160,13 +160,20 @@ fn words_only_hide_the_picture_and_are_never_cut() {
 }
 
 #[test]
-fn a_full_lecture_refuses_another_part() {
+fn a_full_lecture_refuses_another_part_and_keeps_the_run() {
     let mut tab = Tab::with_new_lecture();
     for _ in 0..=MAX_PARTS {
         tab.change(LectureChange::NewPart);
     }
     assert_says(tab.notice(), "up to 50 parts");
     assert_eq!(sizes(&tab).len(), MAX_PARTS);
+    tab.send(Command::Crash(NodeId(0)));
+    for change in [LectureChange::NewPart, LectureChange::AddReadyPart("#?scenario=healthy".into())]
+    {
+        tab.change(change);
+        assert_says(tab.notice(), "up to 50 parts");
+        assert!(!tab.is_up(NodeId(0)), "her run stays");
+    }
 }
 
 #[test]

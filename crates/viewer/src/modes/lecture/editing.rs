@@ -118,6 +118,10 @@ impl OpenLecture {
         draft: &mut Draft,
         change: LectureChange,
     ) -> Result<(), Notice> {
+        // These replace her run, so they are refused before they begin.
+        if matches!(change, LectureChange::NewPart | LectureChange::AddReadyPart(_)) {
+            draft.lecture.check_room_for_part().map_err(|error| refusal(&error.reason))?;
+        }
         match change {
             LectureChange::AddStep => self.add_step(session, draft)?,
             LectureChange::NewPart => {
