@@ -39,10 +39,18 @@ export function installClock() {
     };
   }
 
-  for (const name of ['compileStreaming', 'instantiate', 'instantiateStreaming']) {
-    const load = WebAssembly[name];
-    WebAssembly[name] = (...parameters) => load(...parameters).finally(begin(work));
+  /** Counts each call of an asynchronous method as work, if it is about code. */
+  function watch(owner, name, isCode = () => true) {
+    const method = owner[name];
+    owner[name] = function (...parameters) {
+      const result = method.apply(this, parameters);
+      return isCode(this, ...parameters) ? result.finally(begin(work)) : result;
+    };
   }
+  // Code is loading from its request until it can run.
+  watch(globalThis, 'fetch', (_, url) => String(url).endsWith('.wasm'));
+  watch(Response.prototype, 'arrayBuffer', (response) => response.url.endsWith('.wasm'));
+  for (const name of ['compile', 'instantiate', 'instantiateStreaming']) watch(WebAssembly, name);
 
   globalThis.Worker = class extends Worker {
     #started = begin(startingWorkers);
