@@ -46,6 +46,21 @@ test('an example is typed, corrected and presented by keyboard', async ({ page }
   await expect(area(page)).toHaveValue(TEXT);
 });
 
+test('the presented line stays in sight when its answer makes it taller', async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  const ringside = await openEditor(page);
+  const writes = ['Ann writes cart = [milk, flour, eggs, bacon]', 'Ben writes cart = [eggs, milk, ham]'];
+  await area(page).fill([...Array(8).fill('Cy reads cart'), ...writes, 'Cy reads cart'].join('\n'));
+  await ringside.click('Present');
+  for (let line = 0; line < 11; line += 1) {
+    await page.keyboard.press('PageDown');
+    await runUntilText(lines(page).nth(line).locator('span').first(), /\w/);
+    await runUntilVisible(ringside.button('Play'));
+  }
+  await expect(lines(page).last()).toContainText('ham');
+  await expect(lines(page).last()).toBeInViewport({ ratio: 0.95 });
+});
+
 test('a click on a line puts the caret there, and the help leaves the text in sight', async ({ page }) => {
   await openEditor(page);
   await area(page).fill(TEXT);

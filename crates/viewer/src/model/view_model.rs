@@ -120,12 +120,17 @@ impl ViewModel {
 
     pub(crate) fn new(session: &Session, snapshot: Rc<Snapshot>) -> Self {
         let lecture = snapshot.lecture.as_ref();
+        let ready_part = lecture
+            .filter(|frame| !frame.is_away)
+            .and_then(|frame| frame.lecture.parts.get(frame.stop.part))
+            .filter(|part| part.is_ready());
         let title = match &snapshot.lesson {
             _ if let Some(frame) = lecture.filter(|frame| frame.row.is_some()) => {
                 frame.lecture.title.clone()
             }
             Some(frame) => frame.title.clone(),
             None if session.guide.teach_page().is_some() => text!("Teach").to_owned(),
+            None if let Some(part) = ready_part => part.title.clone(),
             None if session.run.scenario.title == OWN_TITLE.english() => {
                 let shape =
                     Shape { nodes: snapshot.members.len() as u16, ..session.run.scenario.shape() };

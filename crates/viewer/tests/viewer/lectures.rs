@@ -402,9 +402,16 @@ fn every_kind_of_ready_part_is_gone_through_and_found_again() {
 fn add_step_in_the_editor_adds_the_whole_example() {
     let mut tab = Tab::with_new_lecture();
     tab.send(ExampleMessage::Open);
+    tab.send(ExampleMessage::Edit("P1: W(x)a\nP2: R(x".to_owned(), 2));
+    tab.change(LectureChange::AddStep);
+    assert_says(tab.notice(), "Mend line 2");
+    assert!(tab.lecture().lecture.parts.is_empty());
     tab.send(ExampleMessage::Edit("P1: W(x)a\nP2: R(x)a".to_owned(), 1));
     tab.add_step("");
     assert_says(tab.notice(), "added as a part");
+    assert_eq!(tab.model().title, "My example");
+    tab.change(LectureChange::AddStep);
+    assert_says(tab.notice(), "a part already");
     assert_eq!(
         tab.lecture().lecture.parts[0].address,
         "?text=P1%3A%20W%28x%29a%0AP2%3A%20R%28x%29a"

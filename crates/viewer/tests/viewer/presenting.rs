@@ -67,6 +67,19 @@ fn her_words_lead_each_line_but_never_give_an_answer_away() {
 }
 
 #[test]
+fn a_question_quotes_what_its_answer_depends_on_and_never_the_answer() {
+    for (line, detail) in [
+        ("Ben reads x from C ? # old", "“Ben reads x from C”: guess first."),
+        ("Ben reads x from C ? -> old", "“Ben reads x from C”: guess first."),
+        ("Ben reads x ?", "Guess first, and then show the answer."),
+    ] {
+        let mut tab = presenting(&format!("R=1 W=1\nx = old\n{line}"));
+        play_line(&mut tab);
+        assert_eq!(lines(&tab), ("Ben reads x. What is the answer?".into(), detail.into()));
+    }
+}
+
+#[test]
 fn the_controls_stay_and_the_example_waits_while_she_uses_them() {
     let mut tab = presenting(TEXT);
     play_line(&mut tab);
@@ -151,5 +164,6 @@ fn the_versions_of_two_famous_figures_all_fit_on_stage() {
         for value in values {
             assert!(texts.iter().any(|text| text.ends_with(value)), "{value} in {texts:?}");
         }
+        assert!(!texts.iter().any(|text| text.contains("via Ann")), "she is no node: {texts:?}");
     }
 }

@@ -39,9 +39,11 @@ pub(super) fn ExampleText(ExampleTextProps { frame }: &ExampleTextProps) -> Html
             }
         }
     });
-    use_effect_with((frame.line, frame.is_presenting), {
+    // The answer comes later than its line, and can make the row taller.
+    let answer = frame.answers.iter().find(|answer| answer.line == frame.line).cloned();
+    use_effect_with((frame.line, answer, frame.is_presenting), {
         let list = list.clone();
-        move |(_, is_presenting): &(u32, bool)| {
+        move |(_, _, is_presenting): &(u32, Option<LineAnswer>, bool)| {
             if *is_presenting && let Some(list) = list.cast::<Element>() {
                 scroll_to_shown_line(&list);
             }

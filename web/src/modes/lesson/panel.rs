@@ -89,12 +89,14 @@ fn heading(title: &str, position: &str, on_close: Callback<MouseEvent>) -> Html 
 fn whereabouts(lesson: &Lesson, section: &Section) -> String {
     let minutes = lesson.minutes;
     match section {
-        Section::Goal | Section::Demo(_) | Section::Incident(_) => text!("Lesson of {minutes} min"),
-        Section::Run(run) => text!(
+        Section::Run(run) if lesson.runs.len() > 1 => text!(
             "Part {part} of {parts}, {minutes} min in all",
             part = run + 1,
             parts = lesson.runs.len()
         ),
+        Section::Goal | Section::Run(_) | Section::Demo(_) | Section::Incident(_) => {
+            text!("Lesson of {minutes} min")
+        }
         Section::Rules | Section::Practice => text!("The end of the lesson").to_owned(),
         Section::Challenge => {
             lesson.challenge.as_ref().map(Challenge::label).unwrap_or_default().to_owned()

@@ -10,12 +10,14 @@
 //! The *guide* (`session.guide`) is the part of the session that leads the user through a run, here through an example.
 
 use ringside_lab::answers::{Answer, Recorder, Report, Status};
-use ringside_lab::format::{capitalised, client_text};
+use ringside_lab::format::{capitalised, client_text, shortened};
 use ringside_lab::views::ring::Caption;
 use ringside_lab::{ClientId, Command, Duration, Instant, MessageKind, Operation, RequestId};
 use ringside_language::text;
 use ringside_sorted::SortedSet;
-use ringside_teaching::example::{Example, ExampleStep, Expectation, Script};
+use ringside_teaching::example::{
+    Example, ExampleStep, Expectation, Script, statement_without_answer,
+};
 
 use super::narrator::Narrator;
 use super::{ExampleFrame, LineAnswer, OpenQuestions};
@@ -433,7 +435,7 @@ impl LinePlayer {
         let has_caption = frame.is_answer_hidden
             || (matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring)
                 && !session.layout.shows_ranges());
-        let caption = has_caption.then(|| self.caption(snapshot, frame.is_answer_hidden));
+        let caption = has_caption.then(|| self.caption(snapshot, frame));
         snapshot.line_caption = caption;
         frame.action_lines = self.steps.iter().map(|step| step.line).collect();
         let mut questions = self.steps.iter().filter(|step| step.is_question);
@@ -493,7 +495,7 @@ impl LinePlayer {
         }
     }
 
-    fn caption(&self, snapshot: &Snapshot, is_answer_hidden: bool) -> Caption {
+    fn caption(&self, snapshot: &Snapshot, frame: &ExampleFrame) -> Caption {
         let now = snapshot.frame.now;
         let Some(step) = self.current_step() else {
             let quorum = snapshot.frame.quorum;
@@ -531,8 +533,8 @@ impl LinePlayer {
         } else {
             ""
         };
-        if is_answer_hidden {
-            Caption::new(guessing_prompt(answer), text!("Guess first, and then show the answer."))
+        if frame.is_answer_hidden {
+            Caption::new(guessing_prompt(answer), guessing_detail(answer, frame, step.line))
         } else if answer.ended_at.is_none_or(|ended| ended > now) {
             // The request is still running, so describe it without its result, as in "Ann writes x = v1".
             Caption::new(format!("{}.", capitalised(&answer.describe_request())), votes_text)
@@ -555,6 +557,18 @@ fn guessing_prompt(answer: &Answer) -> String {
         text!("{who} reads {key}. What is the answer?")
     } else {
         text!("{request}. Does it succeed?", request = answer.describe_request())
+    }
+}
+
+/// Asks for a guess. It quotes a presented line that says more than the prompt, such as `from C`, because the answer
+/// depends on that, and a phone has the script below the screen.
+fn guessing_detail(answer: &Answer, frame: &ExampleFrame, line: u32) -> String {
+    let typed = frame.text.lines().nth(line as usize - 1).map(statement_without_answer);
+    let typed = typed.as_deref().unwrap_or_default().trim_end_matches(['?', ' ']);
+    if frame.is_presenting_script() && !typed.is_empty() && typed != answer.describe_request() {
+        text!("“{line}”: guess first.", line = shortened(typed, 60))
+    } else {
+        text!("Guess first, and then show the answer.").to_owned()
     }
 }
 

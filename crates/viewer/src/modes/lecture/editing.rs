@@ -52,6 +52,11 @@ impl OpenLecture {
         }
         let typed_example =
             typed_example(session).filter(|_| matches!(change, LectureChange::AddStep));
+        // The run is that of the last valid text, which lacks her latest lines.
+        if let Some(line) = self.mistaken_line.filter(|_| typed_example.is_some()) {
+            session.notify(refusal(&text!("mend line {line} of the example first")));
+            return false;
+        }
         let remark = typed_example
             .as_ref()
             .map(|_| text!("Your example is added as a part, with all its lines.").to_owned());
@@ -197,9 +202,12 @@ impl OpenLecture {
             || session.guide.is_in_incident()
             || session.guide.shows_figure()
         {
-            return Err(refusal(text!(
-                "a step needs a run on the screen. Use “Add a ready part” for this one"
-            )));
+            let is_added = matches!(self.shown, Shown::Ready(_)) && !self.is_away(session);
+            return Err(refusal(if is_added {
+                text!("this is a part already. Use “New part” for steps of your own")
+            } else {
+                text!("a step needs a run on the screen. Use “Add a ready part” for this one")
+            }));
         }
         session.catch_up();
         if session.is_playing() && !session.lab().workload().on && session.guide.example().is_none()

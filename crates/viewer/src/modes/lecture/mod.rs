@@ -156,7 +156,7 @@ fn url_of(session: &Session, open: &OpenLecture) -> Option<String> {
 
 fn copy_link(url: String) -> Effect {
     let done = if is_local(&url) {
-        text!("Link copied, without later changes. Its address works only on this computer.")
+        text!("Link copied, with the lecture as it is now. It works only on this computer.")
     } else {
         text!("Link copied. It has the lecture as it is now, without later changes.")
     };

@@ -35,6 +35,8 @@ pub(super) struct OpenLecture {
     pub(super) headline: String,
     /// Whether the selected step waits for that headline.
     pub(super) is_headline_due: bool,
+    /// The line of the mistake in the editor's text, in the last snapshot.
+    pub(super) mistaken_line: Option<u32>,
 }
 
 /// What the address of a step opens.
@@ -90,6 +92,7 @@ impl OpenLecture {
             checks: Checks::default(),
             headline: String::new(),
             is_headline_due: false,
+            mistaken_line: None,
         }
     }
 
@@ -220,6 +223,8 @@ impl OpenLecture {
             snapshot.action_at = None;
         }
         self.headline = snapshot.shown_caption().headline;
+        self.mistaken_line =
+            snapshot.example.as_ref().and_then(|example| Some(example.error.as_ref()?.line));
         if let Shown::Ready(ready) = &mut self.shown {
             ready.observe(snapshot);
         }

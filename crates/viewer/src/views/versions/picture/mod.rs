@@ -291,10 +291,14 @@ impl Cards<'_> {
             scene.text(line(first, 4.0));
             scene.text(line(second, 21.0));
         }
-        let coordinator = text!("via {node}", node = version.dot.actor.node);
-        let writer =
-            version.writer.filter(|_| names_writer).and_then(|writer| Person::of(writer.client));
-        let label = writer
+        let node = version.dot.actor.node;
+        // A person who talks to the replicas herself is her own coordinator.
+        let own_coordinator = Person::of_node(node);
+        let coordinator = own_coordinator.map_or_else(|| text!("via {node}"), Person::name);
+        let label = version
+            .writer
+            .filter(|_| names_writer && own_coordinator.is_none())
+            .and_then(|writer| Person::of(writer.client))
             .map(|person| format!("{} {coordinator}", person.name()))
             .filter(|label| TextStyle::Note.width(label) <= room - 26.0)
             .unwrap_or_else(|| TextStyle::Note.fit(&coordinator, room - 30.0));
