@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ringside_lab::frame::OperationFrame;
 use ringside_lab::story::opening;
 use ringside_lab::timeline::Timeline;
+use ringside_lab::twins::TwinSetting;
 use ringside_lab::{BuiltIn, ClientId, Focus, Instant, Lab, RequestId, Scenario};
 
 use super::advance::Pacing;
@@ -48,6 +49,8 @@ pub(crate) struct Run {
     pub(crate) is_other_ring: bool,
     /// The student whose homework the teacher is watching.
     pub(crate) student: Option<String>,
+    /// The twin that the Twins view has picked by itself. The address names it, because the default depends on the moment.
+    pub(crate) default_twin: Option<TwinSetting>,
     /// The state before each action of the user, oldest first.
     pub(crate) undo_points: Vec<UndoPoint>,
 }
@@ -72,6 +75,7 @@ impl Run {
             undo_points: Vec::new(),
             is_other_ring: false,
             student: None,
+            default_twin: None,
         }
     }
 

@@ -67,7 +67,9 @@ impl Session {
         // Where a lesson's run is a typed example, a person would coordinate her own request. The course teaches that a
         // node does, so the replicas take turns.
         if self.guide.lesson().is_some() && !self.guide.is_in_challenge() {
-            return Some(fast[self.lab().commands().len().checked_rem(fast.len())?].id);
+            let commands = self.lab().commands().iter();
+            let turn = commands.filter(|(_, command)| command.request().is_some()).count();
+            return Some(fast[turn.checked_rem(fast.len())?].id);
         }
         fast.first().filter(|_| !slow.is_empty()).map(|view| view.id)
     }

@@ -143,7 +143,8 @@ impl Session {
             twin: match self.compare_with {
                 Some(CompareWith::Setting(setting)) => Some(setting),
                 // The other choices compare with a separate run, which a URL cannot hold.
-                _ => None,
+                Some(CompareWith::Run(_)) => None,
+                None => self.run.default_twin.filter(|_| self.layout.view == ViewKind::Twins),
             },
             speed: Some(self.speed),
             position: None,

@@ -198,8 +198,9 @@ impl Merkle {
             return exchange(id, self.chosen_range_index.or(range));
         }
         let pair = session.selection.pair?;
-        let current =
-            session.followed_exchange().or_else(|| current_exchange(session, pair, recent));
+        let current = session
+            .followed_exchange()
+            .or_else(|| current_exchange(session, pair, recent, &snapshot.ring.topic));
         let marked = current.and_then(|id| {
             exchange(id, Some(self.chosen_range_index.or(key_range(&exchange(id, None)?))?))
         });
@@ -215,12 +216,13 @@ impl Merkle {
     }
 }
 
-/// Returns the pair's exchange since the last action, or the exchange that this action has cut short. It prefers one that
-/// repaired something. Traffic soon outdates an exchange.
+/// Returns the pair's exchange since the last action, the exchange that this action has cut short, or the one that the
+/// ring's caption is about. It prefers one that repaired something. Traffic soon outdates an exchange.
 fn current_exchange(
     session: &Session,
     pair: [NodeId; 2],
     recent: &[ExchangeSummary],
+    topic: &Topic,
 ) -> Option<RequestId> {
     let lab = session.lab();
     let last_change = lab.interventions().next_back().map(|entry| entry.at);
@@ -239,7 +241,8 @@ fn current_exchange(
                 || session.guide.is_in_control()
                 || session.guide.example().is_some();
         }
-        Some(summary.began_at) >= last_action && !lab.workload().on
+        let is_topic = matches!(topic, Topic::Repair(repair) if repair.task == summary.id);
+        (Some(summary.began_at) >= last_action || is_topic) && !lab.workload().on
     };
     let of_pair =
         recent.iter().filter(|summary| pair.iter().all(|node| summary.ends.contains(node)));

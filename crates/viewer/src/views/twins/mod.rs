@@ -310,6 +310,9 @@ impl Feature for Twins {
         }
         let mut comparison =
             self.comparison.take().unwrap_or_else(|| Self::begin_comparison(session));
+        if let CompareWith::Setting(setting) = comparison.compare_with {
+            session.run.default_twin = Some(setting);
+        }
         comparison.has_caught_up = match &mut comparison.companion {
             Ok(companion) => deadline.repeat_until(&mut || companion.follow(&session.run.timeline)),
             Err(_) => true,

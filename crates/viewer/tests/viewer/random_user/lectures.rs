@@ -6,6 +6,10 @@ use ringside_test_size::large_size;
 use ringside_viewer::modes::lecture::{LectureChange, LectureMessage};
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::lecture::Stop;
+use ringside_viewer::state::mechanism::Mechanism;
+use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::views::merkle::MerkleMessage;
 use ringside_viewer::{FormMessage, LayoutMessage, Message, Shortcut};
 
 use super::actions::{Action, recorded_action};
@@ -47,40 +51,61 @@ fn record(takes: &[Vec<Action>]) -> (Tab, Vec<Picture>) {
     (tab, pictures)
 }
 
+fn assert_steps_show_what_was_recorded(takes: &[Vec<Action>]) {
+    let (mut tab, pictures) = record(takes);
+    let expect = |tab: &mut Tab, index: usize, way: &str| {
+        assert!(!tab.lecture().is_away, "step {index} {way}");
+        assert_equal(&pictures[index], &final_picture(tab), &format!("at step {index} {way}"));
+    };
+    tab.send(LectureMessage::Present(Stop::default()));
+    tab.send(Shortcut::ToggleStage);
+    expect(&mut tab, 0, "at first");
+    for index in 1..pictures.len() {
+        tab.press(NEXT);
+        expect(&mut tab, index, "after Next");
+    }
+    for index in (0..pictures.len() - 1).rev() {
+        tab.press(PREVIOUS);
+        expect(&mut tab, index, "after Previous");
+        if index % 2 == 0 {
+            tab.send(Command::Crash(NodeId(1)));
+        } else {
+            tab.send(RunMessage::Reset);
+        }
+        tab.wait_ms(300);
+        if tab.lecture().is_away {
+            tab.press(NEXT);
+        } else {
+            tab.send(LectureMessage::GoTo(tab.lecture().stop));
+        }
+        expect(&mut tab, index, "after a question");
+        tab.reload();
+        expect(&mut tab, index, "after a reload");
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(large_size(8, 100, 500)))]
 
     #[test]
     fn every_step_shows_what_was_recorded(takes in prop::collection::vec(prop::collection::vec(recorded_action(), 0..5), 2..6)) {
-        let (mut tab, pictures) = record(&takes);
-        let expect = |tab: &mut Tab, index: usize, way: &str| {
-            assert!(!tab.lecture().is_away, "step {index} {way}");
-            assert_equal(&pictures[index], &final_picture(tab), &format!("at step {index} {way}"));
-        };
-        tab.send(LectureMessage::Present(Stop::default()));
-        tab.send(Shortcut::ToggleStage);
-        expect(&mut tab, 0, "at first");
-        for index in 1..pictures.len() {
-            tab.press(NEXT);
-            expect(&mut tab, index, "after Next");
-        }
-        for index in (0..pictures.len() - 1).rev() {
-            tab.press(PREVIOUS);
-            expect(&mut tab, index, "after Previous");
-            if index % 2 == 0 {
-                tab.send(Command::Crash(NodeId(1)));
-            } else {
-                tab.send(RunMessage::Reset);
-            }
-            tab.wait_ms(300);
-            if tab.lecture().is_away {
-                tab.press(NEXT);
-            } else {
-                tab.send(LectureMessage::GoTo(tab.lecture().stop));
-            }
-            expect(&mut tab, index, "after a question");
-            tab.reload();
-            expect(&mut tab, index, "after a reload");
-        }
+        assert_steps_show_what_was_recorded(&takes);
     }
+}
+
+#[test]
+fn a_step_keeps_the_marks_of_an_exchange_that_began_before_her_write() {
+    let takes: [Vec<Message>; 5] = [
+        vec![
+            Command::Quorum { n: 4, r: 1, w: 1 }.into(),
+            Message::SwitchMechanism(Mechanism::AntiEntropy, true),
+        ],
+        vec![Command::Crash(NodeId(2)).into(), MerkleMessage::LoseWrite.into()],
+        vec![Message::RequestAs(Person::SECOND, Verb::Put)],
+        vec![],
+        vec![Offer::ShowTrees.into()],
+    ];
+    assert_steps_show_what_was_recorded(
+        &takes.map(|messages| messages.into_iter().map(Action::Send).collect()),
+    );
 }

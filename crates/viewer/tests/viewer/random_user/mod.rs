@@ -17,12 +17,13 @@ mod view_captions;
 
 use proptest::prelude::*;
 use proptest::sample::Index;
+use ringside_lab::Command;
 use ringside_teaching::lesson::{INCIDENTS, LESSONS};
 use ringside_test_size::large_size;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::{RingPictureKind, ViewKind};
-use ringside_viewer::{LayoutMessage, Message};
+use ringside_viewer::{LayoutMessage, Message, TimeMessage};
 
 use crate::harness::Browser;
 use crate::same_screen;
@@ -54,6 +55,19 @@ fn visit(fragment: &str, is_fixed_speed: bool, reduced_motion: bool, actions: &[
         Some(offer) => _ = same_screen::assert_same_after(&mut tab, *offer),
         None => _ = same_screen::reopen(&mut tab),
     }
+}
+
+#[test]
+fn a_reload_keeps_the_twin_that_the_view_has_picked() {
+    let twins = Action::Send(LayoutMessage::ShowView(ViewKind::Twins).into());
+    let quorum = Action::Send(Command::Quorum { n: 2, r: 2, w: 1 }.into());
+    visit("", false, false, &[twins, quorum]);
+}
+
+#[test]
+fn a_reload_keeps_the_coordinator_after_a_step_back_to_the_start_of_a_lesson() {
+    let step_back = Action::Send(TimeMessage::StepBack.into());
+    visit("?lesson=gossip", false, false, &[Action::ClickPartition, step_back]);
 }
 
 /// Lists the messages that open each view, and each chart of Staleness.
