@@ -14,6 +14,7 @@ use ringside_viewer::state::lesson::{LessonPosition, Section};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::storage::StorageKey;
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::views::twins::CompareWith;
 use ringside_viewer::{LayoutMessage, Message, Part, SelectionMessage, Shortcut, ViewFrame};
 
 use crate::harness::{A, Browser, Tab};
@@ -135,13 +136,17 @@ pub(crate) fn reopen(tab: &mut Tab) -> Option<Tab> {
     settle(tab);
     let model = tab.model();
     let mut commands = tab.viewer.lab().commands().iter();
-    let is_untouched = model.snapshot.opening.is_some()
+    let is_untouched = (model.snapshot.opening.is_some() || tab.fragment().is_empty())
         && commands.all(|(_, command)| matches!(command, Command::Plan(_)));
     let has_story = model.guide.story().is_some()
         || model.guide.lesson().is_some_and(LessonPosition::has_steps);
     let has_no_step = has_story && model.guide.story().and_then(StoryState::step_index).is_none();
     let is_just_opened = tab.now() == Instant::ZERO && !tab.fragment().contains('&');
+    // A reload loses the other branches.
+    let compares_branches = matches!(&model.snapshot.view_frame, ViewFrame::Twins(twins)
+        if matches!(twins.compare_with, Some(CompareWith::Run(_))));
     if is_untouched
+        || compares_branches
         || has_no_step
         || (is_just_opened && tab.viewer.lab().commands().is_empty())
         || [Part::Url, Part::Navigation].iter().any(|part| model.has_download_failed(*part))

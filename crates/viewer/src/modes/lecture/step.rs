@@ -40,6 +40,8 @@ fn only_view(view: ViewParams) -> ViewParams {
         speed: None,
         place: None,
         way_back: None,
+        // A merge would go on by itself. Its write is among the commands of a later step.
+        merge: None,
         puzzle: None,
         student: None,
         language: None,

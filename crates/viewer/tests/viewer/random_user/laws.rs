@@ -186,7 +186,9 @@ fn a_paused_viewer_asks_for_no_frame(before: &Before, action: &Action, tab: &Tab
         // A held motion needs frames only while Step plays a beat.
         assert!(!(matches!(action, Action::Settle) && tab.wants_frame), "a frame at rest");
     } else if !is_paused(&model) || !model.snapshot.motions.is_empty() {
-        assert!(tab.wants_frame, "the run or the motion would never move");
+        // The arrival of a story's code asks for the next frame.
+        let awaits_code = model.guide.is_preparing() && !model.playing && !tab.loading.is_empty();
+        assert!(tab.wants_frame || awaits_code, "the run or the motion would never move");
     } else if before.was_paused && matches!(action, Action::Wait(_) | Action::Settle) {
         assert!(!tab.wants_frame, "a frame in a pause");
     } else if before.was_paused && !before.wanted_frame && matches!(action, Action::Send(_)) {

@@ -10,6 +10,7 @@ use ringside_viewer::state::mechanism::Mechanism;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::views::merkle::MerkleMessage;
+use ringside_viewer::views::versions::VersionsMessage;
 use ringside_viewer::{FormMessage, LayoutMessage, Message, Shortcut};
 
 use super::actions::{Action, recorded_action};
@@ -108,4 +109,11 @@ fn a_step_keeps_the_marks_of_an_exchange_that_began_before_her_write() {
     assert_steps_show_what_was_recorded(
         &takes.map(|messages| messages.into_iter().map(Action::Send).collect()),
     );
+}
+
+#[test]
+fn a_step_that_was_recorded_during_a_merge_does_not_write_by_itself() {
+    let merge = Action::Send(VersionsMessage::Replace(Some("merged".to_owned())).into());
+    let read = Action::Send(Message::Request(Verb::Get));
+    assert_steps_show_what_was_recorded(&[vec![merge, read], vec![]]);
 }

@@ -23,7 +23,7 @@ use ringside_test_size::large_size;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::{RingPictureKind, ViewKind};
-use ringside_viewer::{LayoutMessage, Message, TimeMessage};
+use ringside_viewer::{LayoutMessage, Message, Shortcut, TimeMessage};
 
 use crate::harness::Browser;
 use crate::same_screen;
@@ -68,6 +68,19 @@ fn a_reload_keeps_the_twin_that_the_view_has_picked() {
 fn a_reload_keeps_the_coordinator_after_a_step_back_to_the_start_of_a_lesson() {
     let step_back = Action::Send(TimeMessage::StepBack.into());
     visit("?lesson=gossip", false, false, &[Action::ClickPartition, step_back]);
+}
+
+#[test]
+fn a_lesson_goes_on_after_a_reload_once_its_code_has_come() {
+    let mut tab = Browser::default().open("?lesson=replicas");
+    let next = Action::Send(Shortcut::RemoteKey { forward: true }.into());
+    for action in [next, Action::Wait(50), Action::SlowDown(true), Action::Reload] {
+        action.perform(&mut tab);
+    }
+    assert!(tab.model().guide.is_preparing() && !tab.loading.is_empty());
+    Action::SlowDown(false).perform(&mut tab);
+    tab.wait_until(|model| !model.guide.is_preparing());
+    assert!(tab.model().guide.story().is_some());
 }
 
 /// Lists the messages that open each view, and each chart of Staleness.
