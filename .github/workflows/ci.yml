@@ -28,6 +28,9 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - run: rustup toolchain install
+      - uses: actions/setup-node@v7
+        with:
+          node-version-file: tests/package.json
       - uses: actions/cache@v5
         with:
           path: |

@@ -31,6 +31,9 @@ jobs:
       - id: pages
         uses: actions/configure-pages@v6
       - run: rustup toolchain install
+      - uses: actions/setup-node@v7
+        with:
+          node-version-file: tests/package.json
       # This builds dist/, and opens it in a browser.
       - run: cargo xtask test --only smoke --missing fail
       # This adds ringside.html, for "Download the app".

@@ -17,6 +17,9 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - run: rustup toolchain install
+      - uses: actions/setup-node@v7
+        with:
+          node-version-file: tests/package.json
       - run: cargo xtask test --all --missing fail
         env:
           # The tests may install missing browsers.

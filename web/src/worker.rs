@@ -9,7 +9,7 @@ use ringside_viewer::views::compare::worker::Comparer;
 use ringside_viewer::views::staleness::worker::Predictor;
 use ringside_viewer::worker::{Worker, WorkerKind};
 
-use crate::browser::workers::{self, Host, Postcard};
+use crate::browser::workers::{self, Host};
 use crate::lazy::{Loading, lazy};
 
 /// Runs the worker that the address of the script names.
@@ -26,7 +26,7 @@ pub(crate) async fn run() {
         return;
     };
     Host::install(worker);
-    Host::registrar().encoding::<Postcard>().register();
+    Host::registrar().register();
 }
 
 fn load(kind: WorkerKind) -> Loading<Box<dyn Worker>> {

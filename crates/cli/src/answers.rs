@@ -118,9 +118,8 @@ impl RunAnswers {
         let script = example.and_then(|example| Script::parse(&example.text).ok());
         let summary = script.as_ref().map(|script| script.summary(lab.scenario()));
         let narration = script.as_ref().map(Script::narration).cloned().unwrap_or_default();
-        let (expectations, readings) = script
-            .map(|script| (script.review(&mut answers), script.readings()))
-            .unwrap_or_default();
+        let (expectations, readings) =
+            script.map_or_default(|script| (script.review(&mut answers), script.readings()));
         Self { answers, reports: recorder.reports(lab), expectations, readings, summary, narration }
     }
 

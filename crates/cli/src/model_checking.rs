@@ -127,7 +127,7 @@ impl From<&ModelCheckResult> for ModelCheckSummary {
             run.map(|run| run.steps.iter().map(|(_, description)| description.clone()).collect());
         let link = run.map(|run| run.url_fragment());
         let descriptions = step_descriptions.unwrap_or_else(|| vec![answer.describe()]);
-        let start_description = run.map(|run| run.start_description.clone()).unwrap_or_default();
+        let start_description = run.map_or_default(|run| run.start_description.clone());
         let is_shortest = run.map(|run| run.is_shortest);
         let scope = answer.scope().cloned();
         Self {

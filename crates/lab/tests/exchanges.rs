@@ -75,7 +75,7 @@ fn check(
 
 fn shared(lab: &Lab, ends: [NodeId; 2]) -> Vec<Range> {
     let view = lab.cluster().nodes().nth(ends[0].index()).expect("there is such a node");
-    view.node.map(|node| node.shared_ranges(ends[1]).to_vec()).unwrap_or_default()
+    view.node.map_or_default(|node| node.shared_ranges(ends[1]).to_vec())
 }
 
 proptest! {

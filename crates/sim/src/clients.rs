@@ -97,7 +97,7 @@ impl Clients {
     /// Returns the writes to `key` that a client has seen.
     pub(crate) fn context(&self, client: ClientId, key: &Key) -> Context {
         let session = self.sessions.get(&SessionKey { client, key: key.clone() });
-        session.map(|session| session.context.clone()).unwrap_or_default()
+        session.map_or_default(|session| session.context.clone())
     }
 
     /// Returns a clock that tells which adds of `member` to the set `key` a client has seen. A client sees an add by

@@ -142,7 +142,7 @@ const fn bucket_index(value: u64) -> u64 {
         return value;
     }
     // Count how many times the value must be halved to fall below `EXACT_LIMIT`.
-    let doublings = (u64::BITS - value.leading_zeros() - EXACT_LIMIT.ilog2()) as u64;
+    let doublings = (value.bit_width() - EXACT_LIMIT.ilog2()) as u64;
     doublings * BUCKETS_PER_DOUBLING + (value >> doublings)
 }
 

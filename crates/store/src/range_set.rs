@@ -157,7 +157,8 @@ mod tests {
 
     #[test]
     fn the_whole_ring_has_no_gaps() {
-        assert_eq!(RangeSet::default().gaps(), [0..=Position::MAX]);
+        let whole_ring = 0..=Position::MAX;
+        assert_eq!(RangeSet::default().gaps(), [whole_ring]);
         assert!(RangeSet::of([Range { start: 7, end: 7 }]).gaps().is_empty());
     }
 }

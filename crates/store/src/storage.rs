@@ -108,7 +108,7 @@ impl Storage {
     /// the stored state and the result of this node's previous update.
     pub(crate) fn state_to_update(&self, key: &Key) -> Siblings {
         let Some(record) = self.records.get(key) else { return Siblings::new() };
-        let mut state = record.last_update.clone().map(Siblings::of).unwrap_or_default();
+        let mut state = record.last_update.clone().map_or_default(Siblings::of);
         state.merge(&record.siblings, Order::Dotted);
         state
     }

@@ -23,7 +23,7 @@ pub fn notation(history: &History<Datum, Datum>, id: OperationId) -> String {
     match &operation.call {
         Call::Write(value) => format!("W({key}){}", format_datum(value)),
         Call::Read(value) => {
-            format!("R({key}){}", value.as_ref().map(format_datum).unwrap_or_default())
+            format!("R({key}){}", value.as_ref().map_or_default(format_datum))
         }
         Call::Cas { from, to } => {
             format!("CAS({key}){}→{}", format_datum(from), format_datum(to))
@@ -153,9 +153,7 @@ fn real_time_sentences(
     let precedence = |earlier: OperationId, later: OperationId| {
         let value = |id: OperationId| {
             let call = history.get(id).map(|operation| &operation.call);
-            call.and_then(|call| call.written().or(call.observed()))
-                .map(format_datum)
-                .unwrap_or_default()
+            call.and_then(|call| call.written().or(call.observed())).map_or_default(format_datum)
         };
         text!(
             "{earlier} ends before {later} begins, so the value {old} comes before the value {new}.",

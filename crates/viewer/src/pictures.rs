@@ -88,7 +88,7 @@ pub fn scene_of_moving_ring(viewer: &Viewer, size: Size) -> Option<Scene> {
 /// Returns the messages on the ring of a scene at the present moment.
 pub fn moving_layer_of_ring(viewer: &Viewer, scene: &Scene) -> MovingLayer {
     let ring = scene.ring.as_ref();
-    ring.map(|ring| ring.place_messages(&viewer.moving_messages())).unwrap_or_default()
+    ring.map_or_default(|ring| ring.place_messages(&viewer.moving_messages()))
 }
 
 /// Like [`moving_layer_of_ring`], but with the dots of streamed keys.

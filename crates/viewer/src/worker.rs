@@ -61,7 +61,7 @@ pub trait Worker {
 }
 
 pub(crate) fn encode(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(value)
+    postcard::to_vec(value)
         .unwrap_or_else(|_| unreachable!("every order and answer can be encoded"))
 }
 

@@ -6,11 +6,11 @@ use crate::invocation::Invocation;
 use crate::program;
 use crate::project::{Project, is_newer};
 
-/// The oldest node that Playwright runs on.
-const OLDEST: u32 = 20;
+/// The oldest node that the tests support.
+const OLDEST: u32 = 26;
 
 /// The advice at the end of every error about node.
-const ADVICE: &str = "Install Node 20 or newer with npm from https://nodejs.org.";
+const ADVICE: &str = "Install Node 26 or newer with npm from https://nodejs.org.";
 
 /// Checks that a node that is new enough is installed.
 pub(crate) fn ensure() -> Result<()> {
@@ -27,7 +27,7 @@ fn check(answer: Option<&str>) -> Result<()> {
     }
 }
 
-/// The 20 of "v20.11.1".
+/// The 26 of "v26.15.1".
 fn major(version: &str) -> Option<u32> {
     version.strip_prefix('v')?.split('.').next()?.parse().ok()
 }
@@ -55,16 +55,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn node_20_and_newer_pass() {
-        assert!(check(Some("v20.0.0")).is_ok());
-        assert!(check(Some("v24.1.3")).is_ok());
+    fn node_26_and_newer_pass() {
+        assert!(check(Some("v26.0.0")).is_ok());
+        assert!(check(Some("v27.1.3")).is_ok());
     }
 
     #[test]
     fn an_older_node_or_none_fails() {
-        for answer in [Some("v18.19.0"), Some("nonsense"), None] {
+        for answer in [Some("v24.1.3"), Some("nonsense"), None] {
             let message = check(answer).unwrap_err().to_string();
-            assert!(message.contains("Install Node 20"), "{message}");
+            assert!(message.contains("Install Node 26"), "{message}");
         }
     }
 }

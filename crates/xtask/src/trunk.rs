@@ -10,7 +10,7 @@ use crate::invocation::Invocation;
 use crate::{browser, program, tools};
 
 /// The version that is installed if there is none on the PATH. Trunk.toml says which versions are accepted.
-const VERSION: &str = "0.21.14";
+const VERSION: &str = "0.22.1";
 
 /// Builds the app as `trunk serve` does, and runs the smoke test on it.
 pub(crate) fn check(context: &Context) -> Result<()> {
@@ -32,10 +32,10 @@ pub(crate) fn check(context: &Context) -> Result<()> {
     })
 }
 
-/// Returns trunk 0.21 from the PATH, or else from `.tools/`, where it is compiled the first time.
+/// Returns trunk 0.22 from the PATH, or else from `.tools/`, where it is compiled the first time.
 fn find_or_install(context: &Context) -> Result<PathBuf> {
     let is_supported =
-        |trunk: &PathBuf| program::version(trunk).is_some_and(|version| version.contains("0.21."));
+        |trunk: &PathBuf| program::version(trunk).is_some_and(|version| version.contains("0.22."));
     if let Some(trunk) = program::find("trunk").filter(is_supported) {
         return Ok(trunk);
     }
@@ -48,7 +48,7 @@ fn find_or_install(context: &Context) -> Result<PathBuf> {
             .args(["--debug", "--no-default-features", "--root"])
             .arg(&root)
             .quiet_env("CARGO_PROFILE_DEV_DEBUG", "false");
-        let advice = "Cargo's message above says why. Put trunk 0.21 on the PATH, or try again.";
+        let advice = "Cargo's message above says why. Put trunk 0.22 on the PATH, or try again.";
         context.times.run_compilation(install, advice)?;
     }
     Ok(trunk)

@@ -45,10 +45,5 @@ pub(super) fn run(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 pub(super) fn lesson(runtime: &Runtime, model: &ViewModel) -> Html {
-    model
-        .snapshot
-        .lesson
-        .as_ref()
-        .map(|frame| lesson_panel(runtime, model, frame))
-        .unwrap_or_default()
+    model.snapshot.lesson.as_ref().map_or_default(|frame| lesson_panel(runtime, model, frame))
 }

@@ -45,7 +45,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
         return embedded(runtime, model, embedding);
     }
     let story = model.guide.standalone_story();
-    let story_bar = story.map(|story| story_bar(runtime, story)).unwrap_or_default();
+    let story_bar = story.map_or_default(|story| story_bar(runtime, story));
     let view = model.layout.view;
     let has_store = !model.guide.shows_figure();
     let has_tabs = has_store && (!model.is_lesson_shown() || model.has_tiles());
@@ -168,7 +168,7 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
             }
             <QuorumPanel quorum={frame.quorum} guarantee={frame.read_guarantee.clone()} levels={frame.levels}
                 centres={frame.centres_guarantee} ring={snapshot.ring.clone()}
-                replicas={frame.placement.as_ref().map(|placement| placement.replicas.clone()).unwrap_or_default()} can_restart={model.offers_settings()}
+                replicas={frame.placement.as_ref().map_or_default(|placement| placement.replicas.clone())} can_restart={model.offers_settings()}
                 nodes={snapshot.members.len().max(1)} {is_locked} />
             if !model.is_lesson_shown() {
                 { fault_buttons(runtime, snapshot) }

@@ -28,7 +28,7 @@ extern "C" {
 }
 
 fn with_paths(files: Option<web_sys::FileList>) -> Vec<(String, File)> {
-    let files = files.map(|files| Array::from(&files)).unwrap_or_default();
+    let files = files.map_or_default(|files| Array::from(&files));
     let with_path = |file: File| {
         let path = file.unchecked_ref::<Entry>().relative_path().filter(|path| !path.is_empty());
         (path.unwrap_or_else(|| file.name()), file)

@@ -5,10 +5,9 @@
 use std::cell::Cell;
 
 use gloo::timers::callback::Timeout;
-use gloo::worker::{Codec, HandlerId, Spawnable, WorkerBridge, WorkerScope};
-use js_sys::{JsString, Reflect, Uint8Array};
+use gloo::worker::{HandlerId, Spawnable, WorkerBridge, WorkerScope};
+use js_sys::{JsString, Reflect};
 use ringside_viewer::worker::{Worker, WorkerKind};
-use serde::{Deserialize, Serialize};
 use wasm_bindgen::prelude::*;
 
 use crate::lazy::file_url;
@@ -48,7 +47,7 @@ pub(crate) fn start(kind: WorkerKind, on_answer: impl Fn(Vec<u8>) + 'static) -> 
         url.push('&');
         url.push_str(&String::from(js_sys::encode_uri_component(&argument)));
     }
-    Host::spawner().encoding::<Postcard>().callback(on_answer).spawn_with_loader(&url)
+    Host::spawner().callback(on_answer).with_loader(true).as_module(false).spawn(&url)
 }
 
 /// Returns the URL of the script that starts a worker.
@@ -134,21 +133,5 @@ impl gloo::worker::Worker for Host {
             }
         }
         self.schedule(scope);
-    }
-}
-
-/// The encoding of gloo's own messages around the orders and answers.
-#[derive(Debug)]
-pub(crate) struct Postcard;
-
-impl Codec for Postcard {
-    fn encode<I: Serialize>(input: I) -> JsValue {
-        let bytes = postcard::to_allocvec(&input).expect_throw("a message can be written");
-        Uint8Array::from(bytes.as_slice()).into()
-    }
-
-    fn decode<O: for<'de> Deserialize<'de>>(input: JsValue) -> O {
-        let bytes = Uint8Array::new(&input).to_vec();
-        postcard::from_bytes(&bytes).expect_throw("the app and its workers are one build")
     }
 }

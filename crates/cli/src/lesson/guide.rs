@@ -165,7 +165,7 @@ fn question_lines(lesson: &Lesson, answered: &AnsweredQuestion) -> Vec<String> {
         // A wrong choice may name a built-in scenario that disproves it.
         let refuting_run = choice.refuted_by.as_deref().and_then(built_in_link);
         let refutation =
-            refuting_run.map(|link| format!(" Compare with the run {link}.")).unwrap_or_default();
+            refuting_run.map_or_default(|link| format!(" Compare with the run {link}."));
         lines.push(if index == answered.correct_index {
             format!("- “{choice_text}” is correct. {explanation}")
         } else {

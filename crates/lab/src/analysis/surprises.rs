@@ -125,7 +125,7 @@ impl<'run> OperationAnalysis<'run> {
     /// Lists the writes that a read's result includes, the latest first. For a counter or a set, these are the updates
     /// that took effect.
     pub(crate) fn applied_writes(&self) -> Vec<&'run OperationRecord> {
-        let context = self.operation.read_result().map(Siblings::context).unwrap_or_default();
+        let context = self.operation.read_result().map_or_default(Siblings::context);
         let is_applied =
             |write: &&OperationRecord| write.dot.is_some_and(|dot| context.contains(dot));
         self.others.iter().copied().filter(is_applied).collect()

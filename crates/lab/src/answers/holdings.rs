@@ -72,7 +72,7 @@ pub fn holdings_of(lab: &Lab, key: &str) -> KeyHoldings {
             let values = match siblings {
                 // On a replica, a counter that nobody has changed shows as 0 and not as nothing.
                 None if replicas.contains(&view.id) => values_or_initial(&key, &Siblings::new()),
-                _ => siblings.map(values_of).unwrap_or_default(),
+                _ => siblings.map_or_default(values_of),
             };
             let is_deleted = siblings.is_some_and(|siblings| !siblings.is_live());
             nodes.push(NodeHolding { node: view.id, is_up: view.up, values, is_deleted });

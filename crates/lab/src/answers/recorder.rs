@@ -245,8 +245,7 @@ impl Recorder {
     ) -> Answer {
         let record = &request.record;
         let key = &record.key;
-        let values =
-            record.read_result().map(|found| values_or_initial(key, found)).unwrap_or_default();
+        let values = record.read_result().map_or_default(|found| values_or_initial(key, found));
         let summary = match request.status() {
             Status::Ok if record.operation == Operation::Get => describe_values(&values),
             Status::Ok => text!("ok").to_owned(),

@@ -123,7 +123,7 @@ impl StartState {
         let mut start = Self {
             cluster,
             seed: scenario.map_or(1, |scenario| scenario.seed),
-            keys: scenario.map(|scenario| scenario.keys.clone()).unwrap_or_default(),
+            keys: scenario.map_or_default(|scenario| scenario.keys.clone()),
             settings: without_timers(&setup.store, setup.is_sloppy()),
             ring_order: Vec::new(),
             named_coordinators: named_coordinators.collect(),

@@ -50,7 +50,7 @@ impl LinkContent {
 
     fn to_bytes(&self) -> Vec<u8> {
         // Serialisation can only fail when memory runs out, which aborts the program.
-        postcard::to_allocvec(self).unwrap_or_default()
+        postcard::to_vec(self).unwrap_or_default()
     }
 
     /// Unpacks a link's text, in any form that [`clean_link`] reads.
@@ -112,7 +112,7 @@ pub fn unpack_bytes(format: u8, text: &str) -> Result<Vec<u8>, LinkError> {
 
 /// Packs commands with their times into a word of URL-safe characters.
 pub fn pack_commands(commands: &[(Instant, Command)]) -> String {
-    URL_SAFE_NO_PAD.encode(postcard::to_allocvec(commands).unwrap_or_default())
+    URL_SAFE_NO_PAD.encode(postcard::to_vec(commands).unwrap_or_default())
 }
 
 /// Reads what [`pack_commands`] wrote, or returns `None` for any other text.
@@ -310,7 +310,7 @@ mod tests {
 
     /// Packs a value, checks that it can be unpacked again, and returns its bytes.
     fn packed<T: Serialize + DeserializeOwned + PartialEq + std::fmt::Debug>(value: &T) -> Vec<u8> {
-        let bytes = postcard::to_allocvec(value).expect("it has a binary form");
+        let bytes = postcard::to_vec(value).expect("it has a binary form");
         let followed = [&bytes[..], &[7]].concat();
         let (read, rest) = postcard::take_from_bytes::<T>(&followed).expect("its own form");
         assert_eq!((&read, rest), (value, &[7][..]));
@@ -320,7 +320,7 @@ mod tests {
     /// The form of links must not change for what older programs could write.
     #[test]
     fn what_came_later_takes_no_room_in_a_link_without_it() {
-        let number = |number: u32| postcard::to_allocvec(&number).expect("a number");
+        let number = |number: u32| postcard::to_vec(&number).expect("a number");
         assert_eq!(packed(&Tokens::Random(200)), number(200));
         let placed = PlacedTokens { ring: 1_000, at: vec![100, 300], ..PlacedTokens::default() };
         let expected = [0, 1_000, 2, 100, 300].map(number).concat();
@@ -338,7 +338,7 @@ mod tests {
         let zipf = (1_u32, 0.5);
         let none = None::<u8>;
         let before = (false, rate, share, 50_u32, zipf, 3_u16, 0.0, 0.0, false, none);
-        assert_eq!(packed(&workload), postcard::to_allocvec(&before).expect("numbers"));
+        assert_eq!(packed(&workload), postcard::to_vec(&before).expect("numbers"));
         packed(&Workload { modify_share: 0.5, ..workload.clone() });
         packed(&Workload {
             distribution: Distribution::Latest { exponent: 0.9 },

@@ -400,7 +400,7 @@ impl Command {
             | Self::Get { .. }
             | Self::Delete { .. }
             | Self::Ask { .. }
-            | Self::Request(_) => self.request().map(describe_request).unwrap_or_default(),
+            | Self::Request(_) => self.request().map_or_default(describe_request),
             Self::Retry(person) => text!("let {who} retry", who = person.name()),
             Self::Preload { key, value } => {
                 text!(

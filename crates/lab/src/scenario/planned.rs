@@ -47,7 +47,7 @@ impl Serialize for Planned {
         if serializer.is_human_readable() {
             Written { at, command }.serialize(serializer)
         } else {
-            let inner = postcard::to_allocvec(&*command).map_err(ser::Error::custom)?;
+            let inner = postcard::to_vec(&*command).map_err(ser::Error::custom)?;
             (at, inner).serialize(serializer)
         }
     }
@@ -88,20 +88,20 @@ mod tests {
     #[test]
     fn a_plan_survives_packing_and_holds_no_other_plan() {
         let crash = plan(Command::Crash(NodeId(1)));
-        let packed = postcard::to_allocvec(&crash).expect("it has a binary form");
+        let packed = postcard::to_vec(&crash).expect("it has a binary form");
         assert_eq!(packed.first().copied().map(u32::from), Some(PLAN));
         assert_eq!(postcard::from_bytes(&packed), Ok(crash.clone()));
-        let nested = postcard::to_allocvec(&plan(crash)).expect("it has a binary form");
+        let nested = postcard::to_vec(&plan(crash)).expect("it has a binary form");
         assert!(postcard::from_bytes::<Command>(&nested).is_err());
     }
 
     #[test]
     fn nested_plans_do_not_overflow_the_stack() {
         // Each layer is the variant, the time, and the length of what is inside.
-        let mut packed = postcard::to_allocvec(&Command::Heal).expect("it has a binary form");
+        let mut packed = postcard::to_vec(&Command::Heal).expect("it has a binary form");
         assert!(postcard::from_bytes::<Command>(&packed).is_ok());
         while packed.len() < 20_000 {
-            let mut layer = postcard::to_allocvec(&(PLAN, 0_u64, packed.len())).expect("numbers");
+            let mut layer = postcard::to_vec(&(PLAN, 0_u64, packed.len())).expect("numbers");
             layer.extend(packed);
             packed = layer;
         }

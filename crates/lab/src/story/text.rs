@@ -171,7 +171,7 @@ fn describe_operation_filter(filter: &OperationFilter, default_noun: &str) -> St
 fn describe_node_event(filter: &NodeFilter, action: &str, preposition: &str) -> String {
     let node = filter.node.map_or_else(|| text!("a node").to_owned(), |node| node.to_string());
     let space = if preposition == ":" { "" } else { " " };
-    let peer = filter.peer.map(|peer| format!("{space}{preposition} {peer}")).unwrap_or_default();
+    let peer = filter.peer.map_or_default(|peer| format!("{space}{preposition} {peer}"));
     let event = format!("{node} {action}{peer}");
     match &filter.key {
         Some(key) => text!("{event} (key {key})"),

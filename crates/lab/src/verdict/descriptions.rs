@@ -44,7 +44,7 @@ pub(super) fn describe_found(versions: Versions) -> String {
 
 /// Names a version by its value and its dot.
 pub(super) fn version(version: &Version) -> String {
-    let value = version.value.as_ref().map(ToString::to_string).unwrap_or_default();
+    let value = version.value.as_ref().map_or_default(ToString::to_string);
     format!("{value} ({})", version.dot)
 }
 

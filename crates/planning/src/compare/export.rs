@@ -63,10 +63,11 @@ impl Table {
         }
         let row = |choice: QuorumChoice| {
             let mark = if choice == self.present() { " (now)" } else { "" };
-            let waits = self.cell(choice, Situation::Healthy).map(Cell::waits).unwrap_or_default();
-            let cells = self.columns().iter().map(|column| {
-                self.cell(choice, column.situation).map(Cell::lines).unwrap_or_default()
-            });
+            let waits = self.cell(choice, Situation::Healthy).map_or_default(Cell::waits);
+            let cells = self
+                .columns()
+                .iter()
+                .map(|column| self.cell(choice, column.situation).map_or_default(Cell::lines));
             [vec![choice.label() + mark]]
                 .into_iter()
                 .chain(waits.map(|wait| vec![wait]))

@@ -85,8 +85,8 @@ mod tests {
             (&changed, None),
         ];
         for (stream, expected) in cases {
-            assert!(Inflater::new().unpack(stream) == expected);
-            assert!(small::Inflater::new().unpack(stream) == expected);
+            assert_eq!(Inflater::new().unpack(stream), expected);
+            assert_eq!(small::Inflater::new().unpack(stream), expected);
         }
     }
 }

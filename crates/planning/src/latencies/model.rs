@@ -139,10 +139,8 @@ impl Latencies {
             }
             None => {}
         }
-        let operations_ms = operation_times
-            .as_ref()
-            .map(|times| times.at_coordinator_ms(setup))
-            .unwrap_or_default();
+        let operations_ms =
+            operation_times.as_ref().map_or_default(|times| times.at_coordinator_ms(setup));
         let mut notes: Vec<Note> = missing_kind_note(series).into_iter().map(Note::from).collect();
         if let Some(operation_times) = &mut operation_times {
             notes.extend(operation_times.reduce_to_one_replica(setup, reads_to)?);

@@ -17,7 +17,7 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
     let lists = runs.iter().map(|run| invariants_from_verdicts(run.lab, &run.verdicts));
     let lists: Vec<Vec<InvariantStatus>> = lists.collect();
     // A run without requests has no verdicts, so its list is shorter.
-    let longest = lists.iter().max_by_key(|list| list.len()).map(Vec::as_slice).unwrap_or_default();
+    let longest = lists.iter().max_by_key(|list| list.len()).map_or_default(Vec::as_slice);
     let row = |status: &InvariantStatus| {
         let cell = |list: &Vec<InvariantStatus>| {
             let found = list.iter().find(|other| other.invariant == status.invariant);

@@ -359,7 +359,7 @@ fn parse_run(line: &str) -> Option<RunResult> {
 /// Returns the version of the program that a header names.
 fn program_version_of(header: &str) -> String {
     // Parsing succeeds, because every stored header was read or written as a header.
-    serde_json::from_str::<SweepHeader>(header).map(|header| header.program).unwrap_or_default()
+    serde_json::from_str::<SweepHeader>(header).map_or_default(|header| header.program)
 }
 
 /// Checks that a line is the header of a sweep with the same runs.

@@ -157,7 +157,7 @@ impl Cluster {
     fn measure_exchange(&mut self, exchange: RequestId, ends: [NodeId; 2]) -> ExchangeBegun {
         let depth = self.config.settings.anti_entropy.depth;
         let initiator = self.hosts[ends[0]].node();
-        let ranges = initiator.map(|node| node.shared_ranges(ends[1]).to_vec()).unwrap_or_default();
+        let ranges = initiator.map_or_default(|node| node.shared_ranges(ends[1]).to_vec());
         let disks = ends.map(|end| self.hosts[end].disk());
         let key_counts =
             disks.map(|disk| u64::from(disk.live_keys()) + u64::from(disk.tombstones()));

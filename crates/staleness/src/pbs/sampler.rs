@@ -162,7 +162,7 @@ mod tests {
             (1.0, Delay::Constant { ms: 1.0 }),
             (1e-300, Delay::Constant { ms: 2.0 }),
         ]);
-        assert!(share_above(&light, 1.0) == 0.0);
+        assert_eq!(share_above(&light, 1.0), 0.0);
     }
 
     proptest! {

@@ -72,7 +72,7 @@ impl Version {
             (State::Set(set), Update::Remove(member, seen)) => set.remove(actor, member, seen),
             _ => unreachable!("a node refuses an update of another type"),
         }
-        let mut clock = held.map(|held| held.past.to_vector()).unwrap_or_default();
+        let mut clock = held.map_or_default(|held| held.past.to_vector());
         let dot = clock.increment(actor);
         let written = held.map_or(wall, |held| wall.max(held.written + Duration::from_us(1)));
         state.into_version(dot, clock, written)

@@ -125,19 +125,14 @@ impl Script {
 
     /// Lists the first few lines that are accepted, but probably mean something else.
     pub fn warnings(&self) -> Vec<Warning> {
-        Cast::from_lines(&self.lines)
-            .map(|cast| {
-                [warnings::find(&self.lines, &cast), warnings::about_idle_clocks(&self.lines)]
-                    .concat()
-            })
-            .unwrap_or_default()
+        Cast::from_lines(&self.lines).map_or_default(|cast| {
+            [warnings::find(&self.lines, &cast), warnings::about_idle_clocks(&self.lines)].concat()
+        })
     }
 
     /// Says in one line how the text was read. `scenario` is what it was compiled to.
     pub fn summary(&self, scenario: &Scenario) -> String {
-        Cast::from_lines(&self.lines)
-            .map(|cast| cast.summary(&scenario.cluster))
-            .unwrap_or_default()
+        Cast::from_lines(&self.lines).map_or_default(|cast| cast.summary(&scenario.cluster))
     }
 
     /// Lists the lines that use an everyday wording, each with its number and in the form of the manual.

@@ -40,7 +40,7 @@ pub struct HandoutEntry {
 /// Returns the page. `url` opens the whole lecture, and `language` is a tag such as `en`.
 pub fn handout(title: &str, url: Option<&str>, language: &str, parts: &[HandoutPart]) -> String {
     let title = escaped(title);
-    let replay = url.map(|url| link(url, text!("Replay the whole lecture"))).unwrap_or_default();
+    let replay = url.map_or_default(|url| link(url, text!("Replay the whole lecture")));
     let sections = parts.iter().zip(1..).map(|(part, number)| {
         let entries: String = part.entries.iter().map(entry).collect();
         format!(
@@ -73,7 +73,7 @@ fn entry(entry: &HandoutEntry) -> String {
         picture.unwrap_or_default(),
         entry.headline.lines().map(escaped).collect::<Vec<_>>().join("<br>"),
         escaped(&entry.detail),
-        entry.url.as_ref().map(|url| link(url, label)).unwrap_or_default(),
+        entry.url.as_ref().map_or_default(|url| link(url, label)),
     );
     if entry.lines.is_empty() {
         return figure;

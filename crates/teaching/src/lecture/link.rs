@@ -16,7 +16,7 @@ impl Lecture {
     pub fn pack(&self) -> Option<String> {
         let mut bare = self.clone();
         let runs: Vec<Vec<u8>> = bare.steps_mut().map(take_run).collect();
-        pack_bytes(PACKING, &postcard::to_allocvec(&(bare.to_line(), runs)).ok()?).ok()
+        pack_bytes(PACKING, &postcard::to_vec(&(bare.to_line(), runs)).ok()?).ok()
     }
 
     /// Reads what [`Lecture::pack`] wrote.

@@ -28,7 +28,7 @@ impl Lesson {
     pub fn homework(&self) -> Option<HomeworkTask> {
         let owned = |text: &str| translated(text).to_owned();
         if let Some(level) = self.homework_puzzle() {
-            let texts = level.puzzle().map(|puzzle| puzzle.texts).unwrap_or_default();
+            let texts = level.puzzle().map_or_default(|puzzle| puzzle.texts);
             return Some(HomeworkTask {
                 description: texts.goal.as_deref().map_or_else(|| level.heading(), owned),
                 goals: Vec::new(),

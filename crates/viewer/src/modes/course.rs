@@ -14,12 +14,7 @@ pub(super) fn course_progress(session: &Session) -> CourseProgress {
 }
 
 fn stored_progress(session: &Session) -> CourseProgress {
-    session
-        .environment
-        .storage
-        .get(StorageKey::Course)
-        .map(CourseProgress::decode)
-        .unwrap_or_default()
+    session.environment.storage.get(StorageKey::Course).map_or_default(CourseProgress::decode)
 }
 
 /// Changes the progress, and stores it if it differs afterwards.

@@ -131,8 +131,7 @@ impl Layout {
     /// Creates the layout from the preferences of earlier visits. Without a stored theme, the system's theme is used.
     pub(crate) fn new(storage: &Storage, prefers_dark: bool) -> Self {
         let view = storage.get(StorageKey::View).and_then(ViewKind::find).unwrap_or_default();
-        let disclosures =
-            storage.get(StorageKey::Disclosures).map(Disclosures::read).unwrap_or_default();
+        let disclosures = storage.get(StorageKey::Disclosures).map_or_default(Disclosures::read);
         let shows_mechanisms = disclosures.is_open(Disclosure::Mechanisms);
         let system_theme = if prefers_dark { Theme::Dark } else { Theme::Light };
         Self {
@@ -163,10 +162,7 @@ impl Layout {
             is_stage_on: false,
             tabs: TabStyle::Tiles,
             theme: storage.get(StorageKey::Theme).and_then(Theme::find).unwrap_or(system_theme),
-            key_settings: storage
-                .get(StorageKey::KeySettings)
-                .map(KeySettings::read)
-                .unwrap_or_default(),
+            key_settings: storage.get(StorageKey::KeySettings).map_or_default(KeySettings::read),
         }
     }
 }

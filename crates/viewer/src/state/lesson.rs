@@ -89,7 +89,7 @@ impl QuestionPlace {
         let mut fields = vec![
             self.asked_count.to_string(),
             stage.map_or("", |(name, _)| name).to_owned(),
-            self.picked_choice.map(|choice| choice.to_string()).unwrap_or_default(),
+            self.picked_choice.map_or_default(|choice| choice.to_string()),
         ];
         fields.extend(self.hands.iter().map(u32::to_string));
         fields.join("~").trim_end_matches('~').to_owned()

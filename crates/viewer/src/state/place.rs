@@ -139,7 +139,7 @@ impl Place {
     pub(super) fn parameters(&self) -> Vec<(&'static str, String)> {
         let step = |position: Option<StoryPosition>| {
             let suffix = if self.is_away { AWAY_SUFFIX } else { "" };
-            let text = position.map(StoryPosition::encode).unwrap_or_default() + suffix;
+            let text = position.map_or_default(StoryPosition::encode) + suffix;
             (!text.is_empty()).then_some(("step", text))
         };
         let parameters = match &self.step {

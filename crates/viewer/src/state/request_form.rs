@@ -89,8 +89,8 @@ impl Form {
             self.value.is_typed.to_string(),
             self.value.is_used.to_string(),
             self.person.side().to_string(),
-            self.chosen_coordinator.map(|node| node.0.to_string()).unwrap_or_default(),
-            self.ttl.map(|ttl| ttl.as_us().to_string()).unwrap_or_default(),
+            self.chosen_coordinator.map_or_default(|node| node.0.to_string()),
+            self.ttl.map_or_default(|ttl| ttl.as_us().to_string()),
         ];
         fields.join(",")
     }

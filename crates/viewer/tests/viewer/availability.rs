@@ -140,7 +140,7 @@ impl Case {
         let reachable = voters.iter().filter(|node| !self.unreachable.contains(node)).count();
         self.begin(lab);
         // After crashes, the client finds a coordinator by itself.
-        let through = Some(self.coordinator).filter(|_| self.fault != Fault::Crash);
+        let through = (self.fault != Fault::Crash).then_some(self.coordinator);
         if is_sloppy {
             self.let_it_be_noticed(lab);
         } else {

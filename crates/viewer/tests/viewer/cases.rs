@@ -172,7 +172,7 @@ fn a_plot_opens_a_case_of_the_clicked_second_or_says_that_it_is_gone() {
         };
         tab.send(click(0.0));
         assert_says(tab.notice(), "Click the last seconds of the plot.");
-        assert!(tab.model().layout.view == ViewKind::Staleness);
+        assert_eq!(tab.model().layout.view, ViewKind::Staleness);
         tab.send(latest);
         tab.take(Offer::Back(ViewKind::Staleness));
         let message = click(plot.width);

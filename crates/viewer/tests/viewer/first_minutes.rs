@@ -90,8 +90,8 @@ fn the_filled_button_shows_all_five_animations_in_one_run() {
     assert_says(tab.caption(), "had the newer “colour”");
 
     let [few, _] = click_under_traffic(&mut tab, Offer::StartTraffic);
-    assert!(tab.model().layout.view == ViewKind::Staleness);
-    assert!(tab.model().layout.staleness_chart == StalenessChart::OverTime);
+    assert_eq!(tab.model().layout.view, ViewKind::Staleness);
+    assert_eq!(tab.model().layout.staleness_chart, StalenessChart::OverTime);
     let [many, _] = click_under_traffic(&mut tab, Offer::ChangeR(2, 1));
     assert!(many > 2 * few, "{few}, {many}");
     assert_says(tab.caption(), "Stale reads rose");

@@ -92,8 +92,7 @@ fn progress(tab: &Tab) -> PuzzleProgress {
     tab.browser
         .storage
         .get("ringside.puzzles")
-        .map(|text| PuzzleProgress::decode(text).unwrap())
-        .unwrap_or_default()
+        .map_or_default(|text| PuzzleProgress::decode(text).unwrap())
 }
 
 fn start(operation: usize, node: u16) -> PuzzleMessage {

@@ -53,8 +53,8 @@ pub(super) fn serialised(element: &Element, [x, y, width, height]: [f64; 4]) -> 
 fn inline(element: &Element, copy: &Element, parent: Option<&CssStyleDeclaration>) {
     let style = computed_style(element);
     if let Some(style) = &style {
-        let inherited = INHERITED
-            .map(|name| (name, parent.map(|parent| property(parent, name)).unwrap_or_default()));
+        let inherited =
+            INHERITED.map(|name| (name, parent.map_or_default(|parent| property(parent, name))));
         let own = OWN.map(|(name, usual)| (name, usual.to_owned()));
         let declared = inherited.into_iter().chain(own).filter_map(|(name, usual)| {
             let value = property(style, name);

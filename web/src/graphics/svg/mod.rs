@@ -33,7 +33,7 @@ pub(crate) fn export_svg(element: &Element, texts: &PictureTexts) -> String {
     let mut builder = SvgBuilder { bounds, markup: String::new() };
     builder.draw_element(element);
     let style = computed_style(element);
-    let css_value = |name| style.as_ref().map(|style| property(style, name)).unwrap_or_default();
+    let css_value = |name| style.as_ref().map_or_default(|style| property(style, name));
     let drawing = Drawing {
         markup: builder.markup,
         width,

@@ -139,7 +139,7 @@ fn ready_parts(runtime: &Runtime, model: &ViewModel, groups: &[ReadyGroup]) -> H
         event.prevent_default();
         let field = event.target_unchecked_into::<Element>().query_selector("input").ok().flatten();
         let field = field.and_then(|field| field.dyn_into::<HtmlInputElement>().ok());
-        sender.send(add(field.map(|field| field.value()).unwrap_or_default()));
+        sender.send(add(field.map_or_default(|field| field.value())));
     };
     html! {
         <>

@@ -51,7 +51,7 @@ pub(crate) fn lecture_slide(runtime: &Runtime, model: &ViewModel) -> Html {
     let words = match &frame.slide {
         Some(Slide::Broken(reason)) => reason.clone(),
         Some(Slide::End) => text!("That was “{title}”.", title = frame.lecture.title),
-        _ => step.map(|step| step.words.clone()).unwrap_or_default(),
+        _ => step.map_or_default(|step| step.words.clone()),
     };
     let edited = step.filter(|_| frame.is_editing && frame.slide == Some(Slide::Words));
     let style = format!(

@@ -98,9 +98,7 @@ fn whereabouts(lesson: &Lesson, section: &Section) -> String {
             text!("Lesson of {minutes} min")
         }
         Section::Rules | Section::Practice => text!("The end of the lesson").to_owned(),
-        Section::Challenge => {
-            lesson.challenge.as_ref().map(Challenge::label).unwrap_or_default().to_owned()
-        }
+        Section::Challenge => lesson.challenge.as_ref().map_or_default(Challenge::label).to_owned(),
     }
 }
 

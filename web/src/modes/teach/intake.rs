@@ -122,8 +122,7 @@ pub(super) fn Paste(&PasteProps { student }: &PasteProps) -> Html {
         let field = field.clone();
         let is_open = is_open.clone();
         runtime.callback(move |runtime| {
-            let text =
-                field.cast::<HtmlTextAreaElement>().map(|field| field.value()).unwrap_or_default();
+            let text = field.cast::<HtmlTextAreaElement>().map_or_default(|field| field.value());
             is_open.set(false);
             if !text.trim().is_empty() {
                 runtime.send(TeachMessage::Paste(student, text));

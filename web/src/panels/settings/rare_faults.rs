@@ -60,7 +60,7 @@ fn LinkFaults(RareFaultsProps { snapshot }: &RareFaultsProps) -> Html {
     };
     let frame = &snapshot.frame;
     let impairment = frame.impairments.iter().find(|(link, _)| *link == (from, to));
-    let impairment = impairment.map(|(_, impairment)| *impairment).unwrap_or_default();
+    let impairment = impairment.map_or_default(|(_, impairment)| *impairment);
     let own_loss = frame.link_losses.iter().find(|(link, _)| *link == (from, to));
     let usual_loss = own_loss.map_or(frame.loss, |(_, loss)| *loss);
     let set_loss = move |share: f64| Command::LossyLink {

@@ -33,7 +33,7 @@ pub(super) fn ScenarioText(props: &ScenarioTextProps) -> Html {
     });
     let on_input = props.on_edit.reform(|event: InputEvent| {
         let field = event.target().and_then(|target| target.dyn_into::<HtmlTextAreaElement>().ok());
-        field.map(|field| field.value()).unwrap_or_default()
+        field.map_or_default(|field| field.value())
     });
     let error = props.error.as_ref();
     html! {

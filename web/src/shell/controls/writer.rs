@@ -22,11 +22,8 @@ pub(super) struct WriterProps {
 /// A sentence that says what the next put replaces, and what it becomes a sibling of.
 #[component]
 pub(super) fn Writer(props: &WriterProps) -> Html {
-    let sentence = props
-        .client_reads
-        .as_ref()
-        .map(|reads| describe_write(reads, &props.settings))
-        .unwrap_or_default();
+    let sentence =
+        props.client_reads.as_ref().map_or_default(|reads| describe_write(reads, &props.settings));
     html! {
         <p class="writer"><Explained of={Term::Through}>{ sentence }</Explained></p>
     }

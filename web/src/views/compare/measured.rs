@@ -85,7 +85,7 @@ fn row(runtime: &Runtime, frame: &CompareFrame, choice: QuorumChoice, shown: Sit
     let is_present = choice == table.present();
     let is_best = frame.answer.as_ref().is_some_and(|answer| answer.recommended == Some(choice));
     let [read_median, waits @ ..] =
-        table.cell(choice, Situation::Healthy).map(Cell::waits).unwrap_or_default();
+        table.cell(choice, Situation::Healthy).map_or_default(Cell::waits);
     let cell = |column: &Column| {
         let situation = column.situation;
         let other = (![Situation::Healthy, shown].contains(&situation)).then_some("is-other");

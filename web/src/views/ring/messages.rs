@@ -105,7 +105,7 @@ impl Painter for Mover {
             *canvas = DotCanvas::new(element, &self.drawn, dots);
         }
         match &mut *canvas {
-            Some(canvas) => canvas.show(dots.map(|dots| dots.path).unwrap_or_default()),
+            Some(canvas) => canvas.show(dots.map_or_default(|dots| dots.path)),
             None => layer.shapes.extend(dots.map(|dots| Shape::Path(dots.paint, dots.path))),
         }
         let model = viewer.model();

@@ -53,7 +53,7 @@ pub(super) fn curve(model: &ViewModel, is_free: bool) -> Html {
 
 /// Returns what contradicts the prediction now.
 fn exceptions(details: &ReadingDetails, choice: QuorumChoice) -> &[Exception] {
-    details.guarantee(choice).map(|guarantee| guarantee.exceptions.as_slice()).unwrap_or_default()
+    details.guarantee(choice).map_or_default(|guarantee| guarantee.exceptions.as_slice())
 }
 
 /// The props of `CurveDetails`.

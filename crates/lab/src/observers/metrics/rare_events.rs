@@ -83,7 +83,7 @@ impl RareEvents {
 
     fn before(&self, second: u64) -> RareCounts {
         let earlier = &self.seconds[..self.seconds.partition_point(|(other, _)| *other < second)];
-        earlier.last().map(|(_, total)| *total).unwrap_or_default()
+        earlier.last().map_or_default(|(_, total)| *total)
     }
 }
 

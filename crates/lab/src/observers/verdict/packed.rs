@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use postcard::ser_flavors::Flavor;
 use ringside_sim::ClientId;
 use ringside_store::version::{Context, Dot, Version, VersionVector};
 use ringside_store::{Instant, Operation, RequestId, Value};
@@ -37,8 +36,8 @@ impl PackedRecords {
             codec.clear();
             for record in key_records {
                 let packed = codec.encode(record);
-                let result = postcard::serialize_with_flavor(&packed, ByteAppender(&mut bytes));
-                result.expect("serialising a record into a Vec cannot fail");
+                postcard::to_extend(&packed, &mut bytes)
+                    .expect("serialising a record into a Vec cannot fail");
                 codec.remember(record);
             }
             key_ends.push((key_records[0].key_index, bytes.len() as u32));
@@ -63,27 +62,6 @@ impl PackedRecords {
             records.push(record);
             bytes = remaining;
         }
-    }
-}
-
-/// A postcard output that appends to an existing buffer.
-struct ByteAppender<'a>(&'a mut Vec<u8>);
-
-impl Flavor for ByteAppender<'_> {
-    type Output = ();
-
-    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
-        self.0.push(byte);
-        Ok(())
-    }
-
-    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
-        self.0.extend_from_slice(bytes);
-        Ok(())
-    }
-
-    fn finalize(self) -> postcard::Result<()> {
-        Ok(())
     }
 }
 

@@ -99,7 +99,7 @@ pub(super) fn trees_at(
 
 /// Returns the present versions of a key at two nodes.
 pub(super) fn held_at(lab: &Lab, ends: [NodeId; 2], key: &Key) -> [Vec<VersionFrame>; 2] {
-    ends.map(|end| node_view(lab, end).disk.get(key).map(version_frames).unwrap_or_default())
+    ends.map(|end| node_view(lab, end).disk.get(key).map_or_default(version_frames))
 }
 
 /// Adds the keys in which the trees of the range with this index differ.

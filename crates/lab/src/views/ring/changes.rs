@@ -65,7 +65,7 @@ fn single_change_caption(
     let summary = || format!("{}.", capitalised(&summarise_intervention(change)));
     let departure = |headline, node| departure_caption(lab, headline, node, replica_versions);
     let transition = Transition::of(entry);
-    let affected = transition.and_then(Transition::fault).map(Fault::nodes).unwrap_or_default();
+    let affected = transition.and_then(Transition::fault).map_or_default(Fault::nodes);
     match change {
         _ if let Some(node) = affected.iter().find(|node| lab.faults().is_gone(**node)) => {
             departure(text!("{node} is no longer in the ring."), *node)

@@ -151,7 +151,7 @@ impl Lab {
 
     /// Removes and returns the kept measurements, each with its time, oldest first.
     pub fn take_samples(&mut self) -> Vec<(Instant, Sample)> {
-        self.checker.metrics.samples.as_mut().map(std::mem::take).unwrap_or_default()
+        self.checker.metrics.samples.as_mut().map_or_default(std::mem::take)
     }
 
     /// Starts counting the metrics that an instrumented store would export.

@@ -61,7 +61,7 @@ pub struct OtherValue(pub(super) Box<Intervention>);
 
 impl PartialEq for OtherValue {
     fn eq(&self, other: &Self) -> bool {
-        postcard::to_allocvec(&self.0) == postcard::to_allocvec(&other.0)
+        postcard::to_vec(&self.0) == postcard::to_vec(&other.0)
     }
 }
 

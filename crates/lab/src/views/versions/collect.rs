@@ -273,7 +273,7 @@ fn describe_version(
     order: Order,
 ) -> LineageVersion {
     let version = facts.version.as_ref();
-    let mut clock = version.map(|version| version.past.clone()).unwrap_or_default();
+    let mut clock = version.map_or_default(|version| version.past.clone());
     let clock_text = vector_clock(dot, &clock, order, &|_| true);
     clock.insert(dot);
     if order == Order::Plain {

@@ -3,7 +3,7 @@
 use super::{is_bad_number, is_number, separator};
 
 /// The bytes that can separate cells.
-const SEPARATORS: [u8; 5] = [b',', b';', b'\t', b'|', b' '];
+const SEPARATORS: [u8; 5] = *b",;\t| ";
 
 /// Returns the number of lines that remain without the remarks at the end. If `separator` is not known yet, a line
 /// counts as a remark only if it is one with every separator.

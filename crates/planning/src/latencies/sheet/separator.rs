@@ -21,8 +21,9 @@ pub(super) fn find(lines: &[&str]) -> u8 {
     let Some(row) = lines.get(first) else { return b',' };
     let header = lines[first.saturating_sub(1)];
     let nearby_lines = || lines.iter().skip(first.saturating_sub(1)).take(3);
-    let explicit_separator = [b'\t', b';', b'|']
-        .into_iter()
+    let explicit_separator = b"\t;|"
+        .iter()
+        .copied()
         .find(|separator| nearby_lines().any(|line| line.contains(char::from(*separator))));
     let has_columns = || cells(row).len() > if is_headless { 2 } else { 1 } || row.contains("  ");
     let is_spaced = || has_columns() && cells(header).len() > 1;

@@ -239,7 +239,7 @@ impl<S: StoreModel> KeyState<S> {
         let no_versions = S::Copy::default();
         let had_hints = self.hints.iter().any(|(hint_holder, _)| *hint_holder == node);
         let holder = self.holders.iter_mut().find(|holder| holder.node == node);
-        let wiped = holder.map(|holder| std::mem::take(&mut holder.versions)).unwrap_or_default();
+        let wiped = holder.map_or_default(|holder| std::mem::take(&mut holder.versions));
         let had_versions = !is_empty::<S>(&wiped);
         if had_versions {
             self.hints.retain(|(hint_holder, _)| *hint_holder != node);

@@ -63,11 +63,11 @@ impl Shown {
 }
 
 pub(super) fn stop_of(session: &Session) -> Stop {
-    session.lecture.as_ref().map(|place| place.stop).unwrap_or_default()
+    session.lecture.as_ref().map_or_default(|place| place.stop)
 }
 
 pub(super) fn mode_of(session: &Session) -> LectureMode {
-    session.lecture.as_ref().map(|place| place.mode).unwrap_or_default()
+    session.lecture.as_ref().map_or_default(|place| place.mode)
 }
 
 pub(super) fn set_mode(session: &mut Session, mode: LectureMode) {

@@ -126,7 +126,7 @@ impl Lessons {
             }
             IncidentMessage::Review if !is_over => {
                 self.grade_challenge(session, AfterGrading::ShowGrade);
-                let place = position.guess().map(Guess::encode).unwrap_or_default() + REVIEW_SUFFIX;
+                let place = position.guess().map_or_default(Guess::encode) + REVIEW_SUFFIX;
                 session.guide.set_lesson(Some(position.at(Section::Incident(place.into()))));
                 session.layout.staleness_chart = StalenessChart::OverTime;
                 session.layout.review_page = ReviewPage::Evidence;

@@ -319,7 +319,7 @@ pub(super) fn describe_move(position: &Replay, step: RunStep) -> String {
             let sent = position.sent_messages().iter().find(|sent| sent.name == name);
             text!(
                 "Deliver {contents} from {from} to {to}, for {request}.",
-                contents = sent.map(SentMessage::describe_contents).unwrap_or_default(),
+                contents = sent.map_or_default(SentMessage::describe_contents),
                 from = name.from,
                 to = name.to,
                 request = puzzle.request_name(name.operation)

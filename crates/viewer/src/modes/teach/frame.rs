@@ -189,7 +189,7 @@ fn reason(grade: &Grade) -> String {
         }
         (Ok(_), _) => None,
     };
-    let reason = clause.as_deref().or(grade.score()).map(sentence).unwrap_or_default();
+    let reason = clause.as_deref().or(grade.score()).map_or_default(sentence);
     match grade.graded_count {
         0 | 1 => reason,
         number => text!("The best of {number} links. {reason}"),

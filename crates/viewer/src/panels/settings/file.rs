@@ -32,8 +32,7 @@ impl LatencyFile {
     /// Keeps a reading. Once a series or a column is chosen, only the `earlier` reading of the file lists the others.
     pub(super) fn new(job: FileJob, content: FileContent, earlier: Option<Self>) -> Self {
         let earlier = earlier.filter(|earlier| Rc::ptr_eq(&earlier.job.bytes, &job.bytes));
-        let (series, columns) =
-            earlier.map(|earlier| (earlier.series, earlier.columns)).unwrap_or_default();
+        let (series, columns) = earlier.map_or_default(|earlier| (earlier.series, earlier.columns));
         let asked = |setting| {
             let question =
                 content.legs.as_ref().err().filter(|error| error.setting == Some(setting));
@@ -194,7 +193,7 @@ impl LatencyFile {
             Field::typed(
                 Control::File(Setting::RoundTrip),
                 text!("Network round trip"),
-                round_trip.map(configured_duration).unwrap_or_default(),
+                round_trip.map_or_default(configured_duration),
                 move |text| {
                     let time = filled(text)
                         .map(|text| {

@@ -67,7 +67,7 @@ impl Worker for Comparer {
         if !std::mem::replace(&mut self.is_reported, true) {
             return Some(encode(report));
         }
-        let missing = report.table.as_ref().map(Table::unmeasured).unwrap_or_default();
+        let missing = report.table.as_ref().map_or_default(Table::unmeasured);
         let (Ok(table), Some(&next)) = (&mut report.table, missing.first()) else {
             self.is_running = false;
             return None;

@@ -394,7 +394,7 @@ impl Feature for Merkle {
             write: None,
             cause: None,
             selected_key,
-            pairs: snapshot.frame.key.as_ref().map(replica_pairs).unwrap_or_default(),
+            pairs: snapshot.frame.key.as_ref().map_or_default(replica_pairs),
             chosen_exchange: self.chosen_exchange,
             cost_at_other_depth: exchange_frame
                 .as_ref()

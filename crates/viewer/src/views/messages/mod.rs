@@ -221,10 +221,8 @@ impl Messages {
     /// Shows the selected operation, or else the latest operation that was answered.
     fn show_operation(&mut self, session: &Session, snapshot: &mut Snapshot) {
         let operation = snapshot.frame.operation.clone();
-        let sequence = operation
-            .as_ref()
-            .map(|operation| self.sequence(session, operation))
-            .unwrap_or_default();
+        let sequence =
+            operation.as_ref().map_or_default(|operation| self.sequence(session, operation));
         let key_frame = snapshot.frame.key.clone();
         // Colours and shapes are assigned only to values of the selected key, so skip an operation on another key.
         snapshot.assign_value_marks(&carried_values(&sequence));
@@ -249,7 +247,7 @@ impl Messages {
         snapshot.view_frame = ViewFrame::Messages(Rc::new(MessagesFrame {
             sequence,
             selected_request: operation.as_ref().map(|operation| operation.request),
-            neighbours: operation.map(|operation| operation.neighbours).unwrap_or_default(),
+            neighbours: operation.map_or_default(|operation| operation.neighbours),
             idle_nodes: if has_messages {
                 Vec::new()
             } else {

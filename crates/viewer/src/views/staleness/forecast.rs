@@ -215,12 +215,12 @@ mod tests {
     fn requests_and_answers_survive_encoding_and_decoding() {
         let order =
             PredictorRequest::Rows(7, vec![job(), Job { legs: Preset::Wan.legs(), ..job() }]);
-        let bytes = postcard::to_allocvec(&order).expect("bytes");
+        let bytes = postcard::to_vec(&order).expect("bytes");
         assert_eq!(postcard::from_bytes(&bytes), Ok(order));
         let mut work = RunningJob::new(7, Purpose::Row(1), job());
         work.run_slice();
         let answer = work.answer().expect("a slice has run");
-        let bytes = postcard::to_allocvec(&answer).expect("bytes");
+        let bytes = postcard::to_vec(&answer).expect("bytes");
         assert_eq!(postcard::from_bytes(&bytes), Ok(answer));
     }
 }

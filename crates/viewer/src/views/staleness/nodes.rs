@@ -255,7 +255,7 @@ fn figures_before_last_change(lab: &Lab) -> Vec<NodeFigures> {
     let seconds = before
         .flatten()
         .filter(|seconds| seconds.start + POINT_SECONDS <= seconds.end && lab.workload().on);
-    seconds.map(|seconds| node_figures(lab, seconds)).unwrap_or_default()
+    seconds.map_or_default(|seconds| node_figures(lab, seconds))
 }
 
 fn cell(

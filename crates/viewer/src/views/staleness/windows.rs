@@ -57,7 +57,7 @@ impl WindowPlot {
             {
                 last.windows.lengths[..].into()
             }
-            _ => last.map(|last| last.earlier_lengths.clone()).unwrap_or_default(),
+            _ => last.map_or_default(|last| last.earlier_lengths.clone()),
         };
         Some(Self {
             windows,

@@ -304,7 +304,7 @@ impl Tab {
 
     /// Returns the text of the notice, which is empty if there is none.
     pub(crate) fn notice(&self) -> String {
-        self.model().notice.as_ref().map(|notice| notice.text.clone()).unwrap_or_default()
+        self.model().notice.as_ref().map_or_default(|notice| notice.text.clone())
     }
 
     /// Returns the event log, one line after the other.

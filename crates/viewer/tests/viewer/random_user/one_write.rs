@@ -186,7 +186,7 @@ pub(super) fn of_one_write(text: &str, write: Option<&OneWrite>) -> Option<bool>
         return (text.starts_with("No write of") || text.starts_with("Replaying")).then_some(true);
     };
     let window = write.window().map(|[ok, closed]| closed.since(ok));
-    let time = window.map(wait).unwrap_or_default();
+    let time = window.map_or_default(wait);
     let has_closed = matches!(write.fate, WriteFate::Converged(_));
     let age = write.read.as_ref().and_then(|read| read.age);
     let is_inside = write.read.as_ref().zip(write.window()).is_some_and(|(read, [ok, closed])| {

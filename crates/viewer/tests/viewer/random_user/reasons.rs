@@ -276,10 +276,7 @@ impl Claims<'_> {
                     "No replica has it any more." => self.all_versions().all(|version| {
                         version.value != operation.value
                             || !version.dot.starts_with(
-                                &operation
-                                    .coordinator
-                                    .map(|node| node.to_string())
-                                    .unwrap_or_default(),
+                                &operation.coordinator.map_or_default(|node| node.to_string()),
                             )
                     }),
                     _ => return None,

@@ -43,6 +43,6 @@ fn run_link(text: &str, view: Option<&str>, links: &Links<'_>) -> String {
     let typed = text.lines().map(|line| line.split(ANSWER_MARK).next().unwrap_or(line).trim_end());
     let typed = typed.collect::<Vec<_>>().join("\n");
     let encoded = utf8_percent_encode(typed.trim_start_matches('\n'), NON_ALPHANUMERIC);
-    let view = view.map(|name| format!("&amp;lens={name}")).unwrap_or_default();
+    let view = view.map_or_default(|name| format!("&amp;lens={name}"));
     format!("<a class=\"run\" href=\"{}#?text={encoded}{view}\">Run it</a>", links.app())
 }

@@ -37,7 +37,7 @@ pub(super) fn draw<'data>(scene: &mut Scene, diagram: &Diagram<'data>) -> Vec<Sp
     for lane in &lanes.all {
         let at = |x: f64| Point::new(x, lane.y);
         let mut up_since = lanes.left;
-        for outage in lane.node().map(|node| spans(diagram, Some(node))).unwrap_or_default() {
+        for outage in lane.node().map_or_default(|node| spans(diagram, Some(node))) {
             scene.line(Paint::Rule, at(up_since), at(outage.left));
             scene.line(Paint::Broken, at(outage.left), at(outage.right));
             up_since = outage.right;

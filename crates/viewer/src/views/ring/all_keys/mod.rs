@@ -111,8 +111,7 @@ impl AllKeys {
         let Some(census) = pass.advance(lab, KEYS_PER_FRAME) else { return };
         self.census_from = Some(*from);
         self.pass = None;
-        let spots =
-            self.census.as_ref().map(|old| repaired_spots(old, &census)).unwrap_or_default();
+        let spots = self.census.as_ref().map_or_default(|old| repaired_spots(old, &census));
         if !spots.is_empty() {
             self.repaired_ticks.push(RepairedTicks { at_ms: session.now_ms(), spots });
         }

@@ -142,8 +142,7 @@ fn cast(input: &LayoutInput<'_>, next: Person, centre: Point) -> Vec<PlacedPerso
 impl RingLayout {
     /// Gives each person a place on her side. If the line of a partition leaves no room for that, the sides are numbered.
     pub(super) fn place_people(&mut self, input: &LayoutInput<'_>) {
-        self.people =
-            input.person.map(|next| cast(input, next, self.ring.centre)).unwrap_or_default();
+        self.people = input.person.map_or_default(|next| cast(input, next, self.ring.centre));
         if self.boundary().is_some() && self.try_to_place_people() {
             return;
         }

@@ -154,7 +154,7 @@ fn answers(write: &OneWrite, read: &Read, has_write: bool) -> Vec<NodeId> {
 }
 
 fn describe_fate(lab: &Lab, write: &OneWrite) -> Finding {
-    let time = write.window().map(|[ok, closed]| wait(closed.since(ok))).unwrap_or_default();
+    let time = write.window().map_or_default(|[ok, closed]| wait(closed.since(ok)));
     let holders = write.lanes.iter().filter(|lane| lane.at(write.until).has_write);
     let holders: Vec<NodeId> = holders.map(|lane| lane.node).collect();
     let caption = match write.fate {
@@ -177,9 +177,7 @@ fn describe_fate(lab: &Lab, write: &OneWrite) -> Finding {
                 text!("It stays on {nodes} all the same.", nodes = name_nodes(&holders))
             },
         ),
-        WriteFate::Lost(_) => {
-            write.loss.as_ref().map(|loss| describe_loss(write, loss)).unwrap_or_default()
-        }
+        WriteFate::Lost(_) => write.loss.as_ref().map_or_default(|loss| describe_loss(write, loss)),
         WriteFate::Converged(at) if Some(at) == write.ended => Caption::new(
             text!("This write has no inconsistency window."),
             text!("All replicas had it before the ok."),

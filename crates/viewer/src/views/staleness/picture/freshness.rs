@@ -166,7 +166,7 @@ impl Freshness<'_> {
         let stale_line = |name: &str, stroke, fresh: &[(f64, Share)]| {
             Line::new(name, stroke, fresh.iter().map(|(at, share)| (*at, Some(1.0 - share.value))))
         };
-        let predicted = self.forecast.map(visible_points).unwrap_or_default();
+        let predicted = self.forecast.map_or_default(visible_points);
         let is_zero = predicted.iter().all(|(_, share)| share.value >= 1.0);
         let name = if is_zero { text!("now: {name}, predicted 0%") } else { text!("now: {name}") };
         let mut lines = vec![stale_line(&name, Stroke::Solid, &predicted)];

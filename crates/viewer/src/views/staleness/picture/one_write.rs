@@ -226,7 +226,7 @@ impl<'chart> Picture<'chart> {
             write.ended,
             WRITER,
         );
-        let value = write.value.as_deref().map(short_key).unwrap_or_default();
+        let value = write.value.as_deref().map_or_default(short_key);
         let verb = match write.operation {
             Operation::Delete => text!("deletes" in "person"),
             Operation::Add => text!("adds" in "person"),

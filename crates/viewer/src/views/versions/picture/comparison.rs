@@ -66,14 +66,14 @@ impl Cards<'_> {
     pub(super) fn draw_comparisons(&self, scene: &mut Scene, start_ms: Option<f64>) {
         let frame = self.frame;
         let earlier = frame.earlier.as_deref();
-        let known = earlier.map(|earlier| earlier.dots(&earlier.newest)).unwrap_or_default();
+        let known = earlier.map_or_default(|earlier| earlier.dots(&earlier.newest));
         for pair in self.pairs(scene.size.is_narrow()) {
             let is_known = frame.dots(&pair.versions).iter().all(|dot| known.contains(dot));
             self.draw_comparison(scene, &pair, start_ms.filter(|_| !is_known));
         }
         self.draw_outer_verdict(scene, start_ms);
         let Some(start_ms) = start_ms else { return };
-        let struck = earlier.map(|earlier| earlier.dots(&earlier.lost)).unwrap_or_default();
+        let struck = earlier.map_or_default(|earlier| earlier.dots(&earlier.lost));
         for lost in
             frame.lost.iter().filter(|lost| !struck.contains(&frame.lineage.versions[**lost].dot))
         {

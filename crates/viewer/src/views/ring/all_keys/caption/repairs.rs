@@ -67,7 +67,7 @@ impl Store<'_> {
 
     fn tally_since(&self, at: Instant) -> RepairTally {
         let phase = self.lab.phases().iter().rfind(|phase| phase.from <= at);
-        phase.map(|phase| repair_tally(self.lab, phase)).unwrap_or_default()
+        phase.map_or_default(|phase| repair_tally(self.lab, phase))
     }
 
     /// Words the end of the last fault, while its stale replicas remain and for a while after that.
