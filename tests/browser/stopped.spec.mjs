@@ -48,7 +48,8 @@ test('after a trap an alert says so, and Reload restores the run of a few second
 });
 
 test('a trap in a worker ends only that worker', async ({ page }) => {
-  const ringside = await Ringside.open(page, { fragment: '#?scenario=healthy' });
+  // During a scenario's story, Compare would show its predicted table, which has another worker.
+  const ringside = await Ringside.open(page);
   const starting = page.waitForEvent('worker', (worker) => worker.url().includes('#comparer'));
   await Promise.all([starting.then((worker) => worker.evaluate(armTrap, 'Date')), ringside.look('Compare')]);
   await expect(ringside.sentence).toContainText('The comparison has stopped with an error.');
