@@ -42,10 +42,10 @@ fn find_or_install(context: &Context) -> Result<PathBuf> {
     let root = context.project.path(".tools").join(format!("trunk-{VERSION}"));
     let trunk = root.join("bin/trunk").with_extension(EXE_EXTENSION);
     if !trunk.is_file() {
-        // Unoptimised and without TLS, it compiles much sooner.
+        // Unoptimised, it compiles much sooner.
         let install = Invocation::cargo(&context.project)
             .args(["install", "trunk", "--version", VERSION, "--locked"])
-            .args(["--debug", "--no-default-features", "--root"])
+            .args(["--debug", "--no-default-features", "--features=rustls", "--root"])
             .arg(&root)
             .quiet_env("CARGO_PROFILE_DEV_DEBUG", "false");
         let advice = "Cargo's message above says why. Put trunk 0.22 on the PATH, or try again.";
