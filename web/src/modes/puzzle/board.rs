@@ -47,19 +47,22 @@ struct Piece<'board> {
     class: Classes,
     style: Option<String>,
     description: &'board str,
+    /// The words on its face, if the description does not have them in this order. Voice control finds a button by them.
+    face: Option<String>,
     tap: Option<&'board Tap>,
 }
 
 /// Renders a piece as a button if it can be tapped, and otherwise as a picture.
 fn piece(runtime: &Runtime, piece: Piece<'_>, content: Html) -> Html {
-    let Piece { key, mut class, style, description, tap } = piece;
+    let Piece { key, mut class, style, description, face, tap } = piece;
     let label = description.to_owned();
     let Some(tap) = tap else {
         return html! { <div {key} {class} {style} role="img" aria-label={label}>{ content }</div> };
     };
     class.push(tap.is_lit.then_some("is-lit"));
+    let name = face.map_or_else(|| label.clone(), |face| format!("{label} ({face})"));
     html! {
-        <button {key} type="button" {class} {style} title={label.clone()} aria-label={label}
+        <button {key} type="button" {class} {style} title={label} aria-label={name}
             onclick={runtime.send_callback(tap.message.clone())}>{ content }</button>
     }
 }
@@ -89,6 +92,7 @@ fn request(runtime: &Runtime, request: &BoardRequest) -> Html {
             class,
             style: None,
             description: &request.description,
+            face: None,
             tap: request.tap.as_ref(),
         },
         content,
@@ -192,7 +196,14 @@ fn node(runtime: &Runtime, node: &BoardNode, area: Rect) -> Html {
     let style = Some(placement(area));
     piece(
         runtime,
-        Piece { key: name, class, style, description: &node.description, tap: node.tap.as_ref() },
+        Piece {
+            key: name,
+            class,
+            style,
+            description: &node.description,
+            face: None,
+            tap: node.tap.as_ref(),
+        },
         content,
     )
 }
@@ -240,6 +251,7 @@ fn message(
             class,
             style: Some(style),
             description: &message.description,
+            face: Some(format!("{} {} {}", name.to, message.kind, message.owner)),
             tap: message.tap.as_ref(),
         },
         content,

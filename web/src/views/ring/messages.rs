@@ -136,7 +136,7 @@ fn message(
     let [from, to] = [flight.from, flight.to].map(format::endpoint_name);
     // Voice control finds a button by the word on its face.
     let kind = match format::kind_name(flight.kind) {
-        kind if kind.contains(&placed.word) => kind.to_owned(),
+        kind if kind.split(' ').any(|word| word == placed.word) => kind.to_owned(),
         kind => format!("{kind} ({})", placed.word),
     };
     let name = if is_held {
