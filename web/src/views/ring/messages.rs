@@ -136,7 +136,13 @@ fn message(
     let [from, to] = [flight.from, flight.to].map(format::endpoint_name);
     // Voice control finds a button by the word on its face.
     let kind = match format::kind_name(flight.kind) {
-        kind if kind.split(' ').any(|word| word == placed.word) => kind.to_owned(),
+        kind if placed
+            .word
+            .split_whitespace()
+            .all(|word| kind.split(' ').any(|own| own == word)) =>
+        {
+            kind.to_owned()
+        }
         kind => format!("{kind} ({})", placed.word),
     };
     let name = if is_held {
