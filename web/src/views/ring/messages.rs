@@ -135,16 +135,9 @@ fn message(
     let style = props.drawn.style_over(placed.area);
     let [from, to] = [flight.from, flight.to].map(format::endpoint_name);
     // Voice control finds a button by the word on its face.
-    let kind = match format::kind_name(flight.kind) {
-        kind if placed
-            .word
-            .split_whitespace()
-            .all(|word| kind.split(' ').any(|own| own == word)) =>
-        {
-            kind.to_owned()
-        }
-        kind => format!("{kind} ({})", placed.word),
-    };
+    let kind = format::kind_name(flight.kind);
+    let has_word = placed.word.is_empty() || kind.split(' ').any(|word| word == placed.word);
+    let kind = if has_word { kind.to_owned() } else { format!("{kind} ({})", placed.word) };
     let name = if is_held {
         text!("Held message from {from} to {to}: {kind}")
     } else {

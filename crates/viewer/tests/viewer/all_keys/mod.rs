@@ -203,7 +203,7 @@ fn at_equal_quorums_a_card_has_the_failed_requests_and_the_stale_reads() {
             card(&tab, 1);
         let failed = 100.0 * (failed_reads + failed_writes) as f64 / (reads + writes) as f64;
         let stale = match 100.0 * stale_reads as f64 / (reads - failed_reads) as f64 {
-            0.0 => "none stale for 3 s".to_owned(),
+            0.0 => "0% stale for 3 s".to_owned(),
             share => format!("{share:.0}% stale"),
         };
         assert_says(

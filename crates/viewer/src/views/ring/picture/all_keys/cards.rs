@@ -86,9 +86,11 @@ impl Row {
             None => text!("counting …").to_owned(),
             Some(_) if all == 0 => text!("none yet").to_owned(),
             Some(_) if parts.is_empty() => {
-                let words =
-                    if counted == Counted::Answers { text!("none stale") } else { text!("all ok") };
-                seconds.map_or(words.to_owned(), |seconds| text!("{words} for {seconds} s"))
+                let words = match counted {
+                    Counted::Answers => figure(&(Harm::Stale, 0.0)),
+                    _ => text!("all ok").to_owned(),
+                };
+                seconds.map_or(words.clone(), |seconds| text!("{words} for {seconds} s"))
             }
             Some(_) => parts.iter().map(figure).collect::<Vec<_>>().join(", "),
         };
