@@ -118,19 +118,19 @@ pub(crate) fn export(arguments: &Export) -> Result<()> {
     };
     let rules_file = path_from(test, out)?;
     let test = Sink::open("--test", Some(test))?;
-    write("--out", Some(out), &exported)?;
+    let out = Sink::open("--out", Some(out))?.map(|file| file.with_text(&exported));
     let mut unit_test = RulesTest::new(&lab, until, store, timescale);
     while !unit_test.advance(u64::MAX) {}
     if unit_test.alerts_raised() == 0 {
         note("this run raised no alert, so the test expects none");
     }
-    test.map_or(Ok(()), |test| test.finish_with(&unit_test.text(&rules_file)))
+    Sink::finish_all([out, test.map(|file| file.with_text(&unit_test.text(&rules_file)))])
 }
 
 /// Writes a text to the file of an option, or to the standard output.
 fn write(option: &'static str, path: Option<&Path>, text: &str) -> Result<()> {
     match Sink::open(option, path)? {
-        Some(file) => file.finish_with(text),
+        Some(file) => Sink::finish_all([Some(file.with_text(text))]),
         None => print(text.trim_end()),
     }
 }

@@ -55,7 +55,7 @@ pub(crate) fn write(arguments: &Report) -> Result<()> {
         Some((second, its_end)) => of_two([run, second], [end, its_end], base.as_deref(), format),
     };
     match file {
-        Some(file) => file.finish_with(&text),
+        Some(file) => Sink::finish_all([Some(file.with_text(&text))]),
         None => print(text.trim_end()),
     }
 }

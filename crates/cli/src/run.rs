@@ -78,12 +78,8 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode> {
         }
     };
     let is_finished = names.in_file(|| advance(&mut lab, &mut recorder, until, &stop, &mut write));
-    journal.map_or(Ok(()), Sink::finish)?;
-    history.map_or(Ok(()), Sink::finish)?;
-    shiviz.map_or(Ok(()), Sink::finish)?;
-    if let Some(series) = series {
-        series.finish_with(&csv(&lab.series()))?;
-    }
+    let series = series.map(|file| file.with_text(&csv(&lab.series())));
+    Sink::finish_all([journal, history, shiviz, series])?;
     if !is_finished {
         let all = until.since_start();
         note(&format!("interrupted at {} of {all}: the results cover the run so far", lab.now()));

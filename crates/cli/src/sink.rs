@@ -1,10 +1,11 @@
 //! Files that are written during a run, always in whole lines.
 
-use std::fs::File;
+use std::fs::{self, File, OpenOptions};
 use std::io::{self, ErrorKind, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Result, anyhow};
+use tempfile::{NamedTempFile, TempPath};
 
 use crate::input;
 
@@ -15,11 +16,14 @@ const BLOCK: usize = 1 << 16;
 ///
 /// Whatever ends the writing (a signal, a full disk, a reader that goes away), the file ends at the end of a line.
 /// The first error is kept until the end, because the run cannot stop in the middle of an event.
+///
+/// A file that has content stays whole until the command has succeeded: the lines go to a draft, which then replaces it.
 pub(crate) struct Sink<'a> {
     /// The option that names the file.
     option: &'static str,
     path: &'a Path,
     target: Target,
+    draft: Option<Draft>,
     /// The lines that are not written yet.
     lines: Vec<u8>,
     /// The number of bytes that are written.
@@ -33,19 +37,40 @@ enum Target {
     Standard,
 }
 
+/// A temporary file beside the file that it will replace. It is deleted when it is dropped.
+struct Draft {
+    path: TempPath,
+    replaces: PathBuf,
+}
+
+/// Opens a new or an empty file, a pipe or a device, or else a draft beside the file.
+fn open_file(path: &Path) -> io::Result<(File, Option<Draft>)> {
+    let file = OpenOptions::new().write(true).create(true).truncate(false).open(path)?;
+    let metadata = file.metadata()?;
+    if !metadata.is_file() || metadata.len() == 0 {
+        return Ok((file, None));
+    }
+    let replaces = fs::canonicalize(path)?;
+    let folder = replaces.parent().expect("a file has a folder");
+    let (file, path) = NamedTempFile::new_in(folder)?.into_parts();
+    file.set_permissions(metadata.permissions())?;
+    Ok((file, Some(Draft { path, replaces })))
+}
+
 impl<'a> Sink<'a> {
-    /// Creates the file of an option, or returns `None` if the option is not given.
+    /// Opens the file of an option, or returns `None` if the option is not given.
     pub(crate) fn open(option: &'static str, path: Option<&'a Path>) -> Result<Option<Self>> {
         let Some(path) = path else { return Ok(None) };
-        let target = if input::is_standard_stream(path) {
-            Target::Standard
+        let (target, draft) = if input::is_standard_stream(path) {
+            (Target::Standard, None)
         } else {
-            Target::File(File::create(path).map_err(|error| match error.kind() {
+            let (file, draft) = open_file(path).map_err(|error| match error.kind() {
                 ErrorKind::NotFound => file_error(option, path, "there is no such folder"),
                 _ => file_error(option, path, &input::reason(&error)),
-            })?)
+            })?;
+            (Target::File(file), draft)
         };
-        Ok(Some(Self { option, path, target, lines: Vec::new(), written: 0, problem: None }))
+        Ok(Some(Self { option, path, target, draft, lines: Vec::new(), written: 0, problem: None }))
     }
 
     /// Adds whole lines, unless the file can't be written any more.
@@ -59,14 +84,10 @@ impl<'a> Sink<'a> {
         }
     }
 
-    /// Writes a text, and finishes the file.
-    ///
-    /// # Errors
-    ///
-    /// Those of [`Self::finish`].
-    pub(crate) fn finish_with(mut self, text: &str) -> Result<()> {
+    /// Adds a text of whole lines.
+    pub(crate) fn with_text(mut self, text: &str) -> Self {
         self.write(|lines| lines.write_all(text.as_bytes()));
-        self.finish()
+        self
     }
 
     fn flush(&mut self) {
@@ -102,19 +123,31 @@ impl<'a> Sink<'a> {
         let _ = file.set_len(self.written + whole.map_or(0, |end| end as u64 + 1));
     }
 
-    /// Writes what is left.
+    /// Writes what is left of a command's files, and replaces the existing ones only if all were written.
     ///
     /// # Errors
     ///
-    /// The first error of the file. A reader that goes away early, as `head` does, is none.
-    pub(crate) fn finish(mut self) -> Result<()> {
-        self.flush();
-        match self.problem {
-            Some(error) if error.kind() != ErrorKind::BrokenPipe => {
-                Err(file_error(self.option, self.path, &input::reason(&error)))
+    /// The first error of any file. A reader that goes away early, as `head` does, is none.
+    pub(crate) fn finish_all(sinks: impl IntoIterator<Item = Option<Self>>) -> Result<()> {
+        let mut sinks: Vec<Self> = sinks.into_iter().flatten().collect();
+        sinks.iter_mut().for_each(Self::flush);
+        for Self { option, path, problem, .. } in &sinks {
+            if let Some(error) =
+                problem.as_ref().filter(|error| error.kind() != ErrorKind::BrokenPipe)
+            {
+                return Err(file_error(option, path, &input::reason(error)));
             }
-            _ => Ok(()),
         }
+        for Self { option, path, target, draft, .. } in sinks {
+            // Windows cannot rename an open file.
+            drop(target);
+            if let Some(Draft { path: draft, replaces }) = draft {
+                let replaced = draft.persist(replaces);
+                replaced
+                    .map_err(|failure| file_error(option, path, &input::reason(&failure.error)))?;
+            }
+        }
+        Ok(())
     }
 }
 

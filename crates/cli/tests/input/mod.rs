@@ -138,6 +138,26 @@ fn several_outputs_may_go_to_the_null_device() {
 
 #[cfg(unix)]
 #[test]
+fn a_command_that_fails_leaves_existing_files_whole() {
+    let file = Scratch::new("earlier.jsonl", "earlier\n");
+    let run = |script: &str| {
+        let arguments = ["-c", script, env!("CARGO_BIN_EXE_ringside"), file.name()];
+        let status = Command::new("bash").args(arguments).output().expect("it starts").status;
+        (status.code(), std::fs::read_to_string(file.name()).expect("it is there"))
+    };
+    for script in [
+        r#""$0" run healthy --history "$1" --series nofolder/x.csv"#,
+        r#"trap '' XFSZ; ulimit -f 300; "$0" run healthy --until 20s --journal "$1""#,
+        r#"trap '' XFSZ; ulimit -f 1; "$0" export prometheus healthy --out "$1""#,
+    ] {
+        assert_eq!(run(script), (Some(2), "earlier\n".to_owned()), "{script}");
+    }
+    let (status, text) = run(r#""$0" run healthy --until 1s --history "$1""#);
+    assert!(status == Some(0) && text.starts_with('{'), "{text}");
+}
+
+#[cfg(unix)]
+#[test]
 fn a_file_that_was_cut_short_ends_at_the_end_of_a_line() {
     // One journal is stopped by a signal, the other by a limit on the size of files.
     let stopped = Scratch::new("stopped.jsonl", "");
