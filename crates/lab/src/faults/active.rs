@@ -183,6 +183,15 @@ impl ActiveFaults {
         self.faults.iter().copied().find(|fault| fault.impact() == Impact::Stops(node))
     }
 
+    /// Lists the nodes that are down.
+    pub(crate) fn down_nodes(&self) -> Vec<NodeId> {
+        let down = self.faults.iter().filter_map(|fault| match fault {
+            Fault::Down(node) => Some(*node),
+            _ => None,
+        });
+        down.collect()
+    }
+
     /// Lists the removed nodes that are down. A removed node that runs still hands its keys over.
     pub(crate) fn abandoned_nodes(&self) -> Vec<NodeId> {
         let removed = self.removed.iter().copied();

@@ -27,6 +27,8 @@ pub(super) struct Ledger<Node> {
     pub(super) given_up: u64,
     /// The nodes that were removed and are down. Nobody fetches a write from them.
     pub(super) abandoned_nodes: Vec<Node>,
+    /// The nodes that are down.
+    pub(super) down_nodes: Vec<Node>,
 }
 
 impl<Node: Copy + Eq> Ledger<Node> {
@@ -42,6 +44,7 @@ impl<Node: Copy + Eq> Ledger<Node> {
             by_second: BTreeMap::new(),
             given_up: 0,
             abandoned_nodes: Vec::new(),
+            down_nodes: Vec::new(),
         }
     }
 

@@ -46,7 +46,8 @@
 //!   the version's writer had seen. The store's clocks are not consulted.
 //! - A pending write is *lost* if no node stores it any more, and either no hint has the write or an intended replica
 //!   dropped the write in a merge. A write that had converged is lost when the last disk that has it is wiped. A write
-//!   is also lost when the store replaces it although the write's [`WriteOrder`] does not allow that.
+//!   is also lost when the store replaces it although the write's [`WriteOrder`] does not allow that. That is
+//!   checked once all intended replicas have the write. A replica that is down is left out, unless it holds the write.
 //! - Under last write wins, a write X meets an *ordinary overwrite* if an intended replica that held X replaces it with
 //!   a write that began after X's acknowledgement and has no answer yet. X is then not lost. X stays pending while one
 //!   replica holds such a write and another still holds X, because a restarted replica can store the new write first.

@@ -8,7 +8,7 @@
 //! [`WriteOrder`] is the rule by which the store may replace a write. With `WriteOrder::Causal`, concurrent writes must
 //! stay as siblings. A write with this order is *guarded*, which means that it is checked after every change. It is
 //! guarded from its acknowledgement until it is replaced by a writer who had seen it. Under the other orders, a write
-//! is checked only once, when it has reached all replicas.
+//! is checked when it has reached all replicas, or all that are up.
 
 use smallvec::SmallVec;
 

@@ -53,6 +53,8 @@ pub(super) struct WriteChain<S: StoreModel> {
     vanishing: VecDeque<Vanishing>,
     /// An empty replica currently counts as having every write whose number is at most this.
     vanished_up_to: u64,
+    /// The writes up to this number were checked while a replica was down, and were not lost then.
+    pub(super) checked_up_to: u64,
 }
 
 impl<S: StoreModel> WriteChain<S> {
@@ -62,6 +64,7 @@ impl<S: StoreModel> WriteChain<S> {
             prefix_lengths: SmallVec::from_elem(0, replica_count),
             vanishing: VecDeque::new(),
             vanished_up_to: 0,
+            checked_up_to: 0,
         }
     }
 
@@ -189,6 +192,16 @@ impl<S: StoreModel> WriteChain<S> {
     pub(super) fn first_converged(&self) -> Option<PendingWrite<S::Write>> {
         let min_len = self.prefix_lengths.iter().min()?;
         self.writes.front().copied().filter(|_| *min_len > 0)
+    }
+
+    /// Returns the oldest write after `checked_up_to`, if all the replicas at these indices have it.
+    pub(super) fn first_unchecked(
+        &self,
+        replica_indices: impl Iterator<Item = usize>,
+    ) -> Option<PendingWrite<S::Write>> {
+        let min_len = replica_indices.map(|index| self.prefix_lengths[index]).min()?;
+        let index = self.writes.partition_point(|pending| pending.number <= self.checked_up_to);
+        self.writes.get(index).copied().filter(|_| index < min_len as usize)
     }
 
     /// Removes the write that `first_converged` has returned.

@@ -156,6 +156,8 @@ impl MetricsObserver {
         self.faults.apply(transition);
         let abandoned = self.faults.abandoned_nodes();
         self.feed_oracle(at, |oracle, at| oracle.abandoned(at, abandoned));
+        let down = self.faults.down_nodes();
+        self.feed_oracle(at, |oracle, at| oracle.down(at, down));
         self.monitor.pause_curve(self.faults.list().into_iter().any(Fault::defeats_predictions));
         if transition.restarts_curve() {
             self.monitor.restart_curve();

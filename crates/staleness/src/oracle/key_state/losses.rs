@@ -2,6 +2,7 @@
 
 use super::{Holder, KeyState};
 use crate::oracle::ledger::Ledger;
+use crate::oracle::store_model::{contains, is_empty};
 use crate::oracle::write_chain::PendingWrite;
 use crate::oracle::{Oracle, StoreModel};
 
@@ -11,6 +12,19 @@ impl<S: StoreModel> Oracle<S> {
         if nodes != self.ledger.abandoned_nodes {
             self.ledger.abandoned_nodes = nodes;
             self.assigned(at, self.ring.clone());
+        }
+    }
+
+    /// Records which nodes are down. The other replicas can lose a write without them.
+    pub fn down(&mut self, at: u64, nodes: Vec<S::Node>) {
+        let has_crashed = nodes.iter().any(|node| !self.ledger.down_nodes.contains(node));
+        self.ledger.down_nodes = nodes;
+        if has_crashed {
+            self.process_wake_ups(at);
+            for state in &mut self.keys {
+                state.remove_lost_while_down(&mut self.ledger);
+            }
+            self.finish_call();
         }
     }
 }
@@ -33,6 +47,49 @@ impl<S: StoreModel> KeyState<S> {
             found_any = true;
         }
         found_any
+    }
+
+    /// Removes the pending writes that the replicas which are up have wrongly replaced, and reports them as lost. Such a
+    /// write does not wait for a replica that is down, unless that replica's disk still holds it.
+    pub(super) fn remove_lost_while_down(&mut self, ledger: &mut Ledger<S::Node>) {
+        let Self { holders, n, chains, overwrites, history, has_hidden_write, .. } = self;
+        let is_down = |slot: &usize| ledger.down_nodes.contains(&holders[*slot].node);
+        if !(0..*n).any(|slot| is_down(&slot)) {
+            return;
+        }
+        let (down_slots, up_slots): (Vec<usize>, Vec<usize>) = (0..*n).partition(is_down);
+        let up_versions = up_slots.iter().map(|slot| &holders[*slot].versions);
+        let version_sets = up_versions.clone().filter(|versions| !is_empty::<S>(versions));
+        let mut causal_past_cache = Vec::new();
+        for chain in chains {
+            while let Some(pending) = chain.first_unchecked(up_slots.iter().copied()) {
+                let PendingWrite { write, number, .. } = pending;
+                let holds = |versions| contains::<S>(versions, write);
+                if up_versions.clone().all(holds)
+                    || overwrites.awaits_overwrite(write, number, version_sets.clone())
+                {
+                    break;
+                }
+                let is_lost = !down_slots.iter().any(|slot| holds(&holders[*slot].versions))
+                    && overwrites.is_wrongly_replaced(
+                        write,
+                        history.invoked_sequence_by_number(number),
+                        history,
+                        version_sets.clone(),
+                        &mut causal_past_cache,
+                    );
+                if is_lost {
+                    chain.remove(number);
+                    *has_hidden_write = true;
+                    ledger.lost(&pending);
+                    overwrites.end_pending(write);
+                } else if version_sets.clone().any(holds) {
+                    break;
+                } else {
+                    chain.checked_up_to = number;
+                }
+            }
+        }
     }
 
     /// Removes the pending writes that are lost, and returns whether there were any. A write is lost if no node has it

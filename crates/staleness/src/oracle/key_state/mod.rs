@@ -242,6 +242,8 @@ impl<S: StoreModel> KeyState<S> {
         let wiped = holder.map_or_default(|holder| std::mem::take(&mut holder.versions));
         let had_versions = !is_empty::<S>(&wiped);
         if had_versions {
+            // This disk may have kept a write from counting as lost.
+            self.chains.iter_mut().for_each(|chain| chain.checked_up_to = 0);
             self.hints.retain(|(hint_holder, _)| *hint_holder != node);
             self.lost_delete = self.delete_only_among(at, &wiped).or(self.lost_delete);
             self.set_versions(at, node, &no_versions, ledger);
@@ -561,6 +563,7 @@ impl<S: StoreModel> KeyState<S> {
                 overwrites.end_pending(pending.write);
             }
         }
+        self.remove_lost_while_down(ledger);
         self.remove_empty_chains();
     }
 
