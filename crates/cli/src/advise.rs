@@ -13,9 +13,10 @@ use ringside_lab::format::{count, indicator_name};
 use ringside_lab::pbs::ReadsTo;
 use ringside_lab::{BuiltIn, Duration, Scenario};
 use ringside_planning::advisor::{Advice, AdviceRow, Advisor, AdvisorSlo, Deployment};
+use ringside_planning::latencies::Coordinators;
 
 use crate::changes::Changes;
-use crate::cluster::Cluster;
+use crate::cluster::{self, Cluster, UNKNOWN_COORDINATORS};
 use crate::input;
 use crate::latency::{self, LatencyArguments};
 use crate::output::{print_json, print_scenario_link};
@@ -41,7 +42,7 @@ pub(crate) struct Advise {
     #[arg(long, value_name = "SLO", default_value_t = AdvisorSlo::default().to_string())]
     slo: String,
 
-    /// The values of N to consider, such as 3 or 1..5, in one data centre [default: 1..7, at most --nodes]
+    /// The values of N to consider, such as 3 or 1..5, in one data centre [default: 1..7, at most the number of nodes]
     #[arg(short, long, value_name = "FROM..TO", value_parser = parse_n_range, allow_negative_numbers = true)]
     n: Option<RangeInclusive<u16>>,
 
@@ -108,11 +109,11 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
     let latency_labels: Vec<String> = latency_labels.collect();
     let mut deployment = Deployment::new(latencies.models);
     deployment.write_every = arguments.write_every;
-    deployment.nodes = arguments.cluster.nodes;
-    // This says whether a read uses the same coordinator as the preceding write.
-    deployment.coordinator_relation = arguments.cluster.through();
+    let coordinators = arguments.cluster.coordinators(deployment.coordinators);
+    deployment.coordinators = coordinators;
     deployment.value_bytes = arguments.value_bytes;
-    let max_n = deployment.max_replicas().clamp(1, DEFAULT_MAX_N);
+    let node_count = coordinators.nodes().unwrap_or(u16::MAX);
+    let max_n = deployment.max_replicas().min(node_count).clamp(1, DEFAULT_MAX_N);
     let n_range = arguments.n.clone().unwrap_or(1..=max_n);
     let slo = read_slo(&arguments.slo)?;
     let advisor = Advisor::new(deployment, slo, n_range, arguments.down, arguments.seed);
@@ -132,16 +133,19 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
         print_json(&json)?;
     } else if arguments.csv {
         print(advice.csv().trim_end())?;
+        if coordinators == Coordinators::Unknown {
+            note(UNKNOWN_COORDINATORS);
+        }
     } else if arguments.markdown {
         print(advice.markdown().trim_end())?;
         note(Advice::describe_model_limits());
-        note(&describe_assumptions(arguments));
+        note(&describe_assumptions(&advice, coordinators));
     } else if arguments.link {
         let best = advice.rows.first().filter(|row| row.meets_slo());
         let best = best.context("no choice meets the SLO, so there is nothing to run")?;
         print_scenario_link(advisor.deployment().scenario(best)?)?;
     } else {
-        print_wrapped(&format_advice(&advice, &latency_labels, arguments))?;
+        print_wrapped(&format_advice(&advice, &latency_labels, coordinators))?;
     }
     Ok(if advice.passing_count() > 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
@@ -184,7 +188,7 @@ const LEGEND: [&str; 3] = [
 
 /// Formats the advice as the recommendation, followed by a table of the choices. `latency_labels` has the name of the
 /// latency preset or files, followed by the assumption of each latency model.
-fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise) -> String {
+fn format_advice(advice: &Advice, latency_labels: &[String], coordinators: Coordinators) -> String {
     let passing_count = advice.passing_count();
     let down_note = match advice.replicas_down {
         0 => String::new(),
@@ -194,13 +198,9 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
         ReadsTo::All => "all replicas",
         ReadsTo::Quorum => "R replicas only",
     };
-    let coordinator_note = arguments
-        .cluster
-        .nodes
-        .map_or("", |_| "; a coordinator that is a replica answers itself at once");
-    let mut lines = recommendation_lines(advice, arguments.cluster.nodes);
+    let mut lines = recommendation_lines(advice, coordinators.nodes());
     lines.extend([
-        format!("{}; reads ask {read_recipients}{coordinator_note}", latency_labels.join("; ")),
+        format!("{}; reads ask {read_recipients}", latency_labels.join("; ")),
         format!("{}{down_note}", advice.slo),
         format!(
             "{passing_count} of {} meet the SLO; {} trials; a key is written every {}; times are in ms",
@@ -209,7 +209,7 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
             advice.write_every
         ),
         Advice::describe_model_limits().to_owned(),
-        describe_assumptions(arguments),
+        describe_assumptions(advice, coordinators),
         String::new(),
     ]);
     lines.extend(table_lines(advice));
@@ -239,15 +239,23 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
 }
 
 /// Says what the prediction assumes about nodes and writes, and what to use for another cluster.
-fn describe_assumptions(arguments: &Advise) -> String {
-    let nodes = match arguments.cluster.nodes {
-        Some(nodes) => format!("any of {} coordinates", count(nodes, "node")),
-        None => "no coordinator is a replica".to_owned(),
+fn describe_assumptions(advice: &Advice, coordinators: Coordinators) -> String {
+    let writes = format!("each key is written every {} (--write-every)", advice.write_every);
+    let assumptions = if coordinators == Coordinators::Unknown {
+        format!("{UNKNOWN_COORDINATORS}\nAssumed: {writes}.")
+    } else {
+        let sizes = || advice.rows.iter().map(|row| row.facts.n);
+        let [smallest, largest] =
+            [sizes().min(), sizes().max()].map(|n| cluster::describe(coordinators, n.unwrap_or(1)));
+        let kind = if smallest == largest {
+            smallest
+        } else {
+            format!("{smallest}, but replicas where N is the number of nodes or more")
+        };
+        format!("Assumed: coordinators are {kind} (--nodes, --coordinator), and {writes}.")
     };
     format!(
-        "Assumed: {nodes} (--nodes), and each key is written every {} (--write-every).\n\
-         To measure your own cluster and traffic, also under faults, use `ringside compare`.",
-        arguments.write_every
+        "{assumptions}\nTo measure your own cluster and traffic, also under faults, use `ringside compare`."
     )
 }
 

@@ -8,7 +8,7 @@
 
 use std::path::{Path, PathBuf};
 
-use clap::{Args, Parser, Subcommand, ValueEnum};
+use clap::{Args, Parser, Subcommand};
 use ringside_lab::Duration;
 
 use crate::advise::Advise;
@@ -190,7 +190,7 @@ pub(crate) struct Predict {
     #[command(flatten)]
     pub(crate) centres: Centres,
 
-    // The options that give the number of nodes, and say whether a read uses the same coordinator as the write.
+    // The options that give the number of nodes, and say which of them coordinate.
     #[command(flatten)]
     pub(crate) cluster: Cluster,
 
@@ -214,10 +214,6 @@ pub(crate) struct Predict {
     )]
     pub(crate) trials: u32,
 
-    /// The node that coordinates the write and the read
-    #[arg(long, value_enum, default_value_t = Coordinator::Apart, conflicts_with = "nodes")]
-    pub(crate) coordinator: Coordinator,
-
     /// The random seed
     #[arg(long, default_value_t = 1, value_parser = values::seed, allow_negative_numbers = true)]
     pub(crate) seed: u64,
@@ -225,15 +221,4 @@ pub(crate) struct Predict {
     /// Print one JSON object instead of a table
     #[arg(long)]
     pub(crate) json: bool,
-}
-
-// "The paper" in the help below is the PBS paper (Bailis et al., VLDB 2012).
-// `Apart`, the value of `--coordinator apart`, means that the coordinator is apart from the key's replicas.
-/// The node that coordinates a write and a read.
-#[derive(Clone, Copy, Debug, ValueEnum)]
-pub(crate) enum Coordinator {
-    /// A node that is not a replica of the key, as in the paper
-    Apart,
-    /// One of the replicas, which answers its own requests without delay
-    Replica,
 }

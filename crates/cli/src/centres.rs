@@ -5,6 +5,7 @@ use clap::{Args, ValueEnum};
 use ringside_lab::Duration;
 use ringside_lab::pbs;
 use ringside_lab::pbs::{Layout, Legs, Level, Wars};
+use ringside_planning::latencies::Coordinators;
 use serde::Serialize;
 
 use crate::values;
@@ -110,6 +111,16 @@ impl Centres {
         let layouts = vec![Layout { weight: 1.0, regions }];
         let remote_ms = self.apart.map_or(legs.remote_ms, Duration::as_ms);
         Legs { remote_ms, layouts, ..legs }
+    }
+
+    /// Gives a scenario's cluster the nodes of [`Self::place_replicas`], if data centres are given.
+    pub(crate) fn resize(&self, mut coordinators: Coordinators) -> Coordinators {
+        if let Coordinators::Scenario { nodes, .. } = &mut coordinators
+            && !self.replicas.is_empty()
+        {
+            *nodes = self.n(0).saturating_add(self.replicas.len() as u16);
+        }
+        coordinators
     }
 
     /// Sets the consistency levels, if they are given, and the clients.

@@ -9,11 +9,11 @@ use ringside_lab::guarantees::{QuorumFacts, Tolerance, p_stale_at_once, read_gua
 use ringside_lab::model_checking::ModelSetup;
 use ringside_lab::pbs::Wars;
 use ringside_lab::{Lab, Level, MAX_NODES, Placement, Scenario, Settings};
-use ringside_planning::latencies::Model;
+use ringside_planning::latencies::{Coordinators, Model, ModelNames};
 use serde::Serialize;
 
 use crate::changes::apply_settings;
-use crate::cluster::Cluster;
+use crate::cluster::{self, Cluster};
 use crate::latency::{self, LatencyArguments, LatencyOptions};
 use crate::model_checking::{self, ModelCheckOptions};
 use crate::output::{print_json, print_scenario_link};
@@ -80,6 +80,8 @@ struct QuorumSummary {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[serde(rename = "p_stale_least")]
     min_p_stale: Option<f64>,
+    #[serde(flatten)]
+    model_names: Option<ModelNames>,
     /// The result of model checking for each anomaly, by the anomaly's ID. `None` if model checking does not support
     /// this configuration.
     #[serde(rename = "orders")]
@@ -107,10 +109,7 @@ pub(crate) fn quorum(arguments: &QuorumArguments) -> Result<()> {
     }
     let lab = Lab::open(scenario_for_model_checking(&facts, arguments)?).context("--set")?;
     let facts = facts.with_levels_of(&lab);
-    let p_stale_by_model = p_stale_by_latency_model(&facts, arguments)?;
-    let max_p_stale = p_stale_by_model.iter().copied().reduce(f64::max);
-    let min_p_stale =
-        p_stale_by_model.iter().copied().reduce(f64::min).filter(|_| p_stale_by_model.len() > 1);
+    let staleness = predict_staleness(&facts, arguments)?;
     // Model checking answers one question for each kind of anomaly: can the anomaly occur?
     let model_check_answers = ModelSetup::of_run(&lab)
         .and_then(|setup| setup.with_faults(arguments.model_check.faults()))
@@ -120,21 +119,15 @@ pub(crate) fn quorum(arguments: &QuorumArguments) -> Result<()> {
         let model_check_refusal = model_check_answers.err().map(|reason| reason.to_string());
         return print_json(&QuorumSummary {
             facts,
-            max_p_stale,
-            min_p_stale,
+            max_p_stale: staleness.map(|staleness| staleness.max),
+            min_p_stale: staleness.and_then(|staleness| staleness.min),
+            model_names: staleness.map(|staleness| staleness.coordinators.for_replicas(n).into()),
             model_check,
             model_check_refusal,
         });
     }
     let mut lines = fact_lines(&facts, read_guarantee(&lab).is_sloppy);
-    lines.extend(max_p_stale.map(|max_p_stale| {
-        let range_start = min_p_stale
-            .map_or_else(String::new, |min_p_stale| format!("{} to ", percent(min_p_stale)));
-        format!(
-            "stale right after the write  {range_start}{} with these delays",
-            percent(max_p_stale)
-        )
-    }));
+    lines.extend(staleness.map(|staleness| staleness.describe(n)));
     lines.extend(lab.cluster().placement().into_iter().flat_map(level_lines));
     lines.push(String::new());
     match model_check_answers {
@@ -238,20 +231,50 @@ fn scenario_for_model_checking(
     Ok(scenario)
 }
 
-/// Returns the chance that a read right after the write is stale, for each latency model. There is one model for each
-/// way to split the measured round trips into one-way delays. Returns an empty list without `--latency`.
-fn p_stale_by_latency_model(facts: &QuorumFacts, arguments: &QuorumArguments) -> Result<Vec<f64>> {
+/// The predicted chance that a read right after the write is stale. There is one latency model, and so one chance, for
+/// each way to split the measured round trips into one-way delays.
+#[derive(Clone, Copy)]
+struct Staleness {
+    max: f64,
+    /// `None` if there is only one latency model.
+    min: Option<f64>,
+    coordinators: Coordinators,
+}
+
+impl Staleness {
+    fn describe(self, n: u16) -> String {
+        let range_start = self.min.map_or_default(|min| format!("{} to ", percent(min)));
+        let coordinators = if self.coordinators == Coordinators::Unknown {
+            "the worse of --coordinator apart and replica".to_owned()
+        } else {
+            cluster::describe(self.coordinators, n)
+        };
+        format!(
+            "stale right after the write  {range_start}{} with these delays\n\
+             coordinators                 {coordinators}",
+            percent(self.max)
+        )
+    }
+}
+
+/// Predicts stale reads with the delays of `--latency`, or returns `None` without that option.
+fn predict_staleness(
+    facts: &QuorumFacts,
+    arguments: &QuorumArguments,
+) -> Result<Option<Staleness>> {
     let QuorumArguments { latency, latency_options, .. } = arguments;
     if latency.is_empty() {
-        for option in latency_options.given_flags() {
+        let coordinator = arguments.cluster.has_coordinator().then_some("--coordinator");
+        for option in latency_options.given_flags().into_iter().chain(coordinator) {
             warn(&format!("{option} has no effect without --latency"));
         }
-        return Ok(Vec::new());
+        return Ok(None);
     }
     let latency_arguments =
         LatencyArguments { latency: latency.clone(), options: latency_options.clone() };
     let chosen_latencies = latency::read(&latency_arguments)?;
     chosen_latencies.print_notes();
+    let coordinators = arguments.cluster.coordinators(chosen_latencies.models.coordinators);
     let p_stale_of = |model: Model| {
         // `Wars` predicts staleness with PBS, from four one-way delays: those of a write, its acknowledgement, a read
         // and its answer.
@@ -260,9 +283,12 @@ fn p_stale_by_latency_model(facts: &QuorumFacts, arguments: &QuorumArguments) ->
                 .map_err(|error| {
                     anyhow!("--latency {}: {}", chosen_latencies.name, error.reason())
                 })?;
-        let wars = arguments.cluster.apply(wars)?;
+        let wars = coordinators.apply(wars);
         // PBS knows only the sizes of the quorums, but levels can overlap with smaller ones.
         Ok(if facts.overlap > 0 { 0.0 } else { p_stale_at_once(wars, TRIALS) })
     };
-    chosen_latencies.models.all.iter().cloned().map(p_stale_of).collect()
+    let chances: Vec<f64> =
+        chosen_latencies.models.all.iter().cloned().map(p_stale_of).collect::<Result<_>>()?;
+    let min = chances.iter().copied().reduce(f64::min).filter(|_| chances.len() > 1);
+    Ok(chances.into_iter().reduce(f64::max).map(|max| Staleness { max, min, coordinators }))
 }

@@ -5,9 +5,9 @@ use ringside_lab::views::staleness::model_parameters;
 use ringside_planning::advisor::{
     Advice, AdviceRow, Advisor, AdvisorSlo, Band, Deployment, Failure,
 };
-use ringside_planning::latencies::{self, Options, Setup};
+use ringside_planning::latencies::{self, Coordinators, Options, Setup};
 use ringside_sim::CoordinatorChoice;
-use ringside_staleness::pbs::{Delay, Legs, Preset, ReadsTo};
+use ringside_staleness::pbs::{Delay, Legs, Preset, ReadsTo, Through};
 use ringside_store::{Duration, Instant};
 
 const TRIALS: u32 = 200_000;
@@ -357,10 +357,11 @@ fn impossible_questions_are_refused_with_the_field() {
         let slo = "stale <= 1%".parse().expect("an objective");
         Advisor::new(deployment, slo, n, 0, 1).expect_err("impossible").to_string()
     };
+    let four_nodes = Coordinators::Cluster { nodes: 4, through: Through::default() };
     assert_eq!(error(&|_| (), 0..=3), "n: 0 is out of bounds: use 1 to 12");
     assert_eq!(error(&|_| (), 3..=13), "n: 13 is out of bounds: use 3 to 12");
     assert_eq!(
-        error(&|deployment| deployment.nodes = Some(4), 3..=5),
+        error(&|deployment| deployment.coordinators = four_nodes, 3..=5),
         "n: n is 5, but there are only 4 nodes"
     );
     assert_eq!(

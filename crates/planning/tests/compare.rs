@@ -338,6 +338,21 @@ fn an_undecided_victim_does_not_hide_one_that_misses() {
 }
 
 #[test]
+fn a_tick_for_a_latency_file_needs_fresh_reads_through_replicas_too() {
+    let measure_with = |is_measured: bool| {
+        let scenario = parsed(&format!(
+            r#"{{"cluster": {{"nodes": 5, "coordinator": "apart"}}, "load": {{"rate": 200, "keys": 10}},
+                "network": {{"legs": {{"w": {delay}, "a": {delay}, "r": {delay}, "s": {delay}, "measured": {is_measured}}}}}}}"#,
+            delay = r#"{"uniform": {"min": "10ms", "max": "30ms"}}"#
+        ));
+        measure_cell(&scenario, "R 1, W 1", Healthy)
+    };
+    assert_eq!(measure_with(false).verdict, Verdict::Meets);
+    let cell = measure_with(true);
+    assert!(cell.misses(Harm::StaleReads) && cell.lines()[0].ends_with("if replicas coordinate"));
+}
+
+#[test]
 fn last_write_wins_on_shared_keys_runs_until_lost_writes_are_decided() {
     let measure_with = |keys: u32| {
         let mut scenario = parsed(
@@ -349,8 +364,24 @@ fn last_write_wins_on_shared_keys_runs_until_lost_writes_are_decided() {
     };
     assert!(measure_with(50).misses(Harm::LostWrites));
     let cell = measure_with(1_000_000);
-    assert_eq!(cell.verdict, Verdict::Meets);
-    assert!(cell.phases[0].writes > 1_000 && cell.lines()[1].starts_with("0 of "), "{cell:?}");
+    assert_eq!(cell.verdict, Verdict::TooClose);
+    assert!((1_000..30_000).contains(&cell.phases[0].writes), "{cell:?}");
+    assert!(cell.lines()[1].starts_with("0 of "), "{cell:?}");
+}
+
+#[test]
+fn on_lost_writes_a_fault_is_no_better_than_healthy() {
+    let scenario = parsed(
+        r#"{"store": {"versions": {"order": "last_write_wins"}}, "cluster": {"nodes": 3},
+            "load": {"rate": 20, "shared_keys": true, "keys": 50}}"#,
+    );
+    let mut table = Table::new(scenario).expect("valid");
+    for situation in [Node, Healthy] {
+        let place = Place { choice: choice(&table, "R 2, W 2"), situation };
+        table.insert(place, Measurement::new(&table, place).finish());
+    }
+    assert!(cell(&table, "R 2, W 2", Healthy).misses(Harm::LostWrites));
+    assert_eq!(cell(&table, "R 2, W 2", Node).verdict, Verdict::Misses);
 }
 
 #[test]

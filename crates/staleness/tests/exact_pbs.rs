@@ -251,6 +251,7 @@ impl Naive {
             (Coordinator::Any { nodes }, None) => draws.below(u64::from(nodes)),
             (Coordinator::Apart, Some(regions)) => n + draws.below(regions.len() as u64 - n),
             (Coordinator::Apart, None) => n,
+            (Coordinator::Unknown, _) => unreachable!("a trial has one kind of coordinator"),
         } as usize;
         let replicas = 0..self.sizes.0;
         let near = match regions {

@@ -198,6 +198,7 @@ mod table {
         match coordinator {
             Coordinator::Apart => "apart",
             Coordinator::Replica => "a replica",
+            Coordinator::Unknown => "unknown",
             Coordinator::Any { .. } => "any node",
         }
     }

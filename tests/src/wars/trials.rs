@@ -170,7 +170,7 @@ impl<'setup> TrialBatch<'setup> {
         let coordinator = match self.setup.coordinator {
             // The simulated client chooses the coordinator, as set in `cluster_config`.
             Coordinator::Replica | Coordinator::Any { .. } => None,
-            Coordinator::Apart => {
+            Coordinator::Apart | Coordinator::Unknown => {
                 // The coordinator is a random node that is not a replica of the key.
                 let replicas = self.cluster.preference_list(key);
                 let others = (0..NODE_COUNT).map(NodeId).filter(|node| !replicas.contains(node));
@@ -326,7 +326,9 @@ fn cluster_config(setup: &Setup, seed: u64) -> Config {
         },
         coordinator: match setup.coordinator {
             Coordinator::Any { .. } => CoordinatorChoice::Any,
-            Coordinator::Apart | Coordinator::Replica => CoordinatorChoice::Replica,
+            Coordinator::Apart | Coordinator::Unknown | Coordinator::Replica => {
+                CoordinatorChoice::Replica
+            }
         },
         client_timeout: NO_TIMEOUT,
         load: None,

@@ -16,10 +16,10 @@ use indicatif::{ProgressBar, ProgressStyle};
 use ringside_lab::format::Reason;
 use ringside_lab::pbs;
 use ringside_lab::pbs::{CONFIDENCE, Delay, Legs, Prediction, Wars, WarsError};
-use ringside_planning::latencies::{self, Model};
+use ringside_planning::latencies::{self, Coordinators, Model, ModelNames};
 use serde::Serialize;
 
-use crate::arguments::{Coordinator, Predict};
+use crate::arguments::Predict;
 use crate::centres::Centres;
 use crate::latency;
 use crate::output::print_json;
@@ -51,7 +51,12 @@ struct PredictionSummary<'a> {
     centres: &'a Centres,
     /// Whether a read is sent to all replicas or only to a quorum.
     reads_to: pbs::ReadsTo,
+    #[serde(skip)]
+    coordinators: Coordinators,
+    /// The coordinators behind the latencies.
     coordinator: pbs::Coordinator,
+    #[serde(flatten)]
+    model_names: ModelNames,
     /// Whether a read uses the same coordinator as the write before it. `None` without `--nodes`.
     #[serde(skip_serializing_if = "Option::is_none")]
     through: Option<pbs::Through>,
@@ -98,11 +103,6 @@ impl Results {
 
 /// Predicts how stale reads will be and prints the prediction.
 pub(crate) fn predict(arguments: &Predict) -> Result<()> {
-    // `Apart` means that the coordinator is not a replica of the key.
-    let coordinator = match arguments.coordinator {
-        Coordinator::Apart => pbs::Coordinator::Apart,
-        Coordinator::Replica => pbs::Coordinator::Replica,
-    };
     let chosen_latencies = latency::read(&arguments.latency)?;
     chosen_latencies.print_notes();
     let latency_name = chosen_latencies.name.as_str();
@@ -113,14 +113,14 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
     let centres = &arguments.centres;
     // If `--centres` is given, N is the total number of replicas in all data centres.
     let n = centres.n(arguments.n);
+    let coordinators =
+        centres.resize(arguments.cluster.coordinators(chosen_latencies.models.coordinators));
     let thread_count = thread::available_parallelism().unwrap_or(NonZero::<usize>::MIN);
     let run_prediction = |legs: Legs, times_ms: &[f64]| {
         let wars = Wars::new(n, r, w, reads_to, centres.place_replicas(legs))
             .map_err(|error| model_error(&error, arguments, latency_name))?;
-        // `centres.apply` sets the consistency levels. `arguments.cluster.apply` lets any node coordinate if `--nodes`
-        // is given.
-        let wars = centres.apply(wars).with_coordinator(coordinator);
-        let wars = arguments.cluster.apply(wars)?;
+        arguments.cluster.check(n)?;
+        let wars = coordinators.apply(centres.apply(wars));
         let prediction = Prediction::new(wars, times_ms, seed)
             .map_err(|error| anyhow!("--t: {}", error.reason()))?;
         run_trials(prediction, arguments.trials, thread_count)
@@ -141,11 +141,14 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
     let confidence = CONFIDENCE;
     let r = centres.read_level.is_none().then_some(r);
     let w = centres.write_level.is_none().then_some(w);
-    let coordinator = match arguments.cluster.nodes {
-        Some(nodes) => pbs::Coordinator::Any { nodes },
-        None => coordinator,
+    let coordinator = match coordinators.for_replicas(n) {
+        pbs::Coordinator::Unknown => pbs::Coordinator::Apart,
+        known => known,
     };
-    let through = arguments.cluster.nodes.map(|_| arguments.cluster.through());
+    let through = match coordinators {
+        Coordinators::Cluster { through, .. } => Some(through),
+        _ => None,
+    };
     let summary = PredictionSummary {
         latency_name,
         n,
@@ -153,7 +156,9 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
         w,
         centres,
         reads_to,
+        coordinators,
         coordinator,
+        model_names: coordinators.for_replicas(n).into(),
         through,
         seed,
         confidence,

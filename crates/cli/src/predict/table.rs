@@ -5,9 +5,10 @@
 //! one column for each assumption. Its last column is a range that covers the confidence intervals of all assumptions.
 
 use ringside_lab::pbs::{self, CONFIDENCE, KStaleness, Point, Quantile};
-use ringside_planning::latencies;
+use ringside_planning::latencies::{self, Coordinators};
 
 use super::{AssumptionResults, PredictionSummary};
+use crate::cluster::{self, UNKNOWN_COORDINATORS};
 
 /// Explains the abbreviations that every prediction has.
 const LEGEND: &str = "\
@@ -18,7 +19,7 @@ const K_STALENESS_LEGEND: &str = "k-staleness: the chance to read one of the las
 
 /// Formats a whole prediction: its settings, the chance of a fresh read, the percentiles of times, and k-staleness.
 pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
-    let PredictionSummary { latency_name, reads_to, coordinator, seed, results, .. } = summary;
+    let PredictionSummary { latency_name, reads_to, seed, results, .. } = summary;
     let assumptions = results.all();
     // If `read_level` is set, reads use a consistency level such as `LOCAL_QUORUM` in place of R.
     let replicas_asked = match reads_to {
@@ -27,20 +28,7 @@ pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
         pbs::ReadsTo::Quorum if summary.centres.read_level.is_some() => "as many as they need",
         pbs::ReadsTo::Quorum => "R replicas only",
     };
-    let coordinators = match (coordinator, summary.through) {
-        (pbs::Coordinator::Apart, _) => "not replicas (PBS default)".to_owned(),
-        (pbs::Coordinator::Replica, _) => "replicas".to_owned(),
-        (pbs::Coordinator::Any { nodes }, through) => {
-            let read_clause = match through {
-                Some(pbs::Through::Same) => ", and a read uses the same coordinator as the write",
-                Some(pbs::Through::Another) => {
-                    ", and a read uses a different coordinator than the write"
-                }
-                Some(pbs::Through::Any) | None => "",
-            };
-            format!("any of {nodes} nodes{read_clause}")
-        }
-    };
+    let coordinators = cluster::describe(summary.coordinators, summary.n);
     let quorum_sizes = summary.centres.describe_quorum_sizes(summary.n, summary.r, summary.w);
     let trials = assumptions.first().map_or(0, |assumption| assumption.prediction.report.trials);
     let confidence = CONFIDENCE * 100.0;
@@ -50,6 +38,9 @@ pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
         ),
         format!("{trials} trials, seed {seed}; ranges are {confidence}% confidence intervals"),
     ];
+    if summary.coordinators == Coordinators::Unknown {
+        lines.push(UNKNOWN_COORDINATORS.to_owned());
+    }
     lines.extend(mean_delay_lines(assumptions));
     let labels: Vec<String> =
         (b'a'..).zip(assumptions).map(|(letter, _)| assumption_label(letter)).collect();

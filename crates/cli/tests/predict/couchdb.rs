@@ -6,7 +6,7 @@ use ringside_planning::report::plot_as_svg;
 use ringside_test_files::assert_current;
 
 use super::{number, predict};
-use crate::in_repository;
+use crate::{in_repository, json};
 
 /// The options that describe the experiment: three nodes, and a read through another node than the write.
 const AS_MEASURED: [&str; 4] = ["--nodes", "3", "--through", "another"];
@@ -75,10 +75,31 @@ fn the_prediction_is_within_three_points_of_each_measured_curve() {
 }
 
 #[test]
-fn the_default_model_predicts_fresh_reads_where_all_were_stale() {
+fn by_default_a_file_is_predicted_with_the_staler_coordinator() {
     let first = &measurements()[0];
     assert!(first.sizes == [1, 1] && first.after_ms < 1.0 && first.stale_share >= 1.0);
-    assert!(predicted([1, 1], &[0.0], &[])[0] < 0.001);
+    let times_ms = [0.0, 10.0, 20.0, 40.0];
+    let [apart, replica] = ["apart", "replica"]
+        .map(|coordinator| predicted([1, 1], &times_ms, &["--coordinator", coordinator]));
+    assert!(apart[0] < 0.001 && replica[0] > 0.6, "{apart:?}, {replica:?}");
+    let worse: Vec<f64> = apart.iter().zip(replica).map(|(one, other)| one.max(other)).collect();
+    assert_eq!(predicted([1, 1], &times_ms, &[]), worse);
+}
+
+#[test]
+fn advice_must_hold_with_either_coordinator() {
+    let delays = in_repository("tests/couchdb/writes.csv");
+    let best = |model: &[&str]| {
+        let latency = ["advise", "--json", "--latency", delays.to_str().expect("a path")];
+        let advice =
+            json(&[&latency, &["-n", "3", "--slo", "99% fresh after 0ms"], model].concat());
+        (
+            number(&advice, "/rows/0/r") + number(&advice, "/rows/0/w"),
+            advice["rows"][0]["freshness_model"].clone(),
+        )
+    };
+    assert_eq!(best(&[]), (3.0, "worse_of_apart_and_replica".into()));
+    assert_eq!(best(&["--coordinator", "apart"]), (2.0, "apart".into()));
 }
 
 #[test]

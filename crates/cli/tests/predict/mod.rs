@@ -102,9 +102,12 @@ fn delays_may_be_those_of_a_scenario() {
     let summary = predict(&["--latency", legs.name()]);
     assert!((number(&summary, "/write_ms/0/value_ms") - 5.0).abs() < 0.01, "{summary}");
     // The built-in scenario has the delays of this preset.
-    let shares =
-        |latency: &str| predict(&["--latency", latency, "--t", "0"])["p_consistent"].clone();
-    assert_eq!(shares("pbs"), shares("LNKD-DISK"));
+    let shares = |options: &[&str]| predict(&[&["--t", "0", "--latency"], options].concat());
+    let [own, apart, paper] =
+        [&["pbs"][..], &["pbs", "--coordinator", "apart"], &["LNKD-DISK"]].map(shares);
+    assert_eq!(apart["p_consistent"], paper["p_consistent"]);
+    assert_ne!(own["p_consistent"], paper["p_consistent"]);
+    assert_eq!([&own["freshness_model"], &paper["freshness_model"]], ["any", "apart"]);
     let bad = "{\n\"w\": {\"constant\": 4},\n\"a\": {}, \"r\": {}, \"s\": {}}";
     let bad = Scratch::new("unitless.json", bad);
     let message = refused(&["predict", "--latency", bad.name()]);
@@ -127,7 +130,7 @@ Max                  43388.63           89970.66               0.00
 #[test]
 fn measured_round_trips_are_predicted_under_each_assumption() {
     let file = Scratch::new("proxy.txt", PROXY);
-    let summary = predict(&["--latency", file.name(), "--t", "0,1"]);
+    let summary = predict(&["--latency", file.name(), "--t", "0,1", "--coordinator", "apart"]);
     let splittings = summary["splittings"].as_array().expect("an array");
     assert_eq!(splittings[1]["splitting"], "A, R and S take equally long, and W the rest");
     let fresh = |at: usize| number(&splittings[at], "/p_consistent/0/value");

@@ -37,11 +37,24 @@ pub enum Legs {
     /// A custom latency model for each leg.
     #[serde(rename = "Own")]
     Custom(LegModels),
+    /// The models of a latency file, which does not say whether the cluster's coordinators are replicas. In files, this
+    /// is the object with `"measured": true`.
+    Measured(LegModels),
+}
+
+/// The JSON form of legs that are not a preset.
+#[derive(Default, Serialize, serde::Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct LegsObject {
+    w: Option<LatencyModel>,
+    a: Option<LatencyModel>,
+    r: Option<LatencyModel>,
+    s: Option<LatencyModel>,
+    measured: bool,
 }
 
 /// A latency model for each leg. If a leg has no model, its messages take as long as other messages between nodes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, serde::Deserialize)]
-#[serde(default, deny_unknown_fields)]
 pub struct LegModels {
     /// The delay of a write from its coordinator to a replica.
     pub w: Option<LatencyModel>,
@@ -62,7 +75,7 @@ impl Legs {
     pub(crate) fn to_sim(&self) -> Result<SimLegs, ScenarioError> {
         match self {
             Self::Preset(preset) => Ok(preset_to_sim(&preset.legs())),
-            Self::Custom(models) => models.to_sim(),
+            Self::Custom(models) | Self::Measured(models) => models.to_sim(),
         }
     }
 
@@ -153,6 +166,10 @@ impl Serialize for Legs {
             _ if !serializer.is_human_readable() => Self::serialize(self, serializer),
             Self::Preset(preset) => serializer.collect_str(preset),
             Self::Custom(models) => models.serialize(serializer),
+            Self::Measured(models) => {
+                let LegModels { w, a, r, s } = models.clone();
+                LegsObject { w, a, r, s, measured: true }.serialize(serializer)
+            }
         }
     }
 }
@@ -183,6 +200,9 @@ impl<'de> Visitor<'de> for LegsVisitor {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Legs, A::Error> {
-        Deserialize::deserialize(MapAccessDeserializer::new(map)).map(Legs::Custom)
+        let LegsObject { w, a, r, s, measured } =
+            Deserialize::deserialize(MapAccessDeserializer::new(map))?;
+        let models = LegModels { w, a, r, s };
+        Ok(if measured { Legs::Measured(models) } else { Legs::Custom(models) })
     }
 }

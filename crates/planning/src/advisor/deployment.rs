@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::AdviceRow;
 use crate::latencies::network;
-use crate::latencies::{Model, Models};
+use crate::latencies::{Coordinators, Model, Models};
 use ringside_lab::ScenarioError;
 use ringside_lab::format::duration;
 use ringside_lab::scenario::bounds::check_range;
@@ -47,30 +47,17 @@ pub struct Deployment {
     pub write_every: Duration,
     /// The size of a value in bytes.
     pub value_bytes: u32,
-    /// The number of nodes, any of which may coordinate. If it is `None`, coordinators are assumed not to be replicas,
-    /// as in the PBS paper.
-    pub nodes: Option<u16>,
-    /// Whether a read uses the same coordinator as the write before it. This applies only if `nodes` is known.
-    /// It is serialised as `through`, to keep the format stable.
-    #[serde(rename = "through")]
-    pub coordinator_relation: pbs::Through,
+    /// The nodes that coordinate requests.
+    pub coordinators: Coordinators,
 }
 
 impl Deployment {
     /// Creates a deployment with these latencies and one write per key per second. Values have 1,000 bytes, which is
     /// the default of the YCSB benchmark.
     pub fn new(latencies: impl Into<Models>) -> Self {
-        let Models { all: models, reads_to, .. } = latencies.into();
+        let Models { all: models, reads_to, coordinators, .. } = latencies.into();
         let write_every = Duration::from_secs(1);
-        let coordinator_relation = pbs::Through::Any;
-        Self {
-            models,
-            reads_to,
-            write_every,
-            value_bytes: 1_000,
-            nodes: None,
-            coordinator_relation,
-        }
+        Self { models, reads_to, write_every, value_bytes: 1_000, coordinators }
     }
 
     /// Checks that there is at least one latency model, and that `write_every` and `nodes` are in range. The delays
@@ -80,24 +67,25 @@ impl Deployment {
             return Err(ScenarioError::new("legs", "there are no latencies"));
         }
         check_range("write_every", self.write_every, MIN_WRITE_INTERVAL..=MAX_DURATION)?;
-        self.nodes.map_or(Ok(()), |nodes| check_range("nodes", nodes, 1..=u16::MAX))
+        self.coordinators.nodes().map_or(Ok(()), |nodes| check_range("nodes", nodes, 1..=u16::MAX))
     }
 
     /// Returns the WARS model for these legs and `n` replicas. R and W are set to 1 as placeholders, because the
     /// advisor evaluates every R and W from the same trials.
     pub(super) fn wars_model(&self, n: u16, legs: &pbs::Legs) -> Result<pbs::Wars, pbs::WarsError> {
         let wars = pbs::Wars::new(n, 1, 1, self.reads_to, legs.clone())?;
-        Ok(match self.nodes {
-            Some(nodes) => wars.with_cluster(nodes, self.coordinator_relation),
-            None => wars,
-        })
+        Ok(self.coordinators.apply(wars))
     }
 
     /// Returns the maximum number of replicas of a key: the number of nodes, or `u16::MAX` if that is unknown.
     pub fn max_replicas(&self) -> u16 {
         // A *layout* lists the region of every node, so the length of a layout also limits the number of nodes.
         let layouts = self.models.iter().flat_map(|model| &model.legs.layouts);
-        let node_counts = layouts.map(|layout| layout.regions.len() as u16).chain(self.nodes);
+        let cluster_size = match self.coordinators {
+            Coordinators::Cluster { nodes, .. } => Some(nodes),
+            _ => None,
+        };
+        let node_counts = layouts.map(|layout| layout.regions.len() as u16).chain(cluster_size);
         node_counts.min().unwrap_or(u16::MAX)
     }
 
@@ -105,8 +93,8 @@ impl Deployment {
     /// model and its write rate per key.
     ///
     /// The scenario matches the assumptions of the prediction, so that a run should measure the figures in `row`.
-    /// Clients have no latency, and there are no repairs or failures. Any node may coordinate if `self.nodes` is known.
-    /// Otherwise only nodes that are not replicas of the key coordinate.
+    /// Clients have no latency, and there are no repairs or failures. If the coordinators are unknown, they are not
+    /// replicas, so the run has the predicted latencies, but may be fresher.
     ///
     /// A scenario cannot hold a table of measured delays, so such a table is approximated by a mixture of 16 uniform
     /// distributions.
@@ -135,7 +123,8 @@ impl Deployment {
         .english()
         .clone_into(&mut scenario.description);
         scenario.duration = Duration::from_secs(60);
-        let preferred_nodes = self.nodes.unwrap_or(n + EXTRA_NODES).max(n).min(MAX_NODES);
+        let preferred_nodes =
+            self.coordinators.nodes().unwrap_or(n + EXTRA_NODES).max(n).min(MAX_NODES);
         let (nodes, regions) = nodes_and_regions(legs, n, preferred_nodes);
         if self.reads_to == pbs::ReadsTo::Quorum {
             scenario.store.quorum.ask = Ask::Quorum;
@@ -143,9 +132,10 @@ impl Deployment {
         let cluster = &mut scenario.cluster;
         (cluster.nodes, cluster.n, cluster.r, cluster.w) = (nodes, n, r, w);
         // `Apart` chooses a coordinator that is not one of the key's replicas.
-        cluster.coordinator = match self.nodes {
-            Some(_) => CoordinatorChoice::Any,
-            None => CoordinatorChoice::Apart,
+        cluster.coordinator = match row.coordinator {
+            pbs::Coordinator::Apart | pbs::Coordinator::Unknown => CoordinatorChoice::Apart,
+            pbs::Coordinator::Replica => CoordinatorChoice::Replica,
+            pbs::Coordinator::Any { .. } => CoordinatorChoice::Any,
         };
         // Make a ring with one position per node, and put the nodes' tokens on it in the order A, B, C and so on.
         // Nodes are assigned to regions round-robin in the same order, so ring neighbours are in different regions.
@@ -165,7 +155,7 @@ impl Deployment {
         cluster.request_timeout = Duration::from_secs(timeout_s as u64);
         let network = &mut scenario.network;
         network.latency = LatencyModel::Constant(Duration::from_ms(1));
-        (network.legs, network.regions) = (Some(network::legs(legs)), regions);
+        (network.legs, network.regions) = (Some(network::legs(legs, self.coordinators)), regions);
         network.client_latency = LatencyModel::Constant(Duration::ZERO);
         network.client_timeout = Duration::from_secs(2 * timeout_s as u64);
         // Choose the number of keys and the mix of operations so that each key is written once per `write_every` on

@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use super::{
     Advice, AdviceRow, Band, Figures, FreshAfter, PerOperation, PercentileBands, Requirement,
 };
+use crate::latencies::ModelNames;
 use ringside_lab::format::duration;
 use ringside_lab::guarantees::QuorumFacts;
 
@@ -27,6 +28,8 @@ struct JsonRow<'a> {
     /// `yes`, `no` or `not measured`. Unlike `meets_slo`, this distinguishes a choice that misses the SLO from a
     /// choice whose latencies were not measured in enough detail to decide.
     verdict: &'static str,
+    #[serde(flatten)]
+    model_names: ModelNames,
     /// The figures with all replicas up.
     #[serde(flatten)]
     all_up: &'a Figures,
@@ -51,6 +54,7 @@ impl<'a> From<&'a AdviceRow> for JsonRow<'a> {
             facts: row.facts,
             meets_slo: row.meets_slo(),
             verdict: in_english(|| row.verdict()),
+            model_names: row.coordinator.into(),
             all_up: &row.all_up,
             with_nodes_down: row.with_nodes_down.as_ref(),
             messages: row.messages,

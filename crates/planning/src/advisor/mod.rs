@@ -257,6 +257,7 @@ impl Advisor {
             sort_by_key(&mut failures, Failure::is_undecided);
             Some(AdviceRow {
                 facts,
+                coordinator: self.deployment.coordinators.for_replicas(grids_for_n.n),
                 all_up: all_up.figures(&self.slo)?,
                 with_nodes_down: with_nodes_down.figures(&self.slo),
                 messages: traffic::messages(grids_for_n.n, replicas_asked),

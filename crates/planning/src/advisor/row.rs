@@ -2,6 +2,7 @@
 //!
 //! Some fields and variants are serialised under other names, so that the JSON output stays compatible.
 
+use ringside_staleness::pbs::Coordinator;
 use serde::{Deserialize, Serialize};
 
 use super::Requirement;
@@ -13,6 +14,8 @@ pub struct AdviceRow {
     /// N, R and W, and the facts that do not depend on delays: the quorum overlap R + W - N, and how many replicas may
     /// be down.
     pub facts: QuorumFacts,
+    /// The nodes that coordinate requests in the predictions.
+    pub coordinator: Coordinator,
     /// The predicted figures with all replicas up.
     pub all_up: Figures,
     /// The predicted figures while [`Advice::replicas_down`](super::Advice::replicas_down) replicas are down. `None` if

@@ -1,6 +1,6 @@
 //! The answer of a table: the best choice with its price, or what stands in the way.
 
-use ringside_lab::format::{configured_duration, list};
+use ringside_lab::format::{configured_duration, list, thousands};
 use ringside_lab::views::ring::Caption;
 use ringside_language::text;
 use ringside_store::Operation;
@@ -260,8 +260,14 @@ impl Table {
             text!(
                 "{choice} has too many cases to try {situation}: {number}. Try fewer nodes, or a lower rate."
             )
-        } else if let Some((choice, situation, _)) = find(&could_get_tick, &is_close) {
-            text!("{choice} is too close to a limit {situation}.")
+        } else if let Some((choice, situation, cell)) = find(&could_get_tick, &is_close) {
+            match cell.writes_without_loss().filter(|writes| !writes.has_enough_events()) {
+                Some(writes) => text!(
+                    "{choice} lost no write, but a ✓ under last write wins needs {number} writes. Try a higher rate.",
+                    number = thousands(writes.events_needed().round() as u64)
+                ),
+                None => text!("{choice} is too close to a limit {situation}."),
+            }
         } else if let Some((choice, _, cell)) = find(&has_met, &may_miss_later) {
             if cell.has_only_wrong_clocks {
                 text!(

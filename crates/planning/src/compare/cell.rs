@@ -136,6 +136,10 @@ pub struct Cell {
     pub(super) too_many_victims: Option<usize>,
     /// Whether these are healthy runs that can lose writes, because clients share keys under last write wins.
     pub(super) can_lose_writes: bool,
+    /// The evidence on lost writes from the row's healthy runs, if this is a fault's cell and that evidence is no tick.
+    pub(super) lost_when_healthy: Option<Evidence>,
+    /// Whether the verdict and the phases are those of runs with replicas as coordinators, unlike the waits.
+    pub(super) has_replica_coordinators: bool,
     /// The victim of these runs.
     pub(super) column: Option<Column>,
     /// The failures that a tick would hide, because they are too few to miss the SLO on all requests.
@@ -159,17 +163,37 @@ impl Cell {
 
     /// Returns the verdict on the runs as they were, whatever a longer outage would do.
     pub(super) fn verdict_of_runs(&self) -> Verdict {
-        self.phases
-            .iter()
-            .flat_map(|phase| &phase.slos)
-            .map(|slo| slo.verdict)
-            .fold(Verdict::Meets, Verdict::max)
+        let slos = self.phases.iter().flat_map(|phase| &phase.slos).chain(&self.lost_when_healthy);
+        slos.map(|slo| slo.verdict).fold(Verdict::Meets, Verdict::max)
     }
 
-    /// Returns the evidence on lost writes, if the runs could have lost a write and have not.
-    pub(super) fn writes_without_loss(&self) -> Option<&Evidence> {
+    /// Returns the verdict of the runs, unless only a longer outage could show a miss.
+    pub(super) fn verdict_of_any_outage(&self) -> Verdict {
+        match self.verdict_of_runs() {
+            Verdict::Meets | Verdict::TooClose if self.longer_outage_may_miss => {
+                Verdict::NotMeasured
+            }
+            verdict => verdict,
+        }
+    }
+
+    /// Returns the evidence on lost writes, if the runs could have lost a write without any fault.
+    pub(super) fn lost_writes(&self) -> Option<&Evidence> {
         let mut slos = self.phases[0].slos.iter().filter(|_| self.can_lose_writes);
-        slos.find(|slo| slo.harm == Harm::LostWrites && slo.bad == 0)
+        slos.find(|slo| slo.harm == Harm::LostWrites)
+    }
+
+    /// Returns that evidence if no write was lost.
+    pub(super) fn writes_without_loss(&self) -> Option<&Evidence> {
+        self.lost_writes().filter(|slo| slo.bad == 0)
+    }
+
+    /// Makes a fault's cell no better than the healthy runs on lost writes. Its own runs are too short to tell.
+    pub(super) fn inherit_lost_writes(&mut self, healthy: &Evidence) {
+        if healthy.verdict != Verdict::Meets {
+            self.lost_when_healthy = Some(healthy.clone());
+            self.verdict = self.verdict.max(self.verdict_of_any_outage());
+        }
     }
 
     /// Returns the largest part of an error budget that the runs have used. Above 1, they were beyond a limit.
@@ -196,8 +220,9 @@ impl Cell {
         let writes: u64 = self.phases.iter().map(|phase| phase.writes).sum();
         let skipped = ratio(self.skipped_writes, writes + self.skipped_writes);
         let mut lines = self.describe_verdict();
-        lines.extend(self.hidden_failures.map(OneSidedFailures::describe));
-        let kept = self.writes_without_loss().filter(|_| self.verdict == Verdict::Meets);
+        let hidden_failures = self.hidden_failures.filter(|_| self.verdict == Verdict::Meets);
+        lines.extend(hidden_failures.map(OneSidedFailures::describe));
+        let kept = self.writes_without_loss().filter(|_| self.verdict != Verdict::Misses);
         lines.extend(
             kept.map(|kept| count!(kept.events, "0 of # write lost", "0 of # writes lost")),
         );
@@ -219,7 +244,16 @@ impl Cell {
             Verdict::TooClose => text!("too close to call"),
             Verdict::Misses => return self.describe_misses(),
         };
-        vec![word.to_owned()]
+        vec![self.with_coordinator(word.to_owned())]
+    }
+
+    /// Adds the coordinators to a finding, if they are not the run's.
+    fn with_coordinator(&self, finding: String) -> String {
+        if self.has_replica_coordinators {
+            text!("{finding} if replicas coordinate")
+        } else {
+            finding
+        }
     }
 
     fn describe_misses(&self) -> Vec<String> {
@@ -236,9 +270,18 @@ impl Cell {
                 .slos
                 .iter()
                 .all(|slo| slo.harm != miss.harm || slo.verdict != Verdict::Misses);
-            Some(if is_only_later { text!("{figure} in recovery") } else { figure })
+            let figure = if is_only_later { text!("{figure} in recovery") } else { figure };
+            Some(self.with_coordinator(figure))
         };
-        pairs.iter().filter_map(describe).collect()
+        let mut misses: Vec<String> = pairs.iter().filter_map(describe).collect();
+        if let Some(lost) = &self.lost_when_healthy
+            && lost.verdict == Verdict::Misses
+            && !self.misses(Harm::LostWrites)
+        {
+            let figure = self.phases[0].describe(lost);
+            misses.push(text!("{figure} without a fault"));
+        }
+        misses
     }
 
     /// Returns the median and the p99 of reads, and the median of writes, as text.

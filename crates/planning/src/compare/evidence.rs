@@ -34,6 +34,10 @@ pub enum Harm {
 }
 
 impl Harm {
+    pub(super) const fn is_staleness(self) -> bool {
+        matches!(self, Self::StaleReads | Self::StalenessAge)
+    }
+
     pub(super) const fn of(indicator: Sli) -> Self {
         match indicator {
             Sli::Staleness(Indicator::StaleReadRate) => Self::StaleReads,
@@ -82,7 +86,12 @@ impl Evidence {
         self.bad as f64 / self.events.max(1) as f64
     }
 
-    /// Whether there were enough events for the SLO to count as met if none was bad.
+    /// Returns the number of events from which the SLO counts as met if none was bad.
+    pub(super) fn events_needed(&self) -> f64 {
+        ALLOWED_WITHOUT_ANY / self.error_budget
+    }
+
+    /// Whether there were that many events.
     pub(super) fn has_enough_events(&self) -> bool {
         self.events as f64 * self.error_budget >= ALLOWED_WITHOUT_ANY
     }
@@ -102,7 +111,12 @@ impl Evidence {
             return Verdict::Meets;
         }
         if self.bad == 0 {
-            return if self.has_enough_events() { Verdict::Meets } else { Verdict::NotMeasured };
+            return match self.harm {
+                _ if self.has_enough_events() => Verdict::Meets,
+                // Such runs do lose writes now and then, and only the share is open.
+                Harm::LostWrites => Verdict::TooClose,
+                _ => Verdict::NotMeasured,
+            };
         }
         let margin = DEVIATIONS * (allowed * (1.0 - self.error_budget) * self.dispersion()).sqrt();
         if excess <= -margin {

@@ -116,7 +116,8 @@ impl Table {
         let mut fields = json!(cell);
         if let Some(fields) = fields.as_object_mut() {
             // These are in `nodes` and `text`.
-            fields.retain(|name, _| !["column", "hidden_failures"].contains(&name.as_str()));
+            let worded = ["column", "hidden_failures", "lost_when_healthy"];
+            fields.retain(|name, _| !worded.contains(&name.as_str()));
         }
         fields["nodes"] = json!(self.column_of(place).map(|column| &column.nodes));
         fields["text"] = cell.lines().join(", ").into();

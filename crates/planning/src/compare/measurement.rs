@@ -23,6 +23,8 @@ pub struct Measurement {
     /// The runs against the next victim, and the run in progress.
     series: Series,
     run: Run,
+    /// The ticked cell, while runs with replicas as coordinators are confirming it.
+    unconfirmed: Option<Cell>,
 }
 
 impl Measurement {
@@ -31,7 +33,15 @@ impl Measurement {
         let victims = table.victims_of(place);
         let series = Series::new(table, place.choice, victims[0].clone());
         let run = series.open_run();
-        Self { table: table.clone(), place, victims, passed: Vec::new(), series, run }
+        Self {
+            table: table.clone(),
+            place,
+            victims,
+            passed: Vec::new(),
+            series,
+            run,
+            unconfirmed: None,
+        }
     }
 
     /// Does all remaining work, and returns the cell.
@@ -45,11 +55,46 @@ impl Measurement {
 
     /// Returns how far the work for a tick has come, from 0 to 1.
     pub fn progress(&self) -> f64 {
+        if self.unconfirmed.is_some() {
+            return 1.0;
+        }
         (self.passed.len() as f64 + self.series.progress(&self.run)) / self.victims.len() as f64
     }
 
     /// Does a few milliseconds of work. Call it until it returns the cell.
     pub fn advance(&mut self) -> Option<Cell> {
+        let cell = self.advance_runs()?;
+        if let Some(ticked) = self.unconfirmed.take() {
+            return Some(if cell.verdict == Verdict::Meets {
+                ticked
+            } else {
+                let Cell { verdict, runs, phases, column, too_many_victims, .. } = cell;
+                let has_replica_coordinators = true;
+                Cell {
+                    verdict,
+                    runs,
+                    phases,
+                    too_many_victims,
+                    has_replica_coordinators,
+                    column,
+                    ..ticked
+                }
+            });
+        }
+        let limits_staleness = cell.phases[0].slos.iter().any(|slo| slo.harm.is_staleness());
+        if cell.verdict == Verdict::Meets
+            && limits_staleness
+            && !cell.never_stale
+            && let Some(table) = self.table.with_replica_coordinators()
+        {
+            *self = Self { unconfirmed: Some(cell), ..Self::new(&table, self.place) };
+            return None;
+        }
+        Some(cell)
+    }
+
+    /// Does a few milliseconds of the runs with the table's coordinators, and returns their cell after the last.
+    fn advance_runs(&mut self) -> Option<Cell> {
         if self.table.cells_that_fit() == 0 {
             return Some(self.series.cell.clone());
         }

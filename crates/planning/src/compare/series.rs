@@ -75,6 +75,7 @@ impl Series {
         let mut limits = scenario.slo_limits();
         // While a replica cannot be reached, no write converges, whatever R and W are.
         limits.retain(|(sli, _)| is_healthy || Harm::of(*sli) != Harm::Convergence);
+        limits.retain(|(sli, _)| !table.tests_only_staleness || Harm::of(*sli).is_staleness());
         let slos = limits.iter().map(|(sli, limit)| {
             Evidence::new(Harm::of(*sli), SloCounter::new(*sli, *limit).error_budget())
         });
@@ -86,9 +87,7 @@ impl Series {
             && guarantee.is_sloppy
             && guarantee.overlap > 0
             && choice.quorum.r() > 1;
-        let limits_staleness = limits
-            .iter()
-            .any(|(sli, _)| matches!(Harm::of(*sli), Harm::StaleReads | Harm::StalenessAge));
+        let limits_staleness = limits.iter().any(|(sli, _)| Harm::of(*sli).is_staleness());
         let cell = Cell {
             never_stale,
             has_only_wrong_clocks: matches!(
@@ -267,7 +266,7 @@ impl Series {
             }
             for (slo, counter) in phase.slos.iter_mut().zip(counters) {
                 let is_presumed = match slo.harm {
-                    Harm::LostWrites => !cell.can_lose_writes || slo.bad + counter.bad() == 0,
+                    Harm::LostWrites => !cell.can_lose_writes,
                     // After one lost message, a write can wait for minutes.
                     Harm::Convergence => !self.has_loss || !has_writes(&self.scenario),
                     Harm::StaleReads | Harm::StalenessAge => cell.never_stale || has_no_reads,
@@ -277,12 +276,7 @@ impl Series {
                 slo.add_run(counter.events(), counter.bad(), is_presumed);
             }
         }
-        cell.verdict = match cell.verdict_of_runs() {
-            Verdict::Meets | Verdict::TooClose if cell.longer_outage_may_miss => {
-                Verdict::NotMeasured
-            }
-            verdict => verdict,
-        };
+        cell.verdict = cell.verdict_of_any_outage();
         cell.read_p99_ms = self.latencies[0].quantile_ms(OperationKind::Read, 0.99);
         let requests = cell.phases[0].reads + cell.phases[0].writes;
         cell.read_median_ms = self.latencies[0].quantile_ms(OperationKind::Read, 0.5);
@@ -293,10 +287,7 @@ impl Series {
     /// Whether further runs are needless.
     pub(super) fn is_settled(&self) -> bool {
         let is_decided = match self.cell.verdict_of_runs() {
-            Verdict::Meets => {
-                self.cell.runs >= RUNS_MIN
-                    && self.cell.writes_without_loss().is_none_or(Evidence::has_enough_events)
-            }
+            Verdict::Meets => self.cell.runs >= RUNS_MIN,
             Verdict::Misses => true,
             Verdict::NotMeasured | Verdict::TooClose => false,
         };

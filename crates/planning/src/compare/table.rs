@@ -8,6 +8,7 @@ use ringside_lab::format::{
 };
 use ringside_lab::present::usual_traffic;
 use ringside_lab::scenario::{Event, MAX_DURATION, Tokens, Workload};
+use ringside_lab::views::staleness::{assumes_coordinator, model_coordinator};
 use ringside_lab::{Command, Scenario, ScenarioError};
 use ringside_language::text;
 use ringside_sim::CoordinatorChoice;
@@ -45,6 +46,8 @@ pub struct Table {
     /// The columns with the victims of the present choice.
     columns: Vec<Column>,
     cells: Vec<(Place, Cell)>,
+    /// Whether the other SLOs are left out, as in [`Self::with_replica_coordinators`].
+    pub(super) tests_only_staleness: bool,
 }
 
 impl Table {
@@ -71,7 +74,14 @@ impl Table {
             quorum: scenario.cluster.quorum_in_force()?,
             levels: scenario.cluster.levels(),
         };
-        let mut table = Self { scenario, present, victims, columns: Vec::new(), cells: Vec::new() };
+        let mut table = Self {
+            scenario,
+            present,
+            victims,
+            columns: Vec::new(),
+            cells: Vec::new(),
+            tests_only_staleness: false,
+        };
         table.set_present(present);
         Ok(table)
     }
@@ -97,6 +107,18 @@ impl Table {
     /// Returns the settings, with the present choice.
     pub const fn scenario(&self) -> &Scenario {
         &self.scenario
+    }
+
+    /// Returns the table that must confirm a tick on staleness, if the coordinators are only assumed for a latency file.
+    pub(super) fn with_replica_coordinators(&self) -> Option<Self> {
+        let Scenario { cluster, network, .. } = &self.scenario;
+        let coordinator =
+            model_coordinator(cluster.coordinator, cluster.nodes, self.present.quorum.n());
+        assumes_coordinator(network.legs.as_ref(), coordinator).then(|| {
+            let mut table = Self { cells: Vec::new(), tests_only_staleness: true, ..self.clone() };
+            table.scenario.cluster.coordinator = CoordinatorChoice::Replica;
+            table
+        })
     }
 
     /// Returns the choice that is in force.
@@ -196,6 +218,14 @@ impl Table {
     /// Stores a measured cell.
     pub fn insert(&mut self, place: Place, cell: Cell) {
         self.cells.push((place, cell));
+        let healthy = self.cell(place.choice, Situation::Healthy);
+        if let Some(lost_writes) = healthy.and_then(Cell::lost_writes).cloned() {
+            for (other, cell) in &mut self.cells {
+                if other.choice == place.choice && other.situation != Situation::Healthy {
+                    cell.inherit_lost_writes(&lost_writes);
+                }
+            }
+        }
         self.update_columns();
     }
 
@@ -233,7 +263,13 @@ impl Table {
     ///
     /// Panics if the table has no such column.
     pub fn scenario_of(&self, place: Place) -> Scenario {
-        self.scenario_with(place.choice, self.column_of(place).expect("the table has the column"))
+        let column = self.column_of(place).expect("the table has the column");
+        let mut scenario = self.scenario_with(place.choice, column);
+        let cell = self.cell(place.choice, place.situation);
+        if cell.is_some_and(|cell| cell.has_replica_coordinators) {
+            scenario.cluster.coordinator = CoordinatorChoice::Replica;
+        }
+        scenario
     }
 
     /// Returns the scenario of the first run of a choice against a victim.
@@ -318,6 +354,9 @@ impl Table {
         if let Some(ms) = self.scenario.network.client_latency.mean_ms().filter(|ms| *ms > 0.0) {
             let time = configured_duration_ms(2.0 * ms);
             sentences.push(text!("The waits are those of Healthy, with {time} for the trip between client and coordinator."));
+        }
+        if self.with_replica_coordinators().is_some() {
+            sentences.push(text!("A latency file does not say whether coordinators are replicas, so a ✓ needs few enough stale reads in both cases.").to_owned());
         }
         let store = &self.scenario.store;
         let repairs = [

@@ -1,9 +1,10 @@
 //! Reads the delays of the four legs from JSON, for a prediction without a run.
 
-use ringside_lab::views::staleness::model_parameters;
+use ringside_lab::views::staleness::{assumes_coordinator, model_parameters};
 use ringside_staleness::pbs::{self, Delay, Preset};
 use serde_json::{Map, Value};
 
+use super::Coordinators;
 use ringside_lab::scenario::{LatencyModel, deserialize};
 use ringside_lab::{Lab, Scenario, ScenarioError};
 
@@ -15,32 +16,41 @@ const OTHER_FIELDS: [&str; 2] = ["remote_ms", "layouts"];
 /// Reads the delays of the four legs. The JSON may be legs as a scenario writes them
 /// (`{"w": {"exponential": {"mean": "5ms"}}, ...}`), legs with numbers of milliseconds
 /// (`{"w": {"exponential": {"mean_ms": 5}}, ...}`), either form inside a field `legs`, the name of a preset, or a whole
-/// scenario. From a scenario, the initial network settings are used.
+/// scenario. From a scenario, the initial settings are used. Also returns what the JSON says of the coordinators.
 ///
 /// # Errors
 ///
 /// Names the invalid field and the reason.
-pub(super) fn read_delays(value: Value) -> Result<pbs::Legs, ScenarioError> {
+pub(super) fn read_delays(value: Value) -> Result<(pbs::Legs, Coordinators), ScenarioError> {
     match value {
         Value::String(name) => {
-            name.parse::<Preset>().map(Preset::legs).map_err(|error| ScenarioError::new("", error))
+            let preset: Preset = name.parse().map_err(|error| ScenarioError::new("", error))?;
+            Ok((preset.legs(), Coordinators::Apart))
         }
         Value::Object(fields) if fields.contains_key("network") => {
             let lab = Lab::open(Scenario::from_value(Value::Object(fields))?)?;
             let parameters = model_parameters(&lab);
             let parameters = parameters.map_err(|reason| ScenarioError::new("", reason))?;
-            Ok(parameters.wars.legs().clone())
+            let coordinators = if assumes_coordinator(lab.legs(), parameters.wars.coordinator()) {
+                Coordinators::Unknown
+            } else {
+                let nodes = lab.scenario().cluster.nodes;
+                Coordinators::Scenario { nodes, choice: lab.cluster().coordinator() }
+            };
+            Ok((parameters.wars.legs().clone(), coordinators))
         }
         Value::Object(mut fields) if fields.len() == 1 && fields.contains_key("legs") => {
             let legs = fields.remove("legs").unwrap_or_default();
             read_delays(legs).map_err(|error| error.within("legs"))
         }
-        Value::Object(fields) => parse_legs(fields),
+        Value::Object(fields) => Ok((parse_legs(fields)?, Coordinators::Unknown)),
         _ => Err(ScenarioError::new("", "expected an object with the legs w, a, r and s")),
     }
 }
 
 fn parse_legs(mut fields: Map<String, Value>) -> Result<pbs::Legs, ScenarioError> {
+    // A saved scenario marks the legs that came from a latency file.
+    fields.remove("measured");
     let is_known = |name: &str| LEGS.contains(&name) || OTHER_FIELDS.contains(&name);
     if let Some(name) = fields.keys().find(|name| !is_known(name)) {
         let reason = format!("unknown field `{name}`: the legs are w, a, r and s");
@@ -78,6 +88,10 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    fn read_legs(value: Value) -> Result<pbs::Legs, ScenarioError> {
+        read_delays(value).map(|(legs, _)| legs)
+    }
     use ringside_lab::BuiltIn;
 
     fn constant(ms: f64) -> Delay {
@@ -91,23 +105,23 @@ mod tests {
             "w": {"exponential": {"mean": "5ms"}}, "a": constants, "r": constants, "s": constants,
         });
         let expected = pbs::Legs::slow_writes(Delay::Exponential { mean_ms: 5.0 }, constant(1.0));
-        assert_eq!(read_delays(scenario.clone()), Ok(expected.clone()));
-        assert_eq!(read_delays(json!({"legs": scenario})), Ok(expected.clone()));
+        assert_eq!(read_legs(scenario.clone()), Ok(expected.clone()));
+        assert_eq!(read_legs(json!({"legs": scenario})), Ok(expected.clone()));
         let constants = json!({"constant": {"ms": 1}});
         let own = json!({
             "w": {"exponential": {"mean_ms": 5}}, "a": constants, "r": {"constant": "1ms"},
             "s": constants,
         });
-        assert_eq!(read_delays(own), Ok(expected));
-        assert_eq!(read_delays(json!("wan")), Ok(Preset::Wan.legs()));
-        assert_eq!(read_delays(json!({"legs": "WAN"})), Ok(Preset::Wan.legs()));
+        assert_eq!(read_legs(own), Ok(expected));
+        assert_eq!(read_legs(json!("wan")), Ok(Preset::Wan.legs()));
+        assert_eq!(read_legs(json!({"legs": "WAN"})), Ok(Preset::Wan.legs()));
     }
 
     #[test]
     fn a_scenario_gives_the_delays_of_its_network() {
         let read_built_in = |name: &str| {
             let built_in = BuiltIn::find(name).expect(name);
-            read_delays(serde_json::from_str(built_in.json()).expect("JSON")).expect("possible")
+            read_legs(serde_json::from_str(built_in.json()).expect("JSON")).expect("possible")
         };
         assert_eq!(read_built_in("pbs"), Preset::LnkdDisk.legs());
         assert_eq!(read_built_in("versions-d1-d5"), pbs::Legs::all(constant(20.0)));
@@ -130,7 +144,7 @@ mod tests {
             (legs(json!({"pareto": {"scale": "1ms", "shape": 0}})), "w.pareto: shape is 0"),
             (json!("SSD"), "\"SSD\" is not a preset"),
         ] {
-            let error = read_delays(value).expect_err("impossible legs").to_string();
+            let error = read_legs(value).expect_err("impossible legs").to_string();
             assert!(error.starts_with(expected), "{error:?} is not {expected:?}");
         }
     }

@@ -217,10 +217,11 @@ fn read_json_latencies(
     } else {
         text!("one-way delays as JSON")
     };
-    let legs = read_delays(json).map_err(with_line)?;
+    let (legs, coordinators) = read_delays(json).map_err(with_line)?;
     // These delays carry their own units, so tell a user who gave a unit that it is not used.
     let unit_note =
         options.unit.map(|_| text!("its times are read in the units that they give").to_owned());
     let notes = unit_note.into_iter().chain(duplicate_field_warnings(text)).map(Into::into);
-    Ok(Latencies::from_legs(description.to_owned(), legs, notes.collect()))
+    let latencies = Latencies::from_legs(description.to_owned(), legs, notes.collect());
+    Ok(Latencies { coordinators, ..latencies })
 }

@@ -19,6 +19,7 @@
 //! ```
 
 mod columns;
+mod coordinators;
 mod deconvolution;
 mod delay_table;
 mod delays;
@@ -48,6 +49,7 @@ mod summaries;
 mod unit;
 mod ycsb;
 
+pub use coordinators::{Coordinators, ModelNames};
 pub use distribution::{Bucket, Distribution};
 pub use format::Format;
 pub use level::{MeasuredLevel, MeasuredLevelError};
@@ -78,6 +80,8 @@ pub struct Latencies {
     /// Whether the file comes from Cassandra or `ScyllaDB`. In these stores, a read asks only as many replicas as the
     /// consistency level needs, so the models assume the same by default.
     is_cassandra: bool,
+    /// The coordinators, which only a scenario or the name of a preset determines.
+    coordinators: Coordinators,
 }
 
 /// The two forms in which a file can give latencies.
@@ -142,7 +146,8 @@ pub fn read(path: &str, bytes: &[u8], options: &Options) -> Result<Latencies, La
 
 impl Latencies {
     const fn from_legs(summary: String, legs: pbs::Legs, notes: Vec<Note>) -> Self {
-        Self { summary, content: LatencyData::Legs(legs), notes, is_cassandra: false }
+        let content = LatencyData::Legs(legs);
+        Self { summary, content, notes, is_cassandra: false, coordinators: Coordinators::Unknown }
     }
 
     /// Adds the latencies of another file. For example, YCSB writes one file for reads and another file for writes.

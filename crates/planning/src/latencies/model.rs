@@ -13,8 +13,8 @@ use serde::{Deserialize, Serialize};
 use super::level::{MeasuredLevel, QuorumWait};
 use super::problem::LatencyProblem;
 use super::{
-    Distribution, Latencies, LatencyData, LatencyFileError, Note, Series, SeriesKind, Setting,
-    selection, splitting,
+    Coordinators, Distribution, Latencies, LatencyData, LatencyFileError, Note, Series, SeriesKind,
+    Setting, selection, splitting,
 };
 
 /// The highest quantile that predictions are made for.
@@ -66,6 +66,8 @@ pub struct Models {
     pub all: Vec<Model>,
     /// Whether a read is sent to all replicas or only to a quorum.
     pub reads_to: ReadsTo,
+    /// The nodes that coordinate requests.
+    pub coordinators: Coordinators,
     /// The median and the p99 of the file's reads, and of its writes, at the coordinator, if it has them.
     pub operations_ms: [[Option<f64>; 2]; 2],
     /// The assumptions that all models share.
@@ -99,6 +101,7 @@ impl From<Legs> for Models {
         Self {
             all: vec![legs.into()],
             reads_to: ReadsTo::All,
+            coordinators: Coordinators::Apart,
             operations_ms: Default::default(),
             notes: Vec::new(),
         }
@@ -121,8 +124,11 @@ impl Latencies {
     pub fn models(&self, setup: &Setup) -> Result<Models, LatencyFileError> {
         let default_reads_to = if self.is_cassandra { ReadsTo::Quorum } else { ReadsTo::All };
         let reads_to = setup.reads_to.unwrap_or(default_reads_to);
+        let coordinators = self.coordinators;
         let series = match &self.content {
-            LatencyData::Legs(legs) => return Ok(Models { reads_to, ..legs.clone().into() }),
+            LatencyData::Legs(legs) => {
+                return Ok(Models { reads_to, coordinators, ..legs.clone().into() });
+            }
             LatencyData::Measured(series) => series,
         };
         let mut operation_times =
@@ -175,7 +181,7 @@ impl Latencies {
                 .into(),
             );
         }
-        Ok(Models { all: models, reads_to, operations_ms, notes })
+        Ok(Models { all: models, reads_to, coordinators, operations_ms, notes })
     }
 }
 

@@ -4,7 +4,7 @@ use ringside_staleness::pbs;
 use ringside_staleness::pbs::{Delay, Preset};
 use ringside_store::Duration;
 
-use super::{Model, Models};
+use super::{Coordinators, Model, Models};
 use ringside_lab::format::duration;
 use ringside_lab::scenario::{LatencyModel, LegModels, Legs, MAX_DURATION, Part, PartModel};
 
@@ -63,7 +63,7 @@ pub fn stalest(models: &Models) -> Option<&Model> {
 }
 
 /// Converts the delays of the four legs into a scenario's form: the name of a preset, or a model for each leg.
-pub fn legs(legs: &pbs::Legs) -> Legs {
+pub fn legs(legs: &pbs::Legs, coordinators: Coordinators) -> Legs {
     let matches_legs = |preset: &Preset| {
         let preset_legs = preset.legs();
         [&preset_legs.w, &preset_legs.a, &preset_legs.r, &preset_legs.s]
@@ -73,7 +73,12 @@ pub fn legs(legs: &pbs::Legs) -> Legs {
     Preset::ALL.into_iter().find(matches_legs).map_or_else(
         || {
             let [w, a, r, s] = [&legs.w, &legs.a, &legs.r, &legs.s].map(|leg| Some(model(leg)));
-            Legs::Custom(LegModels { w, a, r, s })
+            let models = LegModels { w, a, r, s };
+            if coordinators == Coordinators::Unknown {
+                Legs::Measured(models)
+            } else {
+                Legs::Custom(models)
+            }
         },
         Legs::Preset,
     )
@@ -184,8 +189,8 @@ mod tests {
 
     #[test]
     fn presets_are_named_and_simple_models_are_exact() {
-        assert_eq!(legs(&Preset::Ymmr.legs()), Legs::Preset(Preset::Ymmr));
-        assert_eq!(legs(&Preset::Wan.legs()), Legs::Preset(Preset::LnkdDisk));
+        assert_eq!(legs(&Preset::Ymmr.legs(), Coordinators::Apart), Legs::Preset(Preset::Ymmr));
+        assert_eq!(legs(&Preset::Wan.legs(), Coordinators::Apart), Legs::Preset(Preset::LnkdDisk));
         let part = |ms| Delay::Exponential { mean_ms: ms };
         let delay = Delay::Mixture(vec![(3.0, part(1.0)), (1.0, part(0.000_1))]);
         assert!(apart(&delay, [0.2, 1.0, 5.0].into_iter()) < 1e-9);

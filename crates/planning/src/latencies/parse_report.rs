@@ -7,7 +7,7 @@ use super::problem::LatencyProblem;
 use super::selection::distinct;
 use super::series::{self, Series, SeriesKind};
 use super::sheet::{self, DecimalMark, Sheet, SheetRow};
-use super::{Latencies, LatencyData, LatencyFileError, Options, Unit};
+use super::{Coordinators, Latencies, LatencyData, LatencyFileError, Options, Unit};
 
 /// The maximum number of names in each list of the summary.
 const MAX_LISTED_NAMES: usize = 6;
@@ -145,6 +145,7 @@ impl ParseReport {
             content: LatencyData::Measured(series),
             notes: uses_posts.then(series::post_note).into_iter().collect(),
             is_cassandra: false,
+            coordinators: Coordinators::Unknown,
         })
     }
 

@@ -5,6 +5,9 @@ use ringside_language::{Label, label};
 use super::problem::LatencyProblem;
 use super::sheet;
 
+/// The words of the line with which the results of wrk and wrk2 begin.
+const WRK_HEADER: &[&str] = &["Thread Stats", "Stdev"];
+
 /// The line patterns and the error message for each kind of summary. A line matches a pattern if it contains all of the
 /// pattern's substrings.
 const KNOWN_SUMMARIES: [(&[&[&str]], Label); 11] = [
@@ -35,7 +38,7 @@ const KNOWN_SUMMARIES: [(&[&[&str]], Label); 11] = [
         ),
     ),
     (
-        &[&["Thread Stats", "Stdev"]],
+        &[WRK_HEADER],
         label!(
             "this is wrk or wrk2 output: run it with --latency, and keep only the lines of its latency distribution"
         ),
@@ -97,6 +100,11 @@ pub(super) fn detect(lines: &[&str]) -> Option<LatencyProblem> {
         parts.iter().all(|part| line.contains(part)) && !is_header_or_comment(line)
     };
     let has = |parts: &&[&str]| lines.iter().any(|line| matches_pattern(line, parts));
+    if has(&WRK_HEADER) && has(&["Latency Distribution"].as_slice()) {
+        return Some(LatencyProblem::ToolSummary(label!(
+            "this is the whole output of wrk or wrk2: keep only the lines of its latency distribution"
+        )));
+    }
     let (_, message) = KNOWN_SUMMARIES.iter().find(|(patterns, _)| patterns.iter().any(has))?;
     Some(LatencyProblem::ToolSummary(*message))
 }

@@ -142,7 +142,7 @@ fn describe_delay(lab: &Lab) -> String {
 fn describe_legs(legs: &Legs) -> String {
     match legs {
         Legs::Preset(preset) => format!("{preset}. {}", legs.describe()),
-        Legs::Custom(_) => legs.describe(),
+        Legs::Custom(_) | Legs::Measured(_) => legs.describe(),
     }
 }
 

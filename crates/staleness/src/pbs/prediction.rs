@@ -49,7 +49,7 @@ pub enum MergeError {
 /// depends on which trials were run, but not on their order, their batches or their threads. To run in parallel, give
 /// each thread its own prediction with the same arguments and different ordinals, and merge the results.
 ///
-/// A prediction takes about 1.6 MB, regardless of the number of trials.
+/// A prediction takes about 1.6 MB, regardless of the number of trials, and twice that with unknown coordinators.
 #[derive(Clone, Debug)]
 pub struct Prediction {
     wars: Wars,
@@ -61,6 +61,8 @@ pub struct Prediction {
     read_latencies: DelayHistogram,
     write_latencies: DelayHistogram,
     times: RequestedTimes,
+    /// The same trials with replicas as coordinators, if the coordinators are unknown.
+    alternative: Option<Box<Self>>,
 }
 
 /// The requested times, with extra counts that make the share of fresh reads exact at each time.
@@ -130,6 +132,7 @@ impl Prediction {
         let [thresholds, read_latencies, write_latencies] = [(); 3].map(|()| DelayHistogram::new());
         let times = RequestedTimes::new(times_ms)?;
         let trial_runner = Trials::new(&wars, seed);
+        let alternative = wars.replica_alternative().map(|wars| Self::new(wars, times_ms, seed));
         Ok(Self {
             wars,
             seed,
@@ -139,6 +142,7 @@ impl Prediction {
             read_latencies,
             write_latencies,
             times,
+            alternative: alternative.transpose()?.map(Box::new),
         })
     }
 
@@ -152,6 +156,9 @@ impl Prediction {
                 self.write_latencies.record(outcomes.write_ms);
             });
             self.completed_trials.insert(range);
+        }
+        if let Some(alternative) = &mut self.alternative {
+            alternative.run(ordinals);
         }
     }
 
@@ -176,7 +183,8 @@ impl Prediction {
         self.write_latencies.add(&other.write_latencies);
         let pairs = self.times.counts_in_bucket.iter_mut().zip(&other.times.counts_in_bucket);
         pairs.for_each(|(total, other_count)| *total += other_count);
-        Ok(())
+        let alternatives = self.alternative.as_mut().zip(other.alternative.as_ref());
+        alternatives.map_or(Ok(()), |(alternative, other)| alternative.merge(other))
     }
 
     /// Returns the model's settings and delays.
@@ -202,20 +210,31 @@ impl Prediction {
         let counts =
             counts_before.iter().zip(counts_in_bucket).map(|(before, within)| before + within);
         let to_point = |(&t_ms, count)| Point { t_ms, share: Share::of(count, trial_count) };
-        ascending_ms.iter().zip(counts).map(to_point).collect()
+        let mut points: Vec<Point> = ascending_ms.iter().zip(counts).map(to_point).collect();
+        if let Some(alternative) = &self.alternative {
+            for (point, other) in points.iter_mut().zip(alternative.p_consistent()) {
+                point.share = point.share.min(other.share);
+            }
+        }
+        points
     }
 
     /// Returns the probability that a read is fresh when it starts at the moment of the write's acknowledgement, or
     /// `None` before the first trial.
     pub fn p_at_once(&self) -> Option<Share> {
         let trial_count = self.trials();
-        (trial_count > 0).then(|| Share::of(self.thresholds.zeros(), trial_count))
+        let share = (trial_count > 0).then(|| Share::of(self.thresholds.zeros(), trial_count))?;
+        let other = self.alternative.as_ref().and_then(|alternative| alternative.p_at_once());
+        Some(other.map_or(share, |other| share.min(other)))
     }
 
     /// Returns t-visibility (Bailis et al., section 3.4): how long after the acknowledgement it takes until `share` of
     /// the reads, from 0 to 1, are fresh. Returns `None` before the first trial.
     pub fn t_visibility(&self, share: f64) -> Option<Quantile> {
-        self.quantile(&self.thresholds, share)
+        let time = self.quantile(&self.thresholds, share)?;
+        let other =
+            self.alternative.as_ref().and_then(|alternative| alternative.t_visibility(share));
+        Some(other.map_or(time, |other| time.max(other)))
     }
 
     /// Returns a quantile, from 0 to 1, of the reads' latency, or `None` before the first trial.
@@ -249,7 +268,10 @@ impl Prediction {
         PredictionReport {
             trials: self.trials(),
             p_consistent: self.p_consistent(),
-            t_visibility_ms: quantiles_of(&self.thresholds, &[0.99, 0.999]),
+            t_visibility_ms: [0.99, 0.999]
+                .into_iter()
+                .filter_map(|share| self.t_visibility(share))
+                .collect(),
             read_ms: quantiles_of(&self.read_latencies, &[0.5, 0.99, 0.999]),
             write_ms: quantiles_of(&self.write_latencies, &[0.5, 0.99, 0.999]),
             k_staleness: k_values.iter().map(|&k| k_staleness_for(k)).collect(),

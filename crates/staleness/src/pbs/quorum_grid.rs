@@ -46,6 +46,8 @@ pub struct QuorumGrid {
     write_latencies: Vec<CoarseHistogram>,
     /// The pairs with R + W <= `up_count`, whose quorums need not overlap. With any other pair, reads are always fresh.
     pairs: Vec<QuorumPair>,
+    /// The same trials with replicas as coordinators, if the coordinators are unknown.
+    alternative: Option<Box<Self>>,
 }
 
 /// The staleness results for one pair of R and W.
@@ -102,7 +104,10 @@ impl QuorumGrid {
             let fresh_counts = vec![0; times_ms.len()];
             QuorumPair { r, w, thresholds, fresh_counts }
         };
+        let alternative =
+            wars.replica_alternative().map(|wars| Self::new(wars, down_count, times_ms, seed));
         Ok(Self {
+            alternative: alternative.transpose()?.map(Box::new),
             trial_runner: Trials::new(&wars, seed),
             wars,
             up_count,
@@ -144,6 +149,9 @@ impl QuorumGrid {
             });
             self.completed_trials.insert(range);
         }
+        if let Some(alternative) = &mut self.alternative {
+            alternative.run(ordinals);
+        }
     }
 
     /// Adds the trials of another grid with the same N, delays, times, seed and number of replicas down.
@@ -171,7 +179,8 @@ impl QuorumGrid {
                 .zip(&other.fresh_counts)
                 .for_each(|(fresh_count, other_count)| *fresh_count += other_count);
         }
-        Ok(())
+        let alternatives = self.alternative.as_mut().zip(other.alternative.as_ref());
+        alternatives.map_or(Ok(()), |(alternative, other)| alternative.merge(other))
     }
 
     /// Returns the number of trials that have run.
@@ -183,10 +192,11 @@ impl QuorumGrid {
     /// Like the methods below, this returns `None` before the first trial, or if fewer than R or W replicas are up.
     pub fn p_fresh(&self, r: u16, w: u16) -> Option<Vec<f64>> {
         let trial_count = self.trial_count_if_quorum_is_up(r.max(w))?;
-        let probabilities = |pair: &QuorumPair| {
-            pair.fresh_counts.iter().map(|count| f64::from(*count) / trial_count).collect()
+        let p_fresh_at = |index: usize| {
+            let counts = self.pairs(r, w).map(|pair| pair.fresh_counts[index]);
+            counts.min().map_or(1.0, |count| f64::from(count) / trial_count)
         };
-        Some(self.pair(r, w).map_or_else(|| vec![1.0; self.times_ms.len()], probabilities))
+        Some((0..self.times_ms.len()).map(p_fresh_at).collect())
     }
 
     /// Returns the probability that a read is stale, if reads and writes happen at random moments. `write_every_ms` is
@@ -199,17 +209,17 @@ impl QuorumGrid {
     pub fn p_stale(&self, r: u16, w: u16, write_every_ms: f64) -> Option<f64> {
         let trial_count = self.trial_count_if_quorum_is_up(r.max(w))?;
         let p_too_early = |threshold_ms: f64| -libm::expm1(-threshold_ms / write_every_ms);
-        Some(self.pair(r, w).map_or(0.0, |pair| pair.thresholds.sum(p_too_early) / trial_count))
+        let shares = self.pairs(r, w).map(|pair| pair.thresholds.sum(p_too_early) / trial_count);
+        Some(shares.fold(0.0, f64::max))
     }
 
     /// Returns t-visibility in milliseconds: the time after a write's acknowledgement from which a read is fresh with
     /// the given `probability` (from 0 to 1).
     pub fn t_visibility_ms(&self, r: u16, w: u16, probability: f64) -> Option<f64> {
         let trial_count = self.trial_count_if_quorum_is_up(r.max(w))?;
-        Some(
-            self.pair(r, w)
-                .map_or(0.0, |pair| quantile_ms(&pair.thresholds, trial_count, probability)),
-        )
+        let times_ms =
+            self.pairs(r, w).map(|pair| quantile_ms(&pair.thresholds, trial_count, probability));
+        Some(times_ms.fold(0.0, f64::max))
     }
 
     /// Returns a quantile, from 0 to 1, of the latency of reads with R answers, in milliseconds.
@@ -231,9 +241,11 @@ impl QuorumGrid {
             .then_some(f64::from(trial_count))
     }
 
-    /// Returns the results for this R and W, or `None` if their quorums always overlap, so that no read is stale.
-    fn pair(&self, r: u16, w: u16) -> Option<&QuorumPair> {
-        self.pairs.iter().find(|pair| (pair.r, pair.w) == (r, w))
+    /// Lists the results for this R and W under each kind of coordinator. There are none if the quorums always overlap,
+    /// so that no read is stale.
+    fn pairs(&self, r: u16, w: u16) -> impl Iterator<Item = &QuorumPair> {
+        let grids = [self].into_iter().chain(self.alternative.as_deref());
+        grids.filter_map(move |grid| grid.pairs.iter().find(|pair| (pair.r, pair.w) == (r, w)))
     }
 }
 

@@ -37,6 +37,15 @@ impl Share {
         let high = ((centre + half) / (1.0 + square)).clamp(value, 1.0);
         Self { value, low, high }
     }
+
+    /// Returns the smaller of two shares, with the interval of that minimum.
+    pub(super) const fn min(self, other: Self) -> Self {
+        Self {
+            value: self.value.min(other.value),
+            low: self.low.min(other.low),
+            high: self.high.min(other.high),
+        }
+    }
 }
 
 /// The chance of a fresh read at one time after the write's acknowledgement.
@@ -78,6 +87,16 @@ impl Quantile {
             value_ms: histogram.at_rank((expected.ceil() as u32).max(1)).value_ms,
             low_ms: if low < 1.0 { 0.0 } else { histogram.at_rank(low as u32).low_ms },
             high_ms: (high <= f64::from(trials)).then(|| histogram.at_rank(high as u32).high_ms),
+        }
+    }
+
+    /// Returns the longer of two times at the same quantile, with the interval of that maximum.
+    pub(super) fn max(self, other: Self) -> Self {
+        Self {
+            quantile: self.quantile,
+            value_ms: self.value_ms.max(other.value_ms),
+            low_ms: self.low_ms.max(other.low_ms),
+            high_ms: self.high_ms.zip(other.high_ms).map(|(one, other)| one.max(other)),
         }
     }
 }

@@ -110,7 +110,7 @@ impl KeyLayout {
         };
         let candidates = match wars.coordinator() {
             // `Apart` means that the coordinator is never a replica.
-            Coordinator::Apart => n..node_regions.len(),
+            Coordinator::Apart | Coordinator::Unknown => n..node_regions.len(),
             Coordinator::Replica => 0..n,
             Coordinator::Any { .. } => 0..node_regions.len(),
         };

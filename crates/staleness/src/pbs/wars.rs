@@ -47,6 +47,9 @@ pub enum Coordinator {
         /// The number of nodes, at least N. It is ignored if there are layouts, which list their own nodes.
         nodes: u16,
     },
+    /// Either `Apart` or `Replica`. Each figure of freshness is the worse of the two, and latencies are those of
+    /// `Apart`.
+    Unknown,
 }
 
 /// Whether a write and the read after it come from clients in the same region.
@@ -78,7 +81,7 @@ impl Coordinator {
     /// coordinator is never a replica.
     pub(super) const fn candidate_count(self, n: u16) -> Option<u16> {
         match self {
-            Self::Apart => None,
+            Self::Apart | Self::Unknown => None,
             Self::Replica => Some(n),
             Self::Any { nodes } if nodes < n => Some(n),
             Self::Any { nodes } => Some(nodes),
@@ -180,6 +183,12 @@ impl Wars {
     pub const fn with_coordinator(mut self, coordinator: Coordinator) -> Self {
         self.coordinator = coordinator;
         self
+    }
+
+    /// Returns the second model that must be predicted if the coordinators are unknown.
+    pub(super) fn replica_alternative(&self) -> Option<Self> {
+        (self.coordinator == Coordinator::Unknown)
+            .then(|| self.clone().with_coordinator(Coordinator::Replica))
     }
 
     /// Models a cluster of `nodes` nodes, at least N, any of which can coordinate. `through` says whether a write and

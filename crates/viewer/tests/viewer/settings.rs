@@ -6,6 +6,7 @@ use ringside_lab::views::staleness::{OperationKind, phase_latencies};
 use ringside_lab::{
     BUILT_IN, Command, CoordinatorChoice, Duration, Endpoint, EntryKind, Lab, Level, NodeId,
 };
+use ringside_planning::compare::QuorumChoice;
 use ringside_planning::latencies::Setting;
 use ringside_test_size::{large_size, one_in};
 use ringside_viewer::panels::settings::{Control, Row, SettingsMessage};
@@ -403,6 +404,21 @@ fn a_run_reproduces_its_latency_file_and_says_when_it_does_not() {
     tab.set_quorum(3, 1, 1);
     tab.play_for_ms(10_000);
     assert_says(tab.model().snapshot.settings[1].warnings.concat(), "by over a fifth");
+}
+
+#[test]
+fn predicted_takes_the_staler_coordinator_for_a_latency_file() {
+    let mut tab = open();
+    tab.set_quorum(3, 1, 1);
+    use_file(&mut tab, include_str!("../../../../tests/couchdb/writes.csv"));
+    tab.send(Command::Coordinator(CoordinatorChoice::Apart));
+    tab.reload();
+    tab.show_predictions();
+    while tab.run_worker(WorkerKind::Predictor) {}
+    tab.wait_ms(500);
+    let snapshot = &tab.model().snapshot;
+    let row = snapshot.predictions.row(QuorumChoice::of(&snapshot.frame)).expect("a forecast");
+    assert!(row.fresh[0].1.value < 0.4, "{row:?}");
 }
 
 #[test]

@@ -52,7 +52,7 @@ const EXAMPLES: [&str; 13] = [
     r#"{"format": 1, "cluster": {"read_repair": true}}"#,
     r#"{"store": {"versions": {"truncation": {"entries": 10, "age": "1min"}}}}"#,
     r#"{"store": {"gossip": {"detection": {"timeout": {"after": "3s"}}}}}"#,
-    r#"{"network": {"legs": {"w": {"constant": "1ms"}}, "links": [{"from": "A", "to": "B", "loss": 0.5}]}}"#,
+    r#"{"network": {"legs": {"w": {"constant": "1ms"}, "measured": true}, "links": [{"from": "A", "to": "B", "loss": 0.5}]}}"#,
     r#"{"load": {"distribution": {"zipf": {"exponent": 0.99}}}}"#,
     r#"{"load": {"distribution": {"hotspot": {"keys": 0.2, "operations": 0.8}}}}"#,
     r#"{"example": {"text": "Ann reads x", "lines": [1]}}"#,

@@ -137,7 +137,7 @@ pub(super) fn of_field(path: &str) -> Value {
             choice(&[], &json!({ "phi_accrual": phi_accrual, "timeout": timeout }))
         }
         "network.legs" => {
-            let legs = json!({ "w?": latency, "a?": latency, "r?": latency, "s?": latency });
+            let legs = json!({ "w?": latency, "a?": latency, "r?": latency, "s?": latency, "measured?": { "type": "boolean" } });
             json!({ "anyOf": [{ "enum": Preset::ALL.map(Preset::name) }, preset_in_any_case(), record(&legs)] })
         }
         "network.regions" => record(&json!({ "count": integer(1, MAX_NODES), "apart": duration })),

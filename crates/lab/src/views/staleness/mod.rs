@@ -17,10 +17,11 @@ pub use crate::observers::metrics::{
     Updates,
 };
 pub use crate::observers::{LastCase, Outcomes, Phase};
-pub use changes::{ClusterChange, Subject, changes, lasting_state, resulting_state};
+pub use changes::{ClusterChange, Subject, TrafficAspect, changes, lasting_state, resulting_state};
 pub use harm::{Limits, calm_seconds, indicator_in, last_harm};
 pub use model::{
-    ModelError, ModelParameters, model_level, model_parameters, model_parameters_with,
+    ModelError, ModelParameters, assumes_coordinator, model_coordinator, model_level,
+    model_parameters, model_parameters_with,
 };
 pub use nodes::{
     NodeFigures, RECENT_SECONDS, has_fault_ended, lagging_nodes, node_figures,

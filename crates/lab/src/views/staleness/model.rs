@@ -21,7 +21,7 @@ use thiserror::Error;
 use crate::faults::Fault;
 use crate::format::{Reason, joined};
 use crate::lab::Lab;
-use crate::scenario::{Distribution, Workload};
+use crate::scenario::{self, Distribution, Workload};
 
 /// The prediction gets a caveat about timeouts if more than this share of round trips exceed the timeout.
 const TIMEOUT_SHARE_THRESHOLD: f64 = 0.001;
@@ -85,20 +85,31 @@ fn model(lab: &Lab, choice: CoordinatorChoice) -> Result<Wars, ModelError> {
         Ask::Quorum => ReadsTo::Quorum,
     };
     let node_count = lab.run.cluster.ring().nodes().len() as u16;
-    let coordinator = match choice {
-        // `Apart` means a coordinator that is not a replica, which is possible only with more than N nodes.
-        CoordinatorChoice::Apart if node_count > quorum.n() => Coordinator::Apart,
-        CoordinatorChoice::Replica | CoordinatorChoice::Fastest | CoordinatorChoice::Apart => {
-            Coordinator::Replica
-        }
-        CoordinatorChoice::Any | CoordinatorChoice::Fixed => Coordinator::Any { nodes: node_count },
-    };
+    let coordinator = model_coordinator(choice, node_count, quorum.n());
     let wars = Wars::new(quorum.n(), quorum.r(), quorum.w(), reads_to, model_legs(lab));
     let wars = wars.map_err(ModelError)?.with_coordinator(coordinator);
     let clients = lab.cluster().home_centre().map_or(Clients::Anywhere, |_| Clients::SameRegion);
     let wars =
         wars.with_clients(clients).preferring_own_region(lab.cluster().placement().is_some());
     Ok(wars.with_levels(model_level(levels.read), model_level(levels.write)))
+}
+
+/// Returns the model's coordinators for a cluster of `node_count` nodes, in which each key has `n` replicas.
+pub const fn model_coordinator(choice: CoordinatorChoice, node_count: u16, n: u16) -> Coordinator {
+    match choice {
+        // `Apart` means a coordinator that is not a replica, which is possible only with more than N nodes.
+        CoordinatorChoice::Apart if node_count > n => Coordinator::Apart,
+        CoordinatorChoice::Replica | CoordinatorChoice::Fastest | CoordinatorChoice::Apart => {
+            Coordinator::Replica
+        }
+        CoordinatorChoice::Any | CoordinatorChoice::Fixed => Coordinator::Any { nodes: node_count },
+    }
+}
+
+/// Whether a run has coordinators that are not replicas only so that its latencies match a latency file. The measured
+/// cluster may coordinate through replicas, so advice must hold for both kinds.
+pub fn assumes_coordinator(legs: Option<&scenario::Legs>, coordinator: Coordinator) -> bool {
+    matches!(legs, Some(scenario::Legs::Measured(_))) && coordinator == Coordinator::Apart
 }
 
 /// Returns the delays of the four legs, with the layouts of the keys if regions affect the prediction.

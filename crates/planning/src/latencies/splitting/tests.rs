@@ -34,6 +34,7 @@ fn latencies(series: Vec<(SeriesKind, Distribution)>) -> Latencies {
         content: LatencyData::Measured(series.collect()),
         notes: Vec::new(),
         is_cassandra: false,
+        coordinators: crate::latencies::Coordinators::Unknown,
     }
 }
 

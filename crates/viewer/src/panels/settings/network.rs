@@ -30,7 +30,7 @@ pub(super) fn group<'run>(
     let name = match legs {
         _ if let Some(file) = file_in_use => &file.job.name,
         Some(Legs::Preset(preset)) => preset_name(*preset),
-        Some(Legs::Custom(_)) => text!("from the scenario"),
+        Some(Legs::Custom(_) | Legs::Measured(_)) => text!("from the scenario"),
         None if is_own => text!("my own"),
         None => LatencyForm::of(latency).name().text(),
     };

@@ -7,8 +7,8 @@ use ringside_lab::scenario::Legs;
 use ringside_lab::settings::Ask;
 use ringside_language::text;
 use ringside_planning::latencies::{
-    self, Format, LatencyData, LatencyFileError, MeasurementPoint, Note, Options, Setting, Setup,
-    Unit, network,
+    self, Coordinators, Format, LatencyData, LatencyFileError, MeasurementPoint, Note, Options,
+    Setting, Setup, Unit, network,
 };
 use serde::{Deserialize, Serialize};
 
@@ -89,7 +89,8 @@ impl FileJob {
             notes.extend(models.notes.iter().cloned());
             let ask = if models.reads_to == ReadsTo::Quorum { Ask::Quorum } else { Ask::All };
             fit = matches!(latencies.content, LatencyData::Measured(_)).then_some(Fit { ask, operations_ms: models.operations_ms });
-            network::legs(&model.legs)
+            // The run takes only the delays, even from a scenario.
+            network::legs(&model.legs, Coordinators::Unknown)
         });
         FileContent { tags: latencies.tags(), summary: latencies.summary, notes, legs, fit }
     }

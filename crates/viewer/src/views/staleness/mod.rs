@@ -429,7 +429,10 @@ fn take_readings(
 fn compare_caption(lab: &Lab, frame: &Frame, readings: &StalenessReadings) -> Caption {
     let model =
         readings.details.as_ref().and_then(|details| details.model_parameters.as_ref().ok());
-    let assumption = match model.map(|model| model.wars.coordinator()) {
+    let assumption = match model.map(|model| predictions::advised_coordinator(lab, &model.wars)) {
+        Some(Coordinator::Unknown) => {
+            text!("Stale reads are predicted for the worse coordinator, replica or not.")
+        }
         Some(Coordinator::Replica) => {
             text!("Predicted for one write, with a replica as coordinator.")
         }

@@ -10,7 +10,9 @@ use std::rc::Rc;
 
 use ringside_lab::fault_history::previous_quorum;
 use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
-use ringside_lab::views::staleness::{ModelError, ModelParameters, model_level};
+use ringside_lab::views::staleness::{
+    ModelError, ModelParameters, assumes_coordinator, model_level,
+};
 use ringside_lab::{Lab, Quorum};
 use ringside_language::text;
 use ringside_planning::compare::QuorumChoice;
@@ -64,6 +66,8 @@ pub struct Predictions {
     pub previous_curve: Option<(Quorum, Rc<Forecast>)>,
     /// The forecast for each row of the Compare table.
     rows: Vec<(QuorumChoice, ForecastResult)>,
+    /// Whether the curve has the same coordinators as the rows.
+    is_curve_a_row: bool,
     /// Whether the worker has yet to answer for the latest curve, and for the last of the latest rows.
     awaited: [bool; 2],
 }
@@ -87,7 +91,7 @@ impl Predictions {
     /// Returns the forecast for an N, R and W, or `None` if there is none. The curve's forecast is preferred, because
     /// it has more trials.
     pub fn row(&self, choice: QuorumChoice) -> Option<&Forecast> {
-        if self.curve_choice == Some(choice) {
+        if self.is_curve_a_row && self.curve_choice == Some(choice) {
             return self.curve();
         }
         let (_, forecast) = self.rows.iter().find(|(other, _)| *other == choice)?;
@@ -156,15 +160,18 @@ impl WorkerRequests {
             choices: compared_choices(lab),
             legs: wars.legs().clone(),
             reads_to: wars.reads_to(),
-            coordinator: wars.coordinator(),
+            coordinator: advised_coordinator(lab, wars),
         };
         if self.rows_inputs.as_ref() != Some(&rows_inputs) {
             let row_job = |QuorumChoice { quorum, levels }: &QuorumChoice| Job {
                 levels: Levels { read: model_level(levels.read), write: model_level(levels.write) },
+                coordinator: rows_inputs.coordinator,
                 ..prediction_job(wars, [quorum.n(), quorum.r(), quorum.w()], vec![0.0], ROW_TRIALS)
             };
             let jobs = rows_inputs.choices.iter().map(row_job).collect();
-            Rc::make_mut(predictions).awaited[1] = !rows_inputs.choices.is_empty();
+            let predictions = Rc::make_mut(predictions);
+            predictions.awaited[1] = !rows_inputs.choices.is_empty();
+            predictions.is_curve_a_row = rows_inputs.coordinator == wars.coordinator();
             self.rows_request_number += 1;
             self.rows_inputs = Some(rows_inputs);
             send(effects, &PredictorRequest::Rows(self.rows_request_number, jobs));
@@ -238,6 +245,16 @@ impl WorkerRequests {
             }
             _ => {}
         }
+    }
+}
+
+/// Returns the coordinators of the rows. The curve is drawn beside the run's own reads, so it has the run's coordinators.
+/// But the rows advise on the user's cluster, and a latency file does not say who coordinates there.
+pub(super) fn advised_coordinator(lab: &Lab, wars: &Wars) -> Coordinator {
+    if assumes_coordinator(lab.legs(), wars.coordinator()) {
+        Coordinator::Unknown
+    } else {
+        wars.coordinator()
     }
 }
 
