@@ -115,7 +115,8 @@ test('Share, Markdown and a hand-in copy within their click', async ({ page }) =
   const signed = /student=Mia%20Stone&lesson=quorums~challenge$/;
   expect(await page.evaluate(() => globalThis.copies)).toEqual([/^http/, /^\[!\[/, signed].map((form) => expect.stringMatching(form)));
   await runFor(page, 2_000);
-  await expect(page).toHaveURL(signed);
+  await expect(page).toHaveURL(/lesson=quorums~challenge/);
+  expect(page.url()).not.toContain('Mia');
 });
 
 test('Stage outlasts a reload, and a cancelled file chooser leaves the editor open', async ({ page }) => {

@@ -30,6 +30,7 @@ test('a ZIP file gets the table of the command, after a byte order mark', async 
   await expect(run.getByRole('main')).toBeVisible();
   await runUntilText(run.getByRole('main'), 'Solved!');
   await expect(run.getByRole('banner')).toContainText('Handed in by Student 1 (11)');
+  expect(run.url()).not.toMatch(/student/i);
   expect(await run.evaluate(() => JSON.stringify(localStorage))).not.toMatch(/quorums|Student/);
   await run.close();
 });

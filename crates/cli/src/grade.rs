@@ -219,10 +219,10 @@ fn format_result(grade: &homework::Grade) -> String {
 }
 
 fn json_row(grade: &homework::Grade) -> serde_json::Value {
-    let Submission { name, doubt, id, email, .. } = &grade.submission;
+    let Submission { name, doubt, id, group, email, .. } = &grade.submission;
     json!({
         "name": name, "result": grade.word(), "reason": grade.failure(), "score": grade.score(), "doubt": doubt,
-        "id": id, "email": email, "points": grade.points(), "link": grade.tidy_link(), "signed": grade.signed(),
+        "id": id, "group": group, "email": email, "points": grade.points(), "link": grade.tidy_link(), "signed": grade.signed(),
     })
 }
 

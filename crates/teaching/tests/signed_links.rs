@@ -1,5 +1,6 @@
-//! A signed link belongs to its name, however it is handed in.
+//! Signatures tell students apart, and never join or rename them.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
 
@@ -56,10 +57,6 @@ fn link(name: &str, attempt: usize) -> String {
 
 /// Returns the sorted rows as `name: result`, with a question mark for a doubt.
 fn rows(items: &[Item], layout: Layout) -> Vec<String> {
-    rows_with_doubts(items, layout, |_| true)
-}
-
-fn rows_with_doubts(items: &[Item], layout: Layout, counts: fn(&&String) -> bool) -> Vec<String> {
     let mut gradebook = Gradebook::new(Assignment::Challenge(LESSON.clone()));
     let class = Class::read(items, layout).expect("a class");
     let grades = class.submissions.iter().map(|student| gradebook.grade(student));
@@ -69,7 +66,7 @@ fn rows_with_doubts(items: &[Item], layout: Layout, counts: fn(&&String) -> bool
                 "{}: {}{}",
                 grade.submission.name,
                 grade.word(),
-                grade.submission.doubt.as_ref().filter(counts).map_or("", |_| "?")
+                grade.submission.doubt.as_ref().map_or("", |_| "?")
             )
         })
         .collect();
@@ -85,116 +82,149 @@ fn file(path: &str, text: &str) -> Item {
     Item::file(Path::new(path), text.as_bytes())
 }
 
+/// Lists, for each row with a link, the values of a parameter in its links.
+fn parameters_by_row(items: &[Item], layout: Layout, parameter: &str) -> Vec<BTreeSet<String>> {
+    let value = |link: &String| Some(link.split_once(parameter)?.1.split_once('&')?.0.to_owned());
+    let rows = Class::read(items, layout).expect("a class").submissions.into_iter();
+    let values = rows.map(|row| row.links.iter().filter_map(value).collect::<BTreeSet<_>>());
+    values.filter(|values| !values.is_empty()).collect()
+}
+
 proptest! {
     #[test]
-    fn in_any_layout_each_name_has_one_row_with_its_verdict(
+    fn signatures_lose_no_link_and_join_no_rows(
         names in subsequence(NAMES, 1..=6).prop_shuffle(),
         ways in prop::collection::vec((0..3_usize, select(PATHS), select(WRAPPINGS), 30..90_usize), 6),
         folder in select(&["", "all/"][..]),
         layout in select(&Layout::ALL[..]),
     ) {
-        let mut files = std::collections::BTreeMap::<_, String>::new();
-        let mut expected = Vec::new();
-        for (name, (attempt, path, wrapping, width)) in names.into_iter().zip(ways) {
-            // In this layout, a second line is a second student.
-            let is_two_rows = layout == Layout::Row && wrapping.starts_with("First try");
-            let wrapping = if is_two_rows { "LINK\n" } else { wrapping };
-            let link = link(name, attempt);
-            let pieces: Vec<_> = link.as_bytes().chunks(width).map(String::from_utf8_lossy).collect();
-            *files.entry(path).or_default() += &wrapping.replace("LINK", &link).replace("WRAPPED", &pieces.join("\n> "));
-            expected.push(format!("{name}: {}", if attempt > 0 { "pass" } else { "fail" }));
+        let files_with = |parameter: &str| {
+            let mut files = BTreeMap::<_, String>::new();
+            for (name, (attempt, path, wrapping, width)) in names.iter().zip(&ways) {
+                let link = link(name, *attempt).replace("student=", parameter);
+                let pieces: Vec<_> = link.as_bytes().chunks(*width).map(String::from_utf8_lossy).collect();
+                *files.entry(*path).or_default() += &wrapping.replace("LINK", &link).replace("WRAPPED", &pieces.join("\n> "));
+            }
+            files
+        };
+        let rows_with = |parameter: &str| {
+            let files = files_with(parameter).into_iter().map(|(path, text)| file(&format!("{folder}{path}"), &text));
+            parameters_by_row(&Item::tree(files.collect()), layout, parameter)
+        };
+        let [signed, unsigned] = ["student=", "comment="].map(rows_with);
+        prop_assert_eq!(signed.iter().flatten().collect::<BTreeSet<_>>().len(), names.len());
+        for row in signed.iter().filter(|row| row.len() > 1) {
+            prop_assert!(unsigned.iter().any(|other| other.is_superset(row)), "{:?} in {:?}", row, unsigned);
         }
-        expected.sort();
-        let items = Item::tree(files.iter().map(|(path, text)| file(&format!("{folder}{path}"), text)).collect());
-        // Some of the files and lines name other people, which is a doubt of its own.
-        let rows = |items: &[Item]| rows_with_doubts(items, layout, |doubt| !doubt.contains("” is signed “"));
-        prop_assert_eq!(&rows(&items), &expected);
-        prop_assert_eq!(rows(&pasted(&files.into_values().collect::<String>())), expected);
+        let text = files_with("student=").into_values().collect::<String>();
+        let of_text = parameters_by_row(&pasted(&text), layout, "student=");
+        prop_assert!(of_text.iter().all(|row| row.len() == 1), "{:?}", of_text);
+        prop_assert_eq!(of_text.iter().flatten().collect::<BTreeSet<_>>().len(), names.len());
     }
 }
 
 #[test]
-fn a_note_lists_the_lines_that_were_not_used() {
-    let text = format!("Name: Mia\n{}\nEva Lind\n{}", link("Mia", 1), link("Tom", 0));
-    let notes = Class::read(&pasted(&text), Layout::Auto).expect("a class").notes;
-    assert_eq!(
-        notes,
-        ["Name: Mia", "Eva Lind"].map(|line| format!("text: `{line}` is not read as a student"))
-    );
-}
-
-#[test]
-fn links_with_one_name_share_a_row_which_is_in_doubt_if_their_verdicts_differ() {
+fn lines_with_one_signature_stay_apart_and_are_in_doubt() {
     let text = [link("Mia", 1), link("Tom", 0), link(" mia ", 2), link("Tom", 1)].join("\n");
-    for layout in [Layout::Auto, Layout::File, Layout::Folder] {
-        assert_eq!(rows(&pasted(&text), layout), ["Mia: pass", "Tom: pass?"]);
+    for layout in [Layout::Auto, Layout::Row] {
+        assert_eq!(
+            rows(&pasted(&text), layout),
+            ["Mia: pass?", "Tom (row 2): fail?", "Tom (row 4): pass?", "mia: pass?"]
+        );
     }
-    assert_eq!(
-        rows(&pasted(&text), Layout::Row),
-        ["Mia: pass?", "Tom (row 2): fail?", "Tom (row 4): pass?", "mia: pass?"]
-    );
 }
 
 #[test]
-fn equal_signatures_in_different_files_are_named_and_a_layout_keeps_them_apart() {
-    let signers =
-        [("kim", "Alex"), ("ruiz", "Alex"), ("ben", "Mia"), ("mia", "Mia"), ("tom", "Tom")];
+fn files_and_folders_keep_their_names_whatever_their_signatures() {
+    let work = [("Mia Stone", "Mia", 1), ("Mia Weber", "Mia", 0), ("Tom Reed", "Tom", 1)];
     for (layout, ending) in [(Layout::File, ".txt"), (Layout::Folder, "/a.txt")] {
-        let files =
-            signers.map(|(path, name)| file(&format!("all/{path}{ending}"), &link(name, 1)));
+        let files = work.map(|(name, signer, attempt)| {
+            file(&format!("all/{name}{ending}"), &link(signer, attempt))
+        });
         let items = Item::tree(files.into());
-        assert_eq!(rows(&items, Layout::Auto), ["Alex: pass?", "Mia: pass?", "Tom: pass"]);
-        let class = Class::read(&items, Layout::Auto).expect("a class");
-        let alex = class.submissions.iter().find(|row| row.name == "Alex").expect("a row");
-        let doubt = alex.doubt.as_ref().expect("a doubt");
-        assert!(doubt.contains("kim") && doubt.contains("ruiz"), "{doubt}");
-
-        let apart = rows(&items, layout);
-        assert_eq!(apart.len(), 5, "{apart:?}");
-        assert!(apart[2].starts_with("Mia (all") && apart[2].contains("ben"), "{apart:?}");
+        for layout in [Layout::Auto, layout] {
+            let expected = ["Mia Stone: pass?", "Mia Weber: fail?", "Tom Reed: pass"];
+            assert_eq!(rows(&items, layout), expected);
+        }
     }
     let own_files = vec![
         file("all/mia/a.txt", &link("Mia", 1)),
         file("all/mia/b.txt", &link("Mia", 2)),
         file("all/tom/a.txt", &link("Tom", 1)),
     ];
-    assert_eq!(rows(&Item::tree(own_files), Layout::Folder), ["Mia: pass", "Tom: pass"]);
+    assert_eq!(rows(&Item::tree(own_files), Layout::Folder), ["mia: pass", "tom: pass"]);
 }
 
 #[test]
-fn a_line_that_names_somebody_else_than_its_signature_is_not_lost_silently() {
+fn a_signature_names_a_file_with_a_generic_name() {
+    let files = [("submission.txt", "Mia"), ("submission (1).txt", "Tom")]
+        .map(|(path, signer)| file(path, &link(signer, 1)));
+    assert_eq!(rows(&files, Layout::Auto), ["Mia: pass", "Tom: pass"]);
+}
+
+#[test]
+fn a_line_that_names_somebody_else_than_its_signature_keeps_its_row() {
     let signed = link("Mia Stone", 1);
-    let text = format!("Ben Ode {signed}\nTom {}", link("Tom", 1));
-    let notes = Class::read(&pasted(&text), Layout::Auto).expect("a class").notes;
-    assert_eq!(notes, ["text: `Ben Ode` is not read as a student"]);
-    let text = format!("{text}\nMia Stone {signed}");
-    assert_eq!(rows(&pasted(&text), Layout::Auto), ["Mia Stone: pass?", "Tom: pass"]);
-    assert_eq!(rows(&pasted(&text), Layout::Row).len(), 3);
+    let text = format!("Ben Ode {signed}\nTom {}\nMia Stone {signed}", link("Tom", 1));
+    assert_eq!(
+        rows(&pasted(&text), Layout::Auto),
+        ["Ben Ode: pass?", "Mia Stone: pass?", "Tom: pass"]
+    );
+}
+
+#[test]
+fn a_column_of_numbers_is_the_id_unless_it_counts_the_rows() {
+    let ids = |header: &str, numbers: [u32; 2]| {
+        let [mia, tom] = ["Mia", "Tom"].map(|name| link(name, 1));
+        let text = format!(
+            "Name,{header},Link\nMia Stone,{},{mia}\nTom Reed,{},{tom}",
+            numbers[0], numbers[1]
+        );
+        let rows = Class::read(&pasted(&text), Layout::Auto).expect("a class").submissions;
+        rows.into_iter()
+            .map(|row| format!("{} {}", row.name, row.id.unwrap_or_default()))
+            .collect::<Vec<_>>()
+    };
+    for header in ["Student ID", "ID", "Org Defined ID", "id", "ID number"] {
+        assert_eq!(ids(header, [101, 205]), ["Mia Stone 101", "Tom Reed 205"]);
+        assert_eq!(ids(header, [1, 2]), ["Mia Stone ", "Tom Reed "]);
+    }
+}
+
+#[test]
+fn the_number_of_a_group_is_no_id() {
+    let files = ["all/stonemia_14_text.html", "all/red_team_14_902_a.txt"];
+    let items = Item::tree(files.map(|path| file(path, &link("Mia", 1))).into());
+    let rows = Class::read(&items, Layout::Auto).expect("a class").submissions;
+    let numbers: Vec<_> =
+        rows.iter().map(|row| [row.id.as_deref(), row.group.as_deref()]).collect();
+    assert_eq!(numbers, [[None, Some("14")], [Some("14"), None]]);
 }
 
 #[test]
 fn the_students_of_a_platform_or_a_table_stay_and_a_shared_name_is_a_doubt() {
     let work = [
         ("Eva", String::new()),
-        ("Max", link("=M", 0)),
+        ("Max", link("=Max", 0)),
         ("Mia", link("Mia", 1)),
         ("Tom", link("Mia", 1)),
     ];
-    let files = work
-        .iter()
-        .map(|(name, text)| file(&format!("all/{name}_1_assignsubmission_file/a.txt"), text));
-    let expected = ["Eva (1): refused", "Max (1): fail", "Mia (1): pass?", "Tom (1): pass?"];
+    let files = work.iter().zip(1..).map(|((name, text), id)| {
+        file(&format!("all/{name}_{id}_assignsubmission_file/a.txt"), text)
+    });
+    let expected = ["Eva (1): refused", "Max (2): fail", "Mia (3): pass?", "Tom (4): pass?"];
     assert_eq!(rows(&Item::tree(files.collect()), Layout::Auto), expected);
 
     let table =
         format!("Name,Link\n{}", work.map(|(name, link)| format!("{name},{link}")).join("\n"));
-    assert_eq!(rows(&pasted(&table), Layout::Auto), expected.map(|row| row.replace(" (1)", "")));
-    let with_late_link = [file("class.csv", &table), Item::link(&link("Eva", 1))];
-    assert_eq!(rows(&with_late_link, Layout::Auto)[..2], ["Eva: pass", "Max: fail"]);
+    assert_eq!(
+        rows(&pasted(&table), Layout::Auto),
+        ["Eva: refused", "Max: fail", "Mia: pass?", "Tom: pass?"]
+    );
 
     let max = &Class::read(&pasted(&table), Layout::Auto).expect("a class").submissions[1];
     let csv = csv_table(&[Gradebook::new(Assignment::Challenge(LESSON.clone())).grade(max)]);
-    assert!(csv.contains(",signed\nMax,fail") && csv.ends_with(",'=M\n"), "{csv}");
+    assert!(csv.contains(",signed,group\nMax,fail") && csv.ends_with(",'=Max,\n"), "{csv}");
 }
 
 #[test]
@@ -227,7 +257,7 @@ fn rows_of_list(students: &[(&str, &str)]) -> Vec<String> {
 }
 
 #[test]
-fn a_link_with_another_name_needs_a_look_where_most_links_match() {
+fn a_link_with_another_name_needs_a_look() {
     let doubtful = |rows: Vec<String>| -> Vec<String> {
         let rows = rows.into_iter().filter(|row| row.ends_with('?'));
         rows.filter_map(|row| Some(row.split_once(':')?.0.to_owned())).collect()
@@ -241,10 +271,10 @@ fn a_link_with_another_name_needs_a_look_where_most_links_match() {
     ];
     assert_eq!(doubtful(rows_of_list(&class)), ["Eve Schmidt"]);
     let nicknames = [("Eve Schmidt", "Blue Fox"), ("Tom Weber", "tom"), ("Ida Berg", "Red Owl")];
-    assert_eq!(doubtful(rows_of_list(&nicknames)), [""; 0]);
+    assert_eq!(doubtful(rows_of_list(&nicknames)), ["Eve Schmidt", "Ida Berg"]);
     let files = [("Eve Schmidt.txt", "Mia Müller"), ("Tom Weber.txt", "Tom Weber")]
         .map(|(path, signer)| file(path, &link(signer, 1)));
-    assert_eq!(doubtful(rows(&files, Layout::Auto)), ["Mia Müller"]);
+    assert_eq!(doubtful(rows(&files, Layout::Auto)), ["Eve Schmidt"]);
 }
 
 #[test]

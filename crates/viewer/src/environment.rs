@@ -21,6 +21,8 @@ pub struct Environment {
     pub fragment: Option<String>,
     /// The history entry that the tab shows, or `None` if the app has not marked it.
     pub entry: Option<HistoryEntry>,
+    /// The student whose run "Watch" has opened in this tab.
+    pub watched_student: Option<String>,
     /// What earlier visits have stored.
     pub storage: Storage,
     /// The date at which the clock read zero, in milliseconds since 1970.

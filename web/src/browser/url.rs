@@ -38,6 +38,23 @@ pub(crate) fn with_fragment(fragment: &str) -> String {
     format!("{base}#{fragment}")
 }
 
+/// What precedes a student's name in the name of a tab.
+const STUDENT_PREFIX: &str = "ringside-student:";
+
+/// Returns the target of a link that tells the new tab whose run it shows. Unlike an address, a tab's name does not
+/// enter the browser's history.
+pub(crate) fn tab_name_for(student: &str) -> String {
+    format!("{STUDENT_PREFIX}{student}")
+}
+
+/// Removes the student from this tab's name, and returns that student.
+pub(crate) fn take_watched_student() -> Option<String> {
+    let window = gloo::utils::window();
+    let student = window.name().ok()?.strip_prefix(STUDENT_PREFIX)?.to_owned();
+    _ = window.set_name("");
+    Some(student)
+}
+
 /// Whether the fragment is the id of an element in the document, as in a link to an anchor.
 pub(crate) fn names_an_element(fragment: &str) -> bool {
     gloo::utils::document().get_element_by_id(fragment).is_some()

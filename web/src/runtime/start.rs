@@ -124,6 +124,7 @@ fn environment() -> Environment {
         app_url: url::page(),
         parameters: url::parameters(),
         fragment: url::fragment(),
+        watched_student: url::take_watched_student(),
         entry: history::current(),
         storage: Storage::read(storage::load),
         started_ms: (js_sys::Date::now() - clock_ms()) as u64,

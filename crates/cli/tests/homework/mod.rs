@@ -239,13 +239,13 @@ fn gradescope_always_gets_a_result() {
 }
 
 #[test]
-fn labelled_links_need_a_header_only_among_other_files() {
+fn labelled_links_are_a_list_unless_their_file_names_a_student() {
     let list = ("monday.txt", "Mia Stone: LINK\nTom Reed: LINK");
     assert_rows(&[list], &[list.0], &["Mia Stone: pass", "Tom Reed: pass"]);
-    assert_download(&[list, ("zoe.txt", "LINK")], &["monday: pass", "zoe: pass"]);
-    for output in grade(&[list], &["."]) {
-        assert!(String::from_utf8_lossy(&output.stderr).contains("needs a header"), "{output:?}");
-    }
+    let zoe = ("zoe.txt", "LINK");
+    assert_download(&[list, zoe], &["Mia Stone: pass", "Tom Reed: pass", "zoe: pass"]);
+    let own_file = ("Eva Best.txt", "Quick Way: LINK\nSlow Way: LINK");
+    assert_download(&[own_file, zoe], &["Eva Best: pass", "zoe: pass"]);
 }
 
 #[test]

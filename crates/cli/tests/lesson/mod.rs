@@ -106,7 +106,7 @@ fn links_are_graded_one_by_one_and_as_tables() {
     let rows: Vec<&str> = table.lines().collect();
     assert_eq!(
         (rows.len(), rows[0]),
-        (3, "name,result,reason,score,doubt,id,email,points,link,signed")
+        (3, "name,result,reason,score,doubt,id,email,points,link,signed,group")
     );
     assert!(rows[1].starts_with("Ada,refused,") && rows[2].starts_with("2,refused,"), "{table}");
     let rows = ringside(&["grade", "stale", file.name(), "--json"]).stdout;

@@ -120,7 +120,7 @@ fn where_two_readings_fit_the_option_that_decides_is_named() {
         ("clock.csv", &[], "`elapsed_s` and `time_ms`: add --column"),
         ("clock.csv", &["--column", "took"], "there is no column took"),
         ("nb.hlog", &["--unit", "ns"], "add --tag"),
-        ("load-test.txt", &[], "wrk or wrk2 output"),
+        ("load-test.txt", &[], "wrk or wrk2: keep only the lines"),
     ] {
         let error = refused(&[&["predict", "--latency", &case(file)], options].concat());
         assert!(error.contains(expected_text), "{file}: {error}");
@@ -214,8 +214,8 @@ fn the_texts_of_users_stay_text() {
     assert_eq!(
         String::from_utf8_lossy(&table),
         format!(
-            "name,result,reason,score,doubt,id,email,points,link,signed\n\
-             '=1+1,pass,,,,,,1,{},\n'@Ben,refused,there is no link,,,,,,,\n",
+            "name,result,reason,score,doubt,id,email,points,link,signed,group\n\
+             '=1+1,pass,,,,,,1,{},,\n'@Ben,refused,there is no link,,,,,,,,\n",
             link.trim_end()
         )
     );

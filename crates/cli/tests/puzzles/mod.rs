@@ -55,12 +55,12 @@ fn a_class_list_is_graded_for_the_chosen_levels() {
     assert_eq!(
         String::from_utf8(output.stdout).unwrap().lines().skip(1).collect::<Vec<_>>(),
         [
-            format!("Ann,pass,,\"2 of 2 solved, 1 with a star\",,,,2,{both},"),
-            format!("Ben,fail,not solved: 15,\"1 of 2 solved, 1 with a star\",,,,1,{one_level},"),
+            format!("Ann,pass,,\"2 of 2 solved, 1 with a star\",,,,2,{both},,"),
+            format!("Ben,fail,not solved: 15,\"1 of 2 solved, 1 with a star\",,,,1,{one_level},,"),
             format!(
-                "Cy,refused,the link with the solutions is incomplete or damaged,,,,,,{start},"
+                "Cy,refused,the link with the solutions is incomplete or damaged,,,,,,{start},,"
             ),
-            "Dee,refused,this is not a link with solutions of puzzles,,,,,,https://example.org/,"
+            "Dee,refused,this is not a link with solutions of puzzles,,,,,,https://example.org/,,"
                 .to_owned(),
         ]
     );

@@ -1,6 +1,6 @@
 //! Collects one submission for each student from links, class lists, single files and folders.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use ringside_lab::format::shortened;
@@ -81,9 +81,11 @@ fn is_list_without_header(file: &Item, list: &ClassList, is_alone: bool) -> bool
 fn doubt_about_class(item: &Item, neighbours: &Neighbours) -> Option<String> {
     let name = item.label();
     let is_doubtful = match item.list(Shape::StudentColumns) {
-        _ if item.has_several_signers() => false,
+        _ if item.has_several_signers() => {
+            !neighbours.is_alone && names::is_full_name(&item.name())
+        }
         Some(table) => neighbours.question_table(table),
-        None if item.list(Shape::BareRows).is_some() => {
+        None if item.list_without_header().is_some() => {
             return Some(text!("{name} has no header, and is read as a class list"));
         }
         None => item.owner() == Owner::Unclear && !neighbours.is_alone,
@@ -136,12 +138,18 @@ impl Class {
                 (_, Layout::File | Layout::Row) => class.add_files(item),
             }
         }
-        class.submissions = signatures::assign_by_name(class.submissions);
+        class.submissions = signatures::apply(class.submissions);
+        for (submission, number) in class.submissions.iter_mut().zip(1_usize..) {
+            if submission.name.is_empty() {
+                submission.name = number.to_string();
+            }
+        }
         if layout == Layout::Auto {
             doubts::warn_of_duplicate_students(&mut class.submissions);
         } else {
             doubts::warn_only_of_whole_class_rows(&mut class.submissions);
         }
+        doubts::warn_of_shared_ids(&mut class.submissions);
         class.make_names_distinct();
         Ok(class)
     }
@@ -176,12 +184,7 @@ impl Class {
         if item.has_several_signers() && !self.is_from_platform(item) {
             self.add_several(item, &Neighbours::of(&[]));
         } else {
-            let submission = Submission {
-                is_declared: true,
-                origins: BTreeSet::from([item.label()]),
-                ..self.named_submission(item)
-            };
-            self.add(identity, submission);
+            self.add(identity, self.named_submission(item));
         }
     }
 
@@ -218,8 +221,15 @@ impl Class {
         let submission =
             Submission { longer_name: Some(item.label()), ..Submission::of_item(item) };
         let source = match self.platform_student(&item.path) {
-            Some(Student { label, id }) => {
-                return Submission { name: label, id, source: Source::Platform, ..submission };
+            Some(Student { label, id, is_group }) => {
+                let (id, group) = if is_group { (None, id) } else { (id, None) };
+                return Submission {
+                    name: label,
+                    id,
+                    group,
+                    source: Source::Platform,
+                    ..submission
+                };
             }
             None if item.is_folder() => Source::Folder,
             None if item.owner() == Owner::Student => Source::File,
@@ -244,9 +254,6 @@ impl Class {
         let index = identity.map_or(next, |identity| *self.indices.entry(identity).or_insert(next));
         if index < next {
             return self.submissions[index].merge(submission);
-        }
-        if submission.name.is_empty() {
-            submission.name = (next + 1).to_string();
         }
         self.submissions.push(submission);
     }
@@ -351,9 +358,6 @@ impl Class {
             self.note_unused(file, remark);
         }
         for entry in entries {
-            if !list.has_header && signatures::replaces_name(&entry.links, &entry.name) {
-                self.note_unused(file, &entry.name);
-            }
             self.add_row(file, list, entry);
         }
     }
@@ -363,27 +367,7 @@ impl Class {
         self.notes.push(text!("{name}: `{remark}` is not read as a student", name = file.label()));
     }
 
-    /// Says where the signed links of a row come from, if it has any: from the row itself if it is one student or
-    /// has another name than the signature, or else from its file.
-    fn origin_of(&self, file: &Item, entry: &StudentEntry) -> Option<String> {
-        let signers = signatures::signers(&entry.links);
-        if signers.is_empty() {
-            return None;
-        }
-        let is_student = self.layout == Layout::Row;
-        let differs = !signers.contains(&entry.name.to_lowercase());
-        let origin = if names::names_person(&entry.name) && (is_student || differs) {
-            text!("the line “{name}”", name = entry.name)
-        } else if is_student {
-            text!("row {number}", number = self.submissions.len() + 1)
-        } else {
-            file.label()
-        };
-        Some(origin)
-    }
-
     fn add_row(&mut self, file: &Item, list: &ClassList, entry: StudentEntry) {
-        let origins = self.origin_of(file, &entry).into_iter().collect();
         let StudentEntry { name, links, account, id, email, text, doubt } = entry;
         let detail = account.clone().or_else(|| (list.entries.len() == 1).then(|| file.label()));
         let account = account.map(|account| account.to_lowercase());
@@ -422,8 +406,6 @@ impl Class {
             files: vec![file.label()],
             texts: vec![text],
             is_in_table: list.has_header,
-            is_declared: self.layout == Layout::Row,
-            origins,
             ..Submission::default()
         };
         self.add(account.or(label), submission);

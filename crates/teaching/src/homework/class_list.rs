@@ -116,7 +116,10 @@ pub(super) fn read(text: &str) -> ClassList {
         && matches!(&rows[..], [first, second, ..] if !is_worksheet_row(first) && is_worksheet_row(second));
     let header_index = if is_worksheet { Some(0) } else { find_header(&rows[..first_run]) };
     let mut header = header_index.map_or_default(|index| rows[index].clone());
-    let mut columns = Columns::of(&header, rows.get(1).map_or(&[], Vec::as_slice));
+    let mut columns = Columns::of(
+        &header,
+        rows.get(header_index.map_or(1, |index| index + 1)..).unwrap_or_default(),
+    );
     let has_names = is_clear_header(&header) && !columns.names.is_empty();
     let has_links = first_run < rows.len() || columns.has_link_header;
     let has_student_columns = header.len() > 1

@@ -1,7 +1,9 @@
 //! Finds the header of a class list, and what its columns hold.
 
+use std::collections::BTreeSet;
+
 use super::links::link_score;
-use super::platforms::{is_number, worksheet_id};
+use super::platforms::worksheet_id;
 
 /// Words that mark a column header as a student's name, in English and German.
 const NAME_HEADERS: [&str; 8] =
@@ -11,6 +13,27 @@ const LINK_HEADERS: [&str; 5] = ["link", "links", "url", "submission", "abgabe"]
 /// The headers of a column with a student's account, without spaces and hyphens.
 const ACCOUNT_HEADERS: [&str; 5] =
     ["email", "emailaddress", "emailadresse", "username", "nutzername"];
+/// The headers of a column with a student's number, with only their letters.
+const ID_HEADERS: [&str; 16] = [
+    "id",
+    "studentid",
+    "userid",
+    "orgdefinedid",
+    "sisid",
+    "sisuserid",
+    "idnumber",
+    "studentnumber",
+    "studentno",
+    "number",
+    "no",
+    "idnummer",
+    "matrikelnummer",
+    "matrikelnr",
+    "nummer",
+    "nr",
+];
+/// The header that follows `ID` in a table of Microsoft Forms, whose `ID` counts the responses.
+const START_HEADERS: [&str; 2] = ["starttime", "startzeit"];
 /// The first header of the table that a form fills, with a row for each response.
 const FORM_HEADERS: [&str; 2] = ["timestamp", "zeitstempel"];
 /// What tables have in place of an account that they do not know, without spaces and hyphens.
@@ -31,17 +54,19 @@ pub(super) struct Columns {
     pub(super) has_link_header: bool,
     /// Whether a form has filled the table.
     pub(super) is_form: bool,
-    /// Whether it is the gradebook of Canvas. In other tables, `ID` may count the responses.
-    is_gradebook: bool,
+    /// The column with the students' numbers.
+    id: Option<usize>,
 }
 
 impl Columns {
-    /// Reads a header. The first row below it helps if the header's language is unknown.
-    pub(super) fn of(header: &[String], first_row: &[String]) -> Self {
+    /// Reads a header. The rows below it help if the header's language is unknown, and show which numbers only count.
+    pub(super) fn of(header: &[String], rows: &[Vec<String>]) -> Self {
+        let first_row = rows.first().map_or(&[][..], Vec::as_slice);
         let columns = |is_wanted: fn(&str) -> bool| -> Vec<usize> {
             (0..header.len()).filter(|column| is_wanted(&header[*column])).collect()
         };
-        let mut names = columns(|cell| is_name_header(cell) && !is_question(cell));
+        let mut names =
+            columns(|cell| is_name_header(cell) && !is_question(cell) && !is_id_header(cell));
         if names.is_empty() {
             names = columns(is_name_header);
         }
@@ -64,7 +89,9 @@ impl Columns {
             }),
             has_link_header: header.iter().any(|cell| has_word(cell, &LINK_HEADERS)),
             is_form: header.first().is_some_and(|cell| is_one_of(cell, &FORM_HEADERS)),
-            is_gradebook: matches!(header, [first, second, ..] if first == "Student" && second == "ID"),
+            id: columns(is_id_header)
+                .into_iter()
+                .find(|column| !counts_rows(header, rows, *column)),
         }
     }
 
@@ -83,17 +110,30 @@ impl Columns {
             .map(str::to_owned)
     }
 
-    /// Returns the number that a platform has given to a student.
+    /// Returns a student's number.
     pub(super) fn id(&self, row: &[String]) -> Option<String> {
-        if self.is_gradebook {
-            return row.get(1).filter(|cell| is_number(cell)).cloned();
-        }
-        worksheet_id(row.first()?).map(str::to_owned)
+        let of_column = || {
+            row.get(self.id?).map(|cell| cell.trim()).filter(|cell| cell.contains(char::is_numeric))
+        };
+        worksheet_id(row.first()?).or_else(of_column).map(str::to_owned)
     }
 }
 
 pub(super) fn is_worksheet_row(row: &[String]) -> bool {
     row.first().is_some_and(|cell| worksheet_id(cell).is_some())
+}
+
+fn is_id_header(cell: &str) -> bool {
+    ID_HEADERS.contains(&&*cell.to_lowercase().replace(|letter: char| !letter.is_alphabetic(), ""))
+}
+
+/// Whether a column only counts the rows, in any order.
+fn counts_rows(header: &[String], rows: &[Vec<String>], column: usize) -> bool {
+    let cells = rows.iter().filter_map(|row| row.get(column));
+    let numbers: BTreeSet<usize> =
+        cells.filter_map(|cell| cell.trim().trim_end_matches('.').parse().ok()).collect();
+    header.get(column + 1).is_some_and(|next| is_one_of(next, &START_HEADERS))
+        || numbers.last().is_some_and(|last| *last <= numbers.len())
 }
 
 fn is_email(cell: &str) -> bool {

@@ -78,7 +78,15 @@ fn are_known_to_be_different(one: &Submission, other: &Submission) -> bool {
         | (Source::Account, Source::Account)
         | (Source::Signature, Source::Signature) => true,
         (Source::Row | Source::Account, Source::Row | Source::Account) => one.files == other.files,
-        _ => one.id.is_some() && other.id.is_some() && one.id != other.id,
+        // A list can number the students in another way than the platform does.
+        _ => {
+            let words =
+                |row: &Submission| personal_words(row.name.split(" (").next().unwrap_or_default());
+            one.id.is_some()
+                && other.id.is_some()
+                && one.id != other.id
+                && words(one) != words(other)
+        }
     }
 }
 
@@ -101,5 +109,19 @@ pub(super) fn warn_only_of_whole_class_rows(rows: &mut [Submission]) {
         row.doubt = may_hold_class.then(|| {
             text!("{name} is read as one student, but may hold the whole class", name = row.name)
         });
+    }
+}
+
+/// Warns about the rows that have the same number. One of them may be a group whose name does not show that.
+pub(super) fn warn_of_shared_ids(rows: &mut [Submission]) {
+    let mut first_rows: BTreeMap<String, usize> = BTreeMap::new();
+    for index in 0..rows.len() {
+        let Some(id) = rows[index].id.clone() else { continue };
+        let first = *first_rows.entry(id).or_insert(index);
+        for [row, other] in [[index, first], [first, index]].into_iter().filter(|_| first != index)
+        {
+            let doubt = text!("the row “{name}” has the same number", name = rows[other].name);
+            rows[row].identity_doubt.get_or_insert(doubt);
+        }
     }
 }

@@ -242,20 +242,33 @@ impl Item {
         }
     }
 
-    /// Whether its links are signed with different names.
+    /// Returns the rows of a text without a header. Lines such as `Quick Way: link` are left out if the file or its folder
+    /// has a student's name, because they are then labels.
+    pub(super) fn list_without_header(&self) -> Option<&ClassList> {
+        let folder = self.path.parent().and_then(Path::file_name).unwrap_or_default();
+        let has_student =
+            names::names_student(&self.name()) || names::names_student(&folder.to_string_lossy());
+        let labelled = self.list(Shape::Labels).filter(|list| !list.has_header && !has_student);
+        self.list(Shape::BareRows).or(labelled)
+    }
+
+    /// Whether its links are signed with different names. A folder that has one of these names does not count, because
+    /// it is that student's.
     pub(super) fn has_several_signers(&self) -> bool {
-        let mut names = self.leaves().into_iter().flat_map(|file| match &file.content {
+        let signed = self.leaves().into_iter().flat_map(|file| match &file.content {
             Content::Text { links, .. } => signers(links),
             _ => BTreeSet::new(),
         });
-        names.next().is_some_and(|first| names.any(|name| name != first))
+        let signers: BTreeSet<String> = signed.collect();
+        let is_own = |signer: &String| self.is_folder() && names::are_similar(signer, &self.name());
+        signers.len() > 1 && !signers.iter().any(is_own)
     }
 
     pub(super) fn owner(&self) -> Owner {
         if self.list(Shape::StudentColumns).is_some() || self.has_several_signers() {
             return Owner::Class;
         }
-        if let Some(list) = self.list(Shape::BareRows) {
+        if let Some(list) = self.list_without_header() {
             return self.owner_of_bare_rows(list);
         }
         match self.entries().iter().filter(|item| item.has_link()).count() {
@@ -267,7 +280,7 @@ impl Item {
         }
     }
 
-    /// Guesses from the words. Scripts rely on these guesses, so they must not change.
+    /// Guesses from the words whether the rows of a text are students.
     fn owner_of_bare_rows(&self, list: &ClassList) -> Owner {
         let people = list.people().len();
         let rows = list.link_labels().count();
@@ -293,7 +306,7 @@ impl Item {
     /// Lists the names of a folder's entries, or the people in a file without a header.
     fn inner_names(&self) -> BTreeSet<String> {
         let of_entries = || self.entries().iter().map(Self::name).collect();
-        self.list(Shape::BareRows).map_or_else(of_entries, ClassList::people)
+        self.list_without_header().map_or_else(of_entries, ClassList::people)
     }
 }
 

@@ -154,16 +154,7 @@ impl Gradebook {
                 .cloned()
                 .map_or(SubmissionError::NoLink, SubmissionError::File))
         };
-        let mut verdicts = results
-            .clone()
-            .map(|(_, result)| result.as_ref().ok().map(|grading| grading.failure.is_none()));
-        let is_mixed = verdicts.next().is_some_and(|first| verdicts.any(|other| other != first));
-        let of_verdicts = (submission.is_joined_by_name && is_mixed).then(|| {
-            text!("links with this name have different results, and may be from two students")
-                .to_owned()
-        });
-        let doubt =
-            submission.signature_doubt.clone().or(of_verdicts).or_else(|| submission.doubt.clone());
+        let doubt = submission.identity_doubt.clone().or_else(|| submission.doubt.clone());
         Some(Grade {
             submission: Submission { doubt, ..submission.clone() },
             result: best.map_or_else(no_link, |(_, result)| result.clone()),
@@ -206,7 +197,7 @@ impl Gradebook {
 /// Returns the table for a spreadsheet.
 pub fn csv_table(grades: &[Grade]) -> String {
     let rows = grades.iter().map(|grade| {
-        let Submission { name, doubt, id, email, .. } = &grade.submission;
+        let Submission { name, doubt, id, group, email, .. } = &grade.submission;
         [
             Some(name.as_str()),
             Some(grade.word()),
@@ -218,12 +209,15 @@ pub fn csv_table(grades: &[Grade]) -> String {
             grade.points().map(|points| points.to_string()).as_deref(),
             grade.tidy_link().as_deref(),
             grade.signed().as_deref(),
+            group.as_deref(),
         ]
         .map(|cell| spreadsheet_text(cell.unwrap_or_default()))
     });
     let mut writer = csv::Writer::from_writer(Vec::new());
-    let header =
-        ["name", "result", "reason", "score", "doubt", "id", "email", "points", "link", "signed"];
+    let header = [
+        "name", "result", "reason", "score", "doubt", "id", "email", "points", "link", "signed",
+        "group",
+    ];
     for row in [header.map(str::to_owned)].into_iter().chain(rows) {
         // Writing rows of one length into memory cannot fail.
         _ = writer.write_record(row);

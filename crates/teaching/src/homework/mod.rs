@@ -3,7 +3,7 @@
 //! Names and bytes become [`Item`]s, a [`Class`] assigns them to students, and a [`Gradebook`] replays their links.
 //!
 //! The work is done a slice at a time. `ringside grade` adds the file system, and the app's Teach adds the screen.
-//! `platforms` knows each platform's file names, and `signatures` then moves each signed link to the row of its name.
+//! `platforms` knows each platform's file names, and `signatures` then names the rows that have no name.
 
 mod archive;
 mod assignment;

@@ -16,7 +16,11 @@ const LABEL_WORDS: &str = "answer assignment attempt backup best better bonus ch
     three try two update url version abgabe antwort aufgabe blatt danke erster hallo lektion lösung mein meine neu \
     teil versuch zweiter";
 /// Further words in the names of files that belong to no person.
-const FILE_WORDS: &str = "again explanation group lab late reason report screenshot sheet student team text week why work gruppe woche";
+const FILE_WORDS: &str = "again attachment class doc document download explanation file group index lab late list \
+    page reason report ringside screenshot sheet student team text untitled week why work datei dokument gruppe \
+    liste unbenannt woche";
+/// The words with which platforms replace names in blind marking.
+const ANONYMOUS_WORDS: &str = "anon participant participante partecipante deelnemer teilnehmer in";
 /// A number with fewer digits counts tasks or attempts, and a longer number can be a student's.
 const MIN_STUDENT_NUMBER_DIGITS: usize = 3;
 /// A shorter word occurs within other names by chance.
@@ -85,10 +89,33 @@ pub(super) fn names_person(label: &str) -> bool {
     person_in(label).is_some() && !personal_words(label).is_empty()
 }
 
+/// Whether a row's name can be compared with a signature. A number, an address or a pseudonym cannot.
+pub(super) fn is_comparable(name: &str) -> bool {
+    let name = name.split(" (").next().unwrap_or_default();
+    let is_name = |word: &str| {
+        word.chars().all(char::is_alphabetic) && !is_listed(&word.to_lowercase(), ANONYMOUS_WORDS)
+    };
+    names_person(name) && !name.contains('@') && words(name).any(is_name)
+}
+
+/// Whether a line begins like a greeting or a label, as `Hi Professor Lind` does.
+pub(super) fn begins_with_label(line: &str) -> bool {
+    words(line).next().is_some_and(is_label_word)
+}
+
 /// Whether a label is an email address, or has a first and a last name.
 pub(super) fn is_full_name(label: &str) -> bool {
     let has_two_names = person_in(label).is_some_and(|person| person.contains(' '));
     label.contains('@') || (has_two_names && !label.split_whitespace().any(is_lower_case))
+}
+
+/// Whether the name of a file or folder is a student's. Unlike in [`is_full_name`], the last name can be a common word,
+/// as in `Ben Best`.
+pub(super) fn names_student(name: &str) -> bool {
+    let is_for_files = |word: &str| is_listed(&word.to_lowercase(), FILE_WORDS);
+    let capitalised = words(name).filter(|word| word.starts_with(char::is_uppercase));
+    is_full_name(name)
+        || (names_person(name) && capitalised.count() > 1 && !words(name).any(is_for_files))
 }
 
 /// Whether a label has words, but names nobody.

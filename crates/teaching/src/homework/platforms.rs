@@ -30,6 +30,9 @@ const PLATFORMS: [(Platform, Pattern); 7] = [
 const WORKSHEET_PREFIXES: [&str; 5] =
     ["Participant", "Teilnehmer/in", "Participante", "Partecipante", "Deelnemer"];
 
+/// The beginnings of the names of groups, in English and German.
+const GROUP_WORDS: [&str; 3] = ["group", "team", "gruppe"];
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Platform {
     Moodle,
@@ -47,11 +50,16 @@ pub(super) struct Student {
     /// The name of her row, which nobody else has.
     pub(super) label: String,
     pub(super) id: Option<String>,
+    /// Whether the name is that of a group, whose `id` is not a student's.
+    pub(super) is_group: bool,
 }
 
 impl Student {
     pub(super) fn new(name: &str, id: &str) -> Self {
-        Self { label: format!("{name} ({id})"), id: Some(id.to_owned()) }
+        // Moodle writes `Group 1-Mia Stone` for a member of a group, with the member's own number.
+        let is_group = !name.contains('-')
+            && GROUP_WORDS.iter().any(|word| name.to_lowercase().starts_with(word));
+        Self { label: format!("{name} ({id})"), id: Some(id.to_owned()), is_group }
     }
 }
 
@@ -85,7 +93,7 @@ pub(super) fn worksheet_id(cell: &str) -> Option<&str> {
     rests.map(str::trim).find(|id| is_number(id))
 }
 
-pub(super) fn is_number(text: &str) -> bool {
+fn is_number(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
@@ -108,13 +116,20 @@ fn blackboard(name: &str, _folder: &str) -> Option<Student> {
     let time: Vec<&str> = rest.split(['_', '.']).next()?.split('-').collect();
     // A user name can have underscores too, so it keeps all but the title's first word.
     let label = title_and_user.split_once('_')?.1.to_owned();
-    (time.len() == 6 && time.into_iter().all(is_number)).then_some(Student { label, id: None })
+    (time.len() == 6 && time.into_iter().all(is_number)).then_some(Student {
+        label,
+        id: None,
+        is_group: false,
+    })
 }
 
 fn ilias(name: &str, folder: &str) -> Option<Student> {
     let [_, _, _, .., id] = name.split('_').collect::<Vec<_>>()[..] else { return None };
-    (["Submissions", "Abgaben"].contains(&folder) && is_number(id))
-        .then(|| Student { label: name.to_owned(), id: Some(id.to_owned()) })
+    (["Submissions", "Abgaben"].contains(&folder) && is_number(id)).then(|| Student {
+        label: name.to_owned(),
+        id: Some(id.to_owned()),
+        is_group: false,
+    })
 }
 
 fn canvas_anonymous(name: &str, _folder: &str) -> Option<Student> {
@@ -132,7 +147,10 @@ fn canvas_quiz(name: &str, _folder: &str) -> Option<Student> {
 }
 
 fn canvas(name: &str, _folder: &str) -> Option<Student> {
-    CanvasFile::parse(Path::new(name)).map(|file| Student::new(&file.student, &file.id.to_string()))
+    let file = CanvasFile::parse(Path::new(name))?;
+    let student = Student::new(&file.student, &file.id.to_string());
+    // Canvas writes a student's name as one word.
+    Some(Student { is_group: student.is_group || file.student.contains('_'), ..student })
 }
 
 fn canvas_words(name: &str) -> Vec<&str> {

@@ -1,19 +1,19 @@
 //! What one student has handed in.
 
-use std::collections::BTreeSet;
 use std::mem;
 
 use super::files::{Content, Item, UnreadableFile};
 use super::links;
-use super::signatures::signers;
 
 /// What one student has handed in.
 #[derive(Clone, Debug, Default)]
 pub struct Submission {
     /// The student's name, the name of her file or folder, or else the submission's number, counted from 1.
     pub name: String,
-    /// The number that a platform has given to her or to her group.
+    /// The student's number on a platform or in a list.
     pub id: Option<String>,
+    /// The number that a platform has given to a group. It can equal the number of an unrelated student.
+    pub group: Option<String>,
     /// Her email address, if a list has it.
     pub email: Option<String>,
     /// Her different links.
@@ -31,14 +31,8 @@ pub struct Submission {
     pub(super) source: Source,
     /// Whether it is a row of a list with a header.
     pub(super) is_in_table: bool,
-    /// Whether the teacher's layout says that it is one student.
-    pub(super) is_declared: bool,
-    /// The files or named lines that its signed links come from.
-    pub(super) origins: BTreeSet<String>,
-    /// Whether only their signatures tie some of its links together.
-    pub(super) is_joined_by_name: bool,
-    /// A doubt about its signature. No layout settles that, so only the grade has it as its `doubt`.
-    pub(super) signature_doubt: Option<String>,
+    /// A doubt about its signature or its number. No layout settles that, so only the grade has it as its `doubt`.
+    pub(super) identity_doubt: Option<String>,
     /// The number of links in her files, including equal ones.
     pub(super) link_count: usize,
 }
@@ -69,9 +63,6 @@ impl Submission {
                 Content::Text { links, excerpt, .. } => {
                     submission.links.extend_from_slice(links);
                     submission.texts.push(excerpt.clone());
-                    if !signers(links).is_empty() {
-                        submission.origins.insert(file.label());
-                    }
                 }
                 Content::Link(link) => submission.links.push(link.clone()),
                 Content::Unreadable(error) => submission.unread.push(error.clone()),
@@ -103,8 +94,7 @@ impl Submission {
         self.id = self.id.take().or(other.id);
         self.email = self.email.take().or(other.email);
         self.doubt = self.doubt.take().or(other.doubt);
-        self.signature_doubt = self.signature_doubt.take().or(other.signature_doubt);
-        self.origins.extend(other.origins);
+        self.identity_doubt = self.identity_doubt.take().or(other.identity_doubt);
         self.unread.extend(other.unread);
         self.texts.extend(other.texts);
         self.link_count += other.link_count;

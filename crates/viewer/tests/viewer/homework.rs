@@ -175,9 +175,11 @@ fn the_name_outlasts_a_classmates_link_but_not_a_reset() {
     click(&mut tab, "Copy my solution");
     let link = tab.clipboard().expect("a link").to_owned();
     assert_says(&link, "#?student=Mia&puzzle=solved~");
+    assert!(!tab.fragment().contains("Mia"), "{}", tab.fragment());
 
     tab.enter(&link.split_once('#').expect("a fragment").1.replace("Mia", "Tom"));
     assert_eq!(tab.model().student.as_deref(), Some("Tom"));
+    assert!(!tab.fragment().contains("Tom"), "{}", tab.fragment());
     assert!(!copy(&mut tab, UrlMessage::Share).contains("student"));
     learn(&mut tab);
     assert_eq!(tab.model().student, None);

@@ -66,7 +66,7 @@ fn a_class_list_that_is_opened_anywhere_is_graded() {
     assert_eq!(tab.fragment(), "?teach=grade");
     let shown = class(&mut tab);
     assert_says(shown.caption.detail, "(1 student)");
-    assert_says(shown.csv.expect("a table"), "doubt,id,email,points,link,signed\nMia,pass");
+    assert_says(shown.csv.expect("a table"), "doubt,id,email,points,link,signed,group\nMia,pass");
 
     tab.send(TeachMessage::SetStopped(true));
     tab.send(TeachMessage::Paste(Some(2), right));
@@ -156,7 +156,10 @@ fn a_fail_shows_the_students_words_her_text_and_her_name() {
     add(&mut tab, "class.csv", &format!("Name,Link,Why\nZoë Reed,{wrong},I guessed."));
     let row = class(&mut tab).rows.remove(0);
     assert_says(&row.text, "Why: I guessed.");
-    let mut watched = Browser::default().open(&row.fragments[0]);
+    assert!(!row.fragments[0].contains("Reed"));
+    let mut browser = Browser::default();
+    browser.watched_student = Some(row.name.clone());
+    let mut watched = browser.open(&row.fragments[0]);
     assert!(!has_passed(&mut watched));
     assert_eq!(watched.model().student, Some(row.name));
     let frame = watched.model().snapshot.lesson.clone().expect("a lesson");

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::intake::{FileButtons, Paste};
 use super::{button, levels_field, table};
-use crate::browser::files;
+use crate::browser::{files, url};
 use crate::runtime::Runtime;
 use crate::widgets::{Choice, Select, manual_link};
 
@@ -115,7 +115,7 @@ fn Student(StudentProps { row }: &StudentProps) -> Html {
     };
     let watch = |(fragment, number): (&String, u32)| {
         html! {
-            <a href={format!("#{fragment}")} target="_blank" rel="noopener">
+            <a href={format!("#{fragment}")} target={url::tab_name_for(&row.name)} rel="noopener">
                 if number == 1 { { text!("Watch") } } else { { text!("link {number}") } }
             </a>
         }

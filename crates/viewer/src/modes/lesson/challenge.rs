@@ -14,8 +14,7 @@ use crate::environment::Deadline;
 use crate::guide::Guide;
 use crate::message::FormMessage;
 use crate::modes::course::change_course_progress;
-use crate::runs::navigation::sharing::{hand_in_run, shared_fragment, signed};
-use crate::runs::url::replace_url;
+use crate::runs::navigation::sharing::{hand_in_run, shared_fragment};
 use crate::session::{Playback, Session};
 use crate::state::lesson::{LessonPosition, Section};
 use crate::state::view::ViewKind;
@@ -175,12 +174,6 @@ impl Lessons {
                 });
             }
             self.grade = Some(Rc::new(Ok(grading)));
-            // Without a clipboard, the student takes her link from the address bar.
-            if after_grading == AfterGrading::ShowGradeAndCopyLink
-                && let Ok(fragment) = shared_fragment(session)
-            {
-                replace_url(session, signed(&session.environment.storage, &fragment));
-            }
         }
     }
 

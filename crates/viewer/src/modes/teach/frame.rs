@@ -154,7 +154,7 @@ pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> V
                 .iter()
                 .chain(others)
                 .take(MAX_WATCHED)
-                .map(|link| watch_fragment(link, &student.name))
+                .map(|link| watch_fragment(link))
                 .collect(),
         }
     };
@@ -163,11 +163,11 @@ pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> V
     rows
 }
 
-fn watch_fragment(link: &str, student: &str) -> String {
+/// Returns the fragment of a student's link without her name, which the browser would keep in its history.
+fn watch_fragment(link: &str) -> String {
     let link = clean_link(link);
     let run = link.split('?').next().unwrap_or_default();
-    ViewParams { student: Some(student.to_owned()), position: None, ..ViewParams::parse(&link) }
-        .append_to(run)
+    ViewParams { student: None, position: None, ..ViewParams::parse(&link) }.append_to(run)
 }
 
 fn missed(grade: &Grade) -> Vec<(String, Option<String>)> {

@@ -5,8 +5,9 @@ use ringside_lab::{BUILT_IN, BuiltIn, Instant, Lab, LinkError, ScenarioError, cl
 use ringside_language::text;
 use thiserror::Error;
 
+use super::sharing::with_student;
 use super::{begin_tour, restore_previous_run, return_to_view, switch_run, tell_story_or_play};
-use crate::effect::Effect;
+use crate::effect::{Effect, HistoryEffect};
 use crate::message::LessonMessage;
 use crate::runs::tab_copy::restore_actions;
 use crate::session::{Replay, Run, Session};
@@ -84,7 +85,7 @@ impl Link {
 
 /// Opens the first run, in place of the run of a first visit.
 pub(super) fn start(session: &mut Session, fragment: &str) {
-    let link = match Link::read(fragment) {
+    let mut link = match Link::read(fragment) {
         Ok(link) => link,
         Err(error) => {
             let text = text!("Sorry, {error}. The default scenario was opened instead.");
@@ -99,6 +100,7 @@ pub(super) fn start(session: &mut Session, fragment: &str) {
         .filter(|_| link.view.lecture.is_none())
         .map_or(link.origin, |entry| entry.origin);
     session.url_state.entry.origin = origin;
+    link.view.student = session.environment.watched_student.take().or(link.view.student);
     session.tag_history_entry();
     let replay = link.replay();
     session.replace_run(Run::new(link.lab, origin), replay);
@@ -109,6 +111,16 @@ pub(super) fn start(session: &mut Session, fragment: &str) {
         session.mark_url_saved();
     }
     session.report_startup_problems();
+}
+
+/// Removes a student's name from the address, which the browser would keep in its history.
+pub(super) fn remove_name_from_address(session: &mut Session) {
+    let Some(fragment) = session.url_state.fragment.as_deref().map(clean_link) else { return };
+    let unsigned = with_student(&fragment, None);
+    if unsigned != fragment {
+        session.url_state.fragment = Some(unsigned.clone());
+        session.emit(Effect::History(HistoryEffect::Replace(session.url_state.entry, unsigned)));
+    }
 }
 
 /// Shows the view of a link whose run was just opened. A run stands at its moment, and a scenario begins.

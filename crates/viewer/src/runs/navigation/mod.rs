@@ -35,7 +35,7 @@ use crate::state::view::ViewKind;
 use crate::state::view_params::{Position, ViewParams};
 use crate::views::cases::spec::CaseMessage;
 use crate::views::versions::spec::VersionsMessage;
-use links::{follow_url, start};
+use links::{follow_url, remove_name_from_address, start};
 use other_cluster::{ClusterSetting, restart_with};
 use sharing::{copy_link, hand_in, hand_in_run};
 use stories::{continue_preparing_story, handle_story, tell_story};
@@ -91,8 +91,14 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
     let is_playing = session.is_playing();
     let origin = session.run.origin;
     match message {
-        RunMessage::Start(fragment) => start(session, &fragment),
-        RunMessage::UrlChanged { fragment, entry } => follow_url(session, fragment, entry),
+        RunMessage::Start(fragment) => {
+            start(session, &fragment);
+            remove_name_from_address(session);
+        }
+        RunMessage::UrlChanged { fragment, entry } => {
+            follow_url(session, fragment, entry);
+            remove_name_from_address(session);
+        }
         RunMessage::AnchorFollowed => {
             session.tag_history_entry();
             session.url_state.mark_outdated();

@@ -10,7 +10,7 @@ use crate::runs::url::{puzzle_fragment, replace_url, whole_run};
 use crate::session::{PuzzleLink, Session};
 use crate::state::notice::Notice;
 use crate::state::place::{Place, Step, StoryPosition};
-use crate::state::storage::{Storage, StorageKey};
+use crate::state::storage::StorageKey;
 use crate::state::view_params::ViewParams;
 
 pub(super) fn copy_link(session: &mut Session) {
@@ -34,19 +34,20 @@ pub(crate) fn hand_in_run(session: &mut Session) {
     hand_in(session, fragment);
 }
 
-/// Like [`copy_fragment`], with the student's name in the link.
+/// Like [`copy_fragment`], with the student's name in the link if she has typed one.
 pub(crate) fn hand_in(session: &mut Session, fragment: Result<String, LinkError>) {
-    let fragment = fragment.map(|fragment| signed(&session.environment.storage, &fragment));
+    let name = session.environment.storage.get(StorageKey::Student).unwrap_or_default().trim();
+    let name = Some(name).filter(|name| !name.is_empty());
+    let fragment = fragment.map(|fragment| with_student(&fragment, name));
     copy_fragment(session, fragment);
 }
 
-/// Returns a fragment with the student's name, if she has typed one.
-pub(crate) fn signed(storage: &Storage, fragment: &str) -> String {
-    let name = storage.get(StorageKey::Student).unwrap_or_default().trim();
+/// Returns a fragment that is signed with this name, or with none.
+pub(crate) fn with_student(fragment: &str, name: Option<&str>) -> String {
+    let params = ViewParams::parse(fragment);
     match fragment.split_once('?') {
-        Some((run, _)) if !name.is_empty() => {
-            ViewParams { student: Some(name.to_owned()), ..ViewParams::parse(fragment) }
-                .append_to(run)
+        Some((run, _)) if params.student.as_deref() != name => {
+            ViewParams { student: name.map(str::to_owned), ..params }.append_to(run)
         }
         _ => fragment.to_owned(),
     }
@@ -79,7 +80,8 @@ fn publish(session: &mut Session, fragment: Result<String, LinkError>) -> Option
     // A lecture keeps its own address.
     let is_in_address_bar = session.lecture.is_none();
     if is_in_address_bar {
-        replace_url(session, fragment.clone());
+        // The browser's history keeps every address, so a name goes only to the clipboard.
+        replace_url(session, with_student(&fragment, None));
     }
     let ViewParams { student, puzzle, .. } = ViewParams::parse(&fragment);
     let done = match puzzle {

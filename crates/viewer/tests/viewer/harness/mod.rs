@@ -46,6 +46,8 @@ pub(crate) struct Browser {
     pub(crate) parameters: String,
     pub(crate) storage: BTreeMap<&'static str, String>,
     pub(crate) reduced_motion: bool,
+    /// The student whose name the tab was opened with.
+    pub(crate) watched_student: Option<String>,
     /// Whether parts arrive only with [`Tab::deliver_part`].
     pub(crate) has_slow_network: bool,
     /// The parts whose files do not arrive.
@@ -94,6 +96,7 @@ impl Tab {
             app_url: PAGE.to_owned(),
             parameters: browser.parameters.clone(),
             fragment,
+            watched_student: browser.watched_student.clone(),
             entry,
             storage: Storage::read(|key| browser.storage.get(key.name()).cloned()),
             started_ms: browser.now_ms.get() as u64,
