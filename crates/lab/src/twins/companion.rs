@@ -3,7 +3,6 @@
 use ringside_sim::Entry;
 use ringside_store::Instant;
 
-use super::answered::AnswerMeasurements;
 use super::comparison::{Comparison, ComparisonSummary, DifferingOperation, UnpairedCounts};
 use super::reader::JournalReader;
 use super::setting::TwinSetting;
@@ -63,7 +62,7 @@ impl Companion {
     /// shown run's commands.
     pub fn from_run(other: Timeline, shown: &Timeline) -> Self {
         Self {
-            comparison: new_comparison(shown, &other),
+            comparison: Comparison::new(shown.lab().scenario()),
             timeline: other,
             setting: None,
             shown_commands: shown.lab().run.all_commands().to_vec(),
@@ -137,12 +136,6 @@ impl Companion {
         self.comparison.in_english()
     }
 
-    /// Returns the latency and staleness figures of the shown run and of the companion, in that order. They cover only
-    /// the operations that have ended in both runs.
-    pub fn paired_measurements(&self) -> [AnswerMeasurements; 2] {
-        self.comparison.paired_measurements()
-    }
-
     /// Counts the operations that have ended in only one run: first for the shown run, then for the companion.
     pub fn unpaired_counts(&self) -> [UnpairedCounts; 2] {
         self.comparison.unpaired_counts()
@@ -168,7 +161,7 @@ impl Companion {
             || commands.get(common_prefix_len).is_some_and(|(at, _)| *at < self.compared_until)
         {
             self.readers = [JournalReader::default(), JournalReader::default()];
-            self.comparison = new_comparison(shown, &self.timeline);
+            self.comparison = Comparison::new(shown.lab().scenario());
             self.compared_until = Instant::ZERO;
         }
         self.shown_commands = commands.to_vec();
@@ -176,9 +169,4 @@ impl Companion {
             self.timeline.replace_commands(setting.adapt_commands(&self.shown_commands));
         }
     }
-}
-
-/// Creates an empty comparison of two runs.
-fn new_comparison(shown: &Timeline, other: &Timeline) -> Comparison {
-    Comparison::new([shown.lab().scenario(), other.lab().scenario()])
 }

@@ -4,11 +4,9 @@ use ringside_sorted::{SortedMap, SortedSet, sort_few};
 
 use ringside_language::{in_english, text};
 use ringside_sim::{ClientId, Entry, EntryKind, Outcome};
-use ringside_staleness::Finding;
 use ringside_store::{Instant, Key, Operation, RequestId, Response, Value};
 use serde::Serialize;
 
-use super::answered::{AnswerChecker, AnswerMeasurements, Meter};
 use crate::format::{capitalised, client_name, operation_name, read_result};
 use crate::scenario::{Command, Scenario};
 
@@ -27,10 +25,6 @@ pub(super) struct Comparison {
     open_requests: [SortedMap<RequestId, ClientRequest>; 2],
     /// For each run, the operations that have ended in that run but not yet in the other run.
     unpaired_operations: [SortedMap<RequestId, EndedOperation>; 2],
-    /// The checkers that give each ended operation a finding, such as whether a read was stale.
-    checkers: [AnswerChecker; 2],
-    /// The meters that sum up the checkers' findings, but only for operations that have ended in both runs.
-    meters: [Meter; 2],
     /// Of the operations whose answers or latencies differ, the one that was requested first.
     first_difference: Option<FirstDifference>,
     /// Of the operations whose answers differ, the one that was requested first.
@@ -75,8 +69,6 @@ struct EndedOperation {
     answer: ClientAnswer,
     outcome: Outcome,
     latency_us: u64,
-    /// The checker's finding on the operation, such as whether it was stale.
-    finding: Option<Finding>,
 }
 
 /// A summary of how two runs differ in the operations that have ended in both.
@@ -133,9 +125,9 @@ pub struct DifferingOperation {
 }
 
 impl Comparison {
-    /// Creates the comparison of two runs of these scenarios.
-    pub(super) fn new(scenarios: [&Scenario; 2]) -> Self {
-        let preloads = scenarios[0].events.iter().filter_map(|event| match &event.command {
+    /// Creates the comparison of two runs, given the scenario of the first.
+    pub(super) fn new(scenario: &Scenario) -> Self {
+        let preloads = scenario.events.iter().filter_map(|event| match &event.command {
             Command::Preload { key, .. } => Some((Instant::ZERO + event.at, key.clone())),
             _ => None,
         });
@@ -143,8 +135,6 @@ impl Comparison {
             preloads: preloads.collect(),
             open_requests: Default::default(),
             unpaired_operations: Default::default(),
-            checkers: scenarios.map(AnswerChecker::new),
-            meters: Default::default(),
             first_difference: None,
             first_answer_difference: None,
             compared_count: 0,
@@ -154,7 +144,6 @@ impl Comparison {
 
     /// Processes a journal entry of one run. `run_index` is 0 or 1.
     pub(super) fn observe(&mut self, run_index: usize, entry: &Entry) {
-        let finding = self.checkers[run_index].check_entry(entry);
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, .. } => {
                 let at = entry.at;
@@ -178,7 +167,7 @@ impl Comparison {
                 self.pair_with_other_run(
                     run_index,
                     *request,
-                    EndedOperation { client_request, answer, outcome, latency_us, finding },
+                    EndedOperation { client_request, answer, outcome, latency_us },
                 );
             }
             _ => {}
@@ -216,11 +205,6 @@ impl Comparison {
         }
     }
 
-    /// Returns each run's measurements. They cover only the operations that have ended in both runs.
-    pub(super) fn paired_measurements(&self) -> [AnswerMeasurements; 2] {
-        self.meters.each_ref().map(Meter::read)
-    }
-
     /// Counts, for each run, the operations that have ended only in that run.
     pub(super) fn unpaired_counts(&self) -> [UnpairedCounts; 2] {
         [0, 1].map(|run_index| {
@@ -255,9 +239,6 @@ impl Comparison {
             return;
         }
         self.compared_count += 1;
-        for (meter, ended) in self.meters.iter_mut().zip(&operations) {
-            ended.finding.iter().for_each(|finding| meter.record(finding));
-        }
         let answers_differ = a.answer != b.answer;
         self.different_count += u64::from(answers_differ);
         if !answers_differ && a.latency_us == b.latency_us {
@@ -356,8 +337,7 @@ mod tests {
     }
 
     fn compare(runs: &[[Entry; 2]; 2]) -> Comparison {
-        let scenario = Scenario::default();
-        let mut comparison = Comparison::new([&scenario, &scenario]);
+        let mut comparison = Comparison::new(&Scenario::default());
         for (run, entries) in runs.iter().enumerate() {
             entries.iter().for_each(|entry| comparison.observe(run, entry));
         }

@@ -1,12 +1,10 @@
 //! Twins: two runs in lockstep, and their first difference.
 
-mod answered;
 mod companion;
 mod comparison;
 mod reader;
 mod setting;
 
-pub use answered::{AnswerMeasurements, AnsweredOperations};
 pub use companion::Companion;
 pub use comparison::{ComparisonSummary, DifferingOperation, UnpairedCounts};
 pub use setting::TwinSetting;
@@ -37,7 +35,7 @@ pub struct Twins {
 impl Twins {
     /// Pairs two runs in their present states.
     pub fn of(first: Lab, second: Lab) -> Self {
-        let comparison = Comparison::new([first.scenario(), second.scenario()]);
+        let comparison = Comparison::new(first.scenario());
         Self { runs: [first, second], comparison }
     }
 

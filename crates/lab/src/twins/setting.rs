@@ -115,7 +115,7 @@ impl TwinSetting {
             Self::Latency(_) => match &lab.run.legs {
                 None => Self::Latency(None),
                 Some(Legs::Preset(preset)) => Self::Latency(Some(*preset)),
-                Some(Legs::Custom(_)) => return None,
+                Some(Legs::Custom(_) | Legs::Measured(_)) => return None,
             },
             Self::Loss(_) => Self::Loss(cluster.channels().loss),
             Self::Coordinator(_) => Self::Coordinator(cluster.coordinator()),

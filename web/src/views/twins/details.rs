@@ -17,31 +17,27 @@ use crate::widgets::{fold, text_table};
 /// The name of a metric, and the function that formats its value for one of the two runs (a `RunSnapshot`).
 type TwinMetric = (Label, fn(&RunSnapshot) -> String);
 
-/// The metrics of operations. They count only the operations that have been answered in both runs.
+/// The metrics of operations. They are each run's own, as in its report.
 const OPERATION_METRICS: [TwinMetric; 16] = [
-    (label!("Reads that met their quorum"), |run| format::thousands(run.answered_in_both.reads.ok)),
-    (label!("Failed reads"), |run| format::thousands(run.answered_in_both.reads.failed)),
-    (label!("Read latency, median"), |run| format_ms(run.answered_in_both.reads.p50_ms)),
-    (label!("Read latency, p99"), |run| format_ms(run.answered_in_both.reads.p99_ms)),
-    (label!("Writes that met their quorum"), |run| {
-        format::thousands(run.answered_in_both.writes.ok)
-    }),
-    (label!("Failed writes"), |run| format::thousands(run.answered_in_both.writes.failed)),
-    (label!("Write latency, median"), |run| format_ms(run.answered_in_both.writes.p50_ms)),
-    (label!("Write latency, p99"), |run| format_ms(run.answered_in_both.writes.p99_ms)),
-    (label!("Stale reads"), |run| format::thousands(run.answered_in_both.staleness.stale)),
+    (label!("Reads that met their quorum"), |run| format::thousands(run.summary.reads.ok)),
+    (label!("Failed reads"), |run| format::thousands(run.summary.reads.failed)),
+    (label!("Read latency, median"), |run| format_ms(run.summary.reads.latency_ms.p50)),
+    (label!("Read latency, p99"), |run| format_ms(run.summary.reads.latency_ms.p99)),
+    (label!("Writes that met their quorum"), |run| format::thousands(run.summary.writes.ok)),
+    (label!("Failed writes"), |run| format::thousands(run.summary.writes.failed)),
+    (label!("Write latency, median"), |run| format_ms(run.summary.writes.latency_ms.p50)),
+    (label!("Write latency, p99"), |run| format_ms(run.summary.writes.latency_ms.p99)),
+    (label!("Stale reads"), |run| format::thousands(run.measured.staleness.stale)),
     (label!("Share of stale reads"), |run| stale_share(run)),
-    (label!("Staleness age, p95"), |run| format_ms(run.answered_in_both.staleness.age_ms.p95)),
-    (label!("Staleness age, p99"), |run| format_ms(run.answered_in_both.staleness.age_ms.p99)),
-    (label!("Staleness age, max"), |run| format_ms(run.answered_in_both.staleness.age_ms.max)),
-    (label!("Reads with siblings"), |run| {
-        format::thousands(run.answered_in_both.reads_with_siblings)
-    }),
+    (label!("Staleness age, p95"), |run| format_ms(run.measured.staleness.age_ms.p95)),
+    (label!("Staleness age, p99"), |run| format_ms(run.measured.staleness.age_ms.p99)),
+    (label!("Staleness age, max"), |run| format_ms(run.measured.staleness.age_ms.max)),
+    (label!("Reads with siblings"), |run| format::thousands(run.measured.conflicts.reads)),
     (label!("Reads older than an earlier read"), |run| {
-        format::thousands(run.answered_in_both.backward_reads)
+        format::thousands(run.measured.sessions.monotonic_reads)
     }),
     (label!("Reads that miss the client’s own write"), |run| {
-        format::thousands(run.answered_in_both.reads_missing_own_write)
+        format::thousands(run.measured.sessions.read_your_writes)
     }),
 ];
 
@@ -86,7 +82,7 @@ pub(crate) fn details(runtime: &Runtime, twins: &TwinsFrame) -> Html {
         OPERATION_METRICS.iter().chain(&NODE_METRICS).filter(differs).copied().collect();
     let all = html! {
         <>
-            { table(text!("Operations that both runs have answered"), &OPERATION_METRICS) }
+            { table(text!("Operations, so far"), &OPERATION_METRICS) }
             { table(text!("Nodes, so far"), &NODE_METRICS) }
         </>
     };
@@ -180,7 +176,7 @@ fn difference_paragraph(
 
 /// Formats the share of stale reads.
 fn stale_share(run: &RunSnapshot) -> String {
-    let staleness = &run.answered_in_both.staleness;
+    let staleness = &run.measured.staleness;
     match staleness.reads {
         0 => "–".to_owned(),
         reads => format::share_of(staleness.stale, reads),
@@ -263,7 +259,7 @@ fn describe_unpaired([shown_run, twin_run]: [UnpairedCounts; 2], twin_name: &str
     if parts.is_empty() {
         return String::new();
     }
-    text!(" Not compared: {operations}.", operations = parts.join("; "))
+    text!(" Answers not compared: {operations}.", operations = parts.join("; "))
 }
 
 #[cfg(test)]
@@ -276,7 +272,7 @@ mod tests {
         assert_eq!(describe_unpaired([unpaired(0, 0); 2], "Twin: R = 1"), "");
         assert_eq!(
             describe_unpaired([unpaired(0, 0), unpaired(1, 2)], "Twin: R = 1"),
-            " Not compared: 1 operation answered in the other run (Twin: R = 1), and still in \
+            " Answers not compared: 1 operation answered in the other run (Twin: R = 1), and still in \
              progress in this one; 2 operations requested in one run only."
         );
     }

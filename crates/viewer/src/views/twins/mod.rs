@@ -13,11 +13,11 @@ use std::rc::Rc;
 use ringside_lab::frame::Frame;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{
-    AnswerMeasurements, Companion, DifferingOperation, TwinSetting, Twins as TwinRuns,
-    UnpairedCounts,
+    Companion, DifferingOperation, TwinSetting, Twins as TwinRuns, UnpairedCounts,
 };
 use ringside_lab::views::ring::{Caption, Narration, RingFrame, ring_frame};
 use ringside_lab::views::staleness::Measured;
+use ringside_lab::views::staleness::SummaryReport;
 use ringside_lab::{Duration, Instant, Operation, ScenarioError};
 use ringside_language::{count, text};
 use thiserror::Error;
@@ -48,10 +48,10 @@ const MAX_SEARCHED_ENTRIES: u64 = 100_000;
 pub struct RunSnapshot {
     /// The run's cluster and selected key.
     pub frame: Frame,
-    /// The measurements of the run's nodes.
+    /// The run's staleness, convergence and repairs.
     pub measured: Measured,
-    /// The measurements of the operations that were answered in both runs.
-    pub answered_in_both: AnswerMeasurements,
+    /// The outcomes and latencies of the run's reads and writes.
+    pub summary: SummaryReport,
     /// The replicas of the selected key, with the selected operation.
     pub ring: RingFrame,
 }
@@ -204,22 +204,18 @@ impl Twins {
             Ok(companion) => companion,
             Err(error) => return TwinsFrame { problem: Some(error.to_string()), ..twins_frame },
         };
-        let run_snapshot_of = |timeline: &Timeline, answered_in_both| {
+        let run_snapshot_of = |timeline: &Timeline| {
             let lab = timeline.lab();
             let cluster_frame = lab.frame(&session.selection.focus());
             RunSnapshot {
                 ring: ring_frame(lab, &cluster_frame, Narration::WithoutRepairs),
                 frame: cluster_frame,
                 measured: lab.measured(),
-                answered_in_both,
+                summary: lab.summary().report(),
             }
         };
         let runs = if comparison.has_caught_up {
-            let [shown_measurements, other_measurements] = companion.paired_measurements();
-            Some([
-                run_snapshot_of(timeline, shown_measurements),
-                run_snapshot_of(companion.timeline(), other_measurements),
-            ])
+            Some([timeline, companion.timeline()].map(run_snapshot_of))
         } else {
             self.last_frame.runs.clone()
         };

@@ -2,7 +2,8 @@
 //! selected operation, the number of stale reads, and their price: the waits and the failures.
 
 use ringside_lab::format::duration;
-use ringside_lab::twins::{AnswerMeasurements, TwinSetting};
+use ringside_lab::twins::TwinSetting;
+use ringside_lab::views::staleness::SummaryReport;
 use ringside_language::{count, text};
 
 use crate::drawing::Point;
@@ -14,8 +15,9 @@ use crate::views::twins::{CompareWith, RunSnapshot, TwinsFrame};
 
 /// The height reserved above each ring, for the run's name.
 const NAME_HEIGHT: f64 = 30.0;
-/// The height reserved below each ring, for the stale reads and three lines of their price.
-const COUNT_HEIGHT: f64 = 122.0;
+/// The height reserved below each ring, for the stale reads and four lines of their price.
+const COUNT_HEIGHT: f64 = 142.0;
+const PRICE_LINES: usize = 4;
 /// The height of each line of the price.
 const LINE_HEIGHT: f64 = 20.0;
 
@@ -46,8 +48,7 @@ pub(crate) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
         scene.text(Text::new(name_style, centre.moved(0.0, -outer_radius - 16.0), name));
         let room = Rect::new(centre, size.width / 2.0 - 4.0, 2.0 * outer_radius);
         RingPicture::draw_small(&mut scene, room, &run.frame, &run.ring, model);
-        // Count only the reads that were answered in both runs.
-        let staleness = &run.answered_in_both.staleness;
+        let staleness = &run.measured.staleness;
         let [stale, reads] = [staleness.stale, staleness.reads].map(format::thousands);
         let stale_text = text!("{part} of {cases}", part = stale, cases = reads);
         scene.describe(&format!("{stale_text} {}.", text!("reads were stale")));
@@ -70,28 +71,27 @@ pub(crate) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
     scene
 }
 
-/// Lists up to three figures: the median waits, and any lost writes and failures. The rules for versions do not differ in
+/// Lists up to four figures: the median waits, and any lost writes and failures. The rules for versions do not differ in
 /// their waits, but in their conflicts.
 fn price(run: &RunSnapshot, compares_versions: bool) -> Vec<String> {
-    let AnswerMeasurements { reads, writes, reads_with_siblings, .. } = &run.answered_in_both;
-    let wait = |ms| format::wait(duration(ms));
-    let failed = reads.failed + writes.failed;
+    let SummaryReport { reads, writes, .. } = &run.summary;
     let lost = run.measured.convergence_ms.lost;
-    let mut lines = Vec::new();
-    if compares_versions {
-        lines.push(count!(*reads_with_siblings, "# read with siblings", "# reads with siblings"));
-    } else {
-        lines.extend(reads.p50_ms.map(|ms| text!("median read {time}", time = wait(ms))));
-        lines.extend(
-            writes
-                .p50_ms
-                .filter(|_| lost == 0 || failed == 0)
-                .map(|ms| text!("median write {time}", time = wait(ms))),
-        );
-    }
-    lines.extend(
+    let mut harms = Vec::from_iter(
         (compares_versions || lost > 0).then(|| count!(lost, "# lost write", "# lost writes")),
     );
-    lines.extend((failed > 0).then(|| text!("{count} failed", count = format::thousands(failed))));
-    lines
+    if reads.failed + writes.failed > 0 {
+        harms.push(count!(reads.failed, "# failed read", "# failed reads"));
+        harms.push(count!(writes.failed, "# failed write", "# failed writes"));
+    }
+    let wait = |ms| format::wait(duration(ms));
+    let mut lines = Vec::new();
+    if compares_versions {
+        let siblings = run.measured.conflicts.reads;
+        lines.push(count!(siblings, "# read with siblings", "# reads with siblings"));
+    } else {
+        lines.extend(reads.latency_ms.p50.map(|ms| text!("median read {time}", time = wait(ms))));
+        lines.extend(writes.latency_ms.p50.map(|ms| text!("median write {time}", time = wait(ms))));
+    }
+    lines.truncate(PRICE_LINES - harms.len());
+    [lines, harms].concat()
 }
