@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc;
 use std::thread;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use ringside_lab::format::client_text;
@@ -120,7 +120,6 @@ struct FoundRun {
 pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
     let source = Source::read(&arguments.scenario, &arguments.changes)?;
     let condition = parse(&arguments.condition)?;
-    warn_about_lost_update(&arguments.condition);
     let scenario = read_scenario(&source)?;
     if arguments.model_check {
         return find_by_model_checking(arguments, scenario, &condition);
@@ -182,16 +181,17 @@ fn seeds_with_verb(seed_count: u64) -> String {
     }
 }
 
-/// Warns if the condition is spelt `lost-update`, which searches for a lost write.
-fn warn_about_lost_update(condition: &[String]) {
-    let text = condition.join(" ").to_lowercase().replace('_', "-");
-    if text.trim_start_matches(|first: char| !first.is_alphabetic()).starts_with("lost-update") {
-        warn(
-            "lost-update is another name for lost-write: a write that is acknowledged and then \
-             gone. To find a lost update, which a writer overwrote without having seen it, use \
-             the condition `overwritten`",
-        );
-    }
+/// Returns the anomaly for which model checking searches, or says why it cannot search for this condition.
+fn anomaly_to_check(condition: &Trigger) -> Result<Anomaly> {
+    ensure!(
+        !matches!(condition, Trigger::Overwritten(_)),
+        "--orders: model checking cannot search for a lost update (lost-update or overwritten). For a write that is \
+         acknowledged and then gone, use lost-write"
+    );
+    Anomaly::from_condition(condition).context(
+        "--orders: the condition must be stale-read, backward-read, missed-write, conflict or \
+         lost-write, without a filter",
+    )
 }
 
 /// Uses model checking to search every message interleaving of the scenario's scheduled requests for `condition`, and
@@ -201,10 +201,7 @@ fn find_by_model_checking(
     scenario: Scenario,
     condition: &Trigger,
 ) -> Result<ExitCode> {
-    let anomaly = Anomaly::from_condition(condition).context(
-        "--orders: the condition must be stale-read, backward-read, missed-write, conflict or \
-         lost-write, without a filter",
-    )?;
+    let anomaly = anomaly_to_check(condition)?;
     let mut lab = Lab::open(scenario)?;
     let options = &arguments.options;
     // An `Inquiry` is the search for one anomaly. Its `script` lists the operations whose messages are interleaved.

@@ -2,6 +2,8 @@
 
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
+use ringside_lab::answers::holdings_of;
+use ringside_lab::{Lab, NodeId};
 use ringside_teaching::example::{
     EventDiagram, Script, Suggestion, TextbookHistory, looks_like_example, normalized, statement_of,
 };
@@ -130,5 +132,25 @@ proptest! {
         actions in prop::collection::vec(select(&ACTIONS[..]), 0..7),
     ) {
         assert_is_run_or_refused(&[&["nodes A B C D"], &setup[..], &actions[..]].concat().join("\n"));
+    }
+}
+
+proptest! {
+    #[test]
+    fn every_placed_key_is_where_its_line_says(
+        orders in prop::collection::vec(Just(vec![0, 1, 2, 3, 4]).prop_shuffle(), 2..=5),
+        node_count in 4..=5_u16,
+    ) {
+        let mut text = format!("nodes {node_count}\n");
+        let mut expected = Vec::new();
+        for (order, key) in orders.into_iter().zip(["x", "y", "cart", "k1", "row"]) {
+            let replicas: Vec<NodeId> = order.into_iter().filter(|node| *node < node_count).take(3).map(NodeId).collect();
+            text += &format!("{key} on {} {} {}\n", replicas[0], replicas[1], replicas[2]);
+            expected.push((key, replicas));
+        }
+        let lab = Lab::open(compile(&(text + "Ann writes x = 1")).expect("valid")).expect("valid");
+        for (key, replicas) in expected {
+            prop_assert_eq!(holdings_of(&lab, key).replicas, replicas, "{}", key);
+        }
     }
 }

@@ -35,7 +35,6 @@ fn the_other_lines_show_which_word_of_a_write_is_the_key() {
         ("Alice writes x to v1 / Bob reads x", "v1"),
         ("Alice writes 5 to x / Bob reads 5", "x"),
         ("Alice sets 5 to x / Bob reads x / Bob reads 5", "x"),
-        ("y = 0 / Alice writes x to y / Bob reads x", "y"),
     ] {
         assert_eq!(last(lines), format!("{value} | "), "{lines}");
     }
@@ -49,10 +48,19 @@ fn the_other_lines_show_which_word_of_a_write_is_the_key() {
 }
 
 #[test]
+fn a_write_that_fits_both_readings_is_refused_with_both() {
+    for (text, readings) in [
+        ("Ann writes milk to cart", ["Ann writes cart = milk", "Ann writes milk = cart"]),
+        ("x = 0\ny = 0\nAnn writes x to y via A", ["writes y = x via A", "writes x = y via A"]),
+    ] {
+        let reason = compile(text).expect_err(text).reason;
+        assert!(readings.iter().all(|reading| reason.contains(reading)), "{reason}");
+    }
+}
+
+#[test]
 fn a_line_that_probably_means_something_else_gets_a_warning() {
     for (lines, expected) in [
-        ("Ann writes blue to colour", "line 1, at “blue”: This word is read as the key"),
-        ("x = 0 / y = 0 / Ann writes x to y", "line 3, at “x”: This word is read as the key"),
         ("x = 0 / Ann writes x to B", "line 2, at “B”: This word is not read as a node"),
         ("Ann writes colour = red / Ben reads color", "line 2, at “color”: Nobody writes this key"),
         ("Ann writes lang = C#", "line 1, at “C”: The # after this word"),
@@ -464,4 +472,14 @@ fn a_key_just_after_a_token_is_not_printed_at_that_token() {
     let tokens = scenario.placed_tokens().expect("tokens");
     assert_eq!([14.0, 14.1, 15.5].map(|at| tokens.number_at(at / 16.0)), [14, 15, 0].map(Some));
     assert_eq!(tokens.number_at(7.5 / 16.0), Some(7));
+}
+
+#[test]
+fn a_number_sign_before_a_digit_is_text_in_a_title() {
+    for (line, title) in [
+        ("title Exercise #3: quorums # a comment", "Exercise #3: quorums"),
+        ("title #1 of many", "#1 of many"),
+    ] {
+        assert_eq!(compile(&format!("{line}\nx = 1")).expect(line).title, title);
+    }
 }

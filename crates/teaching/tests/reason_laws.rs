@@ -326,15 +326,15 @@ impl Claims<'_> {
             {
                 self.has_earlier_line("with sloppy quorum")
                     && items(nodes).iter().all(|node| !["A", "B", "C"].contains(node))
-            } else if let Some([_, lost]) =
-                parts(text, "Last write wins: * has the later timestamp, so * is lost")
+            } else if let Some([_, loser, fate]) =
+                parts(text, "Last write wins: * has the later timestamp, so * is *")
             {
-                self.has_earlier_line(LAST_WRITE_WINS) && self.lacks(lost)
-            } else if let Some([lost, _]) = parts(
+                self.has_earlier_line(LAST_WRITE_WINS) && self.lacks(loser) && is_fate(fate)
+            } else if let Some([loser, _, fate]) = parts(
                 text,
-                "Last write wins: * came after *, but it got an earlier timestamp, so it is lost",
+                "Last write wins: * came after *, but it got an earlier timestamp, so it is *",
             ) {
-                self.has_earlier_line("clock B -5s") && self.lacks(lost)
+                self.has_earlier_line("clock B -5s") && self.lacks(loser) && is_fate(fate)
             } else {
                 return None;
             },
@@ -453,6 +453,11 @@ impl Claims<'_> {
         let named = if values == "nothing" { Vec::new() } else { items(values) };
         !is_replica(self.before(), node) || held.is_some_and(|held| held == named)
     }
+}
+
+/// Whether a word says what became of a version that last write wins dropped. The viewer's tests check which one it is.
+fn is_fate(word: &str) -> bool {
+    ["lost", "replaced"].contains(&word)
 }
 
 /// Asserts that each clock and each list of totals belongs to a member, and that no two sentences have one subject.

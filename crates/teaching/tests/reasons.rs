@@ -4,6 +4,7 @@ use ringside_lab::answers::Recorder;
 use ringside_teaching::example::Script;
 
 use crate::examples::last;
+use crate::rings::reports;
 
 #[track_caller]
 fn assert_last(cases: &[(&str, &str)]) {
@@ -175,4 +176,25 @@ fn two_dead_nodes_can_be_removed_and_a_removed_one_can_restart() {
     );
     assert!(back.contains("The vote of B counted, although it had been removed"), "{back}");
     assert!(back.contains("B was removed from the ring, and comes back"), "{back}");
+}
+
+#[test]
+fn a_reason_names_the_disk_the_key_and_the_node_that_mattered() {
+    for (lines, expected) in [
+        (
+            "x = old / Ann writes x = new, lost to C / sync A C / wipe C / Ben reads x from C, R=1",
+            "but then lost its disk",
+        ),
+        (
+            "nodes A B C D / likes is a counter / likes on A B C / crash A / Ann adds 1 to likes via D",
+            "forwards the update to B",
+        ),
+    ] {
+        assert!(last(lines).contains(expected), "{lines}: {}", last(lines));
+    }
+    let lines = "nodes 5 / with sloppy quorum / x on A B C / crash C / Ann writes x = 1 via A / wipe D E / restart C / \
+                 deliver hints";
+    let reports = reports(lines);
+    let sentences = format!("{:?}", reports.last().expect("a report"));
+    assert!(sentences.contains("The hint for C (key x) was lost"), "{sentences}");
 }

@@ -9,7 +9,7 @@ use crate::examples::{answers_in, compile, last};
 
 const TOKENS: &str = "nodes n1 at 13 and 16, n2 at 19 and 23, n3 at -6 and 20, n4 at 3 and 28";
 
-fn reports(lines: &str) -> Vec<Report> {
+pub(crate) fn reports(lines: &str) -> Vec<Report> {
     let scenario = compile(&lines.replace(" / ", "\n")).expect(lines);
     scenario.names.clone().in_texts(|| {
         let (recorder, lab) = Recorder::of_whole_run(scenario).expect("it is checked");
@@ -159,4 +159,12 @@ fn a_key_moves_only_if_it_arrives() {
         assert_eq!(report.reason.contains("so it is removed"), lines.contains("crash"), "{lines}");
         assert!(last(&text).contains(holder), "{lines}: {}", last(&text));
     }
+}
+
+#[test]
+fn ranges_between_the_tokens_of_a_placed_key_are_left_out() {
+    let report = format!("{:?}", reports("nodes 4 / x on A C D / x = 1 / leave B"));
+    let ranges = report.split('(').filter_map(|rest| rest.split_once(']')?.0.split_once(", "));
+    let ranges: Vec<_> = ranges.filter(|(start, _)| start.parse::<i64>().is_ok()).collect();
+    assert!(!ranges.is_empty() && ranges.iter().all(|(start, end)| start != end), "{report}");
 }

@@ -7,7 +7,7 @@ use ringside_lab::checker::{Datum, OperationId, RecordedHistory};
 use ringside_teaching::ordering::{Consistency, holds_from_zero, notation_with_process, sentences};
 use serde_json::{Value, json};
 
-use super::register::more;
+use super::register::{more, siblings_read_by};
 use super::{CheckResult, initial, verdict};
 
 /// Checks a history against a model without real time. `is_initial_in_file` says that the file gives the initial
@@ -28,6 +28,18 @@ pub(super) fn check(
         OrderingVerdict::Explained(explanations) => {
             json["orders"] = orders_json(record, explanations);
             (Some(true), "yes")
+        }
+        OrderingVerdict::Contradicted(contradiction)
+            if let Cause::Unwritten(read) = contradiction.cause
+                && let Some(siblings) = siblings_read_by(record, read) =>
+        {
+            why = vec![format!(
+                "The read in line {} returned the siblings {siblings}. This model has one value for each key, so it \
+                 cannot judge siblings.",
+                record.line(read)
+            )];
+            json["exhausted"] = json!({ "why": why.join(" ") });
+            (None, "unknown")
         }
         OrderingVerdict::Contradicted(contradiction) => {
             json["witness"] = json!({ "why": why.join(" "), "operations": operations_json(record, &contradiction.operations), "minimal": contradiction.is_minimal });

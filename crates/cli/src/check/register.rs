@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ringside_lab::checker::register::{
     self, Contradiction, Exhausted, RegisterWitness, SearchLimits,
 };
-use ringside_lab::checker::{Datum, RecordedHistory};
+use ringside_lab::checker::{Datum, OperationId, RecordedHistory};
 use ringside_lab::format::Reason;
 use serde_json::json;
 
@@ -47,6 +47,12 @@ pub(super) fn check(
 /// Explains a read that returned a list of written values, or returns `None` for any other contradiction.
 fn about_siblings(record: &RecordedHistory, witness: &RegisterWitness) -> Option<String> {
     let Contradiction::NeverWritten { read, .. } = witness.contradiction else { return None };
+    let list = siblings_read_by(record, read)?;
+    Some(format!("a read returned the siblings {list}, but a register holds only one value"))
+}
+
+/// Returns the result of a read if it is a list of several values that were written to its key.
+pub(super) fn siblings_read_by(record: &RecordedHistory, read: OperationId) -> Option<&Datum> {
     let operation = record.history.get(read)?;
     let list @ Datum::List(values) = operation.call.observed()? else { return None };
     let operations = record.history.operations().iter();
@@ -55,9 +61,7 @@ fn about_siblings(record: &RecordedHistory, witness: &RegisterWitness) -> Option
         .filter_map(|other| other.call.written())
         .collect();
     let are_siblings = values.len() > 1 && values.iter().all(|value| written.contains(value));
-    are_siblings.then(|| {
-        format!("a read returned the siblings {list}, but a register holds only one value")
-    })
+    are_siblings.then_some(list)
 }
 
 /// Returns how to raise a limit.

@@ -220,3 +220,20 @@ fn a_bad_file_exits_with_2_and_names_the_line() {
     assert!(refused(&["check", "/nowhere/at/all"]).contains("/nowhere/at/all"));
     assert!(refused(&["check", "-", "--model", "queue"]).contains("--model"));
 }
+
+#[test]
+fn models_without_real_time_cannot_judge_siblings() {
+    let history = r#"{"process": 0, "type": "invoke", "f": "write", "value": 1}
+{"process": 0, "type": "ok", "f": "write", "value": 1}
+{"process": 1, "type": "invoke", "f": "write", "value": 2}
+{"process": 1, "type": "ok", "f": "write", "value": 2}
+{"process": 2, "type": "invoke", "f": "read"}
+{"process": 2, "type": "ok", "f": "read", "value": [1, 2]}"#;
+    for model in ["sequential", "causal"] {
+        let (status, answer) = check(history, "siblings.jsonl", &["--model", model]);
+        assert!(
+            status == Some(3) && answer.to_string().contains("cannot judge siblings"),
+            "{answer}"
+        );
+    }
+}

@@ -68,17 +68,15 @@ fn a_search_without_a_result_exits_with_1_and_says_how_far_it_went() {
 }
 
 #[test]
-fn a_search_for_a_loss_names_the_write_and_only_lost_update_warns() {
-    for (condition, loss, has_warning) in [
-        ("lost-update", "lost: acknowledged, and dropped at", true),
-        ("lost-write", "lost: acknowledged, and dropped at", false),
-        ("overwritten", "replaced the same version", false),
+fn a_search_for_a_loss_names_the_write() {
+    for (condition, loss) in [
+        ("lost-write", "lost: acknowledged, and dropped at"),
+        ("lost-update", "replaced the same version"),
+        ("overwritten", "replaced the same version"),
     ] {
         let output = ringside(&["find", "lost-update", condition, "--seeds", "1"]);
         let text = String::from_utf8(output.stdout).expect("text");
         assert!(text.contains(": write k3 = ") && text.contains(loss), "{condition}: {text}");
-        let notes = String::from_utf8(output.stderr).expect("text");
-        assert_eq!(notes.contains("use the condition `overwritten`"), has_warning, "{notes}");
     }
     let output = ringside(&["find", "healthy", "lost-write", "--seeds", "1", "--until", "1ms"]);
     assert!(String::from_utf8_lossy(&output.stderr).contains(": 1 seed was searched"));

@@ -66,10 +66,11 @@ fn settings_faults_and_limits_change_the_answers() {
 #[test]
 fn find_model_checks_a_scenario_and_says_never_or_not_decided() {
     let status = |more: &[&str]| ringside(&[&["find"], more, &["--orders"]].concat()).status.code();
-    assert_eq!(status(&["last-write-wins", "lost-update"]), Some(0));
+    assert_eq!(status(&["last-write-wins", "lost-write"]), Some(0));
     assert_eq!(status(&["healthy", "stale-read"]), Some(1));
     assert_eq!(status(&["healthy", "stale-read", "--set", "cluster.r=1"]), Some(0));
     assert_eq!(status(&["healthy", "stale-read", "--states", "9"]), Some(3));
+    assert!(refused(&["find", "healthy", "lost-update", "--orders"]).contains("use lost-write"));
     assert!(refused(&["find", "healthy", "read-repair", "--orders"]).contains("stale-read"));
     assert!(refused(&["find", "healthy", "stale-read", "--losses", "1"]).contains("--orders"));
 }
@@ -82,8 +83,8 @@ fn what_a_run_shows_from_a_covered_starting_state_is_found() {
         ("old-value-ahead", "missed-write"),
         ("even-cut", "backward-read"),
         ("other-cut", "stale-read"),
-        ("plain-stranger", "lost-update"),
-        ("low-rank", "lost-update"),
+        ("plain-stranger", "lost-write"),
+        ("low-rank", "lost-write"),
         ("load-and-one-get", "stale-read"),
         ("old-clock-entry", "conflict"),
     ] {
@@ -97,8 +98,8 @@ fn what_only_the_run_shows_is_not_decided_and_names_what_was_left_out() {
     for (name, condition, left_out) in [
         ("clock-by-command", "missed-write", "the scheduled commands (clock)"),
         ("disk-dies", "stale-read", "the scheduled commands (crash, wipe, restart)"),
-        ("late-request", "lost-update", "delays between a client and its coordinator"),
-        ("same-stamp", "lost-update", "writes with equal timestamps"),
+        ("late-request", "lost-write", "delays between a client and its coordinator"),
+        ("same-stamp", "lost-write", "writes with equal timestamps"),
     ] {
         let (status, text) = said(&["find", &case(name), condition, "--orders"]);
         assert!(

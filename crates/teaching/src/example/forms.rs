@@ -102,6 +102,11 @@ pub(super) fn unknown_statement_error(
     {
         return error;
     }
+    if let Some(verb) = cursor.peek(1)
+        && cursor.peek(3).is_some_and(|token| token.kind == TokenKind::Equals)
+    {
+        return line.error_with_correction(verb, reason, "writes");
+    }
     keywords.push("meanwhile");
     if let Some(keyword) = closest_match(&first_word.text, &keywords) {
         return line.error_with_correction(first_word, reason, keyword);

@@ -167,11 +167,14 @@ impl Line {
     pub(super) fn tokenize(number: u32, text: &str) -> Result<Self, ExampleError> {
         let mut line = Self { number, text: text.to_owned(), tokens: Vec::new() };
         let mut rest = strip_bullets(text);
-        while !rest.is_empty() && !rest.starts_with('#') {
+        while !rest.is_empty() {
             let start = text.len() - rest.len();
             // After the keyword `title`, the rest of the line is one token. But `title = v1` sets a key called "title".
             let is_title = matches!(&line.tokens[..], [first] if first.is_any_keyword("title title:"))
                 && !rest.starts_with('=');
+            if rest.starts_with('#') && !(is_title && begins_with_number_sign(rest)) {
+                break;
+            }
             let (kind, token_text, length) =
                 if is_title { scan_title(rest) } else { line.scan_token(start, rest)? };
             line.tokens.push(Token {
@@ -324,7 +327,24 @@ fn scan_title(rest: &str) -> (TokenKind, &str, usize) {
     (TokenKind::Quoted, title, title.len())
 }
 
-/// Returns raw text, such as a title, without its comment. A `#` within a word is text.
+/// Returns raw text, such as a title, without its comment. A `#` within a word or before a digit is text.
 pub(super) fn without_comment(text: &str) -> &str {
-    text.split(" #").next().unwrap_or_default().trim_end()
+    let is_comment = |(at, _): &(usize, &str)| !begins_with_number_sign(&text[at + 1..]);
+    let end = text.match_indices(" #").find(is_comment).map_or(text.len(), |(at, _)| at);
+    text[..end].trim_end()
+}
+
+/// Whether a text begins like `#2`.
+fn begins_with_number_sign(text: &str) -> bool {
+    text.strip_prefix('#').is_some_and(|rest| rest.starts_with(|next: char| next.is_ascii_digit()))
+}
+
+/// Returns a line of a history or a diagram without its comment.
+pub fn before_comment(line: &str) -> &str {
+    let keyword = strip_bullets(line).split([' ', ':']).next().unwrap_or_default();
+    if keyword.eq_ignore_ascii_case("title") {
+        without_comment(line)
+    } else {
+        line.split('#').next().unwrap_or_default()
+    }
 }

@@ -46,11 +46,12 @@ pub use diagram::{EventDiagram, EventOrder, EventQuestion, TimedEvent};
 pub use error::{ExampleError, Suggestion, Warning};
 pub use expected::Expectation;
 pub use history::{Bar, TextbookHistory};
-pub use line::{MAX_LINES, normalized};
+pub use line::{MAX_LINES, before_comment, normalized};
 pub use narration::Narration;
 pub use puzzle::TypedPuzzle;
 pub use puzzle_lines::{PuzzleTexts, Reason};
 pub use starters::{STARTERS, Starter};
+pub use write_order::with_stored_readings;
 
 use ringside_lab::Scenario;
 use ringside_lab::answers::{Answer, AnswerSubject};
@@ -333,6 +334,9 @@ pub fn resembles_example(text: &str) -> bool {
 
 /// Returns the statement of a line: its text without a comment, a bullet or a quote mark.
 pub fn statement_of(line: &str) -> String {
+    if let Some(statement) = narration::statement_of(line) {
+        return statement.to_owned();
+    }
     line::Line::tokenize(1, line)
         .map_or_else(|_| line.trim().to_owned(), |line| line.statement_text().to_owned())
 }

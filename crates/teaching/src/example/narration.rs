@@ -93,7 +93,7 @@ impl<'text> NarrationLine<'text> {
     fn of(line: &'text str) -> Option<Self> {
         let statement = without_comment(strip_bullets(line));
         let (keyword, rest) = statement.split_once(char::is_whitespace).unwrap_or((statement, ""));
-        let narration = match keyword.to_ascii_lowercase().as_str() {
+        let narration = match keyword.to_ascii_lowercase().trim_end_matches(':') {
             _ if rest.trim_start().starts_with('=') => return None,
             "say" => Self::Say(rest.trim()),
             "view" => Self::View(rest.trim()),
@@ -101,6 +101,11 @@ impl<'text> NarrationLine<'text> {
         };
         Line::tokenize(1, line).and_then(wording::parse).is_err().then_some(narration)
     }
+}
+
+/// Returns a `say` or `view` line without its bullet and its comment, or `None` for any other line.
+pub(super) fn statement_of(line: &str) -> Option<&str> {
+    NarrationLine::of(line).map(|_| without_comment(strip_bullets(line)))
 }
 
 fn find_view(line: u32, name: &str) -> Result<View, ExampleError> {

@@ -27,8 +27,6 @@ pub(super) enum Wording {
     Explicit,
     /// `writes a to b`, in which either word can be the key. The module `write_order` decides.
     To,
-    /// `writes a to b`, where the other lines fit both readings.
-    AmbiguousTo,
 }
 
 /// A parsed request. Its person, key and nodes are still words, which have not been checked against the cluster.

@@ -209,15 +209,7 @@ impl RingLayout {
                 return Err(parsed.error(reason, sample.as_deref().unwrap_or(NODES_SAMPLE)));
             }
         };
-        let mut replicas = Vec::new();
-        for name in replica_names {
-            let node = cast.node(line, name, cast.initial_node_count.into())?;
-            if replicas.contains(&node) {
-                let reason = text!("This node appears twice in the line.");
-                return Err(line.error_with_sample(name, reason));
-            }
-            replicas.push(node);
-        }
+        let replicas = named_replicas(line, replica_names, cast)?;
         if replicas.len() != usize::from(n) {
             return Err(parsed.error(
                 text!("N is {n}, so a key needs that many replicas."),
@@ -267,6 +259,24 @@ impl RingLayout {
         }
         Err(met)
     }
+}
+
+/// Returns the nodes that a line such as `x on B C D` names.
+pub(super) fn named_replicas(
+    line: &Line,
+    names: &[Token],
+    cast: &Cast,
+) -> Result<Vec<NodeId>, ExampleError> {
+    let mut replicas = Vec::new();
+    for name in names {
+        let node = cast.node(line, name, cast.initial_node_count.into())?;
+        if replicas.contains(&node) {
+            let reason = text!("This node appears twice in the line.");
+            return Err(line.error_with_sample(name, reason));
+        }
+        replicas.push(node);
+    }
+    Ok(replicas)
 }
 
 /// Returns the length of the arc that ends at position `end`: the distance from the nearest preceding position in

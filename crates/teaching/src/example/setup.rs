@@ -4,20 +4,22 @@
 //! `x = v0`. The remaining lines are its actions, such as `Ann reads x`. The `Cast` holds the names of the example's
 //! nodes, people and keys.
 
-use ringside_lab::Scenario;
+use std::collections::BTreeMap;
+
 use ringside_lab::format::{Reason, capitalised, shortened};
 use ringside_lab::scenario::{DeclaredKey, LatencyModel, Tokens};
+use ringside_lab::{Lab, Scenario};
 use ringside_language::text;
 use ringside_store::crdt::{DataType, TypeError, Update};
 use ringside_store::settings::{Holder, Order, ReadRepair};
-use ringside_store::{Duration, Operation};
+use ringside_store::{Duration, NodeId, Operation};
 
 use super::cast::Cast;
 use super::cursor::MINUS_SIGNS;
 use super::cursor::Number;
 use super::error::{ExampleError, Suggestion};
 use super::line::Line;
-use super::ring::RingLayout;
+use super::ring::{RingLayout, named_replicas};
 use super::statement::{Mechanism, ParsedLine, Statement};
 
 /// The latency of every message, between nodes or between a person and a node. It is as short as in a local network, so
@@ -146,7 +148,39 @@ pub(super) fn scenario(
         scenario.store.hints.holder = Holder::Coordinator;
     }
     scenario.cluster.tokens = Tokens::Placed(ring_layout.ring_tokens);
+    keep_keys_in_place(lines, cast, &mut scenario)?;
     Ok(scenario)
+}
+
+/// Gives every placed key tokens of its own, if the tokens of one key have changed the replicas of another.
+fn keep_keys_in_place(
+    lines: &[ParsedLine],
+    cast: &Cast,
+    scenario: &mut Scenario,
+) -> Result<(), ExampleError> {
+    if scenario.keys.iter().all(|declared| declared.on.is_empty()) {
+        return Ok(());
+    }
+    let mut wanted = BTreeMap::new();
+    for ParsedLine { line, statement, .. } in lines {
+        if let Statement::KeyOnNodes { key, nodes } = statement {
+            wanted.insert(cast.key_spelling(key), named_replicas(line, nodes, cast)?);
+        }
+    }
+    // A scenario that cannot be opened is reported when its actions are scheduled.
+    let Ok(lab) = Lab::open(scenario.clone()) else { return Ok(()) };
+    let is_in_place = |(key, replicas): (&String, &Vec<NodeId>)| {
+        lab.cluster().preference_list(&lab.key(key))[..] == replicas[..]
+    };
+    if !wanted.iter().all(is_in_place) {
+        for declared in &mut scenario.keys {
+            if let Some(replicas) = wanted.remove(&declared.key) {
+                declared.at = None;
+                declared.on = replicas;
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Records the declared type of each key, and checks that all starting values and requests suit their key's type.

@@ -3,7 +3,7 @@
 use ringside_language::{Label, label};
 
 use super::error::ExampleError;
-use super::line::{Line, Token};
+use super::line::{Line, Token, TokenKind};
 
 /// Something that a line may be about.
 pub(super) struct Topic {
@@ -187,8 +187,11 @@ const TOPICS: &[Topic] = &[
 
 /// Returns the first topic that one of the tokens suggests, with that token.
 pub(super) fn topic_of(tokens: &[Token]) -> Option<(&'static Topic, &Token)> {
+    // The value in `x = new` says nothing about the topic.
+    let is_value = |index: usize| index > 0 && tokens[index - 1].kind == TokenKind::Equals;
+    let words = (0..tokens.len()).filter(|index| !is_value(*index)).map(|index| &tokens[index]);
     let by_word = TOPICS.iter().find_map(|topic| {
-        let word = tokens.iter().find(|token| token.is_any_keyword(topic.words))?;
+        let word = words.clone().find(|token| token.is_any_keyword(topic.words))?;
         let is_read_repair = topic.words == READ_REPAIR.words
             && tokens.iter().any(|token| token.is_any_keyword("read reads"));
         Some((if is_read_repair { &READ_REPAIR } else { topic }, word))

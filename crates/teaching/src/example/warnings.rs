@@ -271,13 +271,6 @@ fn about_write(line: &Line, request: &Request, cast: &Cast, uses: &KeyUses<'_>) 
             text!("This word is not read as a node here. Use “via” to choose the coordinator.");
         return Some(line.warning(word_after_to, reason));
     }
-    if request.wording == Wording::AmbiguousTo {
-        let reason = text!(
-            "This word is read as the key, and “{value}” as the value. To leave no doubt, write the key, “=” and the value.",
-            value = displayed_word(&value.text)
-        );
-        return Some(line.warning(key, reason));
-    }
     let is_formula = value.kind == TokenKind::Word
         && value.text.split_once(['+', '-', '*']).is_some_and(|(left, right)| {
             left.to_lowercase() == key.lowercase() && right.parse::<u64>().is_ok()

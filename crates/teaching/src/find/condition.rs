@@ -134,9 +134,11 @@ fn parse_name_and_filters(arguments: &[&str]) -> Result<Trigger, ConditionError>
 /// Resolves a typed name or an alias to the condition's name in files.
 fn canonical_name(name: &str) -> Result<&'static str, ConditionError> {
     let normalized = name.trim().replace('-', "_").to_lowercase();
-    // The JSON of `ringside quorum` has these names for the same anomalies.
     let normalized = match normalized.as_str() {
+        // Files call a lost write `lost_update`, but a user who types that means a lost update.
         "lost_write" => "lost_update",
+        "lost_update" => "overwritten",
+        // The JSON of `ringside quorum` has these names for the same anomalies.
         "own_write_missed" => "missed_write",
         "siblings" => "conflict",
         other => other,
@@ -158,6 +160,12 @@ mod tests {
             assert_eq!(condition.name(), stored_name);
             assert_eq!(parse(&[to_json(&condition)]), Ok(condition));
         }
+    }
+
+    #[test]
+    fn a_typed_lost_update_is_an_overwrite_and_a_stored_one_a_lost_write() {
+        assert_eq!(parse(&["lost-update"]), parse(&["overwritten"]));
+        assert_eq!(parse(&[r#"{"lost_update": {}}"#]), parse(&["lost-write"]));
     }
 
     #[test]

@@ -132,6 +132,16 @@ fn a_link_whose_run_has_a_swapped_write_opens_its_text_with_the_right_answers() 
 }
 
 #[test]
+fn a_stored_link_keeps_the_reading_of_an_ambiguous_write_and_places_its_keys_again() {
+    let tab = Browser::default().open(include_str!("ambiguous-write-link.txt").trim());
+    assert_says(&*editor(&tab).text, "Ann writes milk = cart");
+    assert_eq!(answers(&tab), ["ok"]);
+    let tab = Browser::default().open(include_str!("misplaced-key-link.txt").trim());
+    assert_eq!(answers(&tab), ["A: 1; B: 1; C: 1"]);
+    assert_says(tab.notice(), "a key on other replicas");
+}
+
+#[test]
 fn a_history_has_verdicts_and_a_picture() {
     let tab = typed("P1: W(x)a\nP2: W(x)b\nP3: R(x)a R(x)b\nP4: R(x)b R(x)a");
     assert_says(

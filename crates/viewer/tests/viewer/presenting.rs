@@ -167,3 +167,15 @@ fn the_versions_of_two_famous_figures_all_fit_on_stage() {
         assert!(!texts.iter().any(|text| text.contains("via Ann")), "she is no node: {texts:?}");
     }
 }
+
+#[test]
+fn in_any_view_the_headline_of_a_question_is_its_answer() {
+    for view in ["Versions", "Merkle trees"] {
+        let mut tab = presenting(&format!(
+            "R=1 W=1\nx = old\nview {view}\nAnn writes x = new, lost to C\nBen reads x from C ?"
+        ));
+        (0..3).for_each(|_| play_line(&mut tab));
+        let (headline, _) = lines(&tab);
+        assert!(headline.contains("Ben") && headline.contains("old"), "{view}: {headline}");
+    }
+}

@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use ringside_language::text;
-use ringside_teaching::example::{MAX_LINES, statement_without_answer};
+use ringside_teaching::example::{MAX_LINES, before_comment, statement_without_answer};
 use ringside_viewer::modes::example::{ExampleFrame, ExampleMessage, LineAnswer, Subject};
 use web_sys::{Element, HtmlTextAreaElement};
 use yew::prelude::*;
@@ -92,7 +92,7 @@ fn row(frame: &ExampleFrame, line: &str, number: u32) -> Html {
     );
     // A comment or an expected answer may give the answer away. Bars keep their indentation, which is their time.
     let line = match (frame.is_presenting, frame.subject == Subject::Bars) {
-        (true, true) => line.split('#').next().unwrap_or_default().to_owned(),
+        (true, true) => before_comment(line).to_owned(),
         (true, false) => statement_without_answer(line),
         (false, _) => line.to_owned(),
     };

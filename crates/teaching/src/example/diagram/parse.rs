@@ -8,7 +8,7 @@ use ringside_sorted::sort_by_key;
 
 use super::{EventDiagram, EventQuestion, TimedEvent, named_messages};
 use crate::example::error::{ExampleError, Suggestion};
-use crate::example::line::{ARROWS, Line, MAX_LINES, normalized, strip_bullets};
+use crate::example::line::{ARROWS, Line, MAX_LINES, before_comment, normalized, strip_bullets};
 use crate::example::puzzle_lines::refusal;
 use crate::example::{TextbookHistory, statement};
 
@@ -27,7 +27,7 @@ enum DiagramLine<'text> {
 
 /// Returns a line without its bullet, its comment and its final full stop, and with one spelling of arrows.
 fn clean(line: &str) -> String {
-    let statement = strip_bullets(line).split('#').next().unwrap_or_default();
+    let statement = before_comment(strip_bullets(line));
     let statement = statement.trim_end().trim_end_matches(['.', ';']).to_owned();
     ARROWS.iter().fold(statement, |statement, arrow| statement.replace(arrow, "->"))
 }

@@ -15,7 +15,7 @@ use ringside_lab::scenario::MAX_EXAMPLE_BYTES;
 use ringside_language::text;
 
 use super::error::{ExampleError, Suggestion, Warning};
-use super::line::{check_size_and_characters, normalized, strip_bullets};
+use super::line::{before_comment, check_size_and_characters, normalized, strip_bullets};
 use super::narration::explain_misplaced;
 use super::{line::Line, statement};
 use crate::ordering::{Consistency, ExplainedVerdict, holds_from_zero};
@@ -241,7 +241,7 @@ fn keys_appear_to_start_at_zero(history: &History<Datum, Datum>) -> bool {
 /// Strips a leading byte order mark or bullet, a `#` comment and any final full stop from a line.
 fn strip_decoration(line: &str) -> &str {
     let line = strip_bullets(line.trim_start_matches('\u{feff}'));
-    line.split('#').next().unwrap_or_default().trim_end().trim_end_matches('.')
+    before_comment(line).trim_end().trim_end_matches('.')
 }
 
 /// If `line` begins with `keyword`, returns the rest of the line. A colon or a comma may follow the keyword. But in

@@ -7,14 +7,16 @@ use ringside_language::text;
 
 use super::TextbookHistory;
 use crate::example::error::{Warning, displayed_word};
-use crate::example::line::strip_bullets;
+use crate::example::line::{before_comment, strip_bullets};
 use crate::example::warnings::{MAX_WARNINGS, attached_comment_reason, misspelt_key_reason};
 use crate::ordering::{notation, notation_with_process};
 
 /// Lists the warnings for a history that was parsed from `text`.
 pub(super) fn find(typed: &TextbookHistory, text: &str) -> Vec<Warning> {
     let about_comments = text.lines().zip(1..).filter_map(|(line, number)| {
-        let (before, _) = strip_bullets(line).split_once('#')?;
+        let line = strip_bullets(line);
+        let before = before_comment(line);
+        line[before.len()..].strip_prefix('#')?;
         let word = before.rsplit(char::is_whitespace).next()?;
         let is_attached = word.ends_with(char::is_alphanumeric);
         is_attached.then(|| Warning::new(number, word, attached_comment_reason()))

@@ -131,10 +131,16 @@ fn apply(line: &Line, pattern: &'static str, replacement: &str) -> Option<Line> 
 fn two_lines_error(first: &Line, second: &Line, are_both_meant: bool) -> ExampleError {
     let line = first.number;
     let [first, second] = [first, second].map(Line::statement_text);
-    let reason = if are_both_meant {
-        text!("Each statement needs a line of its own. Type “{first}”, and below it “{second}”.")
-    } else {
-        text!("This line has two meanings. Type either “{first}” or “{second}”.")
-    };
+    if !are_both_meant {
+        return two_meanings_error(line, first, second);
+    }
+    let reason =
+        text!("Each statement needs a line of its own. Type “{first}”, and below it “{second}”.");
+    ExampleError { line, word: String::new(), reason, suggestion: Suggestion::Nothing }
+}
+
+/// Refuses the line with this number, and gives a statement for each of its two meanings.
+pub(super) fn two_meanings_error(line: u32, first: &str, second: &str) -> ExampleError {
+    let reason = text!("This line has two meanings. Type either “{first}” or “{second}”.");
     ExampleError { line, word: String::new(), reason, suggestion: Suggestion::Nothing }
 }

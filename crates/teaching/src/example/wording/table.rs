@@ -30,6 +30,7 @@ pub(super) const WORDINGS: &[(&str, &str)] = &[
         "$name updates/changes/overwrites/stores $key =/to/with $value ...",
         "$name writes $key = $value",
     ),
+    ("$name inserts/saves/creates $key = $value ...", "$name writes $key = $value"),
     ("$name increments/increases $key by $number ...", "$name adds $number to $key"),
     ("$name decrements/decreases $key by $number ...", "$name subtracts $number from $key"),
     ("$name increments the? counter? $key ...", "$name adds 1 to $key"),
@@ -189,6 +190,7 @@ pub(super) const WORDINGS: &[(&str, &str)] = &[
         "compare/exchange the? merkle? trees/tree/hashes of/between? $node and/with/, $node2",
         "sync $node $node2",
     ),
+    ("compare $node and/with/, $node2", "sync $node $node2"),
     ("$node and/, $node2 compare/exchange their? merkle? trees/hashes", "sync $node $node2"),
     ("deliver/replay/hand_off the/all? hints", "deliver hints"),
     ("the? hints are/get? delivered/replayed", "deliver hints"),
@@ -258,6 +260,10 @@ pub(super) const WORDINGS: &[(&str, &str)] = &[
     ("$name removes $key", "$name deletes $key OR $name removes $key from …"),
     ("remove $name", "leave $name OR Ann deletes $name"),
     ("$node is/becomes unreachable/unavailable", "crash $node OR partition others | $node"),
+    (
+        "$node is/was lost/gone/stolen/destroyed for_good/forever/permanently?",
+        "crash $node OR leave $node",
+    ),
     ("$node rejoins/returns the_cluster?", "restart $node OR heal"),
     (
         "the? network? partition/split between $node and $node2",

@@ -432,7 +432,16 @@ impl LinePlayer {
             (true, false) => OpenQuestions::AnswersHidden,
             (true, true) => OpenQuestions::AnswersShown,
         };
+        // The captions of the other views do not say what a read has returned, or that a request has failed.
+        let has_answer_to_tell = self.current_step().is_some_and(|step| {
+            let result = self.answer_of(step).and_then(Answer::request_result);
+            step.is_question
+                || result.is_some_and(|result| {
+                    result.operation == Operation::Get || result.status != Status::Ok
+                })
+        });
         let has_caption = frame.is_answer_hidden
+            || has_answer_to_tell
             || (matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring)
                 && !session.layout.shows_ranges());
         let caption = has_caption.then(|| self.caption(snapshot, frame));

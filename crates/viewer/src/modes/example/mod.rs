@@ -39,7 +39,7 @@ use ringside_lab::story::View;
 use ringside_lab::{Command, Lab, Scenario};
 use ringside_language::text;
 use ringside_teaching::example::{
-    ExampleError, STARTERS, Suggestion, normalized, text_only_scenario,
+    ExampleError, STARTERS, Suggestion, normalized, text_only_scenario, with_stored_readings,
 };
 
 use crate::environment::Deadline;
@@ -140,8 +140,8 @@ impl Editor {
     }
 
     /// Opens the example that the current run was compiled from at a step, or opens the draft if the run has no example.
-    /// Opens nothing if the run no longer matches its example. But a run with a swapped write is replaced by the run of
-    /// its text.
+    /// Opens nothing if the run no longer matches its example. But a run with a swapped write or a misplaced key is
+    /// replaced by the run of its text.
     fn resume(&mut self, session: &mut Session, step: ExampleStep) {
         session.guide.end_example();
         let scenario = session.run.scenario.clone();
@@ -149,8 +149,12 @@ impl Editor {
             self.last_valid_text = None;
             return self.load_draft(session, Draft::read(&session.environment.storage));
         };
-        let parse =
-            |care| ParsedText::parse(example.text.as_str().into(), text!("My example"), care);
+        // A link from an earlier version can have a write that fits both readings.
+        let stored_writes = writes(&scenario);
+        let text = with_stored_readings(&example.text, &|key, value| {
+            stored_writes.iter().any(|write| write.0.eq_ignore_ascii_case(key) && write.1 == value)
+        });
+        let parse = |care| ParsedText::parse(text.as_str().into(), text!("My example"), care);
         let Ok((parsed, compiled_scenario)) = parse(Care::Exact) else { return };
         if session.run.timeline.has_commands() {
             return;
@@ -162,12 +166,19 @@ impl Editor {
         if !compiled_scenario.has_same_run(&scenario) {
             if parse(Care::Preview).is_ok_and(|(_, preview)| preview.has_same_run(&scenario)) {
                 // The tab was reloaded while the user was typing.
-                self.load_text(session, &example.text);
+                self.load_text(session, &text);
                 self.move_to(session, step.line);
             } else if has_swapped_write(&scenario, &compiled_scenario) {
-                self.load_text(session, &example.text);
+                self.load_text(session, &text);
                 session.notify(Notice::info(text!(
                     "This link’s run had swapped the key and the value of a write, so the example was run again."
+                )));
+            } else if scenario.cluster == compiled_scenario.cluster
+                && scenario.keys != compiled_scenario.keys
+            {
+                self.load_text(session, &text);
+                session.notify(Notice::info(text!(
+                    "This link’s run had a key on other replicas than its line says, so the example was run again."
                 )));
             }
             return;
