@@ -1,13 +1,13 @@
 //! The sentences that "Why?" shares with the caption, and with the reasons of typed examples.
 
 use ringside_language::{count, text};
-use ringside_sim::Loss;
+use ringside_sim::{Loss, Outcome};
 use ringside_store::NodeId;
 use ringside_store::version::Siblings;
 
 use crate::analysis::votes::{CoordinatorFault, MissingVote, has_pending_replicas};
-use crate::analysis::{Disagreement, DroppedWrite, Tiebreak, Unconfirmed};
-use crate::format::{capitalised, short_value};
+use crate::analysis::{Disagreement, DroppedWrite, OperationAnalysis, Tiebreak, Unconfirmed};
+use crate::format::{capitalised, client_name, short_value};
 use crate::lab::Lab;
 use crate::observers::OperationRecord;
 
@@ -32,6 +32,28 @@ pub(crate) fn unconfirmed_write(write_name: &str, why: Unconfirmed) -> String {
     }
 }
 
+/// Says how the siblings of a read have arisen, if a write was not confirmed or if several people have written them.
+pub(crate) fn cause_of_siblings(analysis: &OperationAnalysis<'_>) -> Option<String> {
+    if let Some((write, Unconfirmed::Failed | Unconfirmed::NoReply)) = analysis.unconfirmed_write()
+    {
+        let what = payload_name(write);
+        return Some(if matches!(write.outcome(), Some(Outcome::Silence)) {
+            text!("The write of {what} got no reply, but it stayed on a replica.")
+        } else {
+            text!("The write of {what} failed, but it stayed on a replica.")
+        });
+    }
+    let writers: Vec<String> =
+        analysis.returned_writes().map(|write| client_name(write.client())).collect();
+    writers.iter().any(|writer| *writer != writers[0]).then(|| match analysis.parent_value() {
+        Some(parent) => text!(
+            "Each writer replaced {parent} without seeing the other write.",
+            parent = short_value(parent.as_str())
+        ),
+        None => text!("Neither writer had seen the other write.").to_owned(),
+    })
+}
+
 /// Says why last write wins dropped a write. `name_of` names a write.
 pub(crate) fn dropped_write(
     dropped: &DroppedWrite<'_>,
@@ -40,6 +62,15 @@ pub(crate) fn dropped_write(
     let lost = name_of(dropped.loser);
     let won = name_of(dropped.winner);
     match dropped.tiebreak {
+        Tiebreak::SameTimestamp if !dropped.is_lost => text!(
+            "Last write wins: {won} and {lost} have the same timestamp, and a tie-break decides that {lost} is replaced."
+        ),
+        Tiebreak::SkewedClock if !dropped.is_lost => text!(
+            "Last write wins: {lost} came after {won}, but it got an earlier timestamp, so it is replaced."
+        ),
+        Tiebreak::LaterTimestamp if !dropped.is_lost => {
+            text!("Last write wins: {won} has the later timestamp, so {lost} is replaced.")
+        }
         Tiebreak::SameTimestamp => text!(
             "Last write wins: {won} and {lost} have the same timestamp, and a tie-break decides that {lost} is lost."
         ),

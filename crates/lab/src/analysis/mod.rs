@@ -19,7 +19,7 @@ use ringside_store::{Instant, NodeId, RequestId, Value};
 
 use crate::lab::Lab;
 use crate::observers::metrics::Write;
-use crate::observers::{Anomaly, OperationRecord, VersionRule};
+use crate::observers::{Anomalies, Anomaly, OperationRecord, VersionRule};
 pub(crate) use surprises::{Disagreement, DroppedWrite, SeenWrite, Tiebreak};
 
 /// The number of other operations on the key that an analysis examines. It is exceeded only to reach an earlier write.
@@ -31,6 +31,8 @@ pub(crate) struct OperationAnalysis<'run> {
     /// The nodes whose answers counted towards the quorum, in the order of their answers.
     pub(crate) voters: Vec<NodeId>,
     pub(crate) anomalies: &'run [Anomaly],
+    /// The anomalies of all operations.
+    run_anomalies: &'run Anomalies,
     /// The latest other operations on the key that began before this operation ended, the latest first.
     pub(crate) others: Vec<&'run OperationRecord>,
     /// The time on a correct wall clock when the operation began.
@@ -90,9 +92,10 @@ impl<'run> OperationAnalysis<'run> {
                 break;
             }
         }
-        let anomalies = lab.checker.anomalies.for_request(operation.request);
+        let run_anomalies = &lab.checker.anomalies;
+        let anomalies = run_anomalies.for_request(operation.request);
         let wall_time = operation.invoked.at + lab.cluster().time_of_day();
-        Self { operation, voters, anomalies, others, wall_time }
+        Self { operation, voters, anomalies, run_anomalies, others, wall_time }
     }
 
     /// Whether the analysis has reached its limit, so that it may have left out older operations on the key.
@@ -110,7 +113,7 @@ impl<'run> OperationAnalysis<'run> {
     pub(crate) fn is_lost(&self, lab: &Lab) -> bool {
         let OperationRecord { request, key, dot, .. } = &self.operation;
         let is_held = |versions: &Siblings| dot.is_some_and(|dot| versions.contains(dot));
-        self.anomalies.iter().any(|anomaly| matches!(anomaly, Anomaly::Lost { .. }))
+        self.run_anomalies.is_lost(*request)
             && !lab.cluster().nodes().any(|view| {
                 !lab.cluster().is_gone(view.id) && view.disk.get(key).is_some_and(is_held)
             })

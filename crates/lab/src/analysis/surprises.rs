@@ -24,6 +24,8 @@ pub(crate) struct DroppedWrite<'run> {
     pub(crate) loser: &'run OperationRecord,
     pub(crate) winner: &'run OperationRecord,
     pub(crate) tiebreak: Tiebreak,
+    /// Whether the oracle counts the loser as lost. It does not after an ordinary overwrite.
+    pub(crate) is_lost: bool,
 }
 
 /// How last write wins chose between two writes.
@@ -119,7 +121,8 @@ impl<'run> OperationAnalysis<'run> {
         } else {
             Tiebreak::LaterTimestamp
         };
-        Some(DroppedWrite { loser, winner, tiebreak })
+        let is_lost = self.run_anomalies.is_lost(loser.request);
+        Some(DroppedWrite { loser, winner, tiebreak, is_lost })
     }
 
     /// Lists the writes that a read's result includes, the latest first. For a counter or a set, these are the updates

@@ -6,8 +6,9 @@ use ringside_language::text;
 use ringside_sim::{ClientId, Entry, EntryKind, Intervention};
 use ringside_store::{Duration, Event, HintRefusal, Instant, Key, NodeId, RequestId};
 
+use super::ring_reports::MAX_LISTED;
 use crate::faults::{ActiveFaults, Transition};
-use crate::format::configured_duration;
+use crate::format::{client_text, configured_duration, first_few};
 use crate::lab::Lab;
 
 /// Why a write does not reach a replica as a hint.
@@ -75,7 +76,7 @@ pub(super) struct HintFates {
     /// For each request of the user, write and target, what held up the hint when the request began.
     held_up: BTreeMap<(RequestId, RequestId, NodeId), Obstacle>,
     /// The hints that were refused or wiped since the last delivery.
-    unreported: BTreeSet<(NodeId, Obstacle)>,
+    unreported: BTreeSet<(NodeId, Obstacle, Key)>,
 }
 
 impl HintFates {
@@ -100,7 +101,8 @@ impl HintFates {
             EntryKind::Intervention(Intervention::Wipe(node)) => {
                 let wiped = self.waiting.extract_if(.., |(holder, _), _| holder == node);
                 for ((_, target), hints) in wiped.collect::<Vec<_>>() {
-                    self.unreported.extend(hints.first().map(|_| (target, Obstacle::Wiped)));
+                    let keys = hints.iter().map(|hint| hint.key.clone());
+                    self.unreported.extend(keys.map(|key| (target, Obstacle::Wiped, key)));
                     self.lose(hints, target, Obstacle::Wiped, entry.number);
                 }
             }
@@ -118,11 +120,13 @@ impl HintFates {
 
     fn observe_event(&mut self, entry: &Entry, node: NodeId, event: &Event) {
         match event {
-            Event::HintRefused { request, target, why, .. } if ClientId::of(*request).is_user() => {
+            Event::HintRefused { request, key, target, why }
+                if ClientId::of(*request).is_user() =>
+            {
                 let is_late = *why == HintRefusal::Window;
                 let obstacle = if is_late { Obstacle::AfterWindow } else { Obstacle::Full };
                 self.missing.insert((*request, *target), (obstacle, entry.number));
-                self.unreported.insert((*target, obstacle));
+                self.unreported.insert((*target, obstacle, key.clone()));
             }
             Event::HintKept { request, key, target, .. } if ClientId::of(*request).is_user() => {
                 let hints = self.waiting.entry((node, *target)).or_default();
@@ -173,9 +177,21 @@ impl HintFates {
     /// Describes the hints that a delivery at `now` does not bring to their replicas.
     pub(super) fn describe_undelivered(&mut self, now: Instant) -> Vec<String> {
         let mut undelivered = std::mem::take(&mut self.unreported);
-        undelivered.extend(self.obstacles(now).map(|(target, _, obstacle)| (target, obstacle)));
-        let obstacles = undelivered.iter().filter(|(_, obstacle)| *obstacle != Obstacle::Waiting);
-        obstacles.map(|(target, obstacle)| obstacle.describe(&target.to_string())).collect()
+        let held_up = self.obstacles(now).filter(|(.., obstacle)| *obstacle != Obstacle::Waiting);
+        undelivered
+            .extend(held_up.map(|(target, hint, obstacle)| (target, obstacle, hint.key.clone())));
+        let undelivered = Vec::from_iter(undelivered);
+        let mut sentences = Vec::new();
+        for alike in undelivered.chunk_by(|one, other| (one.0, one.1) == (other.0, other.1)) {
+            let (target, obstacle, _) = alike[0];
+            let keys: Vec<String> = alike.iter().map(|(.., key)| client_text(key.name())).collect();
+            sentences.push(obstacle.describe(&text!("{target} (key {key})", key = keys[0])));
+            if keys.len() > 1 {
+                let others = first_few(&keys[1..], MAX_LISTED);
+                sentences.push(text!("The same holds for {others}."));
+            }
+        }
+        sentences
     }
 
     /// Returns why a write had not reached `target` as a hint when a read began at the journal entry `read_start`. It

@@ -200,6 +200,9 @@ impl ReadExplainer<'_> {
         let read_start = self.analysis.operation.invoked.number;
         let erasure_at = |node: NodeId| self.recorder.erasures.of(write, node, read_start);
         let mut holders = write.replicas_stored_before(read_start);
+        holders.extend(self.recorder.erasures.wiped_holders(write, read_start));
+        ringside_sorted::sort_few(&mut holders);
+        holders.dedup();
         if holders.iter().any(|node| erasure_at(*node).is_none()) {
             holders.retain(|node| self.analysis.voters.contains(node));
         }

@@ -69,7 +69,7 @@ impl Recorder {
             answers_to_shows: Vec::new(),
             version_rule: VersionRule::of(&lab.scenario().store),
             has_workload: false,
-            erasures: Erasures::default(),
+            erasures: Erasures::new(lab.scenario()),
             hint_fates: HintFates::new(lab),
             remarks: Remarks::default(),
             syncs: Syncs::new(lab.scenario()),
@@ -97,7 +97,8 @@ impl Recorder {
         self.has_workload
     }
 
-    /// Advances the run like [`Lab::advance_with`], but also returns early after a `show` command, a join or a leave.
+    /// Advances the run like [`Lab::advance_with`], but also returns early after a `show` command, a join or a leave,
+    /// and before a wipe.
     /// Returns `true` if the run has reached `until`.
     pub fn advance(
         &mut self,
@@ -107,7 +108,7 @@ impl Recorder {
         sink: &mut dyn FnMut(&Entry),
     ) -> bool {
         let next_show = self.pending_shows.front().map(|(at, ..)| *at);
-        let stops = [next_show, self.member_changes.next_check()];
+        let stops = [next_show, self.member_changes.next_check(), self.erasures.next_check()];
         let stop_at = stops.into_iter().flatten().fold(until, Instant::min);
         let has_reached_stop = lab.advance_with(stop_at, max_entries, &mut |entry| {
             self.observe(entry);
@@ -115,6 +116,8 @@ impl Recorder {
         });
         if has_reached_stop {
             self.member_changes.check(lab, stop_at);
+            let keys = self.requests.iter().map(|request| &request.record.key);
+            self.erasures.check(lab, stop_at, &keys);
         }
         while has_reached_stop
             && let Some((at, event_index, command)) =

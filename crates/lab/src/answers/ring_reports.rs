@@ -54,6 +54,17 @@ fn arc_name(scenario: &Scenario, start: f64, end: f64) -> String {
     format!("({}, {}]", point_name(scenario, start), point_name(scenario, end))
 }
 
+/// Whether the scenario's numbers tell the ends of an arc apart. They do not between the tokens that place one key.
+fn has_distinct_ends(scenario: &Scenario, start: f64, end: f64) -> bool {
+    point_name(scenario, start) != point_name(scenario, end)
+}
+
+/// Names a range, unless it is too short to have a name.
+fn listed_name(scenario: &Scenario, range: Range) -> Option<String> {
+    has_distinct_ends(scenario, turn_of(range.start), turn_of(range.end))
+        .then(|| range_name(scenario, range))
+}
+
 /// Names a range as an interval that includes only its end: `(13, 16]`.
 pub(super) fn range_name(scenario: &Scenario, range: Range) -> String {
     arc_name(scenario, turn_of(range.start), turn_of(range.end))
@@ -100,8 +111,11 @@ pub(super) struct RingChange<'lab> {
 impl RingChange<'_> {
     /// Reports the ranges, without any key.
     pub(super) fn report(&self, line: u32) -> Report {
-        let ranges = transfers(&self.before, &self.after).into_iter().map(|transfer| Move {
-            what: arc_name(self.lab.scenario(), transfer.start, transfer.end),
+        let scenario = self.lab.scenario();
+        let mut transfers = transfers(&self.before, &self.after);
+        transfers.retain(|transfer| has_distinct_ends(scenario, transfer.start, transfer.end));
+        let ranges = transfers.into_iter().map(|transfer| Move {
+            what: arc_name(scenario, transfer.start, transfer.end),
             from: Some(transfer.from),
             to: Some(transfer.to),
         });
@@ -143,7 +157,7 @@ impl RingChange<'_> {
         let changes = with_node.arcs(self.n).into_iter().filter_map(|(arc, replicas)| {
             let other_replicas = without_node.preference_list(arc.end, self.n);
             let node = other_replicas.iter().find(|node| !replicas.contains(node))?;
-            let range = range_name(self.lab.scenario(), arc);
+            let range = listed_name(self.lab.scenario(), arc)?;
             Some(if joins {
                 text!("{node} gives up {range}")
             } else {
@@ -174,7 +188,7 @@ impl RingChange<'_> {
             }
         }
         let names: Vec<String> =
-            ranges.iter().map(|range| range_name(self.lab.scenario(), *range)).collect();
+            ranges.iter().filter_map(|range| listed_name(self.lab.scenario(), *range)).collect();
         let ranges = match gap {
             Some(_) => first_few(&names, MAX_LISTED),
             None => text!("the whole ring").to_owned(),

@@ -15,7 +15,8 @@ use crate::observers::OperationRecord;
 pub(super) fn of_update(request: &RecordedRequest, earlier: &[&OperationRecord]) -> Vec<String> {
     let record = &request.record;
     // A person's hidden coordinator forwards too, but the user sees only that the person sends the update.
-    let forwarded = request.entries.iter().find_map(|entry| match entry.kind {
+    // If a replica is down, the update is forwarded again, so the last forward counts.
+    let forwarded = request.entries.iter().rev().find_map(|entry| match entry.kind {
         EntryKind::Sent {
             message:
                 Envelope {

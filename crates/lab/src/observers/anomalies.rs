@@ -195,6 +195,11 @@ impl Anomalies {
         self.by_request.get(&request).map_or(&[], Vec::as_slice)
     }
 
+    /// Whether the oracle has counted a write as lost. Nothing else may call a write lost.
+    pub(crate) fn is_lost(&self, write: RequestId) -> bool {
+        self.for_request(write).iter().any(|anomaly| matches!(anomaly, Anomaly::Lost { .. }))
+    }
+
     /// Drops the anomalies that are too old to appear in a checkpoint's journal.
     pub(crate) fn trim_for_checkpoint(&mut self) {
         self.keep_latest(MAX_WORKLOAD_OPERATIONS_AT_CHECKPOINT);

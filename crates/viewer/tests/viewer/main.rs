@@ -37,6 +37,8 @@ mod lesson_hands;
 mod lesson_pictures;
 mod lessons;
 mod loading;
+#[cfg(not(target_arch = "wasm32"))]
+mod lost_writes;
 mod mechanisms;
 mod merkle;
 mod messages;

@@ -1,10 +1,11 @@
 //! "Why?": where it opens, what its card explains, and where closing it leads.
 
+use ringside_lab::Command;
 use ringside_lab::timeline::MarkKind;
 use ringside_viewer::modes::lesson::{LessonMessage, QuestionStage};
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, Message, Shortcut, TimeMessage};
+use ringside_viewer::{LayoutMessage, Mechanism, Message, Shortcut, TimeMessage};
 
 use crate::harness::{A, Browser, C, Tab, assert_says};
 use crate::lessons::{go_to_question, stage};
@@ -142,4 +143,20 @@ fn a_lesson_continues_after_the_card_is_closed() {
     assert_eq!(stage(&tab.model()), Some(QuestionStage::Explain));
     tab.send(LessonMessage::Next);
     assert_ne!(stage(&tab.model()), Some(QuestionStage::Explain));
+}
+
+#[test]
+fn siblings_from_a_failed_write_have_no_second_writer() {
+    let mut tab = Tab::quiet();
+    tab.set_quorum(3, 3, 2);
+    tab.send(Message::SwitchMechanism(Mechanism::ReadRepair, false));
+    let replicas = tab.viewer.lab().cluster().preference_list(&tab.viewer.lab().key("colour"));
+    tab.write_at(replicas[0], "black");
+    tab.play_for_ms(1_000);
+    replicas[1..].iter().for_each(|node| tab.send(Command::Crash(*node)));
+    tab.write_at(replicas[0], "white");
+    replicas[1..].iter().for_each(|node| tab.send(Command::Restart(*node)));
+    tab.write_at(replicas[1], "green");
+    tab.read_at(replicas[1]);
+    assert_says(tab.caption(), "The write of white failed, but it stayed on a replica.");
 }

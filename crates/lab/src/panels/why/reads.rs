@@ -5,7 +5,7 @@ use ringside_store::settings::Order;
 use ringside_store::version::Siblings;
 
 use super::Explainer;
-use super::names::{operation_title, result_name, value_name, version_name, write_name};
+use super::names::{operation_title, result_name, version_name, write_name};
 use super::writes::{describe_arrivals, describe_write_quorum};
 use crate::analysis::delivery::{Arrival, DeliveryState, arrival_before_sibling};
 use crate::analysis::{AcknowledgedWrite, SeenWrite, entries_of};
@@ -108,12 +108,7 @@ impl Explainer<'_> {
                 .push(text!("Neither clock covers the other, so the store keeps both.").to_owned());
             return reasons;
         }
-        reasons.push(match self.analysis.parent_value().map(value_name) {
-            Some(parent) => {
-                text!("Each writer replaced {parent} without seeing the other write.")
-            }
-            None => text!("Neither writer had seen the other write.").to_owned(),
-        });
+        reasons.extend(sentences::cause_of_siblings(&self.analysis));
         let what = payload_name(earlier);
         let who = client_name(later.client());
         match arrival_before_sibling(self.lab, earlier, later) {

@@ -24,7 +24,7 @@ use crate::format::{
 use crate::frame::{OperationFrame, Vote};
 use crate::lab::Lab;
 use crate::observers::{Anomaly, describe_anomalies};
-use crate::sentences::{coordinator_fault, raised_quorum, sloppy_quorum};
+use crate::sentences::{cause_of_siblings, coordinator_fault, raised_quorum, sloppy_quorum};
 
 /// An operation, with the context needed to write its caption.
 pub(super) struct OperationContext<'run> {
@@ -354,15 +354,13 @@ impl OperationContext<'_> {
             return self.stale_read_caption(lab, &value, value_count, missed.last().copied());
         }
         if value_count > 1 {
-            // The parent is the latest acknowledged version that all the siblings replace.
-            let parent = self.analysis.parent_value();
-            let detail = match parent.map(|parent| short_value(parent.as_str())) {
-                Some(parent) => {
-                    text!("Each writer replaced {parent} without seeing the other write.")
-                }
-                None => text!("The store keeps them side by side until a write replaces them.")
-                    .to_owned(),
-            };
+            let has_cause = self.analysis.parent_value().is_some()
+                || self.analysis.unconfirmed_write().is_some();
+            let detail =
+                cause_of_siblings(self.analysis).filter(|_| has_cause).unwrap_or_else(|| {
+                    text!("The store keeps them side by side until a write replaces them.")
+                        .to_owned()
+                });
             return Caption::new(text!("The read gets siblings: {value}."), detail);
         }
         if let Some((write, why)) = self.analysis.unconfirmed_write()

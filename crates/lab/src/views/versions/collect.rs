@@ -21,6 +21,7 @@ use super::{
 };
 use crate::format::vector_clock;
 use crate::lab::Lab;
+use crate::observers::Anomalies;
 use crate::observers::versions::{TimedEvent, VersionEvent};
 use ringside_sorted::sort_by_key;
 
@@ -203,7 +204,14 @@ pub(super) fn lineage(lab: &Lab, key: &Key) -> Lineage {
         actors: actors.iter().map(ToString::to_string).collect(),
         versions: dots_with_generations
             .map(|(dot, &generation)| {
-                describe_version(*dot, &catalog.facts[dot], generation, &actors, order)
+                describe_version(
+                    &lab.checker.anomalies,
+                    *dot,
+                    &catalog.facts[dot],
+                    generation,
+                    &actors,
+                    order,
+                )
             })
             .collect(),
         edges: graph.edges(),
@@ -266,6 +274,7 @@ fn actors(catalog: &VersionCatalog, dots: &[Dot]) -> Vec<Actor> {
 }
 
 fn describe_version(
+    anomalies: &Anomalies,
     dot: Dot,
     facts: &VersionFacts,
     generation: u16,
@@ -294,5 +303,7 @@ fn describe_version(
         wall_time: version.map(|version| version.written),
         rank: version.map(|version| version.rank),
         outcome: facts.outcome,
+        is_lost: facts.outcome == WriteOutcome::Acknowledged
+            && facts.writer.is_some_and(|writer| anomalies.is_lost(writer.request)),
     }
 }

@@ -85,6 +85,8 @@ pub struct LineageVersion {
     pub rank: Option<u64>,
     /// The outcome of the write for its client.
     pub outcome: WriteOutcome,
+    /// Whether the oracle counts the write as lost.
+    pub is_lost: bool,
 }
 
 /// The writer of a version, and the time of the write.

@@ -14,7 +14,7 @@ use crate::format;
 pub(super) fn of_versions(frame: &VersionsFrame, time_of_day: Duration) -> Caption {
     let lineage = &frame.lineage;
     let key = format::short_key(&lineage.key);
-    match (lineage.current.as_slice(), frame.lost.last()) {
+    match (lineage.current.as_slice(), frame.losers.last()) {
         ([], _) if lineage.key.is_empty() => Caption::new(text!("No key is selected."), ""),
         ([], _) => Caption::new(
             text!("No replica has a version of “{key}”."),
@@ -29,7 +29,7 @@ pub(super) fn of_versions(frame: &VersionsFrame, time_of_day: Duration) -> Capti
             rank_rule(),
         ),
         ([winner, ..], Some(loser)) if lineage.order != Order::Dotted => {
-            let caption = lost_write(lineage, *winner, *loser);
+            let caption = of_loser(lineage, *winner, *loser);
             let blame = blame_clock(lineage, [*winner, *loser], time_of_day);
             Caption { detail: blame.unwrap_or(caption.detail), ..caption }
         }
@@ -129,8 +129,9 @@ fn deciding_gap(lineage: &Lineage) -> Option<[usize; 2]> {
     })
 }
 
-fn lost_write(lineage: &Lineage, winner: usize, loser: usize) -> Caption {
+fn of_loser(lineage: &Lineage, winner: usize, loser: usize) -> Caption {
     let is_held = lineage.holders.iter().any(|holder| holder.versions.contains(&loser));
+    let is_lost = lineage.versions[loser].is_lost;
     let is_tie = lineage.versions[winner].wall_time == lineage.versions[loser].wall_time;
     let [winner, loser] = [winner, loser].map(|version| name(lineage, version));
     let point = match lineage.order {
@@ -146,8 +147,10 @@ fn lost_write(lineage: &Lineage, winner: usize, loser: usize) -> Caption {
         text!("A tie-break chooses {winner}, although its writer had not seen {loser}.")
     } else if is_held {
         text!("So {loser} is dropped when the replicas exchange their versions.")
-    } else {
+    } else if is_lost {
         text!("So {loser} is lost, although no later writer had seen it.")
+    } else {
+        text!("So {winner} replaces {loser}.")
     };
     Caption::new(point, detail)
 }

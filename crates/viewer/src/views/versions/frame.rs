@@ -19,7 +19,7 @@ const MAX_HISTORY: usize = 8;
 pub struct VersionsFrame {
     /// All known versions of the key.
     pub lineage: Lineage,
-    /// The current versions and the lost versions that are drawn.
+    /// The current versions and the losers that are drawn.
     pub newest: Vec<usize>,
     /// The generations of the newest versions alone. A false conflict or a wrong clock can make several.
     pub newest_generations: Vec<Vec<usize>>,
@@ -30,8 +30,8 @@ pub struct VersionsFrame {
     /// The number of newest versions that are not drawn.
     pub hidden_newest_count: usize,
     /// The versions that the store drops or has dropped, although no later writer has seen them. They are drawn among
-    /// the newest versions.
-    pub lost: Vec<usize>,
+    /// the newest versions. Only some of them are lost writes.
+    pub losers: Vec<usize>,
     /// Whether the user can merge the siblings now.
     pub can_merge: bool,
     /// Whether the picture says how siblings are related. It does not while a lesson asks a question.
@@ -54,11 +54,11 @@ impl VersionsFrame {
                     && lineage.find(dropped.by).as_ref().is_some_and(is_current)
             })
         };
-        let is_lost = |index: &usize| {
+        let is_loser = |index: &usize| {
             !is_current(index) && (lineage.heads.contains(index) || is_dropped(index))
         };
-        let lost: Vec<usize> = all().filter(is_lost).collect();
-        let front: Vec<usize> = lost.iter().chain(&lineage.current).copied().collect();
+        let losers: Vec<usize> = all().filter(is_loser).collect();
+        let front: Vec<usize> = losers.iter().chain(&lineage.current).copied().collect();
         let mut newest = latest(&front);
         sort_by_lane(&lineage, &mut newest);
 
@@ -83,7 +83,7 @@ impl VersionsFrame {
             generations,
             history,
             hidden_newest_count: hidden_newest,
-            lost,
+            losers,
             can_merge: false,
             compares_clocks: true,
             sides: Vec::new(),

@@ -142,7 +142,7 @@ fn of_versions(text: &str, frame: &VersionsFrame) -> Option<bool> {
         current.iter().map(|index| &versions[*index]).collect();
     let winner_and_loser = |[winner, loser]: [&str; 2]| {
         let winner = current_versions.iter().find(|version| is_version(winner, version))?;
-        let mut lost = frame.lost.iter().rev().map(|index| &versions[*index]);
+        let mut lost = frame.losers.iter().rev().map(|index| &versions[*index]);
         Some((*winner, lost.find(|version| is_version(loser, version))?))
     };
     Some(if text == "No key is selected." {
@@ -180,7 +180,7 @@ fn of_versions(text: &str, frame: &VersionsFrame) -> Option<bool> {
         parts(text, "The write of * came later, but the clock of * was *.")
     {
         let time = |version: &LineageVersion| version.writer.map(|writer| writer.at);
-        let loser = &versions[*frame.lost.last()?];
+        let loser = &versions[*frame.losers.last()?];
         is_version(value, loser) && time(current_versions[0]) < time(loser)
     } else if text.starts_with("Every replica has the siblings now") {
         let mut replicas = frame.lineage.holders.iter().filter(|holder| holder.rank.is_some());

@@ -73,14 +73,16 @@ impl Cards<'_> {
         }
         self.draw_outer_verdict(scene, start_ms);
         let Some(start_ms) = start_ms else { return };
-        let struck = earlier.map_or_default(|earlier| earlier.dots(&earlier.lost));
-        for lost in
-            frame.lost.iter().filter(|lost| !struck.contains(&frame.lineage.versions[**lost].dot))
+        let struck = earlier.map_or_default(|earlier| earlier.dots(&earlier.losers));
+        for loser in frame
+            .losers
+            .iter()
+            .filter(|loser| !struck.contains(&frame.lineage.versions[**loser].dot))
         {
             let beat = VERDICT.delayed(start_ms);
             let moves =
                 [(Move::Appear, beat), (Move::Trace([0.0, self.width() + self.height()]), beat)];
-            self.add_moves(scene, *lost, Piece::Strike, &moves);
+            self.add_moves(scene, *loser, Piece::Strike, &moves);
         }
     }
 

@@ -169,13 +169,14 @@ impl Cards<'_> {
         version_index: usize,
         centre: Point,
     ) {
-        let VersionsFrame { lineage, lost, .. } = self.frame;
+        let VersionsFrame { lineage, losers, .. } = self.frame;
         let version = &lineage.versions[version_index];
         let is_newest = self.frame.newest.contains(&version_index);
-        let is_lost = lost.contains(&version_index);
+        let is_loser = losers.contains(&version_index);
+        let is_lost = is_loser && version.is_lost;
         self.begin_piece(scene, version_index, Piece::Card, centre);
         let origin = Point::default();
-        let paint = if is_newest && !is_lost { Paint::Card } else { Paint::Plain };
+        let paint = if is_newest && !is_loser { Paint::Card } else { Paint::Plain };
         scene.rect(paint, Rect::new(origin, self.width(), self.height()), 14.0);
         let name = value_name(lineage, version_index);
         let coordinator = self.draw_value(scene, marks, version, is_newest);
@@ -186,15 +187,17 @@ impl Cards<'_> {
         let y = if is_in_lower_half { 1.0 } else { -1.0 } * (self.height() / 2.0 + 15.0);
         let location = match holders.len() {
             0 if is_lost => text!("lost").to_owned(),
+            0 if is_loser => text!("replaced").to_owned(),
             0 => String::new(),
             _ => text!("on {nodes}", nodes = format::first_few(&holders, 4)),
         };
         let left = Point::new(6.0 - self.width() / 2.0, y);
         let label = Text::note(left, &location).aligned(Align::Start).bad_if(is_lost);
-        if is_lost {
+        if is_loser {
             self.begin_piece(scene, version_index, Piece::Strike, centre);
             let corner = Point::new(self.width() / 2.0 - 8.0, 8.0 - self.height() / 2.0);
-            scene.line(Paint::Bad, Point::new(-corner.x, -corner.y), corner);
+            let paint = if is_lost { Paint::Bad } else { Paint::Line };
+            scene.line(paint, Point::new(-corner.x, -corner.y), corner);
             if holders.is_empty() {
                 scene.try_text(label.clone());
             }
@@ -221,9 +224,10 @@ impl Cards<'_> {
                 .any(|y| scene.try_text(note(y)));
         }
         let state = match is_newest {
-            // The location already says "lost".
-            _ if is_lost && holders.is_empty() => "",
+            // The location already says "lost" or "replaced".
+            _ if is_loser && holders.is_empty() => "",
             _ if is_lost => text!("will be lost"),
+            _ if is_loser => text!("will be replaced"),
             true if !self.frame.compares_clocks => "",
             true if lineage.current.len() > 1 => text!("sibling"),
             true => text!("current"),
