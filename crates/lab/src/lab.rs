@@ -216,7 +216,7 @@ impl Lab {
     /// Returns a scenario that reproduces the current state: the run's scenario with the user's commands added to its
     /// schedule.
     pub fn to_scenario(&self) -> Scenario {
-        self.run.to_scenario()
+        self.run.to_scenario(self.commands(), self.now())
     }
 
     /// Runs until `until`, including the events that are due at `until`.

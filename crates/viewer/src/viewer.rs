@@ -9,10 +9,10 @@
 use std::any::Any;
 use std::rc::Rc;
 
-use ringside_lab::Lab;
 use ringside_lab::frame::LogLine;
 use ringside_lab::twins::Companion;
 use ringside_lab::views::ring::ShownMessage;
+use ringside_lab::{Lab, Scenario};
 
 use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Environment};
@@ -223,6 +223,11 @@ impl Viewer {
     /// Returns the run at the current moment, which can be a few frames ahead of the view model.
     pub const fn lab(&self) -> &Lab {
         self.session.lab()
+    }
+
+    /// Returns the whole run as a scenario that opens at the current moment.
+    pub fn saved_scenario(&self) -> Scenario {
+        self.session.run.timeline.saved_scenario()
     }
 
     /// Returns the network messages that the ring shows now. Messages that are too fast to follow are left out.

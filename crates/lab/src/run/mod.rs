@@ -161,12 +161,11 @@ impl Run {
         LinkContent { scenario, commands, copied_at: opens_at }
     }
 
-    /// Returns a scenario that reproduces the current state: the run's scenario with the user's commands added to its
-    /// schedule.
-    pub(crate) fn to_scenario(&self) -> Scenario {
+    /// Returns a scenario that reproduces the run up to `until`: the run's scenario with the user's `commands` added to
+    /// its schedule.
+    pub(crate) fn to_scenario(&self, commands: &[(Instant, Command)], until: Instant) -> Scenario {
         let mut scenario = self.scenario.clone();
-        let user_events = self
-            .executed_commands()
+        let user_events = commands
             .iter()
             .map(|(at, command)| Event { at: at.since(Instant::ZERO), command: command.clone() });
         // Commands at the same instant keep their order: scheduled commands come first, as they did in the run.
@@ -182,7 +181,7 @@ impl Run {
                 *number += user_count;
             }
         }
-        scenario.duration = scenario.duration.max(self.now().since(Instant::ZERO));
+        scenario.duration = scenario.duration.max(until.since(Instant::ZERO));
         scenario
     }
 

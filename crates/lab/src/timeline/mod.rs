@@ -25,11 +25,11 @@ use ringside_sorted::{SortedMap, SortedSet};
 use std::collections::VecDeque;
 
 use ringside_sim::EntryKind;
-use ringside_store::{Instant, RequestId};
+use ringside_store::{Duration, Instant, RequestId};
 
 use crate::lab::Lab;
 use crate::run::{CommandError, LinkError};
-use crate::scenario::Command;
+use crate::scenario::{Command, Scenario};
 use crate::verdict::ViolatingAnswer;
 use checkpoints::Checkpoints;
 
@@ -321,6 +321,14 @@ impl Timeline {
     /// Fails if the run is too long for a link.
     pub fn whole_link(&self) -> Result<String, LinkError> {
         self.lab.whole_link(self.furthest)
+    }
+
+    /// Returns the scenario that "Save scenario" writes. It has all commands up to the furthest moment, and opens at the
+    /// present one.
+    pub fn saved_scenario(&self) -> Scenario {
+        let saved_at = Some(self.now().since(Instant::ZERO)).filter(|at| *at > Duration::ZERO);
+        let run = &self.lab.run;
+        Scenario { saved_at, ..run.to_scenario(run.all_commands(), self.furthest) }
     }
 
     /// Seeks to an exact earlier position. `at` and `entries_written` are the values that [`Timeline::now`] and

@@ -8,6 +8,7 @@
 //! A *measurement* runs at full speed, without animation, to collect statistics. A *challenge* is the graded exercise
 //! of a lesson, and it has a time limit in virtual time. A *deadline* limits the real time that a frame may compute.
 
+use ringside_lab::frame::last_user_request;
 use ringside_lab::pace::{
     ExchangeWatcher, Follower, FollowerCue, Preview, SelectionMode, Stretch, Watcher,
     join_news_stretch, next_change_before_rest,
@@ -117,7 +118,9 @@ impl Session {
             Playback::Measuring(_) => self.continue_measuring(&deadline),
             Playback::Playing => {
                 let watched = self.watched_messages();
+                let earlier_latest = last_user_request(self.lab());
                 self.play(now_ms, is_feature_busy || self.awaited_motion().is_some(), &deadline);
+                self.follow_own_requests(earlier_latest);
                 self.is_view_model_outdated |= watched != self.watched_messages();
             }
         }

@@ -41,6 +41,8 @@ pub(crate) enum Arrival {
     ShowMark(Mark),
     /// Select this operation.
     Select(RequestId),
+    /// Select the user's latest request, unless it is this one, which was her latest before the seek.
+    FollowOwnRequests(Option<RequestId>),
     /// Explain this operation.
     Explain(RequestId),
     /// Show the story's step with this index, and start playback if `should_play` is set.
@@ -167,6 +169,7 @@ impl Session {
                 self.reached_mark = Some(mark);
             }
             Arrival::Select(request) => _ = self.select_operation(request),
+            Arrival::FollowOwnRequests(earlier_latest) => self.follow_own_requests(earlier_latest),
             Arrival::Explain(request) => self.post(Message::Explain(request)),
             Arrival::ShowStoryStep { index, should_play, is_ahead } => {
                 self.show_story_step(index);

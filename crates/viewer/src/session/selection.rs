@@ -128,6 +128,23 @@ impl Session {
         }
     }
 
+    /// Lets a selected request of the user give way to her latest one, if time has passed a request since
+    /// `earlier_latest` was the latest.
+    pub(super) fn follow_own_requests(&mut self, earlier_latest: Option<RequestId>) {
+        let is_own =
+            self.selection.operation.is_some_and(|request| ClientId::of(request).is_user());
+        if is_own
+            && !self.guide.is_in_control()
+            && self.layout.panel != Some(SidePanel::Why)
+            && let Some(latest) = frame::last_user_request(self.lab())
+            && Some(latest) != earlier_latest
+            && let Some(key) = self.run.key_of(latest)
+        {
+            self.selection.operation = Some(latest);
+            self.selection.take_key(key);
+        }
+    }
+
     /// Shows the operation that the run has come to, if the view follows the run.
     pub(super) fn follow(&mut self, request: RequestId, key: String) {
         if self.follows_workload()

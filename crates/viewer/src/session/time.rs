@@ -4,6 +4,7 @@
 //! time: its `Goal` says where to go, and its `Arrival` says what to do there. A *branch* is an alternative
 //! continuation of the run, which arises when the user gives a command at an earlier time.
 
+use ringside_lab::frame::last_user_request;
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::timeline::{Column, Drawn, DrawnMessages, Mark, MarkKind};
 use ringside_lab::views::ring::repair_task;
@@ -32,11 +33,9 @@ impl Session {
             TimeMessage::StepBack => self.step(false),
             TimeMessage::ToMoment(at) => {
                 let at = at.min(self.run.timeline.furthest());
-                self.seek_for_user(Goal::Moment(at), Arrival::DoNothing);
+                self.seek_moment(at);
             }
-            TimeMessage::ToEnd => {
-                self.seek_for_user(Goal::Moment(self.run.timeline.furthest()), Arrival::DoNothing);
-            }
+            TimeMessage::ToEnd => self.seek_moment(self.run.timeline.furthest()),
             TimeMessage::ToMark(mark) => self.seek_mark(mark),
             TimeMessage::ToColumn(column)
                 if column.request.is_some() && self.layout.shows_all_keys() =>
@@ -59,6 +58,11 @@ impl Session {
                 self.notice = None;
             }
         }
+    }
+
+    fn seek_moment(&mut self, at: Instant) {
+        let arrival = Arrival::FollowOwnRequests(last_user_request(self.lab()));
+        self.seek_for_user(Goal::Moment(at), arrival);
     }
 
     /// Seeks to a column of the timeline, and selects its request.
@@ -104,6 +108,7 @@ impl Session {
         let now = self.run.timeline.now();
         let reach = if self.lab().workload().on { STEP_REACH_UNDER_TRAFFIC } else { STEP_REACH };
         let drawn = (self.layout.panel != Some(SidePanel::Log)).then(|| self.drawn());
+        let earlier_latest = last_user_request(self.lab());
         let timeline = &mut self.run.timeline;
         let has_stepped = match (drawn, forward) {
             (None, true) => timeline.step(),
@@ -114,6 +119,7 @@ impl Session {
                 timeline.step_back_to_drawn(drawn, earliest)
             }
         };
+        self.follow_own_requests(earlier_latest);
         if !has_stepped {
             self.notify_no_effect(if forward {
                 text!("Nothing is left to happen: no message is in flight.")

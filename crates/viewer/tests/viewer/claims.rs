@@ -2,6 +2,7 @@
 //!
 //! A claim starts on the first screen with traffic, at N = 3, R = 1 and W = 2. To add one, add a row to [`CLAIMS`].
 
+use ringside_lab::scenario::{Distribution, Workload};
 use ringside_lab::settings::{Ask, Order, Truncation};
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, CoordinatorChoice, Duration, Settings};
@@ -18,8 +19,9 @@ use ringside_viewer::views::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::{LayoutMessage, Mechanism, Message, ViewFrame};
 
 use self::Step::{
-    AddNode, Coordinator, Crash, Falls, HasRow, Heal, IsAtMost, LargestShare, Partition, Quorum,
-    Restart, Rises, Says, Set, SharedKeys, Slow, Stays, Switch, Take, Tokens, Wait, Watch,
+    AddNode, Coordinator, Crash, Falls, HasRow, Heal, IsAtMost, LargestShare, Partition,
+    Popularity, Quorum, Restart, Rises, Says, Set, SharedKeys, Slow, Stays, Switch, Take, Tokens,
+    Wait, Watch,
 };
 use crate::harness::{A, B, Tab, assert_says};
 use crate::pictures::scene_texts;
@@ -42,6 +44,7 @@ enum Step {
     /// Changes a field in Settings.
     Set(fn(&mut Settings)),
     SharedKeys,
+    Popularity(Distribution),
     Coordinator(CoordinatorChoice),
     Heal,
     /// Lets this many seconds pass, in which the caption must not flicker.
@@ -152,6 +155,9 @@ const CLAIMS: &[(&str, &[Step])] = &[
     ]),
     ("busy clients conflict without a fault", &[
         Watch(10), SharedKeys, Watch(30), Rises("conflicts"), Says("two clients can write one key at once"),
+    ]),
+    ("a change of popularity is named as such", &[
+        SharedKeys, Watch(20), Popularity(Distribution::Zipf { exponent: 1.5 }), Wait(10), Says("Hot keys (Zipf 1.5)"),
     ]),
     ("a fixed node helps a client to read its own write", &[
         Quorum(3, 1, 1), Watch(60), Coordinator(CoordinatorChoice::Any), Wait(55), Rises("reads that miss their own write"),
@@ -368,6 +374,9 @@ fn take(tab: &mut Tab, step: Step) {
             tab.send(RunMessage::SetVirtualNodes(choice));
         }
         Set(change) => tab.change_settings(change),
+        Popularity(distribution) => {
+            tab.send(Command::Workload(Workload { distribution, ..tab.cluster().workload }));
+        }
         SharedKeys => tab.send(CaseMessage::ShareKeys),
         Coordinator(choice) => tab.send(Command::Coordinator(choice)),
         Heal => tab.send(Command::Heal),

@@ -1,6 +1,6 @@
 //! Files that are opened.
 
-use ringside_lab::{Command, Instant, Scenario};
+use ringside_lab::{Command, Instant};
 use ringside_viewer::state::history::Origin;
 
 use crate::harness::{B, Tab, assert_says, at_ms};
@@ -27,16 +27,26 @@ fn a_saved_run_opens_at_its_moment_with_the_ring_as_it_was() {
     let mut author = Tab::first_visit();
     author.send(Command::Crash(B));
     author.play_to(at_ms(2_000));
-    let saved_at = Some(author.now().since(Instant::ZERO));
     let mut tab = Tab::quiet();
-    tab.drop_file(
-        "run.json",
-        &Scenario { saved_at, ..author.viewer.lab().to_scenario() }.to_json(),
-    );
+    tab.drop_file("run.json", &author.viewer.saved_scenario().to_json());
     tab.wait_until(|model| model.snapshot.replay_progress.is_none());
     assert_eq!((tab.now(), tab.model().playing, tab.is_up(B)), (author.now(), false, false));
     let top = |tab: &Tab| tab.scene().ring.expect("a ring").ring.at(0.0);
     assert!(top(&tab).distance(top(&author)) < 40.0);
+}
+
+#[test]
+fn a_saved_run_keeps_its_moment_without_actions_and_its_later_actions_when_rewound() {
+    let mut author = Tab::quiet();
+    author.play_to(at_ms(2_000));
+    let saved_at =
+        |author: &Tab| author.viewer.saved_scenario().saved_at.map(|at| Instant::ZERO + at);
+    assert_eq!(saved_at(&author), Some(author.now()));
+    author.send(Command::Crash(B));
+    author.scrub_to(at_ms(1_000));
+    assert_eq!(saved_at(&author), Some(at_ms(1_000)));
+    let events = author.viewer.saved_scenario().events;
+    assert!(events.iter().any(|event| event.command == Command::Crash(B)), "{events:?}");
 }
 
 #[test]

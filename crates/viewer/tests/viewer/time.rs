@@ -200,3 +200,27 @@ fn a_verdict_that_is_postponed_follows_without_a_frame() {
     tab.type_key("nowhere");
     assert_eq!(tab.model().snapshot.verdict, KeyVerdict::Unused("nowhere".to_owned()));
 }
+
+#[test]
+fn a_replay_shows_each_request_as_time_passes_it() {
+    let leaps: [fn(&mut Tab); 3] = [
+        |tab| tab.send(TimeMessage::ToEnd),
+        |tab| tab.play_for_ms(5_000),
+        |tab| (0..60).for_each(|_| tab.step()),
+    ];
+    for leap in leaps {
+        let mut tab = Tab::quiet();
+        for value in ["one", "two", "three"] {
+            tab.write_at(A, value);
+            tab.play_for_ms(300);
+        }
+        let columns = tab.model().snapshot.position.columns.clone();
+        let first = columns
+            .iter()
+            .find(|column| column.value.as_ref().is_some_and(|value| value.as_str() == "one"));
+        tab.send(TimeMessage::ToColumn(first.expect("a column").clone()));
+        assert_eq!(tab.operation().value.as_deref(), Some("one"));
+        leap(&mut tab);
+        assert_eq!(tab.operation().value.as_deref(), Some("three"));
+    }
+}

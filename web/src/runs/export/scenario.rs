@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use ringside_lab::{Instant, Scenario};
+use ringside_lab::Scenario;
 use ringside_language::text;
-use ringside_viewer::LayoutMessage;
 use ringside_viewer::state::notice::Notice;
+use ringside_viewer::{LayoutMessage, Viewer};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
@@ -22,12 +22,7 @@ pub(super) fn scenario_button(runtime: &Runtime, scenario: &Rc<Scenario>) -> Htm
         Callback::from(move |_: MouseEvent| {
             let name = files::name(&scenario, ".json");
             // Let any pending jump in time finish first, so that the whole run is saved.
-            let saved_scenario = runtime.read_when_finished(|viewer| {
-                let lab = viewer.lab();
-                let has_begun = lab.now() > Instant::ZERO && !lab.commands().is_empty();
-                let saved_at = has_begun.then(|| lab.now().since(Instant::ZERO));
-                Scenario { saved_at, ..lab.to_scenario() }
-            });
+            let saved_scenario = runtime.read_when_finished(Viewer::saved_scenario);
             match saved_scenario.check().map(|()| saved_scenario.to_json()) {
                 Ok(text) => {
                     // `save_text` starts the download, and returns whether the browser allowed it.

@@ -95,9 +95,18 @@ pub enum Subject {
     ReadShare,
     KeyCount,
     /// The workload apart from these two and its rate.
-    OtherTraffic,
+    OtherTraffic(TrafficAspect),
     /// Anything else.
     Other(Aspect),
+}
+
+/// A part of the workload that can change by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TrafficAspect {
+    Writers,
+    Popularity,
+    Clients,
+    KindsOfWrites,
 }
 
 /// Lists the changes of the run so far, oldest first. The first names the R and W with which the run began.
@@ -246,12 +255,24 @@ fn traffic_changes(
     );
     let Some((old, new)) = old.zip(new).filter(|(old, new)| old != new) else { return vec![rate] };
     let parts = |workload: &Workload| {
-        let rest = Workload { rate: 0.0, read_share: 0.0, keys: 0, ..workload.clone() };
+        let Workload { popular, exponent, delete_share, blind, modify_share, insert_share, .. } =
+            *workload;
+        let kinds =
+            State::KindsOfWrites([delete_share, blind, modify_share, insert_share], workload.ttl);
         [
             (Subject::Other(Aspect::Workload), State::Rate(Some(workload.rate))),
             (Subject::ReadShare, State::ReadShare(workload.read_share)),
             (Subject::KeyCount, State::KeyCount(workload.keys)),
-            (Subject::OtherTraffic, State::OtherTraffic(Box::new(rest))),
+            (Subject::OtherTraffic(TrafficAspect::Clients), State::Clients(workload.clients)),
+            (Subject::OtherTraffic(TrafficAspect::KindsOfWrites), kinds),
+            (
+                Subject::OtherTraffic(TrafficAspect::Popularity),
+                State::Popularity { popular, exponent },
+            ),
+            (
+                Subject::OtherTraffic(TrafficAspect::Writers),
+                State::SharedKeys(workload.shared_keys),
+            ),
         ]
     };
     let old = parts(old);

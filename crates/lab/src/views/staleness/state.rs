@@ -1,8 +1,8 @@
 //! The value that a change gives to its subject, and the short label for it.
 
 use ringside_language::{count, text};
-use ringside_sim::{Intervention, PopularKeys, Workload};
-use ringside_store::{Level, Levels, NodeId, Quorum, Settings};
+use ringside_sim::{Intervention, PopularKeys};
+use ringside_store::{Duration, Level, Levels, NodeId, Quorum, Settings};
 
 use crate::faults::Fault;
 use crate::format::{configured_duration, describe_intervention, percent, rounded, setting_label};
@@ -20,7 +20,14 @@ pub enum State {
     Rate(Option<f64>),
     ReadShare(f64),
     KeyCount(u32),
-    OtherTraffic(Box<Workload>),
+    SharedKeys(bool),
+    Popularity {
+        popular: PopularKeys,
+        exponent: f64,
+    },
+    Clients(u16),
+    /// The shares of deletes, blind writes, read-modify-writes and inserts, and the lifetime of values.
+    KindsOfWrites([f64; 4], Option<Duration>),
     Setting(SettingValue),
     Holds(Fault),
     Ended(Fault),
@@ -73,7 +80,11 @@ impl State {
             Self::Rate(Some(rate)) => text!("{rate} requests/s", rate = rounded(*rate, 1)),
             Self::ReadShare(share) => text!("{share} reads", share = percent(*share)),
             Self::KeyCount(keys) => count!(*keys, "# key", "# keys"),
-            Self::OtherTraffic(workload) => traffic_label(workload),
+            Self::SharedKeys(true) => text!("shared keys").to_owned(),
+            Self::SharedKeys(false) => text!("one writer per key").to_owned(),
+            Self::Popularity { popular, exponent } => popularity_label(*popular, *exponent),
+            Self::Clients(clients) => count!(*clients, "# client", "# clients"),
+            Self::KindsOfWrites(..) => text!("other kinds of writes").to_owned(),
             Self::Setting(SettingValue { path, settings, .. }) => setting_label(path, settings),
             Self::Holds(fault) => fault_label(*fault, true),
             Self::Ended(fault) => fault_label(*fault, false),
@@ -104,16 +115,13 @@ fn quorum_label(names_n: bool, quorum: Quorum, levels: Levels) -> String {
     if names_n { format!("N {}, {label}", quorum.n()) } else { label }
 }
 
-/// Says who writes the traffic's keys, and which keys are popular.
-fn traffic_label(workload: &Workload) -> String {
-    let writers =
-        if workload.shared_keys { text!("shared keys") } else { text!("one writer per key") };
-    let popularity = match workload.popular {
-        PopularKeys::First if workload.exponent == 0.0 => return writers.to_owned(),
-        PopularKeys::First | PopularKeys::Hotspot { .. } => text!("hot keys"),
-        PopularKeys::Newest => text!("newest keys first"),
-    };
-    format!("{writers}, {popularity}")
+fn popularity_label(popular: PopularKeys, exponent: f64) -> String {
+    match popular {
+        PopularKeys::First if exponent == 0.0 => text!("equally popular keys").to_owned(),
+        PopularKeys::First => text!("hot keys (Zipf {exponent})", exponent = rounded(exponent, 2)),
+        PopularKeys::Hotspot { keys, .. } => text!("{share} hot keys", share = percent(keys)),
+        PopularKeys::Newest => text!("newest keys first").to_owned(),
+    }
 }
 
 fn intervention_label(intervention: &Intervention) -> String {

@@ -124,7 +124,7 @@ impl Experiment<'_> {
             (Subject::Quorum, _) => self.of_quorum(before),
             (Subject::Setting(path), _) => self.of_setting(path, before),
             (Subject::Other(Aspect::Coordinator), _) => Claim::always([MissedOwn, Stale], None),
-            (Subject::ReadShare | Subject::KeyCount | Subject::OtherTraffic, _)
+            (Subject::ReadShare | Subject::KeyCount | Subject::OtherTraffic(_), _)
                 if self.lab.workload().shared_keys =>
             {
                 self.of_shared_keys()
@@ -159,7 +159,7 @@ impl Experiment<'_> {
                 | Subject::Other(Aspect::Workload | Aspect::Service)
                 | Subject::ReadShare
                 | Subject::KeyCount
-                | Subject::OtherTraffic,
+                | Subject::OtherTraffic(_),
                 _,
             ) => of_harm([Quantity::READ_P99, Failed]),
             (Subject::Other(Aspect::Latency | Aspect::Legs | Aspect::Regions), _) => {
@@ -329,7 +329,7 @@ pub(crate) fn is_of_settings_panel(change: &ClusterChange) -> bool {
     match &change.subject {
         Subject::Setting(path) => !["read_repair", "hints.on", "anti_entropy.on", "quorum.sloppy"]
             .contains(&path.as_str()),
-        Subject::ReadShare | Subject::KeyCount | Subject::OtherTraffic => true,
+        Subject::ReadShare | Subject::KeyCount | Subject::OtherTraffic(_) => true,
         subject => matches!(subject, Subject::Other(Aspect::Coordinator | Aspect::Service)),
     }
 }

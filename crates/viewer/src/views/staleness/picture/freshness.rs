@@ -249,7 +249,7 @@ impl Freshness<'_> {
             Coordinator::Any { .. } => {
                 text!("any node coordinates, so a write has longer to spread")
             }
-            Coordinator::Apart => text!("coordinator: not a replica"),
+            Coordinator::Apart | Coordinator::Unknown => text!("coordinator: not a replica"),
         }
     }
 

@@ -6,6 +6,7 @@ mod one_write;
 mod plot;
 mod rows;
 mod slo_rows;
+mod steps;
 mod strips;
 mod windows;
 

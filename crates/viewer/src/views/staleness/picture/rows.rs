@@ -4,6 +4,7 @@ use ringside_lab::axis::Unit;
 use ringside_lab::plot::Stroke;
 use ringside_lab::timeline::{Among, CaseKind};
 
+use super::steps::{Step, half_window_ms, steps_by_phase};
 use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING, Trace, abridge, fits, margin_for, wrap};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Rect, Size, Text, TextColour, TextStyle};
@@ -75,14 +76,10 @@ fn ticks_width(strip: &Strip) -> f64 {
     margin_for(strip.axis.ticks.iter().map(|tick| &tick.text))
 }
 
-fn half_step_ms(values: &[(f64, Option<f64>)]) -> f64 {
-    if let [first, second, ..] = values { (second.0 - first.0) / 2.0 } else { 500.0 }
-}
-
 impl Chart {
     /// Lets a click on a second with cases show one of them.
     fn lead_to_cases(&mut self, row: &Field<'_>, kind: CaseKind, shares: &[(f64, Option<f64>)]) {
-        let half_ms = half_step_ms(shares);
+        let half_ms = half_window_ms(shares);
         for (at_ms, _) in shares.iter().filter(|(_, share)| *share > Some(0.0)) {
             let ends_ms = [at_ms - half_ms, at_ms + half_ms];
             let area = Rect::between(ends_ms.map(|ms| row.x(ms)), [row.top, row.bottom]);
@@ -115,9 +112,21 @@ impl Chart {
                 self.stroke(ink, stroke, 5.0, vec![start, start.moved(SAMPLE / 2.0, 0.0), end]);
             }
             if has_plot && strip.lines.len() == 1 {
-                self.area(&field, &line.values, ink);
+                for steps in steps_by_phase(line, field.up.unit) {
+                    self.area(&field, &steps, ink);
+                }
             } else if has_plot {
-                self.line(&field, &line.values, ink, stroke, 3.0);
+                for steps in steps_by_phase(line, field.up.unit) {
+                    let middle =
+                        |step: &Step| (step.span.from_ms.midpoint(step.span.to_ms), step.value);
+                    self.line(
+                        &field,
+                        &steps.iter().map(middle).collect::<Vec<_>>(),
+                        ink,
+                        stroke,
+                        3.0,
+                    );
+                }
             }
         }
         self.title(row, strip, style);
@@ -182,21 +191,19 @@ impl Chart {
     }
 
     /// Adds a line with the area below it. A share holds for its whole second, and so is a step. Zero is grey.
-    fn area(&mut self, field: &Field<'_>, values: &[(f64, Option<f64>)], ink: Ink) {
-        let half_ms = half_step_ms(values);
+    fn area(&mut self, field: &Field<'_>, steps: &[Step], ink: Ink) {
         let is_share = field.up.unit == Unit::Share;
-        let is_zero = |value: Option<f64>| value.map(|value| is_share && value == 0.0);
-        for piece in values.chunk_by(|one, next| is_zero(one.1) == is_zero(next.1)) {
+        let is_zero = |step: &Step| step.value.map(|value| is_share && value == 0.0);
+        for piece in steps.chunk_by(|one, next| is_zero(one) == is_zero(next)) {
             let mut points = Vec::new();
-            for (at_ms, value) in piece.iter().filter_map(|(at_ms, value)| Some((at_ms, (*value)?)))
-            {
+            for (span, value) in piece.iter().filter_map(|step| Some((step.span, step.value?))) {
                 if is_share || points.is_empty() {
-                    points.push(field.point(at_ms - half_ms, value));
+                    points.push(field.point(span.from_ms, value));
                 }
-                points.push(field.point(at_ms + half_ms, value));
+                points.push(field.point(span.to_ms, value));
             }
             let [first, .., last] = points[..] else { continue };
-            if is_zero(piece[0].1) == Some(true) {
+            if is_zero(&piece[0]) == Some(true) {
                 self.trace(Ink::Muted, Form::Line(1.5), vec![first, last]);
             } else {
                 let floor = [last, first].map(|end| Point::new(end.x, field.bottom));
