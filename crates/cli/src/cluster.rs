@@ -37,8 +37,8 @@ enum Coordinator {
 
 /// Explains the figures of a prediction whose coordinators are unknown.
 pub(crate) const UNKNOWN_COORDINATORS: &str = "The file does not say whether coordinators are replicas, so \
-    freshness is the worse of both cases. Latencies are for coordinators that are not replicas. To choose, add --nodes \
-    or --coordinator.";
+    freshness is the worse of both cases. Latencies are for coordinators that are not replicas. To choose, add \
+    --coordinator, or --nodes if there is one data centre.";
 
 /// The nodes through which a write and the read after it go.
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -98,7 +98,7 @@ pub(crate) fn describe(coordinators: Coordinators, n: u16) -> String {
     };
     let remark = match coordinators {
         Coordinators::Apart => ", as in the PBS paper",
-        Coordinators::Scenario { .. } => ", as in the scenario",
+        Coordinators::Scenario { .. } => ", by the scenario’s rule",
         Coordinators::Cluster { through: pbs::Through::Same, .. } => {
             ", and a read uses the same coordinator as the write"
         }

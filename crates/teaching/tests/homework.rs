@@ -100,7 +100,7 @@ fn what_can_be_read_in_two_ways_is_marked_and_a_layout_settles_it() {
     assert_eq!(students(&table, Layout::Auto), "First try?, Second try?, tom");
     assert_eq!(students(&table, Layout::File), "mia, tom");
     let list = [("monday.txt", "Mia: LINK\nTom: LINK")];
-    assert_eq!(students(&list, Layout::Auto), "Mia?, Tom?");
+    assert_eq!(students(&list, Layout::Auto), "monday?");
     assert_eq!(students(&list, Layout::Row), "Mia, Tom");
     assert_eq!(students(&[("a.csv", "Name,Link\nMia,LINK\nTom,")], Layout::Auto), "Mia, Tom");
     let shared = [("a.csv", "Name,Email,Link\nMia,m@example.org,LINK\nTom,m@example.org,LINK")];

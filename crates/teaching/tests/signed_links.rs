@@ -286,3 +286,14 @@ fn the_sentence_below_a_pasted_link_is_handed_in_with_it() {
     assert!(mia.texts[0].contains(sentence), "{mia:?}");
     assert!(tom.texts[0].contains("I raised W to three."), "{tom:?}");
 }
+
+#[test]
+fn a_short_name_a_number_and_a_file_of_others_links_lose_no_student_silently() {
+    let files = [file("Al.txt", &link("Tom Lee", 1)), file("Uma Roy.txt", &link("Uma", 1))];
+    assert_eq!(rows(&files, Layout::Auto), ["Al: pass?", "Uma Roy: pass"]);
+    let list = format!("Student number,Link\n1001,{}\n1001,{}", link("Mia", 0), link("Tom", 1));
+    assert_eq!(rows(&[file("a.csv", &list)], Layout::Auto).len(), 2);
+    let of_others = format!("{}\n{}", link("Tom Lee", 1), link("Uma Roy", 1));
+    let files = [file("Mia Stone.txt", &of_others), file("Vic Day.txt", &link("Vic", 1))];
+    assert_eq!(rows(&files, Layout::File), ["Tom Lee: pass?", "Uma Roy: pass?", "Vic Day: pass"]);
+}

@@ -240,12 +240,17 @@ fn gradescope_always_gets_a_result() {
 
 #[test]
 fn labelled_links_are_a_list_unless_their_file_names_a_student() {
-    let list = ("monday.txt", "Mia Stone: LINK\nTom Reed: LINK");
+    let list = ("list.txt", "Mia Stone: LINK\nTom Reed: LINK");
     assert_rows(&[list], &[list.0], &["Mia Stone: pass", "Tom Reed: pass"]);
     let zoe = ("zoe.txt", "LINK");
     assert_download(&[list, zoe], &["Mia Stone: pass", "Tom Reed: pass", "zoe: pass"]);
-    let own_file = ("Eva Best.txt", "Quick Way: LINK\nSlow Way: LINK");
-    assert_download(&[own_file, zoe], &["Eva Best: pass", "zoe: pass"]);
+    let own_file = ("eva.txt", "Quick Way: LINK\nSlow Way: LINK");
+    assert_download(&[own_file, zoe], &["eva: pass", "zoe: pass"]);
+    let names = ["Mia Stone", "Tom Reed", "Eva Lind", "Max Holt", "Ida Berg"];
+    let lines = names.map(|name| format!("{name}: LINK")).join("\n");
+    let rows = names.map(|name| format!("{name}: pass"));
+    let rows: Vec<&str> = rows.iter().map(String::as_str).chain(["zoe: pass"]).collect();
+    assert_download(&[("monday.txt", &lines), zoe], &rows);
 }
 
 #[test]

@@ -141,7 +141,7 @@ impl Class {
         class.submissions = signatures::apply(class.submissions);
         for (submission, number) in class.submissions.iter_mut().zip(1_usize..) {
             if submission.name.is_empty() {
-                submission.name = number.to_string();
+                submission.name = submission.id.clone().unwrap_or_else(|| number.to_string());
             }
         }
         if layout == Layout::Auto {
@@ -182,7 +182,13 @@ impl Class {
     /// Adds a file or a folder that the teacher calls one student, unless its signatures say otherwise.
     fn add_whole(&mut self, identity: Option<String>, item: &Item) {
         if item.has_several_signers() && !self.is_from_platform(item) {
+            let first = self.submissions.len();
             self.add_several(item, &Neighbours::of(&[]));
+            // If it has a student's name, she may have no row now.
+            for row in &mut self.submissions[first..] {
+                row.identity_doubt =
+                    row.doubt.clone().filter(|_| names::is_full_name(&item.name()));
+            }
         } else {
             self.add(identity, self.named_submission(item));
         }
@@ -372,7 +378,7 @@ impl Class {
         let detail = account.clone().or_else(|| (list.entries.len() == 1).then(|| file.label()));
         let account = account.map(|account| account.to_lowercase());
         // A row of Moodle's worksheet belongs to the folder with the same name and number.
-        let label = id.as_ref().map(|id| {
+        let label = id.as_ref().filter(|id| **id != name).map(|id| {
             let blind_name = worksheet_id(&name).and_then(|id| name.strip_suffix(id));
             Student::new(blind_name.map_or(&name, |prefix| prefix.trim_end()), id).label
         });

@@ -14,8 +14,9 @@ const LINK_HEADERS: [&str; 5] = ["link", "links", "url", "submission", "abgabe"]
 const ACCOUNT_HEADERS: [&str; 5] =
     ["email", "emailaddress", "emailadresse", "username", "nutzername"];
 /// The headers of a column with a student's number, with only their letters.
-const ID_HEADERS: [&str; 16] = [
+const ID_HEADERS: [&str; 21] = [
     "id",
+    "sid",
     "studentid",
     "userid",
     "orgdefinedid",
@@ -24,11 +25,15 @@ const ID_HEADERS: [&str; 16] = [
     "idnumber",
     "studentnumber",
     "studentno",
+    "matriculationnumber",
+    "rollnumber",
+    "rollno",
     "number",
     "no",
     "idnummer",
     "matrikelnummer",
     "matrikelnr",
+    "matrnr",
     "nummer",
     "nr",
 ];

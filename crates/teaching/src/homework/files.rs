@@ -26,6 +26,8 @@ const LIST_WORDS: [&str; 9] =
 
 /// A file or a folder in which this many entries have links is more likely a class than one student's attempts.
 pub(super) const MIN_CLASS_SIZE: usize = 10;
+/// A student rarely labels more links than this with words that look like names.
+const MAX_ATTEMPTS: usize = 3;
 
 /// The most lines and bytes of a class list without links. Each link allows a hundredth more.
 const LIST_LINES: usize = 10_000;
@@ -242,13 +244,18 @@ impl Item {
         }
     }
 
-    /// Returns the rows of a text without a header. Lines such as `Quick Way: link` are left out if the file or its folder
-    /// has a student's name, because they are then labels.
+    /// Returns the rows of a text without a header. Lines such as `Quick Way: link` are only labels if the file or its
+    /// folder can be a student's. For more lines than a student has attempts, that takes a full name.
     pub(super) fn list_without_header(&self) -> Option<&ClassList> {
-        let folder = self.path.parent().and_then(Path::file_name).unwrap_or_default();
-        let has_student =
-            names::names_student(&self.name()) || names::names_student(&folder.to_string_lossy());
-        let labelled = self.list(Shape::Labels).filter(|list| !list.has_header && !has_student);
+        let has_student = |list: &ClassList| {
+            let is_long = list.people().len() > MAX_ATTEMPTS;
+            let names_student = if is_long { names::is_full_name } else { names::names_person };
+            let folder = self.path.parent().and_then(Path::file_name).unwrap_or_default();
+            !has_word(&self.name(), &LIST_WORDS)
+                && (names_student(&self.name()) || names_student(&folder.to_string_lossy()))
+        };
+        let labelled =
+            self.list(Shape::Labels).filter(|list| !list.has_header && !has_student(list));
         self.list(Shape::BareRows).or(labelled)
     }
 

@@ -109,15 +109,6 @@ pub(super) fn is_full_name(label: &str) -> bool {
     label.contains('@') || (has_two_names && !label.split_whitespace().any(is_lower_case))
 }
 
-/// Whether the name of a file or folder is a student's. Unlike in [`is_full_name`], the last name can be a common word,
-/// as in `Ben Best`.
-pub(super) fn names_student(name: &str) -> bool {
-    let is_for_files = |word: &str| is_listed(&word.to_lowercase(), FILE_WORDS);
-    let capitalised = words(name).filter(|word| word.starts_with(char::is_uppercase));
-    is_full_name(name)
-        || (names_person(name) && capitalised.count() > 1 && !words(name).any(is_for_files))
-}
-
 /// Whether a label has words, but names nobody.
 pub(super) fn is_own_label(label: &str) -> bool {
     person_in(label).is_none() && (words(label).any(is_label_word) || words(label).count() > 2)
@@ -131,7 +122,7 @@ pub(super) fn personal_words(name: &str) -> BTreeSet<String> {
         let word = if word.len() - letters.len() > 4 { word } else { letters }.to_lowercase();
         let is_common = is_label_word(&word)
             || is_listed(&word, FILE_WORDS)
-            || is_listed(&word, NAME_PARTICLES);
+            || (is_listed(&word, NAME_PARTICLES) && words(name).count() > 1);
         (word.len() > 1 && !is_common).then_some(word)
     };
     words(name).filter_map(personal).collect()
