@@ -141,14 +141,14 @@ proptest! {
         orders in prop::collection::vec(Just(vec![0, 1, 2, 3, 4]).prop_shuffle(), 2..=5),
         node_count in 4..=5_u16,
     ) {
-        let mut text = format!("nodes {node_count}\n");
+        let mut lines = vec![format!("nodes {node_count}"), "Ann writes x = 1".to_owned()];
         let mut expected = Vec::new();
         for (order, key) in orders.into_iter().zip(["x", "y", "cart", "k1", "row"]) {
             let replicas: Vec<NodeId> = order.into_iter().filter(|node| *node < node_count).take(3).map(NodeId).collect();
-            text += &format!("{key} on {} {} {}\n", replicas[0], replicas[1], replicas[2]);
+            lines.insert(lines.len() - 1, format!("{key} on {} {} {}", replicas[0], replicas[1], replicas[2]));
             expected.push((key, replicas));
         }
-        let lab = Lab::open(compile(&(text + "Ann writes x = 1")).expect("valid")).expect("valid");
+        let lab = Lab::open(compile(&lines.join("\n")).expect("valid")).expect("valid");
         for (key, replicas) in expected {
             prop_assert_eq!(holdings_of(&lab, key).replicas, replicas, "{}", key);
         }

@@ -251,7 +251,7 @@ impl Item {
             let is_long = list.people().len() > MAX_ATTEMPTS;
             let names_student = if is_long { names::is_full_name } else { names::names_person };
             let folder = self.path.parent().and_then(Path::file_name).unwrap_or_default();
-            !has_word(&self.name(), &LIST_WORDS)
+            !(list.people().len() > 1 && has_word(&self.name(), &LIST_WORDS))
                 && (names_student(&self.name()) || names_student(&folder.to_string_lossy()))
         };
         let labelled =
