@@ -75,7 +75,7 @@ const VOTES: &[Claim] = &[
     ("The write waited for *|The read waited for *", |facts, parts| {
         facts.voters.last() == Some(&node(parts[0]))
     }),
-    ("It waited in vain for *", |facts, parts| {
+    ("The request waited in vain for *", |facts, parts| {
         !facts.has_quorum() && all(parts[0], |node| !facts.voters.contains(&node))
     }),
     ("* fails", |facts, _| {

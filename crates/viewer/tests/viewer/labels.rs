@@ -42,6 +42,15 @@ fn a_person_knows_a_value_until_she_makes_a_request_and_keeps_her_error() {
 }
 
 #[test]
+fn two_clicks_on_n_name_both_replicas() {
+    let mut tab = after_one_write();
+    (4..=5).for_each(|n| tab.set_quorum(n, 1, 2));
+    assert_says(tab.caption(), "With N = 5, D and E become replicas too.");
+    (3..=4).rev().for_each(|n| tab.set_quorum(n, 1, 2));
+    assert_says(tab.caption(), "With N = 3, D and E are no longer replicas.");
+}
+
+#[test]
 fn the_keys_for_a_larger_n_are_seen_on_their_way() {
     let mut tab = after_one_write();
     tab.set_quorum(4, 1, 2);

@@ -74,7 +74,7 @@ fn a_failed_write_has_waited_for_the_whole_timeout() {
     tab.set_quorum(3, 1, 3);
     tab.send(Command::Crash(C));
     tab.write_at(A, "pink");
-    assert_says(tab.caption(), "It waited in vain for C.");
+    assert_says(tab.caption(), "The request waited in vain for C.");
     assert_says(tab.scene().description, "Ann got an error. (after 504 ms).");
     let wait = tab.model().snapshot.ring.answer.clone().and_then(|answer| answer.wait);
     assert_eq!(wait.map(|wait| wait.timeout_share), Some(1.0));
@@ -98,7 +98,7 @@ fn under_a_strict_quorum_a_hint_has_no_slot_and_is_not_waited_for() {
             tab.play_for_ms(200);
             assert_says(
                 tab.caption(),
-                "It waited in vain for C. A hint is no vote without a sloppy quorum.",
+                "The request waited in vain for C. A hint is no vote without a sloppy quorum.",
             );
             let ring = &tab.model().snapshot.ring;
             assert_eq!(

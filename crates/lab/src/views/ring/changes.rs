@@ -242,7 +242,9 @@ fn departure_caption(
     let key = short_key(replica_versions.key.name());
     let nodes = list_nodes(&replicas);
     let n = lab.cluster().quorum().n();
-    let detail = if replicas.contains(&node) {
+    let detail = if n == 1 && !replicas.is_empty() {
+        text!("The only replica of “{key}” is {nodes}.")
+    } else if replicas.contains(&node) {
         text!("The replicas of “{key}” are still {nodes}.")
     } else if replicas.len() < n.into() {
         text!("Fewer nodes than N = {n} are left, so “{key}” is only on {nodes}.")

@@ -76,8 +76,9 @@ impl OperationContext<'_> {
             let has_timed_out = operation.decided_at.is_some()
                 && votes.len() < operation.needed.into()
                 && operation.replicas.iter().any(|replica| replica.asked_at.is_some());
-            return (has_timed_out && !silent.is_empty())
-                .then(|| text!("It waited in vain for {nodes}.", nodes = list_nodes(&silent)));
+            return (has_timed_out && !silent.is_empty()).then(|| {
+                text!("The request waited in vain for {nodes}.", nodes = list_nodes(&silent))
+            });
         }
         let node = votes
             .last()

@@ -96,7 +96,7 @@ impl Claims<'_> {
                 "{text}"
             );
         };
-        if let Some([rest, nodes]) = parts(text, "* It waited in vain for *.") {
+        if let Some([rest, nodes]) = parts(text, "* The request waited in vain for *.") {
             // A data centre that has its quorum can still send answers, which do not count.
             let asked = (operation.replicas.iter())
                 .filter(|replica| !matches!(replica.vote, Vote::NotNeeded(_)))
