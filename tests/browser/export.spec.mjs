@@ -210,6 +210,7 @@ test('a run is saved as pictures, a series, a history, a log, reports and rules'
     await ringside.look('Staleness');
     await ringside.viewIsComplete();
     const dialog = await openExport(page);
+    expect((await save(page, 'Save as SVG')).bytes.toString()).not.toMatch(/>(SLOs|Details)</);
     await dialog.getByRole('combobox', { name: 'Picture of' }).selectOption({ label: 'The picture alone' });
     const chart = await save(page, 'Save as PNG');
     expect(chart.name).toMatch(/-staleness-picture\.png$/);

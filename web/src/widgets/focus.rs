@@ -2,6 +2,7 @@
 
 use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::spawn_local;
 use web_sys::{Element, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
@@ -71,7 +72,12 @@ pub(crate) fn use_reveal_on_opening(is_open: bool) -> NodeRef {
     let section = use_node_ref();
     use_effect_with((section.clone(), is_open), move |(section, is_open)| {
         if *is_open {
-            reveal(section.cast());
+            // A group that is open within the section is what the user has asked for.
+            let section: Option<Element> = section.cast();
+            let group =
+                section.as_ref().and_then(|section| section.query_selector(".is-open").ok()?);
+            // A panel that opens at the same time first scrolls to its top.
+            spawn_local(async move { reveal(group.or(section)) });
         }
     });
     section

@@ -3,6 +3,7 @@
 use ringside_lab::views::ring::{Repair, RingFrame, Topic};
 use ringside_lab::{Instant, Lab};
 
+use super::Session;
 use crate::state::layout::{Layout, StalenessChart};
 use crate::state::view::{RingPictureKind, ViewKind};
 
@@ -33,6 +34,14 @@ pub(super) struct Headline {
     /// The picture in which the outcome leads, or `None` once the user has left that picture.
     picture: Option<Picture>,
     since_ms: f64,
+    /// The picture to which the user has returned, with the number of commands then. No outcome is news until either changes.
+    returned_to: Option<(Picture, usize)>,
+}
+
+impl From<&Layout> for Picture {
+    fn from(layout: &Layout) -> Self {
+        Self { view: layout.view, chart: layout.staleness_chart, ring: layout.ring_picture }
+    }
 }
 
 /// Whether an outcome leads the caption.
@@ -44,6 +53,14 @@ pub(super) enum Lead {
     ForMs(f64),
     /// The view's finding leads.
     Over,
+}
+
+impl Session {
+    /// Lets the open view's own finding lead, because the user has come back to it from a single case.
+    pub(crate) fn return_to_finding(&mut self) {
+        self.headline.returned_to =
+            Some((Picture::from(&self.layout), self.lab().commands().len()));
+    }
 }
 
 impl Headline {
@@ -61,10 +78,12 @@ impl Headline {
             at: ring.action_at.filter(|_| !is_waiting),
             repair: if let Topic::Repair(repair) = ring.topic { Some(repair) } else { None },
         });
-        let picture =
-            Picture { view: layout.view, chart: layout.staleness_chart, ring: layout.ring_picture };
+        let picture = Picture::from(layout);
+        self.returned_to.take_if(|returned_to| *returned_to != (picture, lab.commands().len()));
         if outcome != self.outcome {
-            *self = Self { outcome, picture: Some(picture), since_ms: now_ms };
+            self.outcome = outcome;
+            self.picture = self.returned_to.is_none().then_some(picture);
+            self.since_ms = now_ms;
         }
         self.picture.take_if(|first| *first != picture);
         let remaining_ms = self.since_ms + LEAD_MS - now_ms;

@@ -24,6 +24,8 @@ use framing::{Drawing, framed};
 
 /// The number of PNG pixels per CSS pixel, in each direction.
 const PNG_SCALE: f64 = 2.0;
+/// The controls that do not belong in a picture. A table's buttons and a picker's hold the picture's own text.
+const CONTROLS: &str = "button:not(td > *, th > *, .picker-button), .view-tools, select, progress";
 
 /// Exports an element and its descendants as SVG, with a margin and the given texts.
 pub(crate) fn export_svg(element: &Element, texts: &PictureTexts) -> String {
@@ -93,8 +95,7 @@ impl SvgBuilder {
             || property(&style, "opacity") == "0"
             // This clip path hides elements that are only for screen readers.
             || property(&style, "clip-path").starts_with("inset(50%")
-            // These controls do not belong in a picture.
-            || element.matches("button.quiet, select, progress").unwrap_or(false);
+            || element.matches(CONTROLS).unwrap_or(false);
         if is_skipped {
             return;
         }

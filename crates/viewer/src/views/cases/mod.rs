@@ -135,6 +135,7 @@ impl Cases {
         session.selection.is_following = selection.is_following;
         session.set_picture(layout.view, layout.ring_picture);
         session.layout.show_chart(layout.staleness_chart, layout.chart_chooser);
+        session.return_to_finding();
         session.set_playing(was_playing);
     }
 

@@ -16,8 +16,10 @@ pub(super) const ROW_HEIGHT: f64 = 22.0;
 pub(super) const PADDING: f64 = 9.0;
 /// The least distance between two texts in a row.
 const SPACING: f64 = 6.0;
-/// The width to which a value may shrink beside its stamp.
-const MIN_VALUE_WIDTH: f64 = 36.0;
+/// The width that a flag leaves to the names of the nodes.
+const MIN_NAMES_WIDTH: f64 = 36.0;
+/// The width to which a value may shrink beside its stamp, which is enough for a short word.
+const MIN_VALUE_WIDTH: f64 = 60.0;
 const MARK_SIZE: f64 = 16.0;
 /// The share of a wide card that its name and its role take.
 const WIDE_HEADING_SHARE: f64 = 0.45;
@@ -379,7 +381,7 @@ impl<'view> RingPicture<'view> {
             values = Row { left: heading.right + SPACING, right, y: heading.y };
         }
         if let Some(flag) = card.flag {
-            let flag = TextStyle::StrongNote.fit(flag, heading.width() - MIN_VALUE_WIDTH);
+            let flag = TextStyle::StrongNote.fit(flag, heading.width() - MIN_NAMES_WIDTH);
             self.scene.text(heading.put(Align::End, TextStyle::StrongNote, &flag).bad_if(true));
         }
         let names = shared_names(&card.nodes, heading.width());
