@@ -93,7 +93,7 @@ pub(crate) fn teach_and_manual(runtime: &Runtime) -> Html {
 fn undo_and_reset(runtime: &Runtime, can_undo: bool) -> Html {
     html! {
         <>
-            <button type="button" class="bar-action" disabled={!can_undo} title={text!("Undo (Ctrl+Z)")}
+            <button type="button" class="bar-action" data-repeats="" disabled={!can_undo} title={text!("Undo (Ctrl+Z)")}
                 aria-label={text!("Undo")} aria-keyshortcuts="Control+Z" onclick={runtime.send_callback(Message::Undo)}>
                 { icon(Picture::Undo) }<span>{ text!("Undo") }</span>
             </button>

@@ -81,7 +81,7 @@ pub(crate) fn example_panel(runtime: &Runtime, model: &ViewModel) -> Html {
                     </details>
                 }
             </section>
-            <div class="example-buttons">{ buttons(runtime, frame) }</div>
+            <div class="example-buttons" data-repeats={frame.is_presenting.then_some("")}>{ buttons(runtime, frame) }</div>
         </div>
     }
 }
@@ -94,7 +94,7 @@ fn embedded_steps(runtime: &Runtime, frame: &ExampleFrame, is_in_lecture: bool) 
         <div class="example-steps">
             <code>{ line.map(|(line, _)| statement_without_answer(line)) }</code>
             // A lecture has its own row.
-            <span hidden={is_in_lecture}>
+            <span hidden={is_in_lecture} data-repeats="">
                 <button type="button" aria-disabled={(!has_previous).to_string()} onclick={runtime.send_callback(ExampleMessage::Previous)}>
                     { text!("Previous") }
                 </button>

@@ -77,7 +77,7 @@ fn demo_bar(
     Some(html! {
         <div class="lesson-demo">
             <button type="button" disabled={!model.has_step(false)} onclick={runtime.send_callback(StoryMessage::Previous)}>{ text!("Back") }</button>
-            <button type="button" class="primary" disabled={is_over} onclick={runtime.send_callback(LessonMessage::Next)}>
+            <button type="button" class="primary" data-repeats="" disabled={is_over} onclick={runtime.send_callback(LessonMessage::Next)}>
                 { frame.awaited_action.as_deref().unwrap_or(text!("Next step")) }
             </button>
             if has_text {

@@ -161,13 +161,13 @@ fn between(
                 <p class="lesson-hint">{ text!("Watch the run. A question follows.") }</p>
             }
             <div class="lesson-buttons">
-                <button type="button" id={NEXT_ID} class={(is_over || (is_self_paced && !model.playing)).then_some("primary")}
+                <button type="button" data-repeats="" id={NEXT_ID} class={(is_over || (is_self_paced && !model.playing)).then_some("primary")}
                     aria-current={action.map(|_| "step")}
                     onclick={runtime.send_callback(LessonMessage::Next)}>
                     { word }
                 </button>
                 if is_self_paced {
-                    <button type="button" class="lesson-back" disabled={!model.has_step(false)} onclick={runtime.send_callback(StoryMessage::Previous)}>{ text!("Back") }</button>
+                    <button type="button" class="lesson-back" data-repeats="" disabled={!model.has_step(false)} onclick={runtime.send_callback(StoryMessage::Previous)}>{ text!("Back") }</button>
                 } else if story.is_some() && !is_over && !frame.is_before_class {
                     <button type="button" onclick={runtime.send_callback(LessonMessage::Skip)}>{ skip }</button>
                 }

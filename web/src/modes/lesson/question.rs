@@ -74,7 +74,7 @@ pub(super) fn question(
                 { hands(text, question, stage, progress, &act) }
             }
             { earlier_captions(frame) }
-            <div class="lesson-buttons">
+            <div class="lesson-buttons" data-repeats="">
                 <button type="submit" id={NEXT_ID} class="primary" disabled={needs_pick}>{ word }</button>
                 if stage != QuestionStage::Await && model.has_step(false) {
                     <button type="button" class="lesson-back" onclick={runtime.send_callback(StoryMessage::Previous)}>{ text!("Back") }</button>

@@ -62,7 +62,7 @@ fn piece(runtime: &Runtime, piece: Piece<'_>, content: Html) -> Html {
     class.push(tap.is_lit.then_some("is-lit"));
     let name = face.map_or_else(|| label.clone(), |face| format!("{label} ({face})"));
     html! {
-        <button {key} type="button" {class} {style} title={label} aria-label={name}
+        <button {key} type="button" data-repeats="" {class} {style} title={label} aria-label={name}
             onclick={runtime.send_callback(tap.message.clone())}>{ content }</button>
     }
 }

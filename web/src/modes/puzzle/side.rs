@@ -70,7 +70,7 @@ fn buttons(runtime: &Runtime, class: Classes, actions: &[Action]) -> Html {
             classes!(action.is_primary.then_some("primary"), action.is_lit.then_some("is-lit"));
         let onclick = action.message.clone().map(|message| runtime.send_callback(message));
         html! {
-            <button key={format!("{index} {}", actions.len())} type="button" {class} disabled={onclick.is_none()} {onclick}>{ &action.label }</button>
+            <button key={format!("{index} {}", actions.len())} type="button" data-repeats="" {class} disabled={onclick.is_none()} {onclick}>{ &action.label }</button>
         }
     };
     html! { <div {class}>{ for actions.iter().enumerate().map(button) }</div> }

@@ -20,7 +20,7 @@ pub(super) fn plans(runtime: &Runtime, frame: &Frame) -> Html {
                 <span class="plan-at" title={format::moment(at)}>{ format::seconds(at) }</span>
                 <span class="plan-what">{ format::capitalised(&description) }</span>
                 <span class="plan-in">{ text!("in {delay}", delay = format::configured_duration(at.since(*now))) }</span>
-                <button type="button" aria-label={text!("Cancel: {what} at {at}", at = format::seconds(at), what = description)}
+                <button type="button" data-deletes="" aria-label={text!("Cancel: {what} at {at}", at = format::seconds(at), what = description)}
                     disabled={!runtime.allows(&Command::Cancel(number).into())} onclick={on_cancel}>
                     { text!("Cancel") }
                 </button>

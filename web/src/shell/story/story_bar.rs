@@ -12,7 +12,7 @@ use crate::widgets::{Picture, icon};
 pub(crate) fn story_bar(runtime: &Runtime, story: &StoryState) -> Html {
     let arrow = |forward: bool, name: &'static str, title: &'static str| {
         html! {
-            <button type="button" class={classes!("story-arrow", forward.then_some("is-next"))} aria-label={name} {title}
+            <button type="button" data-repeats="" class={classes!("story-arrow", forward.then_some("is-next"))} aria-label={name} {title}
                 disabled={story.neighbour(forward).is_none()} onclick={runtime.send_callback(if forward { StoryMessage::Next } else { StoryMessage::Previous })}>
                 { icon(if forward { Picture::Later } else { Picture::Earlier }) }
             </button>
