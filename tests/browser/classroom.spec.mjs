@@ -123,9 +123,18 @@ test('Stage outlasts a reload, and a cancelled file chooser leaves the editor op
   const ringside = await firstVisit(page);
   await ringside.click('Stage');
   await page.reload();
-  await expect(ringside.button('Stage')).toHaveAttribute('aria-pressed', 'true');
+  await expect(page.getByRole('group', { name: 'Controls' })).toBeVisible();
   await ringside.click('Edit or open a scenario');
   await page.getByRole('dialog').locator('input[type=file]').dispatchEvent('cancel');
   await idle(page);
   await expect(page.getByRole('dialog')).toBeVisible();
+});
+
+test('the button beside a switch scrolls Settings to its group every time', async ({ page }) => {
+  const ringside = await firstVisit(page);
+  for (const name of ['Sloppy quorum', 'Anti-entropy', 'Anti-entropy']) {
+    await ringside.click(`Options of ${name}`);
+    await expect(page.locator('.mechanism.is-open')).toBeInViewport({ ratio: 0.5 });
+    await ringside.click('Close the panel');
+  }
 });

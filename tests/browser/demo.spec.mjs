@@ -84,7 +84,7 @@ test('a teacher gives the whole demo by mouse', { tag: '@quick' }, async ({ page
   await says(/F joins, and becomes a replica of 9 of 16 keys\. Streaming is complete\./);
 });
 
-test('a remote alone gives the tour on Stage, and all of the side column stays in sight', async ({ page }) => {
+test('a remote alone gives the tour on Stage, and its switches and quorums stay in sight among all controls', async ({ page }) => {
   await page.goto('./');
   const ringside = new Ringside(page);
   await ringside.button('Runs').click(SLOWLY);
@@ -98,9 +98,11 @@ test('a remote alone gives the tour on Stage, and all of the side column stays i
     const before = await next.innerText();
     if (/Reset for part|End the tour/.test(before)) {
       endings.push(await ringside.sentence.innerText());
+      if (before.includes('part 3')) expect(await violations(page)).toEqual([]);
+      await ringside.showAllControls();
       await expect(ringside.switch('Sloppy quorum')).toBeInViewport({ ratio: 0.99 });
       await expect(page.getByRole('region', { name: 'Quorum' }).getByRole('img')).toBeInViewport({ ratio: 0.99 });
-      if (before.includes('part 3')) expect(await violations(page)).toEqual([]);
+      await ringside.click('Fewer controls');
     }
     await page.keyboard.press('PageDown');
     await runUntil(page, async () => (await page.locator('.offers').innerText()) !== before, { timeout: 10_000 });

@@ -64,13 +64,13 @@ test('a lecturer shows a stale read, R and W, and a partition, and hands out the
   const ringside = await atFirstAnswer(page);
   await ringside.click('Stage');
   await page.keyboard.press('PageDown');
-  await expect(page.getByRole('spinbutton', { name: 'R', exact: true })).toHaveValue('2');
+  await expect(page.getByRole('status', { name: 'R', exact: true })).toHaveText('2');
   await ringside.button('Partition').click();
   await expect(ringside.ring).toHaveAccessibleName(/It is partitioned: /);
   await ringside.click('Write on the other side');
   await runUntilText(ringside.sentence, 'Ben’s write fails.', SLOWLY);
   await ringside.button('Heal').last().click();
-  await ringside.click('Stage');
+  await ringside.click('Leave Stage');
   await ringside.pause();
   await ringside.click('Share');
   await expect(page.getByText('Link copied')).toBeVisible();

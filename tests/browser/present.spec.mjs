@@ -23,17 +23,19 @@ function picture() {
     return data.reduce((total, byte, index) => (index % 4 === 3 ? total + byte : total), 0);
   };
   const attributes = (shape) => [...shape.attributes].map(({ name, value }) => `${name}=${value}`).sort().join();
-  // Only the teacher's window has the cards of pickers.
+  // Only the teacher's window has the cards of pickers, and the controls of the view.
   const withoutPickers = (part) => {
     const copy = part.cloneNode(true);
-    for (const card of copy.querySelectorAll('.picker')) card.remove();
+    for (const card of copy.querySelectorAll('.picker, .view-tools')) card.remove();
     return copy.textContent;
   };
   return {
     texts: visible('.caption-text p, .view-body, .board, .why-reasons, .contents, .example-text ol').map(withoutPickers),
     shapes: visible('.scene > svg').flatMap((scene) => [...scene.querySelectorAll('*')].map(attributes)),
     charts: visible('.view-body canvas').map(sum),
-    fields: visible('.stepper input, .example textarea').map((field) => field.value),
+    fields: visible('.example textarea').map((field) => field.value),
+    // An editor has no steppers, and only a lesson's copy has them.
+    quorum: visible('.example').length > 0 ? [] : visible('.stepper input, .stage-state b').map((size) => size.value ?? size.textContent.slice(2)),
   };
 }
 
@@ -151,4 +153,29 @@ test('the second window keeps playing while the first is hidden', async ({ brows
   await page.getByRole('button', { name: 'Delete', exact: true }).dispatchEvent('click');
   await expect(screen.locator('.caption-text')).toContainText('delete succeeds');
   await context.close();
+});
+
+test('the remote works in the second window, which shows only the tab that opened it', async ({ page, context }) => {
+  const other = await context.newPage();
+  await other.goto('./#?text=title%20Private%0Ax%20%3D%20secret');
+  await (await present(other)).close();
+  await page.goto('./#?scenario=partition&speed=auto');
+  const screen = await present(page);
+  const step = (number) => expect(screen.locator('.stage-state')).toContainText(`${number} of 6`);
+  await runUntilText(page.getByRole('banner'), '1 of 6');
+  await step(1);
+  // The first window is not on Stage, where an arrow key would only take a single step.
+  for (const [key, number] of [['PageDown', 2], ['ArrowRight', 3], ['PageUp', 2]]) {
+    await screen.keyboard.press(key);
+    await step(number);
+  }
+  await screen.reload();
+  await step(2);
+  await screen.setViewportSize({ width: 1100, height: 700 });
+  await other.close();
+  await screen.keyboard.press('ArrowDown');
+  await step(3);
+  await expect(screen.locator('body')).not.toContainText('secret');
+  await expect(screen.locator('.side .card, .view-bar, .line')).toHaveCount(0);
+  await screen.close();
 });

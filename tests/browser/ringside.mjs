@@ -19,7 +19,7 @@ export const VIEWS = ['Messages', 'Versions', 'Merkle trees', 'Staleness', 'Comp
 const ALSO_OFFERED = /^(Write|Write on the other side|Read|Partition|Heal|Restart \w+)$/;
 
 /** The entries of the bar's menu. */
-const IN_MENU = /^(Shortcuts|Edit or open a scenario|(Dark|Light) colours|Deutsch|Second window|Keep for offline use)$/;
+const IN_MENU = /^(Shortcuts|Edit or open a scenario|(Dark|Light) colours|Deutsch|Second window|Keep for offline use|Leave Stage)$/;
 
 /** The groups of the panel Settings. */
 export const SETTINGS = ['Cluster', 'Network', 'Traffic', 'SLOs', 'Mechanisms'];
@@ -131,6 +131,13 @@ export class Ringside {
     if (name === 'Export a report or a file') await this.button('Share').click();
     if (name === 'Tell the story') await show(this.page, 'This run');
     await this.button(name).click();
+    await idle(this.page);
+  }
+
+  /** Opens the side column, the tabs and the timeline on Stage. */
+  async showAllControls() {
+    await this.page.locator('[popovertarget=stage-more]').first().click();
+    await this.page.locator('#stage-more button').last().click();
     await idle(this.page);
   }
 

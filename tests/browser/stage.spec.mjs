@@ -52,7 +52,7 @@ test('in stage mode all letters are large, and the ring and Write are on one scr
   await ringside.click('Read');
   await ringside.stepToTheEnd();
   const ring = page.getByRole('img', { name: /^A ring of/ });
-  const steppers = ['N', 'R', 'W'].map((name) => page.getByRole('spinbutton', { name, exact: true }));
+  const steppers = ['N', 'R', 'W'].map((name) => page.getByRole('status', { name, exact: true }));
   const parts = [ring, ringside.button('Write'), ringside.button('Read'), ...steppers];
   for (const theme of ['light', 'dark']) {
     await page.keyboard.press('l');
@@ -92,6 +92,7 @@ test('a presenter’s remote goes through the story in stage mode', async ({ pag
   await runFor(page, 3_200);
   await page.keyboard.press('b');
   await expect(ringside.button('Play')).toBeVisible();
+  await ringside.click('More');
   await page.getByRole('textbox', { name: 'Value' }).focus();
   for (const [key, step] of [['PageDown', 2], ['PageDown', 3], ['PageUp', 2]]) {
     await page.keyboard.press(key);
@@ -99,7 +100,7 @@ test('a presenter’s remote goes through the story in stage mode', async ({ pag
   }
   await settle(page);
   expect(await page.evaluate(smallTexts, LEAST_PX)).toEqual([]);
-  await ringside.click('Stage');
+  await ringside.click('Leave Stage');
   await expect(page.getByRole('banner')).toContainText('2 of 5');
 });
 
@@ -148,10 +149,16 @@ for (const viewport of [{ width: 1366, height: 768 }, { width: 1280, height: 720
     test.use({ viewport, reducedMotion: 'reduce' });
 
     for (const language of ['en', 'de']) {
-      test(`the tabs form one row that stays in its place, and nothing is covered (${language})`, async ({ page }) => {
+      test(`nothing is covered, and among all controls the tabs form one row that stays in its place (${language})`, async ({ page }) => {
         await page.goto(`./#?scenario=partition&lang=${language}`);
         await expect(page.getByRole('main')).toBeVisible();
         await page.keyboard.press('l');
+        for (const key of VIEW_KEYS) {
+          await page.keyboard.press(key);
+          expect(await coveredParts(page), key).toEqual([]);
+          await expect(page.locator('[popovertarget=stage-more]').first()).toBeInViewport({ ratio: 0.99 });
+        }
+        await new Ringside(page).showAllControls();
         const places = await tabPlaces(page);
         for (const key of VIEW_KEYS) {
           await page.keyboard.press(key);
@@ -184,9 +191,11 @@ for (const viewport of [{ width: 1366, height: 768 }, { width: 1280, height: 720
         await expect(ringside.sentence).toContainText(caption);
         expect(await coveredParts(page), caption).toEqual([]);
         expect(await page.getByRole('tabpanel').boundingBox(), caption).toEqual(pane);
-        expect(await tabRows(page), caption).toBe(1);
       }
-      const answer = page.getByRole('list', { name: 'Lines and answers' }).getByText('A: 12; B: 10; C: 10');
+      const script = page.getByRole('list', { name: 'Lines and answers' });
+      await expect(script).toHaveCount(0);
+      await ringside.showAllControls();
+      const answer = script.getByText('A: 12; B: 10; C: 10');
       expect(await answer.evaluate((text) => text.scrollWidth - text.clientWidth)).toBe(0);
     });
   });

@@ -15,7 +15,7 @@ const SCREENS = [
 /** The stories in which the views are opened, each with the number of a step. */
 const MOMENTS = [['lecture-cart', 5], ['anti-entropy', 4]];
 
-/** The keys of the views. Stage has no room for all tabs. */
+/** The keys of the views. Stage has no tabs. */
 const KEYS = { Messages: 'd', Versions: 'v', 'Merkle trees': 'h', Staleness: 's', Compare: 'c', Ranges: 'k', Gossip: 'g', Twins: 't', Ring: 'r' };
 
 /** Opens a story, and turns to a step. */
@@ -55,6 +55,7 @@ for (const { name, viewport, letters, isStage } of SCREENS) {
       }
       await openView(page, 'Staleness');
       for (const chart of ['After a write', 'SLOs', 'Nodes']) {
+        if (isStage) await ringside.click('View: Staleness');
         await ringside.click(chart);
         await expect.poll(() => legibilityFaults(page, letters), chart).toEqual([]);
       }

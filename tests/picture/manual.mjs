@@ -117,6 +117,12 @@ const PICTURES = {
   course: ['?puzzle=all', ({ page }) => expect(page.locator('.course li').first()).toBeVisible()],
   teach: ['?teach=all', ({ page }) => expect(page.getByRole('table')).toBeVisible(WAIT)],
   lesson: ['?lesson=stale', toQuestion],
+  'stage-bar': ['', async (ringside) => {
+    await ringside.page.keyboard.press('l');
+    await ringside.click('Partition');
+    await ringside.click('Write on the other side');
+    await captionSays(ringside, 'Ben’s write fails');
+  }],
   stage: ['?lesson=partition', async (ringside) => {
     await toQuestion(ringside);
     await ringside.page.keyboard.press('l');

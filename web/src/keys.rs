@@ -361,6 +361,14 @@ pub(crate) fn letter_of_code(code: &str) -> Option<String> {
     code.strip_prefix("Key").map(str::to_ascii_lowercase)
 }
 
+/// Finds the shortcut of a key that a presenter's remote can send.
+pub(crate) fn remote_shortcut(key: &str) -> Option<Shortcut> {
+    let of_remote = |shortcut: &Shortcut| {
+        matches!(shortcut, Shortcut::RemoteKey { .. } | Shortcut::PlayOrPause)
+    };
+    stage_shortcut(key).or_else(|| global_shortcut(key, false).filter(of_remote))
+}
+
 /// Finds the special action that a key has in stage mode, or returns `None` if it has none.
 pub(crate) fn stage_shortcut(key: &str) -> Option<Shortcut> {
     TABLE.iter().find_map(|row| match row.bindings {

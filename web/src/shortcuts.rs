@@ -19,8 +19,8 @@ use crate::shell::focus_view;
 pub(crate) fn use_shortcuts(runtime: &Runtime) {
     use_effect_with(runtime.clone(), |runtime| {
         // In an embedded run, the keys belong to the surrounding web page, except for those of `runs::host`.
-        let listeners =
-            (runtime.model().presentation != DisplayMode::Embedded).then(|| listen(runtime));
+        // The second window passes its keys to the first.
+        let listeners = runtime.model().embedding.is_none().then(|| listen(runtime));
         move || drop(listeners)
     });
 }
@@ -162,7 +162,11 @@ fn is_taken(event: &KeyboardEvent, model: &ViewModel, led: bool) -> bool {
         "Home" | "End" => (format!("{typed_into}, {moved_in}"), true),
         _ => (typed_into, false),
     };
-    let asked = target.closest("dialog, [popover]").ok().flatten().is_some();
+    // The remote also works from the menus of Stage's bar.
+    let is_for_remote =
+        model.has_stage_bar() && matches!(event.key().as_str(), "PageUp" | "PageDown");
+    let asking = if is_for_remote { "dialog" } else { "dialog, [popover]" };
+    let asked = target.closest(asking).ok().flatten().is_some();
     asked || target.matches(&taken).unwrap_or(false) || (may_scroll && page_scrolls())
 }
 

@@ -12,6 +12,7 @@ pub type Clock = Rc<dyn Fn() -> f64>;
 
 /// The state of the browser when the app starts. The default is a first visit.
 #[derive(Clone, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Environment {
     /// The app's URL without parameters and fragment.
     pub app_url: String,
@@ -37,6 +38,10 @@ pub struct Environment {
     pub prefers_dark: bool,
     /// Whether the system is set to reduced motion.
     pub reduced_motion: bool,
+    /// Whether the window is too small for the bar of Stage.
+    pub is_window_small: bool,
+    /// A random number, by which a second window tells this tab from others.
+    pub tab_id: String,
 }
 
 impl Environment {

@@ -56,7 +56,9 @@ pub use message::{
     BrowserMessage, FeatureMessage, FormMessage, LayoutMessage, Message, SelectionMessage,
     Shortcut, TimeMessage, ViewMessage, WindowMessage,
 };
-pub use model::{Feature, FoldedControls, LoadedFeature, Snapshot, ViewFrame, ViewModel};
+pub use model::{
+    Feature, FoldedControls, LoadedFeature, Snapshot, StageLook, StateLine, ViewFrame, ViewModel,
+};
 pub use part::Part;
 pub use session::{Change, ReplayProgress, Session};
 pub use state::mechanism::Mechanism;

@@ -42,6 +42,8 @@ pub enum Part {
     LectureSlide,
     /// Opening files.
     Files,
+    /// The bar of Stage, and the resting of its controls.
+    Stage,
     /// The second window.
     SecondWindow,
     /// The ways to share the run.

@@ -1,6 +1,7 @@
 //! The panels beside the picture.
 
 use ringside_viewer::ViewModel;
+use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 
 use crate::browser::styles;
@@ -8,10 +9,10 @@ use crate::modes::lesson::lesson_panel;
 use crate::panels::guarantees::{self, InvariantsPanel};
 use crate::panels::log::LogPanel;
 use crate::panels::run::RunPanel;
-use crate::shell::controls::RequestOptions;
-
 use crate::panels::why::WhyCard;
 use crate::runtime::Runtime;
+use crate::shell::controls::{QuorumControls, RequestOptions};
+use crate::widgets::Panel;
 
 pub(super) fn request(_: &Runtime, model: &ViewModel) -> Html {
     let frame = &model.snapshot.frame;
@@ -32,6 +33,10 @@ pub(super) fn guarantees(_: &Runtime, model: &ViewModel) -> Html {
         <InvariantsPanel list={snapshot.invariant_statuses.clone()} selected={model.selection.key.clone()}
             proofs={snapshot.model_check_results.clone()} quorum={snapshot.frame.quorum} guarantee={snapshot.frame.read_guarantee.clone()} />
     }
+}
+
+pub(super) fn overlap(runtime: &Runtime, model: &ViewModel) -> Html {
+    html! { <Panel name="overlap" title={SidePanel::Overlap.title()}>{ QuorumControls::new(model).overlap(runtime) }</Panel> }
 }
 
 pub(super) fn log(_: &Runtime, model: &ViewModel) -> Html {

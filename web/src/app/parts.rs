@@ -46,6 +46,7 @@ use crate::runs::host::host_listeners;
 use crate::runs::second_window::second_window;
 use crate::runs::share::share_menu;
 use crate::runtime::{PartCode, Render};
+use crate::shell::stage::stage_bar;
 use crate::views::compare::compare_view;
 use crate::views::ring::{moving_ring, ring_with_all_keys, ring_with_ranges};
 use crate::views::staleness::{measurements_panel, staleness_view};
@@ -61,6 +62,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Readings => lazy!(input: PartCode = feature::<Readings>()),
         Part::ModelCheckingResults => lazy!(input: PartCode = feature::<Proofs>()),
         Part::Navigation => lazy!(navigation: PartCode = feature::<Navigation>()),
+        Part::Stage => lazy!(share: PartCode = components(stage_bar)),
         Part::SecondWindow => lazy!(share: PartCode = components(second_window)),
         Part::Inspector => lazy!(operation: PartCode = both::<Inspector>(message_card)),
         Part::GroupPickers => lazy!(operation: PartCode = components(group_pickers)),
@@ -99,6 +101,7 @@ fn load_panel(panel: SidePanel) -> Loading<PartCode> {
             lazy!(operation: PartCode = both::<Explanations>(panels::why))
         }
         SidePanel::Guarantees => lazy!(panels: PartCode = components(panels::guarantees)),
+        SidePanel::Overlap => lazy!(panels: PartCode = components(panels::overlap)),
         SidePanel::Measurements => lazy!(staleness: PartCode = components(measurements_panel)),
         SidePanel::Details => lazy!(panels: PartCode = components(details_panel)),
         SidePanel::Log => lazy!(panels: PartCode = components(panels::log)),

@@ -1,8 +1,7 @@
 //! The main layout: the caption, the picture, the requests, N, R and W, and the timeline.
 //!
-//! Stage has the same layout with larger text. An embedded run shows part of it.
+//! Stage has one bar in place of the controls, or the same layout with larger text. An embedded run shows part of it.
 
-use ringside_lab::Command;
 use ringside_lab::story::RingDetail;
 use ringside_language::text;
 use ringside_viewer::state::embedding::Embedding;
@@ -16,7 +15,7 @@ use super::part;
 use crate::browser::url;
 use crate::runtime::Runtime;
 use crate::shell::controls::{
-    QuorumPanel, fault_buttons, requests, settings_button, switches, unfold_button,
+    QuorumControls, QuorumPanel, fault_buttons, requests, settings_button, switches, unfold_button,
 };
 use crate::shell::story::story_bar;
 use crate::shell::time::time_line;
@@ -48,11 +47,13 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     let story_bar = story.map_or_default(|story| story_bar(runtime, story));
     let view = model.layout.view;
     let has_store = !model.guide.shows_figure();
-    let has_tabs = has_store && (!model.is_lesson_shown() || model.has_tiles());
+    let has_stage_bar = model.has_stage_bar();
+    let has_tabs = has_store && !has_stage_bar && (!model.is_lesson_shown() || model.has_tiles());
     let class = classes!(
         "screen",
         (view != ViewKind::Ring).then_some("has-view"),
-        (model.layout.panel.is_some() || model.guide.has_lesson_card()).then_some("has-panel"),
+        has_stage_bar.then_some("has-stage-bar"),
+        (model.shown_panel().is_some() || model.guide.has_lesson_card()).then_some("has-panel"),
         model.snapshot.is_too_fast.then_some("is-fast"),
         model.has_tiles().then_some("has-tiles"),
         model.folded_controls().map(|folded| match folded {
@@ -86,7 +87,8 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
                     { picture(runtime, model) }
                 </div>
             </main>
-            if has_store { { time_line(runtime, model) } }
+            if has_store && !has_stage_bar { { time_line(runtime, model) } }
+            if has_stage_bar { { part(runtime, model, Part::Stage) } } else { { runtime.render(Part::Stage, model) } }
         </div>
     }
 }
@@ -153,29 +155,13 @@ fn picture(runtime: &Runtime, model: &ViewModel) -> Html {
 
 /// Renders the cards beside the picture. A panel covers a lesson, whose open sections stay open meanwhile.
 fn side(runtime: &Runtime, model: &ViewModel) -> Html {
-    let snapshot = &model.snapshot;
-    let frame = &snapshot.frame;
-    let panel = model.layout.panel;
+    let panel = model.shown_panel();
     if model.shows_editor() && panel.is_none() {
         return part(runtime, model, Part::Example);
     }
-    let is_locked = model.is_lesson_shown()
-        || !model.guide.allows(&Command::Quorum { n: 1, r: 1, w: 1 }.into());
     html! {
         <div class="side">
-            if !model.is_lesson_shown() && [Verb::Put, Verb::Get].iter().any(|verb| model.guide.allows(&Message::Request(*verb))) {
-                { requests(model) }
-            }
-            <QuorumPanel quorum={frame.quorum} guarantee={frame.read_guarantee.clone()} levels={frame.levels}
-                centres={frame.centres_guarantee} ring={snapshot.ring.clone()}
-                replicas={frame.placement.as_ref().map_or_default(|placement| placement.replicas.clone())} can_restart={model.offers_settings()}
-                nodes={snapshot.members.len().max(1)} {is_locked} />
-            if !model.is_lesson_shown() {
-                { fault_buttons(runtime, snapshot) }
-                if !matches!(panel, Some(SidePanel::Settings | SidePanel::Script)) { { switches(runtime, &frame.settings) } }
-                if panel.is_none() && model.offers_settings() { { settings_button(runtime) } }
-                if model.folded_controls().is_some() { { unfold_button(runtime) } }
-            }
+            if !model.has_stage_bar() { { controls(runtime, model) } }
             if model.guide.has_lesson_card() {
                 <div class="card side-panel lesson-card" hidden={panel.is_some()}>{ part(runtime, model, Part::Lessons) }</div>
             }
@@ -186,5 +172,26 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
                 <PanelFrame {panel}>{ part(runtime, model, Part::Panel(panel)) }</PanelFrame>
             }
         </div>
+    }
+}
+
+/// Renders the requests, N, R and W, the faults and the switches.
+fn controls(runtime: &Runtime, model: &ViewModel) -> Html {
+    let snapshot = &model.snapshot;
+    let panel = model.layout.panel;
+    let quorum = QuorumControls::new(model);
+    html! {
+        <>
+            if !model.is_lesson_shown() && [Verb::Put, Verb::Get].iter().any(|verb| model.guide.allows(&Message::Request(*verb))) {
+                { requests(model) }
+            }
+            <QuorumPanel ..quorum />
+            if !model.is_lesson_shown() {
+                <div class="hands">{ for fault_buttons(runtime, snapshot) }</div>
+                if !matches!(panel, Some(SidePanel::Settings | SidePanel::Script)) { { switches(runtime, &snapshot.frame.settings) } }
+                if panel.is_none() && model.offers_settings() { { settings_button(runtime) } }
+                if model.folded_controls().is_some() { { unfold_button(runtime) } }
+            }
+        </>
     }
 }

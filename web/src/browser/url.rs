@@ -10,11 +10,6 @@ pub(crate) fn fragment() -> Option<String> {
     hash.strip_prefix('#').filter(|text| !text.is_empty()).map(str::to_owned)
 }
 
-/// Returns the path of the app's URL, which distinguishes it from another installation on the same host.
-pub(crate) fn path() -> String {
-    gloo::utils::window().location().pathname().unwrap_or_default()
-}
-
 /// Returns the URL's query string with its question mark, or an empty string if there is none.
 pub(crate) fn parameters() -> String {
     gloo::utils::window().location().search().unwrap_or_default()

@@ -8,17 +8,14 @@ use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{BroadcastChannel, ImageData, MessageEvent, MutationObserver, MutationObserverInit};
 
-use super::url;
-
-/// Returns the name of the channel and of the second window. A copy of the app at another path has its own name,
-/// because it may be another version.
-fn name() -> String {
-    format!("ringside-screen {}", url::path())
+/// Returns the name of the second window that belongs to a tab, which is also the name of their channel.
+pub(crate) fn name_for(tab_id: &str) -> String {
+    format!("ringside-screen {tab_id}")
 }
 
-/// Opens the second window. Returns whether the browser allowed it.
-pub(crate) fn open(url: &str) -> bool {
-    matches!(gloo::utils::window().open_with_url_and_target(url, &name()), Ok(Some(_)))
+/// Opens a tab's second window. Returns whether the browser allowed it.
+pub(crate) fn open(url: &str, tab_id: &str) -> bool {
+    matches!(gloo::utils::window().open_with_url_and_target(url, &name_for(tab_id)), Ok(Some(_)))
 }
 
 /// Opens a new tab. Returns whether the browser allowed it.
@@ -51,6 +48,8 @@ pub(crate) enum Signal {
     SenderClosed,
     /// The second window is visible, and asks for the next frame.
     Frame,
+    /// A key was pressed in the second window.
+    Key(String),
     Screen(Screen),
 }
 
@@ -61,6 +60,7 @@ impl Signal {
             Self::ReceiverOpened => "receiver opened".into(),
             Self::ReceiverClosed => "receiver closed".into(),
             Self::Frame => "frame".into(),
+            Self::Key(key) => format!("key {key}").into(),
             Self::SenderClosed => "sender closed".into(),
             Self::Screen(Screen { html, attributes, styles, pictures }) => Array::of4(
                 &html.into(),
@@ -82,7 +82,8 @@ impl Signal {
             Some("receiver closed") => Self::ReceiverClosed,
             Some("frame") => Self::Frame,
             Some("sender closed") => Self::SenderClosed,
-            _ => Self::Screen(Screen {
+            Some(text) => Self::Key(text.strip_prefix("key ")?.to_owned()),
+            None => Self::Screen(Screen {
                 html: part(0)?.as_string()?,
                 attributes: texts(1)?,
                 styles: texts(2)?,
@@ -96,10 +97,10 @@ impl Signal {
 pub(crate) struct Channel(Option<(BroadcastChannel, EventListener)>);
 
 impl Channel {
-    pub(crate) fn open(on_signal: impl Fn(&Self, Signal) + 'static) -> Rc<Self> {
+    pub(crate) fn open(name: &str, on_signal: impl Fn(&Self, Signal) + 'static) -> Rc<Self> {
         Rc::new_cyclic(|own: &Weak<Self>| {
             let own = own.clone();
-            Self(BroadcastChannel::new(&name()).ok().map(|channel| {
+            Self(BroadcastChannel::new(name).ok().map(|channel| {
                 let listener = EventListener::new(&channel, "message", move |event| {
                     let signal = Signal::decode(&event.unchecked_ref::<MessageEvent>().data());
                     if let Some((own, signal)) = own.upgrade().zip(signal) {

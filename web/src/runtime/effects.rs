@@ -53,7 +53,7 @@ impl Runtime {
             Effect::SendToWorker(kind, order) => self.send_to_worker(kind, order),
             Effect::StopWorker(kind) => self.0.workers.borrow_mut()[kind as usize] = None,
             Effect::OpenSecondWindow(url) => {
-                if !windows::open(&url) {
+                if !windows::open(&url, &self.model().tab_id) {
                     self.send(WindowMessage::Blocked);
                 }
             }

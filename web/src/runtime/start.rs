@@ -18,6 +18,7 @@ use crate::lazy::{Loading, Missing};
 use crate::translations::LanguageFile;
 
 const PREFERS_DARK: &str = "(prefers-color-scheme: dark)";
+const SMALL_WINDOW: &str = "(width < 860px), (height < 500px)";
 const REDUCED_MOTION: &str = "(prefers-reduced-motion: reduce)";
 
 /// The events that count as the user's first input.
@@ -100,11 +101,15 @@ impl Runtime {
             EventListener::once(&window, name, move |_| runtime.send(BrowserMessage::FirstInput))
                 .forget();
         }
-        if let Some(query) = media_query(REDUCED_MOTION) {
+        self.report_changes(REDUCED_MOTION, BrowserMessage::ReducedMotion);
+        self.report_changes(SMALL_WINDOW, BrowserMessage::SmallWindow);
+    }
+
+    fn report_changes(&self, query: &'static str, message: fn(bool) -> BrowserMessage) {
+        if let Some(list) = media_query(query) {
             let runtime = self.clone();
-            let on_change =
-                move |_: &_| runtime.send(BrowserMessage::ReducedMotion(matches(REDUCED_MOTION)));
-            EventListener::new(&query, "change", on_change).forget();
+            EventListener::new(&list, "change", move |_| runtime.send(message(matches(query))))
+                .forget();
         }
     }
 
@@ -133,6 +138,8 @@ fn environment() -> Environment {
         is_in_frame: windows::is_in_frame(),
         prefers_dark: matches(PREFERS_DARK),
         reduced_motion: matches(REDUCED_MOTION),
+        is_window_small: matches(SMALL_WINDOW),
+        tab_id: ((js_sys::Math::random() * 1e15) as u64).to_string(),
     }
 }
 

@@ -100,6 +100,10 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
     let languages = Language::ALL.into_iter().filter(|language| *language != model.language);
     let entries = html! {
         <div>
+            if model.has_stage_bar() {
+                { entry(text!("Leave Stage"), LayoutMessage::ToggleStage.into()) }
+                { dialog_entry(runtime, MAIN_MENU, text!("Runs"), Dialog::Runs) }
+            }
             if shows_run {
                 { dialog_entry(runtime, MAIN_MENU, text!("Edit or open a scenario"), Dialog::Editor) }
             }

@@ -16,6 +16,9 @@ use crate::widgets::{Picture, icon};
 /// The element id of the place under a question, into which a lesson renders its choices.
 pub(crate) const CHOICES: &str = "caption-choices";
 
+/// The element id of the place beside the offers, where Stage has the controls of the view.
+pub(crate) const VIEW_TOOLS: &str = "caption-tools";
+
 /// A longer second line gets smaller letters, and may wrap.
 const MAX_DETAIL_LETTERS: usize = 72;
 
@@ -55,6 +58,7 @@ pub(crate) fn sentence_with(
                     { offers(runtime, model) }
                 }
             </div>
+            <div id={VIEW_TOOLS} />
         </div>
     }
 }

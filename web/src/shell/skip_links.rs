@@ -10,7 +10,7 @@ pub(crate) fn skip_links(has_tabs: bool) -> Html {
     html! {
         <nav aria-label={text!("Skip links")}>
             { skip_to_next_step() }
-            { skip_link(text!("Jump to the controls"), &[".sends button", ".side .primary", ".side button"]) }
+            { skip_link(text!("Jump to the controls"), &[".sends button", ".stage-controls .bold", ".side .primary", ".side button"]) }
             if has_tabs { { skip_link(text!("Jump to the views"), &["[role=tab][aria-selected=true]"]) } }
         </nav>
     }

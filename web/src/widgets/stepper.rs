@@ -28,6 +28,9 @@ pub(crate) struct StepperProps {
     /// The reason why the number can't change, or `None` if it can.
     #[prop_or_default]
     pub(crate) fixed: Option<AttrValue>,
+    /// Whether only the buttons change the number, which then is no field.
+    #[prop_or_default]
+    pub(crate) is_compact: bool,
     /// Receives another number.
     pub(crate) on_set: Callback<u16>,
 }
@@ -36,7 +39,7 @@ pub(crate) struct StepperProps {
 /// nearest bound.
 #[component]
 pub(crate) fn Stepper(props: &StepperProps) -> Html {
-    let StepperProps { name, term, meaning, alias, value, most, fixed, on_set } = props;
+    let StepperProps { name, term, meaning, alias, value, most, fixed, is_compact, on_set } = props;
     let value = *value;
     let most = *most;
     // With `value` as an attribute, any rendering would wipe out a number that is being typed.
@@ -79,11 +82,15 @@ pub(crate) fn Stepper(props: &StepperProps) -> Html {
     html! {
         <div class="stepper" title={fixed.clone().or(alias.map(AttrValue::Static))}>
             <label for={id.clone()}>{ label_text(name, *term) }</label>
-            <div class="stepper-row">
+            <div class="stepper-row" data-repeats="">
                 { button(text!("Decrease {name}"), "\u{2212}", (value > 1).then(|| value - 1)) }
-                <input {id} type="number" inputmode="numeric" min="1" max={most.to_string()} step="1"
-                    ref={field} aria-describedby={meaning_id.clone()}
-                    disabled={fixed.is_some()} onchange={on_change} />
+                if *is_compact {
+                    <output {id} aria-describedby={meaning_id.clone()}>{ value }</output>
+                } else {
+                    <input {id} type="number" inputmode="numeric" min="1" max={most.to_string()} step="1"
+                        ref={field} aria-describedby={meaning_id.clone()}
+                        disabled={fixed.is_some()} onchange={on_change} />
+                }
                 { button(text!("Increase {name}"), "+", (value < most).then(|| value + 1)) }
             </div>
             <span id={meaning_id} class="stepper-meaning">{ meaning }{ " " }<span class="visually-hidden">{ *alias }</span></span>

@@ -352,6 +352,8 @@ pub enum LayoutMessage {
     ToggleDisclosure(Disclosure),
     /// Enters or leaves Stage, the mode for projectors.
     ToggleStage,
+    /// Opens or closes the controls that the bar of Stage leaves out.
+    ShowAllControls(bool),
     /// Shows the tabs as tiles, or as a plain row.
     SetTabs(TabStyle),
     /// Sets the colour theme.
@@ -427,6 +429,8 @@ pub enum BrowserMessage {
     UrlRefused,
     /// The system's setting for reduced motion has changed.
     ReducedMotion(bool),
+    /// The window has become too small for the bar of Stage, or large enough.
+    SmallWindow(bool),
 }
 
 /// The action of a keyboard shortcut. Shortcuts work anywhere in the app, unless the focused element uses that key.

@@ -3,9 +3,11 @@
 mod feature;
 mod offer_row;
 mod snapshot;
+mod state_line;
 mod view_model;
 
 pub use feature::{Feature, LoadedFeature};
 use offer_row::OfferRow;
 pub use snapshot::{Snapshot, ViewFrame};
-pub use view_model::{FoldedControls, ViewModel};
+pub use state_line::StateLine;
+pub use view_model::{FoldedControls, StageLook, ViewModel};

@@ -336,6 +336,9 @@ impl Snapshot {
     pub(crate) fn arrange_offers(&mut self, session: &Session) {
         let mut proposed = std::mem::take(&mut self.leading_offers);
         if let Some(step) = session.offers_of_step(&self.ring, &self.motions) {
+            let is_paused = !session.is_playing() && self.motions.is_empty();
+            let is_unfinished = step.first() == Some(&Offer::SkipAhead);
+            proposed.extend((is_paused && is_unfinished).then_some(Offer::ContinueStep));
             proposed.extend(step);
         } else {
             proposed.append(&mut self.offers);
@@ -355,7 +358,8 @@ impl Snapshot {
         let row = OfferRow::new(&proposed, self.restartable_node(), session.guide.has_shown_all());
         self.has_filled_offer = row.button.is_some();
         self.offers = row.button.into_iter().chain(row.links).collect();
-        let is_step_playing = self.offers.first() == Some(&Offer::SkipAhead);
+        let is_step_playing =
+            matches!(self.offers.first(), Some(Offer::SkipAhead | Offer::ContinueStep));
         self.playing_step =
             session.guide.playing_step(&session.run.timeline).filter(|_| is_step_playing);
     }

@@ -20,7 +20,7 @@ use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::language::Language;
-use crate::state::layout::{DisplayMode, Layout, ReviewPage, TabStyle};
+use crate::state::layout::{DisplayMode, Layout, ReviewPage, SidePanel, TabStyle};
 use crate::state::notice::Notice;
 use crate::state::request_form::RequestForm;
 use crate::state::selection::Selection;
@@ -65,6 +65,10 @@ pub struct ViewModel {
     pub layout: Layout,
     /// The kind of display that the app is laid out for.
     pub presentation: DisplayMode,
+    /// How Stage is laid out.
+    pub stage: StageLook,
+    /// The number by which the second window knows this tab.
+    pub tab_id: String,
     /// How the app is embedded in another page, or `None` if it is not embedded.
     pub embedding: Option<Embedding>,
     /// The language of the texts.
@@ -87,6 +91,34 @@ pub struct ViewModel {
     pub(crate) parts: Parts,
 }
 
+/// How Stage is laid out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StageLook {
+    /// It has the ordinary layout, or is off.
+    Ordinary,
+    /// It has the ordinary layout until the user closes "All controls".
+    AllControls,
+    /// The picture has the whole width, above one bar.
+    Bar,
+    /// Like `Bar`, but something is being presented, so that the controls rest until the user reaches for them.
+    Presenting,
+}
+
+impl StageLook {
+    fn new(session: &Session, snapshot: &Snapshot) -> Self {
+        let is_presenting = match &snapshot.lecture {
+            Some(lecture) => !lecture.is_away,
+            None => session.is_guide_presented(),
+        };
+        match (session.suits_stage_bar(), session.has_stage_bar()) {
+            (false, _) => Self::Ordinary,
+            (true, false) => Self::AllControls,
+            (true, true) if is_presenting => Self::Presenting,
+            (true, true) => Self::Bar,
+        }
+    }
+}
+
 /// The controls that a phone folds away.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FoldedControls {
@@ -99,8 +131,22 @@ pub enum FoldedControls {
 impl ViewModel {
     /// Returns the one page of a review that Stage or the second window shows. Elsewhere, the review is whole.
     pub fn review_page(&self) -> Option<ReviewPage> {
-        (self.presentation == DisplayMode::Stage || self.snapshot.has_second_window)
-            .then_some(self.layout.review_page)
+        self.is_projected().then_some(self.layout.review_page)
+    }
+
+    /// Whether Stage shows the picture across the whole width, above one bar.
+    pub const fn has_stage_bar(&self) -> bool {
+        matches!(self.stage, StageLook::Bar | StageLook::Presenting)
+    }
+
+    /// Whether a class sees the picture, on Stage or in a second window.
+    pub fn is_projected(&self) -> bool {
+        self.presentation == DisplayMode::Stage || self.snapshot.has_second_window
+    }
+
+    /// Returns the panel beside the picture. The bar of Stage leaves out the script of an example.
+    pub fn shown_panel(&self) -> Option<SidePanel> {
+        self.layout.panel.filter(|panel| *panel != SidePanel::Script || !self.has_stage_bar())
     }
 
     /// Whether the open lecture, story or typed example has a next step (`is_forward`) or a previous step.
@@ -154,6 +200,8 @@ impl ViewModel {
                 .get(StorageKey::Student)
                 .unwrap_or_default()
                 .to_owned(),
+            stage: StageLook::new(session, &snapshot),
+            tab_id: session.environment.tab_id.clone(),
             snapshot,
             scenario: session.run.scenario.clone(),
             origin: session.run.origin,
@@ -204,6 +252,7 @@ impl ViewModel {
         self.layout.tabs == TabStyle::Tiles
             && !self.snapshot.tiles.is_empty()
             && !self.has_outline()
+            && !self.has_stage_bar()
     }
 
     /// Whether leaving the app would lose a graded class, or a lecture that the browser has not stored.

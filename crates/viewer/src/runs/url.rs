@@ -43,10 +43,11 @@ impl Feature for UrlWriter {
             UrlMessage::LeavePage => {
                 store_run_in_tab(session);
                 if session.embedding().is_none() {
-                    let word = |is_on| if is_on { "on" } else { "" };
-                    session.save_in_browser(StorageKey::Stage, word(session.layout.is_stage_on));
-                    session
-                        .save_in_browser(StorageKey::SecondWindow, word(session.has_second_window));
+                    let stage = if session.layout.is_stage_on { "on" } else { "" };
+                    session.save_in_browser(StorageKey::Stage, stage);
+                    let tab_id =
+                        session.has_second_window.then(|| session.environment.tab_id.clone());
+                    session.save_in_browser(StorageKey::SecondWindow, &tab_id.unwrap_or_default());
                 }
             }
             UrlMessage::SetLanguage(language) => set_language(session, language),
@@ -96,10 +97,14 @@ fn warn_of_length(session: &mut Session, error: &LinkError) {
 
 /// Whether the moment that is shown is known, and the run differs from what an empty URL opens.
 fn can_save(session: &Session) -> bool {
+    can_store(session) && (!session.is_replaying() || session.is_replaying_link())
+}
+
+/// Like [`can_save`], but the tab's copy also keeps a skip that is under way.
+fn can_store(session: &Session) -> bool {
     !session.url_state.is_navigation_pending
         && !session.is_seeking()
         && session.lecture.as_ref().is_none_or(|place| place.mode != LectureMode::Handout)
-        && (!session.is_replaying() || session.is_replaying_link())
         && !session.matches_empty_url()
         && session.embedding() != Some(Embedding::SecondWindow)
 }
@@ -200,7 +205,7 @@ pub(crate) fn try_reserve_url_write(session: &mut Session) -> bool {
 }
 
 fn store_run_in_tab(session: &mut Session) {
-    if !can_save(session) {
+    if !can_store(session) {
         return;
     }
     let lecture =

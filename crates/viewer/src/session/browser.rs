@@ -48,6 +48,7 @@ impl Session {
             }
             BrowserMessage::NotStored(key) => self.report_not_stored(key),
             BrowserMessage::UrlRefused => self.url_state.on_write_refused(),
+            BrowserMessage::SmallWindow(is_small) => self.environment.is_window_small = is_small,
             BrowserMessage::ReducedMotion(is_reduced) => {
                 self.environment.reduced_motion = is_reduced;
                 self.end_motion();

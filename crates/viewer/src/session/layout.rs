@@ -25,6 +25,11 @@ impl Session {
         match message {
             LayoutMessage::ShowView(view) => self.show_picture(view, self.layout.ring_picture),
             LayoutMessage::ShowRing(picture) => self.show_picture(ViewKind::Ring, picture),
+            // The script gives the plot away, so the class sees it only among all controls.
+            LayoutMessage::ShowPanel(Some(SidePanel::Script)) => {
+                self.layout.shows_all_controls = self.layout.is_stage_on;
+                self.show_panel(Some(SidePanel::Script));
+            }
             LayoutMessage::ShowPanel(panel) => self.show_panel(panel),
             LayoutMessage::ShowSettings(group) => self.show_settings(group),
             LayoutMessage::ShowMechanism(group) => {
@@ -41,7 +46,8 @@ impl Session {
             }
             LayoutMessage::ToggleDisclosure(disclosure) => self.toggle_disclosure(disclosure),
             LayoutMessage::SetTabs(style) => self.layout.tabs = style,
-            LayoutMessage::ToggleStage => self.layout.is_stage_on = !self.layout.is_stage_on,
+            LayoutMessage::ToggleStage => self.set_stage(!self.layout.is_stage_on),
+            LayoutMessage::ShowAllControls(are_shown) => self.show_all_controls(are_shown),
             LayoutMessage::SetTheme(theme) => {
                 self.layout.theme = theme;
                 self.save_in_browser(StorageKey::Theme, theme.name());
@@ -194,6 +200,7 @@ impl Session {
             return vec![Part::SecondWindow];
         }
         let mut parts = Vec::from_iter(self.lecture.as_ref().map(|_| Part::Lecture));
+        parts.extend((self.layout.is_stage_on || self.has_second_window).then_some(Part::Stage));
         if self.guide.is_in_incident() {
             parts.extend([Part::Incident, Part::Url, Part::Overlays]);
             return parts;

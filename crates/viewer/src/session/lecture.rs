@@ -13,6 +13,7 @@ impl Session {
             matches!(self.layout.panel, None | Some(SidePanel::Script))
                 && self.selection.nodes.is_empty()
                 && self.selection.menu.is_none()
+                && !self.layout.shows_all_controls
         };
         Some(match (message, is_editing) {
             (Message::Shortcut(Shortcut::AddStep), true) => {

@@ -29,6 +29,7 @@ mod selection;
 mod shortcuts;
 mod shown;
 mod sides;
+mod stage;
 mod steps;
 mod story;
 mod switches;

@@ -136,6 +136,9 @@ impl Session {
 
     /// Returns the offer that a presenter's remote takes. A teacher must not leave her demo by one of its keys.
     pub(super) fn offer_for_remote(&self) -> Option<Offer> {
+        if self.first_offer == Some(Offer::ContinueStep) {
+            return Some(Offer::SkipAhead);
+        }
         self.first_offer.filter(|offer| {
             let leads_away = matches!(
                 offer,
@@ -189,6 +192,7 @@ impl Session {
             Offer::ShowLatestRequest => self.post(CaseMessage::ShowLatestRequest),
             Offer::ShareKeys => self.post(CaseMessage::ShareKeys),
             Offer::ShowWindows => self.watch_live(StalenessChart::AfterWrite),
+            Offer::ContinueStep => self.set_playing(true),
             Offer::PlayOn => self.play_without_script(),
             Offer::Back(_) => self.post(CaseMessage::Back),
             Offer::Explain(request) => self.post(CaseMessage::Explain(request)),

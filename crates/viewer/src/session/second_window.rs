@@ -14,8 +14,10 @@ impl Session {
     /// Goes on sending to the second window if one was open before the reload.
     pub(super) fn find_second_window(&mut self) {
         if self.embedding().is_none()
-            && self.environment.storage.get(StorageKey::SecondWindow) == Some("on")
+            && let Some(tab_id) = self.environment.storage.get(StorageKey::SecondWindow)
+            && !tab_id.is_empty()
         {
+            self.environment.tab_id = tab_id.to_owned();
             // A duplicate of this tab copies its storage, and must not send too.
             self.save_in_browser(StorageKey::SecondWindow, "");
             self.load_part(Part::SecondWindow);

@@ -5,7 +5,7 @@ use ringside_language::text;
 
 use super::{Cause, Session};
 use crate::message::{LayoutMessage, PuzzleMessage, Shortcut, TimeMessage};
-use crate::state::layout::{Dialog, SettingsGroup};
+use crate::state::layout::{Dialog, SettingsGroup, SidePanel};
 use crate::state::notice::Notice;
 use crate::state::view::{RingPictureKind, ViewKind};
 
@@ -52,6 +52,9 @@ impl Session {
             Shortcut::ToggleMechanisms if self.layout.shows_mechanisms() => self.show_panel(None),
             Shortcut::ToggleMechanisms => self.show_settings(Some(SettingsGroup::Mechanisms)),
             Shortcut::DeselectNodes => {
+                let has_own_panel =
+                    self.layout.panel.is_some_and(|panel| panel != SidePanel::Script);
+                self.layout.shows_all_controls &= has_own_panel || !self.selection.nodes.is_empty();
                 self.selection.clear_nodes();
                 self.show_panel(None);
             }

@@ -121,7 +121,7 @@ impl Session {
         lead != Lead::Over
     }
 
-    /// Names the SLOs whose harm goes on, for a link to them. In another view, without traffic, beside a story,
+    /// Names an SLO whose harm goes on, and counts the other alerts, for a link to them. In another view, without traffic, beside a story,
     /// or on Stage, an alert would only distract.
     pub(crate) fn alert(&self) -> Option<String> {
         if self.layout.view != ViewKind::Staleness
@@ -141,7 +141,7 @@ impl Session {
             return (firing.count() > 0).then(|| text!("Alert about earlier requests").to_owned());
         };
         let name = indicator_name(worst.objective.indicator);
-        Some(match harmful.len() - 1 {
+        Some(match firing.count() - 1 {
             0 => text!("Alert: {name}"),
             more => text!("Alert: {name} and {more} more"),
         })
@@ -264,6 +264,10 @@ impl Session {
             messages.retain(|ShownMessage { flight, .. }| {
                 (flight.request, flight.kind) != (*request, MessageKind::Reply)
             });
+        }
+        // To a class, the still dots of background messages look like dirt on the screen.
+        if !self.is_playing() && self.is_projected() && self.layout.view != ViewKind::Gossip {
+            messages.retain(|message| message.contents.is_some());
         }
         let are_all_dots = self.layout.shows_all_keys() && !self.are_messages_too_fast();
         if are_all_dots || (self.is_fast_forwarding() && self.lab().workload().on) {

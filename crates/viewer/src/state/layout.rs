@@ -55,6 +55,8 @@ pub struct Layout {
     pub survival: Survival,
     /// Whether Stage mode is on, which shows large text for a projector.
     pub is_stage_on: bool,
+    /// Whether Stage has the side column, the tabs and the timeline in place of its bar.
+    pub shows_all_controls: bool,
     /// How the tabs look where there is room for tiles.
     pub tabs: TabStyle,
     /// The colour theme.
@@ -160,6 +162,7 @@ impl Layout {
             compare_table: None,
             survival: Survival::default(),
             is_stage_on: false,
+            shows_all_controls: false,
             tabs: TabStyle::Tiles,
             theme: storage.get(StorageKey::Theme).and_then(Theme::find).unwrap_or(system_theme),
             key_settings: storage.get(StorageKey::KeySettings).map_or_default(KeySettings::read),
@@ -330,7 +333,8 @@ pub enum SidePanel {
     Why,
     /// The consistency guarantees, and whether the run has kept them.
     Guarantees,
-
+    /// The overlap of R and W, with its verdict.
+    Overlap,
     /// The details of the open chart of the Staleness view.
     Measurements,
     /// Further details of the open view.
@@ -354,6 +358,7 @@ impl SidePanel {
             Self::Request => text!("Request options"),
             Self::Why => text!("Why?"),
             Self::Guarantees => text!("Guarantees"),
+            Self::Overlap => text!("Overlap of R and W"),
             Self::Measurements | Self::Details => text!("Details"),
             Self::Log => text!("Log"),
             Self::Node => text!("Node"),

@@ -105,6 +105,8 @@ pub enum Offer {
     SkipToSuspicion,
     /// Runs until the request and its repairs are over.
     SkipAhead,
+    /// Plays the rest of a step that has been paused, for example by a reload.
+    ContinueStep,
     /// Resets the run for the part of the tour with this index.
     TourPart(usize),
     /// Returns to the step at which the user has left a guide.
@@ -191,7 +193,7 @@ impl Offer {
             Self::Show(CaseKind::Conflict) => text!("Show a conflict"),
             Self::ShowLatestRequest => text!("Show the latest request"),
             Self::ShareKeys => text!("Let both sides write the same keys"),
-            Self::PlayOn => text!("Play on"),
+            Self::PlayOn | Self::ContinueStep => text!("Play on"),
             Self::ShowWindows => text!("What do R and W change?"),
             Self::Back(ViewKind::Staleness) => text!("Back to the chart"),
             Self::Back(_) => text!("Back to the traffic"),

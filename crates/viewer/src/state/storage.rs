@@ -29,7 +29,7 @@ pub enum StorageKey {
     Student,
     /// Whether Stage was on when the tab was left or reloaded.
     Stage,
-    /// Whether a second window was open when the tab was left or reloaded.
+    /// The number by which the second window knows the tab, if one was open when the tab was left or reloaded.
     SecondWindow,
     /// The story of the last run that brought its own, which a link does not hold.
     Story,

@@ -59,6 +59,7 @@ mod same_screen;
 mod second_window;
 mod settings;
 mod shortcuts;
+mod stage;
 mod staleness;
 mod steps;
 mod stories;

@@ -7,10 +7,10 @@ use ringside_viewer::guide::{Phase, StoryState};
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Shortcut, TimeMessage};
+use ringside_viewer::{Message, Shortcut, TimeMessage};
 
 use crate::all_keys::under_traffic;
-use crate::harness::{A, Browser, Tab};
+use crate::harness::{A, Browser, Tab, at_ms};
 
 const NEXT: Shortcut = Shortcut::RemoteKey { forward: true };
 
@@ -128,4 +128,21 @@ fn a_case_keeps_its_way_back() {
         tab.wait_ms(800);
         assert!(!tab.fragment().contains("back="));
     }
+}
+
+#[test]
+fn a_reload_during_a_skip_keeps_the_time_that_was_skipped() {
+    let browser = Browser::with_fixed_speed();
+    let work_ms = browser.work_ms.clone();
+    let mut tab = browser.open("");
+    tab.send(Message::SwitchTraffic(true));
+    work_ms.set(2.0);
+    tab.send(TimeMessage::SkipTenMinutes);
+    tab.wait_until(|model| model.snapshot.frame.now > at_ms(5_000));
+    assert!(tab.model().snapshot.skip_from.is_some());
+    let reached = tab.viewer.lab().now();
+    work_ms.set(0.0);
+    tab.reload();
+    tab.wait_until(|model| model.snapshot.replay_progress.is_none());
+    assert_eq!(tab.now(), reached);
 }

@@ -7,9 +7,14 @@ use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, ImageData};
 use crate::browser::styles;
 use crate::browser::windows::{Screen, Signal};
 
-/// What only the teacher sees: menus, dialogs, notices, a lesson's card with its notes, and the field for her words.
+/// What only the teacher sees: menus, dialogs, notices, a lesson's card with its notes, an example's script, and the
+/// field for her words.
 const PRIVATE: &str =
-    ".bar > :not(h1), dialog, [popover], .lesson-card, #caption-choices, .words-field";
+    ".bar > :not(h1), dialog, [popover], .lesson-card, .script, #caption-choices, .words-field";
+/// The screens that keep their layout, as they do on Stage.
+const OWN_LAYOUTS: &str = ".has-lesson, :has(.lesson-card), .incident, .puzzles";
+/// What Stage at rest leaves out of the other screens.
+const CONTROLS: &str = ".side:not(.example) > :not(.side-panel), .view-bar, .line, .stage-controls";
 /// The attributes of the document that the second window takes over.
 pub(super) const DOCUMENT_ATTRIBUTES: [&str; 2] = ["lang", "data-theme"];
 
@@ -58,6 +63,10 @@ fn html_of(original: &Element) -> Result<String, JsValue> {
             copied.set_attribute("data-fitted", "")?;
             room.append_child(&copied)?;
         }
+    }
+    if !original.matches(OWN_LAYOUTS)? {
+        copy.set_class_name("screen has-stage-bar");
+        find_all(&copy, CONTROLS).for_each(|control| control.remove());
     }
     find_all(&copy, PRIVATE).for_each(|private| private.remove());
     Ok(copy.outer_html())

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use crate::runtime::Runtime;
 
 /// Renders the buttons that partition the network and crash a replica, or undo that, and the one that adds a node.
-pub(crate) fn fault_buttons(runtime: &Runtime, snapshot: &Snapshot) -> Html {
+pub(crate) fn fault_buttons(runtime: &Runtime, snapshot: &Snapshot) -> [Html; 3] {
     let frame = &snapshot.frame;
     let button =
         |label: String, message: Option<Message>, hint_if_disabled: Option<&'static str>| {
@@ -38,7 +38,5 @@ pub(crate) fn fault_buttons(runtime: &Runtime, snapshot: &Snapshot) -> Html {
         let command = replica.map(|replica| Command::Crash(replica.node).into());
         button(text!("Crash a node").to_owned(), command, Some(text!("Type a key first.")))
     };
-    html! {
-        <div class="hands">{ network }{ node }{ button(text!("Add a node").to_owned(), Some(Message::AddNode), None) }</div>
-    }
+    [network, node, button(text!("Add a node").to_owned(), Some(Message::AddNode), None)]
 }

@@ -19,19 +19,13 @@ pub(crate) const MAX_KEY_LENGTH: usize = 64;
 const MAX_VALUE_LENGTH: usize = 200;
 
 pub(crate) fn requests(model: &ViewModel) -> Html {
-    let verbs = [Verb::Put, Verb::Get, Verb::Delete].into_iter();
-    let verbs: Vec<Verb> =
-        verbs.filter(|verb| model.guide.allows(&Message::Request(*verb))).collect();
-    let answer = model.snapshot.ring.answer.as_ref();
-    html! {
-        <Requests form={model.form.clone()} {verbs} traffic={model.traffic()} side_count={model.snapshot.sides.len()}
-            previous_key={model.selection.previous_key.clone()}
-            shown_request={answer.map(|answer| answer.request)} is_waiting={answer.is_some_and(|answer| answer.is_waiting)} />
-    }
+    let controls = RequestControls::new(model);
+    html! { <Requests ..controls /> }
 }
 
+/// What the fields and the buttons of a request show.
 #[derive(PartialEq, Properties)]
-struct RequestsProps {
+pub(crate) struct RequestControls {
     form: RequestForm,
     /// The operations that are allowed.
     verbs: Vec<Verb>,
@@ -49,100 +43,147 @@ struct RequestsProps {
 
 /// The fields and the buttons. During a partition, the people on the other sides have buttons too.
 #[component]
-fn Requests(props: &RequestsProps) -> Html {
+fn Requests(props: &RequestControls) -> Html {
     let runtime = use_runtime();
-    let form = &props.form;
-    let button = |verb: &Verb| {
-        let label = form.label(*verb);
-        let key = match verb {
-            Verb::Put => Some('P'),
-            Verb::Get => Some('E'),
-            Verb::Delete => None,
-        };
+    let other_side = |person: Person| {
         html! {
-            <button type="button" class={key.map(|_| "bold")} disabled={form.key.is_empty()}
-                title={key.map(|key| format!("{label} ({key})"))} aria-keyshortcuts={key.map(|key| format!("Alt+{key} {key}"))}
-                onclick={runtime.send_callback(Message::Request(*verb))}>{ label }</button>
+            <div class="sends across" role="group" aria-label={person.name()}>
+                <b aria-hidden="true">{ person.name() }</b>
+                { for [Verb::Put, Verb::Get].into_iter().filter_map(|verb| props.button_as(&runtime, person, verb, props.side_count == 2 && verb == Verb::Put)) }
+            </div>
         }
     };
-    let unusual = [
-        (form.person != Person::FIRST).then(|| text!("as {who}", who = form.person.name())),
-        form.chosen_coordinator.map(|node| text!("through {node}")),
-    ];
-    let unusual: Vec<String> = unusual.into_iter().flatten().collect();
-    let others =
-        Person::PLAYED.into_iter().take(props.side_count).filter(|person| *person != form.person);
     html! {
         <section class="card requests" aria-label={text!("Your requests")}>
-            { fields(&runtime, props) }
+            { props.fields(&runtime) }
             <div class="sends">
-                { for props.verbs.iter().map(button) }
-                <button type="button" class="link why" title={props.is_waiting.then(|| text!("Explain what the request waits for"))}
-                    disabled={props.shown_request.is_none()}
-                    onclick={props.shown_request.map(|request| runtime.send_callback(Message::Explain(request)))}>{ text!("Why?") }</button>
+                { for [Verb::Put, Verb::Get, Verb::Delete].into_iter().filter_map(|verb| props.button(&runtime, verb)) }
+                { props.why_button(&runtime) }
             </div>
             <div class="requests-below">
-                <>{ for others.map(|person| other_side(&runtime, props, person)) }</>
-                { props.previous_key.as_deref().map(|key| previous_key_button(&runtime, key)) }
-                if !unusual.is_empty() {
-                    <small>{ unusual.join(" · ") }</small>
-                }
+                <>{ for props.others().map(other_side) }</>
+                { props.remarks(&runtime) }
             </div>
             { traffic_switch(&runtime, props.traffic) }
         </section>
     }
 }
 
-/// Renders the key, the value, and the button that opens the other options. Enter in the value's field writes the value.
-fn fields(runtime: &Runtime, RequestsProps { form, verbs, .. }: &RequestsProps) -> Html {
-    let on_text = |to_message: fn(String) -> Message| {
-        let runtime = runtime.clone();
-        Callback::from(move |text| runtime.send(to_message(text)))
-    };
-    let onsubmit = runtime
-        .send_callback(Message::Request(Verb::Put))
-        .reform(|event: SubmitEvent| event.prevent_default());
-    let options = SidePanel::Request;
-    html! {
-        <div class="request-fields">
-            <TextField label={text!("Key")} term={Term::SelectedKey} text={form.key.clone()} max_length={MAX_KEY_LENGTH}
-                placeholder={text!("a key")} on_text={on_text(|key| SelectionMessage::SetKey(key).into())} />
-            if verbs.contains(&Verb::Put) && form.data_type != Some(DataType::Counter) {
-                <form {onsubmit}>
-                    <TextField label={text!("Value")} shows_mark=true text={form.value.clone()} max_length={MAX_VALUE_LENGTH}
-                        placeholder={text!("empty")} on_text={on_text(|value| FormMessage::SetValue(value).into())} />
-                </form>
-            }
-            <button type="button" aria-label={options.title()} title={options.title()}
-                onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(options)))}>{ "…" }</button>
-        </div>
+impl RequestControls {
+    pub(crate) fn new(model: &ViewModel) -> Self {
+        let verbs = [Verb::Put, Verb::Get, Verb::Delete].into_iter();
+        let answer = model.snapshot.ring.answer.as_ref();
+        Self {
+            form: model.form.clone(),
+            verbs: verbs.filter(|verb| model.guide.allows(&Message::Request(*verb))).collect(),
+            traffic: model.traffic(),
+            side_count: model.snapshot.sides.len(),
+            previous_key: model.selection.previous_key.clone(),
+            shown_request: answer.map(|answer| answer.request),
+            is_waiting: answer.is_some_and(|answer| answer.is_waiting),
+        }
     }
-}
 
-/// Renders Write and Read for a person on another side of the partition.
-fn other_side(runtime: &Runtime, props: &RequestsProps, person: Person) -> Html {
-    let form = &props.form;
-    let button = |verb: &Verb| {
-        let label = form.label(*verb);
+    /// Lists the people on the other sides of the partition.
+    pub(crate) fn others(&self) -> impl Iterator<Item = Person> {
+        Person::PLAYED
+            .into_iter()
+            .take(self.side_count)
+            .filter(|person| *person != self.form.person)
+    }
+
+    /// Renders Write, Read or Delete, if that is allowed.
+    pub(crate) fn button(&self, runtime: &Runtime, verb: Verb) -> Option<Html> {
+        let label = self.form.label(verb);
+        let key = match verb {
+            Verb::Put => Some('P'),
+            Verb::Get => Some('E'),
+            Verb::Delete => None,
+        };
+        self.verbs.contains(&verb).then(|| html! {
+            <button type="button" class={key.map(|_| "bold")} disabled={self.form.key.is_empty()}
+                data-deletes={key.is_none().then_some("")} title={key.map(|key| format!("{label} ({key})"))}
+                aria-keyshortcuts={key.map(|key| format!("Alt+{key} {key}"))}
+                onclick={runtime.send_callback(Message::Request(verb))}>{ label }</button>
+        })
+    }
+
+    /// Renders Write or Read for a person on another side of the partition. Without room, only its name says who that is.
+    pub(crate) fn button_as(
+        &self,
+        runtime: &Runtime,
+        person: Person,
+        verb: Verb,
+        has_room: bool,
+    ) -> Option<Html> {
+        let label = self.form.label(verb);
         let name = match verb {
-            _ if props.side_count > 2 => {
+            _ if self.side_count > 2 => {
                 format!("{label} {}", text!("as {who}", who = person.name()))
             }
             Verb::Get => text!("Read on the other side").to_owned(),
-            _ if form.data_type.is_some() => text!("{update} on the other side", update = label),
+            _ if self.form.data_type.is_some() => {
+                text!("{update} on the other side", update = label)
+            }
             _ => text!("Write on the other side").to_owned(),
         };
-        let has_room = props.side_count == 2 && *verb == Verb::Put;
+        self.verbs.contains(&verb).then(|| html! {
+            <button type="button" disabled={self.form.key.is_empty()} aria-label={name.clone()}
+                onclick={runtime.send_callback(Message::RequestAs(person, verb))}>{ if has_room { &name } else { label } }</button>
+        })
+    }
+
+    pub(crate) fn why_button(&self, runtime: &Runtime) -> Html {
         html! {
-            <button type="button" disabled={form.key.is_empty()} aria-label={name.clone()}
-                onclick={runtime.send_callback(Message::RequestAs(person, *verb))}>{ if has_room { &name } else { label } }</button>
+            <button type="button" class="link why" title={self.is_waiting.then(|| text!("Explain what the request waits for"))}
+                disabled={self.shown_request.is_none()}
+                onclick={self.shown_request.map(|request| runtime.send_callback(Message::Explain(request)))}>{ text!("Why?") }</button>
         }
-    };
-    html! {
-        <div class="sends across" role="group" aria-label={person.name()}>
-            <b aria-hidden="true">{ person.name() }</b>
-            { for props.verbs.iter().filter(|verb| **verb != Verb::Delete).map(button) }
-        </div>
+    }
+
+    /// Renders the way back to the user's own key, and names an unusual person or coordinator.
+    pub(crate) fn remarks(&self, runtime: &Runtime) -> Html {
+        let form = &self.form;
+        let unusual = [
+            (form.person != Person::FIRST).then(|| text!("as {who}", who = form.person.name())),
+            form.chosen_coordinator.map(|node| text!("through {node}")),
+        ];
+        let unusual: Vec<String> = unusual.into_iter().flatten().collect();
+        html! {
+            <>
+                { self.previous_key.as_deref().map(|key| previous_key_button(runtime, key)) }
+                if !unusual.is_empty() {
+                    <small>{ unusual.join(" · ") }</small>
+                }
+            </>
+        }
+    }
+
+    /// Renders the key, the value, and the button that opens the other options. Enter in the value's field writes the value.
+    pub(crate) fn fields(&self, runtime: &Runtime) -> Html {
+        let Self { form, verbs, .. } = self;
+        let on_text = |to_message: fn(String) -> Message| {
+            let runtime = runtime.clone();
+            Callback::from(move |text| runtime.send(to_message(text)))
+        };
+        let onsubmit = runtime
+            .send_callback(Message::Request(Verb::Put))
+            .reform(|event: SubmitEvent| event.prevent_default());
+        let options = SidePanel::Request;
+        html! {
+            <div class="request-fields">
+                <TextField label={text!("Key")} term={Term::SelectedKey} text={form.key.clone()} max_length={MAX_KEY_LENGTH}
+                    placeholder={text!("a key")} on_text={on_text(|key| SelectionMessage::SetKey(key).into())} />
+                if verbs.contains(&Verb::Put) && form.data_type != Some(DataType::Counter) {
+                    <form {onsubmit}>
+                        <TextField label={text!("Value")} shows_mark=true text={form.value.clone()} max_length={MAX_VALUE_LENGTH}
+                            placeholder={text!("empty")} on_text={on_text(|value| FormMessage::SetValue(value).into())} />
+                    </form>
+                }
+                <button type="button" aria-label={options.title()} title={options.title()}
+                    onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(options)))}>{ "…" }</button>
+            </div>
+        }
     }
 }
 

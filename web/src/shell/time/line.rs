@@ -5,36 +5,43 @@ use ringside_language::{number, text};
 use ringside_viewer::modes::lesson::LessonMessage;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::timeline_position::{RunName, TimelinePosition};
-use ringside_viewer::{LayoutMessage, TimeMessage, ViewModel, format};
+use ringside_viewer::{LayoutMessage, StageLook, TimeMessage, ViewModel, format};
+use web_sys::Element;
 use yew::prelude::*;
 
 use super::columns::Columns;
 use super::speed_menu::speed_menu;
 use crate::runtime::Runtime;
 use crate::shell::controls::traffic_switch;
+use crate::shell::focus_view;
 use crate::widgets::{Picture, icon};
 
 /// Renders the timeline with its buttons.
 pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
     let position = &snapshot.position;
-    let (picture, word) = if model.can_pause() {
-        (Picture::Pause, text!("Pause"))
-    } else {
-        (Picture::Play, text!("Play"))
+    // The marks may fill only the beginning of the track.
+    let to_end = {
+        let runtime = runtime.clone();
+        let is_rewound = position.past_column_count < position.columns.len();
+        move |event: MouseEvent| {
+            if is_rewound
+                && event.target_unchecked_into::<Element>().matches(".line-marks") == Ok(true)
+            {
+                runtime.send(TimeMessage::ToEnd);
+            }
+        }
     };
-
     let [whole, milli, micro] = format::clock(snapshot.frame.now);
 
     html! {
         <footer class="line">
-            <button type="button" class="bold play" aria-label={word} title={word}
-                onclick={runtime.send_callback(TimeMessage::Play(!model.can_pause()))}>{ icon(picture) }</button>
+            { play_button(runtime, model) }
             <button type="button" class="line-step" onclick={runtime.send_callback(TimeMessage::StepForward)}>
                 { text!("Step") }
             </button>
             <div class="line-track" aria-busy={model.seeking.is_some().to_string()}>
-                <div class="line-marks">
+                <div class="line-marks" onclick={to_end}>
                     <Columns line={position.columns.clone()} behind={position.past_column_count} alerts={position.alert_columns.clone()} />
                     if snapshot.opening.is_none() && !model.is_lesson_shown() && model.embedding.is_none() {
                         { plans(runtime, &snapshot.frame) }
@@ -58,6 +65,9 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
             if model.embedding.is_none() {
                 { speed_menu(runtime, model) }
             }
+            if model.stage == StageLook::AllControls {
+                <button type="button" class="line-fewer" onclick={runtime.callback(close_all_controls)}>{ text!("Fewer controls") }</button>
+            }
             if model.guide.is_in_challenge() && snapshot.lesson.as_ref().is_some_and(|lesson| lesson.grade.is_none()) {
                 <button type="button" class="line-measure" onclick={runtime.callback(check_challenge)}>
                     { text!("Check" in "a challenge") }
@@ -65,6 +75,24 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
             }
         </footer>
     }
+}
+
+/// Renders Play, or Pause.
+pub(crate) fn play_button(runtime: &Runtime, model: &ViewModel) -> Html {
+    let (picture, word) = if model.can_pause() {
+        (Picture::Pause, text!("Pause"))
+    } else {
+        (Picture::Play, text!("Play"))
+    };
+    html! {
+        <button type="button" class="bold play" aria-label={word} title={word}
+            onclick={runtime.send_callback(TimeMessage::Play(!model.can_pause()))}>{ icon(picture) }</button>
+    }
+}
+
+fn close_all_controls(runtime: &Runtime) {
+    runtime.send(LayoutMessage::ShowAllControls(false));
+    focus_view();
 }
 
 /// Checks the run, and scrolls to the card with the result, which lies below the screen on a phone.

@@ -5,5 +5,5 @@ mod line;
 mod speed_menu;
 mod step_announcer;
 
-pub(crate) use line::time_line;
+pub(crate) use line::{play_button, time_line};
 pub(crate) use step_announcer::StepAnnouncer;

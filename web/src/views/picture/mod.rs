@@ -6,5 +6,5 @@ mod groups;
 mod scene;
 
 pub(crate) use drawn::{DrawnScene, SceneSource, use_scene};
-pub(crate) use frame::{Tool, buttons, details_button, setting_tool, view_frame};
+pub(crate) use frame::{Tool, ViewTools, buttons, details_button, setting_tool, view_frame};
 pub(crate) use scene::ScenePicture;

@@ -21,7 +21,9 @@ use super::FlyingMessages;
 use super::ground::Ground;
 use super::node_name::describe_node;
 use crate::runtime::{Runtime, use_runtime};
-use crate::views::picture::{DrawnScene, SceneSource, Tool, buttons, details_button, use_scene};
+use crate::views::picture::{
+    DrawnScene, SceneSource, Tool, ViewTools, buttons, details_button, use_scene,
+};
 use crate::widgets::{Choice, Segments, Select, group_button};
 
 /// Renders the picture "One key".
@@ -137,8 +139,8 @@ pub(super) fn ring_view(
     html! {
         <section class={classes!("ring", has_band.then_some("has-band"), shows_all_keys.then_some("has-all-keys"))} aria-label={text!("The ring")}>
             if model.embedding.is_none() && !model.is_lesson_shown() {
-                <div class="view-tools">
-                    { picture_choice(runtime, model) }
+                <ViewTools is_beside_offers={model.has_stage_bar()}>
+                    if !model.has_stage_bar() { { picture_choice(runtime, model) } }
                     { more_tools }
                     if !shows_ranges && !model.guide.is_narrating() {
                         <small class="ring-hint">
@@ -146,7 +148,7 @@ pub(super) fn ring_view(
                             <span>{ text!("Drag a line to partition the ring.") }</span>
                         </small>
                     }
-                </div>
+                </ViewTools>
             }
             <RingScene {source} {overlay} snapshot={model.snapshot.clone()} />
         </section>

@@ -27,7 +27,10 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
         },
         _ => live_chart(&model.snapshot.view_frame, &model.layout, is_free),
     };
-    let tools = chart_choice(runtime, &StalenessChart::ALL, model.layout.staleness_chart);
+    // The bar of Stage has the charts in its menu.
+    let tools = html! {
+        if !model.has_stage_bar() { { chart_choice(runtime, &StalenessChart::ALL, model.layout.staleness_chart) } }
+    };
     let has_details = model.layout.staleness_chart.has_details();
     view_frame(runtime, model, tools, has_details.then_some(SidePanel::Measurements), chart)
 }

@@ -303,7 +303,7 @@ impl Editor {
         }
         session.guide.set_presenting(is_presenting);
         if session.lecture.is_none() {
-            session.layout.is_stage_on = is_presenting;
+            session.set_stage(is_presenting);
         }
         self.revision += 1;
         if is_presenting {

@@ -38,7 +38,7 @@ impl Handout {
         open.end_play(session);
         set_mode(session, LectureMode::Handout);
         session.layout.theme = Theme::Light;
-        session.layout.is_stage_on = false;
+        session.set_stage(false);
         let parts = open
             .lecture
             .parts

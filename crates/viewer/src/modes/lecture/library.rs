@@ -138,7 +138,7 @@ impl Library {
                 }
             },
         };
-        session.layout.is_stage_on = mode == LectureMode::Playing;
+        session.set_stage(mode == LectureMode::Playing);
         enter_lecture(session, LecturePlace { mode, ..LecturePlace::new(source) });
         true
     }

@@ -11,7 +11,7 @@ impl OpenLecture {
         if !self.lecture.parts.is_empty() {
             let was_editing = mode_of(session) == LectureMode::Editing;
             set_mode(session, LectureMode::Presenting);
-            session.layout.is_stage_on = true;
+            session.set_stage(true);
             self.go_to(session, stop);
             // Undo brings her unrecorded actions back, and so must return to the outline.
             let left = session
@@ -32,7 +32,7 @@ impl OpenLecture {
         }
         let is_away = self.is_away(session);
         set_mode(session, LectureMode::Editing);
-        session.layout.is_stage_on = false;
+        session.set_stage(false);
         session.url_state.previous = None;
         if self.play.is_some() || (!is_away && matches!(self.shown, Shown::Nothing)) {
             self.go_to(session, stop_of(session));
@@ -40,6 +40,7 @@ impl OpenLecture {
     }
 
     pub(super) fn next(&mut self, session: &mut Session) {
+        session.layout.shows_all_controls = false;
         let stop = stop_of(session);
         if self.is_away(session) || self.play.is_some() {
             return self.come_back(session);
@@ -70,6 +71,7 @@ impl OpenLecture {
     }
 
     pub(super) fn previous(&mut self, session: &mut Session) {
+        session.layout.shows_all_controls = false;
         if self.is_away(session) {
             return self.come_back(session);
         }

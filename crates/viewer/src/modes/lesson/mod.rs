@@ -56,7 +56,6 @@ use crate::state::lesson::{LessonPosition, Section};
 use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
 use challenge::{begin_challenge, select_challenge_key};
-use quiz::is_before_class;
 use self_paced::{hide_unexplained, play_to_next_step, preview};
 
 /// The number of journal entries that the grader examines between two deadline checks.
@@ -551,7 +550,7 @@ impl Feature for Lessons {
             goals: self.goals.standings.clone(),
             illustration: None,
             earlier_captions: Vec::new(),
-            is_before_class: is_before_class(session),
+            is_before_class: session.is_projected(),
             solution: self.quiz.as_ref().and_then(|quiz| quiz.solution.clone()),
             missed_count: 0,
             way_on: None,

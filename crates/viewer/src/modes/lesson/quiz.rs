@@ -153,7 +153,7 @@ impl Quiz {
             }
             follow_script(session);
         }
-        if !is_before_class(session) {
+        if !session.is_projected() {
             self.progress.apply(Event::ShowChoices);
         }
     }
@@ -272,9 +272,4 @@ impl Quiz {
         }
         Some(slide)
     }
-}
-
-/// Whether a teacher shows the lesson to a class, on Stage or in the second window.
-pub(super) const fn is_before_class(session: &Session) -> bool {
-    session.layout.is_stage_on || session.has_second_window
 }

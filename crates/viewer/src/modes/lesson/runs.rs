@@ -7,7 +7,6 @@ use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Lesson, LessonRun, Question};
 
 use super::progress::Event;
-use super::quiz::is_before_class;
 use super::self_paced::{has_animation_ahead, is_awaited, play_to_next_step};
 use super::{LessonFrame, Lessons, QuestionStage};
 use crate::guide::{Phase, StoryPosition, StoryState};
@@ -27,7 +26,7 @@ impl Lessons {
         {
             self.apply_to_quiz(Event::Pick(choice));
             session.dismiss_action_notice();
-            if !is_before_class(session) {
+            if !session.is_projected() {
                 self.click_main_button(session);
             }
         }
@@ -175,7 +174,7 @@ impl Lessons {
         if !nodes.is_empty() {
             session.selection.highlighted = Rc::new(nodes);
         }
-        let slide = quiz.slide(lesson, questions).filter(|_| is_before_class(session));
+        let slide = quiz.slide(lesson, questions).filter(|_| session.is_projected());
         session.guide.set_question(quiz.is_asking(), slide);
         session.guide.set_question_place(quiz.progress.place());
         let is_led = session.guide.story().is_some_and(|story| story.phase() != Phase::Suspended);

@@ -101,6 +101,8 @@ impl Tab {
             storage: Storage::read(|key| browser.storage.get(key.name()).cloned()),
             started_ms: browser.now_ms.get() as u64,
             reduced_motion: browser.reduced_motion,
+            is_window_small: false,
+            tab_id: browser.now_ms.get().to_string(),
             ..Environment::default()
         };
         environment.language = environment.wanted_language();
@@ -362,6 +364,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::AllKeys => LoadedFeature::new::<all_keys::AllKeys>(),
         Part::RingMotion => LoadedFeature::new::<takeover::Takeovers>(),
         Part::Overlays
+        | Part::Stage
         | Part::SecondWindow
         | Part::LectureCaption
         | Part::LectureSlide

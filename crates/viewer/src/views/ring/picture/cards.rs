@@ -37,7 +37,8 @@ pub(super) struct Rooms {
 }
 
 impl Rooms {
-    pub(super) fn new(size: Size) -> Self {
+    /// Divides a scene. Above the bar of Stage, the cards have one wide column, so that no side stays empty.
+    pub(super) fn new(size: Size, has_stage_bar: bool) -> Self {
         let Size { width, height } = size;
         let centre = size.centre();
         let stack_height = (height - 0.82 * width).max(LEAST_STACK_HEIGHT);
@@ -51,9 +52,11 @@ impl Rooms {
             let ring = Rect::new(centre.moved(0.0, -stack_height / 2.0), width, ring_height);
             return Self { ring, cards: vec![stack], is_stacked: true };
         }
-        let column_count = if width - 2.0 * COLUMN_WIDTH >= 0.94 * height { 2 } else { 1 };
+        let has_room_for_two = width - 2.0 * COLUMN_WIDTH >= 0.94 * height;
+        let column_count = if has_room_for_two && !has_stage_bar { 2 } else { 1 };
+        let widest = COLUMN_WIDTH * if has_stage_bar { 1.5 } else { 1.2 };
         let ring_width = (width - column_count as f64 * COLUMN_WIDTH).min(height + 70.0);
-        let column_width = ((width - ring_width) / column_count as f64).min(1.2 * COLUMN_WIDTH);
+        let column_width = ((width - ring_width) / column_count as f64).min(widest);
         let shift = if column_count == 1 { -column_width / 2.0 } else { 0.0 };
         let ring = Rect::new(centre.moved(shift, 0.0), ring_width, height);
         let column = |sign: f64| {
@@ -245,17 +248,24 @@ impl<'view> RingPicture<'view> {
         spans.iter().zip(middles).map(|(span, middle)| middle + (GAP - span.length) / 2.0).collect()
     }
 
-    /// Returns the line from a node to the `heading` of its card, or `None` if it would cross anything.
+    /// Returns the line from a node to the `heading` of its card, or `None` if it would cross the ring or anything
+    /// else.
     fn leader(&mut self, card: &Card<'_>, heading: Rect) -> Option<[Point; 2]> {
         let [node] = card.nodes[..] else { return None };
         let outline = self.layout.node(node)?.outline();
         let end = heading.nearest_to(outline.centre);
         let start = outline.centre.stepped(end, outline.radius + 3.0);
+        let centre = self.layout.ring.centre;
+        let inner_radius = centre.distance(outline.centre) - outline.radius;
         let space = &mut self.layout.space;
         let spots: Vec<Rect> = (0..12)
             .map(|step| Rect::square(start.towards(end, f64::from(step) / 12.0), 2.0))
             .collect();
-        if spots.iter().any(|spot| space.room().contains(*spot) && !space.is_free(*spot)) {
+        let is_in_the_way = |spot: &Rect| {
+            centre.distance(spot.centre) < inner_radius
+                || (space.room().contains(*spot) && !space.is_free(*spot))
+        };
+        if spots.iter().any(is_in_the_way) {
             return None;
         }
         spots.into_iter().for_each(|spot| space.take(spot));

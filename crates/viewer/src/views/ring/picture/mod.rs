@@ -48,7 +48,6 @@ use crate::drawing::Point;
 use crate::drawing::scene::{GroupRole, Rect, Scene, Size, Text};
 use crate::drawing::values::ValueMarks;
 use crate::model::ViewModel;
-use crate::state::layout::DisplayMode;
 use cards::Rooms;
 
 /// A ring that is being drawn into a scene.
@@ -65,7 +64,7 @@ pub(crate) struct RingPicture<'view> {
 /// Lays out the picture "One key".
 pub(crate) fn draw(model: &ViewModel, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    let rooms = Rooms::new(size);
+    let rooms = Rooms::new(size, model.has_stage_bar());
     let mut picture = RingPicture::of_model(&mut scene, model, rooms.ring, None);
     picture.draw_track_and_walk();
     picture.draw_cluster(model, None);
@@ -125,7 +124,7 @@ impl<'view> RingPicture<'view> {
             named_nodes: &named_nodes,
             key_turn: snapshot.frame.key.as_ref().map(|key| key.position),
             shows_tokens: true,
-            has_large_names: model.presentation == DisplayMode::Stage || snapshot.has_second_window,
+            has_large_names: model.is_projected(),
             dragged_line: snapshot.dragged_partition_line,
             person: subject.is_none().then_some(model.form.person),
             caption: Some(&model.caption),

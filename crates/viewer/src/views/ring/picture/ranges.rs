@@ -22,7 +22,7 @@ const MAX_NUMBERS: usize = 40;
 
 pub(crate) fn draw(frame: &RangesFrame, model: &ViewModel, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    let rooms = Rooms::new(size);
+    let rooms = Rooms::new(size, model.has_stage_bar());
     let handover = frame.handover.as_deref();
     let subject = handover.map(|handover| handover.change.node);
     let shows_shares = frame.has_shares() && !model.selection.hidden.contains(&RingDetail::Shares);

@@ -23,7 +23,6 @@ use super::{Circle, LayoutInput, RingLayout, RingPicture};
 use crate::drawing::Point;
 use crate::drawing::scene::{Paint, Rect, Scene, Size};
 use crate::model::ViewModel;
-use crate::state::layout::DisplayMode;
 use crate::views::ring::all_keys::{AllKeysFrame, RangeWords};
 
 /// The radius of the small circle that stands for a range's replica.
@@ -116,8 +115,7 @@ struct Areas {
 
 impl Areas {
     /// Takes the rooms of "One key". Below the ring, the cards may need a little more.
-    fn new(size: Size, range_count: usize) -> Self {
-        let rooms = Rooms::new(size);
+    fn new(size: Size, rooms: &Rooms, range_count: usize) -> Self {
         let cards = rooms.cards[0];
         if !rooms.is_stacked {
             return Self { ring: rooms.ring, cards, is_stacked: false };
@@ -137,7 +135,7 @@ pub(crate) fn draw(keys: &AllKeysFrame, model: &ViewModel, size: Size) -> Scene 
     let mut scene = Scene::new(size);
     let snapshot = &model.snapshot;
     let ranges = &keys.reach.ranges;
-    let areas = Areas::new(size, ranges.len());
+    let areas = Areas::new(size, &Rooms::new(size, model.has_stage_bar()), ranges.len());
     let selection = &model.selection;
     let mut highlighted = [&selection.nodes[..], &selection.highlighted[..]].concat();
     highlighted.extend(selection.inspected);
@@ -147,7 +145,7 @@ pub(crate) fn draw(keys: &AllKeysFrame, model: &ViewModel, size: Size) -> Scene 
         named_nodes: &nodes::named(&snapshot.frame, &highlighted, &stalest),
         shows_tokens: true,
         has_wide_band: true,
-        has_large_names: model.presentation == DisplayMode::Stage || snapshot.has_second_window,
+        has_large_names: model.is_projected(),
         dragged_line: snapshot.dragged_partition_line,
         ..LayoutInput::new(&model.scenario, &snapshot.ring, areas.ring, &[])
     });
