@@ -101,6 +101,7 @@ test('a presenter’s remote goes through the story in stage mode', async ({ pag
   await settle(page);
   expect(await page.evaluate(smallTexts, LEAST_PX)).toEqual([]);
   await ringside.click('Leave Stage');
+  await expect(page.locator('#main-menu')).toBeHidden();
   await expect(page.getByRole('banner')).toContainText('2 of 5');
 });
 

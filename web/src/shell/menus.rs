@@ -9,7 +9,7 @@ use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::puzzle_address;
 use ringside_viewer::state::theme::Theme;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, Message, Part, ViewModel, WindowMessage};
+use ringside_viewer::{LayoutMessage, Message, Part, StageLook, ViewModel, WindowMessage};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -100,8 +100,11 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
     let languages = Language::ALL.into_iter().filter(|language| *language != model.language);
     let entries = html! {
         <div>
-            if model.has_stage_bar() {
+            // An entry that left the document during its own click would not close the menu.
+            <div hidden={model.stage == StageLook::Ordinary}>
                 { entry(text!("Leave Stage"), LayoutMessage::ToggleStage.into()) }
+            </div>
+            if model.has_stage_bar() {
                 { dialog_entry(runtime, MAIN_MENU, text!("Runs"), Dialog::Runs) }
             }
             if shows_run {

@@ -327,10 +327,17 @@ impl Session {
     /// Keeps the run as it was before a command in its past.
     fn keep_branch(&mut self, left: Timeline) {
         let old_branch = self.run.branches.name().short_name();
-        let mut text = text!(
-            "You started a new branch. Click the thin line to return to {kept}.",
-            kept = old_branch
-        );
+        let mut text = if self.has_stage_bar() {
+            text!(
+                "You started a new branch. The timeline, under All controls, still has {kept}.",
+                kept = old_branch
+            )
+        } else {
+            text!(
+                "You started a new branch. Click the thin line to return to {kept}.",
+                kept = old_branch
+            )
+        };
         if let Some(dropped) = self.run.branches.next_to_drop() {
             text.push(' ');
             text.push_str(&text!("{run} was dropped to make room.", run = dropped.short_name()));

@@ -4,7 +4,9 @@ use ringside_lab::Command;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{BrowserMessage, LayoutMessage, Mechanism, Message, Shortcut, StageLook};
+use ringside_viewer::{
+    BrowserMessage, LayoutMessage, Mechanism, Message, Shortcut, StageLook, TimeMessage,
+};
 
 use crate::harness::{A, Browser, Tab, assert_says};
 use crate::same_screen::presenting;
@@ -108,4 +110,20 @@ fn after_a_reload_in_mid_step_the_filled_button_continues_the_step() {
     tab.take(Offer::ContinueStep);
     tab.wait_until(|model| model.snapshot.has_filled_offer);
     assert_says(tab.caption(), "write succeeds");
+}
+
+#[test]
+fn after_a_detour_in_the_past_the_lecture_shows_its_own_request_again() {
+    let mut tab = on_stage("?lecture=plan.45");
+    (0..2).for_each(|_| tab.send(NEXT));
+    tab.wait_ms(20_000);
+    let own = tab.operation().request;
+    let columns = tab.model().snapshot.position.columns.clone();
+    let first = columns.iter().find(|column| column.request.is_some_and(|other| other != own));
+    tab.send(TimeMessage::ToColumn(first.expect("an earlier request").clone()));
+    tab.click_partition();
+    assert_says(tab.notice(), "under All controls");
+    tab.send(NEXT);
+    assert_eq!(tab.operation().request, own);
+    assert_says(tab.notice(), "The lecture continues");
 }

@@ -42,6 +42,12 @@ fn return_to_tour(session: &mut Session, step: TourStep) {
         session.undo_to(point);
     }
     session.run.timeline.seek(session.run.timeline.furthest());
+    // A request that she had selected in the past is not the step's.
+    session.selection.operation = None;
     session.push_undo_point(UndoKind::OtherRun);
-    session.notify(Notice::undoable(text!("The tour continues in the run without your changes.")));
+    session.notify(Notice::undoable(if session.lecture.is_some() {
+        text!("The lecture continues in the run without your changes.")
+    } else {
+        text!("The tour continues in the run without your changes.")
+    }));
 }
