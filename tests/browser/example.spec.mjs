@@ -31,6 +31,9 @@ test('an example is typed, corrected and presented by keyboard', async ({ page }
   expect(await violations(page)).toEqual([]);
 
   await ringside.button('Present').press('Enter');
+  // The script would give the plot away.
+  await expect(lines(page)).toHaveCount(0);
+  await ringside.showAllControls();
   await page.keyboard.press('PageDown');
   await runUntilText(lines(page).first(), /Oslo\s*ok/);
   // While the line is still playing, the key would only end it.
@@ -52,6 +55,7 @@ test('the presented line stays in sight when its answer makes it taller', async 
   const writes = ['Ann writes cart = [milk, flour, eggs, bacon]', 'Ben writes cart = [eggs, milk, ham]'];
   await area(page).fill([...Array(8).fill('Cy reads cart'), ...writes, 'Cy reads cart'].join('\n'));
   await ringside.click('Present');
+  await ringside.showAllControls();
   for (let line = 0; line < 11; line += 1) {
     await page.keyboard.press('PageDown');
     await runUntilText(lines(page).nth(line).locator('span').first(), /\w/);

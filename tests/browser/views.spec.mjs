@@ -33,8 +33,15 @@ async function openStory(page, scenario, step) {
 /** Opens a view by its key, and waits for its picture. Returns the picture. */
 async function openView(page, view) {
   await page.keyboard.press('r');
-  if (view === 'All keys') await new Ringside(page).ringPicture(view).check();
-  else await page.keyboard.press(KEYS[view]);
+  const ringside = new Ringside(page);
+  if (view !== 'All keys') {
+    await page.keyboard.press(KEYS[view]);
+  } else if (await ringside.button('View: Ring').count()) {
+    await ringside.click('View: Ring');
+    await ringside.click(view);
+  } else {
+    await ringside.ringPicture(view).check();
+  }
   const region = page.getByRole('region', { name: view in RING_PICTURES ? 'The ring' : view, exact: true });
   const picture = region.getByRole(view === 'Compare' ? 'table' : 'img').first();
   await expect(picture).toBeVisible();
