@@ -1,8 +1,6 @@
 //! New replicas after a join or a larger N: the keys that they need, and how many of them have arrived. A smaller
 //! N leaves former replicas.
 
-use std::cmp::Ordering;
-
 use ringside_language::{count, text};
 use ringside_staleness::oracle::KeyStatus;
 use ringside_store::{Key, NodeId, Status};
@@ -89,10 +87,12 @@ impl Join {
 }
 
 /// Returns N as it was before the latest changes that all went in one direction, as the clicks on a stepper do.
-fn n_before_clicks(lab: &Lab, earlier_is: Ordering) -> u16 {
+pub(super) fn n_before_clicks(lab: &Lab) -> u16 {
     let mut n = lab.cluster().quorum().n();
+    let mut direction = None;
     for (_, former) in former_quorums(lab).iter().rev() {
-        if former.n().cmp(&n) != earlier_is {
+        let order = former.n().cmp(&n);
+        if order.is_eq() || order != *direction.get_or_insert(order) {
             break;
         }
         n = former.n();
@@ -103,7 +103,7 @@ fn n_before_clicks(lab: &Lab, earlier_is: Ordering) -> u16 {
 /// Returns the caption for the last change of N, R and W, if that has given `key` more replicas.
 pub(super) fn larger_n_caption(lab: &Lab, key: &Key) -> Option<Caption> {
     let cluster = lab.cluster();
-    let old_n = usize::from(n_before_clicks(lab, Ordering::Less));
+    let old_n = usize::from(n_before_clicks(lab));
     let new_replicas = |key| cluster.preference_list(key).into_iter().skip(old_n);
     let nodes: Vec<NodeId> = new_replicas(key).collect();
     if nodes.is_empty() {
@@ -140,8 +140,7 @@ pub(super) fn larger_n_caption(lab: &Lab, key: &Key) -> Option<Caption> {
 pub(super) fn smaller_n_caption(lab: &Lab, key: &Key) -> Option<Caption> {
     let cluster = lab.cluster();
     let n = cluster.quorum().n();
-    let former =
-        cluster.ring().preference_list(key.position(), n_before_clicks(lab, Ordering::Greater));
+    let former = cluster.ring().preference_list(key.position(), n_before_clicks(lab));
     let nodes = former.get(usize::from(n)..).filter(|nodes| !nodes.is_empty())?;
     let headline = count!(
         nodes.len() as u64,

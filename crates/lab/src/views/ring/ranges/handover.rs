@@ -4,9 +4,9 @@ use ringside_sim::{EntryKind, Intervention};
 use ringside_sorted::sort_by;
 use ringside_store::{Instant, NodeId, Position, Ring, Token};
 
-use crate::analysis::fault_history::previous_quorum;
 use crate::frame::FULL_TURN;
 use crate::lab::Lab;
+use crate::views::ring::join::n_before_clicks;
 
 /// The request that a node join the ring or leave it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -103,7 +103,7 @@ pub fn replica_change(lab: &Lab, key: &str) -> Option<ReplicaChange> {
     let last = lab.interventions().next_back()?;
     let (at, [before, after]) =
         if matches!(last.kind, EntryKind::Intervention(Intervention::Quorum(..))) {
-            let sizes = [previous_quorum(lab)?.n(), n];
+            let sizes = [n_before_clicks(lab), n];
             (last.at, sizes.map(|n| cluster.ring().preference_list(key.position(), n)))
         } else {
             let change = last_member_change(lab)?;
