@@ -85,6 +85,7 @@ fn is_in_ms(value: &Value) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use ringside_lab::BuiltIn;
     use serde_json::json;
 
     use super::*;
@@ -92,7 +93,6 @@ mod tests {
     fn read_legs(value: Value) -> Result<pbs::Legs, ScenarioError> {
         read_delays(value).map(|(legs, _)| legs)
     }
-    use ringside_lab::BuiltIn;
 
     fn constant(ms: f64) -> Delay {
         Delay::Constant { ms }

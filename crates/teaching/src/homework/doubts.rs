@@ -10,7 +10,7 @@ use ringside_language::text;
 
 use super::Submission;
 use super::files::MIN_CLASS_SIZE;
-use super::names::personal_words;
+use super::names::{personal_words, without_number};
 use super::submission::Source;
 
 /// The most rows that one student is assumed to have. A word that occurs in the names of more rows is a common name, or
@@ -80,8 +80,7 @@ fn are_known_to_be_different(one: &Submission, other: &Submission) -> bool {
         (Source::Row | Source::Account, Source::Row | Source::Account) => one.files == other.files,
         // A list can number the students in another way than the platform does.
         _ => {
-            let words =
-                |row: &Submission| personal_words(row.name.split(" (").next().unwrap_or_default());
+            let words = |row: &Submission| personal_words(without_number(&row.name));
             one.id.is_some()
                 && other.id.is_some()
                 && one.id != other.id

@@ -89,9 +89,14 @@ pub(super) fn names_person(label: &str) -> bool {
     person_in(label).is_some() && !personal_words(label).is_empty()
 }
 
+/// Returns a row's name without the number in brackets that tells namesakes apart.
+pub(super) fn without_number(name: &str) -> &str {
+    name.split_once(" (").map_or(name, |(name, _)| name)
+}
+
 /// Whether a row's name can be compared with a signature. A number, an address or a pseudonym cannot.
 pub(super) fn is_comparable(name: &str) -> bool {
-    let name = name.split(" (").next().unwrap_or_default();
+    let name = without_number(name);
     let is_name = |word: &str| {
         word.chars().all(char::is_alphabetic) && !is_listed(&word.to_lowercase(), ANONYMOUS_WORDS)
     };
