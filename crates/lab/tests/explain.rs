@@ -138,6 +138,19 @@ fn a_read_is_stale_because_a_disk_was_lost() {
 }
 
 #[test]
+fn a_write_names_the_versions_in_its_context() {
+    let mut lab = open();
+    put(&mut lab, "bread", A);
+    lab.advance_to(at(100));
+    get(&mut lab, A);
+    lab.advance_to(at(200));
+    let write = put(&mut lab, "milk", A);
+    lab.advance_to(at(300));
+    let reason = explain(&lab, write).reasons.pop().expect("a reason");
+    assert_eq!(reason, "The write carried the context of bread, which it replaces.");
+}
+
+#[test]
 fn a_fresh_read_and_a_write_are_explained() {
     let mut lab = open();
     let write = put(&mut lab, "bread", A);
@@ -149,6 +162,7 @@ fn a_fresh_read_and_a_write_are_explained() {
             "Why did the write succeed?",
             "A stored bread, so the write succeeded with W = 1.",
             "The coordinator did not wait for C and B.",
+            "The write carried an empty context, so it replaces nothing.",
         ],
     );
     assert_details(

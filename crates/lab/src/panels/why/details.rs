@@ -14,8 +14,8 @@ use crate::analysis::delivery::{
 };
 use crate::analysis::{AcknowledgedWrite, Unconfirmed};
 use crate::format::{
-    capitalised, client_name, client_text, joined, measured_duration, moment, operation_name,
-    read_result, stamp,
+    capitalised, client_name, client_text, describe_context, joined, measured_duration, moment,
+    operation_name, read_result, stamp,
 };
 use crate::frame::Vote;
 use crate::observers::describe_anomalies;
@@ -164,7 +164,10 @@ impl Explainer<'_> {
 
     /// Says which replicas formed the quorum of a write, and what happened at the other replicas.
     fn write_details(&self, version: &Version) -> Vec<String> {
-        let mut details = Vec::new();
+        let mut details = Vec::from_iter(self.context().map(|context| {
+            let seen = describe_context(context, &|_| true);
+            text!("Its context was “{seen}”. A read returns the context, and the next write sends it back.")
+        }));
         let acknowledgement_count = self.analysis.voters.len();
         details.extend(self.frame.outcome.as_ref().map(|outcome| {
             text!(

@@ -6,15 +6,16 @@
 use ringside_language::{count, text};
 use ringside_sim::{ClientId, Endpoint, EntryKind, Loss, Outcome};
 use ringside_store::settings::Order;
+use ringside_store::version::Context;
 use ringside_store::{NodeId, Operation, Response, UnavailableReason};
 
-use super::names::{operation_title, write_name};
+use super::names::{operation_title, version_name, write_name};
 use super::{Explainer, Explanation};
 use crate::analysis::delivery::{Arrival, Delivery, DeliveryState, arrivals};
 use crate::analysis::votes::{
     CoordinatorFault, MissingVote, has_pending_replicas, missing_votes, until_decided,
 };
-use crate::format::{capitalised, client_name};
+use crate::format::{capitalised, client_name, list};
 use crate::frame::OperationFrame;
 use crate::lab::Lab;
 use crate::observers::{Anomaly, OperationRecord};
@@ -49,7 +50,39 @@ impl Explainer<'_> {
             let nodes = list_nodes(&nodes);
             reasons.push(text!("The coordinator did not wait for {nodes}."));
         }
+        reasons.extend(self.describe_context());
         reasons
+    }
+
+    /// Names the versions in the context of a write, unless timestamps or a data type decide what it replaces.
+    fn describe_context(&self) -> Option<String> {
+        let write = &self.analysis.operation;
+        let context = self.context()?;
+        if context.is_empty() {
+            return Some(
+                text!("The write carried an empty context, so it replaces nothing.").to_owned(),
+            );
+        }
+        let lineages = &self.lab.observers.lineages;
+        let seen = lineages.newest_versions(&write.key, &|dot| context.contains(dot));
+        let names: Vec<String> = seen.into_iter().map(version_name).collect();
+        match names.len() {
+            0 => None,
+            1 | 2 => Some(text!(
+                "The write carried the context of {values}, which it replaces.",
+                values = list(&names)
+            )),
+            number => Some(text!(
+                "The write carried the context of {number} versions, which it replaces."
+            )),
+        }
+    }
+
+    /// Returns the context of an acknowledged write whose context decides what it replaces.
+    pub(super) fn context(&self) -> Option<&Context> {
+        let write = &self.analysis.operation;
+        let is_used = write.rule.order != Order::LastWriteWins && write.key.data_type().is_none();
+        write.acknowledged_version().filter(|_| is_used).map(|version| &version.past)
     }
 
     /// Finds what has become of a write at the replicas whose votes did not count.
