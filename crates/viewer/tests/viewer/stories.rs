@@ -61,6 +61,14 @@ fn each_caption_of_the_other_stories_has_its_moment_its_view_and_its_key() {
 }
 
 #[test]
+fn the_story_of_the_truncated_clock_draws_the_third_write_when_it_speaks_of_it() {
+    let mut tab = Browser::default().open("?scenario=truncation&step=4");
+    tab.wait_until(|model| shown(model) == Some(3) && !model.playing);
+    assert_says(tab.caption(), "D coordinates the third write.");
+    assert_says(tab.scene().description, "third");
+}
+
+#[test]
 fn a_story_is_as_long_as_rehearsed_and_has_no_part_in_the_run() {
     let mut tab = Browser::default().open("?scenario=latency-alone");
     tab.wait_until(|model| model.playing);
