@@ -2,6 +2,7 @@
 
 use ringside_lab::settings::Order;
 use ringside_lab::{Command, Person};
+use ringside_viewer::pictures::moving_layer_of;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
@@ -66,6 +67,21 @@ fn the_keys_for_a_larger_n_are_seen_on_their_way() {
         );
     }
     assert!(frames_with_keys > 30, "{frames_with_keys}");
+}
+
+#[test]
+fn a_key_that_moves_in_a_join_is_no_hint() {
+    let mut tab = after_one_write();
+    let mut words = std::collections::BTreeSet::new();
+    for _ in 0..3 {
+        tab.send(Message::AddNode);
+        for _ in 0..1_500 {
+            tab.frame();
+            let layer = moving_layer_of(&tab.viewer, &tab.scene());
+            words.extend(layer.messages.into_iter().map(|message| message.word));
+        }
+    }
+    assert!(words.contains("1 key") && !words.contains("hint"), "{words:?}");
 }
 
 #[test]

@@ -1,9 +1,9 @@
 //! The messages between the nodes, with what they carry.
 
-use ringside_sim::{ClientId, Contents, InFlight, MessageId, Payload};
-use ringside_store::{Message, MessageKind, RequestId};
+use ringside_sim::{ClientId, Contents, Endpoint, InFlight, MessageId, Payload};
+use ringside_store::{Key, Message, MessageKind, RequestId};
 
-use super::repairs::repair_task;
+use super::repairs::{keeps_hint, repair_task};
 use crate::frame::FULL_TURN;
 use crate::lab::Lab;
 
@@ -45,6 +45,8 @@ pub fn shown_messages(
                 let index = list.partition_point(|other| other.flight.id <= flight.id);
                 let part = flight.progress(lab.now());
                 let is_surplus = is_near && is_surplus(lab, &flight);
+                let is_moved_key = is_near && about.is_some_and(|key| moves_key(lab, &flight, key));
+                let contents = if is_moved_key { Contents::Keys(1) } else { contents };
                 let contents = is_near.then_some(contents);
                 list.insert(index, ShownMessage { flight, contents, part, is_surplus });
                 list.truncate(SHOWN_MAX);
@@ -53,6 +55,14 @@ pub fn shown_messages(
     }
     near.append(&mut far);
     near
+}
+
+/// Whether a handoff takes a key to its new replica, and so is no hint.
+fn moves_key(lab: &Lab, flight: &InFlight, key: &Key) -> bool {
+    matches!(
+        (flight.kind, flight.from, flight.to),
+        (MessageKind::HandOff, Endpoint::Node(from), Endpoint::Node(to)) if !keeps_hint(lab, from, to, key)
+    )
 }
 
 fn is_surplus(lab: &Lab, flight: &InFlight) -> bool {

@@ -165,7 +165,7 @@ pub(super) fn repairs_under_way(
 }
 
 /// Whether `holder` currently keeps a hint of `key` for the replica `target`.
-fn keeps_hint(lab: &Lab, holder: NodeId, target: NodeId, key: &Key) -> bool {
+pub(super) fn keeps_hint(lab: &Lab, holder: NodeId, target: NodeId, key: &Key) -> bool {
     let holder_view = lab.cluster().node(holder);
     holder_view.is_some_and(|view| view.disk.hints().of_key(key).any(|(to, ..)| to == target))
 }
