@@ -198,19 +198,20 @@ async function ringFrames(browser, base, picture, fragment) {
   return traceFrames(browser, page);
 }
 
-/** Measures All keys beside One key, and in a large store beside a small one. The turns go there and back. */
+/** Measures All keys beside One key, and Ranges and a large store beside that. The turns go there and back. */
 async function allKeys(browser, base) {
   const [small, large] = [500, 100_000].map(storeOf);
   const scenes = [
     { view: 'One key in a partition, with 500 stored keys', picture: 'One key', fragment: small },
-    { view: 'All keys in a partition, with 500 stored keys', picture: 'All keys', fragment: small, most: 1.2 },
-    { view: 'All keys in a partition, with 100,000 stored keys', picture: 'All keys', fragment: large, most: 2 },
+    { view: 'All keys in a partition, with 500 stored keys', picture: 'All keys', fragment: small, most: 1.2, baseline: 0 },
+    { view: 'All keys in a partition, with 100,000 stored keys', picture: 'All keys', fragment: large, most: 2, baseline: 1 },
+    { view: 'Ranges in a partition, with 500 stored keys', picture: 'Ranges', fragment: small, most: 1, baseline: 1 },
   ].map((scene) => ({ ...scene, turns: [] }));
   for (const scene of [...scenes, ...scenes.toReversed()]) scene.turns.push(await ringFrames(browser, base, scene.picture, scene.fragment));
   const work = scenes.map(({ turns }) => sumUpFrames(turns));
-  return scenes.map(({ view, most }, index) => {
-    const ratio = most && work[index].snapshots.p50 / work[index - 1].snapshots.p50;
-    return { view, throttle: 4, aim: most ? `${most} times the row above, and it is ${ratio.toFixed(2)}` : '16 ms', ...work[index] };
+  return scenes.map(({ view, most, baseline }, index) => {
+    const ratio = most && work[index].snapshots.p50 / work[baseline].snapshots.p50;
+    return { view, throttle: 4, aim: most ? `${most} times row ${baseline + 1}, and it is ${ratio.toFixed(2)}` : '16 ms', ...work[index] };
   });
 }
 

@@ -1,4 +1,4 @@
-// The ranges of the ring: the walk of a key to its replicas, what a join moves, and the state of the keys in its details.
+// The ranges of the ring: who owns what, what a join moves, and the state of the keys in its details.
 import { violations } from './axe.mjs';
 import { expect, runUntilText, test } from './clock.mjs';
 import { ringside as command } from './command.mjs';
@@ -8,18 +8,19 @@ import { Ringside } from './ringside.mjs';
 const cells = (page, name) =>
   page.getByRole('row').filter({ has: page.getByRole('rowheader', { name, exact: true }) }).getByRole('cell');
 
-test('the walk ends at the replicas of the key, and a join is compared with hash mod N', async ({ page }) => {
+test('a bar opens the panel of its node, and a join is compared with hash mod n', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  const [first, second, third] = await ringside.replicasOfTheKey();
   await ringside.look('Ranges');
-  await expect(ringside.picture).toHaveAccessibleName(new RegExp(`Its replicas are ${first}, ${second}, ${third}`));
+  await page.getByRole('button', { name: /^B: \d+%/ }).click();
+  await expect(page.getByRole('button', { name: 'Machine size' })).toBeVisible();
+  await page.keyboard.press('Escape');
   await ringside.click('Add a node');
-  await expect(ringside.sentence).toContainText(/F joins and takes over \d+ ranges/);
+  await expect(ringside.sentence).toContainText('F joins, and relieves');
   const [onRing, modN] = (await ringside.sentence.innerText()).match(/\d+(?=%)/g).map(Number);
   expect(onRing).toBeLessThan(modN / 2);
-  await expect(ringside.picture).toContainText('with hash mod N');
+  await expect(ringside.picture).toContainText('hash mod n');
   await ringside.click('Last join');
-  await expect(ringside.picture).not.toContainText('with hash mod N');
+  await expect(ringside.picture).not.toContainText('hash mod n');
 });
 
 test('the details list a key that a replica missed, until it is repaired', async ({ page }) => {

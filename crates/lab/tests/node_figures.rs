@@ -25,6 +25,7 @@ struct Count {
     failed: u64,
     gets: BTreeSet<RequestId>,
     reads: u64,
+    served: u32,
     queued: BTreeSet<MessageId>,
     /// The writes of which the node is a replica.
     asked: BTreeMap<RequestId, Key>,
@@ -59,6 +60,9 @@ impl Count {
             }
             EntryKind::Delivered { message } | EntryKind::Lost { message, .. } => {
                 _ = self.queued.remove(&message.id);
+                let is_delivered = matches!(entry.kind, EntryKind::Delivered { .. });
+                let is_read = message.kind == MessageKind::Read && message.to == Endpoint::Node(me);
+                self.served += u32::from(is_delivered && is_read);
             }
             EntryKind::Node { node, event } => self.read_event(me, *node, event),
             _ => {}
@@ -66,6 +70,9 @@ impl Count {
     }
 
     fn read_event(&mut self, me: NodeId, node: NodeId, event: &Event) {
+        let is_served = matches!(event, Event::Stored { .. })
+            || matches!(event, Event::Coordinating { operation: Operation::Get, asked, .. } if asked.contains(&me));
+        self.served += u32::from(node == me && is_served);
         let repaired = &mut self.totals.repaired;
         let mut store = |key: &Key| u64::from(node == me && self.held.insert(key.clone()));
         match event {
@@ -99,6 +106,7 @@ impl Count {
             node,
             requests: waits.len() as u64,
             requests_per_s: waits.len() as f64,
+            served_per_s: std::mem::take(&mut self.served).into(),
             failed: std::mem::take(&mut self.failed),
             reads: std::mem::take(&mut self.reads),
             // The quorums of these runs overlap.

@@ -27,8 +27,8 @@ mod swizzle;
 mod workload;
 
 pub use cluster::{
-    Cluster, DifferingKey, ExchangeBegun, ExchangeSent, Handling, NodeGauges, NodeView,
-    Observation, ObservationKind,
+    Cluster, DifferingKey, ExchangeBegun, ExchangeSent, Handling, NodeGauges, NodeView, NodeWork,
+    Observation, ObservationKind, WorkCount, WorkTotals,
 };
 pub use config::{ClientPlacement, ClockSkew, Config, CoordinatorChoice, MAX_NODES, Service};
 pub use error::ClusterError;

@@ -257,6 +257,17 @@ impl Arrivals {
         &self.workload
     }
 
+    /// Returns the most popular key, if it has over a tenth of the weight. While the newest key is the most popular and keys
+    /// are inserted, no key stays so.
+    pub(crate) fn hot_key(&self) -> Option<Key> {
+        let number = match self.workload.popular {
+            PopularKeys::Newest if self.workload.insert_share > 0.0 => return None,
+            PopularKeys::Newest => self.workload.keys - 1,
+            PopularKeys::First | PopularKeys::Hotspot { .. } => 0,
+        };
+        (self.popularity.share(number) > 0.1).then(|| Workload::key(number))
+    }
+
     /// Returns the time from the previous arrival to the arrival with this `ordinal`.
     pub(crate) fn gap(&self, ordinal: u64) -> Duration {
         let mut draws = self.draws(ordinal);

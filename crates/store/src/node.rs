@@ -193,7 +193,7 @@ impl Node {
             }
             Message::WriteAck { request } => self.handle_write_ack(now, request, from),
             Message::Read { request, key, digest: digest_only } => {
-                let siblings = replica.read(now, &key);
+                let siblings = replica.serve_read(now, &key);
                 let answer = if digest_only {
                     Message::DigestAnswer { request, digest: siblings.digest(replica.order) }
                 } else {
@@ -216,13 +216,7 @@ impl Node {
             Message::RepairAck { request } => self.handle_repair_ack(now, request, from),
             Message::Hint { request, key, target, siblings, ack } => {
                 if self.keep_hint(now, request, &key, target, &siblings) {
-                    // Only the first of these confirmations is a vote.
-                    let answer = if ack {
-                        Message::WriteAck { request }
-                    } else {
-                        Message::HandOffAck { cause: request }
-                    };
-                    self.replica.send(from, answer);
+                    self.replica.confirm_hint(from, request, &key, ack);
                 }
             }
             Message::HandOff { cause, key, siblings } => {
@@ -295,6 +289,12 @@ impl Node {
     #[must_use]
     pub fn poll_output(&mut self) -> Option<Output> {
         self.replica.outputs.pop_front()
+    }
+
+    /// Lists the reads, digests and writes that the node has served for clients' requests since the last call, each by the
+    /// position of its key. A coordinator's own copy counts, and so does a fallback's vote.
+    pub fn take_served(&mut self) -> impl Iterator<Item = crate::Position> {
+        self.replica.served.drain(..)
     }
 
     /// Returns the time at which to call [`Node::handle_timeout`], or `None` if no timer is set. The result is valid

@@ -37,6 +37,13 @@ pub enum Partitioning {
         /// The extra tokens. Each token applies only while its node is on the ring.
         extra: Vec<(NodeId, Position)>,
     },
+    /// Strategy 1 for unequal machines (section 4.2): a larger node takes a multiple of the random tokens.
+    WeightedTokens {
+        /// The number of tokens of a node with weight 1.
+        tokens: u16,
+        /// The weight of each node, indexed by node number. A node without an entry has weight 1.
+        weights: Vec<u16>,
+    },
 }
 
 impl Partitioning {
@@ -64,6 +71,9 @@ impl Partitioning {
                 tokens
             }),
             Self::RandomTokens { tokens } => Ring::new(nodes, *tokens),
+            Self::WeightedTokens { tokens, weights } => Ring::with_random_tokens(nodes, &|node| {
+                tokens.saturating_mul(weights.get(node.index()).copied().unwrap_or(1))
+            }),
             Self::EqualPartitions { partitions } => {
                 let partitions = (*partitions).clamp(1, Self::PARTITIONS_MAX);
                 Ring::assemble(nodes, |nodes| equal_partitions(nodes, partitions))

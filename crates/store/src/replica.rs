@@ -3,13 +3,17 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use smallvec::SmallVec;
+
 use crate::coordinator::Write;
 use crate::disk::Disk;
 use crate::merkle_forest::MerkleForest;
 use crate::settings::{Order, Settings};
 use crate::storage::Change;
 use crate::version::Siblings;
-use crate::{Clock, Duration, Event, Instant, Key, Message, NodeId, Output, RequestId, Response};
+use crate::{
+    Clock, Duration, Event, Instant, Key, Message, NodeId, Output, Position, RequestId, Response,
+};
 
 /// The part of a node that stores data and queues outputs. It is a separate struct for the borrow checker: the node can
 /// mutably borrow an operation that it coordinates, and still store versions, send messages and emit events.
@@ -27,6 +31,8 @@ pub(crate) struct Replica {
     pub(crate) merkle_forest: Option<MerkleForest>,
     /// A log for observers: each key that has changed, with its new versions. It is `None` if recording is off.
     pub(crate) recorded_changes: Option<Vec<(Key, Siblings)>>,
+    /// For observers: the position of the key of each read and write that the replica has served for a client's request.
+    pub(crate) served: SmallVec<[Position; 2]>,
 }
 
 impl Replica {
@@ -43,6 +49,7 @@ impl Replica {
             clock,
             merkle_forest: None,
             recorded_changes: None,
+            served: SmallVec::new(),
         }
     }
 
@@ -55,6 +62,12 @@ impl Replica {
         }
         versions.expire(self.wall_time(now));
         versions
+    }
+
+    /// Like [`Self::read`], for a client's request.
+    pub(crate) fn serve_read(&mut self, now: Instant, key: &Key) -> Siblings {
+        self.served.push(key.position());
+        self.read(now, key)
     }
 
     /// Merges versions into a key, and updates the Merkle trees. Values that have expired are stored as tombstones.
@@ -120,11 +133,28 @@ impl Replica {
 
     /// Stores the versions of a write.
     pub(crate) fn store(&mut self, now: Instant, write: &Write) {
+        self.served.push(write.key.position());
         let Change { changed, sibling_count } = self.merge(now, &write.key, &write.siblings);
         let request = write.request;
         let key = write.key.clone();
         let dot = write.dot;
         self.emit(Event::Stored { request, key, dot, changed, siblings: sibling_count });
+    }
+
+    /// Confirms a hint that the node has kept. If it `is_vote`, the node has served the write in place of a replica.
+    pub(crate) fn confirm_hint(
+        &mut self,
+        to: NodeId,
+        request: RequestId,
+        key: &Key,
+        is_vote: bool,
+    ) {
+        if is_vote {
+            self.served.push(key.position());
+            self.send(to, Message::WriteAck { request });
+        } else {
+            self.send(to, Message::HandOffAck { cause: request });
+        }
     }
 
     /// Stores the versions of a read repair.

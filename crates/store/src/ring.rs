@@ -71,9 +71,14 @@ impl Ring {
     ///
     /// The order of `nodes` does not matter, and a node's tokens do not depend on the other nodes.
     pub fn new(nodes: impl IntoIterator<Item = NodeId>, tokens_per_node: u16) -> Self {
+        Self::with_random_tokens(nodes.into_iter().collect(), &|_| tokens_per_node)
+    }
+
+    /// Like [`Self::new`], but each node has its own number of tokens.
+    pub(crate) fn with_random_tokens(nodes: Vec<NodeId>, count: &dyn Fn(NodeId) -> u16) -> Self {
         Self::assemble(nodes, |nodes| {
             let tokens = nodes.iter().flat_map(|&node| {
-                (0..tokens_per_node).map(move |ordinal| {
+                (0..count(node)).map(move |ordinal| {
                     let position = Token::random_position(node, ordinal);
                     Token { position, node, ordinal }
                 })

@@ -11,6 +11,11 @@ pub use ringside_lab::format::{
     short_value, thousands, timestamp, wait,
 };
 
+/// Says why a higher rate of requests changes nothing.
+pub(crate) fn describe_unlimited_nodes() -> &'static str {
+    text!("Nodes are infinitely fast here, so no rate overloads them.")
+}
+
 /// Formats the time from one instant to a later one: `+12.3 ms`.
 pub fn after(from: Instant, to: Instant) -> String {
     format!("+{}", measured_duration(to.since(from)))

@@ -28,6 +28,7 @@ mod stream {
     pub(super) const MEMBERSHIP: u64 = 7;
     pub(super) const TOGGLES: u64 = 8;
     pub(super) const TINY: u64 = 9;
+    pub(super) const WEIGHTS: u64 = 10;
 }
 
 /// A random cluster and its faults, drawn from one seed.
@@ -48,6 +49,7 @@ impl Plan {
         let settings = draw_settings(&mut seed.child(stream::SETTINGS).draws());
         let (mut cluster, mut network) = draw_cluster(&mut seed.child(stream::CLUSTER).draws());
         draw_placement(&mut seed.child(stream::PLACEMENT).draws(), &mut cluster, &mut network);
+        draw_weights(&mut seed.child(stream::WEIGHTS).draws(), &mut cluster);
         let mut draws = seed.child(stream::COMMANDS).draws();
         let end = Instant::from_us(6_000_000 + draws.below(8_000_000));
         let commands = draw_commands(&mut draws, cluster.nodes, end);
@@ -239,6 +241,17 @@ fn draw_cluster(draws: &mut Draws) -> (Cluster, Network) {
         write_level: None,
     };
     (cluster, network)
+}
+
+/// With probability 1/8, makes the machines of a ring with random tokens unequal.
+fn draw_weights(draws: &mut Draws, cluster: &mut Cluster) {
+    if let (Tokens::Random(random), None) = (&cluster.tokens, cluster.partitions)
+        && draws.happens(0.125)
+    {
+        let weights = (0..cluster.nodes).map(|_| one_of(draws, &[1, 1, 2, 4])).collect();
+        cluster.tokens =
+            Tokens::Weighted(ringside_lab::scenario::WeightedTokens { random: *random, weights });
+    }
 }
 
 /// With probability 1/4, divides the nodes between two data centres, usually with consistency levels.

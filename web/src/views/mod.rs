@@ -93,7 +93,7 @@ pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
         ViewFrame::Versions(frame) => versions::details(runtime, frame),
         ViewFrame::States(frame) => versions::state_details(frame),
         ViewFrame::Merkle(frame) => merkle::details(runtime, frame),
-        ViewFrame::Ranges(frame) => ring::ranges::details(&frame.data, &model.snapshot.frame),
+        ViewFrame::Ranges(frame) => ring::ranges::details(frame, &model.snapshot.frame),
         ViewFrame::Gossip(frame) => gossip::details(runtime, model, frame),
         ViewFrame::Twins(frame) => twins::details(runtime, frame),
         ViewFrame::Compare(frame) => compare::details(runtime, frame),

@@ -62,14 +62,18 @@ pub(crate) fn shapes(shapes: &[Shape]) -> Html {
     shapes.iter().enumerate().map(|(index, drawn)| shape(index, drawn)).collect()
 }
 
+fn paint_classes(paint: Paint) -> Classes {
+    classes!(paint.class(), paint.hue().map(ringside_viewer::drawing::values::Hue::class))
+}
+
 fn shape(key: usize, shape: &Shape) -> Html {
-    let path = |class: &'static str, d: AttrValue, transform: Option<String>| {
-        html! { <path {key} {class} {d} {transform} /> }
+    let path = |paint: Paint, d: AttrValue, transform: Option<String>| {
+        html! { <path {key} class={paint_classes(paint)} {d} {transform} /> }
     };
     match shape {
-        Shape::Path(paint, d) => path(paint.class(), d.clone().into(), None),
+        Shape::Path(paint, d) => path(*paint, d.clone().into(), None),
         Shape::ScaledPath(paint, d, origin, unit) => path(
-            paint.class(),
+            *paint,
             d.clone().into(),
             Some(format!("translate({}) scale({unit:.3})", svg_point(*origin))),
         ),
@@ -86,8 +90,7 @@ fn shape(key: usize, shape: &Shape) -> Html {
             let corner = area.corner();
             let [x, y, width, height, rx] =
                 [corner.x, corner.y, area.width, area.height, *radius].map(svg_number);
-            let hue = if let Paint::Tint(hue) = paint { Some(hue.class()) } else { None };
-            html! { <rect {key} class={classes!(paint.class(), hue)} {x} {y} {width} {height} {rx} /> }
+            html! { <rect {key} class={paint_classes(*paint)} {x} {y} {width} {height} {rx} /> }
         }
         Shape::Text(label) => text(key, label, Html::from(&label.content)),
         Shape::TextOnPath(label, d) => {

@@ -182,6 +182,11 @@ impl Cluster {
         self.tokens.check(self.nodes)?;
         if let Some(partitions) = self.partitions {
             check_range("partitions", partitions, u32::from(self.nodes)..=MAX_PARTITIONS)?;
+            if matches!(self.tokens, super::Tokens::Weighted(_)) {
+                let reason =
+                    text!("weights need random tokens, and cannot be combined with equal ranges");
+                return Err(ScenarioError::new("partitions", reason));
+            }
         }
         self.quorum()?;
         if self.n > self.nodes {

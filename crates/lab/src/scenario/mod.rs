@@ -48,7 +48,7 @@ pub use request::{DetailedRequest, UserRequest};
 pub use request_slo::RequestSlo;
 pub use ringside_sim::ClientPlacement;
 pub use shape::Shape;
-pub use tokens::{MAX_TOKENS, PlacedTokens, Tokens};
+pub use tokens::{MAX_TOKENS, PlacedTokens, Tokens, WeightedTokens};
 pub use workload::{Distribution, MAX_CLIENTS, MAX_KEYS, MAX_RATE, Workload};
 
 use std::sync::Arc;
@@ -137,8 +137,8 @@ pub struct ExampleText {
 pub struct Cluster {
     /// The number of nodes, 1 to 100.
     pub nodes: u16,
-    /// The nodes' tokens, which are their positions on the ring: either the number of random tokens per node, 1 to 256,
-    /// or one explicit position per node. Ignored if `partitions` is set.
+    /// The nodes' tokens, which are their positions on the ring: random ones, or one explicit position per node. Ignored if
+    /// `partitions` is set, which tokens with weights do not allow.
     pub tokens: Tokens,
     /// The number of ring partitions: equal-sized ranges of the ring, which the nodes share evenly. The number
     /// must be at least the number of nodes, and at most 4096. With `None`, `tokens` divides the ring.

@@ -19,14 +19,26 @@ pub const MAX_TOKENS: u16 = 256;
 /// The maximum number of positions on a ring with explicitly placed tokens.
 const MAX_RING_POSITIONS: u32 = 1_000_000_000;
 
-/// The tokens of the nodes. In files, `8` gives each node eight random tokens, and
+/// The tokens of the nodes. In files, `8` gives each node eight random tokens,
+/// `{"random": 8, "weights": [1, 2]}` gives node B twice as many, and
 /// `{"ring": 1000, "at": [100, 300, 500]}` gives each node one token at an explicit position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Tokens {
     /// The number of each node's random tokens, 1 to 256.
     Random(u16),
+    /// Random tokens for unequal machines.
+    Weighted(WeightedTokens),
     /// Tokens at given positions.
     Placed(PlacedTokens),
+}
+
+/// Random tokens, of which a larger node has a multiple: `{"random": 8, "weights": [1, 2]}`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, serde::Deserialize)]
+pub struct WeightedTokens {
+    /// The number of tokens of a node with weight 1.
+    pub random: u16,
+    /// The weight of each node, starting with node A. All further nodes have weight 1.
+    pub weights: Vec<u16>,
 }
 
 /// Tokens at given positions: `{"ring": 1000, "at": [100, 300, 500]}`.
@@ -71,10 +83,30 @@ impl Tokens {
         Self::Placed(PlacedTokens { ring: RING, at, ..PlacedTokens::default() })
     }
 
+    /// Returns the factor by which a node has more random tokens than the usual number.
+    pub fn weight_of(&self, node: NodeId) -> u16 {
+        let Self::Weighted(weighted) = self else { return 1 };
+        weighted.weights.get(node.index()).copied().unwrap_or(1)
+    }
+
+    /// Returns `random` tokens for each node, times the node's present weight, except that `node` has `weight`.
+    #[must_use]
+    pub fn with_weight(&self, random: u16, node: NodeId, weight: u16) -> Self {
+        let weight_of = |other| if other == node { weight } else { self.weight_of(other) };
+        let mut weights: Vec<u16> = (0..MAX_NODES).map(NodeId).map(weight_of).collect();
+        while weights.pop_if(|last| *last == 1).is_some() {}
+        if weights.is_empty() {
+            Self::Random(random)
+        } else {
+            Self::Weighted(WeightedTokens { random, weights })
+        }
+    }
+
     /// Checks the number or the positions of tokens in a cluster that begins with `nodes` nodes.
     pub(super) fn check(&self, nodes: u16) -> CheckResult {
         match self {
             Self::Random(tokens) => check_range("tokens", *tokens, 1..=MAX_TOKENS),
+            Self::Weighted(weighted) => weighted.check().map_err(|error| error.within("tokens")),
             Self::Placed(placed) => placed.check(nodes).map_err(|error| error.within("tokens")),
         }
     }
@@ -83,6 +115,9 @@ impl Tokens {
     pub(super) fn to_partitioning(&self) -> Partitioning {
         match self {
             Self::Random(tokens) => Partitioning::RandomTokens { tokens: *tokens },
+            Self::Weighted(WeightedTokens { random, weights }) => {
+                Partitioning::WeightedTokens { tokens: *random, weights: weights.clone() }
+            }
             Self::Placed(placed) => {
                 let positions = placed.at.iter().map(|at| placed.position(*at)).collect();
                 let base = Partitioning::PlacedTokens { positions };
@@ -96,6 +131,16 @@ impl Tokens {
                 Partitioning::WithExtraTokens { base: Box::new(base), extra }
             }
         }
+    }
+}
+
+impl WeightedTokens {
+    fn check(&self) -> CheckResult {
+        check_range("random", self.random, 1..=MAX_TOKENS)?;
+        check_range("weights", self.weights.len(), 0..=usize::from(MAX_NODES))?;
+        self.weights.iter().enumerate().try_for_each(|(index, weight)| {
+            check_range(&format!("weights[{index}]"), *weight, 1..=MAX_TOKENS / self.random)
+        })
     }
 }
 
@@ -164,11 +209,17 @@ impl PlacedTokens {
 const PLACED_TOKENS_MARKER: u16 = 0;
 /// The marker for placed tokens with all their fields. It too is no valid number of random tokens.
 const ALL_FIELDS_MARKER: u16 = MAX_TOKENS + 1;
+/// The marker for weighted tokens.
+const WEIGHTED_MARKER: u16 = MAX_TOKENS + 2;
 
 impl Serialize for Tokens {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
             Self::Random(tokens) => tokens.serialize(serializer),
+            Self::Weighted(weighted) if serializer.is_human_readable() => {
+                weighted.serialize(serializer)
+            }
+            Self::Weighted(weighted) => (WEIGHTED_MARKER, weighted).serialize(serializer),
             Self::Placed(placed) if serializer.is_human_readable() => placed.serialize(serializer),
             Self::Placed(PlacedTokens { ring, at, also_at, numbers }) => {
                 if also_at.is_empty() && numbers.is_empty() {
@@ -191,7 +242,21 @@ impl<'de> Deserialize<'de> for Tokens {
     }
 }
 
-/// A visitor that accepts the number of random tokens or an object with positions.
+/// The fields of both kinds of object.
+#[derive(serde::Deserialize)]
+#[serde(deny_unknown_fields)]
+struct TokenFields {
+    ring: Option<u32>,
+    at: Option<Vec<u32>>,
+    #[serde(default)]
+    also_at: Vec<Vec<u32>>,
+    #[serde(default)]
+    numbers: Vec<(u32, i64)>,
+    random: Option<u16>,
+    weights: Option<Vec<u16>>,
+}
+
+/// A visitor that accepts the number of random tokens, or an object with weights or positions.
 struct JsonTokensVisitor;
 
 impl<'de> Visitor<'de> for JsonTokensVisitor {
@@ -207,7 +272,22 @@ impl<'de> Visitor<'de> for JsonTokensVisitor {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Tokens, A::Error> {
-        Deserialize::deserialize(MapAccessDeserializer::new(map)).map(Tokens::Placed)
+        let TokenFields { ring, at, also_at, numbers, random, weights } =
+            TokenFields::deserialize(MapAccessDeserializer::new(map))?;
+        let missing = <A::Error as de::Error>::missing_field;
+        if random.is_none() && weights.is_none() {
+            let ring = ring.ok_or_else(|| missing("ring"))?;
+            let at = at.ok_or_else(|| missing("at"))?;
+            return Ok(Tokens::Placed(PlacedTokens { ring, at, also_at, numbers }));
+        }
+        if ring.is_some() || at.is_some() || !also_at.is_empty() || !numbers.is_empty() {
+            return Err(de::Error::custom(text!(
+                "weights need random tokens, and cannot be combined with positions"
+            )));
+        }
+        let random = random.ok_or_else(|| missing("random"))?;
+        let weights = weights.ok_or_else(|| missing("weights"))?;
+        Ok(Tokens::Weighted(WeightedTokens { random, weights }))
     }
 }
 
@@ -229,6 +309,7 @@ impl<'de> Visitor<'de> for BinaryTokensVisitor {
                 Ok(Tokens::Placed(PlacedTokens { ring, at, ..PlacedTokens::default() }))
             }
             ALL_FIELDS_MARKER => sequence.next_element()?.map(Tokens::Placed).ok_or_else(missing),
+            WEIGHTED_MARKER => sequence.next_element()?.map(Tokens::Weighted).ok_or_else(missing),
             tokens => Ok(Tokens::Random(tokens)),
         }
     }
@@ -265,6 +346,22 @@ mod tests {
     }
 
     #[test]
+    fn a_larger_node_gets_further_tokens_and_all_others_stay() {
+        let equal = ring(json!(8)).expect("valid");
+        let unequal = ring(json!({"random": 8, "weights": [1, 4]})).expect("valid");
+        let count = |node| unequal.iter().filter(|(owner, _)| *owner == node).count();
+        assert_eq!([0, 1, 2, 3, 4].map(count), [8, 32, 8, 8, 8]);
+        assert!(equal.iter().all(|token| unequal.contains(token)));
+    }
+
+    #[test]
+    fn weights_are_refused_beside_equal_ranges() {
+        let cluster = json!({"tokens": {"random": 8, "weights": [2]}, "partitions": 30});
+        let error = Scenario::from_value(json!({ "cluster": cluster })).expect_err("both");
+        assert!(error.to_string().contains("cluster.partitions: weights need"), "{error}");
+    }
+
+    #[test]
     fn evenly_spaced_tokens_have_room_for_every_node_that_can_join() {
         for nodes in 1..=MAX_NODES {
             assert_eq!(Tokens::evenly_spaced(nodes).check(MAX_NODES), Ok(()));
@@ -282,6 +379,12 @@ mod tests {
             (json!([8]), "cluster.tokens: expected a number of random tokens"),
             (json!({"ring": 1000}), "cluster.tokens: missing field `at`"),
             (json!({"ring": 0, "at": [0, 0, 0, 0, 0]}), "cluster.tokens.ring: 0 is out of bounds"),
+            (json!({"weights": [2]}), "cluster.tokens: missing field `random`"),
+            (
+                json!({"random": 64, "weights": [1, 5]}),
+                "weights[1]: 5 is out of bounds: use 1 to 4",
+            ),
+            (json!({"ring": 9, "at": [1], "weights": [2]}), "cannot be combined with positions"),
             (placed(&[1, 2, 3, 4]), "cluster.tokens.at: 4 positions, but it needs 5 to 100"),
             (placed(&[1, 2, 3, 4, 1000]), "cluster.tokens.at[4]: 1000 is out of bounds"),
             (placed(&[1, 2, 3, 2, 5]), "cluster.tokens.at[3]: 2 appears twice"),

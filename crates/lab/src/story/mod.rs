@@ -82,7 +82,7 @@ pub struct Look {
     pub hide: Vec<RingDetail>,
 }
 
-/// A percentile of the latency. Its number is its index in a pair of latencies.
+/// A percentile of the latency. Its number is its index in a list of latencies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Percentile {
@@ -90,14 +90,30 @@ pub enum Percentile {
     Median = 0,
     /// Of a hundred requests, 99 are quicker.
     P99 = 1,
+    /// Of a thousand requests, 999 are quicker.
+    #[serde(rename = "p99.9")]
+    P999 = 2,
 }
 
 impl Percentile {
+    /// All percentiles, the lowest first.
+    pub const ALL: [Self; 3] = [Self::Median, Self::P99, Self::P999];
+
+    /// The share of the requests that are quicker.
+    pub const fn quantile(self) -> f64 {
+        match self {
+            Self::Median => 0.5,
+            Self::P99 => 0.99,
+            Self::P999 => 0.999,
+        }
+    }
+
     /// The name in files and addresses.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Median => "median",
             Self::P99 => "p99",
+            Self::P999 => "p99.9",
         }
     }
 }

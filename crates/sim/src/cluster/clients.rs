@@ -288,6 +288,7 @@ impl Cluster {
     ) -> Result<(), PopularityError> {
         let seed = self.seed.child(purpose::WORKLOAD);
         self.workload = workload.map(|workload| Arrivals::new(workload, seed)).transpose()?;
+        self.choose_hot_key();
         self.workload_epoch += 1;
         self.key_searches = KeySearches::default();
         self.schedule_arrival();
@@ -388,6 +389,7 @@ impl Cluster {
             Some(node) => PreferenceList::from_slice(&[node]),
             None => self.candidates(self.coordinator_choice, id, &key),
         };
+        self.requests_begun += 1;
         self.journal
             .write(self.now, EntryKind::Invoked { request: id, operation, key, value, ttl });
         if let Some(siblings) = replaced_versions {

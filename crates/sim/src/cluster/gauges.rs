@@ -6,7 +6,7 @@ use std::sync::Arc;
 use ringside_store::{Instant, Node};
 use serde::Serialize;
 
-use super::Cluster;
+use super::{Cluster, WorkTotals};
 
 const SECOND_US: u64 = 1_000_000;
 
@@ -30,8 +30,21 @@ pub(super) struct GaugeHistory {
     capacity: usize,
     /// The end of the second of the last event.
     second_end: Instant,
-    /// The gauges of all nodes, each with the time of the event until which they held.
-    samples: VecDeque<(Instant, Arc<[NodeGauges]>)>,
+    samples: VecDeque<Sample>,
+}
+
+#[derive(Clone, Debug)]
+struct Sample {
+    /// The time of the event until which the figures held.
+    until: Instant,
+    gauges: Arc<[NodeGauges]>,
+    work: Arc<WorkTotals>,
+}
+
+impl GaugeHistory {
+    fn sample_at(&self, second_end: Instant) -> Option<&Sample> {
+        self.samples.iter().find(|sample| sample.until >= second_end)
+    }
 }
 
 impl Cluster {
@@ -42,8 +55,17 @@ impl Cluster {
 
     /// Returns the gauges of all nodes just before `second_end`, which is the end of a kept second, or else now.
     pub fn gauges_at(&self, second_end: Instant) -> Arc<[NodeGauges]> {
-        let sample = self.gauge_history.samples.iter().find(|(until, _)| *until >= second_end);
-        sample.map_or_else(|| self.gauges(), |(_, gauges)| gauges.clone())
+        let sample = self.gauge_history.sample_at(second_end);
+        sample.map_or_else(|| self.gauges(), |sample| sample.gauges.clone())
+    }
+
+    /// Like [`Self::gauges_at`], for the work that was done until then.
+    pub fn work_at(&self, second_end: Instant) -> Arc<WorkTotals> {
+        match self.gauge_history.sample_at(second_end) {
+            _ if second_end == Instant::ZERO => Arc::default(),
+            Some(sample) => sample.work.clone(),
+            None => Arc::new(self.work_totals()),
+        }
     }
 
     /// Takes a sample if time is about to pass the end of a second on its way to `until`.
@@ -51,12 +73,12 @@ impl Cluster {
         if self.gauge_history.capacity == 0 || until < self.gauge_history.second_end {
             return;
         }
-        let gauges = self.gauges();
+        let sample = Sample { until, gauges: self.gauges(), work: Arc::new(self.work_totals()) };
         let history = &mut self.gauge_history;
         if history.samples.len() >= history.capacity {
             history.samples.pop_front();
         }
-        history.samples.push_back((until, gauges));
+        history.samples.push_back(sample);
         history.second_end =
             Instant::from_us((until.as_us() / SECOND_US + 1).saturating_mul(SECOND_US));
     }

@@ -8,6 +8,7 @@ use ringside_store::{Clock, Disk, Duration, Instant, Node, NodeId, Ring};
 
 use super::mailbox::Mailbox;
 use super::transmit::Packet;
+use super::work::NodeWork;
 
 /// A running node, or the disk that a stopped node has left behind.
 #[derive(Clone, Debug)]
@@ -33,6 +34,7 @@ pub(super) struct Host {
     /// The time until which the node reads the keys of the batches that it has sent.
     pub(super) reads_until: Instant,
     pub(super) clock: Clock,
+    pub(super) work: NodeWork,
     /// Whether the settings changed while the node was paused. If so, the node gets them when it resumes.
     pub(super) has_missed_settings: bool,
     /// The state of the node that was last reported to the observers. Reporting begins when `Cluster::watch` is called.
@@ -129,6 +131,7 @@ impl Host {
             slow_by: Duration::ZERO,
             reads_until: Instant::ZERO,
             clock,
+            work: NodeWork::default(),
             has_missed_settings: false,
             last_observed: LastObserved::default(),
         }

@@ -22,6 +22,7 @@ mod service;
 mod settings;
 mod swizzle;
 mod transmit;
+mod work;
 
 use ringside_sorted::SortedMap;
 use std::sync::Arc;
@@ -52,6 +53,7 @@ pub use gauges::NodeGauges;
 pub use handling::Handling;
 pub use host::NodeView;
 pub use observations::{Observation, ObservationKind};
+pub use work::{NodeWork, WorkCount, WorkTotals};
 
 /// Labels for the independent streams of random numbers. Each label derives its own seed from the run's seed.
 mod purpose {
@@ -127,6 +129,8 @@ pub struct Cluster {
     request_handlings: SortedMap<RequestId, Handling>,
     /// The number of messages sent so far, which is also the id of the next message.
     messages_sent: u64,
+    requests_begun: u64,
+    hot_key: Option<Key>,
     gauge_history: gauges::GaugeHistory,
     /// The time that a correct wall clock shows at the start of the run.
     time_of_day: Duration,
@@ -199,6 +203,8 @@ impl Cluster {
             now: Instant::ZERO,
             time_of_day: Duration::ZERO,
             client_placement: crate::ClientPlacement::default(),
+            requests_begun: 0,
+            hot_key: None,
             gauge_history: gauges::GaugeHistory::default(),
             queue: Queue::default(),
             hosts: Hosts { members, people },
@@ -445,6 +451,7 @@ impl Cluster {
             "only a running node has outputs, but {id} is stopped"
         );
         self.observe_node(id);
+        self.count_served(id);
         while let Some(output) = self.poll_output(id) {
             match output {
                 Output::Send { to, message } => self.send_between(id, to, message),

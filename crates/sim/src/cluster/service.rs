@@ -89,6 +89,7 @@ impl Cluster {
 
     /// Receives a message at a node: handles it, queues it in the mailbox or refuses it.
     pub(super) fn receive(&mut self, node: NodeId, packet: Packet) {
+        self.count_arrival(node, &packet);
         let host = &self.hosts[node];
         if host.mailbox.is_free() && host.node().is_some() {
             return self.serve(node, packet);

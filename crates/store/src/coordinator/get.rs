@@ -107,7 +107,7 @@ impl Node {
         digest_only: bool,
     ) {
         if to == self.replica.id {
-            let siblings = self.replica.read(now, &operation.key);
+            let siblings = self.replica.serve_read(now, &operation.key);
             self.count_read_answer(now, operation, to, ReadAnswer::Versions(siblings));
         } else {
             let request = operation.request;

@@ -28,6 +28,7 @@ pub(crate) enum RemoteAction {
 pub(crate) struct Situation<'shown> {
     pub(crate) timeline: &'shown Timeline,
     pub(crate) view: ViewKind,
+    pub(crate) shows_ranges: bool,
     /// Whether the shown answer is a stale one.
     pub(crate) is_answer_stale: bool,
     /// Whether Write would write the opening's key as Ann, through any node.
@@ -119,6 +120,8 @@ impl Guide {
             State::Tour { step: TourStep { part: Some(_), .. }, .. } => {
                 return Some(Vec::from_iter(step(self.tour_step(timeline)?)));
             }
+            // Ranges makes its own offers.
+            _ if situation.shows_ranges => return None,
             State::Tour { step: position, .. }
                 if position.view().map(ViewKind::from) == Some(view)
                     && situation.is_form_unchanged

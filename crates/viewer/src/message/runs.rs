@@ -37,6 +37,8 @@ pub enum RunMessage {
     SetSeed(u64),
     /// Opens the same cluster with other tokens.
     SetVirtualNodes(TokenChoice),
+    /// Opens the same cluster, in which a node has this multiple of the random tokens.
+    SetWeight(ringside_lab::NodeId, u16),
     /// Opens the same cluster with this many nodes.
     SetNodeCount(u16),
     /// Opens the same cluster with this many replicas in each data centre.

@@ -149,6 +149,8 @@ pub struct Snapshot {
     pub(crate) does_finding_lead: bool,
     /// Whether that outcome is still news in the open view.
     is_outcome_news: bool,
+    /// The comparison with the run that this one has replaced. It leads the caption.
+    comparison: Option<String>,
     remark: Option<Remark>,
     /// The offers that go before those of the view, whichever feature adds its offers first.
     pub(crate) leading_offers: Vec<Offer>,
@@ -240,6 +242,7 @@ impl Snapshot {
             step_row: None,
             does_finding_lead: false,
             is_outcome_news,
+            comparison: None,
             action_at: ring.action_at.filter(|_| session.guide.example().is_none()),
             remark: session.remark().cloned(),
             leading_offers: Vec::new(),
@@ -303,6 +306,11 @@ impl Snapshot {
     pub(crate) fn name_key(&mut self, session: &Session) {
         self.caption =
             std::mem::take(&mut self.caption).about_key(session.lab(), &session.selection.key);
+    }
+
+    /// Lets the caption of a picture of the traffic answer the change that has started this run.
+    pub(crate) fn compare_with_former_run(&mut self, session: &Session) {
+        self.comparison = session.run.former.and_then(|former| former.compare_with(session.lab()));
     }
 
     /// Makes the caption say so if the picture's request ended at `ended`, before the present fault began.
@@ -397,7 +405,9 @@ impl Snapshot {
         }
         let mut caption = self.caption.clone();
         let is_of_ring = caption == self.ring.caption;
-        if self.is_outcome_news && self.action_at.is_some() && !is_of_ring {
+        if let Some(comparison) = &self.comparison {
+            caption = Caption::new(comparison, caption.headline);
+        } else if self.is_outcome_news && self.action_at.is_some() && !is_of_ring {
             let outcome = &self.ring.caption.headline;
             let has_failed = self.ring.answer.as_ref().is_some_and(AnswerFrame::has_failed);
             // The key is named once.

@@ -166,7 +166,7 @@ impl Session {
             let duration_to_play = Duration::from_us((tempo_scaled_ms * 1e3) as u64);
             self.run_until(self.run.timeline.now() + duration_to_play, deadline);
         } else if self.can_skip_idle_time()
-            || self.layout.shows_all_keys()
+            || self.ignores_key()
             || (self.lab().workload().on && !self.follows_workload())
         {
             self.play_key_stretches(tempo_scaled_ms, deadline);
@@ -219,14 +219,18 @@ impl Session {
         self.pacing.is_fast_forwarding
     }
 
+    /// Whether the automatic pace slows down for no key, because the picture is about the traffic.
+    fn ignores_key(&self) -> bool {
+        self.layout.shows_all_keys() || (self.hides_key() && self.lab().workload().on)
+    }
+
     /// Plays for `remaining_ms` at the automatic pace, for the selected key and request. Traffic does not slow time down.
     fn play_key_stretches(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
         let mut has_time = true;
         while has_time {
             self.follow_schedule();
             let request = self.selection.operation.or(self.shown_operation());
-            // "All keys" slows down for no key.
-            let (key, request) = if self.layout.shows_all_keys() {
+            let (key, request) = if self.ignores_key() {
                 (String::new(), None)
             } else {
                 (self.selection.key.clone(), request)

@@ -118,6 +118,7 @@ impl Session {
         if self.is_other_picture(view, ring_picture) && is_panel_about_view {
             self.show_panel(None);
         }
+        self.selection.is_key_marked &= !self.is_other_picture(view, ring_picture);
         self.selection.menu.take_if(|_| view != self.layout.view);
         self.layout.view = view;
         self.layout.ring_picture = ring_picture;

@@ -8,6 +8,7 @@ use super::{Playback, Session};
 use crate::message::{LayoutMessage, Message, Shortcut, TimeMessage};
 use crate::part::Part;
 use crate::state::motion::{Motion, Motions};
+use crate::state::view::RingPictureKind;
 
 #[derive(Default)]
 pub(crate) struct MotionState {
@@ -148,7 +149,7 @@ impl Session {
         self.may_explain()
             && self.is_playing()
             && self.layout.shows_ring()
-            && !self.layout.shows_all_keys()
+            && self.layout.ring_picture == RingPictureKind::OneKey
             && !self.selection.hidden.contains(&RingDetail::Votes)
     }
 

@@ -5,7 +5,7 @@
 use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::present::{present_traffic, usual_traffic};
-use ringside_lab::scenario::Workload;
+use ringside_lab::scenario::{Distribution, LatencyModel, Service, Workload};
 use ringside_lab::settings::Order;
 use ringside_lab::timeline::Among;
 use ringside_lab::views::ring::{RingFrame, Topic};
@@ -20,6 +20,7 @@ use crate::state::layout::{ChartChooser, SettingsGroup, SidePanel, StalenessChar
 use crate::state::offer::Offer;
 use crate::state::proposals::merge_values;
 use crate::state::request_form::{RequestForm, Verb};
+use crate::state::tokens::TokenChoice;
 use crate::state::view::{RingPictureKind, ViewKind};
 use crate::views::cases::spec::CaseMessage;
 use crate::views::merkle::spec::MerkleMessage;
@@ -39,8 +40,8 @@ impl Session {
                 if self.lab().workload().on { Offer::StartReads } else { Offer::StartTraffic };
             return vec![start, Offer::Measure];
         }
-        // A rewound run gets no other offers, and "All keys" makes its own.
-        if self.run.timeline.is_in_the_past() || self.layout.shows_all_keys() {
+        // A rewound run gets no other offers, and a picture of the whole cluster makes its own.
+        if self.run.timeline.is_in_the_past() || self.hides_key() {
             return Vec::new();
         }
         if let Some(write) = frame.operation.as_ref().filter(|write| self.can_repeat(write)) {
@@ -185,6 +186,10 @@ impl Session {
             Offer::SwitchOn(mechanism) => self.switch_mechanism(mechanism, true),
             Offer::LastWriteWins => self.use_timestamps(),
             Offer::AddNode => self.add_node(),
+            Offer::UseRandomTokens(number) => {
+                self.post(RunMessage::SetVirtualNodes(TokenChoice::Random(number)));
+            }
+            Offer::MakeKeyHot | Offer::RaiseRate | Offer::LimitNodes => self.change_load(offer),
             Offer::StartTraffic => self.switch_traffic(true),
             Offer::StartReads => self.set_traffic(Workload { on: true, ..usual_traffic() }),
             Offer::ShowNodes => self.layout.show_chart(StalenessChart::Nodes, ChartChooser::User),
@@ -210,6 +215,28 @@ impl Session {
             Offer::Measure => self.start_measurement(),
             Offer::ContinueCourse => self.post(PuzzleMessage::ContinueCourse),
             Offer::EndTour => self.guide.end_tour(),
+        }
+    }
+
+    /// Performs an offer that changes the traffic, or what the nodes can bear.
+    fn change_load(&mut self, offer: Offer) {
+        let traffic = self.lab().workload().clone();
+        let command = match offer {
+            Offer::MakeKeyHot => {
+                let key_share = 1.0 / f64::from(traffic.keys);
+                let distribution = Distribution::Hotspot { key_share, operation_share: 0.5 };
+                Command::Workload(Workload { distribution, ..traffic })
+            }
+            Offer::RaiseRate => {
+                Command::Workload(Workload { rate: 10.0 * traffic.rate, ..traffic })
+            }
+            _ => {
+                let time = Some(LatencyModel::Constant(Duration::from_ms(1)));
+                Command::Service(Service { time, ..self.lab().service().clone() })
+            }
+        };
+        if self.execute_user_command(command).is_ok() {
+            self.set_playing(true);
         }
     }
 

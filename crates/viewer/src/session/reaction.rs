@@ -7,6 +7,7 @@ use ringside_lab::{Command, CommandError, NodeId, Operation, RequestId};
 use super::Session;
 use super::remarks::hint_count;
 use crate::state::motion::Motion;
+use crate::state::view::ViewKind;
 
 /// What has to be noted before a command, in order to react to it afterwards.
 pub(super) struct Reaction {
@@ -42,6 +43,9 @@ impl Session {
             self.begin_walk(walk);
         }
         if request.is_some() {
+            if self.layout.shows_ranges() && self.hides_key() && !self.guide.is_narrating() {
+                self.set_view(ViewKind::Ring);
+            }
             self.select_own_operation();
             // Keep this request selected. Otherwise the caption would switch to the next scheduled request.
             if !planned_request_numbers(self.lab()).is_empty() {

@@ -12,6 +12,7 @@ use super::advance::Pacing;
 use super::branches::Branches;
 use super::undo::UndoPoint;
 use super::{Playback, Replay, Session};
+use crate::state::former_run::FormerRun;
 use crate::state::history::Origin;
 use crate::state::request_form::Form;
 use crate::state::selection::{DEFAULT_KEY, Selection};
@@ -47,6 +48,8 @@ pub(crate) struct Run {
     pub(crate) built_in: Option<&'static str>,
     /// Whether this is the previous run's cluster with another ring, to which Undo leads back.
     pub(crate) is_other_ring: bool,
+    /// The figures of the run that this one has replaced under traffic.
+    pub(crate) former: Option<FormerRun>,
     /// The student whose homework the teacher is watching.
     pub(crate) student: Option<String>,
     /// The twin that the Twins view has picked by itself. The address names it, because the default depends on the moment.
@@ -74,6 +77,7 @@ impl Run {
             built_in: None,
             undo_points: Vec::new(),
             is_other_ring: false,
+            former: None,
             student: None,
             default_twin: None,
         }

@@ -1,6 +1,7 @@
 //! Changes of the selection, by the user, or while the session follows a scenario.
 
 use ringside_lab::frame::{self, Frame, OperationFrame};
+use ringside_lab::story::RingDetail;
 use ringside_lab::{ClientId, Command, RequestId};
 use ringside_language::text;
 
@@ -46,10 +47,24 @@ impl Session {
         }
         self.selection.stop_following();
         self.selection.set_key(key);
+        self.selection.is_key_marked = self.layout.shows_ranges() && !self.selection.key.is_empty();
         self.layout.leave_all_keys();
         if is_other_key {
             self.begin_walk(Motion::NewKey);
         }
+    }
+
+    /// Whether the open picture is about the whole cluster, and leaves out the selected key and its requests. Ranges shows
+    /// that key if the user has picked it there, or if a guide needs it.
+    pub(crate) fn hides_key(&self) -> bool {
+        let is_needed = || {
+            let scenario = &self.run.scenario;
+            let has_walk = !self.selection.hidden.contains(&RingDetail::Walk);
+            (self.guide.is_narrating() || scenario.example.is_some())
+                && (has_walk || scenario.placed_tokens().is_some())
+        };
+        self.layout.shows_all_keys()
+            || (self.layout.shows_ranges() && !self.selection.is_key_marked && !is_needed())
     }
 
     /// Selects an operation and its key. Returns the key, or `None` if the operation's steps are not known.

@@ -254,7 +254,7 @@ impl Session {
 
     /// Lists the messages to draw on the ring. If they move too fast to watch, lists only those held in place.
     pub(crate) fn messages_to_draw(&self) -> Vec<ShownMessage> {
-        let mut messages = if self.layout.shows_all_keys() {
+        let mut messages = if self.hides_key() {
             shown_messages(self.lab(), None, None)
         } else {
             shown_messages(self.lab(), self.selection.shown_key(), self.last_shown.operation)
@@ -266,11 +266,13 @@ impl Session {
             });
         }
         // To a class, the still dots of background messages look like dirt on the screen.
-        if !self.is_playing() && self.is_projected() && self.layout.view != ViewKind::Gossip {
+        let is_still = !self.is_playing() && self.is_projected();
+        if self.layout.shows_ranges() || (is_still && self.layout.view != ViewKind::Gossip) {
             messages.retain(|message| message.contents.is_some());
         }
         let are_all_dots = self.layout.shows_all_keys() && !self.are_messages_too_fast();
-        if are_all_dots || (self.is_fast_forwarding() && self.lab().workload().on) {
+        let is_rushing = self.is_fast_forwarding() && self.lab().workload().on;
+        if are_all_dots || (is_rushing && !self.layout.shows_ranges()) {
             for message in messages.iter_mut().filter(|message| message.flight.held.is_none()) {
                 message.contents = None;
             }

@@ -29,6 +29,7 @@ impl Session {
         self.guide.offers(&Situation {
             timeline: &self.run.timeline,
             view: self.layout.view,
+            shows_ranges: self.layout.shows_ranges(),
             is_answer_stale: ring.answer.as_ref().is_some_and(|answer| answer.is_warning),
             is_form_unchanged: form.key == opening::KEY
                 && form.person == Person::FIRST

@@ -133,6 +133,7 @@ impl Session {
             percentile: self.layout.percentile,
             survival: self.shows_measured_table().then_some(self.layout.survival),
             key: Some(self.selection.key.clone()),
+            is_key_marked: self.selection.is_key_marked,
             operation: self.selection.operation,
             dismissed: self.selection.dismissed,
             is_following: self.selection.is_following,
@@ -201,6 +202,7 @@ impl Session {
             self.selection.key.clone_from(key);
         }
         self.selection.operation = params.operation.or(self.selection.operation);
+        self.selection.is_key_marked = params.is_key_marked;
         self.selection.dismissed = params.dismissed;
         self.selection.pair = params.pair;
         self.selection.gossip_subject = params.gossip_subject;

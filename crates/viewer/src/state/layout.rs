@@ -107,7 +107,7 @@ impl Layout {
 
     /// Whether the outcome of an action leads the caption until the next action, and not only for a few seconds.
     pub(crate) fn keeps_outcome(&self) -> bool {
-        self.view.spec().keeps_outcome && !self.shows_all_keys()
+        self.view.spec().keeps_outcome && !self.shows_all_keys() && !self.shows_ranges()
     }
 
     /// Whether both layouts show the same view, and in it the same picture or chart.

@@ -2,6 +2,7 @@
 
 pub mod disclosures;
 pub mod embedding;
+pub(crate) mod former_run;
 pub mod group_action;
 pub mod history;
 pub mod key_settings;

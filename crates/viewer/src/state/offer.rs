@@ -65,6 +65,14 @@ pub enum Offer {
     SwitchOn(Mechanism),
     /// Lets a new node join.
     AddNode,
+    /// Starts a new run in which each node has this many random tokens.
+    UseRandomTokens(u16),
+    /// Sends half of the traffic to one key.
+    MakeKeyHot,
+    /// Multiplies the rate of the traffic by ten.
+    RaiseRate,
+    /// Lets each node take a millisecond for a message.
+    LimitNodes,
     /// Opens the Merkle trees of the replicas that differ.
     ShowTrees,
     /// Opens Versions, which compares the clocks of the key's siblings.
@@ -143,6 +151,7 @@ impl Offer {
 
     /// Returns the words on the button.
     pub fn label(self) -> String {
+        let switch_on = |name: &str| text!("Switch on: {name}");
         let label = match self {
             Self::ChangeR(from, to) => return format!("R {from} → {to}"),
             Self::ChangeW(from, to) => return format!("W {from} → {to}"),
@@ -152,13 +161,9 @@ impl Offer {
             Self::ReadFrom(node) => return text!("Read from {node}"),
             Self::Crash(node) => return text!("Crash {node}"),
             Self::Restart(node) => return text!("Restart {node}"),
-            Self::SwitchOn(mechanism) => {
-                return text!("Switch on: {name}", name = mechanism.title());
-            }
+            Self::SwitchOn(mechanism) => return switch_on(mechanism.title()),
             Self::TourPart(index) => return text!("Reset for part {number}", number = index + 1),
-            Self::LastWriteWins => {
-                return text!("Switch on: {name}", name = text!("Last write wins"));
-            }
+            Self::LastWriteWins => return switch_on(text!("Last write wins")),
             Self::Write => text!("Write" in "button"),
             Self::WriteAsBen => text!("Write on the other side"),
             Self::Read => text!("Read" in "button"),
@@ -176,6 +181,11 @@ impl Offer {
             Self::Heal => text!("Heal"),
             Self::PartitionAgain => text!("Heal, and partition again"),
             Self::AddNode => text!("Add a node"),
+            Self::UseRandomTokens(1) => text!("Place the tokens at random"),
+            Self::UseRandomTokens(number) => return text!("Give each node {number} tokens"),
+            Self::MakeKeyHot => text!("Make one key hot"),
+            Self::RaiseRate => text!("Ten times the requests"),
+            Self::LimitNodes => text!("Limit each node to 1,000 messages a second"),
             Self::ShowTrees => text!("Show the Merkle trees"),
             Self::CompareClocks => text!("Compare the clocks"),
             Self::ShowAllKeys => text!("All keys"),

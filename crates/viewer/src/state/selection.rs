@@ -27,6 +27,8 @@ pub struct Selection {
     pub key: String,
     /// The key that the user had chosen before an operation with another key was selected.
     pub previous_key: Option<String>,
+    /// Whether the user has picked the key in Ranges, which then draws its walk.
+    pub(crate) is_key_marked: bool,
     /// The selected operation, or `None` for the user's own last one.
     pub operation: Option<RequestId>,
     /// The user's last operation, if it is not shown unless she selects it.
@@ -62,6 +64,7 @@ impl Default for Selection {
         Self {
             key: DEFAULT_KEY.to_owned(),
             previous_key: None,
+            is_key_marked: false,
             operation: None,
             dismissed: None,
             nodes: Rc::default(),
@@ -135,6 +138,7 @@ impl Selection {
         self.way_back = None;
         self.dismissed = None;
         self.previous_key = None;
+        self.is_key_marked = false;
         self.menu = None;
         self.highlighted = Rc::default();
         self.hidden.clear();

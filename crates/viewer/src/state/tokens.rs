@@ -14,8 +14,12 @@ pub enum TokenChoice {
 }
 
 impl TokenChoice {
+    /// The number of random tokens that makes the shares nearly even.
+    pub const MANY: u16 = 64;
+
     /// The choices that the list offers.
-    pub const LISTED: [Self; 4] = [Self::Even, Self::Random(1), Self::Random(8), Self::Random(64)];
+    pub const LISTED: [Self; 4] =
+        [Self::Even, Self::Random(1), Self::Random(8), Self::Random(Self::MANY)];
 
     /// Returns the choice of a scenario, or `None` if it has its own positions or equal partitions.
     pub fn of(scenario: &Scenario) -> Option<Self> {
@@ -26,6 +30,7 @@ impl TokenChoice {
         }
         match &cluster.tokens {
             Tokens::Random(count) => Some(Self::Random(*count)),
+            Tokens::Weighted(weighted) => Some(Self::Random(weighted.random)),
             placed @ Tokens::Placed(_) => {
                 (*placed == Tokens::evenly_spaced(cluster.nodes)).then_some(Self::Even)
             }

@@ -53,6 +53,8 @@ pub struct ViewParams {
     pub survival: Option<Survival>,
     /// The selected key.
     pub key: Option<String>,
+    /// Whether Ranges draws the walk of that key.
+    pub is_key_marked: bool,
     /// The selected operation, if any.
     pub operation: Option<RequestId>,
     /// The user's last operation, if it is not shown.
@@ -133,13 +135,13 @@ impl ViewParams {
                         .or(ring_picture.and(Some(ViewKind::Ring)));
                 }
                 "percentile" => {
-                    params.percentile = [Percentile::Median, Percentile::P99]
-                        .into_iter()
-                        .find(|percentile| percentile.name() == value);
+                    params.percentile =
+                        Percentile::ALL.into_iter().find(|percentile| percentile.name() == value);
                 }
                 "survive" => params.survival = Survival::parse(&value),
                 "student" => params.student = Some(value),
                 "key" => params.key = Some(value),
+                "walk" => params.is_key_marked = value == "1",
                 "operation" => params.operation = value.parse().ok().map(RequestId),
                 "twin" => {
                     let parts = value.split_once(SEPARATOR);
@@ -184,7 +186,7 @@ impl ViewParams {
 
     /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
-        const KNOWN_NAMES: [&str; 24] = [
+        const KNOWN_NAMES: [&str; 25] = [
             "lecture",
             "lecture-at",
             "hide",
@@ -202,6 +204,7 @@ impl ViewParams {
             "merge",
             "lens",
             "key",
+            "walk",
             "operation",
             "twin",
             "scenario",
@@ -254,6 +257,7 @@ impl ViewParams {
             self.survival.map(|survival| ("survive", survival.encode())),
             self.percentile.map(|percentile| ("percentile", percentile.name().to_owned())),
             key,
+            self.is_key_marked.then(|| ("walk", "1".to_owned())),
             operation,
             self.dismissed.map(|request| ("hide", request.0.to_string())),
             self.is_following.then(|| ("follow", "1".to_owned())),
@@ -365,6 +369,7 @@ mod tests {
                     span: Some(ChartSpan::WholeRun),
                     dismissed: Some(RequestId(6)),
                     is_following: true,
+                    is_key_marked: true,
                     gossip_subject: Some(NodeId(3)),
                     merge: key.clone(),
                     pair: Some([NodeId(0), NodeId(12)]),

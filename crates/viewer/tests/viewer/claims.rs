@@ -4,6 +4,7 @@
 
 use ringside_lab::scenario::{Distribution, Workload};
 use ringside_lab::settings::{Ask, Order, Truncation};
+use ringside_lab::story::Percentile as Rank;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, CoordinatorChoice, Duration, Settings};
 use ringside_viewer::Mechanism::{AntiEntropy, HintedHandoff, ReadRepair, SloppyQuorum};
@@ -14,16 +15,18 @@ use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 use ringside_viewer::views::cases::CaseMessage;
+use ringside_viewer::views::ring::ranges::Bar;
+use ringside_viewer::views::staleness::NodeColumn;
 use ringside_viewer::views::staleness::picture::Chart;
 use ringside_viewer::views::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::{LayoutMessage, Mechanism, Message, ViewFrame};
 
 use self::Step::{
-    AddNode, Coordinator, Crash, Falls, HasRow, Heal, IsAtMost, LargestShare, Partition,
-    Popularity, Quorum, Restart, Rises, Says, Set, SharedKeys, Slow, Stays, Switch, Take, Tokens,
-    Wait, Watch,
+    AddNode, Bars, Coordinator, Crash, Draws, Falls, HasRow, Heal, IsAtMost, LargestShare, Leave,
+    Nodes, Partition, Percentile, Popularity, Quorum, Restart, Rises, Says, Set, SharedKeys, Slow,
+    Stays, Switch, Take, Tokens, Traffic, Wait, Watch, Weight,
 };
-use crate::harness::{A, B, Tab, assert_says};
+use crate::harness::{A, B, C, Tab, assert_says};
 use crate::pictures::scene_texts;
 use crate::random_user::{
     check_chart, compared_figures, every_view_caption_agrees_with_its_picture,
@@ -58,6 +61,17 @@ enum Step {
     IsAtMost(&'static str, f64),
     LargestShare(&'static str),
     Says(&'static str),
+    /// The picture has this text.
+    Draws(&'static str),
+    Traffic(bool),
+    /// Lets C leave.
+    Leave,
+    /// Gives B this multiple of the tokens.
+    Weight(u16),
+    Nodes(u16),
+    /// Checks the bars of Ranges, which have the order of the nodes.
+    Bars(fn(&[Bar]) -> bool),
+    Percentile(Rank),
     /// The chart has a row with this title, and a figure above zero in it.
     HasRow(&'static str),
     /// Takes an offer of the caption.
@@ -131,14 +145,42 @@ const CLAIMS: &[(&str, &[Step])] = &[
         Quorum(3, 1, 3), Watch(10), Rises(WRITE), Says("W = N waits for the slow replica"),
     ]),
     ("many tokens even out the shares", &[
-        Tokens(TokenChoice::Even), LargestShare("20%"), Says("cannot stay evenly spaced"),
-        Tokens(TokenChoice::Random(1)), LargestShare("37%"),
-        Tokens(TokenChoice::Random(8)), LargestShare("32%"), Says("with one, 37%"),
-        Tokens(TokenChoice::Random(64)), LargestShare("24%"), Says("with one, 37%"),
+        Traffic(false), Tokens(TokenChoice::Even), LargestShare("20%"), Says("cannot stay evenly spaced"),
+        Take(Offer::UseRandomTokens(1)), Says("B owns 37% of the ring, and A 3%"), Draws("37%"),
+        Tokens(TokenChoice::Random(8)), LargestShare("32%"), Draws("was 37%"),
+        Tokens(TokenChoice::Random(64)), LargestShare("24%"), Draws("was 37%"),
     ]),
     ("with virtual nodes, a new node relieves everybody", &[
-        Tokens(TokenChoice::Even), AddNode, Says("F relieves only"),
+        Traffic(false), Tokens(TokenChoice::Even), AddNode, Says("F joins, and relieves only"),
         Tokens(TokenChoice::Random(64)), AddNode, Says("relieves every other node"),
+    ]),
+    ("one neighbour inherits a node's range, but with virtual nodes all do", &[
+        Traffic(false), Tokens(TokenChoice::Random(1)), Leave, Says("alone takes over"), Draws("C → "),
+        Bars(|bars| gains(bars).len() == 1 && (gains(bars)[0] - bars[2].former.unwrap_or(0.0)).abs() < 1e-9),
+        Tokens(TokenChoice::Random(64)), Leave, Says("every other node takes over a part"),
+        Bars(|bars| gains(bars).len() == bars.len() - 1 && gains(bars).iter().all(|gain| *gain < 0.09)),
+    ]),
+    ("twice the tokens own twice as much", &[
+        Traffic(false), Tokens(TokenChoice::Random(64)), Weight(2), Draws("2×"), Says("A larger machine"),
+        Bars(|bars| (1.6..2.5).contains(&(4.0 * bars[1].length / (1.0 - bars[1].length)))),
+    ]),
+    ("more nodes do not spread a hot key", &[
+        Tokens(TokenChoice::Even), Wait(3), Take(Offer::MakeKeyHot), Wait(5), Says("One hot key loads its 3 replicas"),
+        Bars(has_hot_replicas), Nodes(10), Wait(5), Says("One hot key loads its 3 replicas"), Bars(has_hot_replicas),
+    ]),
+    ("twice the nodes halve the load", &[
+        Tokens(TokenChoice::Even), Popularity(Distribution::Uniform), Wait(12),
+        Bars(|bars| bars.iter().all(|bar| (100.0..140.0).contains(&bar.length))), Draws("A request goes to 3 replicas."),
+        Nodes(10), Wait(12), Says("With 10 nodes, the mean load of a node went from 1"),
+        Bars(|bars| bars.iter().all(|bar| (45.0..75.0).contains(&bar.length))),
+    ]),
+    ("a higher rate costs nothing until nodes have a limit", &[
+        Watch(5), Take(Offer::RaiseRate), Wait(4), Stays("the p99 of reads"), Says("infinitely fast"),
+        Take(Offer::LimitNodes), Wait(4), Rises(FAILED), Says("overloaded"),
+    ]),
+    ("a slow node is in the tail", &[
+        Percentile(Rank::P999), Wait(3), Says("has too few so far"), Wait(22), Slow, Wait(25), Rises("the p99.9 of writes"),
+        Percentile(Rank::Median), Says("B slow: the median write did not clearly change"),
     ]),
     ("hints stop at their limit", &[
         Switch(HintedHandoff, true), Set(|settings| settings.hints.most_per_target = 2), Watch(5), Crash, Watch(10),
@@ -166,6 +208,21 @@ const CLAIMS: &[(&str, &[Step])] = &[
         Partition, Watch(20), Switch(AntiEntropy, true), Heal, Watch(15), Says("Converged within"), Says("every 5 s"),
     ]),
 ];
+
+/// Lists the shares that nodes have gained.
+fn gains(bars: &[Bar]) -> Vec<f64> {
+    bars.iter()
+        .filter_map(|bar| Some(bar.length - bar.former?))
+        .filter(|gain| *gain > 0.0)
+        .collect()
+}
+
+/// Whether three nodes serve the hot key, and do most of the work.
+fn has_hot_replicas(bars: &[Bar]) -> bool {
+    let hot: Vec<f64> =
+        bars.iter().filter(|bar| bar.hot_part > 0.0).map(|bar| bar.length).collect();
+    hot.len() == 3 && hot.iter().sum::<f64>() > bars.iter().map(|bar| bar.length).sum::<f64>() / 2.0
+}
 
 #[test]
 fn every_control_proves_its_point() {
@@ -230,7 +287,7 @@ fn nodes_shows_who_takes_the_requests_of_a_crashed_node() {
             panic!("Nodes is open")
         };
         let load = |row: usize| {
-            let cell = &table.rows[row].cells[0];
+            let cell = &table.rows[row].cells[NodeColumn::Coordinated as usize];
             let former = cell
                 .note
                 .as_deref()
@@ -397,7 +454,21 @@ fn take(tab: &mut Tab, step: Step) {
             assert_says(scene_texts(&tab.scene()).join(" "), share);
         }
         Says(words) => assert_says(tab.caption(), words),
+        // Only Ranges has this offer.
+        Take(Offer::RaiseRate) => tab.send(Offer::RaiseRate),
         Take(offer) => tab.take(offer),
+        Draws(words) => assert_says(scene_texts(&tab.scene()).join(" "), words),
+        Traffic(on) => tab.send(Message::SwitchTraffic(on)),
+        Leave => tab.act_on(C, "Leave"),
+        Weight(weight) => tab.send(RunMessage::SetWeight(B, weight)),
+        Nodes(count) => tab.send(RunMessage::SetNodeCount(count)),
+        Percentile(rank) => tab.send(LayoutMessage::SetPercentile(rank)),
+        Bars(holds) => {
+            let ViewFrame::Ranges(frame) = &tab.model().snapshot.view_frame else {
+                panic!("Ranges is open")
+            };
+            assert!(holds(&frame.bars.rows), "{:?}", frame.bars);
+        }
     }
 }
 

@@ -187,7 +187,7 @@ fn a_share_that_has_fallen_to_zero_says_so_and_is_not_credited_to_the_next_chang
 
 #[test]
 fn the_chosen_percentile_stays_through_changes_and_in_the_link() {
-    for percentile in [Percentile::Median, Percentile::P99] {
+    for percentile in Percentile::ALL {
         let mut tab = with_traffic();
         tab.send(LayoutMessage::SetPercentile(percentile));
         for action in ["Slow", "Overload", "Crash"] {

@@ -259,7 +259,7 @@ fn a_slow_node_is_named_wherever_it_matters() {
     assert!(!curve.is_empty() && tab.viewer.lab().curve() == curve, "a slow node is a fault");
     let table = nodes(&tab);
     assert_eq!(table.rows[C.index()].status, "slow");
-    let loads = table.rows.iter().map(|row| &row.cells[NodeColumn::Load as usize].figure);
+    let loads = table.rows.iter().map(|row| &row.cells[NodeColumn::Coordinated as usize].figure);
     let load: u32 = loads.map(|load| load.parse::<u32>().expect("a rate")).sum();
     assert!((185..215).contains(&load), "{load}");
     tab.show_predictions();

@@ -189,7 +189,6 @@ fn a_typed_key_gets_the_caption_of_its_walk() {
     tab.type_key("shop");
     assert_says(tab.caption(), "The key “shop” hashes to a point on the ring.");
     tab.send(RunMessage::SetVirtualNodes(TokenChoice::Random(8)));
-    tab.show_ranges();
     tab.type_key("pizza");
     assert_says(tab.caption(), " is skipped: it already has a copy.");
 }

@@ -74,12 +74,12 @@ fn the_actions_of_a_node_keep_their_places() {
     tab.send(SelectionMessage::InspectNode(B));
     assert_eq!(
         labels(&tab),
-        "Crash, Pause node, Wipe, Cut off, Cut a link, Coordinate, Leave, Slow, Overload, Set clock"
+        "Crash, Pause node, Wipe, Cut off, Cut a link, Coordinate, Leave, Machine size, Slow, Overload, Set clock"
     );
     tab.act_on(B, "Crash");
     assert_eq!(
         labels(&tab),
-        "Restart, Pause node, Wipe, Cut off, Cut a link, Coordinate, Remove, Slow, Overload, Set clock"
+        "Restart, Pause node, Wipe, Cut off, Cut a link, Coordinate, Remove, Machine size, Slow, Overload, Set clock"
     );
 }
 

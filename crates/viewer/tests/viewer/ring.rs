@@ -121,7 +121,7 @@ fn a_new_node_stands_at_its_token_from_the_start_and_takes_the_place_of_a_replic
     assert_says(tab.caption(), "F joins, and becomes a replica of 9 of 16 keys.");
     assert_shows(&tab, &["joining", "hands over to F"]);
     tab.show_ranges();
-    assert_shows(&tab, &["F: 10%", "10%", "83%", "9 of 16"]);
+    assert_shows(&tab, &["C → F", "10%", "was 20%", "hash mod n: 83%"]);
     tab.send(Shortcut::ToggleRanges);
     tab.play_for_ms(20_000);
     assert_says(tab.scene().description, "Its replicas are A, B, F.");
@@ -146,7 +146,7 @@ fn the_addresses_and_the_shortcut_of_the_hash_ring_switch_ranges_on() {
     for name in ["ranges", "hash-ring"] {
         let mut tab = Browser::with_fixed_speed().open(&format!("?scenario=healthy&lens={name}"));
         assert_says(tab.scene().description, "It has 40 ranges.");
-        tab.click_write();
+        tab.click_partition();
         assert_says(tab.share(), "lens=ranges");
         tab.look(ViewKind::Versions);
         tab.look(ViewKind::Ring);
@@ -191,17 +191,21 @@ fn a_dragged_line_cuts_off_the_smaller_side_and_stays_where_it_was_drawn() {
 
 #[test]
 fn a_step_can_hide_the_clocks_the_walk_and_the_shares() {
-    for (hidden, text) in [("clocks", "[A:1]"), ("walk", "replica"), ("shares", "%")] {
+    for (lens, hidden, text) in
+        [("ring", "clocks", "[A:1]"), ("ring", "walk", "replica"), ("ranges", "shares", "%")]
+    {
         let shows_text = |hide: &[&str]| {
             let mut tab = Tab::first_visit();
             let mut file: serde_json::Value =
                 serde_json::from_str(&tab.model().scenario.to_json()).expect("JSON");
-            let step = serde_json::json!({"when": {"at": "1s"}, "caption": "Look.", "look": {"lens": "ranges", "key": "colour", "hide": hide}});
+            let step = serde_json::json!({"when": {"at": "1s"}, "caption": "Look.", "look": {"lens": lens, "key": "colour", "hide": hide}});
             file["story"] =
                 serde_json::json!({"steps": [step], "rules": ["A rule."], "try": "Write."});
             tab.drop_file("story.json", &file.to_string());
             tab.send(Shortcut::TellStory);
-            tab.wait_until(|model| model.layout.shows_ranges());
+            tab.wait_until(|model| {
+                model.guide.story().is_some_and(|story| story.step_index().is_some())
+            });
             let scene = tab.scene();
             scene_texts(&scene).concat().contains(text)
         };

@@ -115,7 +115,9 @@ impl Picture<'_> {
 
     fn nothing_covers_a_node(&self) {
         let Self { scene, layout, context, .. } = self;
-        assert_eq!(layout.nodes.len(), self.lab.members().len(), "{context}");
+        // The bars of Ranges can stand for the nodes.
+        let has_only_bars = layout.nodes.is_empty() && !scene.bar_buttons.is_empty();
+        assert!(has_only_bars || layout.nodes.len() == self.lab.members().len(), "{context}");
         for (index, node) in layout.nodes.iter().enumerate() {
             let disc = node.disc;
             assert!(disc.bounds().is_within(scene.size), "{context}: {node:?} is cut off");

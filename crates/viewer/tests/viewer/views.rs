@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::views::gossip::suspicion_level;
 use ringside_viewer::drawing::scene::{Paint, Shape};
+use ringside_viewer::panels::settings::{Control, SettingsMessage};
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
@@ -196,24 +197,77 @@ fn the_arrows_of_an_operation_stay_where_they_are_while_it_goes_on() {
 }
 
 #[test]
-fn the_switch_ranges_shows_a_walk_then_a_join_and_after_a_request_the_walk_again() {
+fn ranges_shows_the_shares_and_a_join_and_leaves_a_request_to_one_key() {
     let mut tab = Tab::first_visit();
     tab.show_ranges();
     tab.send(RunMessage::SetVirtualNodes(TokenChoice::Random(8)));
-    assert_says(tab.scene().description, "Its replicas are C, E, A.");
-    tab.send(Message::AddNode);
     assert_says(
-        tab.caption(),
-        "F joins and takes over 8 ranges: 17% of the ring gets a new owner.",
+        tab.scene().description,
+        "8 tokens for each node at random. Share of the ring. A: ",
     );
-    assert_says(tab.caption(), "With hash mod N, 83% would move.");
+    tab.send(Message::AddNode);
+    assert_says(tab.caption(), "F joins, and relieves ");
+    assert_says(tab.caption(), "17% of the ring changes its owner.");
+    assert_says(tab.caption(), "modulo the number of nodes, 83% would.");
+    assert_says(tab.scene().description, "F: 17% was 0%.");
     tab.send(RangesMessage::ShowHandover(false));
-    assert_says(tab.scene().description, "Its replicas are");
+    assert_says(tab.scene().description, "8 tokens for each node");
     tab.send(Message::AddNode);
     assert_says(tab.caption(), "G joins");
     tab.play_for_ms(10);
     tab.click_read();
+    assert!(!tab.model().layout.shows_ranges());
+}
+
+#[test]
+fn a_key_that_is_picked_in_ranges_keeps_its_walk_after_a_reload() {
+    let mut tab = Tab::first_visit();
+    tab.show_ranges();
+    assert_eq!(tab.model().snapshot.offers[0], Offer::UseRandomTokens(1));
+    assert!(!tab.scene().description.contains("replicas are"));
+    tab.send(ringside_lab::Command::Crash(E));
+    tab.send(ringside_lab::Command::Restart(E));
+    let lab = tab.viewer.lab();
+    let last_token = lab.tokens().last().expect("a token").position;
+    let mut keys = (0..).map(|number| format!("key{number}"));
+    let key = keys.find(|key| lab.key(key).position() > last_token).expect("a key that wraps");
+    tab.type_key(&key);
+    tab.reload();
+    assert_says(tab.caption(), &format!("owns the range of “{key}”. After the last token, "));
     assert_says(tab.scene().description, "Its replicas are");
+}
+
+#[test]
+fn a_shorter_timeout_is_compared_by_the_failed_requests() {
+    let mut tab = Tab::first_visit();
+    tab.send(Message::SwitchTraffic(true));
+    tab.play_for_ms(5_000);
+    tab.send(SettingsMessage::Set(Control::Timeout, "20 ms".to_owned()));
+    tab.play_for_ms(5_000);
+    assert_says(tab.caption(), "With a timeout of 20 ms, failed requests went from 0% to ");
+}
+
+#[test]
+fn a_larger_machine_needs_random_tokens_and_survives_a_link() {
+    let mut tab = Tab::first_visit();
+    tab.send(RunMessage::SetWeight(ringside_lab::NodeId(1), 2));
+    let notice = tab.model().notice.clone().expect("a notice");
+    assert_says(&notice.text, "needs random tokens, so a usual one now has 64");
+    tab.send(RunMessage::SetNodeCount(6));
+    tab.reload();
+    assert_eq!(tab.viewer.lab().tokens().len(), 7 * 64);
+}
+
+#[test]
+fn a_new_run_is_compared_with_the_old_one_until_the_next_action() {
+    let mut tab = Tab::first_visit();
+    tab.send(Message::SwitchTraffic(true));
+    tab.play_for_ms(5_000);
+    tab.send(RunMessage::SetNodeCount(10));
+    tab.play_for_ms(5_000);
+    assert_says(tab.caption(), "With 10 nodes, the mean load of a node went from 1");
+    tab.set_quorum(3, 2, 2);
+    assert!(!tab.caption().contains("10 nodes"));
 }
 
 #[test]
@@ -221,7 +275,6 @@ fn placed_tokens_and_keys_have_the_numbers_of_the_scenario() {
     let mut tab = Tab::scenario("placed-tokens");
     tab.show_ranges();
     tab.type_key("jack");
-    assert_says(tab.caption(), "B owns the range of “jack”.");
     let texts = scene_texts(&tab.scene());
     assert!(
         ["key jack: 168", "100", "300", "500"]

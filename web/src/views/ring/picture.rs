@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ringside_lab::story::RingDetail;
 use ringside_lab::{MAX_NODES, NodeId, Scenario};
 use ringside_language::text;
+use ringside_viewer::drawing::scene::BarButton;
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
@@ -20,11 +21,14 @@ use yew::prelude::*;
 use super::FlyingMessages;
 use super::ground::Ground;
 use super::node_name::describe_node;
+use crate::browser::styles;
 use crate::runtime::{Runtime, use_runtime};
 use crate::views::picture::{
     DrawnScene, SceneSource, Tool, ViewTools, buttons, details_button, use_scene,
 };
 use crate::widgets::{Choice, Segments, Select, group_button};
+
+const RANGES_STYLES: &str = include_str!("../../../../static/styles/ranges.css");
 
 /// Renders the picture "One key".
 pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
@@ -38,6 +42,7 @@ pub(crate) fn moving_ring(runtime: &Runtime, model: &ViewModel) -> Html {
 
 /// Renders the Ring view with its ranges, and with the buttons that belong to them.
 pub(crate) fn ring_with_ranges(runtime: &Runtime, model: &ViewModel) -> Html {
+    styles::add(RANGES_STYLES);
     let mut tools = Vec::new();
     if let ViewFrame::Ranges(frame) = &model.snapshot.view_frame
         && let Some(change) = frame.last_change
@@ -59,7 +64,20 @@ pub(crate) fn ring_with_ranges(runtime: &Runtime, model: &ViewModel) -> Html {
             { details_button(runtime, model, SidePanel::Details) }
         </>
     };
-    ring_view(runtime, model, SceneSource::ANY_VIEW, tools, Overlay::default())
+    ring_view(runtime, model, SceneSource::ANY_VIEW, tools, Overlay(Some(bar_buttons)))
+}
+
+fn bar_buttons(runtime: &Runtime, drawn: &DrawnScene) -> Html {
+    let model = runtime.model();
+    let is_read_only = model.embedding == Some(Embedding::ReadOnly);
+    html! {
+        <div>
+            for BarButton { node, area, label } in &drawn.scene.bar_buttons {
+                <NodeButton key={node.0} node={*node} name={label.clone()} style={drawn.style_over(*area)}
+                    is_selected={model.selection.nodes.contains(node)} {is_read_only} is_bar=true />
+            }
+        </div>
+    }
 }
 
 /// Renders the number of nodes, as a list of the usual numbers.
@@ -118,7 +136,7 @@ fn picture_choice(runtime: &Runtime, model: &ViewModel) -> Html {
 #[derive(Clone, Copy, Default)]
 pub(super) struct Overlay(pub(super) Option<fn(&Runtime, &DrawnScene) -> Html>);
 
-/// Only one picture has an overlay.
+/// The picture's snapshot changes along with its overlay.
 impl PartialEq for Overlay {
     fn eq(&self, other: &Self) -> bool {
         self.0.is_some() == other.0.is_some()
@@ -223,6 +241,8 @@ struct NodeButtonProps {
     style: String,
     is_selected: bool,
     is_read_only: bool,
+    #[prop_or_default]
+    is_bar: bool,
 }
 
 /// The invisible button that covers a node. A click opens the node's panel. With Shift, it selects the node
@@ -239,7 +259,7 @@ fn NodeButton(props: &NodeButtonProps) -> Html {
         }
     };
     html! {
-        <button type="button" class="over handle" style={props.style.clone()} disabled={props.is_read_only} {onclick}
+        <button type="button" class={classes!("over", "handle", props.is_bar.then_some("is-name"))} style={props.style.clone()} disabled={props.is_read_only} {onclick}
             aria-label={props.name.clone()} aria-pressed={props.is_selected.to_string()} />
     }
 }

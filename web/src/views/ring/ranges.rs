@@ -1,12 +1,11 @@
-//! The details of "Ranges": the shares of the nodes, the ranges that are being fetched, and the keys.
+//! The details of "Ranges": the cost of the traffic, the shares of the nodes, the ranges that are being fetched, and the keys.
 
 use ringside_lab::frame::{Frame, NodeFrame};
 use ringside_lab::sorted::sort_by_key;
-use ringside_lab::views::ring::ranges::{
-    Agreement, FetchFrame, HashRingData, HashRingNode, KeyPoint,
-};
+use ringside_lab::views::ring::ranges::{Agreement, FetchFrame, HashRingNode, KeyPoint};
 use ringside_language::{count, text};
 use ringside_viewer::format;
+use ringside_viewer::views::ring::ranges::{RangesFrame, cost_rows};
 use yew::prelude::*;
 
 use crate::widgets::text_table;
@@ -14,7 +13,8 @@ use crate::widgets::text_table;
 /// The most rows of the tables of ranges and of keys.
 const MAX_ROWS: usize = 40;
 
-pub(crate) fn details(ring: &HashRingData, frame: &Frame) -> Html {
+pub(crate) fn details(ranges: &RangesFrame, frame: &Frame) -> Html {
+    let ring = &ranges.data;
     let node_heads = [
         text!("Node"),
         text!("State"),
@@ -35,6 +35,9 @@ pub(crate) fn details(ring: &HashRingData, frame: &Frame) -> Html {
     );
     html! {
         <>
+            if let Some(load) = &ranges.load {
+                { text_table(text!("Messages"), &[text!("Kind"), text!("A second"), text!("For each request")], cost_rows(load)) }
+            }
             { text_table(text!("Nodes"), &node_heads, nodes.collect()) }
             if !ring.fetches.is_empty() {
                 { text_table(text!("Ranges being handed over"), &fetch_heads, ring.fetches.iter().take(MAX_ROWS).map(fetch_row).collect()) }

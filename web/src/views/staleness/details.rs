@@ -118,7 +118,7 @@ fn phase_tables(phases: &[NamedPhase]) -> [Html; 2] {
         [phase.typical_age_ms, worst_ms].map(time).into()
     });
     let backlogs = rows(&|phase| vec![phase.backlog.to_string(), time(phase.convergence_ms)]);
-    let percentiles = [text!("Phase"), text!("median"), "p99"];
+    let percentiles = [text!("Phase"), text!("median"), "p99", "p99.9"];
     let latencies = html! {
         <>
             { text_table(text!("Read latency"), &percentiles, reads) }

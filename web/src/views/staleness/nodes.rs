@@ -35,7 +35,8 @@ pub(super) fn Nodes(NodesProps { table, can_crash }: &NodesProps) -> Html {
     };
     let heading = |column: NodeColumn| {
         let [name, note] = column.heading();
-        let is_unit = matches!(column, NodeColumn::Load | NodeColumn::Latency);
+        let is_unit =
+            matches!(column, NodeColumn::Load | NodeColumn::Coordinated | NodeColumn::Latency);
         html! { <th scope="col" class={(column != chosen).then_some("is-optional")}>{ name }{ " " }<small class={is_unit.then_some("is-unit")}>{ note }</small></th> }
     };
     let has_zones = table.rows.iter().any(|row| row.zone.is_some() || row.side.is_some());

@@ -190,7 +190,8 @@ struct PercentileButtonProps {
 fn PercentileButton(PercentileButtonProps { shown, style }: &PercentileButtonProps) -> Html {
     let (other, label) = match shown {
         Percentile::Median => (Percentile::P99, text!("Show the p99 instead of the median")),
-        Percentile::P99 => (Percentile::Median, text!("Show the median instead of the p99")),
+        Percentile::P99 => (Percentile::P999, text!("Show the p99.9 instead of the p99")),
+        Percentile::P999 => (Percentile::Median, text!("Show the median instead of the p99.9")),
     };
     let onclick = use_runtime().send_callback(LayoutMessage::SetPercentile(other));
     html! { <button type="button" class="over percentile" style={style.clone()} title={label} aria-label={label} {onclick} /> }

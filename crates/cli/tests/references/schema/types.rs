@@ -118,7 +118,9 @@ pub(super) fn of_field(path: &str) -> Value {
         "cluster.tokens" => {
             let positions = with_keyword(list(&integer(0, 999_999_999), 1), "uniqueItems", true);
             let placed = record(&json!({ "ring": integer(1, 1_000_000_000), "at": positions }));
-            json!({ "anyOf": [integer(1, 256), placed] })
+            let weights = with_keyword(list(&integer(1, 256), 0), "maxItems", MAX_NODES);
+            let weighted = record(&json!({ "random": integer(1, 256), "weights": weights }));
+            json!({ "anyOf": [integer(1, 256), placed, weighted] })
         }
         "clients.centre" => integer(0, MAX_NODES - 1),
         "clients.first_node" => node,

@@ -16,7 +16,7 @@ use super::recovery::{Recovery, RepairCause};
 use super::windows::EndedRequest;
 
 /// The number of the latest seconds for which each node's figures are kept.
-pub(crate) const KEPT_SECONDS: usize = 61;
+pub(crate) const KEPT_SECONDS: usize = 62;
 
 /// The numbers of keys that each mechanism has changed on a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]

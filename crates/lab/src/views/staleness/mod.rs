@@ -4,6 +4,7 @@ mod changes;
 mod groups;
 mod harm;
 pub(crate) mod key_history;
+mod load;
 mod model;
 mod nodes;
 pub mod one_write;
@@ -19,6 +20,7 @@ pub use crate::observers::metrics::{
 pub use crate::observers::{LastCase, Outcomes, Phase};
 pub use changes::{ClusterChange, Subject, TrafficAspect, changes, lasting_state, resulting_state};
 pub use harm::{Limits, calm_seconds, indicator_in, last_harm};
+pub use load::{ClusterLoad, NodeLoad, Rate, is_rate_raised_without_limit};
 pub use model::{
     ModelError, ModelParameters, assumes_coordinator, model_coordinator, model_level,
     model_parameters, model_parameters_with,

@@ -11,7 +11,7 @@ use ringside_staleness::slo::RequestEnd;
 use ringside_store::{Instant, NodeId};
 use serde::Serialize;
 
-use super::{Phase, RepairCounts, RepairTally};
+use super::{ClusterLoad, Phase, RepairCounts, RepairTally};
 use crate::lab::Lab;
 use crate::observers::metrics::{CoordinatedRequest, NodeTotals, SECOND_US};
 use crate::views::ring::ranges::lagging_copy_counts;
@@ -36,6 +36,8 @@ pub struct NodeFigures {
     /// The number of its requests in an average second.
     #[serde(skip)]
     pub requests_per_s: f64,
+    /// Its load: the reads, digests and writes that it serves as a replica in an average second.
+    pub served_per_s: f64,
     /// The 99th percentile of the times that their clients waited, also for a failure.
     pub p99_ms: Option<f64>,
     /// The number of keys of which the node is a replica that lacks a successful write.
@@ -72,7 +74,8 @@ impl NodeFigures {
 /// Returns the present figures of all nodes, former members included, by number.
 pub fn present_node_figures(lab: &Lab) -> Vec<NodeFigures> {
     let second = lab.now().as_us() / SECOND_US;
-    node_figures(lab, second.saturating_sub(RECENT_SECONDS)..second + 1)
+    let seconds = second.saturating_sub(RECENT_SECONDS)..second + 1;
+    figures_with(lab, seconds, &ClusterLoad::present(lab))
 }
 
 /// Returns the present figures of the members that have had a stale copy for longer than the request timeout or still
@@ -115,6 +118,10 @@ pub const fn has_fault_ended(lab: &Lab) -> bool {
 
 /// Returns the figures of all nodes for some seconds of the last minute. The seconds are numbered from zero.
 pub fn node_figures(lab: &Lab, seconds: Range<u64>) -> Vec<NodeFigures> {
+    figures_with(lab, seconds.clone(), &ClusterLoad::of(lab, seconds))
+}
+
+fn figures_with(lab: &Lab, seconds: Range<u64>, load: &ClusterLoad) -> Vec<NodeFigures> {
     let metrics = &lab.checker.metrics;
     let meter = &metrics.node_meter;
     let last = meter
@@ -142,6 +149,7 @@ pub fn node_figures(lab: &Lab, seconds: Range<u64>) -> Vec<NodeFigures> {
             .count() as u64,
         stale_reads: requests.iter().filter(|request| request.is_stale).count() as u64,
         requests_per_s: requests.len() as f64 / length_s.max(1.0),
+        served_per_s: load.nodes[node.index()].served.all,
         p99_ms: latency_ms(requests.iter().map(|request| request.end).collect(), 0.99),
         stale_copies: backlog
             .iter()

@@ -124,6 +124,15 @@ pub struct CaseButton {
     pub message: CaseMessage,
 }
 
+/// An invisible button over a node's bar, which acts as the node does.
+#[derive(Clone, Debug, PartialEq)]
+pub struct BarButton {
+    pub node: NodeId,
+    pub area: Rect,
+    /// The name for a screen reader.
+    pub label: String,
+}
+
 /// A picture, as shapes that are ready to draw.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scene {
@@ -142,6 +151,7 @@ pub struct Scene {
     /// The areas in which a click opens a request or a key of the traffic.
     pub cases: Vec<(Rect, CaseMessage)>,
     pub case_buttons: Vec<CaseButton>,
+    pub bar_buttons: Vec<BarButton>,
     /// The band of "All keys", with its ranges.
     pub band: Option<(Band, Rc<Reach>)>,
     /// The nodes of two Merkle trees, between which the messages of an exchange cross.
@@ -178,6 +188,7 @@ impl Scene {
             event_buttons: Vec::new(),
             cases: Vec::new(),
             case_buttons: Vec::new(),
+            bar_buttons: Vec::new(),
             band: None,
             arrow_buttons: Vec::new(),
             hashes: Vec::new(),

@@ -42,8 +42,14 @@ pub enum Paint {
     Read,
     /// The wide pale band of tokens or ranges.
     Band,
-    /// A range of that band in ink.
+    /// A range of that band in the tint of its owner, or in grey.
+    OwnedBand(Option<Hue>),
+    /// The same, but wider, for a range that changes its owner.
+    MovedBand(Option<Hue>),
+    /// A still wider band in ink, which outlines that range.
     MarkedBand,
+    /// An opaque fill in the tint of a node, or in grey.
+    Owner(Option<Hue>),
     /// Dots at the points of a path.
     Dots,
     /// A line in the colour of the ground.
@@ -124,6 +130,15 @@ pub enum Paint {
 }
 
 impl Paint {
+    /// Returns its colour, if it is not the stylesheet that chooses one.
+    pub const fn hue(self) -> Option<Hue> {
+        match self {
+            Self::Tint(hue) => Some(hue),
+            Self::OwnedBand(hue) | Self::MovedBand(hue) | Self::Owner(hue) => hue,
+            _ => None,
+        }
+    }
+
     /// The name that the stylesheet uses.
     pub const fn class(self) -> &'static str {
         match self {
@@ -136,6 +151,9 @@ impl Paint {
             Self::Written => "as-written",
             Self::Read => "as-read",
             Self::Band => "as-band",
+            Self::OwnedBand(_) => "as-owned-band",
+            Self::MovedBand(_) => "as-moved-band",
+            Self::Owner(_) => "as-owner",
             Self::MarkedBand => "as-marked-band",
             Self::Dots => "as-dots",
             Self::Gap => "as-gap",

@@ -4,11 +4,11 @@ use ringside_lab::frame::{Frame, NodeFrame};
 use ringside_lab::panels::inspector::{NodeContents, node_contents};
 use ringside_lab::scenario::{Clock, Skew};
 use ringside_lab::views::staleness::{NodeFigures, present_node_figures};
-use ringside_lab::{Command, DirectedLink, Duration, NodeId, Status};
+use ringside_lab::{Command, DirectedLink, Duration, NodeId, Scenario, Status};
 use ringside_language::{count, text};
 
 use crate::format;
-use crate::message::{Departure, FormMessage, Message};
+use crate::message::{Departure, FormMessage, Message, RunMessage};
 use crate::model::Snapshot;
 use crate::session::Session;
 use crate::state::request_form::Verb;
@@ -106,10 +106,18 @@ impl NodeCard {
                 is_coordinator,
             ),
         );
+        let mut roles = vec![coordinate.only_if(is_member), membership];
+        if session.guide.lesson().is_none()
+            && session.may_offer()
+            && !session.guide.is_in_challenge()
+            && session.run.scenario.example.is_none()
+        {
+            roles.push(size_action(&session.run.scenario, id).only_if(is_member));
+        }
         let groups = [
             (text!("Outage"), vec![crash, pause, wipe]),
             (text!("Network"), link_actions(frame, id, &peers).into()),
-            (text!("Role"), vec![coordinate.only_if(is_member), membership]),
+            (text!("Role"), roles),
             (text!("Time"), vec![slow, overload, clock_action(id)]),
         ];
         let mut actions = Vec::new();
@@ -259,6 +267,19 @@ fn membership_action(node: &NodeFrame, is_member: bool) -> NodeAction {
     }
 }
 
+/// Returns the action that makes a node a larger or a smaller machine.
+fn size_action(scenario: &Scenario, node: NodeId) -> NodeAction {
+    let present = scenario.cluster.tokens.weight_of(node);
+    let weights = [1, 2, 4].into_iter().filter(|weight| *weight != present);
+    let choice =
+        |weight| (text!("{weight}× the tokens"), RunMessage::SetWeight(node, weight).into());
+    NodeAction::list(
+        text!("Machine size"),
+        text!("Starts a new run, in which the node has a multiple of the random tokens"),
+        weights.map(choice).collect(),
+    )
+}
+
 fn clock_action(node: NodeId) -> NodeAction {
     let choices = SKEWS_MS.map(|skew_ms| {
         let skew_us = skew_ms * 1_000;
@@ -293,6 +314,10 @@ fn facts(snapshot: &Snapshot, node: &NodeFrame, figures: &NodeFigures) -> Vec<St
         (!snapshot.members.contains(&node.id)).then(|| text!("not in the ring").to_owned()),
         format::node_state(node).map(str::to_owned),
         Some(count!(node.key_count, "# key", "# keys")),
+        (frame.workload.on && node.up).then(|| {
+            let load = format::thousands(figures.served_per_s.round() as u64);
+            text!("serves {load} reads and writes a second")
+        }),
         (stale_count > 0).then(|| count!(stale_count, "# stale replica", "# stale replicas")),
         (waiting > 0).then(|| count!(waiting, "# hint waits for it", "# hints wait for it")),
         (expired > 0)

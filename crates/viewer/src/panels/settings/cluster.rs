@@ -8,7 +8,7 @@ use ringside_language::text;
 use super::control::{Edit, Field, Group};
 use super::typed;
 use crate::message::Control;
-use crate::runs::navigation::other_cluster::ClusterSetting;
+use crate::state::former_run::ClusterSetting;
 use crate::state::layout::SettingsGroup;
 use crate::state::tokens::TokenChoice;
 

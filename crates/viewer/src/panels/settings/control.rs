@@ -6,7 +6,7 @@ use ringside_planning::latencies::Setting;
 
 use super::typed::Problem;
 use crate::message::Control;
-use crate::runs::navigation::other_cluster::ClusterSetting;
+use crate::state::former_run::ClusterSetting;
 use crate::state::layout::SettingsGroup;
 
 /// A group as the panel shows it.

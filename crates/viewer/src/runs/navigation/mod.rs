@@ -26,6 +26,7 @@ use crate::format;
 use crate::message::{FeatureMessage, Message};
 use crate::model::Feature;
 use crate::session::{Playback, PreviousRun, Replay, Run, Session};
+use crate::state::former_run::ClusterSetting;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::notice::Notice;
 use crate::state::place::{ExampleStep, Step};
@@ -36,7 +37,7 @@ use crate::state::view_params::{Position, ViewParams};
 use crate::views::cases::spec::CaseMessage;
 use crate::views::versions::spec::VersionsMessage;
 use links::{follow_url, remove_name_from_address, start};
-use other_cluster::{ClusterSetting, restart_with};
+use other_cluster::restart_with;
 use sharing::{copy_link, hand_in, hand_in_run};
 use stories::{continue_preparing_story, handle_story, tell_story};
 
@@ -118,6 +119,9 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
         }
         RunMessage::SetVirtualNodes(choice) => {
             change_cluster(session, ClusterSetting::Tokens(choice));
+        }
+        RunMessage::SetWeight(node, weight) => {
+            change_cluster(session, ClusterSetting::Weight(node, weight));
         }
         RunMessage::SetNodeCount(count) => change_cluster(session, ClusterSetting::Nodes(count)),
         RunMessage::SetReplicas(count) => change_cluster(session, ClusterSetting::Replicas(count)),

@@ -8,23 +8,10 @@ use ringside_language::{label, text};
 
 use super::{open_lab, return_to_previous_run};
 use crate::session::Session;
+use crate::state::former_run::{ClusterSetting, FormerRun};
 use crate::state::history::Origin;
 use crate::state::notice::Notice;
 use crate::state::tokens::TokenChoice;
-
-/// A setting that cannot change within a run.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum ClusterSetting {
-    Nodes(u16),
-    Centres(u16),
-    Zones(u16),
-    /// The data centre of the clients.
-    Clients(Option<u16>),
-    /// The replicas in each data centre.
-    Replicas(u16),
-    Tokens(TokenChoice),
-    Timeout(Duration),
-}
 
 /// Starts a new run with the present settings and one change.
 ///
@@ -38,7 +25,10 @@ pub(crate) fn restart_with(
     session.catch_up();
     let mut scenario = changed_scenario(session.lab(), Some(setting));
     // After any number of other rings, Undo and the first ring lead back to the run that the user has left.
-    let is_ring = matches!(setting, ClusterSetting::Nodes(_) | ClusterSetting::Tokens(_));
+    let is_ring = matches!(
+        setting,
+        ClusterSetting::Nodes(_) | ClusterSetting::Tokens(_) | ClusterSetting::Weight(..)
+    );
     let previous = session.url_state.previous.as_ref().filter(|previous| previous.is_undoable);
     let first =
         previous.filter(|_| is_ring && session.run.is_other_ring && !session.run.has_actions());
@@ -58,6 +48,7 @@ pub(crate) fn restart_with(
     let is_opening = opening::is_opening_scenario(&scenario);
     let should_play = session.is_playing() && (has_traffic || !is_opening);
     let lab = Lab::open(scenario)?;
+    let former = FormerRun::new(session.lab(), setting);
 
     let first = session.url_state.previous.take_if(|_| keeps_first);
     let layout = session.layout;
@@ -78,6 +69,8 @@ pub(crate) fn restart_with(
         session.layout.ring_picture = layout.ring_picture;
         session.run.forget_actions();
     }
+    let command_count = session.lab().commands().len();
+    session.run.former = former.map(|former| former.until_after(command_count));
     session.set_playing(should_play);
     session.notify(Notice::undoable(notice));
     Ok(())
@@ -98,6 +91,10 @@ fn changed_scenario(lab: &Lab, setting: Option<ClusterSetting>) -> Scenario {
         Some(ClusterSetting::Zones(count)) => shape.zones = count,
         Some(ClusterSetting::Replicas(count)) => shape.replicas = count,
         Some(ClusterSetting::Tokens(choice)) => tokens = Some(choice),
+        Some(ClusterSetting::Weight(node, weight)) => {
+            let random = random_token_count(&scenario).unwrap_or(TokenChoice::MANY);
+            scenario.replace_tokens(scenario.cluster.tokens.with_weight(random, node, weight));
+        }
         Some(ClusterSetting::Timeout(timeout)) => {
             scenario.cluster.request_timeout = timeout;
             let twice = Duration::from_us(timeout.as_us().saturating_mul(2));
@@ -110,9 +107,10 @@ fn changed_scenario(lab: &Lab, setting: Option<ClusterSetting>) -> Scenario {
     if has_other_nodes {
         scenario.names.nodes.clear();
     }
-    // Equal partitions serve any number of nodes, but positions and replicas that were chosen by hand do not.
-    let needs_tokens =
-        (has_other_nodes && scenario.cluster.partitions.is_none()) || scenario.check().is_err();
+    // Equal partitions and random tokens serve any number of nodes, but positions and replicas that were chosen by hand do not.
+    let fits_any_nodes =
+        scenario.cluster.partitions.is_some() || random_token_count(&scenario).is_some();
+    let needs_tokens = (has_other_nodes && !fits_any_nodes) || scenario.check().is_err();
     if let Some(choice) = tokens.or(needs_tokens.then(|| nearest_choice(lab))) {
         scenario.replace_tokens(match choice {
             TokenChoice::Random(count) => Tokens::Random(count),
@@ -120,6 +118,14 @@ fn changed_scenario(lab: &Lab, setting: Option<ClusterSetting>) -> Scenario {
         });
     }
     scenario
+}
+
+/// Returns the number of tokens of a usual node, if the ring has only random ones.
+fn random_token_count(scenario: &Scenario) -> Option<u16> {
+    match TokenChoice::of(scenario)? {
+        TokenChoice::Random(count) => Some(count),
+        TokenChoice::Even => None,
+    }
 }
 
 /// Says that a new run has started, and what had to change besides the chosen setting.
@@ -137,6 +143,13 @@ fn describe_restart(old: &Lab, new: &Scenario, setting: ClusterSetting) -> Strin
             "A new run has started. It allows only N {replicas}, R {r}, W {w}.",
             r = cluster.r,
             w = cluster.w
+        )
+    } else if matches!(setting, ClusterSetting::Weight(..))
+        && random_token_count(old.scenario()).is_none()
+    {
+        text!(
+            "A new run has started. A larger node needs random tokens, so a usual one now has {number}.",
+            number = TokenChoice::MANY
         )
     } else {
         text!("A new run has started with your settings.").to_owned()

@@ -20,6 +20,6 @@ pub(crate) const SPEC: ViewSpec = ViewSpec {
 /// An action on the ring while it shows its ranges.
 #[derive(Clone, Copy, Debug)]
 pub enum RangesMessage {
-    /// Shows the handover of the last join or leave (`true`), or the walk from the selected key (`false`).
+    /// Shows the handover of the last join or leave (`true`), or the present ring (`false`).
     ShowHandover(bool),
 }

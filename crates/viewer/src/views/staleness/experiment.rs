@@ -15,7 +15,7 @@ use ringside_lab::story::Percentile;
 use ringside_lab::timeline::ChangeKind;
 use ringside_lab::views::staleness::{
     ClusterChange, OperationKind, Phase, RepairTally, Subject, has_fault_ended,
-    present_node_figures, repair_tally,
+    is_rate_raised_without_limit, present_node_figures, repair_tally,
 };
 use ringside_lab::{Lab, Levels, Quorum, Settings};
 use ringside_language::{count, text};
@@ -25,6 +25,7 @@ use super::quantity::Quantity::{
     Backlog, Conflicts, Failed, LostWrites, MissedOwn, RefusedHints, Stale, Wait,
 };
 use super::setting_claims::describe_hint_limit;
+use crate::format::describe_unlimited_nodes;
 use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
 use crate::views::staleness::strips::{MAX_NAMED_CHANGES, NamedPhase, main_changes};
@@ -154,6 +155,17 @@ impl Experiment<'_> {
             }
             (_, ChangeKind::Recovery) => Claim::new([former_harm, Backlog], self.describe_repair()),
             (Subject::Fault(Fault::Slow(_)), _) => self.of_slow_node(),
+            (Subject::Other(Aspect::Workload), _)
+                if is_rate_raised_without_limit(self.lab) && self.lab.faults().is_empty() =>
+            {
+                Claim {
+                    next_step: Some(Offer::LimitNodes),
+                    ..Claim::new(
+                        [Quantity::READ_P99, Failed],
+                        Some(describe_unlimited_nodes().to_owned()),
+                    )
+                }
+            }
             (
                 Subject::Fault(Fault::Overloaded(_))
                 | Subject::Other(Aspect::Workload | Aspect::Service)

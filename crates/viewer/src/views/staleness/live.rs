@@ -4,6 +4,7 @@
 //! A *mark* is a label on the time axis for a change to the cluster.
 
 use ringside_lab::fault_history::{FaultSpan, faults_since};
+use ringside_lab::story::Percentile;
 use ringside_lab::timeline::ChangeKind;
 use ringside_lab::views::staleness::{
     ClusterChange, Limits, OperationKind, Subject, Window, changes, chart_windows, lasting_state,
@@ -12,7 +13,9 @@ use ringside_lab::views::staleness::{
 use ringside_lab::{Instant, Lab};
 
 use crate::state::layout::ChartSpan;
-use crate::views::staleness::strips::{Mark, NamedPhase, SPAN, Strips, TimeSpan, time_axis};
+use crate::views::staleness::strips::{
+    Mark, NamedPhase, REQUESTS_FOR_P999, SPAN, Strips, TimeSpan, time_axis,
+};
 
 /// Returns a chart without strips, and the windows that it shows.
 pub(super) fn empty_chart(lab: &Lab, span: ChartSpan) -> (Strips, Vec<Window>) {
@@ -66,9 +69,15 @@ fn named_phases(lab: &Lab, changes: &[ClusterChange], windows: &[Window]) -> Vec
         if !(is_traffic || next.is_none() && lab.workload().on) {
             continue;
         }
-        let waits = |kind| [0.5, 0.99].map(|quantile| latencies.quantile_ms(kind, quantile));
+        let writes = phase.requests - phase.reads - phase.failed;
+        let waits = |kind, count: u64| {
+            Percentile::ALL.map(|percentile| {
+                let is_measured = percentile != Percentile::P999 || count >= REQUESTS_FOR_P999;
+                latencies.quantile_ms(kind, percentile.quantile()).filter(|_| is_measured)
+            })
+        };
         let intervals = |kind, count: u64| {
-            [0.5, 0.99].map(|quantile| {
+            Percentile::ALL.map(Percentile::quantile).map(|quantile| {
                 let error = 2.0 * (quantile * (1.0 - quantile) / count.max(1) as f64).sqrt();
                 [quantile - error, quantile + error]
                     .map(|end| latencies.quantile_ms(kind, end.clamp(0.0, 1.0)).unwrap_or_default())
@@ -81,8 +90,8 @@ fn named_phases(lab: &Lab, changes: &[ClusterChange], windows: &[Window]) -> Vec
             limits: Limits::of(lab),
             typical_age_ms: typical_age_ms(lab, index),
             changes: Vec::new(),
-            read_ms: waits(OperationKind::Read),
-            write_ms: waits(OperationKind::Write),
+            read_ms: waits(OperationKind::Read, phase.reads),
+            write_ms: waits(OperationKind::Write, writes),
             intervals_ms: [
                 intervals(OperationKind::Read, phase.reads),
                 intervals(OperationKind::Write, phase.requests - phase.reads),

@@ -372,6 +372,7 @@ impl Feature for Staleness {
                 let live_chart = self.live_chart(session, &snapshot.frame);
                 snapshot.view_frame = live_chart.view_frame.clone();
                 snapshot.caption = live_chart.finding.caption.clone();
+                snapshot.compare_with_former_run(session);
                 if let ViewFrame::Strips(strips) = &live_chart.view_frame {
                     cases.clone_from(&strips.cases);
                 }

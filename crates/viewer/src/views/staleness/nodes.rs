@@ -33,8 +33,10 @@ pub(super) const LONG_QUEUE: u32 = 10;
 /// A column of the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NodeColumn {
-    /// The requests that it coordinates in a second.
+    /// The reads and writes that it serves as a replica in a second.
     Load,
+    /// The requests that it coordinates in a second.
+    Coordinated,
     /// The share of its requests that fail.
     Failed,
     /// The p99 of its answers.
@@ -76,7 +78,7 @@ pub struct NodeRow {
     /// Whether the row has one node, which is stopped.
     pub is_down: bool,
     /// One cell for each of [`NodeColumn::ALL`].
-    pub cells: [NodeCell; 7],
+    pub cells: [NodeCell; 8],
 }
 
 /// One figure with its last minute.
@@ -104,8 +106,9 @@ impl NodeColumn {
     }
 
     /// The columns, from the left.
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 8] = [
         Self::Load,
+        Self::Coordinated,
         Self::Failed,
         Self::Latency,
         Self::Stale,
@@ -117,7 +120,8 @@ impl NodeColumn {
     /// Returns the heading, and the words below it.
     pub fn heading(self) -> [&'static str; 2] {
         match self {
-            Self::Load => [text!("Load" in "column"), text!("requests/s")],
+            Self::Load => [text!("Load" in "column"), text!("as replica, /s")],
+            Self::Coordinated => [text!("Coordinated"), text!("requests/s")],
             Self::Failed => [text!("Failed requests" in "column"), text!("as coordinator")],
             Self::StaleReads => [text!("Stale reads"), text!("as coordinator")],
             Self::Latency => [text!("Latency"), "p99"],
@@ -129,7 +133,8 @@ impl NodeColumn {
 
     pub(super) fn value(self, figures: &NodeFigures) -> Option<f64> {
         match self {
-            Self::Load => Some(figures.requests_per_s.round()),
+            Self::Load => Some(figures.served_per_s.round()),
+            Self::Coordinated => Some(figures.requests_per_s.round()),
             Self::Failed => share(figures.failed, figures.requests),
             Self::StaleReads => share(figures.stale_reads, figures.reads),
             Self::Latency => figures.p99_ms,
@@ -159,7 +164,7 @@ impl NodeColumn {
         match self {
             Self::Failed | Self::StaleReads => 0.25,
             Self::Latency => 200.0,
-            Self::Load | Self::Stale | Self::Hints | Self::Keys => 50.0,
+            Self::Load | Self::Coordinated | Self::Stale | Self::Hints | Self::Keys => 50.0,
         }
     }
 }
@@ -174,6 +179,7 @@ pub(super) fn table(lab: &Lab, frame: &Frame, is_incident: bool) -> (NodeTable, 
         figures.p99_ms = None;
         figures.requests = 0;
         figures.requests_per_s = 0.0;
+        figures.served_per_s = 0.0;
         figures.failed = 0;
         figures.reads = 0;
     }
@@ -274,7 +280,8 @@ fn cell(
         (100.0 * values.fold(0.0, f64::max) / top).ceil() as u8
     };
     let hints_expired = worst.totals.hints_expired;
-    let former = former.get(worst.node.index()).filter(|_| column == NodeColumn::Load);
+    let is_rate = matches!(column, NodeColumn::Load | NodeColumn::Coordinated);
+    let former = former.get(worst.node.index()).filter(|_| is_rate);
     NodeCell {
         figure: column.figure(worst),
         note: match former {
@@ -282,7 +289,9 @@ fn cell(
             None => (column == NodeColumn::Hints && hints_expired > 0)
                 .then(|| text!("{hints_expired} expired")),
         },
-        former: former.map(|former| (100.0 * former.requests_per_s / top).min(100.0) as u8),
+        former: former
+            .and_then(|former| column.value(former))
+            .map(|rate| (100.0 * rate / top).min(100.0) as u8),
         is_marked: false,
         history: history.iter().map(height).collect(),
     }

@@ -121,7 +121,10 @@ pub(super) fn strips(
     let waiting = Strip {
         is_subject: quoted.is_some(),
         percentile: Some(percentile),
-        note: Some(if percentile == Percentile::P99 { "p99" } else { text!("median") }.to_owned()),
+        note: Some(
+            if percentile == Percentile::Median { text!("median") } else { percentile.name() }
+                .to_owned(),
+        ),
         ..Strip::new(text!("Latency"), Unit::Ms, 10.0, waits)
     };
 

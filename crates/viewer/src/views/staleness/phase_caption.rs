@@ -93,16 +93,13 @@ pub(super) fn phase_finding(
     if trends.phase_from != present.counts.from {
         *trends = Trends { phase_from: present.counts.from, ..Trends::default() };
     }
-    let shifts = match before {
-        Some(before) => Comparison {
-            before,
-            present,
-            claim: &claim,
-            are_reads_fresh: frame.read_guarantee.strength() != Strength::Absent,
-        }
-        .shifts(chosen, trends),
-        None => describe_alone(present),
-    };
+    let are_reads_fresh = frame.read_guarantee.strength() != Strength::Absent;
+    let shifts = before
+        .map(|before| {
+            Comparison { before, present, claim: &claim, are_reads_fresh }.shifts(chosen, trends)
+        })
+        .filter(|shifts| !shifts.is_empty())
+        .unwrap_or_else(|| describe_alone(present));
     let mut subjects: Vec<Quantity> = shifts.iter().map(|shift| shift.quantity).collect();
     let mut sentences = shifts.into_iter().map(|shift| shift.sentence);
     let headline =
@@ -117,10 +114,32 @@ pub(super) fn phase_finding(
         detail.push(cause.to_owned());
         offer = offer.or(Some(Offer::ShareKeys));
     }
+    if chosen == Some(Percentile::P999) {
+        detail.extend(describe_missing_p999(present, before).map(str::to_owned));
+    }
     // The row Waiting keeps the percentile of the claim, even while the caption is about other rows.
     subjects
         .extend(claim.quantities.iter().filter(|quantity| matches!(quantity, Quantity::Wait(..))));
     (Finding { caption: Caption::new(headline, detail.join(" ")), offer }, subjects)
+}
+
+/// Says so if one of the phases has too few requests for a p99.9.
+fn describe_missing_p999(
+    present: &NamedPhase,
+    before: Option<&NamedPhase>,
+) -> Option<&'static str> {
+    let is_lacking = |phase: &NamedPhase| {
+        [phase.read_ms, phase.write_ms]
+            .iter()
+            .any(|[median, _, p999]| median.is_some() && p999.is_none())
+    };
+    if before.is_some_and(is_lacking) {
+        Some(text!("A p99.9 needs 1,000 reads or writes, and the earlier phase had too few."))
+    } else {
+        is_lacking(present).then(|| {
+            text!("A p99.9 needs 1,000 reads or writes, and this phase has too few so far.")
+        })
+    }
 }
 
 /// Gives the stale reads and the failures of a phase that has no other to be compared with.
@@ -183,9 +202,8 @@ impl Comparison<'_> {
         let others = BY_IMPORTANCE.iter().filter(|_| !self.present.is_brief());
         let mut shifts: Vec<Shift> = Vec::new();
         for &quantity in claimed.iter().chain(others) {
-            if can_share_row(quantity.percentile(), chosen)
-                && shifts.iter().all(|shift| shift.quantity != quantity)
-            {
+            let quantity = chosen.map_or(quantity, |percentile| quantity.at(percentile));
+            if shifts.iter().all(|shift| shift.quantity != quantity) {
                 shifts.extend(self.shift(quantity, trends));
             }
         }

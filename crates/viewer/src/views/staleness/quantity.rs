@@ -43,6 +43,8 @@ impl Quantity {
             Self::Wait(OperationKind::Write, Percentile::Median) => text!("the median write"),
             Self::Wait(OperationKind::Read, Percentile::P99) => text!("the p99 of reads"),
             Self::Wait(OperationKind::Write, Percentile::P99) => text!("the p99 of writes"),
+            Self::Wait(OperationKind::Read, Percentile::P999) => text!("the p99.9 of reads"),
+            Self::Wait(OperationKind::Write, Percentile::P999) => text!("the p99.9 of writes"),
             Self::Backlog => text!("stale replicas" in "rose or fell"),
             Self::Conflicts => text!("conflicts" in "rose or fell"),
             Self::MissedOwn => text!("reads that miss their own write" in "rose or fell"),
@@ -73,6 +75,11 @@ impl Quantity {
 
     pub(super) const fn percentile(self) -> Option<Percentile> {
         if let Self::Wait(_, percentile) = self { Some(percentile) } else { None }
+    }
+
+    /// Returns the same quantity, but a latency at this percentile.
+    pub(super) const fn at(self, percentile: Percentile) -> Self {
+        if let Self::Wait(kind, _) = self { Self::Wait(kind, percentile) } else { self }
     }
 
     /// Returns the part and the whole, if the quantity is a share.

@@ -17,6 +17,9 @@ pub const SPAN: Duration = Duration::from_secs(60);
 /// The most changes that a label or a caption names.
 pub(crate) const MAX_NAMED_CHANGES: usize = 3;
 
+/// With fewer reads or writes than this, a phase has no p99.9 of them: it would only be the slowest one.
+pub(super) const REQUESTS_FOR_P999: u64 = 1_000;
+
 /// The step by which the time axis grows, in milliseconds.
 const GROWTH_MS: f64 = 20_000.0;
 
@@ -53,12 +56,12 @@ pub struct NamedPhase {
     pub typical_age_ms: Option<f64>,
     /// The changes since the last phase that can be compared, or the state in which the traffic began.
     pub changes: Vec<ClusterChange>,
-    /// The median and the p99 of its reads.
-    pub read_ms: [Option<f64>; 2],
-    /// The median and the p99 of its writes.
-    pub write_ms: [Option<f64>; 2],
+    /// The latency of its reads at each of [`Percentile::ALL`].
+    pub read_ms: [Option<f64>; 3],
+    /// The same for its writes.
+    pub write_ms: [Option<f64>; 3],
     /// The 95% confidence intervals of `read_ms` and of `write_ms`.
-    pub intervals_ms: [[[f64; 2]; 2]; 2],
+    pub intervals_ms: [[[f64; 2]; 3]; 2],
     /// Its last number of stale copies.
     pub backlog: u64,
     /// Its lost writes and refused hints.

@@ -101,8 +101,9 @@ fn traffic_opens_all_keys_and_one_key_or_request_leaves_it() {
     tab.show_ranges();
     tab.send(Message::SwitchTraffic(false));
     tab.send(Message::SwitchTraffic(true));
-    tab.click_read();
     assert_eq!(picture(&tab), RingPictureKind::Ranges);
+    tab.click_read();
+    assert_eq!(picture(&tab), RingPictureKind::OneKey);
 }
 
 #[test]

@@ -155,8 +155,10 @@ fn the_keys_that_light_up_are_those_that_get_a_new_replica() {
         let carried = count_carried_dots(&mut tab);
         let moved = before.iter().filter(|point| replicas(&tab, &point.key) != point.replicas);
         let drawn = moved.clone().map(|point| &*point.key).filter(|key| *key != "colour");
+        // Ranges leaves out the keys, but not the streams that carry them.
+        let drawn = drawn.filter(|_| !has_ranges);
         assert_eq!(lit(frames.len() - 1), drawn.collect(), "{change}");
-        assert!(lit(0).is_empty() && !lit(frames.len() - 1).is_empty(), "{change}");
+        assert!(lit(0).is_empty() && lit(frames.len() - 1).is_empty() == has_ranges, "{change}");
         assert!(carried >= moved.count(), "{change}: {carried} dots");
     }
 }

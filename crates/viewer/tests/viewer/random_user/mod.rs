@@ -12,6 +12,7 @@ mod lectures;
 mod linked_views;
 mod one_write;
 mod pairs;
+mod ranges;
 mod reasons;
 mod view_captions;
 

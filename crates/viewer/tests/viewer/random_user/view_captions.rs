@@ -1,8 +1,6 @@
 //! The law about the captions of the views other than the ring. It looks each claim up in the picture and the figures
 //! beside the caption, or in the cluster.
 
-use std::collections::BTreeSet;
-
 use ringside_lab::format::moment;
 use ringside_lab::views::merkle::{ExchangeEnding, ExchangeFrame, ShownNode, ShownTrees};
 use ringside_lab::views::ring::Caption;
@@ -14,7 +12,6 @@ use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::gossip::{GossipFrame, Opinion};
 use ringside_viewer::views::merkle::MerkleFrame;
 use ringside_viewer::views::messages::MessagesFrame;
-use ringside_viewer::views::ring::ranges::RangesFrame;
 use ringside_viewer::views::twins::TwinsFrame;
 use ringside_viewer::views::versions::{StatesFrame, VersionsFrame};
 use ringside_viewer::{Snapshot, ViewFrame, ViewModel};
@@ -22,6 +19,7 @@ use ringside_viewer::{Snapshot, ViewFrame, ViewModel};
 use super::captions::{items, parts, without_key_name};
 use super::charts::{of_nodes, of_over_time, of_slos};
 use super::one_write::{of_one_write, of_windows};
+use super::ranges::of_ranges;
 
 /// Asserts that the law knows the headline, and that neither line is untrue.
 #[track_caller]
@@ -90,7 +88,7 @@ pub(super) fn names<T: ToString>(named: &str, all: impl IntoIterator<Item = T>) 
 }
 
 /// Whether a text is a value, or its shortened form.
-fn is_named(named: &str, value: &str) -> bool {
+pub(super) fn is_named(named: &str, value: &str) -> bool {
     named == value || named.strip_suffix('…').is_some_and(|start| value.starts_with(start))
 }
 
@@ -251,45 +249,6 @@ fn of_gossip(text: &str, frame: &GossipFrame) -> Option<bool> {
     } else {
         let [nodes, subject] = parts(text, "* suspects *.").or(parts(text, "* suspect *."))?;
         is_subject(subject) && names(nodes, suspecting)
-    })
-}
-
-fn of_ranges(text: &str, frame: &RangesFrame, snapshot: &Snapshot) -> Option<bool> {
-    Some(if text == "A node owns each range that ends at one of its tokens." {
-        frame.handover.is_none()
-    } else if let Some([owner, name]) = parts(text, "* owns the range of “*”.") {
-        let key = snapshot.frame.key.as_ref()?;
-        let mut owned = frame.ranges.iter().filter(|range| range.owner.to_string() == owner);
-        is_named(name, &key.key)
-            && owned.any(|range| {
-                (key.position - range.start).rem_euclid(1.0) <= range.end - range.start
-            })
-    } else if let Some([tokens, share, _]) = parts(text, "*, the largest share is *%*") {
-        let owned = |node| frame.ranges.iter().filter(move |range| range.owner == node);
-        let shares = snapshot
-            .frame
-            .nodes
-            .iter()
-            .map(|node| owned(node.id).map(|range| range.end - range.start).sum::<f64>());
-        let each = parts(tokens, "With * random tokens each").map_or("1", |[number]| number);
-        owned(frame.ranges[0].owner).count().to_string() == each
-            && (share.parse::<f64>().ok()? - 100.0 * shares.fold(0.0, f64::max)).abs() <= 0.51
-    } else if let Some([node, whom, _]) = parts(text, "* relieves *. With hash mod N*") {
-        let transfers = frame.handover.as_ref()?.transfers.iter();
-        let taken = transfers.filter(|transfer| transfer.to.to_string() == node);
-        let relieved: BTreeSet<_> = taken.map(|transfer| transfer.from).collect();
-        let owners: BTreeSet<_> = frame.ranges.iter().map(|range| range.owner).collect();
-        match whom {
-            "every other node" => relieved.len() + 1 == owners.len(),
-            _ => names(whom.trim_start_matches("only "), relieved),
-        }
-    } else {
-        let [node, verb, _, share] = parts(text, "* * and *: *% of the ring gets a new owner.")?;
-        let handover = frame.handover.as_ref()?;
-        let moved: f64 = handover.transfers.iter().map(|range| range.end - range.start).sum();
-        node == handover.change.node.to_string()
-            && (verb == "joins") == handover.change.joins
-            && (share.parse::<f64>().ok()? - 100.0 * moved).abs() <= 0.51
     })
 }
 

@@ -15,4 +15,4 @@ pub(crate) use handover::transfers;
 pub use handover::{
     Gain, Handover, MemberChange, RangeTransfer, ReplicaChange, gains, replica_change,
 };
-pub use shares::LargestShare;
+pub use shares::shares_with_one_token;

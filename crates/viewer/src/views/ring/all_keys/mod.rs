@@ -194,6 +194,7 @@ impl Feature for AllKeys {
             &mut self.trends,
         );
         snapshot.caption = caption;
+        snapshot.compare_with_former_run(session);
         // The outcome in the ring's caption is about one key.
         snapshot.action_at = None;
         snapshot.add_offers(session, offers);

@@ -55,7 +55,7 @@ impl RingPicture<'_> {
         }
     }
 
-    fn draw_selected_key(&mut self, key: &str, turn: f64, number: Option<i64>) {
+    pub(super) fn draw_selected_key(&mut self, key: &str, turn: f64, number: Option<i64>) {
         let circle = self.layout.key_circle();
         let dot = Circle::new(circle.at(turn), KEY_RADIUS);
         self.scene.circle(Paint::Ink, dot.centre, dot.radius);

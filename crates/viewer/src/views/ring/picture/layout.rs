@@ -188,6 +188,12 @@ impl RingLayout {
         layout
     }
 
+    /// Leaves only the band, for a picture that shows the nodes elsewhere.
+    pub(super) fn remove_nodes(&mut self) {
+        self.nodes.clear();
+        self.space = Space::new(self.space.room());
+    }
+
     /// Returns the place of a node, or `None` if the node is no member.
     pub fn node(&self, node: NodeId) -> Option<&PlacedNode> {
         self.nodes.iter().find(|placed| placed.node == node)

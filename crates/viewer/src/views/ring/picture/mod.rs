@@ -8,6 +8,7 @@
 //! and Twins share this picture. While time runs, `web` draws the dots of its traffic on a canvas.
 
 pub mod all_keys;
+mod bars;
 mod boundary;
 mod card;
 mod cards;
@@ -65,9 +66,9 @@ pub(crate) struct RingPicture<'view> {
 pub(crate) fn draw(model: &ViewModel, size: Size) -> Scene {
     let mut scene = Scene::new(size);
     let rooms = Rooms::new(size, model.has_stage_bar());
-    let mut picture = RingPicture::of_model(&mut scene, model, rooms.ring, None);
+    let mut picture = RingPicture::of_model(&mut scene, model, rooms.ring);
     picture.draw_track_and_walk();
-    picture.draw_cluster(model, None);
+    picture.draw_cluster(model);
     let introduced = model.snapshot.introduced;
     if introduced != Some(OpeningStage::Key) {
         picture.draw_cards(&rooms, model);
@@ -100,21 +101,37 @@ pub(crate) fn with_motion(mut scene: Scene, model: &ViewModel) -> Scene {
     scene
 }
 
+/// Returns the holders of the key, unless a step hides them.
+fn shown_holders(model: &ViewModel) -> &[HolderFrame] {
+    if model.selection.hidden.contains(&RingDetail::Walk) {
+        &[]
+    } else {
+        &model.snapshot.ring.holders
+    }
+}
+
 impl<'view> RingPicture<'view> {
-    /// Lays out the ring of the main picture in `room`. If a node is given as the `subject`, that node is drawn large, and
-    /// the key's holders are not marked.
-    fn of_model(
+    /// Lays out the ring of "One key" in `room`.
+    fn of_model(scene: &'view mut Scene, model: &'view ViewModel, room: Rect) -> Self {
+        let holders = shown_holders(model);
+        let large_nodes: Vec<NodeId> = holders.iter().map(|holder| holder.node).collect();
+        let input = LayoutInput {
+            key_turn: model.snapshot.frame.key.as_ref().map(|key| key.position),
+            person: Some(model.form.person),
+            ..LayoutInput::new(&model.scenario, &model.snapshot.ring, room, &large_nodes)
+        };
+        Self::with_layout(scene, model, &input, holders)
+    }
+
+    /// Lays out a main picture, in which the nodes that the user or the guide has chosen keep their names.
+    fn with_layout(
         scene: &'view mut Scene,
         model: &'view ViewModel,
-        room: Rect,
-        subject: Option<NodeId>,
+        input: &LayoutInput<'_>,
+        holders: &'view [HolderFrame],
     ) -> Self {
         let snapshot = &model.snapshot;
         let ring = &*snapshot.ring;
-        let hides_holders = subject.is_some() || model.selection.hidden.contains(&RingDetail::Walk);
-        let holders = if hides_holders { &[] } else { &ring.holders[..] };
-        let large_nodes: Vec<NodeId> =
-            holders.iter().map(|holder| holder.node).chain(subject).collect();
         let coordinator = ring.answer.as_ref().and_then(|answer| answer.coordinator);
         let mut named_nodes = Vec::from_iter(coordinator);
         named_nodes.extend(model.selection.nodes.iter().chain(&*model.selection.highlighted));
@@ -122,13 +139,11 @@ impl<'view> RingPicture<'view> {
         named_nodes.extend(model.form.chosen_coordinator);
         let layout = RingLayout::new(&LayoutInput {
             named_nodes: &named_nodes,
-            key_turn: snapshot.frame.key.as_ref().map(|key| key.position),
             shows_tokens: true,
             has_large_names: model.is_projected(),
             dragged_line: snapshot.dragged_partition_line,
-            person: subject.is_none().then_some(model.form.person),
             caption: Some(&model.caption),
-            ..LayoutInput::new(&model.scenario, ring, room, &large_nodes)
+            ..*input
         });
         scene.describe(&text!("A ring of {nodes} nodes.", nodes = layout.nodes.len()));
         Self { scene, layout, frame: &snapshot.frame, ring, marks: &snapshot.value_marks, holders }
@@ -157,8 +172,8 @@ impl<'view> RingPicture<'view> {
         picture.begin_layer("figures");
     }
 
-    /// Draws the faults, the nodes, the people and the keys. `key_number` is shown beside the selected key.
-    fn draw_cluster(&mut self, model: &ViewModel, key_number: Option<i64>) {
+    /// Draws the faults, the nodes, the people and the keys.
+    fn draw_cluster(&mut self, model: &ViewModel) {
         let selection = &model.selection;
         self.draw_faults();
         self.draw_nodes(
@@ -175,7 +190,7 @@ impl<'view> RingPicture<'view> {
             self.number_replicas();
         }
         if !is_first_picture {
-            self.draw_keys(&model.snapshot.key_sample, key_number);
+            self.draw_keys(&model.snapshot.key_sample, None);
         }
         self.label_groups(model);
         if !numbers_go_first {

@@ -1,90 +1,308 @@
-//! The ring with "Ranges" switched on: the owner of each range, the shares of the nodes, and what a join or a leave moves.
+//! The picture "Ranges": each range in the tint of its owner, what a join or a leave moves, and a bar for each node.
 
+use ringside_lab::NodeId;
+use ringside_lab::scenario::Tokens;
 use ringside_lab::story::RingDetail;
 use ringside_lab::views::ring::ranges::Handover;
 use ringside_language::{count, text};
 
-use super::RingPicture;
-use super::cards::Rooms;
 use super::layout::BAND_REACH;
+use super::nodes::fit_name;
+use super::{Circle, LayoutInput, RingPicture, bars, shown_holders};
 use crate::drawing::Point;
-use crate::drawing::scene::{GroupRole, Paint, Scene, Size, Text, TextStyle};
+use crate::drawing::scene::{GroupRole, Paint, Rect, Scene, Size, Text, TextStyle};
+use crate::drawing::values::Hue;
 use crate::format;
 use crate::model::ViewModel;
-use crate::views::ring::ranges::{Range, RangesFrame};
+use crate::state::tokens::TokenChoice;
+use crate::views::ring::ranges::{BarsKind, HotKey, Range, RangesFrame};
 
-/// With more ranges than this, the band has no gaps between them.
-const MAX_SEPARATED_RANGES: usize = 700;
-/// The maximum number of moved ranges that are labelled with their previous owner.
-const MAX_MOVE_LABELS: usize = 12;
+/// With more ranges than this, the band has no lines between them.
+const MAX_SEPARATED_RANGES: usize = 100;
+/// The maximum number of moved ranges that are labelled with their two owners.
+const MAX_MOVE_LABELS: usize = 3;
 /// The maximum number of tokens that are labelled with their numbers.
 const MAX_NUMBERS: usize = 40;
+/// The tints of the nodes. Neighbours differ for people who confuse red and green.
+const HUES: [Hue; 8] =
+    [Hue::Blue, Hue::Orange, Hue::Green, Hue::Violet, Hue::Red, Hue::Teal, Hue::Yellow, Hue::Pink];
+/// The least width of the bars beside the ring.
+const BARS_WIDTH: f64 = 310.0;
+
+/// The nodes that have a tint.
+pub(super) struct Tints(Vec<(NodeId, Hue)>);
+
+impl Tints {
+    /// Gives each node a tint if there are enough, and otherwise only those that are `notable`.
+    fn new(frame: &RangesFrame, notable: &[NodeId]) -> Self {
+        let nodes: Vec<NodeId> = frame.bars.rows.iter().map(|bar| bar.node).collect();
+        // A node keeps its tint when another one leaves.
+        if nodes.iter().all(|node| node.index() < HUES.len()) {
+            return Self((0..).map(NodeId).zip(HUES).collect());
+        }
+        let tinted = if nodes.len() <= HUES.len() { &nodes } else { notable };
+        Self(tinted.iter().copied().zip(HUES).collect())
+    }
+
+    pub(super) fn of(&self, node: NodeId) -> Option<Hue> {
+        self.0.iter().find(|(other, _)| *other == node).map(|(_, hue)| *hue)
+    }
+}
 
 pub(crate) fn draw(frame: &RangesFrame, model: &ViewModel, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    let rooms = Rooms::new(size, model.has_stage_bar());
+    let selection = &model.selection;
+    let snapshot = &model.snapshot;
+    let has_bars = frame.has_shares() && !selection.hidden.contains(&RingDetail::Shares);
+    let (ring_room, bars_room) = rooms(size, has_bars);
     let handover = frame.handover.as_deref();
-    let subject = handover.map(|handover| handover.change.node);
-    let shows_shares = frame.has_shares() && !model.selection.hidden.contains(&RingDetail::Shares);
-    let mut picture = RingPicture::of_model(&mut scene, model, rooms.ring, subject);
+    let mut notable = Vec::from_iter(handover.map(|handover| handover.change.node));
+    notable
+        .extend(selection.inspected.iter().chain(&*selection.highlighted).chain(&*selection.nodes));
+    let tints = Tints::new(frame, &notable);
+    let key = snapshot.frame.key.as_ref().filter(|_| frame.shows_key);
+    let holders = if key.is_some() && handover.is_none() { shown_holders(model) } else { &[] };
+    let mut large_nodes = notable.clone();
+    large_nodes.extend(holders.iter().map(|holder| holder.node));
+    large_nodes.extend(snapshot.members.iter().filter(|_| snapshot.members.len() <= HUES.len()));
+    let input = LayoutInput {
+        key_turn: key.map(|key| key.position),
+        ..LayoutInput::new(&model.scenario, &snapshot.ring, ring_room, &large_nodes)
+    };
+    let mut picture = RingPicture::with_layout(&mut scene, model, &input, holders);
     picture.scene.describe(&count!(
         frame.ranges.len() as u64,
         "It has # range.",
         "It has # ranges."
     ));
-    picture.draw_ranges(frame);
-    let key = model.snapshot.frame.key.as_ref();
-    picture.draw_cluster(model, key.and_then(|key| frame.number_at(key.position)));
+    if picture.layout.has_band && has_bars && !picture.needs_nodes(frame) {
+        picture.layout.remove_nodes();
+    }
+    picture.draw_band(frame, &tints);
+    picture.draw_walk();
+    picture.draw_faults();
+    picture.draw_owners(frame, model, &tints);
+    if let Some(key) = key {
+        picture.number_replicas();
+        picture.draw_keys(&snapshot.key_sample, frame.number_at(key.position));
+    }
+    picture.label_groups(model);
+    if let BarsKind::Work { hot_key: Some(hot_key), .. } = &frame.bars.kind {
+        picture.draw_hot_key(hot_key);
+    }
     picture.begin_layer("ranges");
-    picture.label_tokens(frame);
-    if shows_shares {
-        picture.label_shares(frame);
-    }
-    if let Some(handover) = handover {
-        picture.label_moves(handover);
-        if shows_shares {
-            picture.draw_figures(frame, handover, &rooms);
-        }
-    }
-    picture.draw_cards(&rooms, model);
+    picture.label_band(frame);
+    picture.label_middle(&middle_lines(frame, model, has_bars));
     picture.draw_notes(model);
     picture.finish();
+    if let Some(room) = bars_room {
+        bars::draw(&mut scene, room, frame, model, &tints, &notable);
+    }
     scene
 }
 
+/// Returns the room of the ring, and that of the bars: beside the ring, or below it in a narrow scene.
+fn rooms(size: Size, has_bars: bool) -> (Rect, Option<Rect>) {
+    let Size { width, height } = size;
+    if !has_bars {
+        return (Rect::between([0.0, width], [0.0, height]), None);
+    }
+    let stacked_height = (height - bars::LEAST_HEIGHT).min(0.8 * width);
+    if width - BARS_WIDTH < stacked_height.min(height) {
+        let bars = Rect::between([2.0, width - 2.0], [stacked_height, height]);
+        return (Rect::between([0.0, width], [0.0, stacked_height]), Some(bars));
+    }
+    let ring_width = (width - BARS_WIDTH).min(height + 40.0);
+    let margin = (width - ring_width - 1.5 * BARS_WIDTH).max(0.0) / 2.0;
+    let border = margin + ring_width;
+    (
+        Rect::between([margin, border], [0.0, height]),
+        Some(Rect::between([border + 4.0, width - margin - 2.0], [0.0, height])),
+    )
+}
+
+/// Returns the lines in the middle of the ring, the figure first.
+fn middle_lines(frame: &RangesFrame, model: &ViewModel, has_bars: bool) -> Vec<String> {
+    let cluster = &model.scenario.cluster;
+    let tokens = |number: u16| count!(number, "# token", "# tokens");
+    let each = text!("for each node").to_owned();
+    match (&frame.bars.kind, &frame.handover, TokenChoice::of(&model.scenario)) {
+        (BarsKind::Handover { moved }, Some(handover), _) if has_bars => vec![
+            moved.clone(),
+            text!("changes its owner").to_owned(),
+            text!("hash mod n: {share}", share = format::whole_percent(handover.modulo_share)),
+        ],
+        (BarsKind::Work { hot_key: Some(key), .. }, ..) => vec![
+            format::whole_percent(key.share),
+            text!("of the load is “{key}”", key = key.name),
+            text!("replicas: {nodes}", nodes = format::first_few(&key.replicas, 5)),
+        ],
+        (BarsKind::Handover { .. }, ..) => Vec::new(),
+        (.., Some(TokenChoice::Random(number)))
+            if matches!(cluster.tokens, Tokens::Weighted(_)) =>
+        {
+            vec![tokens(number), text!("for a 1× node").to_owned()]
+        }
+        (.., Some(TokenChoice::Random(number))) => {
+            vec![tokens(number), each, text!("at random").to_owned()]
+        }
+        (.., Some(TokenChoice::Even)) => vec![tokens(1), each],
+        _ => cluster
+            .partitions
+            .map_or_default(|number| vec![number.to_string(), text!("equal ranges").to_owned()]),
+    }
+}
+
 impl RingPicture<'_> {
-    /// Draws the ring as a band of ranges. The ranges that move are in ink.
-    fn draw_ranges(&mut self, frame: &RangesFrame) {
+    /// Whether something happens at the nodes or between them. Otherwise the bars stand for the nodes inside a band.
+    fn needs_nodes(&self, frame: &RangesFrame) -> bool {
+        let is_streaming = !frame.data.fetches.is_empty();
+        let has_cuts = !self.frame.cuts.is_empty() || !self.frame.clogs.is_empty();
+        frame.shows_key || is_streaming || has_cuts || !self.frame.groups().is_empty()
+    }
+
+    /// Draws each range in the tint of its owner. The ranges that move are wider, and have an outline.
+    fn draw_band(&mut self, frame: &RangesFrame, tints: &Tints) {
         self.draw_track();
         let ring = self.layout.ring;
-        self.scene.path(Paint::Band, ring.arc(0.0, 1.0));
         self.layout.space.take_track(ring, BAND_REACH + 1.0);
+        let moved = moved_ranges(frame.handover.as_deref());
+        // Until the motion reaches it, a range has the tint of its former owner.
         let transfers = frame.handover.iter().flat_map(|handover| &handover.transfers);
-        let moved: Vec<Range> = transfers
-            .map(|range| Range { start: range.start, end: range.end, owner: range.to })
-            .collect();
+        let former =
+            transfers.map(|range| Range { start: range.start, end: range.end, owner: range.from });
+        self.scene.path(Paint::OwnedBand(None), ring.arc(0.0, 1.0));
+        self.draw_tinted(&frame.ranges, tints, Paint::OwnedBand);
+        self.draw_tinted(&former.collect::<Vec<_>>(), tints, Paint::OwnedBand);
+        let mut lines =
+            ring.grown(-BAND_REACH).arc(0.0, 1.0) + &ring.grown(BAND_REACH).arc(0.0, 1.0);
         if frame.ranges.len() <= MAX_SEPARATED_RANGES {
-            let gaps =
-                frame.ranges.iter().map(|range| ring.tick(range.end, BAND_REACH, BAND_REACH));
-            self.scene.path(Paint::Line, gaps.collect());
+            lines.extend(
+                frame.ranges.iter().map(|range| ring.tick(range.end, BAND_REACH, BAND_REACH)),
+            );
         }
-        // A range that is too short to see is still drawn 2 units long.
-        let arcs = moved
-            .iter()
-            .map(|range| ring.arc(range.end.max(range.start + ring.turns(2.0)), range.start));
+        self.scene.path(Paint::Rule, lines);
         self.begin_role("moved ranges", GroupRole::MovedRanges);
-        self.scene.path(Paint::MarkedBand, arcs.collect());
-        self.draw_walk();
-        if !self.layout.has_band {
-            return self.draw_moved_tokens();
+        // An outline at the ends would fill a short range.
+        let outline = |range: &Range| {
+            let margin = ring.turns(if range.length() > ring.turns(8.0) { 2.5 } else { 0.5 });
+            ring.arc(range.end + margin, range.start - margin)
+        };
+        self.scene.path(Paint::MarkedBand, moved.iter().map(outline).collect());
+        let untinted = moved.iter().filter(|range| tints.of(range.owner).is_none());
+        self.scene.path(
+            Paint::MovedBand(None),
+            untinted.map(|range| ring.arc(range.end, range.start)).collect(),
+        );
+        self.draw_tinted(&moved, tints, Paint::MovedBand);
+    }
+
+    /// Draws the ranges of the nodes that have a tint, backwards from their tokens.
+    fn draw_tinted(&mut self, ranges: &[Range], tints: &Tints, paint: fn(Option<Hue>) -> Paint) {
+        let ring = self.layout.ring;
+        for (node, hue) in &tints.0 {
+            let owned = ranges.iter().filter(|range| range.owner == *node);
+            self.scene.path(
+                paint(Some(*hue)),
+                owned.map(|range| ring.arc(range.end, range.start)).collect(),
+            );
         }
-        for range in
-            moved.iter().chain(&frame.ranges).filter(|range| range.length() >= ring.turns(14.0))
+    }
+
+    /// Draws the nodes in their tints. A node that leaves is only an outline, also once it has gone.
+    fn draw_owners(&mut self, frame: &RangesFrame, model: &ViewModel, tints: &Tints) {
+        let leave = frame.handover.as_deref().filter(|handover| !handover.change.joins);
+        let selection = &model.selection;
+        self.draw_ticks(&|node| !node.up || node.paused);
+        for node in self.layout.nodes.clone().iter().filter(|node| node.has_disc()) {
+            let paint = bars::disc_paint(frame, self.frame, tints, node.node);
+            self.draw_node(node, paint, None);
+            let is_chosen = selection.inspected == Some(node.node)
+                || selection.nodes.contains(&node.node)
+                || selection.highlighted.contains(&node.node);
+            let outline = if is_chosen { Paint::Strong } else { Paint::Rule };
+            if is_chosen || matches!(paint, Paint::Owner(_)) {
+                self.scene
+                    .path(outline, Circle::new(Point::default(), node.disc.radius).arc(0.0, 1.0));
+            }
+        }
+        self.draw_side_numbers();
+        self.begin_layer("former node");
+        if let Some(leave) = leave
+            .filter(|leave| !self.layout.has_band && self.layout.node(leave.change.node).is_none())
+            && let [transfer] = leave.transfers[..]
         {
-            let is_on_ink = moved.iter().any(|moved| moved.contains(range.middle()));
-            let name = TextStyle::Note.fit(&range.owner.to_string(), 2.0 * BAND_REACH);
-            self.label_on_band(Text::note(ring.at(range.middle()), name).inverse_if(is_on_ink));
+            let disc = Circle::new(self.layout.ring.at(transfer.end), 21.0);
+            if self.layout.space.covers_nothing(disc.bounds()) {
+                self.scene.circle(Paint::Paper, disc.centre, disc.radius);
+                self.scene.circle(Paint::Absent, disc.centre, disc.radius);
+                self.scene.text(Text::word(
+                    disc.centre,
+                    fit_name(&transfer.from.to_string(), TextStyle::Bold, 36.0),
+                ));
+                self.layout.space.take_disc(disc);
+            }
         }
+        if !self.layout.has_band {
+            self.draw_moved_tokens();
+        }
+    }
+
+    fn draw_hot_key(&mut self, key: &HotKey) {
+        self.begin_layer("hot key");
+        // A short walk is drawn long enough for its arrow.
+        let circle = self.layout.key_circle();
+        let end = key.walk_end.max(key.turn + circle.turns(26.0));
+        let last = key
+            .replicas
+            .last()
+            .and_then(|node| self.layout.node(*node))
+            .filter(|_| !self.layout.has_band);
+        let gap = last.map_or(0.0, |node| circle.turns(node.outline().radius));
+        self.draw_arrow(circle, key.turn, end - gap, 7.0);
+        self.draw_selected_key(&key.name, key.turn, None);
+    }
+
+    /// Marks zero, and names the two owners of what moves, the numbers of the tokens, and the owner of each range.
+    fn label_band(&mut self, frame: &RangesFrame) {
+        let ring = self.layout.ring;
+        let transfers = frame.handover.as_deref().map_or(&[][..], |handover| &handover.transfers);
+        for range in transfers.iter().filter(|_| transfers.len() <= MAX_MOVE_LABELS) {
+            let at = ring.grown(-48.0).at(f64::midpoint(range.start, range.end));
+            let [from, to] =
+                [range.from, range.to].map(|node| TextStyle::Bold.fit(&node.to_string(), 70.0));
+            self.label_near(Text::word(at, format!("{from} → {to}")), 60.0);
+        }
+        if frame.has_shares() {
+            self.label_zero();
+        }
+        if frame.shows_key {
+            self.label_tokens(frame);
+        }
+        if !self.layout.has_band {
+            return;
+        }
+        let moved = moved_ranges(frame.handover.as_deref());
+        for range in
+            moved.iter().chain(&frame.ranges).filter(|range| range.length() >= ring.turns(12.0))
+        {
+            let name = TextStyle::StrongNote.fit(&range.owner.to_string(), 2.0 * BAND_REACH);
+            self.label_on_band(Text::note(ring.at(range.middle()), name).strong());
+        }
+    }
+
+    fn label_zero(&mut self) {
+        let ring = self.layout.ring;
+        let is_on_node = !self.layout.space.covers_nothing(Rect::square(ring.at(0.0), 2.0));
+        if !is_on_node {
+            self.scene.path(Paint::Strong, ring.tick(0.0, BAND_REACH, BAND_REACH + 1.0));
+        }
+        _ = [BAND_REACH + 8.5, -BAND_REACH - 12.0, -44.0].into_iter().any(|offset| {
+            let zero = Text::note(ring.grown(offset).at(0.0), "0").strong();
+            let is_free = self.layout.space.covers_nothing(zero.area())
+                && !self.layout.nodes.iter().any(|node| node.disc.overlaps(zero.area()));
+            is_free.then(|| self.label(zero)).is_some()
+        });
     }
 
     /// Writes each token's number beside it, if the scenario places the tokens.
@@ -92,9 +310,7 @@ impl RingPicture<'_> {
         if self.layout.has_band {
             for range in frame.ranges.iter().take(MAX_NUMBERS) {
                 let Some(number) = frame.number_at(range.end) else { continue };
-                // The arc of a join or a leave runs outside the band.
-                let offsets = if frame.handover.is_some() { [-32.0, 44.0] } else { [32.0, -32.0] };
-                _ = offsets.into_iter().any(|offset| {
+                _ = [32.0, -32.0].into_iter().any(|offset| {
                     let at = self.layout.ring.grown(offset).at(range.end);
                     self.label_near(Text::note(at, number.to_string()), 20.0)
                 });
@@ -108,78 +324,27 @@ impl RingPicture<'_> {
         }
     }
 
-    /// Writes each node's share of the ring: at its range if it has only one, and otherwise at the node.
-    fn label_shares(&mut self, frame: &RangesFrame) {
-        for node in self.layout.nodes.clone().iter().filter(|node| node.has_disc()) {
-            let mut owned = frame.ranges.iter().filter(|range| range.owner == node.node);
-            let share = format::whole_percent(owned.clone().map(|range| range.length()).sum());
-            let Some(range) = owned.next() else { continue };
-            let label = format!("{}: {share}", node.node);
-            self.scene.describe(&format!("{label}."));
-            let at_range =
-                Text::note(self.layout.ring.grown(-30.0).at(range.middle()), label).strong();
-            let is_placed = (!self.layout.has_band && self.label_near(at_range.clone(), 45.0))
-                || self.label_node(node, Text::note(Point::default(), share).strong());
-            if !is_placed {
-                // The label names its node, so it can stand further away.
-                self.label_near(at_range, 150.0);
-            }
+    /// Writes a figure with its explanation in the middle of the ring, as far as there is room.
+    fn label_middle(&mut self, lines: &[String]) {
+        let Some((figure, notes)) = lines.split_first() else { return };
+        self.scene.describe(&format!("{}.", lines.join(" ")));
+        let top = self.layout.ring.centre.moved(0.0, -9.5 * notes.len() as f64 - 2.0);
+        let notes = notes
+            .iter()
+            .zip(0..)
+            .map(|(note, row)| Text::note(top.moved(0.0, 23.0 + 19.0 * f64::from(row)), note));
+        let texts: Vec<Text> = std::iter::once(Text::big(top, figure)).chain(notes).collect();
+        let fitting_count =
+            texts.iter().take_while(|text| self.layout.space.is_free(text.area())).count();
+        // A figure is not shown without its meaning.
+        for text in texts.into_iter().take(fitting_count).filter(|_| fitting_count > 1) {
+            self.label(text);
         }
     }
+}
 
-    /// Names the previous owner of each range that a new node takes over.
-    fn label_moves(&mut self, handover: &Handover) {
-        for range in
-            handover.transfers.iter().filter(|_| handover.change.joins).take(MAX_MOVE_LABELS)
-        {
-            let at = self.layout.ring.grown(34.0).at(f64::midpoint(range.start, range.end));
-            self.label_near(Text::note(at, text!("from {node}", node = range.from)), 30.0);
-        }
-    }
-
-    /// Draws how much moves, in the place of the cards. A key has one owner but N replicas, so more keys are copied than get
-    /// a new owner.
-    fn draw_figures(&mut self, frame: &RangesFrame, handover: &Handover, rooms: &Rooms) {
-        let mut figures = vec![
-            [
-                format::whole_percent(handover.share()),
-                text!("get a new owner").to_owned(),
-                text!("(first replica)").to_owned(),
-            ],
-            [
-                format::whole_percent(handover.modulo_share),
-                text!("would get one").to_owned(),
-                text!("with hash mod N").to_owned(),
-            ],
-        ];
-        if let Some(join) = frame.join.filter(|join| join.keys_to_fetch > 0) {
-            figures.push([
-                text!("{part} of {cases}", part = join.keys_to_fetch, cases = join.keys),
-                text!("keys get a new replica").to_owned(),
-                text!("({arrived} copied so far)", arrived = join.arrived),
-            ]);
-        }
-        let room = rooms.cards[0];
-        let count = figures.len() as f64;
-        let width = if rooms.is_stacked { room.width / count } else { room.width } - 2.0;
-        for (lines, index) in figures.iter().zip(0..) {
-            let offset = f64::from(index) - (count - 1.0) / 2.0;
-            let at = if rooms.is_stacked {
-                room.centre.moved(offset * room.width / count, 0.0)
-            } else {
-                room.centre.moved(0.0, offset * 105.0)
-            };
-            self.scene.describe(&format!("{}.", lines.join(" ")));
-            let large = if TextStyle::Huge.width(&lines[0]) <= width {
-                TextStyle::Huge
-            } else {
-                TextStyle::Large
-            };
-            for (line, (style, y)) in
-                lines.iter().zip([(large, -22.0), (TextStyle::Note, 8.0), (TextStyle::Note, 27.0)])
-            {
-                self.scene.text(Text::new(style, at.moved(0.0, y), style.fit(line, width)));
-            }
-        }
-    }
+/// Lists the ranges that change their owner, each with its new one.
+fn moved_ranges(handover: Option<&Handover>) -> Vec<Range> {
+    let transfers = handover.iter().flat_map(|handover| &handover.transfers);
+    transfers.map(|range| Range { start: range.start, end: range.end, owner: range.to }).collect()
 }

@@ -36,24 +36,33 @@ impl RingPicture<'_> {
         let reaching = |turns: f64| {
             growth.map(|beat| Beat::new(beat.start_ms + beat.length_ms * turns / longest, FADE_MS))
         };
-        let shows_ranges = model.layout.shows_ranges();
-        let circle = self.layout.key_circle().grown(if self.layout.has_band { 7.0 } else { 18.0 });
-        let gap = |gain: &Gain| circle.turns(9.0).min((gain.end - gain.start) / 4.0);
-        self.begin_layer("takeover");
-        self.scene.path(
-            if shows_ranges || self.layout.has_band { Paint::Strong } else { Paint::Written },
-            gains.iter().map(|gain| circle.arc(gain.end, gain.start + gap(gain))).collect(),
-        );
         if let Some(growth) = growth {
-            let trace = |radius: f64| Move::Trace([0.0, longest * TAU * radius]);
-            self.scene.add_move(trace(circle.radius), growth);
-            self.scene.add_move_to(GroupRole::MovedRanges, trace(self.layout.ring.radius), growth);
+            let trace = Move::Trace([0.0, longest * TAU * self.layout.ring.radius]);
+            for group in &mut self.scene.groups {
+                group.moves.extend(
+                    (group.role == Some(GroupRole::MovedRanges)).then_some((trace, growth)),
+                );
+            }
             let entrance = Beat::new(growth.start_ms - GROWTH.start_ms, GROWTH.start_ms);
             self.scene.add_move_to(
                 GroupRole::Node(takeover.change.node),
                 Move::ScaleFrom(1.8),
                 entrance,
             );
+        }
+        // Ranges is about owners, and leaves out the further replicas.
+        if model.layout.shows_ranges() {
+            return;
+        }
+        let circle = self.layout.key_circle().grown(if self.layout.has_band { 7.0 } else { 18.0 });
+        let gap = |gain: &Gain| circle.turns(9.0).min((gain.end - gain.start) / 4.0);
+        self.begin_layer("takeover");
+        self.scene.path(
+            if self.layout.has_band { Paint::Strong } else { Paint::Written },
+            gains.iter().map(|gain| circle.arc(gain.end, gain.start + gap(gain))).collect(),
+        );
+        if let Some(growth) = growth {
+            self.scene.add_move(Move::Trace([0.0, longest * TAU * circle.radius]), growth);
         }
         self.scene.lower_group(&|group| group.role == Some(GroupRole::Track));
         for point in &model.snapshot.key_sample {
@@ -76,7 +85,7 @@ impl RingPicture<'_> {
             }
         }
         self.begin_layer("takeover labels");
-        self.label_takeover(takeover, circle, shows_ranges);
+        self.label_takeover(takeover, circle);
         if let Some(beat) = reaching(longest) {
             self.scene.add_move(Move::Appear, beat);
         }
@@ -95,7 +104,7 @@ impl RingPicture<'_> {
     }
 
     /// Names the node that takes over each arc, and counts the keys that a new node has fetched.
-    fn label_takeover(&mut self, takeover: &TakeoverFrame, circle: Circle, shows_ranges: bool) {
+    fn label_takeover(&mut self, takeover: &TakeoverFrame, circle: Circle) {
         if takeover.gains.len() <= if takeover.change.joins { 1 } else { MAX_NAMED_ARCS } {
             for gain in takeover.gains.iter() {
                 let at = circle.grown(20.0).at(f64::midpoint(gain.start, gain.end));
@@ -108,8 +117,7 @@ impl RingPicture<'_> {
                 self.label_near(Text::note(at, words).strong(), 200.0);
             }
         }
-        // Ranges has this count among its figures.
-        if let Some(join) = takeover.join.filter(|join| !shows_ranges && join.keys_to_fetch > 0)
+        if let Some(join) = takeover.join.filter(|join| join.keys_to_fetch > 0)
             && let Some(node) = self.layout.node(join.node)
         {
             let words = count!(

@@ -103,7 +103,7 @@ impl RingPicture<'_> {
     }
 
     /// Draws an arrow along a circle, unless it would be too short for its head. The head has a layer of its own.
-    fn draw_arrow(&mut self, circle: Circle, start: f64, tip: f64, half_width: f64) {
+    pub(super) fn draw_arrow(&mut self, circle: Circle, start: f64, tip: f64, half_width: f64) {
         let base = tip - circle.turns(1.7 * half_width);
         if base > start + circle.turns(KEY_RADIUS) {
             self.scene.path(Paint::Written, circle.arc(start, base));

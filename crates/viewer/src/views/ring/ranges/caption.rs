@@ -1,0 +1,223 @@
+//! The caption of "Ranges", and its offers. It quotes the figures of the bars.
+
+use ringside_lab::format::list;
+use ringside_lab::scenario::Tokens;
+use ringside_lab::views::ring::Caption;
+use ringside_lab::views::ring::ranges::Handover;
+use ringside_lab::views::staleness::{ClusterLoad, is_rate_raised_without_limit};
+use ringside_lab::{Lab, NodeId};
+use ringside_language::{count, text};
+use ringside_sorted::sort_few;
+
+use super::{Bars, BarsKind, HotKey, RangesFrame};
+use crate::format;
+use crate::model::Snapshot;
+use crate::state::offer::Offer;
+use crate::state::tokens::TokenChoice;
+
+/// A higher rate than this is not offered, because a browser would not keep up with it.
+const MAX_OFFERED_RATE: f64 = 2_000.0;
+/// The most nodes that a sentence names.
+const MAX_NAMED: usize = 5;
+
+pub(super) fn finding(
+    lab: &Lab,
+    frame: &RangesFrame,
+    snapshot: &Snapshot,
+    is_about_key: bool,
+) -> (Caption, Vec<Offer>) {
+    match (&frame.bars.kind, &frame.handover) {
+        (BarsKind::Handover { moved }, Some(handover)) => {
+            (handover_caption(handover, frame.has_shares().then_some(moved)), Vec::new())
+        }
+        (BarsKind::Work { limit, hot_key }, _) => {
+            work_finding(lab, &frame.bars, *limit, hot_key.as_ref())
+        }
+        _ => share_finding(lab, frame)
+            .filter(|_| !is_about_key)
+            .unwrap_or_else(|| (owner_caption(frame, snapshot), Vec::new())),
+    }
+}
+
+/// Says how even the shares are, if the ring is one of "Virtual nodes". The offers lead to one random token, and then to many.
+fn share_finding(lab: &Lab, frame: &RangesFrame) -> Option<(Caption, Vec<Offer>)> {
+    let scenario = lab.scenario();
+    let is_one_ring = lab.cluster().placement().is_none() && frame.bars.rows.len() > 1;
+    let choice = TokenChoice::of(scenario).filter(|_| is_one_ring && scenario.example.is_none())?;
+    let [smallest, largest] = frame.bars.extremes()?;
+    let share = &largest.figure;
+    let (headline, detail) = match choice {
+        TokenChoice::Random(_) if matches!(scenario.cluster.tokens, Tokens::Weighted(_)) => (
+            text!(
+                "{node} owns {share} of the ring, and {other} {least}.",
+                node = largest.node,
+                other = smallest.node,
+                least = smallest.figure
+            ),
+            text!("A larger machine takes more tokens, and so tends to own more.").to_owned(),
+        ),
+        TokenChoice::Even => (
+            text!("With evenly spaced tokens, the largest share is {share}."),
+            text!("Real rings cannot stay evenly spaced: a join would move most tokens.")
+                .to_owned(),
+        ),
+        TokenChoice::Random(1) => (
+            text!(
+                "With one random token each, {node} owns {share} of the ring, and {other} {least}.",
+                node = largest.node,
+                other = smallest.node,
+                least = smallest.figure
+            ),
+            format!(
+                "{} {}",
+                text!("A node owns the range that ends at its token."),
+                describe_zero(frame)?
+            ),
+        ),
+        TokenChoice::Random(number) => (
+            text!("With {number} random tokens each, the largest share is {share}."),
+            text!("The grey bars are the shares with one random token each.").to_owned(),
+        ),
+    };
+    let offer = match choice {
+        TokenChoice::Even => Offer::UseRandomTokens(1),
+        TokenChoice::Random(..TokenChoice::MANY) => Offer::UseRandomTokens(TokenChoice::MANY),
+        TokenChoice::Random(_) => Offer::StartTraffic,
+    };
+    Some((Caption::new(headline, detail), Vec::from_iter((!lab.workload().on).then_some(offer))))
+}
+
+/// Says who owns the hashes after the last token.
+fn describe_zero(frame: &RangesFrame) -> Option<String> {
+    Some(text!(
+        "After the last token, the ring goes on past 0 to {node}.",
+        node = frame.ranges.first()?.owner
+    ))
+}
+
+fn owner_caption(frame: &RangesFrame, snapshot: &Snapshot) -> Caption {
+    let rule = text!("A node owns each range that ends at one of its tokens.");
+    let zero = describe_zero(frame).filter(|_| frame.has_shares());
+    let key = snapshot.frame.key.as_ref().filter(|_| frame.shows_key);
+    let Some((key, step)) = key.zip(snapshot.ring.walk.first()) else {
+        return Caption::new(rule, zero.unwrap_or_default());
+    };
+    let owner = text!(
+        "{owner} owns the range of “{key}”.",
+        owner = step.token.node,
+        key = format::short_key(&key.key)
+    );
+    let wraps_around = frame.ranges.first().is_some_and(|first| first.start < key.position);
+    Caption::new(owner, zero.filter(|_| wraps_around).unwrap_or_else(|| rule.to_owned()))
+}
+
+/// `moved` is the share that changes its owner, if the ring has shares.
+fn handover_caption(handover: &Handover, moved: Option<&String>) -> Caption {
+    let node = handover.change.node;
+    let own =
+        handover.transfers.iter().filter(|transfer| [transfer.from, transfer.to].contains(&node));
+    let range_count = own.clone().count() as u64;
+    let Some(share) = moved.filter(|_| range_count > 0) else {
+        return Caption::new(
+            count!(range_count, "# range gets a new owner.", "# ranges get a new owner."),
+            "",
+        );
+    };
+    let mut others: Vec<NodeId> =
+        own.map(|transfer| if transfer.to == node { transfer.from } else { transfer.to }).collect();
+    sort_few(&mut others);
+    others.dedup();
+    let mut owners = handover.tokens_after.iter().map(|token| token.node);
+    let is_everybody = owners.all(|owner| owner == node || others.binary_search(&owner).is_ok());
+    let nodes = format::first_few(&others, MAX_NAMED);
+    let headline = match (handover.change.joins, others.len(), is_everybody) {
+        (true, 1, _) => text!("{node} joins, and relieves only {nodes}."),
+        (true, _, true) => text!("{node} joins, and relieves every other node."),
+        (true, ..) => text!("{node} joins, and relieves {nodes}."),
+        (false, 1, _) => text!("{node} leaves, and {nodes} alone takes over."),
+        (false, _, true) => text!("{node} leaves, and every other node takes over a part."),
+        (false, ..) => text!("{node} leaves, and {nodes} take over."),
+    };
+    let detail = text!(
+        "{share} of the ring changes its owner. With the hash modulo the number of nodes, {modulo} would.",
+        modulo = format::whole_percent(handover.modulo_share)
+    );
+    Caption::new(headline, detail)
+}
+
+fn work_finding(
+    lab: &Lab,
+    bars: &Bars,
+    limit: Option<f64>,
+    hot_key: Option<&HotKey>,
+) -> (Caption, Vec<Offer>) {
+    let is_unlimited = is_rate_raised_without_limit(lab);
+    let offers = [
+        is_unlimited.then_some(Offer::LimitNodes),
+        lab.cluster().hot_key().is_none().then_some(Offer::MakeKeyHot),
+        (10.0 * lab.workload().rate <= MAX_OFFERED_RATE).then_some(Offer::RaiseRate),
+    ];
+    let overloaded = bars.rows.iter().filter(|bar| limit.is_some_and(|limit| bar.length > limit));
+    let overloaded: Vec<NodeId> = overloaded.map(|bar| bar.node).collect();
+    let mut caption = match (bars.extremes().filter(|_| ClusterLoad::is_measured(lab)), hot_key) {
+        (None, _) => Caption::new(text!("Measuring …"), ""),
+        _ if !overloaded.is_empty() => overload_caption(
+            lab,
+            &overloaded,
+            hot_key.filter(|_| overloaded.len() < bars.rows.len()),
+        ),
+        (_, Some(key)) => {
+            let mut replicas = key.replicas.clone();
+            sort_few(&mut replicas);
+            Caption::new(
+                count!(
+                    replicas.len() as u64,
+                    "One hot key loads its only replica: {nodes}.",
+                    "One hot key loads its # replicas: {nodes}.",
+                    nodes = name_nodes(&replicas)
+                ),
+                text!("More nodes or tokens would not spread one key."),
+            )
+        }
+        (Some([least, most]), None) => {
+            let [least, most] = [&least.figure, &most.figure];
+            let headline = if limit.is_some() {
+                text!("A node gets {least} to {most} messages a second, which it can handle.")
+            } else {
+                text!("A node serves {least} to {most} reads and writes a second.")
+            };
+            Caption::new(headline, "")
+        }
+    };
+    if is_unlimited {
+        format::describe_unlimited_nodes().clone_into(&mut caption.detail);
+    }
+    (caption, offers.into_iter().flatten().collect())
+}
+
+fn overload_caption(lab: &Lab, overloaded: &[NodeId], hot_key: Option<&HotKey>) -> Caption {
+    let headline = count!(
+        overloaded.len() as u64,
+        "{nodes} gets more messages than it can handle.",
+        "{nodes} get more messages than they can handle.",
+        nodes = name_nodes(overloaded)
+    );
+    let is_cause = |key: &&HotKey| {
+        key.replicas.len() == overloaded.len()
+            && overloaded.iter().all(|node| key.replicas.contains(node))
+    };
+    let cause = hot_key
+        .filter(is_cause)
+        .map(|key| text!("The other nodes have room, but do not keep “{key}”.", key = key.name));
+    let failures = lab.traffic_phase().filter(|phase| phase.failed > 0).map(|phase| {
+        text!(
+            "{new} of requests fail.",
+            new = ringside_lab::format::rough_share_of(phase.failed, phase.requests)
+        )
+    });
+    Caption::new(headline, cause.into_iter().chain(failures).collect::<Vec<_>>().join(" "))
+}
+
+fn name_nodes(nodes: &[NodeId]) -> String {
+    if nodes.len() <= MAX_NAMED { list(nodes) } else { format::first_few(nodes, MAX_NAMED) }
+}
