@@ -52,6 +52,7 @@ const fn is_aside(offer: Offer) -> bool {
                 | Offer::WatchAgain
                 | Offer::Explain(_)
                 | Offer::ShowAlert
+                | Offer::ShowRanges
                 | Offer::BackTo(_)
         )
 }
@@ -95,6 +96,7 @@ const fn need(offer: Offer) -> Need {
     match offer {
         Offer::Measure | Offer::Merge => Need::InDetails,
         Offer::ShowNodes
+        | Offer::ShowRanges
         | Offer::ShowTrees
         | Offer::ShowOverTime
         | Offer::ShowWindows

@@ -206,6 +206,7 @@ impl Session {
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
             Offer::SkipAhead => self.skip_ahead(),
             Offer::CompareClocks => self.set_view(ViewKind::Versions),
+            Offer::ShowRanges => self.set_picture(ViewKind::Ring, RingPictureKind::Ranges),
             Offer::ShowAllKeys => self.set_picture(ViewKind::Ring, RingPictureKind::AllKeys),
             Offer::ShowAlert => self.show_runbook(),
             Offer::WatchAgain => self.watch_again(),

@@ -76,8 +76,9 @@ impl FormerRun {
         Some(match self.setting {
             ClusterSetting::Nodes(number) => {
                 let [old, new] = both.map(|figures| rate(figures.mean_load));
+                let [old_most, most] = both.map(|figures| rate(figures.highest_load));
                 text!(
-                    "With {number} nodes, the mean load of a node went from {old} to {new} a second."
+                    "With {number} nodes, the mean load went from {old} to {new} a second, and the highest from {old_most} to {most}."
                 )
             }
             ClusterSetting::Tokens(TokenChoice::Even) => {

@@ -79,6 +79,8 @@ pub enum Offer {
     CompareClocks,
     /// Opens the ring's picture of all keys.
     ShowAllKeys,
+    /// Opens the ring with its ranges and the load of each node.
+    ShowRanges,
     /// Opens the SLOs with the runbook. The snapshot has the alert's words.
     ShowAlert,
     /// Plays the picture's explanations again. The run does not move.
@@ -189,6 +191,7 @@ impl Offer {
             Self::ShowTrees => text!("Show the Merkle trees"),
             Self::CompareClocks => text!("Compare the clocks"),
             Self::ShowAllKeys => text!("All keys"),
+            Self::ShowRanges => text!("Ranges and load"),
             Self::ShowAlert => text!("SLOs"),
             Self::WatchAgain => text!("Watch again"),
             Self::BackTo(GuideKind::Tour) => text!("Back to the tour"),

@@ -171,7 +171,7 @@ const CLAIMS: &[(&str, &[Step])] = &[
     ("twice the nodes halve the load", &[
         Tokens(TokenChoice::Even), Popularity(Distribution::Uniform), Wait(12),
         Bars(|bars| bars.iter().all(|bar| (100.0..140.0).contains(&bar.length))), Draws("A request goes to 3 replicas."),
-        Nodes(10), Wait(12), Says("With 10 nodes, the mean load of a node went from 1"),
+        Nodes(10), Wait(12), Says("With 10 nodes, the mean load went from 1"),
         Bars(|bars| bars.iter().all(|bar| (45.0..75.0).contains(&bar.length))),
     ]),
     ("a higher rate costs nothing until nodes have a limit", &[

@@ -85,6 +85,17 @@ fn a_key_that_moves_in_a_join_is_no_hint() {
 }
 
 #[test]
+fn one_request_makes_no_node_slow() {
+    let mut tab = Tab::first_visit();
+    tab.look(ViewKind::Staleness);
+    tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
+    for _ in 0..20 {
+        tab.wait_ms(500);
+        assert!(!tab.caption().contains("slowly"), "{}", tab.caption());
+    }
+}
+
+#[test]
 fn a_leave_says_that_it_has_switched_gossip_on() {
     let mut tab = after_one_write();
     tab.act_on(E, "Leave");

@@ -252,6 +252,7 @@ fn a_larger_machine_needs_random_tokens_and_survives_a_link() {
     let mut tab = Tab::first_visit();
     tab.send(RunMessage::SetWeight(ringside_lab::NodeId(1), 2));
     let notice = tab.model().notice.clone().expect("a notice");
+    assert!(tab.model().layout.shows_ranges());
     assert_says(&notice.text, "needs random tokens, so a usual one now has 64");
     tab.send(RunMessage::SetNodeCount(6));
     tab.reload();
@@ -265,7 +266,7 @@ fn a_new_run_is_compared_with_the_old_one_until_the_next_action() {
     tab.play_for_ms(5_000);
     tab.send(RunMessage::SetNodeCount(10));
     tab.play_for_ms(5_000);
-    assert_says(tab.caption(), "With 10 nodes, the mean load of a node went from 1");
+    assert_says(tab.caption(), "With 10 nodes, the mean load went from 1");
     tab.set_quorum(3, 2, 2);
     assert!(!tab.caption().contains("10 nodes"));
 }

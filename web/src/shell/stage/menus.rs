@@ -30,9 +30,10 @@ pub(super) fn views(runtime: &Runtime, model: &ViewModel) -> Html {
     let picture = |kind: RingPictureKind| {
         let is_shown = layout.view == ViewKind::Ring && layout.ring_picture == kind;
         let is_offered = kind != RingPictureKind::AllKeys || model.guide.allows_all_keys();
-        is_offered.then(|| {
-            entry(kind.title(), is_shown, runtime.send_callback(LayoutMessage::ShowRing(kind)))
-        })
+        let title =
+            if kind == RingPictureKind::Ranges { text!("Ranges and load") } else { kind.title() };
+        is_offered
+            .then(|| entry(title, is_shown, runtime.send_callback(LayoutMessage::ShowRing(kind))))
     };
     let chart = |chart: StalenessChart| {
         let is_shown = layout.view == ViewKind::Staleness && layout.staleness_chart == chart;

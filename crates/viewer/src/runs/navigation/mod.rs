@@ -32,7 +32,7 @@ use crate::state::notice::Notice;
 use crate::state::place::{ExampleStep, Step};
 use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
-use crate::state::view::ViewKind;
+use crate::state::view::{RingPictureKind, ViewKind};
 use crate::state::view_params::{Position, ViewParams};
 use crate::views::cases::spec::CaseMessage;
 use crate::views::versions::spec::VersionsMessage;
@@ -122,6 +122,8 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
         }
         RunMessage::SetWeight(node, weight) => {
             change_cluster(session, ClusterSetting::Weight(node, weight));
+            // Only this picture shows what the size of a machine does.
+            session.set_picture(ViewKind::Ring, RingPictureKind::Ranges);
         }
         RunMessage::SetNodeCount(count) => change_cluster(session, ClusterSetting::Nodes(count)),
         RunMessage::SetReplicas(count) => change_cluster(session, ClusterSetting::Replicas(count)),

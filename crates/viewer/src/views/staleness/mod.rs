@@ -392,6 +392,8 @@ impl Feature for Staleness {
                 remedy.or(heal),
                 is_about_node.then_some(Offer::ShowNodes),
                 case.map(Offer::Show),
+                (session.layout.staleness_chart == StalenessChart::Nodes)
+                    .then_some(Offer::ShowRanges),
                 Some(Offer::Measure),
             ];
             let offers = offers.into_iter().flatten().collect();

@@ -142,7 +142,9 @@ fn finding_without_lag(lab: &Lab, frame: &Frame, members: &[NodeFigures]) -> Nod
     let is_slow = |own: &&NodeFigures| {
         let others =
             members.iter().filter(|other| other.node != own.node).filter_map(|other| other.p99_ms);
-        others.reduce(f64::max).is_some_and(|ms| own.p99_ms > Some(SLOW_FACTOR * ms))
+        // Single requests are too few to compare nodes by.
+        lab.workload().on
+            && others.reduce(f64::max).is_some_and(|ms| own.p99_ms > Some(SLOW_FACTOR * ms))
     };
     let failing = chosen(&|figures| figures.failed > 0);
     let down = chosen(&|figures| !frame.nodes[figures.node.index()].up);

@@ -115,7 +115,7 @@ pub(super) fn phase_finding(
         offer = offer.or(Some(Offer::ShareKeys));
     }
     if chosen == Some(Percentile::P999) {
-        detail.extend(describe_missing_p999(present, before).map(str::to_owned));
+        detail.extend(describe_missing_p999(present, before));
     }
     // The row Waiting keeps the percentile of the claim, even while the caption is about other rows.
     subjects
@@ -124,22 +124,20 @@ pub(super) fn phase_finding(
 }
 
 /// Says so if one of the phases has too few requests for a p99.9.
-fn describe_missing_p999(
-    present: &NamedPhase,
-    before: Option<&NamedPhase>,
-) -> Option<&'static str> {
-    let is_lacking = |phase: &NamedPhase| {
-        [phase.read_ms, phase.write_ms]
-            .iter()
-            .any(|[median, _, p999]| median.is_some() && p999.is_none())
+fn describe_missing_p999(present: &NamedPhase, before: Option<&NamedPhase>) -> Option<String> {
+    let lacking = |phase: &NamedPhase| {
+        let is_lacking = |[median, _, p999]: [Option<f64>; 3]| median.is_some() && p999.is_none();
+        match [phase.read_ms, phase.write_ms].map(is_lacking) {
+            [true, true] => Some(text!("The p99.9 needs 1,000 reads or writes")),
+            [true, false] => Some(text!("The p99.9 of reads needs 1,000 of them")),
+            [false, true] => Some(text!("The p99.9 of writes needs 1,000 of them")),
+            [false, false] => None,
+        }
     };
-    if before.is_some_and(is_lacking) {
-        Some(text!("A p99.9 needs 1,000 reads or writes, and the earlier phase had too few."))
-    } else {
-        is_lacking(present).then(|| {
-            text!("A p99.9 needs 1,000 reads or writes, and this phase has too few so far.")
-        })
-    }
+    let earlier = before.and_then(lacking);
+    earlier.map(|need| text!("{need}, and the earlier phase had too few.")).or_else(|| {
+        lacking(present).map(|need| text!("{need}, and this phase has too few so far."))
+    })
 }
 
 /// Gives the stale reads and the failures of a phase that has no other to be compared with.

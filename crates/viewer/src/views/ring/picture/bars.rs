@@ -223,7 +223,7 @@ fn draw_bar(
 fn title(kind: &BarsKind, shown: usize, nodes: usize) -> String {
     let title = match kind {
         BarsKind::Shares | BarsKind::Handover { .. } => text!("Share of the ring"),
-        BarsKind::Work { limit: None, .. } => text!("Load a second"),
+        BarsKind::Work { limit: None, .. } => text!("Reads and writes a second"),
         BarsKind::Work { .. } => text!("Messages a second"),
     };
     if shown < nodes { text!("{title}, {shown} of {nodes} nodes") } else { title.to_owned() }

@@ -130,7 +130,7 @@ fn middle_lines(frame: &RangesFrame, model: &ViewModel, has_bars: bool) -> Vec<S
         (BarsKind::Handover { moved }, Some(handover), _) if has_bars => vec![
             moved.clone(),
             text!("changes its owner").to_owned(),
-            text!("hash mod n: {share}", share = format::whole_percent(handover.modulo_share)),
+            text!("with hash mod n: {share}", share = format::whole_percent(handover.modulo_share)),
         ],
         (BarsKind::Work { hot_key: Some(key), .. }, ..) => vec![
             format::whole_percent(key.share),
