@@ -92,3 +92,79 @@ test('the outline works by keyboard, and axe finds nothing in it or in a present
   await click(page, 'Hints · 1 of 2');
   await expectNoViolations(page, 'the list of parts');
 });
+
+/** Begins a lecture with one step. */
+async function begin(page, title) {
+  await page.goto('./#?teach=all');
+  await click(page, 'My lectures', 'New lecture');
+  await page.getByLabel('Title of the lecture').fill(title);
+  await click(page, 'Add step');
+}
+
+test('a double click deletes one lecture, and another tab that edits it stops and can restore it', async ({ page, context }) => {
+  await begin(page, 'Old');
+  await begin(page, 'Dynamo');
+  const other = await context.newPage();
+  await other.goto('./#?teach=all');
+  await click(other, 'My lectures');
+  const row = other.getByRole('listitem').filter({ hasText: 'Dynamo' });
+  const place = await row.boundingBox();
+  await button(other, 'Delete: Dynamo').dblclick();
+  await expect(button(other, 'Restore: Dynamo')).toBeVisible();
+  await expect(button(other, 'Delete: Old')).toBeVisible();
+  expect(await row.boundingBox()).toEqual(place);
+
+  const outline = page.getByRole('complementary');
+  await expect(outline).toContainText('This lecture was deleted in another tab.');
+  await expect(button(page, 'Add step')).toBeDisabled();
+  await expectNoViolations(page, 'the outline of a deleted lecture');
+  await click(page, 'Continue here');
+  await page.reload();
+  await expect(outline).toContainText('Kept in this browser.');
+  await expect(outline.locator('li li')).toHaveCount(1);
+});
+
+test('with full storage, the outline tells the truth, and the lecture is stored once there is room', async ({ page }) => {
+  await begin(page, 'Old');
+  await click(page, 'Write', 'Add step', 'Read', 'Add step');
+  await page.goto('./#?teach=all');
+  await click(page, 'My lectures', 'Delete: Old');
+  await page.keyboard.press('Escape');
+  await page.reload();
+  await begin(page, 'Dynamo');
+  await page.evaluate(() => {
+    let filler = '';
+    for (let size = 2 ** 23; size >= 1; size /= 2) {
+      try {
+        localStorage.setItem('filler', filler + 'x'.repeat(size));
+        filler += 'x'.repeat(size);
+      } catch {
+        // The next size is smaller.
+      }
+    }
+  });
+  await click(page, 'Crash a node', 'Add step');
+  const outline = page.getByRole('complementary');
+  await expect(outline).toContainText('Not kept');
+  await click(page, 'Remove the deleted lectures for good');
+  await expect(outline).toContainText('Kept in this browser.');
+  await page.reload();
+  await expect(outline.locator('li li')).toHaveCount(2);
+});
+
+test('Undo and Redo work by keyboard, and closing offers a file if the browser may delete its storage', async ({ page }) => {
+  await page.addInitScript(() => (navigator.storage.persist = async () => false));
+  await begin(page, 'Dynamo');
+  const steps = page.getByRole('complementary').locator('li li');
+  for (const redo of ['Control+Shift+Z', 'Control+y']) {
+    await button(page, 'Add step').press('Control+z');
+    await expect(steps).toHaveCount(0);
+    await button(page, 'Add step').press(redo);
+    await expect(steps).toHaveCount(1);
+  }
+  await click(page, 'Close the outline');
+  const download = page.waitForEvent('download');
+  await page.getByRole('dialog').getByRole('button', { name: 'Save file' }).click();
+  expect((await download).suggestedFilename()).toBe('ringside-dynamo.json');
+  await expect(steps).toHaveCount(0);
+});

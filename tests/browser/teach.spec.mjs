@@ -23,6 +23,9 @@ test('a ZIP file gets the table of the command, after a byte order mark', async 
   await runUntilText(page.getByRole('main'), 'Of 4 students, 2 pass, 0 fail, and 2 need your look.');
   await expect(page.getByRole('rowheader')).toHaveText(['Student 3 (13)', 'Student 4 (14)', '=<b>Zoë, 2 (12)', 'Student 1 (11)']);
   await expectNoViolations(page);
+  const question = page.waitForEvent('dialog').then((dialog) => dialog.dismiss().then(() => dialog.message()));
+  await button(page, 'Forget this class').click();
+  expect(await question).toContain('not saved');
   const printed = spawnSync(process.env.RINGSIDE_COMMAND, ['grade', 'quorums', ZIP, '--csv']).stdout;
   expect(await saved(page, button(page, 'Save as CSV'))).toEqual(Buffer.concat([Buffer.from('\ufeff'), printed]));
 

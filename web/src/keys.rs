@@ -255,8 +255,9 @@ const TABLE: &[Row] = &[
             ("X", SHIFT, Shortcut::Heal),
         ],
     ),
-    // This row is only for the help. `shortcuts.rs` handles the key itself, because the table cannot express Ctrl.
+    // These rows are only for the help. `shortcuts.rs` handles the keys itself, because the table cannot express Ctrl.
     Row { group: Group::Actions, ..help_only(&["Ctrl Z"], label!("undo the last action")) },
+    Row { group: Group::Actions, ..help_only(&["Ctrl Shift Z", "Ctrl Y"], label!("redo it")) },
     global(
         Group::Actions,
         &["M"],

@@ -70,14 +70,13 @@ fn on_key(
 
 fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
     let model = runtime.model();
-    let is_undo = (event.ctrl_key() || event.meta_key())
-        && !event.alt_key()
-        && !event.shift_key()
-        && event.key().eq_ignore_ascii_case("z");
     // A text field has an undo of its own.
-    if is_undo && !is_taken(event, &model, led) && !model.is_lesson_shown() {
+    if let Some(message) = undo_or_redo(event)
+        && !is_taken(event, &model, led)
+        && (model.offers_undo() || matches!(message, Message::Redo))
+    {
         event.prevent_default();
-        return runtime.send(Message::Undo);
+        return runtime.send(message);
     }
     // A screen reader takes single letters for itself, and leaves those with Alt to the app. They also work if single
     // keys are switched off.
@@ -99,6 +98,18 @@ fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
     runtime.send(shortcut);
     if matches!(shortcut, Shortcut::ShowView(_) | Shortcut::ToggleRanges) {
         focus_view();
+    }
+}
+
+fn undo_or_redo(event: &KeyboardEvent) -> Option<Message> {
+    let has_modifier = (event.ctrl_key() || event.meta_key()) && !event.alt_key();
+    match event.key().as_str() {
+        _ if !has_modifier => None,
+        "z" | "Z" if event.shift_key() => Some(Message::Redo),
+        "z" | "Z" => Some(Message::Undo),
+        // On a Mac, Command with this letter opens the browser's history.
+        "y" | "Y" => event.ctrl_key().then_some(Message::Redo),
+        _ => None,
     }
 }
 

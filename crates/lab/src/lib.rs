@@ -77,7 +77,7 @@ pub use ringside_store::{
 };
 pub use run::{
     CommandError, LINK_FORMAT, LinkError, Refusal, checksum, clean_link, formats, has_link,
-    pack_bytes, pack_commands, unpack_bytes, unpack_commands, url_fragment,
+    pack_bytes, unpack_bytes, url_fragment,
 };
 pub use scenario::{
     BUILT_IN, BuiltIn, Command, DirectedLink, Planned, Scenario, ScenarioError, UserRequest,

@@ -27,9 +27,13 @@ pub enum Effect {
     Reload,
     /// Stores a text.
     Store(StorageKey, String),
-    /// Reads a stored text again, and changes one line as [`with_line`](crate::state::storage::with_line) does. What another
-    /// tab has stored in the other lines stays.
-    StoreLine(StorageKey, String, Option<String>),
+    /// Reads the stored lectures again, and changes the line of one source as [`with_line`](crate::state::storage::with_line)
+    /// does. What another tab has stored in the other lines stays. A refusal is reported by
+    /// [`LectureMessage::NotStored`](crate::modes::lecture::LectureMessage::NotStored).
+    StoreLecture(String, Option<String>),
+    /// Asks the browser not to delete its storage by itself, and sends
+    /// [`BrowserMessage::StoragePersistent`](crate::BrowserMessage::StoragePersistent).
+    PersistStorage,
     /// Puts a text on the clipboard, and shows one of two notices.
     CopyToClipboard {
         /// The text to copy.
@@ -66,8 +70,6 @@ pub enum HistoryEffect {
     Replace(HistoryEntry, String),
     /// Adds an entry after the current one, with this fragment in its URL.
     Push(HistoryEntry, String),
-    /// Goes back by one entry, as the browser's own button does.
-    Back,
 }
 
 /// The purpose of a timer.

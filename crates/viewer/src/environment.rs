@@ -26,6 +26,8 @@ pub struct Environment {
     pub watched_student: Option<String>,
     /// What earlier visits have stored.
     pub storage: Storage,
+    /// Whether the browser has promised not to delete that storage by itself.
+    pub is_storage_persistent: bool,
     /// The date at which the clock read zero, in milliseconds since 1970.
     pub started_ms: u64,
     /// The language that texts are written in.

@@ -24,6 +24,7 @@ use crate::session::{Cause, Playback, Session};
 use crate::snapshot_rate::SnapshotRate;
 use crate::state::notice::Notice;
 use crate::views::twins::Twins;
+use crate::worker::WorkerKind;
 
 /// The real time that background work may use each time its timer expires, in milliseconds.
 const WORK_BUDGET_MS: f64 = 24.0;
@@ -91,6 +92,10 @@ impl Viewer {
         if message.is_action() {
             self.session.set_watched(true);
             self.dropped_messages.clear();
+        }
+        // A worker's answer can open a run long after the click that has asked for it.
+        if message.is_action() || matches!(message, Message::WorkerAnswer(WorkerKind::Finder, _)) {
+            self.session.undo.begin_action();
         }
         let for_lecture = self.session.message_for_lecture(&message);
         let is_used_up = (for_lecture.is_none() && self.session.refuse_during_replay(&message))

@@ -28,6 +28,5 @@ pub(crate) fn change(effect: &HistoryEffect) -> Result<(), JsValue> {
         HistoryEffect::Push(entry, fragment) => {
             history.push_state_with_url(&entry.written().into(), "", Some(&with_fragment(fragment)))
         }
-        HistoryEffect::Back => history.back(),
     }
 }

@@ -1,6 +1,7 @@
 //! The browser's storage. If the browser stores nothing, a preference lasts until the tab is closed or reloaded.
 
 use ringside_viewer::state::storage::StorageKey;
+use wasm_bindgen_futures::JsFuture;
 use web_sys::Storage;
 
 fn storage_of(key: StorageKey) -> Option<Storage> {
@@ -23,4 +24,11 @@ pub(crate) fn save(key: StorageKey, text: &str) -> bool {
         _ = storage.remove_item(key.name());
     }
     is_stored
+}
+
+/// Asks the browser not to delete the storage by itself, and returns whether it has agreed.
+pub(crate) async fn persist() -> bool {
+    // Without https, the browser has no manager, and the call fails.
+    let Ok(answer) = gloo::utils::window().navigator().storage().persist() else { return false };
+    JsFuture::from(answer).await.is_ok_and(|is_granted| is_granted.is_truthy())
 }

@@ -1,7 +1,8 @@
 //! Carrying out the viewer's effects in the browser.
 
 use gloo::timers::callback::Timeout;
-use ringside_viewer::state::storage::with_line;
+use ringside_viewer::modes::lecture::LectureMessage;
+use ringside_viewer::state::storage::{StorageKey, with_line};
 use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{BrowserMessage, Effect, Message, Part, WindowMessage};
 use wasm_bindgen::JsCast;
@@ -43,10 +44,16 @@ impl Runtime {
                     self.send(BrowserMessage::NotStored(key));
                 }
             }
-            Effect::StoreLine(key, name, rest) => {
+            Effect::StoreLecture(source, entry) => {
+                let key = StorageKey::Lectures;
                 let stored = storage::load(key).unwrap_or_default();
-                self.carry_out(Effect::Store(key, with_line(&stored, &name, rest.as_deref())));
+                if !storage::save(key, &with_line(&stored, &source, entry.as_deref())) {
+                    self.send(LectureMessage::NotStored { source, stored });
+                }
             }
+            Effect::PersistStorage => spawn_local(async move {
+                runtime.send(BrowserMessage::StoragePersistent(storage::persist().await));
+            }),
             Effect::CopyToClipboard { text, done, refused } => spawn_local(async move {
                 runtime.send(if url::copy_to_clipboard(&text).await { done } else { refused });
             }),

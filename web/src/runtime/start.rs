@@ -132,6 +132,7 @@ fn environment() -> Environment {
         watched_student: url::take_watched_student(),
         entry: history::current(),
         storage: Storage::read(storage::load),
+        is_storage_persistent: false,
         started_ms: (js_sys::Date::now() - clock_ms()) as u64,
         language: Language::English,
         missing_language: None,

@@ -40,9 +40,7 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
                 </span>
             }
             { notices(runtime, model) }
-            if !model.is_lesson_shown() {
-                { undo_and_reset(runtime, model.can_undo) }
-            }
+            { undo_and_reset(runtime, model) }
             if model.offers_settings() { { settings_button(runtime) } }
             { runs_button(runtime) }
             <button type="button" class="bar-learn" onclick={runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()))}>
@@ -90,17 +88,21 @@ pub(crate) fn teach_and_manual(runtime: &Runtime) -> Html {
     }
 }
 
-fn undo_and_reset(runtime: &Runtime, can_undo: bool) -> Html {
+fn undo_and_reset(runtime: &Runtime, model: &ViewModel) -> Html {
     html! {
         <>
-            <button type="button" class="bar-action" data-repeats="" disabled={!can_undo} title={text!("Undo (Ctrl+Z)")}
-                aria-label={text!("Undo")} aria-keyshortcuts="Control+Z" onclick={runtime.send_callback(Message::Undo)}>
-                { icon(Picture::Undo) }<span>{ text!("Undo") }</span>
-            </button>
-            <button type="button" class="bar-action" title={text!("Restart this run")}
-                aria-label={text!("Reset")} onclick={runtime.send_callback(RunMessage::Reset)}>
-                { icon(Picture::Reset) }<span>{ text!("Reset") }</span>
-            </button>
+            if model.offers_undo() {
+                <button type="button" class="bar-action" data-repeats="" disabled={!model.can_undo} title={text!("Undo (Ctrl+Z)")}
+                    aria-label={text!("Undo")} aria-keyshortcuts="Control+Z" onclick={runtime.send_callback(Message::Undo)}>
+                    { icon(Picture::Undo) }<span>{ text!("Undo") }</span>
+                </button>
+            }
+            if !model.is_lesson_shown() {
+                <button type="button" class="bar-action" title={text!("Restart this run")}
+                    aria-label={text!("Reset")} onclick={runtime.send_callback(RunMessage::Reset)}>
+                    { icon(Picture::Reset) }<span>{ text!("Reset") }</span>
+                </button>
+            }
         </>
     }
 }

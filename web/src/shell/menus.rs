@@ -13,7 +13,7 @@ use ringside_viewer::{LayoutMessage, Message, Part, StageLook, ViewModel, Window
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use crate::browser::offline;
+use crate::browser::{offline, storage};
 use crate::runtime::Runtime;
 use crate::widgets::{focus, manual_link};
 
@@ -104,6 +104,7 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
             <div hidden={model.stage == StageLook::Ordinary}>
                 { entry(text!("Leave Stage"), LayoutMessage::ToggleStage.into()) }
             </div>
+            <div hidden={!model.can_redo}>{ entry(text!("Redo"), Message::Redo) }</div>
             if model.has_stage_bar() {
                 { dialog_entry(runtime, MAIN_MENU, text!("Runs"), Dialog::Runs) }
             }
@@ -137,6 +138,8 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
 pub(crate) fn keep_offline(runtime: &Runtime) {
     let runtime = runtime.clone();
     spawn_local(async move {
+        // A browser may ask the user first, so nothing waits for its answer.
+        spawn_local(async { _ = storage::persist().await });
         runtime.send(if offline::keep().await {
             Notice::info(text!("The app is saved, and now opens without a network."))
         } else {

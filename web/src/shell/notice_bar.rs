@@ -1,7 +1,7 @@
 //! Notices to the user.
 
 use ringside_language::text;
-use ringside_viewer::modes::lecture::LectureMessage;
+use ringside_viewer::modes::lecture::{LectureMessage, LibraryAction};
 use ringside_viewer::modes::puzzle::PuzzleMessage;
 use ringside_viewer::runs::url::UrlMessage;
 use ringside_viewer::state::notice::{Notice, NoticeAction, NoticeTone};
@@ -115,9 +115,10 @@ fn shown(runtime: &Runtime, model: &ViewModel, notice: &Notice) -> Html {
         NoticeAction::CopyProgress => {
             button(text!("Copy link"), runtime.send_callback(PuzzleMessage::CopySolutions))
         }
-        NoticeAction::UndoLectureChange => {
-            button(text!("Undo"), runtime.send_callback(LectureMessage::UndoChange))
-        }
+        NoticeAction::RemoveDeletedLectures => button(
+            text!("Remove the deleted lectures for good"),
+            runtime.send_callback(LectureMessage::Library(LibraryAction::RemoveAllDeleted)),
+        ),
     });
     html! {
         <p {class}>

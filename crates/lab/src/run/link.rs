@@ -110,16 +110,6 @@ pub fn unpack_bytes(format: u8, text: &str) -> Result<Vec<u8>, LinkError> {
         .map_err(|_| LinkError::Damaged)
 }
 
-/// Packs commands with their times into a word of URL-safe characters.
-pub fn pack_commands(commands: &[(Instant, Command)]) -> String {
-    URL_SAFE_NO_PAD.encode(postcard::to_vec(commands).unwrap_or_default())
-}
-
-/// Reads what [`pack_commands`] wrote, or returns `None` for any other text.
-pub fn unpack_commands(text: &str) -> Option<Vec<(Instant, Command)>> {
-    postcard::from_bytes(&URL_SAFE_NO_PAD.decode(text).ok()?).ok()
-}
-
 /// Returns the URL fragment that opens a link with a key selected, and optionally an operation on that key.
 pub fn url_fragment(link: &str, key: Option<&str>, operation: Option<RequestId>) -> String {
     let key = key.map(|key| format!("key={}", utf8_percent_encode(key, NON_ALPHANUMERIC)));

@@ -21,8 +21,7 @@ mod schedule;
 pub use error::{CommandError, LinkError};
 pub use formats::formats;
 pub use link::{
-    FORMAT as LINK_FORMAT, checksum, clean_link, has_link, pack_bytes, pack_commands, unpack_bytes,
-    unpack_commands, url_fragment,
+    FORMAT as LINK_FORMAT, checksum, clean_link, has_link, pack_bytes, unpack_bytes, url_fragment,
 };
 pub(crate) use schedule::PlannedCommand;
 pub use schedule::Refusal;

@@ -189,24 +189,16 @@ impl Timeline {
         !self.commands().is_empty()
     }
 
-    /// Undoes all but the first `keep_count` commands, and makes an earlier position the end of the run. `at` and
-    /// `entries_written` identify that position, as for [`Timeline::restore`]. The position must be before the undone
-    /// commands.
-    pub fn undo_commands(&mut self, keep_count: usize, at: Instant, entries_written: u64) {
-        let commands = self.commands().iter().take(keep_count).cloned().collect();
-        self.restore_with_commands(commands, at, entries_written);
-    }
-
-    /// Replaces the user's commands, and makes a position in the resulting run its end.
-    pub fn restore_with_commands(
-        &mut self,
-        commands: Vec<(Instant, Command)>,
-        at: Instant,
-        entries_written: u64,
-    ) {
-        self.replace_commands(commands);
-        self.restore(at, entries_written);
-        self.discard_future();
+    /// Turns this run into the beginning of one that has these commands and ends at `end`. It keeps as much as both runs have
+    /// in common, so that little remains to be replayed up to `end`.
+    pub fn rewind_for(&mut self, commands: &[(Instant, Command)], end: Instant) {
+        self.replace_commands(commands.to_vec());
+        if self.furthest > end {
+            if self.now() > end {
+                self.restore_checkpoint(|lab| lab.now() <= end);
+            }
+            self.discard_future();
+        }
     }
 
     /// Makes the present moment the end of the run, and drops the checkpoints and marks after it.

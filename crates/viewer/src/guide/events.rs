@@ -11,6 +11,8 @@ pub(crate) enum Event {
     Command { is_takeover: bool },
     /// The user has given a command.
     UserAction,
+    /// Undo or Redo has led to a state of the run that no guide leads.
+    OwnRun,
     /// The user has turned to something else: a command, another moment, another view or another operation.
     Interruption,
     /// A seek has begun.
@@ -46,6 +48,12 @@ impl Guide {
             | (
                 State::Tour { step: TourStep { part: None, .. }, .. },
                 Event::UserAction | Event::Measurement | Event::BranchSwitch,
+            )
+            | (
+                State::Opening(_)
+                | State::Waiting(Place { step: Step::Opening(_), .. })
+                | State::Tour { step: TourStep { part: None, .. }, .. },
+                Event::OwnRun,
             ) => self.state = State::Free,
             (
                 State::Tour { is_away, .. },

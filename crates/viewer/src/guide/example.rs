@@ -14,6 +14,8 @@ pub(crate) struct ExamplePosition {
     requests: Option<Rc<[RequestId]>>,
     hidden_requests: Vec<(Instant, RequestId)>,
     is_figure: bool,
+    /// Whether it has a previous and a next step.
+    pub(super) has_steps: [bool; 2],
 }
 
 impl ExamplePosition {
@@ -72,6 +74,7 @@ impl Guide {
             requests: None,
             hidden_requests: Vec::new(),
             is_figure: false,
+            has_steps: [false, true],
         };
         self.state = State::Example(position);
     }

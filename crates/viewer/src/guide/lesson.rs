@@ -18,6 +18,8 @@ pub(super) struct OpenLesson {
     exercise: Option<Exercise>,
     /// The lesson's own caption, which replaces that of the story and of the view.
     pub(super) caption: Option<String>,
+    /// Whether a demo shows the last step of its last part.
+    pub(super) is_demo_over: bool,
 }
 
 /// What a lesson asks of the student.
@@ -60,6 +62,7 @@ impl Guide {
                 question: None,
                 exercise: None,
                 caption: None,
+                is_demo_over: false,
             }),
             (State::Lesson(_), None) => story.map_or(State::Free, State::Story),
             (_, None) => return,

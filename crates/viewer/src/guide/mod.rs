@@ -44,6 +44,7 @@ pub use story::{Phase, PreparedStory, StoryState, story_of};
 pub(crate) use tour::tour_titles;
 
 use crate::state::layout::CompareTable;
+use crate::state::offer::GuideKind;
 use crate::state::place::{Place, TourStep};
 use lesson::OpenLesson;
 use puzzle::OpenPuzzle;
@@ -75,21 +76,6 @@ enum State {
     Waiting(Place),
 }
 
-/// A mode that the keys of a presenter's remote lead through, step by step.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mode {
-    /// The scripted write and read that the app plays on a first visit.
-    Opening,
-    /// The tour, or the first five minutes.
-    Tour,
-    /// A story.
-    Story,
-    /// A lesson.
-    Lesson,
-    /// A typed example.
-    Example,
-}
-
 impl Guide {
     /// Whether the ring may show all keys. That picture would give away the cause of an incident or the answer to a
     /// question, and a typed example has no traffic.
@@ -102,23 +88,23 @@ impl Guide {
 
     /// Returns the mode that leads the user now. An open mode does not lead while it leaves the user to act, as a
     /// lesson does during its challenge.
-    pub(crate) fn leading_mode(&self, timeline: &Timeline) -> Option<Mode> {
+    pub(crate) fn leading_mode(&self, timeline: &Timeline) -> Option<GuideKind> {
         match &self.state {
             State::Free | State::Puzzle(_) | State::Waiting(_) => None,
             State::Opening(_) => {
                 let stage = self.opening_stage(timeline)?;
-                (stage != OpeningStage::LaterRounds).then_some(Mode::Opening)
+                (stage != OpeningStage::LaterRounds).then_some(GuideKind::Opening)
             }
-            State::Tour { is_away, .. } => (!is_away).then_some(Mode::Tour),
-            State::Story(_) => Some(Mode::Story),
+            State::Tour { is_away, .. } => (!is_away).then_some(GuideKind::Tour),
+            State::Story(_) => Some(GuideKind::Story),
             State::Lesson(_)
                 if self.is_lesson_shown()
                     || (self.story().is_some() && !self.has_lesson_card()) =>
             {
-                Some(Mode::Lesson)
+                Some(GuideKind::Lesson)
             }
-            State::Lesson(_) => self.story().map(|_| Mode::Story),
-            State::Example(..) => Some(Mode::Example),
+            State::Lesson(_) => self.story().map(|_| GuideKind::Story),
+            State::Example(..) => Some(GuideKind::Example),
         }
     }
 

@@ -50,14 +50,11 @@ impl Guide {
             (
                 Step::Opening(_) | Step::Tour(TourStep { part: None, .. }),
                 None | Some(Step::Opening(_) | Step::Tour(TourStep { part: None, .. })),
-            )
-            | (Step::Story(_), Some(Step::Story(_)))
-            | (Step::Example(_), Some(Step::Example(_))) => true,
-            (Step::Tour(earlier), Some(Step::Tour(present))) => earlier.part == present.part,
+            ) => true,
             (Step::Lesson(earlier), Some(Step::Lesson(present))) => {
                 earlier.position == present.position && earlier.story.is_some()
             }
-            _ => false,
+            (_, present) => present.is_some_and(|present| step.has_guide_of(&present)),
         }
     }
 

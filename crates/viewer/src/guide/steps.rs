@@ -4,8 +4,10 @@ use ringside_lab::Instant;
 use ringside_lab::timeline::Timeline;
 use ringside_language::text;
 
-use super::{Guide, Mode, State, first_minutes};
+use super::{Guide, State, first_minutes};
 use crate::message::{ExampleMessage, LessonMessage, Message, RunMessage, StoryMessage};
+use crate::state::lesson::Section;
+use crate::state::offer::GuideKind;
 use crate::state::offer::Offer;
 use crate::state::place::TourStep;
 use crate::state::view::ViewKind;
@@ -25,6 +27,7 @@ pub(crate) enum RemoteAction {
 }
 
 /// What the screen shows, as far as the offers of a mode depend on it.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct Situation<'shown> {
     pub(crate) timeline: &'shown Timeline,
     pub(crate) view: ViewKind,
@@ -48,33 +51,88 @@ impl Guide {
             return RemoteAction::Send(Offer::BackTo(guide).into());
         }
         match self.leading_mode(timeline) {
-            Some(Mode::Lesson) => RemoteAction::Send(LessonMessage::Next.into()),
-            Some(Mode::Story) => RemoteAction::Send(StoryMessage::Next.into()),
-            Some(Mode::Example) => RemoteAction::Send(ExampleMessage::Next.into()),
-            Some(Mode::Opening) if self.is_before_first_answer(timeline) => {
+            Some(GuideKind::Lesson) => RemoteAction::Send(LessonMessage::Next.into()),
+            Some(GuideKind::Story) => RemoteAction::Send(StoryMessage::Next.into()),
+            Some(GuideKind::Example) => RemoteAction::Send(ExampleMessage::Next.into()),
+            Some(GuideKind::Opening) if self.is_before_first_answer(timeline) => {
                 RemoteAction::SkipToFirstAnswer
             }
-            Some(Mode::Opening | Mode::Tour) | None => RemoteAction::TakeOfferOrStep,
+            Some(GuideKind::Opening | GuideKind::Tour) | None => RemoteAction::TakeOfferOrStep,
         }
     }
 
     /// Returns what the back key does.
     pub(crate) fn previous(&self, timeline: &Timeline) -> RemoteAction {
         match self.leading_mode(timeline) {
-            Some(Mode::Lesson | Mode::Story) => RemoteAction::Send(StoryMessage::Previous.into()),
-            Some(Mode::Example) => RemoteAction::Send(ExampleMessage::Previous.into()),
-            Some(Mode::Tour) => {
+            Some(GuideKind::Lesson) if !self.has_earlier_step_in_section() => {
+                RemoteAction::Send(LessonMessage::Previous.into())
+            }
+            Some(GuideKind::Lesson | GuideKind::Story) => {
+                RemoteAction::Send(StoryMessage::Previous.into())
+            }
+            Some(GuideKind::Example) => RemoteAction::Send(ExampleMessage::Previous.into()),
+            Some(GuideKind::Tour) => {
                 let message = self.tour_step(timeline).and_then(TourStep::way_back);
                 message.map_or(RemoteAction::Nothing, RemoteAction::Send)
             }
-            Some(Mode::Opening) => RemoteAction::Nothing,
+            Some(GuideKind::Opening) => RemoteAction::Nothing,
             None => RemoteAction::StepBack,
         }
     }
 
+    /// Whether the guide has a next or a previous step. A puzzle or an incident is one step, and a lesson's last step comes
+    /// before its challenge.
+    pub fn has_step(&self, forward: bool) -> bool {
+        match &self.state {
+            State::Free | State::Opening(_) | State::Puzzle(_) => false,
+            State::Waiting(place) => forward && !place.is_away,
+            State::Tour { step, .. } if forward => {
+                !matches!(step.next(), None | Some(Offer::TourPart(_) | Offer::EndTour))
+            }
+            State::Tour { step, .. } => step.steps_done > 0,
+            State::Story(story) => {
+                story.neighbour(forward).is_some() || (forward && story.prepared().is_none())
+            }
+            State::Example(position) => position.has_steps[usize::from(forward)],
+            State::Lesson(lesson) => match lesson.position.section {
+                Section::Run(_) => true,
+                Section::Goal => forward,
+                Section::Rules => !forward,
+                Section::Demo(_) if forward => !lesson.is_demo_over,
+                Section::Demo(part) => part > 0 || self.has_earlier_step_in_section(),
+                Section::Challenge | Section::Incident(_) | Section::Practice => false,
+            },
+        }
+    }
+
+    /// Notes what only an example's or a demo's feature knows: whether it has a previous and a next step.
+    pub(crate) const fn report_steps(&mut self, has_steps: [bool; 2]) {
+        match &mut self.state {
+            State::Example(position) => position.has_steps = has_steps,
+            State::Lesson(lesson) => lesson.is_demo_over = !has_steps[1],
+            _ => {}
+        }
+    }
+
+    /// Returns a message that leads nearer to the last step, or `None` if that is shown. A guide's address opens its first step.
+    pub(crate) fn way_to_last_step(&self) -> Option<Message> {
+        let message = match &self.state {
+            State::Tour { step, .. } => step.next()?.into(),
+            State::Story(_) => StoryMessage::Last.into(),
+            State::Lesson(_) => LessonMessage::Last.into(),
+            _ => ExampleMessage::Last.into(),
+        };
+        self.has_step(true).then_some(message)
+    }
+
+    fn has_earlier_step_in_section(&self) -> bool {
+        self.lesson().is_some_and(|position| position.section != Section::Rules)
+            && self.story().is_some_and(|story| story.neighbour(false).is_some())
+    }
+
     /// Returns the message that plays the opening again while it leads, and otherwise tells the scenario's story.
     pub(crate) fn replay_message(&self, timeline: &Timeline) -> Message {
-        if self.leading_mode(timeline) == Some(Mode::Opening) {
+        if self.leading_mode(timeline) == Some(GuideKind::Opening) {
             RunMessage::ReplayOpening.into()
         } else {
             StoryMessage::Tell.into()

@@ -132,7 +132,7 @@ impl StoryState {
             Event::Play => self.narrator.resume(),
             // The user has chosen a new speed, so do not restore the earlier speed after the story.
             Event::SpeedChoice => self.speed_before_story = None,
-            Event::UserAction | Event::Seek | Event::Measurement => {}
+            Event::UserAction | Event::OwnRun | Event::Seek | Event::Measurement => {}
         }
     }
 

@@ -15,6 +15,8 @@ pub enum StoryMessage {
     Next,
     /// Goes to the previous position in the story. If time is running, it keeps running.
     Previous,
+    /// Goes to the end of the story.
+    Last,
     /// Closes the story, and cancels its remaining scheduled actions.
     Close,
 }
@@ -40,6 +42,10 @@ pub enum LessonMessage {
     Incident(IncidentMessage),
     /// Performs the action of the lesson's main button. A presenter's remote also sends this message.
     Next,
+    /// Goes to the last step of the section before this one.
+    Previous,
+    /// Goes towards the last step before the challenge.
+    Last,
     /// Goes to the next question of the run, or else to the next run.
     Skip,
     /// Asks the questions again that were not answered correctly.
@@ -113,6 +119,8 @@ pub enum ExampleMessage {
     Next,
     /// Goes to the previous line.
     Previous,
+    /// Goes towards the last step, with all answers revealed.
+    Last,
     /// Puts a link on the clipboard that lets a student play the puzzle in the editor.
     CopyPuzzleLink,
     /// Closes the editor, but keeps its run on the screen.

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use super::Direction;
 use crate::state::lecture::Stop;
 
 #[derive(Clone, Debug)]
@@ -18,10 +19,19 @@ pub enum LectureMessage {
     Library(LibraryAction),
     /// Changes the open lecture.
     Change(LectureChange),
-    /// Takes back the last change of the lecture, or the deletion of a lecture.
-    UndoChange,
-    /// Takes back the last change of the lecture, or the user's last action if that came later.
-    Undo,
+    /// Restores the nearest entry of the undo stack, which is a change of the lecture.
+    Undo(Direction),
+    /// Goes on editing a lecture that another tab has changed or deleted.
+    ContinueHere,
+    /// Reports the stored lectures after another tab has changed the storage.
+    Stored(String),
+    /// Reports that the browser has refused to store a lecture, with the lectures that it really has.
+    NotStored {
+        source: String,
+        stored: String,
+    },
+    /// Reports that the open lecture was saved as a file.
+    Saved,
     /// Shows a step without playing.
     GoTo(Stop),
     /// Presents the lecture on Stage, from a step on.
@@ -31,7 +41,7 @@ pub enum LectureMessage {
     /// Goes on, or returns to the lecture.
     Next,
     Previous,
-    /// Leaves the lecture. The run stays.
+    /// Leaves the lecture. The run stays. If the browser may lose her lecture, the first message offers its file instead.
     Close,
     CopyLink,
     /// Adds the open lecture to the user's own.
@@ -49,7 +59,12 @@ pub enum LibraryAction {
     /// Opens the outline of one of her own lectures, or of a copy of any other.
     Edit(String),
     Duplicate(String),
+    /// Moves a lecture to "Deleted".
     Delete(String),
+    Restore(String),
+    /// Removes a deleted lecture for good.
+    Remove(String),
+    RemoveAllDeleted,
     /// Adds the lecture in the file with this name, and opens its outline.
     OpenFile(String, Rc<Vec<u8>>),
 }

@@ -82,8 +82,10 @@ pub enum Message {
     Depart(Departure),
     /// Performs an action that the caption offers.
     TakeOffer(Offer),
-    /// Undoes the last action, or returns to the previous run if the current run has no action to undo.
+    /// Takes back the last action, the last replacement of the run, or the last change of a lecture.
     Undo,
+    /// Brings back what Undo has taken back last.
+    Redo,
     /// Undoes the last step of the tour or of the first five minutes.
     UndoStep,
     /// Ends the tour. The run stays as it is.
@@ -144,6 +146,13 @@ pub enum Message {
     View(ViewMessage),
 }
 
+/// A direction on the undo stack.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Direction {
+    Undo = 0,
+    Redo = 1,
+}
+
 impl Message {
     /// Whether the user has sent it, and not the browser, a worker or another tab.
     pub(crate) const fn is_action(&self) -> bool {
@@ -153,6 +162,7 @@ impl Message {
                 | Self::WorkerAnswer(..)
                 | Self::WorkerStopped(_)
                 | Self::Stored(..)
+                | Self::Lecture(LectureMessage::NotStored { .. })
                 | Self::Url(_)
                 | Self::Host(_)
                 | Self::Notify(_)
@@ -425,6 +435,8 @@ pub enum BrowserMessage {
     Reload,
     /// The browser has refused to store a text.
     NotStored(StorageKey),
+    /// Says whether the browser has promised not to delete its storage by itself.
+    StoragePersistent(bool),
     /// The browser has refused to change the URL.
     UrlRefused,
     /// The system's setting for reduced motion has changed.

@@ -56,8 +56,10 @@ pub enum RunMessage {
     OpenTour(usize),
     /// Opens the puzzles at an [address](crate::state::puzzle_address).
     OpenPuzzle(String),
-    /// Restores the previous run.
-    Undo,
+    /// Restores the nearest entry of the undo stack, which is in another run.
+    Undo(super::Direction),
+    /// Returns to the user's own run, for which the shown one stands in.
+    BackToOwnRun,
     /// Returns to the step at which the user has left a guide, in that step's own run.
     BackToGuide,
     /// Opens the part of the run that a link's replay has reached. Undo returns to the whole run.

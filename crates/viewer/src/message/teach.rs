@@ -28,6 +28,8 @@ pub enum TeachMessage {
     SetLayout(Layout),
     /// Stops the grading, or continues it.
     SetStopped(bool),
+    /// Reports that the grades were saved as a file.
+    Saved,
     /// Forgets the class.
     Clear,
 }

@@ -43,18 +43,17 @@ impl OfferRow {
 
 /// Whether an offer is never the next thing to do.
 const fn is_aside(offer: Offer) -> bool {
-    !offer.returns_to_lecture()
-        && matches!(
-            offer,
-            Offer::SkipAhead
-                | Offer::SkipToSuspicion
-                | Offer::Measure
-                | Offer::WatchAgain
-                | Offer::Explain(_)
-                | Offer::ShowAlert
-                | Offer::ShowRanges
-                | Offer::BackTo(_)
-        )
+    matches!(
+        offer,
+        Offer::SkipAhead
+            | Offer::SkipToSuspicion
+            | Offer::Measure
+            | Offer::WatchAgain
+            | Offer::Explain(_)
+            | Offer::ShowAlert
+            | Offer::ShowRanges
+            | Offer::BackTo(_)
+    )
 }
 
 fn are_alike(one: Offer, other: Offer) -> bool {
@@ -102,7 +101,7 @@ const fn need(offer: Offer) -> Need {
         | Offer::ShowWindows
         | Offer::ShowAlert => Need::OtherPicture,
         Offer::ShareKeys | Offer::WatchAgain => Need::OnlyWay,
-        Offer::BackTo(_) => Need::WayBack,
+        Offer::BackTo(_) | Offer::BackToLecture { .. } => Need::WayBack,
         _ => Need::Usual,
     }
 }

@@ -386,6 +386,12 @@ impl Snapshot {
     /// Tells the session what the features have shown.
     pub(crate) fn report_to(&self, session: &mut Session) {
         session.first_offer = self.offers.first().copied();
+        if let Some(example) = &self.example {
+            let [has_previous, has_next] = example.has_steps;
+            session.guide.report_steps([has_previous, has_next || example.is_answer_hidden]);
+        } else if let Some(lesson) = &self.lesson {
+            session.guide.report_steps([true, !lesson.is_demo_over]);
+        }
         session.value_marks = self.value_marks.clone();
         if let ViewFrame::Gossip(frame) = &self.view_frame {
             session.selection.gossip_subject = Some(frame.subject);

@@ -11,7 +11,8 @@ use ringside_lab::timeline::Mark;
 use ringside_lab::{Instant, Scenario};
 use ringside_language::{text, translated};
 
-use crate::guide::{Guide, Mode, ShownCaption};
+use crate::guide::{Guide, ShownCaption};
+use crate::message::Direction;
 use crate::message::Message;
 use crate::model::Snapshot;
 use crate::part::{Loading, Part, Parts};
@@ -22,11 +23,13 @@ use crate::state::history::Origin;
 use crate::state::language::Language;
 use crate::state::layout::{DisplayMode, Layout, ReviewPage, SidePanel, TabStyle};
 use crate::state::notice::Notice;
+use crate::state::offer::GuideKind;
 use crate::state::request_form::RequestForm;
 use crate::state::selection::Selection;
 use crate::state::speed::SpeedChoice;
 use crate::state::step_row::NextStep;
 use crate::state::storage::StorageKey;
+use crate::state::theme::Theme;
 use crate::state::view::ViewKind;
 
 /// Everything that the app shows. It is derived from the viewer's state, and the viewer's state never depends on it.
@@ -73,12 +76,14 @@ pub struct ViewModel {
     pub embedding: Option<Embedding>,
     /// The language of the texts.
     pub language: Language,
-    /// Whether there is an action to undo, or a previous run to return to.
     pub can_undo: bool,
+    pub can_redo: bool,
+    /// Whether the browser has refused to store a change of any lecture.
+    pub has_unstored_lecture: bool,
     /// The open mode, such as a story or a lesson.
     pub guide: Guide,
     /// The mode that the buttons of a presenter's remote control step through, if any.
-    pub leading_mode: Option<Mode>,
+    pub leading_mode: Option<GuideKind>,
     /// Whether the run has outgrown its address, so that a reload would lose its end.
     pub is_run_too_long: bool,
     /// Whether the browser has refused to store the student's progress.
@@ -184,7 +189,10 @@ impl ViewModel {
             }
             None => translated(&session.run.scenario.title).to_owned(),
         };
-        let can_undo = session.can_undo() || lecture.is_some_and(|frame| frame.can_undo);
+        let mut layout = session.layout;
+        if session.is_making_handout() {
+            layout.theme = Theme::Light;
+        }
         let mut selection = session.selection.clone();
         selection.hidden.extend(snapshot.introduced.map_or(&[][..], OpeningStage::hidden_details));
         Self {
@@ -212,11 +220,13 @@ impl ViewModel {
             step_count: session.step_count,
             selection,
             form: session.request_form(),
-            layout: session.layout,
+            layout,
             presentation: session.presentation(),
             embedding: session.embedding(),
             language: session.environment.language,
-            can_undo,
+            can_undo: session.next_entry(Direction::Undo).is_some(),
+            can_redo: session.next_entry(Direction::Redo).is_some(),
+            has_unstored_lecture: !session.unstored_lectures.is_empty(),
             guide: session.guide.clone(),
             leading_mode: session.leading_mode(),
             is_run_too_long: session.url_state.has_warned_of_length,
@@ -257,8 +267,12 @@ impl ViewModel {
 
     /// Whether leaving the app would lose a graded class, or a lecture that the browser has not stored.
     pub fn has_unsaved_work(&self) -> bool {
-        self.snapshot.has_unsaved_class
-            || self.snapshot.lecture.as_ref().is_some_and(|lecture| lecture.is_unstored)
+        self.snapshot.has_unsaved_class || self.has_unstored_lecture
+    }
+
+    /// Whether the app has Undo and Redo. A lesson has its own buttons, but the lecture around it can still be changed.
+    pub fn offers_undo(&self) -> bool {
+        !self.is_lesson_shown() || self.has_outline()
     }
 
     /// Whether the outline of a lecture is open, which takes the place of the tiles.

@@ -3,10 +3,10 @@
 
 pub use crate::message::HostMessage;
 
-use crate::guide::Mode;
 use crate::message::Message;
 use crate::model::Feature;
 use crate::session::Session;
+use crate::state::offer::GuideKind;
 
 /// The feature that follows the host.
 #[derive(Debug, Default)]
@@ -30,7 +30,10 @@ impl Feature for Host {
             && !std::mem::replace(&mut self.has_slide_started, true)
         {
             let timeline = &session.run.timeline;
-            if matches!(session.guide.leading_mode(timeline), Some(Mode::Story | Mode::Opening)) {
+            if matches!(
+                session.guide.leading_mode(timeline),
+                Some(GuideKind::Story | GuideKind::Opening)
+            ) {
                 session.post(session.guide.replay_message(timeline));
                 session.post(Message::DismissNotice);
             }

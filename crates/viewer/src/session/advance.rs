@@ -21,7 +21,7 @@ use super::automatic_pace::AutomaticPace;
 use super::fixed_speed::FixedSpeed;
 use super::playback::Measurement;
 use super::seek::SEEK_BUDGET_MS;
-use super::{Playback, Session, UndoKind};
+use super::{EntryKind, Playback, Session};
 use crate::environment::Deadline;
 use crate::guide::{Event, Pacer};
 use crate::state::speed::Speed;
@@ -390,7 +390,7 @@ impl Session {
         self.catch_up();
         self.set_playback(Playback::Paused);
         self.run.timeline.seek(self.run.timeline.furthest());
-        self.push_undo_point(UndoKind::Run);
+        self.record_action(EntryKind::Run);
         self.pause_for_user();
         self.cancel_guide_plan();
         self.guide.handle(Event::Measurement);

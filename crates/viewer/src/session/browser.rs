@@ -2,11 +2,21 @@
 
 use super::{Cause, Session};
 use crate::effect::{Effect, Timer};
-use crate::message::{BrowserMessage, PuzzleMessage, UrlMessage};
+use crate::message::{BrowserMessage, LectureMessage, PuzzleMessage, UrlMessage};
 use crate::part::{Loading, Part};
 use crate::state::notice::Notice;
+use crate::state::storage::StorageKey;
 
 impl Session {
+    /// Takes on a text that another tab has stored. Lectures that this tab could not store must not be lost by that.
+    pub(super) fn on_stored_elsewhere(&mut self, key: StorageKey, text: String) {
+        if key == StorageKey::Lectures && !self.unstored_lectures.is_empty() {
+            self.post(LectureMessage::Stored(text));
+        } else {
+            self.environment.storage.set(key, text);
+        }
+    }
+
     pub(super) fn handle_browser(&mut self, message: BrowserMessage) {
         match message {
             BrowserMessage::FirstInput => self.has_user_interacted = true,
@@ -47,7 +57,10 @@ impl Session {
                 self.emit(Effect::Reload);
             }
             BrowserMessage::NotStored(key) => self.report_not_stored(key),
-            BrowserMessage::UrlRefused => self.url_state.on_write_refused(),
+            BrowserMessage::StoragePersistent(is_persistent) => {
+                self.environment.is_storage_persistent = is_persistent;
+            }
+            BrowserMessage::UrlRefused => self.url_state.mark_outdated(),
             BrowserMessage::SmallWindow(is_small) => self.environment.is_window_small = is_small,
             BrowserMessage::ReducedMotion(is_reduced) => {
                 self.environment.reduced_motion = is_reduced;

@@ -12,7 +12,7 @@ use ringside_lab::{
 use ringside_language::text;
 
 use super::remarks::Remark;
-use super::{Cause, Change, Session, UndoKind, UndoPoint};
+use super::{Cause, Change, EntryKind, SavedState, Session};
 use crate::guide::{Event, Permission, is_takeover};
 use crate::message::FormMessage;
 use crate::state::embedding::Embedding;
@@ -28,7 +28,7 @@ impl Session {
             FormMessage::SetPerson(person) => self.form.person = person,
             FormMessage::SetCoordinator(node) if node == self.form.chosen_coordinator => {}
             FormMessage::SetCoordinator(node) => {
-                self.push_undo_point(UndoKind::Coordinator);
+                self.record_action(EntryKind::Coordinator);
                 self.choose_coordinator(node);
             }
             FormMessage::SetTtl(ttl) => self.form.ttl = ttl,
@@ -166,7 +166,7 @@ impl Session {
             // Restart the lesson's challenge from the moment at which the user may first act.
             self.go_to_challenge_start();
         }
-        let undo_point = self.undo_point(UndoKind::Run);
+        let before = self.saved_state();
         // A command in a rewound run starts a branch, so that the old future is kept. No branch is needed if the guide
         // can show that future again.
         let is_rewound = self.run.timeline.is_in_the_past();
@@ -188,9 +188,10 @@ impl Session {
             self.guide.starts_time(&command, &self.run.timeline, self.speed.is_automatic);
         let request_id = match self.execute(command) {
             Ok(request_id) => request_id,
-            Err(error) => return Err(self.take_back_refused(&error, undo_point, left_branch)),
+            Err(error) => return Err(self.take_back_refused(&error, &before, left_branch)),
         };
-        self.run.undo_points.push(undo_point);
+        self.undo.record(before, EntryKind::Run);
+        self.run.has_actions = true;
         if let Some(left_branch) = left_branch {
             self.keep_branch(left_branch);
         }
@@ -311,13 +312,13 @@ impl Session {
     fn take_back_refused(
         &mut self,
         error: &CommandError,
-        point: UndoPoint,
+        before: &SavedState,
         left_branch: Option<Timeline>,
     ) -> Notice {
         if let Some(timeline) = left_branch {
             self.run.timeline = timeline;
-        } else if self.lab().commands().len() > point.command_count {
-            self.return_to(point);
+        } else if *self.run.timeline.commands() != *before.branches.shown().commands {
+            self.return_to(before);
         }
         let refusal = Notice::refused(error.to_string());
         self.notify_while(refusal.clone(), Cause::Refusal);
@@ -338,14 +339,10 @@ impl Session {
                 kept = old_branch
             )
         };
-        if let Some(dropped) = self.run.branches.next_to_drop() {
+        if let Some(dropped) = self.run.branches.branch(left, self.run.timeline.now()) {
             text.push(' ');
             text.push_str(&text!("{run} was dropped to make room.", run = dropped.short_name()));
-            let points = &mut self.run.undo_points;
-            let last_lost = points.iter().rposition(|point| point.branch == dropped.number);
-            points.drain(..last_lost.map_or(0, |index| index + 1));
         }
-        self.run.branches.branch(left, self.run.timeline.now());
         self.notify(Notice::info(text));
     }
 

@@ -8,11 +8,12 @@ use ringside_language::text;
 
 use super::{Playback, Session};
 use crate::environment::Deadline;
-use crate::guide::{Cue, Event, Mode, Pacer, RemoteAction};
+use crate::guide::{Cue, Event, Pacer, RemoteAction};
+use crate::state::offer::GuideKind;
 
 impl Session {
     /// Returns the mode that leads the user now, if any.
-    pub(crate) fn leading_mode(&self) -> Option<Mode> {
+    pub(crate) fn leading_mode(&self) -> Option<GuideKind> {
         self.guide.leading_mode(&self.run.timeline)
     }
 

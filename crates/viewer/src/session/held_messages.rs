@@ -30,11 +30,8 @@ impl Session {
 
     /// Delays a held message and releases it.
     pub(super) fn deliver_late(&mut self, message: MessageId, delay: Duration) {
-        if self.execute_user_command(Command::Delay { message, by: delay }).is_ok()
-            && self.execute_user_command(Command::Release(message)).is_ok()
-        {
-            // The user has clicked once, so one Undo takes back both commands.
-            self.run.undo_points.pop();
+        if self.execute_user_command(Command::Delay { message, by: delay }).is_ok() {
+            _ = self.execute_user_command(Command::Release(message));
         }
     }
 

@@ -178,7 +178,7 @@ impl Session {
     pub(crate) fn presentation(&self) -> DisplayMode {
         match self.embedding() {
             Some(Embedding::Interactive | Embedding::ReadOnly) => DisplayMode::Embedded,
-            None if !self.layout.is_stage_on => DisplayMode::Window,
+            None if !self.layout.is_stage_on || self.is_making_handout() => DisplayMode::Window,
             None | Some(Embedding::SecondWindow) => DisplayMode::Stage,
         }
     }

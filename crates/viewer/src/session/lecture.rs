@@ -4,6 +4,7 @@ use super::Session;
 use crate::message::{LectureChange, LectureMessage, Message, Shortcut};
 use crate::state::layout::SidePanel;
 use crate::state::lecture::LectureMode;
+use crate::state::offer::Offer;
 
 impl Session {
     /// Returns what an input means to the open lecture, or `None` if it has its usual meaning.
@@ -19,18 +20,13 @@ impl Session {
             (Message::Shortcut(Shortcut::AddStep), true) => {
                 LectureMessage::Change(LectureChange::AddStep)
             }
-            (Message::Undo, true) if !self.guide.is_in_puzzle() && !self.is_replaying_link() => {
-                LectureMessage::Undo
-            }
             (Message::Shortcut(Shortcut::RemoteKey { forward: true }), false) => {
                 LectureMessage::Next
             }
             (Message::Shortcut(Shortcut::RemoteKey { forward: false }), false) => {
                 LectureMessage::Previous
             }
-            (Message::TakeOffer(offer), false) if offer.returns_to_lecture() => {
-                LectureMessage::Next
-            }
+            (Message::TakeOffer(Offer::BackToLecture { .. }), false) => LectureMessage::Next,
             (Message::Shortcut(Shortcut::DeselectNodes), false) if has_nothing_to_close() => {
                 LectureMessage::Edit
             }
@@ -38,8 +34,13 @@ impl Session {
         })
     }
 
+    /// Whether the app shows one step after the other, for the pictures of a handout.
+    pub(crate) fn is_making_handout(&self) -> bool {
+        self.lecture.as_ref().is_some_and(|place| place.mode == LectureMode::Handout)
+    }
+
     /// Whether a lecture is shown to a class, so that what happens in it is nobody's progress.
-    pub(crate) const fn is_lecture_on_stage(&self) -> bool {
-        self.lecture.is_some() && self.layout.is_stage_on
+    pub(crate) fn is_lecture_on_stage(&self) -> bool {
+        (self.lecture.is_some() && self.layout.is_stage_on) || self.is_making_handout()
     }
 }

@@ -36,6 +36,7 @@ mod switches;
 mod tiles;
 mod time;
 mod undo;
+mod undo_stack;
 mod url;
 
 use std::collections::VecDeque;
@@ -46,29 +47,30 @@ use ringside_lab::timeline::Mark;
 use ringside_lab::{Duration, Instant, Lab};
 use ringside_teaching::lesson::Lesson;
 
+pub(crate) use branches::{SavedBranch, SavedBranches};
 pub(crate) use notices::Cause;
 pub use playback::ReplayProgress;
 pub(crate) use playback::{Playback, Replay};
 pub(crate) use remarks::Remark;
 pub use run::Change;
-pub(crate) use run::Run;
+pub(crate) use run::{OwnRun, Run};
 pub(crate) use seek::{Arrival, Goal};
 pub(crate) use shown::shown_values;
-pub(crate) use undo::{UndoKind, UndoPoint};
-pub(crate) use url::{PreviousRun, UrlState};
+pub(crate) use undo_stack::{Entry, EntryKind, SavedState};
+pub(crate) use url::UrlState;
 
 use crate::drawing::values::ValueMarks;
 use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Deadline, Environment};
 use crate::guide::Guide;
 use crate::message::{
-    LayoutMessage, LessonMessage, Message, PuzzleMessage, RunMessage, SelectionMessage,
+    Direction, LayoutMessage, LessonMessage, Message, RunMessage, SelectionMessage,
 };
 use crate::part::{Loading, Part, Parts};
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::layout::{Dialog, Layout, SidePanel};
-use crate::state::lecture::LecturePlace;
+use crate::state::lecture::{LecturePlace, UnstoredLecture};
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
 use crate::state::request_form::Form;
@@ -101,6 +103,7 @@ pub struct Session {
     pub(crate) environment: Environment,
 
     pub(crate) run: Run,
+    pub(crate) undo: undo_stack::UndoStack,
     pub(crate) playback: Playback,
     pub(crate) speed: SpeedChoice,
     pacing: Pacing,
@@ -125,8 +128,8 @@ pub struct Session {
     pub(crate) lecture: Option<LecturePlace>,
     /// The moment at which playback waits for a lecture's next command or step.
     pub(crate) stop_at: Option<Instant>,
-    /// Whether the browser has refused to store the last change of a lecture.
-    pub(crate) is_lecture_unstored: bool,
+    /// The lectures whose last change the browser has refused to store.
+    pub(crate) unstored_lectures: Vec<UnstoredLecture>,
     /// The lessons that were opened from files, until Teach lists them. Its code may not be loaded yet.
     pub(crate) unlisted_lessons: Vec<Arc<Lesson>>,
     pub(crate) puzzle_link: PuzzleLink,
@@ -166,6 +169,7 @@ impl Session {
         let storage = &environment.storage;
         let mut session = Self {
             run: Run::for_first_visit(),
+            undo: undo_stack::UndoStack::default(),
             playback: Playback::Paused,
             speed: storage.get(StorageKey::Speed).and_then(SpeedChoice::parse).unwrap_or_default(),
             pacing: Pacing::default(),
@@ -182,7 +186,7 @@ impl Session {
             guide: Guide::default(),
             lecture: None,
             stop_at: None,
-            is_lecture_unstored: false,
+            unstored_lectures: Vec::new(),
             unlisted_lessons: Vec::new(),
             puzzle_link: PuzzleLink::Screen,
             notice: None,
@@ -234,6 +238,8 @@ impl Session {
     /// unhandled, with the part that contains the feature.
     pub(crate) fn handle(&mut self, message: Message) -> Option<(Part, Message)> {
         match message {
+            Message::Undo => self.handle_undo(),
+            Message::Redo => self.undo(Direction::Redo),
             _ if self.guide.withholds(&message) => {}
             Message::Selection(SelectionMessage::InspectNode(node)) if self.guide.is_asking() => {
                 self.post(LessonMessage::TapNode(node));
@@ -260,13 +266,11 @@ impl Session {
             Message::SwitchTraffic(on) => self.switch_traffic(on),
             Message::AddNode => self.add_node(),
             Message::TakeOffer(offer) => self.take_offer(offer),
-            Message::Undo if self.guide.is_in_puzzle() => self.post(PuzzleMessage::Undo),
-            Message::Undo => self.undo(),
             Message::UndoStep => self.undo_step(),
             Message::CloseTour => self.guide.end_tour(),
             Message::Shortcut(shortcut) => self.handle_shortcut(shortcut),
             Message::Notify(notice) => self.notify(notice),
-            Message::Stored(key, text) => self.environment.storage.set(key, text),
+            Message::Stored(key, text) => self.on_stored_elsewhere(key, text),
             Message::DismissNotice => self.notice = None,
             Message::Form(message) => self.handle_form(message),
             Message::Selection(message) => self.handle_selection(message),

@@ -40,6 +40,8 @@ pub(crate) enum Cause {
     Replay,
     /// No link has a fault.
     HealthyLinks,
+    /// The browser has not stored a lecture.
+    UnstoredLecture,
     /// The key field is empty.
     NoKey,
     /// This part is not loaded, or else the code of a worker.
@@ -124,6 +126,7 @@ impl Session {
             }
             Cause::Replay => self.is_replaying_link(),
             Cause::HealthyLinks => self.are_links_healthy(),
+            Cause::UnstoredLecture => !self.unstored_lectures.is_empty(),
             Cause::NoKey => self.selection.key.is_empty(),
             Cause::MissingCode(part) => part.is_none_or(|part| !self.parts.is_installed(part)),
         });
@@ -154,12 +157,6 @@ impl Session {
             StorageKey::Example | StorageKey::EarlierExamples => Notice::refused(text!(
                 "This browser does not store your text. Copy its link to keep it."
             )),
-            StorageKey::Lectures => {
-                self.is_lecture_unstored = true;
-                Notice::refused(text!(
-                    "This browser does not store your lecture. Save its file to keep it."
-                ))
-            }
             _ => return,
         };
         self.notify(notice);

@@ -14,7 +14,7 @@ use ringside_teaching::lesson::LESSONS;
 
 use super::Session;
 use super::advance::has_reads;
-use crate::message::{LessonMessage, PuzzleMessage, RunMessage};
+use crate::message::{LectureMessage, LessonMessage, PuzzleMessage, RunMessage};
 use crate::state::embedding::Embedding;
 use crate::state::layout::{ChartChooser, SettingsGroup, SidePanel, StalenessChart};
 use crate::state::offer::Offer;
@@ -44,7 +44,9 @@ impl Session {
         if self.run.timeline.is_in_the_past() || self.hides_key() {
             return Vec::new();
         }
-        if let Some(write) = frame.operation.as_ref().filter(|write| self.can_repeat(write)) {
+        if let Some(write) =
+            frame.operation.as_ref().filter(|write| self.state_before_failed(write).is_some())
+        {
             let rewind = Offer::RewindWithW(write.counted_votes.len() as u16);
             return vec![rewind, Offer::Heal];
         }
@@ -163,7 +165,7 @@ impl Session {
             Offer::Use(choice) => _ = self.execute_user_command(choice.command()),
             Offer::WatchLive | Offer::ShowOverTime => self.watch_live(StalenessChart::OverTime),
             Offer::ChangeSlos => self.show_settings(Some(SettingsGroup::Slos)),
-            Offer::BackToOwnRun => self.post(RunMessage::Undo),
+            Offer::BackToOwnRun => self.post(RunMessage::BackToOwnRun),
             Offer::RewindWithW(w) => self.repeat_with_w(w),
             Offer::Write => self.send_offered_write(None),
             Offer::WriteAsBen => self.write_as_ben(),
@@ -211,6 +213,7 @@ impl Session {
             Offer::ShowAlert => self.show_runbook(),
             Offer::WatchAgain => self.watch_again(),
             Offer::TourPart(part) => self.post(RunMessage::OpenTour(part)),
+            Offer::BackToLecture { .. } => self.post(LectureMessage::Next),
             Offer::BackTo(_) => self.post(RunMessage::BackToGuide),
             Offer::FirstLesson => self.post(LessonMessage::Open(LESSONS[0].to_owned())),
             Offer::Measure => self.start_measurement(),

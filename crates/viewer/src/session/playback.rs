@@ -199,9 +199,7 @@ impl Session {
 
     /// Refuses an action that needs the whole run while a link is being replayed. Returns whether it has.
     pub(crate) fn refuse_during_replay(&mut self, message: &Message) -> bool {
-        let is_refused = self.is_replaying_link()
-            && (message.needs_whole_run()
-                || (matches!(message, Message::Undo) && self.run.has_actions()));
+        let is_refused = self.is_replaying_link() && message.needs_whole_run();
         if is_refused {
             let text = text!("The run is still being replayed. Wait for its end, or click Stop.");
             self.notify_while(Notice::refused(text), Cause::Replay);

@@ -10,7 +10,7 @@ use ringside_lab::{BuiltIn, ClientId, Focus, Instant, Lab, RequestId, Scenario};
 
 use super::advance::Pacing;
 use super::branches::Branches;
-use super::undo::UndoPoint;
+use super::undo_stack::EntryKind;
 use super::{Playback, Replay, Session};
 use crate::state::former_run::FormerRun;
 use crate::state::history::Origin;
@@ -38,6 +38,8 @@ pub enum Change {
 /// A run with its branches, which are alternative continuations of the run from some earlier moment.
 #[derive(Clone)]
 pub(crate) struct Run {
+    /// A number that tells it from the other runs of this tab. It gets that number when it is first shown.
+    pub(crate) id: u64,
     /// The branch that is shown.
     pub(crate) timeline: Timeline,
     pub(crate) branches: Branches,
@@ -46,16 +48,24 @@ pub(crate) struct Run {
     pub(crate) origin: Origin,
     /// The name of the built-in scenario that `scenario` equals, if the run came from one.
     pub(crate) built_in: Option<&'static str>,
-    /// Whether this is the previous run's cluster with another ring, to which Undo leads back.
-    pub(crate) is_other_ring: bool,
+    /// The user's own run, if this one only stands in for it.
+    pub(crate) stands_in_for: Option<OwnRun>,
     /// The figures of the run that this one has replaced under traffic.
     pub(crate) former: Option<FormerRun>,
     /// The student whose homework the teacher is watching.
     pub(crate) student: Option<String>,
     /// The twin that the Twins view has picked by itself. The address names it, because the default depends on the moment.
     pub(crate) default_twin: Option<TwinSetting>,
-    /// The state before each action of the user, oldest first.
-    pub(crate) undo_points: Vec<UndoPoint>,
+    /// Whether the user has acted in this run.
+    pub(crate) has_actions: bool,
+}
+
+/// The run that the user has left to try out others, one after the other.
+#[derive(Clone)]
+pub(crate) struct OwnRun {
+    pub(crate) id: u64,
+    /// Its settings, if she tries other rings. Otherwise she watches the cells of Compare.
+    pub(crate) settings: Option<Rc<Scenario>>,
 }
 
 impl Run {
@@ -69,14 +79,16 @@ impl Run {
 
     /// Creates a run without looking at the built-in scenarios, which the first screen does not have.
     fn own(lab: Lab) -> Self {
+        let timeline = Timeline::new(lab);
         Self {
-            scenario: Rc::new(lab.scenario().clone()),
-            timeline: Timeline::new(lab),
-            branches: Branches::new(),
+            id: 0,
+            scenario: Rc::new(timeline.lab().scenario().clone()),
+            branches: Branches::new(&timeline),
+            timeline,
             origin: Origin::Own,
             built_in: None,
-            undo_points: Vec::new(),
-            is_other_ring: false,
+            has_actions: false,
+            stands_in_for: None,
             former: None,
             student: None,
             default_twin: None,
@@ -95,18 +107,8 @@ impl Run {
         self.timeline.furthest() > Instant::ZERO || !self.timeline.lab().commands().is_empty()
     }
 
-    /// Whether the user has acted in this run.
-    pub(crate) const fn has_actions(&self) -> bool {
-        !self.undo_points.is_empty()
-    }
-
-    /// Makes the actions so far a part of the run's start, so that Undo leads to the previous run.
-    pub(crate) fn forget_actions(&mut self) {
-        self.undo_points.clear();
-    }
-
-    pub(crate) fn position(&self) -> Position {
-        Position { at: self.timeline.now(), entry_count: self.timeline.lab().entries_written() }
+    pub(crate) const fn position(&self) -> Position {
+        Position::of(&self.timeline)
     }
 
     /// Returns the details of an operation. Returns `None` if the operation is so old that its details were discarded,
@@ -128,18 +130,12 @@ impl Run {
 }
 
 impl Session {
-    /// Shows another run, paused. If `replay` is given, the new run is replayed up to the position that its link names.
-    /// Returns the previous run, together with that run's unfinished replay, if any.
-    pub(crate) fn replace_run(
-        &mut self,
-        run: Run,
-        replay: Option<Replay>,
-    ) -> (Run, Option<Replay>) {
-        self.complete_seek();
-        let unfinished_replay = match self.playback {
-            Playback::Replaying(replay) => Some(Replay { then_play: false, ..replay }),
-            _ => None,
-        };
+    /// Shows another run, paused, and records the present state for Undo. If `replay` is given, the new run is replayed up
+    /// to the position that its link names.
+    pub(crate) fn replace_run(&mut self, run: Run, replay: Option<Replay>) {
+        let left = self.leave_state();
+        self.undo.record(left, EntryKind::Run);
+        self.url_state.has_warned_of_length = false;
         self.memory.forget_warning();
         // A story can override the user's view and speed. Restore them.
         let choices_before_story = self.guide.leave_run(run.scenario == self.run.scenario);
@@ -152,16 +148,21 @@ impl Session {
         let previous = std::mem::replace(&mut self.run, run);
         // From now on, node IDs are displayed with this scenario's node names.
         self.run.scenario.names.use_in_texts();
-        if let Some(replay) = replay {
-            self.set_playback(Playback::Replaying(replay));
-            self.continue_replay(&self.deadline(FIRST_REPLAY_MS));
-        }
+        self.begin_replay(replay);
         self.pacing = Pacing::default();
         self.stop_at = None;
         self.value_marks = Rc::default();
         self.record_change(Change::Run);
         self.adapt_choices_to_new_run(&previous);
-        (previous, unfinished_replay)
+        self.run.id = self.undo.keep_previous_run(previous);
+    }
+
+    /// Begins a replay of the shown run, if it needs one. Most replays end at once.
+    pub(super) fn begin_replay(&mut self, replay: Option<Replay>) {
+        if let Some(replay) = replay {
+            self.set_playback(Playback::Replaying(replay));
+            self.continue_replay(&self.deadline(FIRST_REPLAY_MS));
+        }
     }
 
     /// Adapts the user's choices, such as the selection and the request form, to the run that has just replaced

@@ -242,7 +242,7 @@ impl Session {
                 .partition_point(|column| column.entry < timeline.lab().entries_written()),
             columns: Rc::new(columns.to_vec()),
             furthest: timeline.furthest(),
-            branch_names: self.run.branches.names(),
+            branch_names: Rc::new(self.run.branches.names()),
             shown_branch: self.run.branches.shown(),
         }
     }

@@ -1,9 +1,10 @@
 //! Stage, the display mode for projectors: whether it has its bar, and when its controls may rest.
 
 use super::Session;
-use crate::guide::{ExamplePosition, Mode};
+use crate::guide::ExamplePosition;
 use crate::state::layout::{DisplayMode, SidePanel};
 use crate::state::lecture::LectureMode;
+use crate::state::offer::GuideKind;
 
 impl Session {
     /// Enters or leaves Stage. It begins with its bar.
@@ -48,9 +49,9 @@ impl Session {
     pub(crate) fn is_guide_presented(&self) -> bool {
         self.guide.left_guide().is_none()
             && match self.leading_mode() {
-                Some(Mode::Story | Mode::Example) => true,
-                Some(Mode::Tour) => self.guide.tour_part().is_some(),
-                Some(Mode::Opening | Mode::Lesson) | None => false,
+                Some(GuideKind::Story | GuideKind::Example) => true,
+                Some(GuideKind::Tour) => self.guide.tour_part().is_some(),
+                Some(GuideKind::Opening | GuideKind::Lesson) | None => false,
             }
     }
 }

@@ -5,7 +5,7 @@ use ringside_lab::story::opening;
 use ringside_lab::views::ring::RingFrame;
 use ringside_lab::{Command, Duration, Instant, Person, RequestId};
 
-use super::{MAX_SKIP, Session, UndoKind};
+use super::{EntryKind, MAX_SKIP, Session};
 use crate::guide::Situation;
 use crate::part::Part;
 use crate::state::motion::Motions;
@@ -71,6 +71,32 @@ impl Session {
         self.set_watched(false);
     }
 
+    /// Whether the forward or the back key stays within the guide. The last step of the tour is first played to its end.
+    pub(crate) fn has_step(&self, forward: bool) -> bool {
+        let is_step_playing =
+            matches!(self.first_offer, Some(Offer::SkipAhead | Offer::ContinueStep));
+        self.guide.has_step(forward) || (forward && is_step_playing)
+    }
+
+    /// Moves towards the guide's last step, and returns whether that is reached. Call it again until it is.
+    pub(crate) fn approach_last_step(&mut self) -> bool {
+        if self.guide.is_preparing() || self.parts.is_any_requested() || self.is_replaying() {
+            return false;
+        }
+        if self.guide.tour_part().is_some() {
+            self.skip_ahead();
+            // Each step needs its own entry, to which the back key returns.
+            self.undo.begin_action();
+        }
+        let message = self.guide.way_to_last_step();
+        let is_reached = message.is_none();
+        match message {
+            Some(message) => self.post(message),
+            None => self.set_playing(false),
+        }
+        is_reached
+    }
+
     /// Opens the view that shows the present step of the first five minutes.
     pub(super) fn show_view_of_step(&mut self) {
         if let Some(view) = self.guide.view_of_step() {
@@ -84,12 +110,8 @@ impl Session {
         let Some(step) = self.guide.step_after(offer, &self.run.timeline) else {
             return self.perform_offer(offer);
         };
-        let point = self.undo_point(UndoKind::Run);
-        let point_count = self.run.undo_points.len();
+        self.record_action(EntryKind::Run);
         self.perform_offer(offer);
-        if self.run.undo_points.len() == point_count {
-            self.run.undo_points.push(point);
-        }
         self.guide.go_to_tour_step(step, false);
         self.show_view_of_step();
         if self.guide.view_of_step().is_some() {
@@ -97,8 +119,7 @@ impl Session {
         }
     }
 
-    /// Executes a command that a feature gives for an offer. If that offer was the guide's last step, the guide goes on,
-    /// and Undo returns to the moment before that step.
+    /// Executes a command that a feature gives for an offer. If that offer was the guide's last step, the guide goes on.
     ///
     /// # Errors
     ///
@@ -111,7 +132,6 @@ impl Session {
         let step = self.guide.step_of(offer);
         let request = self.execute_user_command(command)?;
         if let Some(step) = step {
-            self.run.undo_points.pop();
             self.guide.go_to_tour_step(step, false);
         }
         Ok(request)

@@ -11,7 +11,7 @@ use ringside_lab::views::ring::repair_task;
 use ringside_lab::{Duration, Instant};
 use ringside_language::text;
 
-use super::{Arrival, Change, Goal, Playback, Replay, Session, UndoKind};
+use super::{Arrival, EntryKind, Goal, Playback, Replay, SavedBranches, Session};
 use crate::guide::Event;
 use crate::message::{RunMessage, TimeMessage};
 use crate::state::layout::{ChartSpan, SidePanel, StalenessChart};
@@ -77,7 +77,7 @@ impl Session {
         }
         let then_play = self.is_playing();
         self.complete_seek();
-        self.push_undo_point(UndoKind::Run);
+        self.record_action(EntryKind::Run);
         self.pause_for_user();
         self.guide.handle(Event::Measurement);
         self.layout.chart_span = ChartSpan::WholeRun;
@@ -208,12 +208,10 @@ impl Session {
             return;
         }
         self.catch_up();
-        self.push_undo_point(UndoKind::ShownBranch);
+        self.record_action(EntryKind::Run);
         self.pause_for_user();
-        self.run.timeline = self.run.branches.switch(index, self.run.timeline.clone());
+        self.show_branches(&SavedBranches { shown: index, ..self.saved_state().branches });
         self.guide.handle(Event::BranchSwitch);
-        self.record_change(Change::Branch);
-        self.last_shown.forget_run(self.run.timeline.lab());
         self.select_own_operation();
     }
 }

@@ -1,169 +1,206 @@
-//! Undo: taking back the user's actions, the last one first.
+//! Undo and Redo: saving the present state, and returning to a saved state of the shown run. The state of another run is
+//! restored by the navigation.
 
 use ringside_lab::frame::OperationFrame;
-use ringside_lab::{Command, Instant, Operation};
+use ringside_lab::{Command, Lab, Operation};
 use ringside_language::text;
 
-use super::{Change, Playback, Session};
+use super::branches::SavedBranches;
+use super::undo_stack::{Entry, EntryKind, SavedState};
+use super::{Change, Playback, Run, Session};
 use crate::guide::Event;
-use crate::message::RunMessage;
+use crate::message::{Direction, LectureMessage, PuzzleMessage, RunMessage};
+use crate::state::lecture::LectureMode;
 use crate::state::place::Step;
-use crate::state::request_form::Form;
 use crate::state::view_params::{Position, ViewParams};
 
-/// The state before an action. One action can give several commands.
-#[derive(Clone, Debug)]
-pub(crate) struct UndoPoint {
-    pub(crate) kind: UndoKind,
-    /// The number of the run's commands that the action has left in place.
-    pub(crate) command_count: usize,
-    /// The further commands that the run had, if the action has taken any back.
-    pub(crate) taken_back: Vec<(Instant, Command)>,
-    pub(crate) position: Position,
-    /// The number of the branch that was shown.
-    pub(crate) branch: u32,
-    /// The view, with the place in the guide.
-    pub(crate) view: ViewParams,
-    pub(crate) form: Form,
-}
-
-/// What an action has changed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum UndoKind {
-    /// The run, or the step of a guide.
-    Run,
-    /// Only the chosen coordinator.
-    Coordinator,
-    /// Only which branch is shown.
-    ShownBranch,
-    /// The action has opened this run, which has earlier undo points of its own.
-    OtherRun,
-}
-
 impl Session {
-    pub(crate) fn undo_point(&self, kind: UndoKind) -> UndoPoint {
-        UndoPoint {
-            kind,
-            command_count: self.lab().commands().len(),
-            taken_back: Vec::new(),
-            position: self.run.position(),
-            branch: self.run.branches.name().number,
-            view: self.view_params(),
+    pub(crate) fn saved_state(&self) -> SavedState {
+        let replay = self.playback.replay().filter(|_| self.is_replaying_link());
+        SavedState {
+            run_id: self.run.id,
+            scenario: self.run.scenario.clone(),
+            origin: self.run.origin,
+            has_actions: self.run.has_actions,
+            branches: self.run.branches.save(&self.run.timeline, replay),
+            view: ViewParams {
+                lecture: self.lecture.clone(),
+                student: self.run.student.clone(),
+                ..self.view_params()
+            },
             form: self.form.clone(),
+            left_entry: None,
         }
     }
 
-    /// Notes the present state, because an action follows.
-    pub(crate) fn push_undo_point(&mut self, kind: UndoKind) {
-        self.run.undo_points.push(self.undo_point(kind));
+    /// Like [`Self::saved_state`], but first ends a seek or a measurement, because the user is about to leave.
+    pub(crate) fn leave_state(&mut self) -> SavedState {
+        self.complete_seek();
+        if matches!(self.playback, Playback::Measuring(_)) {
+            self.set_playback(Playback::Paused);
+        }
+        self.saved_state()
     }
 
-    /// Whether there is an action to take back, or a run to return to.
-    pub(crate) fn can_undo(&self) -> bool {
-        let previous = self.url_state.previous.as_ref();
-        !self.run.undo_points.is_empty() || previous.is_some_and(|previous| previous.is_undoable)
+    /// Notes the present state, because an action in this run follows.
+    pub(crate) fn record_action(&mut self, kind: EntryKind) {
+        self.undo.record(self.saved_state(), kind);
+        self.run.has_actions = true;
     }
 
-    /// Whether the user's last action was this write, which failed because too few replicas are on its side.
-    pub(super) fn can_repeat(&self, write: &OperationFrame) -> bool {
-        let cluster = self.lab().cluster();
-        matches!(self.lab().commands().last(), Some((at, Command::Ask { .. })) if *at == write.invoked)
-            && self.run.undo_points.last().is_some_and(|point| {
-                point.kind == UndoKind::Run && point.position.at <= write.invoked
-            })
-            && write.operation != Operation::Get
-            && write.outcome.as_ref().is_some_and(|outcome| !outcome.ok)
-            && (1..cluster.quorum().w().into()).contains(&write.counted_votes.len())
-            && !cluster.cuts().is_empty()
-            && !cluster.settings().quorum.register
-    }
-
-    /// Takes back a person's failed attempts at a write, and lets her write with another W. Undo brings the attempts back.
-    pub(super) fn repeat_with_w(&mut self, w: u16) {
-        let Some(write) = self.selected_operation().filter(|write| self.can_repeat(write)) else {
-            return;
+    /// Returns the entry that Undo or Redo would restore now. In a lecture, they keep to that lecture, and while it is
+    /// presented, to its present step.
+    pub(crate) fn next_entry(&self, direction: Direction) -> Option<&Entry> {
+        let is_open = |entry: &&Entry| match (&self.lecture, &entry.state.view.lecture) {
+            (None, _) => !entry.changes_lecture(),
+            (Some(open), Some(saved)) if open.source == saved.source => match open.mode {
+                LectureMode::Editing => true,
+                LectureMode::Handout => false,
+                _ => saved.mode != LectureMode::Editing && saved.stop == open.stop,
+            },
+            (Some(_), _) => false,
         };
-        let mut point = self.undo_point(UndoKind::Run);
-        let mut commands = self.lab().commands().to_vec();
-        let mut undo_points = self.run.undo_points.clone();
-        let last_command = |session: &Self| {
-            session.lab().commands().last().expect("the write is a command").1.clone()
-        };
-        let mut command = last_command(self);
-        while self
-            .selected_operation()
-            .is_some_and(|attempt| attempt.client == write.client && self.can_repeat(&attempt))
-        {
-            command = last_command(self);
-            self.undo();
-        }
-        // An attempt in the past has taken its branch with it.
-        let is_on_same_branch = point.branch == self.run.branches.name().number;
-        point.command_count = self.lab().commands().len();
-        let quorum = self.lab().cluster().quorum();
-        if self.execute_user_command(Command::Quorum { n: quorum.n(), r: quorum.r(), w }).is_ok()
-            && self.execute_user_command(command).is_ok()
-        {
-            // The user has clicked once, so one Undo takes back both commands.
-            self.run.undo_points.pop();
-            self.add_side_effect(text!("W is now {w}."));
-            self.set_playing(true);
-        }
-        if is_on_same_branch {
-            point.taken_back = commands.split_off(point.command_count);
-            undo_points.push(point);
-            self.run.undo_points = undo_points;
+        self.undo.entries(direction).next().filter(is_open)
+    }
+
+    /// Handles Undo. A puzzle has its own moves and an incident turns no time back, but the lecture around them can be changed.
+    pub(super) fn handle_undo(&mut self) {
+        let changes_lecture = self.next_entry(Direction::Undo).is_some_and(Entry::changes_lecture);
+        if changes_lecture || !(self.guide.is_in_puzzle() || self.guide.is_in_incident()) {
+            self.undo(Direction::Undo);
+        } else if self.guide.is_in_puzzle() {
+            self.post(PuzzleMessage::Undo);
         }
     }
 
-    /// Takes back the last action. If it changed the run, time stops at the moment before it.
-    pub(crate) fn undo(&mut self) {
-        match self.run.undo_points.pop().filter(|point| point.kind != UndoKind::OtherRun) {
-            Some(point) => self.undo_to(point),
-            None => self.post(RunMessage::Undo),
+    /// Takes back the last entry, or makes it again.
+    pub(super) fn undo(&mut self, direction: Direction) {
+        match self.next_entry(direction) {
+            None => {}
+            Some(entry) if entry.changes_lecture() => self.post(LectureMessage::Undo(direction)),
+            Some(Entry { kind: EntryKind::Coordinator, .. }) => {
+                let state = self.pass_entry(direction);
+                self.choose_coordinator(state.form.chosen_coordinator);
+                self.run.has_actions = state.has_actions;
+            }
+            Some(entry) if entry.state.run_id == self.run.id => {
+                let state = self.pass_entry(direction);
+                self.return_to(&state);
+            }
+            Some(_) => self.post(RunMessage::Undo(direction)),
         }
     }
 
-    /// Takes back one action within this run.
-    pub(crate) fn undo_to(&mut self, point: UndoPoint) {
-        match point.kind {
-            UndoKind::Run | UndoKind::ShownBranch => self.return_to(point),
-            UndoKind::Coordinator => self.choose_coordinator(point.form.chosen_coordinator),
-            UndoKind::OtherRun => {}
+    /// Moves past the nearest entry, and returns its state for the caller to restore.
+    pub(crate) fn pass_entry(&mut self, direction: Direction) -> SavedState {
+        let mut present = self.leave_state();
+        let shown = &mut present.branches.list[present.branches.shown];
+        // If the user has gone back to before her action, Redo still shows that action.
+        if let Some(Entry { state, .. }) = self.undo.entries(direction).next()
+            && let before = state.branches.shown()
+            && (direction, state.run_id) == (Direction::Undo, present.run_id)
+            && before.commands != shown.commands
+            && (shown.position.at < before.position.at && before.position.at <= shown.furthest)
+        {
+            shown.position = Position::end_of(before.position.at);
         }
+        self.undo.travel(direction, 1, present)
+    }
+
+    /// Moves back to the latest state that `is_goal` accepts, and returns it for the caller to restore. If changes of the
+    /// lecture lie on the way, they stay, and the present state becomes an entry.
+    pub(crate) fn pass_entries_to(
+        &mut self,
+        is_goal: &dyn Fn(&SavedState) -> bool,
+    ) -> Option<SavedState> {
+        let entries = || self.undo.entries(Direction::Undo);
+        let (index, goal) = entries().enumerate().find(|(_, entry)| is_goal(&entry.state))?;
+        let goal =
+            entries().take(index + 1).any(Entry::changes_lecture).then(|| goal.state.clone());
+        let present = self.leave_state();
+        if goal.is_some() {
+            self.undo.record(present, EntryKind::Run);
+            return goal;
+        }
+        Some(self.undo.travel(Direction::Undo, index + 1, present))
     }
 
     /// Takes back the last step of the tour or the first five minutes, with whatever came after it.
     pub(super) fn undo_step(&mut self) {
-        let place = self.guide.place();
-        while self.guide.place() == place
-            && let Some(point) = self.run.undo_points.pop()
-        {
-            self.undo_to(point);
+        let Some(Step::Tour(step)) = self.guide.place().map(|place| place.step) else { return };
+        let run_id = self.run.id;
+        let is_before = |state: &SavedState| {
+            state.run_id == run_id
+                && !matches!(state.view.step(), Some(Step::Tour(other)) if other.steps_done >= step.steps_done)
+        };
+        if let Some(state) = self.pass_entries_to(&is_before) {
+            self.return_to(&state);
         }
     }
 
-    /// Brings back the run, the form and the guide as they were at an undo point.
-    pub(super) fn return_to(&mut self, point: UndoPoint) {
-        self.catch_up();
+    /// Returns the state before this write, if it was the user's last command, and failed because too few replicas are on
+    /// its side.
+    pub(super) fn state_before_failed(&self, write: &OperationFrame) -> Option<&SavedState> {
+        let cluster = self.lab().cluster();
+        let is_repeatable = matches!(self.lab().commands().last(), Some((at, Command::Ask { .. })) if *at == write.invoked)
+            && write.operation != Operation::Get
+            && write.outcome.as_ref().is_some_and(|outcome| !outcome.ok)
+            && (1..cluster.quorum().w().into()).contains(&write.counted_votes.len())
+            && !cluster.cuts().is_empty()
+            && !cluster.settings().quorum.register;
+        let states = self.undo.entries(Direction::Undo).map(|entry| &entry.state);
+        states.take_while(|state| is_repeatable && state.run_id == self.run.id).find(|state| {
+            let branch = state.branches.shown();
+            branch.position.at <= write.invoked
+                && branch.position.entry_count < self.lab().entries_written()
+                && *branch.commands != *self.run.timeline.commands()
+        })
+    }
+
+    /// Takes back a person's failed attempts at a write, and lets her write with another W. Undo brings the attempts back.
+    pub(super) fn repeat_with_w(&mut self, w: u16) {
+        let Some(write) = self.selected_operation() else { return };
+        let mut first_attempt = None;
+        while let Some(attempt) = self.selected_operation().filter(|own| own.client == write.client)
+            && let Some(before) = self.state_before_failed(&attempt).cloned()
+        {
+            self.record_action(EntryKind::Run);
+            first_attempt = self.lab().commands().last().map(|(_, command)| command.clone());
+            self.return_to(&before);
+            self.catch_up();
+        }
+        let quorum = self.lab().cluster().quorum();
+        if let Some(command) = first_attempt
+            && self
+                .execute_user_command(Command::Quorum { n: quorum.n(), r: quorum.r(), w })
+                .is_ok()
+            && self.execute_user_command(command).is_ok()
+        {
+            self.add_side_effect(text!("W is now {w}."));
+            self.set_playing(true);
+        }
+    }
+
+    /// Brings back the run, the form and the guide of a saved state of the shown run. Time stops.
+    pub(crate) fn return_to(&mut self, state: &SavedState) {
+        self.complete_seek();
         self.suspend_guide();
-        self.set_playback(Playback::Paused);
-        self.restore_timeline(&point);
-        self.record_change(Change::Branch);
-        self.last_shown.forget_run(self.run.timeline.lab());
+        self.show_branches(&state.branches);
+        self.run.has_actions = state.has_actions;
         let nodes = self.lab().cluster().nodes().count();
         self.selection.reset(nodes);
-        self.selection.dismissed = point.view.dismissed;
-        self.form.value = point.form.value;
-        self.form.chosen_coordinator = point.form.chosen_coordinator;
+        self.selection.dismissed = state.view.dismissed;
+        self.form.value = state.form.value.clone();
+        self.form.chosen_coordinator = state.form.chosen_coordinator;
+        self.return_to_stop(state);
         let Some(place) =
-            point.view.place.clone().filter(|place| self.guide.can_undo_to(&place.step))
+            state.view.place.clone().filter(|place| self.guide.can_undo_to(&place.step))
         else {
-            return self.guide.handle(Event::UserAction);
+            return self.guide.handle(Event::OwnRun);
         };
         if !place.is_away {
-            self.set_picture(point.view.view.unwrap_or_default(), point.view.ring_picture);
-            self.apply_view(&point.view);
+            self.set_picture(state.view.view.unwrap_or_default(), state.view.ring_picture);
+            self.apply_view(&state.view);
         }
         let is_tour = matches!(place.step, Step::Tour(_));
         self.go_to_place(place);
@@ -172,22 +209,37 @@ impl Session {
         }
     }
 
-    fn restore_timeline(&mut self, point: &UndoPoint) {
-        let run = &mut self.run;
-        if point.kind == UndoKind::ShownBranch {
-            let index = run.branches.index_of(point.branch).expect("a point goes with its branch");
-            run.timeline = run.branches.switch(index, run.timeline.clone());
-        } else if let Some(kept) = run.branches.discard_shown(point.branch) {
-            // An action in the past has started a branch, and the run before it is kept.
-            run.timeline = kept;
-        } else {
-            let kept = run.timeline.commands().iter().take(point.command_count);
-            let commands = kept.chain(&point.taken_back).cloned().collect();
-            run.timeline.restore_with_commands(
-                commands,
-                point.position.at,
-                point.position.entry_count,
-            );
+    /// Selects the step of the open lecture that a saved state had.
+    pub(crate) fn return_to_stop(&mut self, state: &SavedState) {
+        if let (Some(open), Some(saved)) = (&mut self.lecture, &state.view.lecture) {
+            open.stop = saved.stop;
         }
+    }
+
+    /// Pauses, and shows saved branches of the shown run.
+    pub(super) fn show_branches(&mut self, saved: &SavedBranches) {
+        self.set_playback(Playback::Paused);
+        let replay = self.run.branches.restore(saved, &mut self.run.timeline);
+        self.begin_replay(replay);
+        self.record_change(Change::Branch);
+        self.last_shown.forget_run(self.run.timeline.lab());
+    }
+
+    /// Replaces the run by that of a saved state. The caller restores the form and the view.
+    pub(crate) fn show_run_of(&mut self, state: &SavedState) {
+        let mut run = self.undo.take_previous_run(state.run_id).unwrap_or_else(|| {
+            let Ok(lab) = Lab::open_valid((*state.scenario).clone()) else {
+                unreachable!("the scenario has been opened before");
+            };
+            let mut run = Run::new(lab, state.origin);
+            if self.run.scenario == state.scenario {
+                run.timeline = self.run.timeline.clone();
+            }
+            run
+        });
+        run.has_actions = state.has_actions;
+        let replay = run.branches.restore(&state.branches, &mut run.timeline);
+        self.replace_run(run, replay);
+        self.run.id = state.run_id;
     }
 }

@@ -8,7 +8,7 @@
 
 use ringside_lab::Instant;
 
-use super::{Replay, Run, Session};
+use super::Session;
 use crate::effect::{Effect, HistoryEffect, Timer};
 use crate::environment::Environment;
 use crate::guide::Phase;
@@ -47,8 +47,6 @@ pub(crate) struct UrlState {
     /// The real times at which the URL was recently written, in milliseconds, oldest first. They are used to stay below
     /// the browser's rate limit.
     pub(crate) write_times_ms: Vec<f64>,
-    /// The run that was shown before this one.
-    pub(crate) previous: Option<Box<PreviousRun>>,
     /// The id of the run that has a second entry in the history, so that the browser's Back button closes a case.
     pub(crate) run_with_case_entry: Option<u64>,
     /// Whether the user has been told that the run is too long for a URL.
@@ -56,23 +54,6 @@ pub(crate) struct UrlState {
     /// Whether the browser has moved to another history entry, but the code that opens that entry's run is still being
     /// downloaded.
     pub(crate) is_navigation_pending: bool,
-}
-
-/// The previous run, in the state in which the user left it. Undo and the browser's Back button restore this run,
-/// including any branches of its timeline.
-pub(crate) struct PreviousRun {
-    pub(crate) entry: HistoryEntry,
-    pub(crate) run: Run,
-    /// The replay of the run's link, if it had not finished.
-    pub(crate) replay: Option<Replay>,
-    pub(crate) view_params: ViewParams,
-    pub(crate) form: Form,
-    /// Whether the browser's Back button leads to this run. It is false if the browser refused to add a history entry
-    /// for the next run.
-    pub(crate) is_reachable_by_back: bool,
-    /// Whether Undo returns to this run. It is true if the user left the run by an action in the app, and false if the
-    /// user pressed the browser's Back or Forward button.
-    pub(crate) is_undoable: bool,
 }
 
 impl UrlState {
@@ -86,7 +67,6 @@ impl UrlState {
             saved: None,
             saved_at_ms: 0.0,
             write_times_ms: Vec::new(),
-            previous: None,
             run_with_case_entry: None,
             has_warned_of_length: false,
             is_navigation_pending: false,
@@ -103,18 +83,7 @@ impl UrlState {
         if self.run_with_case_entry.replace(self.entry.run_id) == Some(self.entry.run_id) {
             return None;
         }
-        if let Some(previous) = &mut self.previous {
-            previous.is_reachable_by_back = false;
-        }
         Some(HistoryEffect::Push(self.entry, fragment))
-    }
-
-    /// Records that a URL could not be written. The previous run may then have no history entry to go back to.
-    pub(crate) fn on_write_refused(&mut self) {
-        self.mark_outdated();
-        if let Some(previous) = &mut self.previous {
-            previous.is_reachable_by_back = false;
-        }
     }
 }
 

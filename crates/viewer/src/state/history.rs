@@ -37,12 +37,6 @@ impl HistoryEntry {
         Some(Self { run_id: run.parse().ok()?, origin })
     }
 
-    /// Returns the rest of a stored text that begins with the number of this entry's run.
-    pub(crate) fn strip_run_id(self, text: &str) -> Option<&str> {
-        let (run, rest) = text.split_once(' ')?;
-        (run.parse() == Ok(self.run_id)).then_some(rest)
-    }
-
     /// Returns the text that the browser keeps with the entry.
     pub fn written(self) -> String {
         let origin = match self.origin {

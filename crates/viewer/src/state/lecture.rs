@@ -32,6 +32,14 @@ pub struct Stop {
     pub step: usize,
 }
 
+/// A lecture whose last change the browser has refused to store.
+#[derive(Clone, Debug)]
+pub(crate) struct UnstoredLecture {
+    pub(crate) source: String,
+    /// What the storage really has for it.
+    pub(crate) stored: Option<String>,
+}
+
 const MODES: [(&str, LectureMode); 3] = [
     ("edit", LectureMode::Editing),
     ("present", LectureMode::Presenting),

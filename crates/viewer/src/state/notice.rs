@@ -31,7 +31,7 @@ pub struct Notice {
 /// The button of a notice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoticeAction {
-    /// Brings back the run that was left.
+    /// Takes back the last action.
     Undo,
     /// Downloads the missing code again.
     TryAgain,
@@ -39,8 +39,8 @@ pub enum NoticeAction {
     OpenOwnTab,
     /// Copies a link with the student's progress.
     CopyProgress,
-    /// Takes back the last change of a lecture.
-    UndoLectureChange,
+    /// Makes room in the browser's storage.
+    RemoveDeletedLectures,
 }
 
 impl Notice {
@@ -49,14 +49,14 @@ impl Notice {
         Self { tone: NoticeTone::Info, text: text.into(), action: None, to_copy: None }
     }
 
-    /// Creates a notice that another run was opened, with a button that brings back the one that was left.
+    /// Creates a notice that something was done, with a button that takes it back.
     pub fn undoable(text: impl Into<String>) -> Self {
         Self { action: Some(NoticeAction::Undo), ..Self::info(text) }
     }
 
     /// Whether its button takes something back.
     pub fn can_undo(&self) -> bool {
-        matches!(self.action, Some(NoticeAction::Undo | NoticeAction::UndoLectureChange))
+        self.action == Some(NoticeAction::Undo)
     }
 
     /// Creates a notice that some of the app's code did not arrive.

@@ -121,6 +121,8 @@ pub enum Offer {
     TourPart(usize),
     /// Returns to the step at which the user has left a guide.
     BackTo(GuideKind),
+    /// Returns to the presented lecture, which may be the user's own.
+    BackToLecture { is_own: bool },
     /// Ends the tour.
     EndTour,
     /// Opens the first lesson of the course.
@@ -129,24 +131,20 @@ pub enum Offer {
     ContinueCourse,
 }
 
-/// A guide or a lecture that the user can leave and come back to.
+/// A guide that the keys of a presenter's remote lead through, step by step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GuideKind {
+    /// The scripted write and read that the app plays on a first visit.
+    Opening,
+    /// The tour, or the first five minutes.
     Tour,
     Story,
     Lesson,
+    /// A typed example.
     Example,
-    /// The user's own lecture.
-    MyLecture,
-    /// A lecture from a link, or a class plan.
-    Lecture,
 }
 
 impl Offer {
-    pub(crate) const fn returns_to_lecture(self) -> bool {
-        matches!(self, Self::BackTo(GuideKind::MyLecture | GuideKind::Lecture))
-    }
-
     pub(crate) const fn opens_course(self) -> bool {
         matches!(self, Self::FirstLesson | Self::ContinueCourse)
     }
@@ -194,12 +192,12 @@ impl Offer {
             Self::ShowRanges => text!("Ranges and load"),
             Self::ShowAlert => text!("SLOs"),
             Self::WatchAgain => text!("Watch again"),
-            Self::BackTo(GuideKind::Tour) => text!("Back to the tour"),
+            Self::BackTo(GuideKind::Opening | GuideKind::Tour) => text!("Back to the tour"),
             Self::BackTo(GuideKind::Story) => text!("Back to the story"),
             Self::BackTo(GuideKind::Lesson) => text!("Back to the lesson"),
             Self::BackTo(GuideKind::Example) => text!("Back to the example"),
-            Self::BackTo(GuideKind::MyLecture) => text!("Back to my lecture"),
-            Self::BackTo(GuideKind::Lecture) => text!("Back to the lecture"),
+            Self::BackToLecture { is_own: true } => text!("Back to my lecture"),
+            Self::BackToLecture { is_own: false } => text!("Back to the lecture"),
             Self::ShowNodes => text!("Show the nodes"),
             Self::Show(CaseKind::StaleRead) => text!("Show a stale read"),
             Self::Show(CaseKind::FailedRequest) => text!("Show a failed request"),

@@ -1,4 +1,4 @@
-//! Where the user is in a guide. The address, the tab's copy and every undo point hold this one value.
+//! Where the user is in a guide. The address, the tab's copy and every entry of the undo stack hold this one value.
 //!
 //! ```text
 //!   intro=answered                        the opening
@@ -183,6 +183,17 @@ impl Place {
             step @ (Step::Story(_) | Step::Example(_)) => step,
         };
         Some(step.into())
+    }
+}
+
+impl Step {
+    /// Whether both steps are in the same part of the tour, in the same lesson, or else in guides of the same kind.
+    pub(crate) fn has_guide_of(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Tour(one), Self::Tour(other)) => one.part == other.part,
+            (Self::Lesson(one), Self::Lesson(other)) => one.position.name == other.position.name,
+            _ => std::mem::discriminant(self) == std::mem::discriminant(other),
+        }
     }
 }
 

@@ -37,11 +37,17 @@ pub enum StorageKey {
     EarlierExamples,
     /// The user's own lectures, one in each line.
     Lectures,
+    /// For each lecture, the checksum of the last file that it was saved to or opened from.
+    LectureFiles,
+    /// The tab's undo stack.
+    Undo,
+    /// The diagnoses that the student has made in the tab's last incidents.
+    Diagnoses,
 }
 
 impl StorageKey {
     /// All keys.
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 19] = [
         Self::View,
         Self::Disclosures,
         Self::Speed,
@@ -58,16 +64,20 @@ impl StorageKey {
         Self::Story,
         Self::EarlierExamples,
         Self::Lectures,
+        Self::LectureFiles,
+        Self::Undo,
+        Self::Diagnoses,
     ];
 
     /// The keys whose texts a tab reads again when another tab has changed them.
-    pub const SHARED_BY_TABS: [Self; 6] = [
+    pub const SHARED_BY_TABS: [Self; 7] = [
         Self::Puzzles,
         Self::Course,
         Self::Student,
         Self::Example,
         Self::EarlierExamples,
         Self::Lectures,
+        Self::LectureFiles,
     ];
 
     /// The name in the browser's storage. Released versions have stored texts under it, so it never changes.
@@ -89,12 +99,23 @@ impl StorageKey {
             Self::Story => "ringside.story",
             Self::EarlierExamples => "ringside.examples",
             Self::Lectures => "ringside.lectures",
+            Self::LectureFiles => "ringside.lecture-files",
+            Self::Undo => "ringside.undo",
+            Self::Diagnoses => "ringside.diagnoses",
         }
     }
 
     /// Whether the text belongs to one tab, and is deleted when that tab is closed.
     pub const fn is_per_tab(self) -> bool {
-        matches!(self, Self::Run | Self::Stage | Self::SecondWindow | Self::Story)
+        matches!(
+            self,
+            Self::Run
+                | Self::Stage
+                | Self::SecondWindow
+                | Self::Story
+                | Self::Undo
+                | Self::Diagnoses
+        )
     }
 }
 
@@ -104,6 +125,11 @@ pub fn with_line(stored: &str, name: &str, rest: Option<&str>) -> String {
     let own = rest.map(|rest| format!("{name} {rest}"));
     let others = stored.lines().filter(|line| line.split(' ').next() != Some(name));
     own.as_deref().into_iter().chain(others).collect::<Vec<_>>().join("\n")
+}
+
+/// Returns the rest of the stored line that begins with the word `name`.
+pub(crate) fn line_of<'text>(stored: &'text str, name: &str) -> Option<&'text str> {
+    stored.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '))
 }
 
 /// The stored texts.
@@ -124,9 +150,19 @@ impl Storage {
         self.0[key as usize] = Some(text);
     }
 
+    /// Returns the rest of the line that begins with the word `name`.
+    pub(crate) fn line(&self, key: StorageKey, name: &str) -> Option<&str> {
+        line_of(self.get(key)?, name)
+    }
+
+    /// Returns the stored text in which one line is changed, as by [`with_line`].
+    pub(crate) fn with_line(&self, key: StorageKey, name: &str, rest: Option<&str>) -> String {
+        with_line(self.get(key).unwrap_or_default(), name, rest)
+    }
+
     /// Returns the tab's copy of an entry's run, if it has one. The copy's first word is the run's fragment.
     pub(crate) fn copy_of(&self, entry: HistoryEntry) -> Option<&str> {
-        self.get(StorageKey::Run)?.lines().find_map(|line| entry.strip_run_id(line))
+        self.line(StorageKey::Run, &entry.run_id.to_string())
     }
 
     /// Returns the fragment in the tab's copy of an entry's run.

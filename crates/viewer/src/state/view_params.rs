@@ -20,6 +20,7 @@
 //! R is 2. The parameters of a guide are those of a [`Place`].
 
 use ringside_lab::story::Percentile;
+use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Instant, NodeId, RequestId};
 use ringside_planning::compare::Survival;
@@ -302,6 +303,15 @@ impl ViewParams {
 }
 
 impl Position {
+    pub(crate) const fn of(timeline: &Timeline) -> Self {
+        Self { at: timeline.now(), entry_count: timeline.lab().entries_written() }
+    }
+
+    /// Returns the position after all events of a moment.
+    pub(crate) const fn end_of(at: Instant) -> Self {
+        Self { at, entry_count: u64::MAX }
+    }
+
     fn parse(text: &str) -> Option<Self> {
         let (at, entry_count) = text.split_once(SEPARATOR)?;
         Some(Self {

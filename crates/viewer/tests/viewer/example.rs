@@ -335,7 +335,7 @@ fn a_register_shows_ranks_and_no_conflict() {
 }
 
 #[test]
-fn a_text_in_the_address_runs_and_never_replaces_the_draft() {
+fn a_text_in_the_address_runs_and_is_stored_beside_the_draft() {
     let mut tab = typed(TEXT);
     tab.enter("?text=x%20%3D%20%C3%A4%0AAnn%20reads%20x&lens=versions");
     assert_eq!(&*editor(&tab).text, "x = ä\nAnn reads x");
@@ -348,6 +348,8 @@ fn a_text_in_the_address_runs_and_never_replaces_the_draft() {
         assert_eq!(&*editor(&tab).text, changed);
     }
     tab.send(ExampleMessage::Open);
+    assert_eq!(&*editor(&tab).text, "Cy reads z");
+    tab.send(ExampleMessage::LoadDraft(1));
     assert_eq!(&*editor(&tab).text, TEXT);
     tab.enter("?text=x%20%3D%201%0AAnn%20dances");
     assert_eq!(editor(&tab).error.as_ref().map(|error| error.line), Some(2));

@@ -1,8 +1,8 @@
 //! The first visit: the opening, and what follows it.
 
 use ringside_lab::story::opening::OpeningStage;
-use ringside_viewer::guide::Mode;
 use ringside_viewer::runs::navigation::RunMessage;
+use ringside_viewer::state::offer::GuideKind;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Effect, Message, Shortcut, TimeMessage};
@@ -58,7 +58,7 @@ fn the_logo_plays_the_opening_again() {
     tab.send(RunMessage::ReplayOpening);
     assert_eq!(
         (tab.model().layout.view, tab.model().leading_mode),
-        (ViewKind::Ring, Some(Mode::Opening))
+        (ViewKind::Ring, Some(GuideKind::Opening))
     );
     tab.wait_until(|model| model.snapshot.opening == Some(OpeningStage::Answered));
     assert_says(tab.caption(), "a stale value");

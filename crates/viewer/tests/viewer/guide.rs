@@ -1,9 +1,10 @@
 //! The guide: the caption that the browser draws in each mode, and the change from one mode to another.
 
-use ringside_viewer::guide::{Mode, ShownCaption};
+use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::modes::lesson::LessonMessage;
 use ringside_viewer::runs::navigation::StoryMessage;
+use ringside_viewer::state::offer::GuideKind;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Shortcut};
 
@@ -82,7 +83,7 @@ fn a_lesson_ends_the_mode_that_was_open() {
         let mut tab = Browser::default().open(fragment);
         tab.send(LessonMessage::Open("stale".to_owned()));
         let model = tab.model();
-        assert_eq!(model.leading_mode, Some(Mode::Lesson), "{fragment}");
+        assert_eq!(model.leading_mode, Some(GuideKind::Lesson), "{fragment}");
         assert!(model.guide.tour_part().is_none() && model.guide.story().is_none(), "{fragment}");
         tab.send(LessonMessage::Close);
         assert_eq!(tab.model().leading_mode, None, "{fragment}");
@@ -95,6 +96,6 @@ fn a_typed_example_gives_back_the_speed_that_a_story_had_changed() {
     tab.send(StoryMessage::Tell);
     assert!(tab.model().speed.is_automatic);
     tab.send(ExampleMessage::Open);
-    assert_eq!(tab.model().leading_mode, Some(Mode::Example));
+    assert_eq!(tab.model().leading_mode, Some(GuideKind::Example));
     assert_eq!(tab.model().speed.encode(), "1");
 }

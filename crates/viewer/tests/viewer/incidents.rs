@@ -142,7 +142,8 @@ fn the_review_is_a_postmortem_and_survives_a_reload() {
     }
 
     tab.reload();
-    assert_eq!(screen(&mut tab).review.expect("a review").still_open, review.still_open);
+    let reloaded = screen(&mut tab).review.expect("a review");
+    assert_eq!((reloaded.steps, reloaded.still_open), (review.steps, review.still_open));
     tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
     assert!(matches!(screen(&mut tab).chart, ViewFrame::Strips(chart) if chart.time.from == 0.0));
     tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));

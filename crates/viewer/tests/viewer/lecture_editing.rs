@@ -4,35 +4,22 @@ use std::rc::Rc;
 
 use ringside_lab::{Command, NodeId};
 use ringside_teaching::lecture::{Lecture, MAX_PARTS};
-use ringside_viewer::modes::lecture::{
-    LectureChange, LectureDialog, LectureMessage, LibraryAction, Slide,
-};
+use ringside_viewer::modes::lecture::{LectureChange, LectureDialog, LectureMessage, Slide};
 use ringside_viewer::state::lecture::Stop;
-use ringside_viewer::state::offer::{GuideKind, Offer};
+use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::storage::StorageKey;
+use ringside_viewer::state::theme::Theme;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{BrowserMessage, Effect, Message};
+use ringside_viewer::{Effect, LayoutMessage, Message};
 
 use crate::harness::{Browser, Tab, assert_says};
+use crate::lecture_storage::listed;
 use crate::lectures::{NEXT, hinted_handoff};
 
 const SECOND: Stop = Stop { part: 0, step: 1 };
 
-fn sizes(tab: &Tab) -> Vec<usize> {
+pub(crate) fn sizes(tab: &Tab) -> Vec<usize> {
     tab.lecture().lecture.parts.iter().map(|part| part.steps.len()).collect()
-}
-
-fn listed(tab: &mut Tab) -> Vec<(String, String)> {
-    tab.send(LectureMessage::ShowList);
-    let Some(LectureDialog::List { lectures, .. }) = tab.model().snapshot.lecture_dialog.clone()
-    else {
-        panic!()
-    };
-    lectures
-        .iter()
-        .filter(|lecture| lecture.is_own)
-        .map(|lecture| (lecture.title.clone(), lecture.source.clone()))
-        .collect()
 }
 
 fn link_of(tab: &mut Tab) -> String {
@@ -78,7 +65,66 @@ fn every_change_is_stored_at_once_and_can_be_undone() {
             (&before, SECOND, false),
             "{change:?}"
         );
+        tab.send(Message::Redo);
+        assert_eq!((sizes(&tab), tab.lecture().is_away), (expected, false), "{change:?}");
     }
+}
+
+#[test]
+fn a_new_part_leaves_her_unrecorded_actions_to_undo_even_after_a_reload() {
+    for reloads in [false, true] {
+        let mut tab = hinted_handoff();
+        tab.send(Command::Crash(NodeId(1)));
+        tab.change(LectureChange::NewPart);
+        if reloads {
+            tab.reload();
+        }
+        tab.send(Message::Undo);
+        assert!(!tab.is_up(NodeId(1)));
+        assert_eq!(sizes(&tab).len(), if reloads { 2 } else { 1 });
+    }
+}
+
+#[test]
+fn typing_in_a_field_is_one_entry_whatever_part_is_selected() {
+    for part in ["?lesson=keys", "?puzzle=old-news", "?lesson=checkout-errors", "?scenario=crash"] {
+        let mut tab = hinted_handoff();
+        tab.change(LectureChange::AddReadyPart(part.to_owned()));
+        for title in ["D", "Dy", "Dyn"] {
+            tab.change(LectureChange::SetTitle(title.to_owned()));
+        }
+        assert!(tab.model().can_undo && tab.model().offers_undo(), "{part}");
+        tab.send(Message::Undo);
+        assert_eq!((&*tab.lecture().lecture.title, tab.lecture().is_away), ("My lecture", false));
+        tab.send(Message::Undo);
+        assert_eq!(sizes(&tab), [4], "{part}");
+    }
+}
+
+#[test]
+fn while_she_presents_undo_stops_at_the_present_step() {
+    let mut tab = hinted_handoff();
+    tab.send(LectureMessage::Present(SECOND));
+    assert!(!tab.model().can_undo);
+    tab.send(Command::Crash(NodeId(1)));
+    tab.press(NEXT);
+    tab.send(Message::Undo);
+    assert!(!tab.is_up(NodeId(1)), "her detour is back");
+    tab.send(Message::Undo);
+    let frame = tab.lecture();
+    assert_eq!((frame.stop, frame.is_away, tab.model().can_undo), (SECOND, false, false));
+}
+
+#[test]
+fn the_light_colours_of_a_handout_end_with_it() {
+    let mut tab = hinted_handoff();
+    tab.send(LayoutMessage::SetTheme(Theme::Dark));
+    tab.send(LectureMessage::BeginHandout);
+    assert_eq!(tab.model().layout.theme, Theme::Light);
+    tab.back();
+    assert_eq!(tab.model().layout.theme, Theme::Dark);
+    tab.forward();
+    assert!(tab.lecture().is_editing && tab.model().layout.theme == Theme::Dark);
 }
 
 #[test]
@@ -177,49 +223,6 @@ fn a_full_lecture_refuses_another_part_and_keeps_the_run() {
 }
 
 #[test]
-fn two_tabs_keep_each_others_lectures_and_a_deleted_one_comes_back() {
-    let mut first = hinted_handoff();
-    let mut second = Tab::first_visit();
-    second.wait_ms(60_000);
-    // The second tab has not heard of the first one's lecture.
-    second.browser.storage = first.browser.storage.clone();
-    second
-        .browser
-        .storage
-        .entry("ringside.lectures")
-        .or_default()
-        .push_str("\nmy.1 {\"format\":2}");
-    second.send(LectureMessage::Library(LibraryAction::New));
-    second.change(LectureChange::SetTitle("Other".to_owned()));
-    first.browser.storage = second.browser.storage.clone();
-    first.change(LectureChange::SetTitle("Dynamo".to_owned()));
-    first.reload();
-    let lectures = listed(&mut first);
-    assert_eq!([&lectures[0].0, &lectures[1].0], ["Dynamo", "Other"]);
-    assert_says(&lectures[2].0, "2 is unknown");
-    first.send(LectureMessage::Library(LibraryAction::Duplicate(lectures[0].1.clone())));
-    first.send(LectureMessage::Library(LibraryAction::Delete(lectures[0].1.clone())));
-    assert_eq!(
-        listed(&mut first).iter().take(2).map(|(title, _)| title).collect::<Vec<_>>(),
-        ["Dynamo (2)", "Other"]
-    );
-    first.send(LectureMessage::UndoChange);
-    assert_eq!(listed(&mut first)[0], lectures[0]);
-}
-
-#[test]
-fn a_lecture_that_the_browser_does_not_store_says_so_and_stays() {
-    let mut tab = hinted_handoff();
-    let stored = tab.browser.storage["ringside.lectures"].clone();
-    tab.add_step("Not stored");
-    tab.deliver(BrowserMessage::NotStored(StorageKey::Lectures));
-    assert_says(tab.notice(), "Save its file");
-    tab.deliver(Message::Stored(StorageKey::Lectures, stored));
-    assert!(tab.model().has_unsaved_work());
-    assert_eq!(sizes(&tab), [5]);
-}
-
-#[test]
 fn a_students_link_has_the_whole_lecture_and_changes_none_of_her_own() {
     let mut teacher = hinted_handoff();
     teacher.change(LectureChange::AddReadyPart("?lesson=keys".to_owned()));
@@ -231,7 +234,7 @@ fn a_students_link_has_the_whole_lecture_and_changes_none_of_her_own() {
         !student.model().layout.is_stage_on && student.caption().starts_with("Three replicas.")
     );
     student.click_read();
-    assert_eq!(student.model().snapshot.offers[0], Offer::BackTo(GuideKind::Lecture));
+    assert_eq!(student.model().snapshot.offers[0], Offer::BackToLecture { is_own: false });
     student.press(NEXT);
     student.press(NEXT);
     student.reload();

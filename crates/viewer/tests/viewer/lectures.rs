@@ -12,7 +12,7 @@ use ringside_viewer::modes::lecture::{
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::lecture::Stop;
-use ringside_viewer::state::offer::{GuideKind, Offer};
+use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Mechanism, Message, Shortcut, ViewFrame};
 
@@ -134,6 +134,32 @@ fn her_words_lead_and_the_app_says_what_happened() {
 }
 
 #[test]
+fn the_back_key_enters_a_ready_part_at_its_last_step_and_leaves_it_at_its_first() {
+    let example = "?text=x%20%3D%20old%0AAnn%20writes%20x%20%3D%20new%0ABen%20reads%20x%20%3F";
+    let tours = (1..=10).map(|number| format!("?tour={number}"));
+    let others =
+        ["?scenario=crash", "?lesson=keys", "?puzzle=old-news", example].map(str::to_owned);
+    for address in tours.chain(others) {
+        let mut tab = Tab::with_new_lecture();
+        tab.add_step("");
+        tab.change(LectureChange::AddReadyPart(address.clone()));
+        tab.change(LectureChange::NewPart);
+        tab.send(LectureMessage::Present(Stop::start_of(2)));
+        tab.send(PREVIOUS);
+        tab.wait_ms(3_000);
+        let model = tab.model();
+        assert_eq!((tab.lecture().stop.part, tab.lecture().is_away), (1, false), "{address}");
+        assert!(!model.guide.has_step(true), "{address}");
+        assert_eq!(model.guide.has_step(false), !model.guide.is_in_puzzle(), "{address}");
+        for _ in 0..60 {
+            tab.send(PREVIOUS);
+            tab.wait_ms(200);
+        }
+        assert_eq!(tab.lecture().stop.part, 0, "{address}");
+    }
+}
+
+#[test]
 fn recorded_actions_play_with_the_motions_and_captions_of_live_ones() {
     type Act = fn(&mut Tab);
     let actions: [(ViewKind, Act); 6] = [
@@ -234,7 +260,7 @@ fn every_question_has_one_way_back_and_the_lecture_has_one_address() {
         let snapshot = &tab.model().snapshot;
         assert_eq!(
             snapshot.offers.first(),
-            Some(&Offer::BackTo(GuideKind::MyLecture)),
+            Some(&Offer::BackToLecture { is_own: true }),
             "{question:?}"
         );
         assert!(snapshot.has_filled_offer && snapshot.step_row.is_none());
@@ -375,8 +401,11 @@ fn every_kind_of_ready_part_is_gone_through_and_found_again() {
         [true, true, true, true, false, false, true]
     );
     for part in (0..presses.len()).rev() {
+        tab.send(LectureMessage::GoTo(Stop::start_of(part + 1)));
         tab.press(PREVIOUS);
+        tab.wait_ms(3_000);
         assert_eq!(tab.lecture().stop, Stop::start_of(part));
+        assert!(!tab.model().guide.has_step(true), "part {part} is at its last step");
     }
     for part in [0, 1, 2, 6] {
         tab.send(LectureMessage::GoTo(Stop::start_of(part)));

@@ -32,6 +32,7 @@ mod inspector;
 mod labels;
 mod lecture;
 mod lecture_editing;
+mod lecture_storage;
 mod lectures;
 mod lesson_hands;
 mod lesson_pictures;

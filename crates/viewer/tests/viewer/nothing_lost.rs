@@ -41,14 +41,13 @@ fn finish_replay(tab: &mut Tab) {
 #[test]
 fn an_action_during_a_replay_is_refused_and_share_gives_the_whole_link() {
     let (mut tab, end) = replaying();
-    let actions: [Message; 7] = [
+    let actions: [Message; 6] = [
         Message::Request(Verb::Get),
         Message::SwitchTraffic(false),
         TimeMessage::StepForward.into(),
         TimeMessage::ToEnd.into(),
         Shortcut::ToStart.into(),
         NEXT.into(),
-        Message::Undo,
     ];
     for action in actions {
         tab.send(Message::DismissNotice);
@@ -109,6 +108,75 @@ fn undo_takes_back_a_switch_of_the_branch_and_then_the_action_before() {
     assert_eq!((tab.moment(), tab.model().snapshot.position.branch_names.len()), (branch, 2));
     tab.send(Message::Undo);
     assert_eq!((tab.moment(), tab.model().snapshot.position.branch_names.len()), (rewound, 1));
+}
+
+#[test]
+fn undo_and_redo_work_during_a_replay() {
+    let (mut tab, end) = replaying();
+    tab.send(Message::Undo);
+    finish_replay(&mut tab);
+    assert!(tab.is_up(A));
+    tab.send(Message::Redo);
+    finish_replay(&mut tab);
+    assert_eq!(tab.moment(), end);
+}
+
+#[test]
+fn a_reload_keeps_every_branch() {
+    let mut tab = Tab::quiet();
+    tab.write_at(C, "one");
+    let first = tab.moment();
+    tab.send(Shortcut::ToStart);
+    tab.send(Command::Crash(A));
+    tab.reload();
+    assert!(!tab.is_up(A));
+    tab.send(TimeMessage::SwitchBranch(0));
+    tab.send(TimeMessage::ToEnd);
+    assert_eq!(tab.moment(), first);
+}
+
+#[test]
+fn redo_returns_to_the_moment_of_an_action_until_a_new_action() {
+    let mut tab = Tab::quiet();
+    tab.play_for_ms(1_000);
+    tab.send(Command::Crash(A));
+    let crashed = tab.moment();
+    tab.play_for_ms(1_000);
+    tab.send(Shortcut::ToStart);
+    tab.send(Message::Undo);
+    tab.send(Shortcut::ToStart);
+    tab.send(Message::Redo);
+    assert_eq!(tab.moment(), crashed);
+    tab.send(Message::Undo);
+    tab.send(Command::Crash(C));
+    assert!(!tab.model().can_redo);
+}
+
+#[test]
+fn undo_keeps_a_hundred_entries() {
+    let mut tab = Tab::quiet();
+    (1..=120).for_each(|seed| tab.send(RunMessage::SetSeed(seed)));
+    tab.wait_ms(31_000);
+    tab.reload();
+    (0..120).for_each(|_| tab.send(Message::Undo));
+    assert_eq!(tab.model().scenario.seed, 20);
+}
+
+#[test]
+fn every_changed_text_is_kept() {
+    let edit = |tab: &mut Tab, text: &str| tab.send(ExampleMessage::Edit(text.to_owned(), 1));
+    let mut tab = Browser::default().open("?text=Ann%20reads%20x");
+    edit(&mut tab, "title From a link\nAnn reads x");
+    // She pastes other texts over all of it.
+    for letter in ('a'..='z').chain('A'..='Z') {
+        edit(&mut tab, &format!("# {}", letter.to_string().repeat(20)));
+    }
+    let last = tab.model().snapshot.example.clone().expect("the editor").text.clone();
+    tab.send(ExampleMessage::LoadStarter(1));
+    tab.send(Message::Undo);
+    let frame = tab.model().snapshot.example.clone().expect("the editor");
+    assert_eq!((&frame.text, frame.drafts.len()), (&last, 52));
+    assert_eq!(frame.drafts[51], "My text “From a link”");
 }
 
 #[test]

@@ -189,6 +189,11 @@ fn one_answer_settles_the_doubts_of_a_class() {
     tab.send(answer);
     assert!(class(&mut tab).question.is_none());
     assert_says(class(&mut tab).caption.headline, "2 pass, 0 fail, and 0 need");
+    assert!(tab.model().has_unsaved_work());
+    tab.send(TeachMessage::Saved);
+    assert!(!tab.model().has_unsaved_work());
+    add(&mut tab, "a/zoe/link.txt", &right);
+    assert!(tab.model().has_unsaved_work());
 }
 
 #[test]

@@ -4,17 +4,17 @@ use std::rc::Rc;
 
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, Instant, Scenario};
-use ringside_viewer::guide::Mode;
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::runs::share::ShareMessage;
 use ringside_viewer::runs::url::UrlMessage;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::history::Origin;
 use ringside_viewer::state::language::Language;
+use ringside_viewer::state::offer::GuideKind;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::{
-    BrowserMessage, Effect, FormMessage, HistoryEffect, Message, Shortcut, TimeMessage, ViewFrame,
+    BrowserMessage, Effect, FormMessage, Message, Shortcut, TimeMessage, ViewFrame,
 };
 
 use crate::harness::{B, Browser, C, PAGE, Tab, assert_says, at_ms};
@@ -154,7 +154,7 @@ fn a_pasted_link_is_a_history_entry_and_a_damaged_one_changes_nothing() {
 fn a_damaged_link_at_the_start_opens_the_first_visit() {
     let tab = Browser::default().open("AQxxxx-this-is-no-run");
     assert_says(tab.notice(), "damaged");
-    assert_eq!(tab.model().leading_mode, Some(Mode::Opening));
+    assert_eq!(tab.model().leading_mode, Some(GuideKind::Opening));
     assert_says(Browser::default().open("?scenario=nope").notice(), "no built-in scenario “nope");
 }
 
@@ -179,14 +179,14 @@ fn reset_and_another_scenario_can_be_undone_with_all_branches() {
         (tab.model().snapshot.position.branch_names.len(), tab.model().form.key.as_str()),
         (1, "colour")
     );
-    tab.send(RunMessage::Undo);
+    tab.send(Message::Undo);
     assert_eq!(
         (tab.moment(), tab.notice()),
         (then.clone(), "You are back in the run that you had left.".to_owned())
     );
     tab.open_built_in("partition");
     assert_says(tab.notice(), "You left “A healthy cluster”");
-    tab.send(RunMessage::Undo);
+    tab.send(Message::Undo);
     assert_eq!(tab.moment(), then);
     tab.send(TimeMessage::SwitchBranch(0));
     tab.send(TimeMessage::ToEnd);
@@ -199,9 +199,8 @@ fn undo_works_without_a_history_entry() {
     let then = tab.moment();
     tab.send(RunMessage::Reset);
     tab.deliver(BrowserMessage::UrlRefused);
-    tab.send(RunMessage::Undo);
+    tab.send(Message::Undo);
     assert_eq!(tab.moment(), then);
-    assert!(!tab.effects.contains(&Effect::History(HistoryEffect::Back)));
 }
 
 #[test]

@@ -144,7 +144,7 @@ fn a_search_opens_the_run_that_it_finds_at_its_moment() {
     assert_says(tab.notice(), &format!("Seed {}, at ", tab.model().scenario.seed));
     let outcome = tab.operation().outcome.expect("the read has ended");
     assert_eq!((outcome.at, outcome.versions.len()), (tab.now(), 0));
-    tab.send(RunMessage::Undo);
+    tab.send(Message::Undo);
     assert_eq!(tab.now(), Instant::ZERO);
 }
 

@@ -4,8 +4,8 @@ use ringside_language::{count, text};
 use ringside_viewer::ViewModel;
 use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::modes::lecture::{
-    LectureChange, LectureDialog, LectureFrame, LectureMessage, LibraryAction, ListedLecture,
-    ReadyGroup,
+    LectureChange, LectureDialog, LectureFrame, LectureMessage, LibraryAction, ListSection,
+    ListedLecture, ReadyGroup,
 };
 use ringside_viewer::state::lecture::Stop;
 use ringside_viewer::state::notice::NoticeTone;
@@ -22,9 +22,10 @@ use crate::widgets::{Modal, manual_link};
 pub(super) fn dialog(runtime: &Runtime, model: &ViewModel) -> Html {
     let dialog = &model.snapshot.lecture_dialog;
     let (title, content) = match (dialog, &model.snapshot.lecture) {
-        (Some(LectureDialog::List { lectures, can_undo }), _) => {
-            (text!("My lectures"), list(runtime, model, lectures, *can_undo))
+        (Some(LectureDialog::List(lectures)), _) => {
+            (text!("My lectures"), list(runtime, model, lectures))
         }
+        (Some(LectureDialog::SaveFile), _) => (text!("Keep your lecture"), save_file(runtime)),
         (Some(LectureDialog::Parts), Some(frame)) => {
             (text!("The parts of the lecture"), parts(runtime, model, frame))
         }
@@ -55,31 +56,55 @@ fn refusal(model: &ViewModel) -> Html {
     html! { <p class="lecture-refusal" role="alert">{ notice.map(|notice| &notice.text) }</p> }
 }
 
-fn list(runtime: &Runtime, model: &ViewModel, lectures: &[ListedLecture], can_undo: bool) -> Html {
-    let row = |lecture: &ListedLecture| {
-        let action = |label: &'static str, action: fn(String) -> LibraryAction| {
-            let onclick =
-                runtime.send_callback(LectureMessage::Library(action(lecture.source.clone())));
-            html! { <button type="button" class="link" aria-label={format!("{label}: {}", lecture.title)} {onclick}>{ label }</button> }
-        };
-        html! {
-            <li key={lecture.source.clone()}>
-                <span><b>{ &lecture.title }</b>{ " " }<small>{ lecture.part_count.map(|parts| count!(parts as u64, "# part", "# parts")) }</small></span>
-                if !lecture.is_own || lecture.part_count > Some(0) { { action(text!("Present"), LibraryAction::Present) } }
-                if lecture.is_own {
-                    if lecture.part_count.is_some() {
-                        { action(text!("Edit"), LibraryAction::Edit) }
-                        { action(text!("Duplicate" in "a lecture"), LibraryAction::Duplicate) }
-                    }
-                    { action(text!("Delete" in "button"), LibraryAction::Delete) }
-                } else {
-                    { action(text!("Adapt"), LibraryAction::Edit) }
-                }
-            </li>
+fn list_row(runtime: &Runtime, lecture: &ListedLecture) -> Html {
+    let action = |label: &'static str, action: fn(String) -> LibraryAction| {
+        let onclick =
+            runtime.send_callback(LectureMessage::Library(action(lecture.source.clone())));
+        html! { <button type="button" class="link" aria-label={format!("{label}: {}", lecture.title)} {onclick}>{ label }</button> }
+    };
+    // What has happened to a lecture takes the place of the button that was clicked.
+    let state = |words: &'static str| html! { <small class="lecture-state">{ words }</small> };
+    let restore = || action(text!("Restore"), LibraryAction::Restore);
+    let actions = match (lecture.section, lecture.belongs_in) {
+        (_, None) => vec![state(text!("Removed"))],
+        (ListSection::Plans, _) => {
+            vec![
+                action(text!("Present"), LibraryAction::Present),
+                action(text!("Adapt"), LibraryAction::Edit),
+            ]
+        }
+        (ListSection::Own, Some(ListSection::Deleted)) => {
+            vec![restore(), state(text!("Deleted" in "lectures"))]
+        }
+        (ListSection::Deleted, Some(ListSection::Deleted)) => {
+            vec![restore(), action(text!("Remove for good"), LibraryAction::Remove)]
+        }
+        (ListSection::Deleted, _) => vec![state(text!("Restored"))],
+        (ListSection::Own, _) => {
+            let is_readable = lecture.part_count.is_some();
+            let actions = [
+                (lecture.part_count > Some(0))
+                    .then(|| action(text!("Present"), LibraryAction::Present)),
+                is_readable.then(|| action(text!("Edit"), LibraryAction::Edit)),
+                is_readable
+                    .then(|| action(text!("Duplicate" in "a lecture"), LibraryAction::Duplicate)),
+                Some(action(text!("Delete" in "button"), LibraryAction::Delete)),
+            ];
+            actions.into_iter().flatten().collect()
         }
     };
-    let rows = |is_own| {
-        lectures.iter().filter(|lecture| lecture.is_own == is_own).map(row).collect::<Html>()
+    html! {
+        <li key={lecture.source.clone()}>
+            <span><b>{ &lecture.title }</b>{ " " }<small>{ lecture.part_count.map(|parts| count!(parts as u64, "# part", "# parts")) }</small></span>
+            <div>{ for actions }</div>
+        </li>
+    }
+}
+
+fn list(runtime: &Runtime, model: &ViewModel, lectures: &[ListedLecture]) -> Html {
+    let rows = |section| {
+        let lectures = lectures.iter().filter(|lecture| lecture.section == section);
+        html! { <ul class="lecture-list">{ for lectures.map(|lecture| list_row(runtime, lecture)) }</ul> }
     };
     html! {
         <>
@@ -88,12 +113,15 @@ fn list(runtime: &Runtime, model: &ViewModel, lectures: &[ListedLecture], can_un
             <div class="modal-buttons">
                 { button(runtime, "primary", text!("New lecture"), LectureMessage::Library(LibraryAction::New)) }
                 { open_file_button(runtime, text!("Open a file")) }
-                if can_undo { { button(runtime, "link", text!("Bring back the deleted lecture"), LectureMessage::UndoChange) } }
             </div>
             { refusal(model) }
-            <ul class="lecture-list">{ rows(true) }</ul>
+            { rows(ListSection::Own) }
             <h3>{ text!("Class plans") }</h3>
-            <ul class="lecture-list">{ rows(false) }</ul>
+            { rows(ListSection::Plans) }
+            if lectures.iter().any(|lecture| lecture.section == ListSection::Deleted) {
+                <h3>{ text!("Deleted" in "lectures") }</h3>
+                { rows(ListSection::Deleted) }
+            }
         </>
     }
 }
@@ -161,6 +189,18 @@ fn too_long_for_link(runtime: &Runtime) -> Html {
         <>
             <p>{ text!("This lecture is too long for a link. Pass its file on instead: it opens by a drop on the app.") }</p>
             <div>{ save_button(runtime, "primary") }</div>
+        </>
+    }
+}
+
+fn save_file(runtime: &Runtime) -> Html {
+    html! {
+        <>
+            <p>{ text!("No file has your latest changes, and this browser does not promise to keep them.") }</p>
+            <div class="modal-buttons">
+                { save_button(runtime, "primary") }
+                { button(runtime, "", text!("Close without a file"), LectureMessage::Close) }
+            </div>
         </>
     }
 }

@@ -79,13 +79,19 @@ fn edit_button(runtime: &Runtime, frame: &LectureFrame) -> Html {
 fn save_button(runtime: &Runtime, class: &'static str) -> Html {
     let onclick = runtime.callback(|runtime| {
         if let Some(frame) = &runtime.model().snapshot.lecture {
-            save(runtime, &frame.lecture, ".json", "application/json", &frame.lecture.to_json());
+            let lecture = &frame.lecture;
+            if save(runtime, lecture, ".json", "application/json", &lecture.to_json()) {
+                runtime.send(LectureMessage::Saved);
+            }
         }
     });
     html! { <button type="button" {class} {onclick}>{ text!("Save file") }</button> }
 }
 
-fn save(runtime: &Runtime, lecture: &Lecture, ending: &str, kind: &str, text: &str) {
+/// Saves a file, and returns whether the browser has accepted it.
+fn save(runtime: &Runtime, lecture: &Lecture, ending: &str, kind: &str, text: &str) -> bool {
     let name = files::name_after(&lecture.title, ending);
-    notify_of_download(runtime, &name, files::save_text(&name, kind, text));
+    let is_saved = files::save_text(&name, kind, text);
+    notify_of_download(runtime, &name, is_saved);
+    is_saved
 }

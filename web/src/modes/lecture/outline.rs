@@ -6,7 +6,7 @@ use gloo::utils::document;
 use ringside_language::{count, text};
 use ringside_teaching::lecture::{LecturePart, LectureStep, MAX_TITLE};
 use ringside_viewer::modes::lecture::{
-    LectureChange, LectureFrame, LectureMessage, default_title, kind_of_part,
+    Keeping, LectureChange, LectureFrame, LectureMessage, default_title, kind_of_part,
 };
 use ringside_viewer::state::lecture::Stop;
 use web_sys::HtmlInputElement;
@@ -45,6 +45,7 @@ pub(super) fn Outline(OutlineProps { frame, is_typing_example }: &OutlineProps) 
         }
     });
     let change = LectureMessage::Change;
+    let is_outdated = frame.keeping.is_outdated();
     let parts = lecture
         .parts
         .iter()
@@ -53,18 +54,19 @@ pub(super) fn Outline(OutlineProps { frame, is_typing_example }: &OutlineProps) 
     html! {
         <aside class="outline" aria-label={text!("My lecture")}>
             <div class="outline-row">
-                <input type="text" value={lecture.title.clone()} maxlength={MAX_TITLE.to_string()} aria-label={text!("Title of the lecture")}
+                <input type="text" value={lecture.title.clone()} maxlength={MAX_TITLE.to_string()} aria-label={text!("Title of the lecture")} disabled={is_outdated}
                     oninput={on_typing(&runtime, LectureChange::SetTitle)} />
                 <button type="button" class="icon-button" aria-label={text!("Close the outline")} title={text!("Close the outline")}
                     onclick={runtime.send_callback(LectureMessage::Close)}>{ icon(Picture::Close) }</button>
             </div>
             <div class="outline-actions">
-                <button type="button" class="primary" aria-keyshortcuts="Alt+A A" title={text!("Add this moment to the lecture (A)")}
+                <button type="button" class={(!is_outdated).then_some("primary")} disabled={is_outdated} aria-keyshortcuts="Alt+A A" title={text!("Add this moment to the lecture (A)")}
                     onclick={runtime.send_callback(change(LectureChange::AddStep))}>{ text!("Add step") }</button>
                 <button type="button" disabled={lecture.parts.is_empty()}
                     onclick={runtime.send_callback(LectureMessage::Present(Stop::default()))}>{ text!("Present") }</button>
             </div>
-            <div class="outline-parts">
+            if is_outdated { { keeping(&runtime, frame.keeping) } }
+            <div class="outline-parts" inert={is_outdated}>
                 <ol>{ for parts }</ol>
                 if let Some(hint) = hint(frame, *is_typing_example) { <p>{ hint }</p> }
                 <div class="outline-links">
@@ -76,10 +78,24 @@ pub(super) fn Outline(OutlineProps { frame, is_typing_example }: &OutlineProps) 
                 if !lecture.parts.is_empty() { { sharing_buttons(&runtime, &runtime.model(), "link") } }
                 { save_button(&runtime, "link") }
             </div>
-            <p class={frame.is_unstored.then_some("is-unstored")}>
-                { if frame.is_unstored { text!("Not kept: save the file.") } else { text!("Kept in this browser.") } }
-            </p>
+            if !is_outdated { { keeping(&runtime, frame.keeping) } }
         </aside>
+    }
+}
+
+/// Says what the browser's storage has of the lecture.
+fn keeping(runtime: &Runtime, keeping: Keeping) -> Html {
+    let words = match keeping {
+        Keeping::Kept => return html! { <p>{ text!("Kept in this browser.") }</p> },
+        Keeping::Refused => text!("Not kept: save the file."),
+        Keeping::Changed => text!("Another tab has changed this lecture."),
+        Keeping::Deleted => text!("This lecture was deleted in another tab."),
+    };
+    html! {
+        <>
+            <p class="is-unstored" role="alert">{ words }</p>
+            if keeping.is_outdated() { { button(runtime, "primary", text!("Continue here"), LectureMessage::ContinueHere) } }
+        </>
     }
 }
 

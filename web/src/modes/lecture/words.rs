@@ -27,7 +27,12 @@ pub(super) fn on_typing(
 
 /// Renders the caption of the selected step, with a field over its headline. The second window leaves the field out.
 pub(crate) fn lecture_caption(runtime: &Runtime, model: &ViewModel) -> Html {
-    let step = model.snapshot.lecture.as_ref().and_then(|frame| frame.shown_step());
+    let step = model
+        .snapshot
+        .lecture
+        .as_ref()
+        .filter(|frame| !frame.keeping.is_outdated())
+        .and_then(|frame| frame.shown_step());
     let field = match (step, &model.caption) {
         (Some(step), ShownCaption::Picture(caption)) if !step.is_words_only => html! {
             <input type="text" class="words-field" value={step.words.clone()} placeholder={caption.headline.clone()} dir="auto"
@@ -53,7 +58,9 @@ pub(crate) fn lecture_slide(runtime: &Runtime, model: &ViewModel) -> Html {
         Some(Slide::End) => text!("That was “{title}”.", title = frame.lecture.title),
         _ => step.map_or_default(|step| step.words.clone()),
     };
-    let edited = step.filter(|_| frame.is_editing && frame.slide == Some(Slide::Words));
+    let edited = step.filter(|_| {
+        frame.is_editing && !frame.keeping.is_outdated() && frame.slide == Some(Slide::Words)
+    });
     let style = format!(
         "--letters:{};--lines:{}",
         words.chars().count().max(1),

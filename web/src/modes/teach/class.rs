@@ -14,10 +14,15 @@ use crate::widgets::{Choice, Select, manual_link};
 pub(super) fn class(runtime: &Runtime, catalogue: &Catalogue, class: &ClassFrame) -> Html {
     let save = class.csv.clone().map(|csv| {
         let name = format!("grades-{}.csv", class.homework);
+        let runtime = runtime.clone();
         button(
             "primary",
             text!("Save as CSV"),
-            Callback::from(move |_| _ = files::save_text(&name, "text/csv", &csv)),
+            Callback::from(move |_| {
+                if files::save_text(&name, "text/csv", &csv) {
+                    runtime.send(TeachMessage::Saved);
+                }
+            }),
         )
     });
     let stop_label = if class.is_stopped { text!("Continue") } else { text!("Stop") };
@@ -46,7 +51,7 @@ pub(super) fn class(runtime: &Runtime, catalogue: &Catalogue, class: &ClassFrame
                     <progress aria-label={text!("Grade a class")} value={done.to_string()} max={all.max(1).to_string()} />
                     { button("", stop_label, runtime.send_callback(TeachMessage::SetStopped(!class.is_stopped))) }
                 }
-                if class.contents.is_some() { { button("link", text!("Forget this class"), runtime.send_callback(TeachMessage::Clear)) } }
+                if class.contents.is_some() { { button("link", text!("Forget this class"), runtime.callback(forget_class)) } }
                 { save }
             </div>
             if let Some(question) = &class.question {
@@ -67,6 +72,14 @@ pub(super) fn class(runtime: &Runtime, catalogue: &Catalogue, class: &ClassFrame
                 { " " }{ manual_link("teaching/homework.html", text!("How homework works")) }
             </p>
         </>
+    }
+}
+
+/// Forgets the class. It asks first if the grades were not saved.
+fn forget_class(runtime: &Runtime) {
+    let question = text!("The grades of this class are not saved. Forget it anyway?");
+    if !runtime.model().snapshot.has_unsaved_class || gloo::dialogs::confirm(question) {
+        runtime.send(TeachMessage::Clear);
     }
 }
 

@@ -73,6 +73,8 @@ pub(super) fn last_uses(lab: &Lab, key: &Key) -> Vec<LastUse> {
         .records()
         .iter()
         .rev()
+        // The log may drop a request once the traffic has written its key, so the labels do not depend on such a request.
+        .take_while(|record| record.client().is_user() || !record.is_write() || record.key != *key)
         .filter(|record| {
             record.client().is_user()
                 && record.key == *key

@@ -1,7 +1,7 @@
 //! The texts that the user has typed, which the browser stores.
 //!
 //! The *draft* is the text that she typed last. When she begins to change another text, such as a starter or the text of
-//! a link, the draft joins the earlier texts.
+//! a link, or replaces the whole text, the draft joins the earlier texts. None of those is ever dropped.
 
 use ringside_lab::format::shortened;
 use ringside_language::text;
@@ -12,7 +12,8 @@ use crate::state::storage::{Storage, StorageKey};
 /// Separates stored texts. A normalized text never contains this character.
 const SEPARATOR: &str = "\0";
 
-const MAX_EARLIER_TEXTS: usize = 30;
+/// The length of a word or two.
+const MAX_ERASED_BYTES: usize = 10;
 
 /// The number of characters by which an earlier text is listed.
 const NAME_LENGTH: usize = 32;
@@ -32,10 +33,10 @@ impl Draft {
     /// Stores this draft, which the user has made by changing the text `before`.
     pub(super) fn store(&self, session: &mut Session, before: &str) {
         let storage = &session.environment.storage;
-        if let Some(replaced) = Self::read(storage).filter(|draft| draft.text != before) {
+        let is_left = |draft: &Self| draft.text != before || replaces_most(before, &self.text);
+        if let Some(replaced) = Self::read(storage).filter(is_left) {
             let mut texts = vec![replaced.text.as_str()];
             texts.extend(earlier_texts(storage).filter(|text| *text != replaced.text));
-            texts.truncate(MAX_EARLIER_TEXTS);
             session.save_in_browser(StorageKey::EarlierExamples, &texts.join(SEPARATOR));
         }
         session
@@ -52,6 +53,15 @@ impl Draft {
         });
         last.into_iter().chain(earlier).filter(|(_, draft)| draft.text != shown).collect()
     }
+}
+
+/// Whether one change has removed most of a text, as pasting over all of it does. Deleting a few letters never counts.
+fn replaces_most(before: &str, after: &str) -> bool {
+    let is_same = |(one, other): &(u8, u8)| one == other;
+    let beginning = before.bytes().zip(after.bytes()).take_while(is_same).count();
+    let end = before.bytes().rev().zip(after.bytes().rev()).take_while(is_same).count();
+    let removed = before.len() - (beginning + end).min(before.len()).min(after.len());
+    removed > MAX_ERASED_BYTES && 2 * removed >= before.len()
 }
 
 /// Lists the texts that the user has typed, the latest first.

@@ -314,6 +314,12 @@ impl LinePlayer {
         }
     }
 
+    /// Seeks to the end of the last line, with all answers revealed.
+    pub(super) fn go_to_end(&mut self, session: &mut Session) {
+        self.revealed_starts = self.steps.iter().map(|step| step.start).collect();
+        self.move_to(session, self.steps.last().map_or(0, |step| step.line));
+    }
+
     /// Seeks to the end of the previous line, and hides the answer of the current line again.
     pub(super) fn previous(&mut self, session: &mut Session) {
         let Some(start) = self.current_step().map(|step| step.start) else { return };

@@ -48,7 +48,7 @@ use crate::model::{Feature, Snapshot};
 use crate::runs::navigation::open_with_undo;
 use crate::runs::navigation::sharing::copy_fragment;
 use crate::runs::url::puzzle_fragment;
-use crate::session::{Run, Session};
+use crate::session::{EntryKind, Run, Session};
 use crate::state::history::Origin;
 use crate::state::layout::SidePanel;
 use crate::state::notice::Notice;
@@ -68,15 +68,12 @@ pub struct Editor {
     error: Option<ExampleError>,
     /// The last valid text, or `None` while the editor is closed.
     last_valid_text: Option<ParsedText>,
-    /// Whether the text came from `#?text=`. Changes to such a text stay in the address, and never replace the draft.
-    is_linked: bool,
 }
 
 impl Editor {
     /// Prepares the app for the editor. If the editor was closed, this opens an empty, paused run as a new entry in the
     /// browser's history. The caller then sets the text.
     fn prepare_session(&mut self, session: &mut Session, title: &str) {
-        self.is_linked = false;
         title.clone_into(&mut self.default_title);
         session.layout.dialog = None;
         if session.guide.example().is_none() {
@@ -97,9 +94,8 @@ impl Editor {
         }
     }
 
-    /// Shows a text whose changes become the draft.
+    /// Shows a starter or one of the user's texts.
     fn load_own_text(&mut self, session: &mut Session, text: &str) {
-        self.is_linked = false;
         text!("My example").clone_into(&mut self.default_title);
         self.load_text(session, text);
     }
@@ -183,8 +179,6 @@ impl Editor {
             }
             return;
         }
-        self.is_linked =
-            scenario.title == linked_title() || (self.is_linked && self.text == parsed.text);
         self.text = parsed.text.clone();
         self.revision += 1;
         self.error = None;
@@ -234,8 +228,7 @@ impl Editor {
     }
 
     fn open_linked_text(&mut self, session: &mut Session, text: &str, view: Option<ViewKind>) {
-        linked_title().clone_into(&mut self.default_title);
-        self.is_linked = true;
+        text!("Example from a link").clone_into(&mut self.default_title);
         self.last_valid_text = None;
         self.load_text(session, text);
         if let (Some(view), Some(Content::Example(_))) = (view, self.content()) {
@@ -290,11 +283,9 @@ impl Editor {
         if self.error.is_none() {
             self.move_to(session, line);
         }
-        if !self.is_linked {
-            let valid_text = self.last_valid_text.as_ref().map(|parsed| parsed.text.to_string());
-            Draft { valid_text: valid_text.unwrap_or_default(), text: self.text.to_string() }
-                .store(session, &before);
-        }
+        let valid_text = self.last_valid_text.as_ref().map(|parsed| parsed.text.to_string());
+        Draft { valid_text: valid_text.unwrap_or_default(), text: self.text.to_string() }
+            .store(session, &before);
     }
 
     fn set_presenting(&mut self, session: &mut Session, is_presenting: bool) {
@@ -321,11 +312,6 @@ impl Editor {
     }
 }
 
-/// Returns the title of a text from `#?text=`, by which a reload recognises it.
-fn linked_title() -> &'static str {
-    text!("Example from a link")
-}
-
 /// Whether a stored run has a write whose key and value are swapped. A link from an earlier version can have such a run
 /// for the line `Ann writes 5 to x`.
 fn has_swapped_write(stored: &Scenario, compiled: &Scenario) -> bool {
@@ -345,11 +331,12 @@ fn writes(scenario: &Scenario) -> Vec<(&str, &str)> {
     writes.collect()
 }
 
-/// Replaces the run without adding an entry to the browser's history.
+/// Replaces the run without adding an entry to the browser's history or to the undo stack.
 fn replace_run(session: &mut Session, scenario: Scenario) {
     let Ok(lab) = Lab::open(scenario) else {
         unreachable!("an example's scenario was validated when it was compiled")
     };
+    session.undo.skip_entry();
     session.replace_run(Run::new(lab, Origin::Own), None);
 }
 
@@ -375,9 +362,11 @@ impl Feature for Editor {
             // The remaining messages are ignored while the editor is closed.
             _ if session.guide.example().is_none() => {}
             ExampleMessage::LoadStarter(index) => {
+                session.record_action(EntryKind::Run);
                 self.load_own_text(session, STARTERS[index.min(STARTERS.len() - 1)].text);
             }
             ExampleMessage::LoadDraft(index) => {
+                session.record_action(EntryKind::Run);
                 let others = Draft::others(&session.environment.storage, &self.text);
                 self.load_draft(session, others.into_iter().nth(index).map(|(_, draft)| draft));
             }
@@ -409,6 +398,10 @@ impl Feature for Editor {
             ExampleMessage::Present(is_presenting) => self.set_presenting(session, is_presenting),
             ExampleMessage::Next => self.step(session, true),
             ExampleMessage::Previous => self.step(session, false),
+            ExampleMessage::Last => match self.content() {
+                Some(Content::Example(player)) => player.go_to_end(session),
+                _ => self.step(session, true),
+            },
             ExampleMessage::CopyPuzzleLink => {
                 copy_fragment(session, puzzle_fragment(session, puzzle_address::OWN));
             }

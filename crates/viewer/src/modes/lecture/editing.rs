@@ -1,6 +1,6 @@
 //! The changes of a lecture, and how they are undone.
 
-use std::mem::{Discriminant, discriminant};
+use std::mem::discriminant;
 use std::rc::Rc;
 
 use ringside_lab::Duration;
@@ -8,33 +8,21 @@ use ringside_lab::format::capitalised;
 use ringside_language::{count, text};
 use ringside_teaching::lecture::{Lecture, LecturePart, LectureStep, MAX_WORDS};
 
-use super::library;
 use super::open::{OpenLecture, Shown, mode_of, stop_of};
 use super::ready::{address_of_example, part_for};
 use super::step::{StepRun, record, view_at};
-use crate::message::LectureChange;
+use super::stored;
+use crate::message::{Direction, LectureChange};
 use crate::runs::navigation::lectures::{open_blank_run, open_in_place};
 use crate::runs::navigation::links::Link;
-use crate::runs::navigation::reset_run_and_form;
-use crate::session::Session;
+use crate::runs::navigation::{reset_run_and_form, restore_state};
+use crate::session::{Entry, EntryKind, Session};
 use crate::state::lecture::{LectureMode, Stop};
-use crate::state::notice::{Notice, NoticeAction};
+use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
-
-const MAX_EDITS: usize = 50;
 
 /// A step with traffic beyond this time is slow to open.
 const SLOW_AFTER: Duration = Duration::from_secs(300);
-
-/// The state before a change.
-pub(super) struct Edit {
-    lecture: Rc<Lecture>,
-    stop: Stop,
-    was_at_step: bool,
-    /// The number of the user's actions in the run, which tells whether a later one is undone first.
-    pub(super) action_count: usize,
-    kind: Discriminant<LectureChange>,
-}
 
 /// A changed lecture that has not been stored yet.
 struct Draft {
@@ -47,7 +35,7 @@ struct Draft {
 impl OpenLecture {
     /// Changes and stores the lecture. Returns whether it has changed.
     pub(super) fn change(&mut self, session: &mut Session, change: LectureChange) -> bool {
-        if mode_of(session) != LectureMode::Editing {
+        if mode_of(session) != LectureMode::Editing || self.keeping(session).is_outdated() {
             return false;
         }
         let typed_example =
@@ -61,26 +49,20 @@ impl OpenLecture {
             .as_ref()
             .map(|_| text!("Your example is added as a part, with all its lines.").to_owned());
         let change = typed_example.map_or(change, LectureChange::AddReadyPart);
-        let edit = Edit {
-            lecture: self.lecture.clone(),
-            stop: stop_of(session),
-            was_at_step: !self.is_away(session),
-            action_count: session.run.undo_points.len(),
-            kind: discriminant(&change),
+        let entry = Entry {
+            state: session.leave_state(),
+            kind: EntryKind::Lecture(self.lecture.clone(), discriminant(&change)),
         };
-        let is_typing = matches!(
-            change,
-            LectureChange::SetTitle(_)
-                | LectureChange::SetPartTitle(_)
-                | LectureChange::SetWords(_)
-        );
+        // That entry also leads back to a run that the change replaces.
+        session.undo.skip_entry();
+        let has_entry = continues_typing(session, &change);
         let opens_stop = match change {
             LectureChange::AddReadyPart(_) | LectureChange::RecordAgain => true,
-            LectureChange::DeleteStep | LectureChange::DeletePart => edit.was_at_step,
+            LectureChange::DeleteStep | LectureChange::DeletePart => !self.is_away(session),
             _ => false,
         };
         let is_recorded = matches!(change, LectureChange::AddStep | LectureChange::NewPart);
-        let mut draft = Draft { lecture: (*self.lecture).clone(), stop: edit.stop, remark };
+        let mut draft = Draft { lecture: (*self.lecture).clone(), stop: stop_of(session), remark };
         let result = self.apply(session, &mut draft, change);
         if let Err(notice) =
             result.and_then(|()| draft.lecture.check().map_err(|error| refusal(&error.reason)))
@@ -89,17 +71,10 @@ impl OpenLecture {
             return false;
         }
         session.dismiss_action_notice();
-        if !(is_typing
-            && self
-                .edits
-                .last()
-                .is_some_and(|last| last.kind == edit.kind && last.stop == edit.stop))
-        {
-            self.edits.push(edit);
-            self.edits.drain(..self.edits.len().saturating_sub(MAX_EDITS));
+        if !has_entry {
+            session.undo.push(entry);
         }
         self.store(session, Rc::new(draft.lecture));
-        session.url_state.previous = None;
         // A step has no guide.
         if opens_stop || (is_recorded && session.guide.place().is_some()) {
             self.go_to(session, draft.stop);
@@ -109,10 +84,7 @@ impl OpenLecture {
         self.is_headline_due |= is_recorded;
         if let Some(remark) = draft.remark {
             // The editor of an example is about to replace the run, which ends any notice.
-            session.post(Notice {
-                action: Some(NoticeAction::UndoLectureChange),
-                ..Notice::info(remark)
-            });
+            session.post(Notice::undoable(remark));
         }
         true
     }
@@ -249,46 +221,56 @@ impl OpenLecture {
     pub(super) fn store_headline(&mut self, session: &mut Session) {
         let mut draft =
             Draft { lecture: (*self.lecture).clone(), stop: stop_of(session), remark: None };
-        if let Some(step) = draft.step().filter(|_| !self.is_away(session)) {
+        if let Some(step) =
+            draft.step().filter(|_| !self.is_away(session) && !self.keeping(session).is_outdated())
+        {
             step.headline.clone_from(&self.headline);
             self.store(session, Rc::new(draft.lecture));
         }
     }
 
-    fn store(&mut self, session: &mut Session, lecture: Rc<Lecture>) {
+    pub(super) fn store(&mut self, session: &mut Session, lecture: Rc<Lecture>) {
         self.stored = lecture.to_line();
         self.lecture = lecture;
-        library::store(session, &self.source, Some(&self.stored));
+        stored::store(session, &self.source, Some(self.stored.clone()));
     }
 
-    /// Takes back the last change or the last action, whichever came later.
-    pub(super) fn undo(&mut self, session: &mut Session) {
-        let has_other_run =
-            session.url_state.previous.as_ref().is_some_and(|previous| previous.is_undoable);
-        if !has_other_run
-            && self
-                .edits
-                .last()
-                .is_some_and(|edit| session.run.undo_points.len() <= edit.action_count)
-        {
-            self.undo_change(session);
-        } else {
-            session.undo();
+    /// Takes back a change of the lecture, or makes it again.
+    pub(super) fn undo(&mut self, session: &mut Session, direction: Direction) {
+        if !session.next_entry(direction).is_some_and(Entry::changes_lecture) {
+            return;
         }
-    }
-
-    pub(super) fn undo_change(&mut self, session: &mut Session) {
-        let Some(edit) = self.edits.pop() else { return };
-        let opens_stop = edit.was_at_step && !self.is_away(session);
-        self.store(session, edit.lecture);
+        let mut lecture = self.lecture.clone();
+        session.undo.swap_lecture(direction, &mut lecture);
+        self.store(session, lecture);
         self.is_headline_due = false;
-        self.select(session, edit.stop);
-        if opens_stop && (self.is_away(session) || matches!(self.shown, Shown::Step(_))) {
-            self.go_to(session, edit.stop);
-            session.url_state.previous = None;
+        let state = session.pass_entry(direction);
+        let present = session.saved_state();
+        if (state.run_id, &state.branches, &state.view.place)
+            == (present.run_id, &present.branches, &present.view.place)
+        {
+            session.return_to_stop(&state);
+            session.apply_view(&state.view);
+        } else {
+            restore_state(session, &state);
         }
-        session.notify(Notice::info(text!("The last change of the lecture is undone.")));
+        session.post(Notice::info(match direction {
+            Direction::Undo => text!("The last change of the lecture is undone."),
+            Direction::Redo => text!("The change of the lecture is back."),
+        }));
     }
+}
+
+/// Whether a change goes on typing in the field of the last entry for Undo.
+fn continues_typing(session: &Session, change: &LectureChange) -> bool {
+    use LectureChange::{SetPartTitle, SetTitle, SetWords};
+    let is_of_field = |last: &Entry| {
+        matches!(last.kind, EntryKind::Lecture(_, kind) if kind == discriminant(change))
+            && last.state.view.lecture == session.lecture
+    };
+    matches!(change, SetTitle(_) | SetPartTitle(_) | SetWords(_))
+        && session.next_entry(Direction::Undo).is_some_and(is_of_field)
+        && session.next_entry(Direction::Redo).is_none()
 }
 
 /// Returns the address of the text in the editor, if that is open.

@@ -9,12 +9,11 @@ use super::open::{OpenLecture, Shown};
 use crate::model::Snapshot;
 use crate::session::Session;
 use crate::state::lecture::{LectureMode, LecturePlace, Stop};
-use crate::state::offer::{GuideKind, Offer};
+use crate::state::offer::Offer;
 use crate::state::step_row::{NextStep, StepRow};
 
 /// The open lecture.
 #[derive(Debug, PartialEq)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct LectureFrame {
     pub lecture: Rc<Lecture>,
     /// The selected or presented step.
@@ -25,10 +24,7 @@ pub struct LectureFrame {
     pub is_editing: bool,
     /// Whether the run is not that of the step.
     pub is_away: bool,
-    /// Whether there is a change to undo.
-    pub can_undo: bool,
-    /// Whether the browser has refused the last change.
-    pub is_unstored: bool,
+    pub keeping: Keeping,
     /// The steps that do not open, or whose run differs from what was recorded.
     pub steps_to_check: Vec<Stop>,
     /// What takes the place of the picture, if anything does.
@@ -37,6 +33,26 @@ pub struct LectureFrame {
     pub row: Option<StepRow>,
     /// The offer that returns to the presented lecture, while the user is away.
     pub way_back: Option<Offer>,
+}
+
+/// What the browser's storage has of one of her own lectures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Keeping {
+    /// The lecture as it is shown.
+    Kept,
+    /// The browser has refused the last change.
+    Refused,
+    /// Another tab has changed it.
+    Changed,
+    /// Another tab has deleted it.
+    Deleted,
+}
+
+impl Keeping {
+    /// Whether this tab has stopped editing, because it would overwrite what another tab has done.
+    pub const fn is_outdated(self) -> bool {
+        matches!(self, Self::Changed | Self::Deleted)
+    }
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -51,11 +67,10 @@ pub enum Slide {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LectureDialog {
-    /// "My lectures". `can_undo` says that a deleted one can be brought back.
-    List {
-        lectures: Rc<Vec<ListedLecture>>,
-        can_undo: bool,
-    },
+    /// "My lectures".
+    List(Rc<[ListedLecture]>),
+    /// The offer to save a file before the outline closes.
+    SaveFile,
     /// The parts of the presented lecture.
     Parts,
     ReadyParts(Rc<Vec<ReadyGroup>>),
@@ -72,13 +87,23 @@ pub enum LectureDialog {
     HandoutDone(Rc<str>),
 }
 
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListedLecture {
     pub source: String,
     pub title: String,
     /// The number of parts of one of her own, unless it cannot be read.
     pub part_count: Option<usize>,
-    pub is_own: bool,
+    /// Where its row stands until the dialog is closed.
+    pub section: ListSection,
+    /// Where it belongs now, or `None` if it was removed for good.
+    pub belongs_in: Option<ListSection>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ListSection {
+    Own,
+    Plans,
+    Deleted,
 }
 
 /// Ready parts of one kind.
@@ -135,26 +160,25 @@ pub(super) fn show(
     {
         row.title.clone_from(&part.title);
     }
-    let guide = if open.is_own() { GuideKind::MyLecture } else { GuideKind::Lecture };
     snapshot.lecture = Some(Rc::new(LectureFrame {
         lecture: open.lecture.clone(),
         stop: place.stop,
         is_own: open.is_own(),
         is_editing,
         is_away,
-        can_undo: is_editing && !open.edits.is_empty(),
-        is_unstored: open.is_own() && session.is_lecture_unstored,
+        keeping: open.keeping(session),
         steps_to_check: steps_to_check(open),
         slide,
         row,
-        way_back: (!is_editing && is_away).then_some(Offer::BackTo(guide)),
+        way_back: (!is_editing && is_away)
+            .then_some(Offer::BackToLecture { is_own: open.is_own() }),
     }));
 }
 
 /// Returns the lecture's row. It keeps the count of a typed example's own row.
 fn row(open: &OpenLecture, session: &Session, stop: Stop, example_row: Option<StepRow>) -> StepRow {
     let part = open.lecture.parts.get(stop.part);
-    let has_own_steps = matches!(&open.shown, Shown::Ready(ready) if ready.has_previous_step(session) || !ready.is_at_beginning(session));
+    let has_own_steps = matches!(open.shown, Shown::Ready(_)) && session.has_step(false);
     let mut row = example_row.unwrap_or(StepRow {
         title: String::new(),
         number: stop.step + 1,

@@ -9,13 +9,11 @@ use super::frame::LectureDialog;
 use super::open::{OpenLecture, Shown, set_mode};
 use super::ready::kind_of_part;
 use crate::model::{Snapshot, ViewFrame};
-use crate::runs::navigation::lectures::open_blank_run;
-use crate::runs::navigation::restore_previous_run;
+use crate::runs::navigation::restore_state;
 use crate::runs::url::save_url;
-use crate::session::{PreviousRun, Session};
+use crate::session::{SavedState, Session};
 use crate::state::layout::Layout;
 use crate::state::lecture::{LectureMode, Stop};
-use crate::state::theme::Theme;
 
 pub(super) struct Handout {
     /// The link to the whole lecture, unless it is too long.
@@ -24,21 +22,18 @@ pub(super) struct Handout {
     stop: Stop,
     /// What the last snapshot says about that stop.
     entry: HandoutEntry,
-    left_run: Option<Box<PreviousRun>>,
+    left: SavedState,
     left_layout: Layout,
 }
 
 impl Handout {
     pub(super) fn new(session: &mut Session, open: &mut OpenLecture, url: Option<String>) -> Self {
-        session.complete_seek();
+        open.leave_run(session);
+        let left = session.leave_state();
         save_url(session);
         let left_layout = session.layout;
-        open_blank_run(session);
-        let left_run = session.url_state.previous.take();
         open.end_play(session);
         set_mode(session, LectureMode::Handout);
-        session.layout.theme = Theme::Light;
-        session.set_stage(false);
         let parts = open
             .lecture
             .parts
@@ -49,13 +44,14 @@ impl Handout {
             parts: parts.collect(),
             stop: Stop::default(),
             entry: HandoutEntry::default(),
-            left_run,
+            left,
             left_layout,
         }
     }
 
     /// Shows the next stop, if it has a picture.
     pub(super) fn show_stop(&mut self, session: &mut Session, open: &mut OpenLecture) {
+        session.undo.skip_entry();
         open.select(session, self.stop);
         if self.has_picture(open) {
             open.go_to(session, self.stop);
@@ -177,14 +173,9 @@ impl Handout {
 
     /// Returns to where the user was.
     pub(super) fn end(self, session: &mut Session) {
-        if let Some(left) = self.left_run {
-            restore_previous_run(
-                session,
-                PreviousRun { is_undoable: false, ..*left },
-                session.url_state.entry,
-            );
-        }
-        session.url_state.previous = None;
+        session.undo.skip_entry();
+        session.lecture.clone_from(&self.left.view.lecture);
+        restore_state(session, &self.left);
         session.layout = self.left_layout;
     }
 }

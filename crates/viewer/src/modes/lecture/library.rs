@@ -1,4 +1,4 @@
-//! The lectures that a browser keeps. The storage has a line for each: its source, a space, and its JSON.
+//! The dialog "My lectures".
 
 use std::rc::Rc;
 
@@ -8,156 +8,109 @@ use ringside_language::text;
 use ringside_planning::file::decode;
 use ringside_teaching::lecture::{Lecture, MAX_TITLE};
 
-use super::frame::{LectureDialog, ListedLecture};
+use super::frame::{ListSection, ListedLecture};
 use super::plans::{self, PLAN_MINUTES};
-use crate::effect::Effect;
+use super::stored::{self, DELETED, add, entries, is_own, load, store};
 use crate::message::LibraryAction;
 use crate::runs::files::refuse_file;
 use crate::runs::navigation::lectures::{enter_lecture, leave_lecture};
 use crate::session::Session;
 use crate::state::lecture::{LectureMode, LecturePlace};
-use crate::state::storage::{Storage, StorageKey, with_line};
+use crate::state::storage::Storage;
 
-const OWN_PREFIX: &str = "my.";
-const PLAN_PREFIX: &str = "plan.";
-
-/// The dialog "My lectures".
-#[derive(Default)]
-pub(super) struct Library {
-    /// The source and the entry of each lecture that was deleted in this tab, the latest last.
-    deleted: Vec<(String, String)>,
-}
-
-pub(super) fn is_own(source: &str) -> bool {
-    source.starts_with(OWN_PREFIX)
-}
-
-fn entries(storage: &Storage) -> impl Iterator<Item = (&str, &str)> {
-    storage
-        .get(StorageKey::Lectures)
-        .unwrap_or_default()
-        .lines()
-        .filter_map(|line| line.split_once(' '))
-}
-
-/// Returns the stored JSON of one of her own lectures.
-pub(super) fn entry<'storage>(storage: &'storage Storage, source: &str) -> Option<&'storage str> {
-    entries(storage).find(|(other, _)| *other == source).map(|(_, json)| json)
-}
-
-pub(super) fn load(storage: &Storage, source: &str) -> Result<Lecture, ScenarioError> {
-    if is_own(source) {
-        let reason =
-            text!("this browser does not have it. To pass a lecture on, use its “Copy link”");
-        return Lecture::parse(
-            entry(storage, source).ok_or_else(|| ScenarioError::new("", reason))?,
-        );
+/// Returns the rows of the dialog. Those that it has `shown` keep their places, so that a second click hits no other lecture.
+pub(super) fn rows(storage: &Storage, shown: &[ListedLecture]) -> Rc<[ListedLecture]> {
+    let mut rows = shown.to_vec();
+    rows.iter_mut().filter(|row| is_own(&row.source)).for_each(|row| row.belongs_in = None);
+    for (source, entry) in entries(storage) {
+        let lecture = Lecture::parse(entry.trim_start_matches(DELETED));
+        let section =
+            if entry.starts_with(DELETED) { ListSection::Deleted } else { ListSection::Own };
+        let row = ListedLecture {
+            source: source.to_owned(),
+            title: lecture.as_ref().map_or_else(
+                |error| text!("Sorry, this lecture can’t be opened: {error}."),
+                |lecture| lecture.title.clone(),
+            ),
+            part_count: lecture.ok().map(|lecture| lecture.parts.len()),
+            section,
+            belongs_in: Some(section),
+        };
+        match rows.iter_mut().find(|shown| shown.source == source) {
+            Some(shown) => *shown = ListedLecture { section: shown.section, ..row },
+            None => rows.push(row),
+        }
     }
-    let minutes = source.strip_prefix(PLAN_PREFIX).and_then(|minutes| minutes.parse().ok());
-    minutes.and_then(plans::plan).map_or_else(|| Lecture::unpack(source), Ok)
-}
-
-/// Stores one lecture's entry, or deletes it for `None`.
-pub(super) fn store(session: &mut Session, source: &str, json: Option<&str>) {
-    let key = StorageKey::Lectures;
-    let storage = &mut session.environment.storage;
-    storage.set(key, with_line(storage.get(key).unwrap_or_default(), source, json));
-    session.is_lecture_unstored = false;
-    session.emit(Effect::StoreLine(key, source.to_owned(), json.map(str::to_owned)));
-}
-
-/// Adds a lecture to her own unless she has an equal one, and returns its source.
-pub(super) fn add(session: &mut Session, lecture: &Lecture) -> String {
-    let json = lecture.to_line();
-    let storage = &session.environment.storage;
-    if let Some((source, _)) = entries(storage).find(|(_, other)| *other == json) {
-        return source.to_owned();
-    }
-    // The date tells it from a lecture that another tab adds.
-    let mut number = session.environment.started_ms + session.now_ms() as u64;
-    while entry(storage, &format!("{OWN_PREFIX}{number}")).is_some() {
-        number += 1;
-    }
-    let source = format!("{OWN_PREFIX}{number}");
-    store(session, &source, Some(&json));
-    source
-}
-
-impl Library {
-    pub(super) fn dialog(&self, session: &Session) -> LectureDialog {
-        let own = entries(&session.environment.storage).map(|(source, json)| {
-            let lecture = Lecture::parse(json);
-            ListedLecture {
-                source: source.to_owned(),
-                title: lecture.as_ref().map_or_else(
-                    |error| text!("Sorry, this lecture can’t be opened: {error}."),
-                    |lecture| lecture.title.clone(),
-                ),
-                part_count: lecture.ok().map(|lecture| lecture.parts.len()),
-                is_own: true,
-            }
-        });
-        let plans = PLAN_MINUTES.map(|minutes| ListedLecture {
-            source: format!("{PLAN_PREFIX}{minutes}"),
+    let plans =
+        PLAN_MINUTES.into_iter().filter(|_| shown.is_empty()).map(|minutes| ListedLecture {
+            source: plans::source(minutes),
             title: plans::title(minutes),
             part_count: None,
-            is_own: false,
+            section: ListSection::Plans,
+            belongs_in: Some(ListSection::Plans),
         });
-        LectureDialog::List {
-            lectures: Rc::new(own.chain(plans).collect()),
-            can_undo: !self.deleted.is_empty(),
-        }
-    }
+    rows.into_iter().chain(plans).collect()
+}
 
-    /// Returns whether the dialog's work is done, because it has opened a lecture or has a refusal to show.
-    pub(super) fn handle(&mut self, session: &mut Session, action: LibraryAction) -> bool {
-        let (source, mode) = match action {
-            LibraryAction::New => (
-                add(session, &Lecture::new(text!("My lecture").to_owned(), Vec::new())),
-                LectureMode::Opening,
-            ),
-            // A lecture that is on its way to a step, but plays nothing, opens that step.
-            LibraryAction::Present(source) => (source, LectureMode::Playing),
-            LibraryAction::Edit(source) => match load(&session.environment.storage, &source) {
-                Ok(lecture) if !is_own(&source) => (add(session, &lecture), LectureMode::Opening),
-                _ => (source, LectureMode::Opening),
-            },
-            LibraryAction::Duplicate(source) => {
-                duplicate(session, &source);
-                return false;
+/// Returns whether the dialog's work is done, because it has opened a lecture or has a refusal to show.
+pub(super) fn handle(session: &mut Session, action: LibraryAction) -> bool {
+    let (source, mode) = match action {
+        LibraryAction::New => {
+            let lecture = Lecture::new(text!("My lecture").to_owned(), Vec::new());
+            (add(session, lecture.to_line()), LectureMode::Opening)
+        }
+        // In this mode, a lecture that plays nothing jumps to its step.
+        LibraryAction::Present(source) => (source, LectureMode::Playing),
+        LibraryAction::Edit(source) => match load(&session.environment.storage, &source) {
+            Ok(lecture) if !is_own(&source) => {
+                (add(session, lecture.to_line()), LectureMode::Opening)
             }
-            LibraryAction::Delete(source) => {
-                self.delete(session, source);
-                return false;
+            _ => (source, LectureMode::Opening),
+        },
+        LibraryAction::OpenFile(name, bytes) => match read_file(&bytes) {
+            Ok(lecture) => {
+                let source = add(session, lecture.to_line());
+                stored::note_file(session, &source, &lecture);
+                (source, LectureMode::Opening)
             }
-            LibraryAction::OpenFile(name, bytes) => match read_file(&bytes) {
-                Ok(lecture) => (add(session, &lecture), LectureMode::Opening),
-                Err(error) => {
-                    refuse_file(session, &name, &error.to_string());
-                    return true;
-                }
-            },
-        };
-        session.set_stage(mode == LectureMode::Playing);
-        enter_lecture(session, LecturePlace { mode, ..LecturePlace::new(source) });
-        true
-    }
-
-    fn delete(&mut self, session: &mut Session, source: String) {
-        let Some(json) = entry(&session.environment.storage, &source).map(str::to_owned) else {
-            return;
-        };
-        if session.lecture.as_ref().is_some_and(|place| place.source == source) {
-            leave_lecture(session);
+            Err(error) => {
+                refuse_file(session, &name, &error.to_string());
+                return true;
+            }
+        },
+        other => {
+            change_list(session, other);
+            return false;
         }
-        store(session, &source, None);
-        self.deleted.push((source, json));
-    }
+    };
+    session.set_stage(mode == LectureMode::Playing);
+    enter_lecture(session, LecturePlace { mode, ..LecturePlace::new(source) });
+    true
+}
 
-    pub(super) fn undo_deletion(&mut self, session: &mut Session) {
-        if let Some((source, json)) = self.deleted.pop() {
-            store(session, &source, Some(&json));
+fn change_list(session: &mut Session, action: LibraryAction) {
+    let storage = &session.environment.storage;
+    match action {
+        LibraryAction::Duplicate(source) => duplicate(session, &source),
+        LibraryAction::Delete(source) => {
+            let entry = stored::json(storage, &source).map(|json| format!("{DELETED}{json}"));
+            if session.lecture.as_ref().is_some_and(|place| place.source == source) {
+                leave_lecture(session);
+            }
+            store(session, &source, entry);
         }
+        LibraryAction::Restore(source) => {
+            let json = stored::json(storage, &source).map(str::to_owned);
+            store(session, &source, json);
+        }
+        // Another tab may have restored it.
+        LibraryAction::Remove(source) if stored::deleted(storage).contains(&source) => {
+            store(session, &source, None);
+        }
+        LibraryAction::RemoveAllDeleted => {
+            stored::deleted(storage).iter().for_each(|source| store(session, source, None));
+        }
+        _ => {}
     }
 }
 
@@ -175,5 +128,5 @@ fn duplicate(session: &mut Session, source: &str) {
             break;
         }
     }
-    add(session, &lecture);
+    add(session, lecture.to_line());
 }

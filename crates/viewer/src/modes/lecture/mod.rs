@@ -15,10 +15,13 @@ mod playing;
 mod presenting;
 mod ready;
 mod step;
+mod stored;
 
 pub use crate::message::{LectureChange, LectureMessage, LibraryAction};
 pub use editing::default_title;
-pub use frame::{LectureDialog, LectureFrame, ListedLecture, ReadyGroup, Slide};
+pub use frame::{
+    Keeping, LectureDialog, LectureFrame, ListSection, ListedLecture, ReadyGroup, Slide,
+};
 pub use plans::{PLAN_MINUTES, plan};
 pub use ready::kind_of_part;
 
@@ -36,13 +39,11 @@ use crate::state::lecture::{LectureMode, LecturePlace};
 use crate::state::notice::Notice;
 use crate::state::view_params::ViewParams;
 use handout::Handout;
-use library::Library;
 use open::OpenLecture;
 
 /// The feature that keeps, edits and presents lectures.
 #[derive(Default)]
 pub struct Lectures {
-    library: Library,
     open: Option<OpenLecture>,
     handout: Option<Handout>,
     dialog: Option<LectureDialog>,
@@ -51,22 +52,29 @@ pub struct Lectures {
 impl Lectures {
     /// Loads the lecture that the session names, and shows its step if that is due.
     fn follow_place(&mut self, session: &mut Session) {
-        let Some(place) = session.lecture.clone() else {
-            self.open = None;
+        let place = session.lecture.clone();
+        if self
+            .open
+            .take_if(|open| place.as_ref().is_none_or(|place| place.source != open.source))
+            .is_some()
+        {
+            session.undo.forget_lecture_changes(session.run.id);
             self.handout = None;
-            self.dialog.take_if(|dialog| !matches!(dialog, LectureDialog::List { .. }));
-            return;
-        };
-        if self.open.as_ref().is_none_or(|open| open.source != place.source) {
-            self.handout = None;
-            self.open = match library::load(&session.environment.storage, &place.source) {
+            self.dialog.take_if(|dialog| !matches!(dialog, LectureDialog::List(_)));
+        }
+        let Some(place) = place else { return };
+        // The browser's history has led back into a handout that was left unfinished.
+        if place.mode == LectureMode::Handout && self.handout.is_none() {
+            open::set_mode(session, LectureMode::Opening);
+        }
+        if self.open.is_none() {
+            self.open = match stored::load(&session.environment.storage, &place.source) {
                 Ok(lecture) => Some(OpenLecture::new(session, place.source, lecture)),
                 Err(error) => {
                     if place.mode == LectureMode::Opening {
                         open_blank_run(session);
                     }
                     session.lecture = None;
-                    session.url_state.previous = None;
                     session.notify(Notice::damaged(text!(
                         "Sorry, this lecture can’t be opened: {error}."
                     )));
@@ -104,8 +112,19 @@ impl Lectures {
                     self.dialog = None;
                 }
             }
-            LectureMessage::UndoChange => open.undo_change(session),
-            LectureMessage::Undo => open.undo(session),
+            LectureMessage::Undo(direction) => open.undo(session, direction),
+            LectureMessage::ContinueHere => open.continue_here(session),
+            LectureMessage::Saved => {
+                if open.is_own() {
+                    stored::note_file(session, &open.source, &open.lecture);
+                }
+                if self.dialog.take() == Some(LectureDialog::SaveFile) {
+                    leave_lecture(session);
+                }
+            }
+            LectureMessage::Close if self.dialog.is_none() && open.needs_file(session) => {
+                self.dialog = Some(LectureDialog::SaveFile);
+            }
             LectureMessage::Next => open.next(session),
             LectureMessage::Previous => open.previous(session),
             other => {
@@ -124,7 +143,8 @@ impl Lectures {
             LectureMessage::Edit => open.edit(session),
             LectureMessage::Close => leave_lecture(session),
             LectureMessage::KeepCopy => {
-                library::add(session, &open.lecture);
+                stored::add(session, open.lecture.to_line());
+                session.emit(Effect::PersistStorage);
                 session.notify(Notice::info(text!("A copy is now under Teach, in “My lectures”.")));
             }
             LectureMessage::CopyLink => match url_of(session, open) {
@@ -168,20 +188,27 @@ impl Feature for Lectures {
 
     fn handle(&mut self, session: &mut Session, message: LectureMessage) {
         self.follow_place(session);
-        let is_list_shown = matches!(self.dialog, Some(LectureDialog::List { .. }));
         match message {
-            LectureMessage::ShowList => self.dialog = Some(self.library.dialog(session)),
+            LectureMessage::ShowList => {
+                let rows = library::rows(&session.environment.storage, &[]);
+                self.dialog = Some(LectureDialog::List(rows));
+            }
             LectureMessage::CloseDialog => {
                 self.end_handout(session);
                 self.dialog = None;
             }
             LectureMessage::Library(action) => {
-                let has_opened = self.library.handle(session, action);
-                self.dialog = (is_list_shown && !has_opened).then(|| self.library.dialog(session));
+                let is_done = library::handle(session, action);
+                self.dialog = match &self.dialog {
+                    Some(LectureDialog::List(shown)) if !is_done => Some(LectureDialog::List(
+                        library::rows(&session.environment.storage, shown),
+                    )),
+                    _ => None,
+                };
             }
-            LectureMessage::UndoChange if is_list_shown => {
-                self.library.undo_deletion(session);
-                self.dialog = Some(self.library.dialog(session));
+            LectureMessage::Stored(lectures) => stored::on_other_tab(session, lectures),
+            LectureMessage::NotStored { source, stored } => {
+                stored::on_refusal(session, source, &stored);
             }
             other => self.handle_in_lecture(session, other),
         }

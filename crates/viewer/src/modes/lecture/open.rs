@@ -6,15 +6,16 @@ use ringside_language::text;
 use ringside_teaching::lecture::{Lecture, LectureStep};
 
 use super::check::Checks;
-use super::editing::Edit;
-use super::library;
+use super::frame::Keeping;
 use super::playing::Play;
 use super::ready::ReadyRun;
 use super::step::StepRun;
+use super::stored;
+use crate::effect::Effect;
 use crate::environment::Deadline;
 use crate::model::Snapshot;
 use crate::runs::navigation::lectures::open_blank_run;
-use crate::session::Session;
+use crate::session::{EntryKind, Session};
 use crate::state::layout::SidePanel;
 use crate::state::lecture::{LectureMode, Stop};
 use crate::state::notice::Notice;
@@ -22,14 +23,12 @@ use crate::state::notice::Notice;
 pub(super) struct OpenLecture {
     pub(super) source: String,
     pub(super) lecture: Rc<Lecture>,
-    /// Its entry in the browser's storage, as this tab has last read or written it.
+    /// Its JSON in the browser's storage, as this tab has last read or written it.
     pub(super) stored: String,
     /// The address of the present step, from which `shown` was read.
     address: String,
     pub(super) shown: Shown,
     pub(super) play: Option<Play>,
-    /// The changes that can be undone, oldest first.
-    pub(super) edits: Vec<Edit>,
     pub(super) checks: Checks,
     /// The app's headline in the last snapshot.
     pub(super) headline: String,
@@ -78,9 +77,12 @@ pub(super) fn set_mode(session: &mut Session, mode: LectureMode) {
 }
 
 impl OpenLecture {
-    pub(super) fn new(session: &Session, source: String, lecture: Lecture) -> Self {
+    pub(super) fn new(session: &mut Session, source: String, lecture: Lecture) -> Self {
+        if stored::is_own(&source) && mode_of(session) != LectureMode::Playing {
+            session.emit(Effect::PersistStorage);
+        }
         Self {
-            stored: library::entry(&session.environment.storage, &source)
+            stored: stored::json(&session.environment.storage, &source)
                 .unwrap_or_default()
                 .to_owned(),
             source,
@@ -88,7 +90,6 @@ impl OpenLecture {
             address: String::new(),
             shown: Shown::Nothing,
             play: None,
-            edits: Vec::new(),
             checks: Checks::default(),
             headline: String::new(),
             is_headline_due: false,
@@ -97,7 +98,39 @@ impl OpenLecture {
     }
 
     pub(super) fn is_own(&self) -> bool {
-        library::is_own(&self.source)
+        stored::is_own(&self.source)
+    }
+
+    pub(super) fn keeping(&self, session: &Session) -> Keeping {
+        let is_refused = session.unstored_lectures.iter().any(|other| other.source == self.source);
+        match stored::entry(&session.environment.storage, &self.source) {
+            _ if !self.is_own() => Keeping::Kept,
+            _ if is_refused => Keeping::Refused,
+            Some(entry) if entry == self.stored => Keeping::Kept,
+            Some(entry) if !entry.starts_with(stored::DELETED) => Keeping::Changed,
+            _ => Keeping::Deleted,
+        }
+    }
+
+    /// Loads what another tab has stored, and restores the lecture if that tab has deleted it.
+    pub(super) fn continue_here(&mut self, session: &mut Session) {
+        let stored = stored::load(&session.environment.storage, &self.source);
+        self.store(session, stored.map_or_else(|_| self.lecture.clone(), Rc::new));
+        self.go_to(session, stop_of(session));
+    }
+
+    /// Whether the outline has changes that no file has, and that the browser may lose.
+    pub(super) fn needs_file(&self, session: &Session) -> bool {
+        let environment = &session.environment;
+        let is_safe = match self.keeping(session) {
+            Keeping::Kept => environment.is_storage_persistent,
+            Keeping::Refused => false,
+            Keeping::Changed | Keeping::Deleted => true,
+        };
+        mode_of(session) == LectureMode::Editing
+            && !is_safe
+            && !self.lecture.parts.is_empty()
+            && !stored::has_file(&environment.storage, &self.source, &self.lecture)
     }
 
     /// Returns the recorded step at a stop, if that is one.
@@ -127,7 +160,7 @@ impl OpenLecture {
     pub(super) fn is_away(&self, session: &Session) -> bool {
         match &self.shown {
             Shown::Nothing | Shown::Broken(_) => {
-                session.run.has_actions() || session.guide.is_in_puzzle()
+                session.run.has_actions || session.guide.is_in_puzzle()
             }
             Shown::Step(step) => self.play.is_none() && !step.is_shown(session),
             Shown::Ready(ready) => ready.is_left(session),
@@ -156,11 +189,22 @@ impl OpenLecture {
         }
     }
 
-    /// Shows a stop without playing. If that leaves the user's own actions behind, Undo brings them back.
+    /// Prepares to leave the shown run. That makes an entry for Undo only if it leaves the user's own actions behind. Returns
+    /// whether it does.
+    pub(super) fn leave_run(&self, session: &mut Session) -> bool {
+        let has_own_actions = session.run.has_actions && self.is_away(session);
+        if has_own_actions {
+            let left = session.leave_state();
+            session.undo.record(left, EntryKind::Run);
+        }
+        session.undo.skip_entry();
+        has_own_actions
+    }
+
+    /// Shows a stop without playing.
     pub(super) fn go_to(&mut self, session: &mut Session, stop: Stop) {
-        let has_own_actions = session.run.has_actions() && self.is_away(session);
+        let has_own_actions = self.leave_run(session);
         let is_editing = mode_of(session) == LectureMode::Editing;
-        let place = session.lecture.clone();
         self.end_play(session);
         self.select(session, stop);
         session.layout.dialog = None;
@@ -172,27 +216,16 @@ impl OpenLecture {
             Shown::Ready(ready) => ready.open(session, mode_of(session) == LectureMode::Handout),
             Shown::Nothing | Shown::Broken(_) => open_blank_run(session),
         }
-        self.edits.iter_mut().for_each(|edit| edit.action_count = 0);
         self.is_headline_due = false;
-        if let Some(previous) = &mut session.url_state.previous {
-            previous.view_params.lecture = place;
-            previous.is_undoable = has_own_actions;
-        }
         if has_own_actions && is_editing {
             session.notify(Notice::undoable(text!("Your last actions were not added as a step.")));
         }
     }
 
-    /// Keeps up with the session, and with another tab that has changed this lecture.
+    /// Keeps up with the session.
     pub(super) fn follow(&mut self, session: &mut Session) {
-        if let Some(entry) = library::entry(&session.environment.storage, &self.source)
-            && entry != self.stored
-            && !session.is_lecture_unstored
-            && let Ok(lecture) = Lecture::parse(entry)
-        {
-            entry.clone_into(&mut self.stored);
-            self.lecture = Rc::new(lecture);
-            self.edits.clear();
+        if self.keeping(session).is_outdated() {
+            session.undo.forget_lecture_changes(session.run.id);
         }
         if self.play.as_ref().is_some_and(|play| play.is_interrupted(session)) {
             self.end_play(session);
@@ -225,9 +258,6 @@ impl OpenLecture {
         self.headline = snapshot.shown_caption().headline;
         self.mistaken_line =
             snapshot.example.as_ref().and_then(|example| Some(example.error.as_ref()?.line));
-        if let Shown::Ready(ready) = &mut self.shown {
-            ready.observe(snapshot);
-        }
     }
 
     pub(super) fn work(&mut self, session: &mut Session, deadline: &Deadline) {
@@ -235,15 +265,19 @@ impl OpenLecture {
             self.store_headline(session);
         }
         self.continue_play(session, deadline);
-        if self.is_busy(session) {
+        if let Shown::Ready(ready) = &mut self.shown {
+            ready.work(session);
+        }
+        if mode_of(session) == LectureMode::Editing && session.playback.is_paused() {
             self.checks.work(&self.lecture, deadline);
         }
     }
 
-    /// Whether there is work for a pause: a headline to store, or steps to check.
+    /// Whether there is work for a pause: a headline to store, steps to check, or the way to a ready part's end.
     pub(super) fn is_busy(&self, session: &Session) -> bool {
-        mode_of(session) == LectureMode::Editing
-            && session.playback.is_paused()
-            && (self.is_headline_due || !self.checks.is_done(&self.lecture))
+        let is_checking = mode_of(session) == LectureMode::Editing
+            && (self.is_headline_due || !self.checks.is_done(&self.lecture));
+        let is_moving = matches!(&self.shown, Shown::Ready(ready) if ready.is_going_to_end);
+        session.playback.is_paused() && (is_checking || is_moving)
     }
 }

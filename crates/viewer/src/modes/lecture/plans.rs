@@ -31,6 +31,17 @@ const PARTS: [(&str, u16); 18] = [
     ("?lesson=merkle", 90),
 ];
 
+const SOURCE_PREFIX: &str = "plan.";
+
+pub(super) fn source(minutes: u16) -> String {
+    format!("{SOURCE_PREFIX}{minutes}")
+}
+
+/// Returns the plan that a source names, if it names one.
+pub(super) fn find(source: &str) -> Option<Lecture> {
+    plan(source.strip_prefix(SOURCE_PREFIX)?.parse().ok()?)
+}
+
 pub(super) fn title(minutes: u16) -> String {
     text!("A class of {minutes} minutes")
 }

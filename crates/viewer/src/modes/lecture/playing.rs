@@ -30,8 +30,7 @@ pub(super) struct Play {
 impl Play {
     /// Starts time in the step's view. The run must stand at a step that `step` continues.
     pub(super) fn begin(session: &mut Session, step: &StepRun) -> Self {
-        session.run.forget_actions();
-        session.url_state.previous = None;
+        session.run.has_actions = false;
         let ViewParams { key, operation, dismissed, .. } = session.view_params();
         session.apply_view(&ViewParams { key, operation, dismissed, ..step.view.clone() });
         let mut coming = step.commands()[session.lab().commands().len()..].iter();
@@ -44,7 +43,7 @@ impl Play {
     /// Whether the user has acted, has gone back in time, or has opened something else.
     pub(super) fn is_interrupted(&self, session: &Session) -> bool {
         !Rc::ptr_eq(&self.scenario, &session.run.scenario)
-            || session.run.has_actions()
+            || session.run.has_actions
             || session.run.timeline.is_in_the_past()
             // Single steps are not held back.
             || session.stop_at.is_some_and(|stop| session.lab().now() > stop)

@@ -9,19 +9,10 @@ use crate::state::lecture::{LectureMode, Stop};
 impl OpenLecture {
     pub(super) fn present(&mut self, session: &mut Session, stop: Stop) {
         if !self.lecture.parts.is_empty() {
-            let was_editing = mode_of(session) == LectureMode::Editing;
+            self.leave_run(session);
             set_mode(session, LectureMode::Presenting);
             session.set_stage(true);
             self.go_to(session, stop);
-            // Undo brings her unrecorded actions back, and so must return to the outline.
-            let left = session
-                .url_state
-                .previous
-                .as_mut()
-                .and_then(|previous| previous.view_params.lecture.as_mut());
-            if let Some(place) = left.filter(|_| was_editing) {
-                place.mode = LectureMode::Editing;
-            }
         }
     }
 
@@ -33,7 +24,6 @@ impl OpenLecture {
         let is_away = self.is_away(session);
         set_mode(session, LectureMode::Editing);
         session.set_stage(false);
-        session.url_state.previous = None;
         if self.play.is_some() || (!is_away && matches!(self.shown, Shown::Nothing)) {
             self.go_to(session, stop_of(session));
         }
@@ -46,7 +36,7 @@ impl OpenLecture {
             return self.come_back(session);
         }
         if let Shown::Ready(ready) = &self.shown
-            && ready.has_next_step(session)
+            && (ready.is_awaited || session.has_step(true))
         {
             return ready.press_remote_key(session, true);
         }
@@ -57,6 +47,7 @@ impl OpenLecture {
                     && !session.environment.reduced_motion
                     && !session.is_replaying() =>
             {
+                session.undo.skip_entry();
                 if !from.is_reached(session) {
                     from.open(session);
                 }
@@ -77,13 +68,14 @@ impl OpenLecture {
         }
         let stop = stop_of(session);
         match &self.shown {
-            Shown::Ready(ready) if ready.has_previous_step(session) => {
+            Shown::Ready(ready) if session.has_step(false) => {
                 ready.press_remote_key(session, false);
             }
-            Shown::Ready(ready) if !ready.is_at_beginning(session) => self.go_to(session, stop),
             _ => {
-                if let Some(previous) = self.neighbour(stop, false) {
-                    self.go_to(session, previous);
+                let Some(previous) = self.neighbour(stop, false) else { return };
+                self.go_to(session, previous);
+                if let Shown::Ready(ready) = &mut self.shown {
+                    ready.is_going_to_end = true;
                 }
             }
         }
@@ -91,6 +83,7 @@ impl OpenLecture {
 
     /// Shows the present step again, or the step at which the user has left a ready part.
     fn come_back(&mut self, session: &mut Session) {
+        self.leave_run(session);
         if !matches!(&self.shown, Shown::Ready(ready) if ready.come_back(session)) {
             self.go_to(session, stop_of(session));
         }

@@ -1,9 +1,7 @@
 //! Ready parts: typed examples, stories, lessons, puzzles, incidents and the parts of the tour.
 
-use std::rc::Rc;
-
 use ringside_lab::format::shortened;
-use ringside_lab::{BUILT_IN, BuiltIn, Lab, Scenario};
+use ringside_lab::{BUILT_IN, BuiltIn, Scenario};
 use ringside_language::{text, translated};
 use ringside_teaching::course::Unit;
 use ringside_teaching::example::normalized;
@@ -14,33 +12,18 @@ use thiserror::Error;
 
 use super::frame::ReadyGroup;
 use super::step::is_same_scenario;
-use crate::guide::{StoryPosition, StoryState, tour_titles};
-use crate::message::{ExampleMessage, RunMessage};
-use crate::model::Snapshot;
+use crate::guide::{StoryPosition, tour_titles};
+use crate::message::{Direction, ExampleMessage, RunMessage};
 use crate::modes::example::own_texts;
-use crate::runs::navigation::lectures::{open_in_place, switch_in_place};
+use crate::runs::navigation::lectures::open_in_place;
 use crate::runs::navigation::links::{FragmentError, Link};
-use crate::runs::navigation::return_to_view;
-use crate::session::{Run, Session};
-use crate::state::history::Origin;
-use crate::state::lesson::{LessonPosition, Section};
-use crate::state::offer::Offer;
-use crate::state::place::{LessonStep, Step, TourStep};
+use crate::runs::navigation::restore_state;
+use crate::session::Session;
+use crate::state::lesson::Section;
+use crate::state::place::{ExampleStep, LessonStep, Step, TourStep};
 use crate::state::puzzle_address;
 use crate::state::storage::Storage;
 use crate::state::view_params::ViewParams;
-
-/// What the address of a ready part opens.
-#[derive(PartialEq)]
-enum Kind {
-    Example(String),
-    Story,
-    Lesson(LessonPosition),
-    Tour(usize),
-    Puzzle(String),
-    /// A run without steps.
-    Run,
-}
 
 /// The reason why a link cannot be a part. Its text completes a sentence.
 #[derive(Debug, Error)]
@@ -53,31 +36,30 @@ pub(super) enum PartError {
     NoPart,
 }
 
-impl Kind {
-    fn of(view: &ViewParams) -> Self {
-        match (view.step(), &view.puzzle, &view.text) {
-            (_, Some(address), _) => Self::Puzzle(address.clone()),
-            (_, _, Some(text)) => Self::Example(normalized(text)),
-            (Some(Step::Lesson(step)), ..) => Self::Lesson(step.position.clone()),
-            (Some(Step::Tour(TourStep { part: Some(part), .. })), ..) => Self::Tour(*part),
-            _ if view.scenario.is_some() && (view.position.is_none() || view.place.is_some()) => {
-                Self::Story
-            }
-            _ => Self::Run,
+/// Returns the step of the guide that an address opens, or `None` for a puzzle or a run without steps.
+fn step_of(view: &ViewParams) -> Option<Step> {
+    match view.step() {
+        _ if view.puzzle.is_some() => None,
+        _ if view.text.is_some() => Some(Step::Example(ExampleStep::at_line(0))),
+        Some(step @ (Step::Lesson(_) | Step::Tour(TourStep { part: Some(_), .. }))) => {
+            Some(step.clone())
         }
+        step => (view.scenario.is_some() && (view.position.is_none() || step.is_some()))
+            .then_some(Step::Story(StoryPosition::Step(0))),
     }
 }
 
 /// Returns a word for what a ready part opens.
 pub fn kind_of_part(part: &LecturePart) -> &'static str {
-    match Kind::of(&ViewParams::parse(&part.address)) {
-        Kind::Example(_) => text!("example"),
-        Kind::Story => text!("story"),
-        Kind::Lesson(position) if INCIDENTS.contains(&&*position.name) => text!("incident"),
-        Kind::Lesson(_) => text!("lesson"),
-        Kind::Tour(_) => text!("tour"),
-        Kind::Puzzle(_) => text!("puzzle"),
-        Kind::Run => text!("run"),
+    let view = ViewParams::parse(&part.address);
+    match step_of(&view) {
+        Some(Step::Example(_)) => text!("example"),
+        Some(Step::Story(_)) => text!("story"),
+        Some(Step::Lesson(step)) if INCIDENTS.contains(&&*step.position.name) => text!("incident"),
+        Some(Step::Lesson(_)) => text!("lesson"),
+        Some(Step::Tour(_) | Step::Opening(_)) => text!("tour"),
+        None if view.puzzle.is_some() => text!("puzzle"),
+        None => text!("run"),
     }
 }
 
@@ -91,29 +73,18 @@ pub(super) fn part_for(link: &str) -> Result<Option<LecturePart>, PartError> {
     if matches!(view.step(), Some(Step::Example(_))) {
         view.text = view.text.or(scenario.example.as_ref().map(|example| example.text.clone()));
     }
-    let mut beginning = ViewParams::default();
+    let mut beginning = ViewParams { puzzle: view.puzzle.clone(), ..ViewParams::default() };
     let mut run = String::new();
-    let title = match Kind::of(&view) {
-        Kind::Run => return Ok(None),
-        Kind::Example(text) => {
-            let title = text
-                .lines()
-                .find_map(|line| line.trim().strip_prefix("title "))
-                .unwrap_or(text!("My example"));
-            let title = title.to_owned();
-            beginning = ViewParams {
-                text: Some(text),
-                view: view.view.filter(|_| view.place.is_none()),
-                ..beginning
-            };
+    let title = match (step_of(&view), view.puzzle) {
+        (Some(Step::Example(_)), _) => {
+            let text = normalized(&view.text.unwrap_or_default());
+            let title = text.lines().find_map(|line| line.trim().strip_prefix("title "));
+            let title = title.unwrap_or(text!("My example")).to_owned();
+            beginning.text = Some(text);
+            beginning.view = view.view.filter(|_| view.place.is_none());
             title
         }
-        Kind::Story => {
-            beginning.scenario = view.scenario;
-            beginning.place = Some(Step::Story(StoryPosition::Step(0)).into());
-            translated(&scenario.title).to_owned()
-        }
-        Kind::Lesson(position) => {
+        (Some(Step::Lesson(LessonStep { position, .. })), _) => {
             let unit = Unit::find(&position.name).ok_or(PartError::LessonFromFile)?;
             let position = position.at(match position.section {
                 _ if unit.is_incident() => Section::Incident("".into()),
@@ -124,19 +95,21 @@ pub(super) fn part_for(link: &str) -> Result<Option<LecturePart>, PartError> {
                 Some(Step::Lesson(LessonStep { position, story: None, question: None }).into());
             unit.title
         }
-        Kind::Tour(part) => {
-            beginning.place = Some(Step::Tour(TourStep::start(Some(part))).into());
-            tour_titles().nth(part).ok_or(PartError::NoPart)?.to_owned()
+        (Some(Step::Tour(TourStep { part, .. })), _) => {
+            beginning.place = Some(Step::Tour(TourStep::start(part)).into());
+            tour_titles().nth(part.unwrap_or_default()).ok_or(PartError::NoPart)?.to_owned()
         }
-        Kind::Puzzle(address) => {
-            beginning.puzzle = Some(address.clone());
-            if address == puzzle_address::OWN {
-                run = lab.link_to_now().map_err(FragmentError::from)?;
-                scenario.title.clone()
-            } else {
-                Unit::find(&address).ok_or(PartError::NoPart)?.title
-            }
+        (Some(step), _) => {
+            beginning.scenario = view.scenario;
+            beginning.place = Some(step.into());
+            translated(&scenario.title).to_owned()
         }
+        (None, Some(address)) if address == puzzle_address::OWN => {
+            run = lab.link_to_now().map_err(FragmentError::from)?;
+            scenario.title.clone()
+        }
+        (None, Some(address)) => Unit::find(&address).ok_or(PartError::NoPart)?.title,
+        (None, None) => return Ok(None),
     };
     let title = shortened(&title, MAX_TITLE - 1);
     Ok(Some(LecturePart { title, address: beginning.append_to(&run), steps: Vec::new() }))
@@ -170,17 +143,16 @@ pub(super) fn catalogue(storage: &Storage) -> Vec<ReadyGroup> {
     ]
 }
 
-/// A ready part that is shown.
+/// A ready part that is shown. Its steps are the guide's.
 pub(super) struct ReadyRun {
     address: String,
-    kind: Kind,
+    /// What that address says.
+    beginning: ViewParams,
     scenario: Scenario,
     /// Whether the part has been opened, but its code has yet to show it.
-    is_awaited: bool,
-    /// The run and the view in which the part has last led.
-    last_step: Option<(Rc<Scenario>, ViewParams)>,
-    /// Whether the example or the lesson's demo had a previous and a next step in the last snapshot.
-    has_steps: [bool; 2],
+    pub(super) is_awaited: bool,
+    /// Whether the part is on its way to its last step, because the user has entered it backwards.
+    pub(super) is_going_to_end: bool,
 }
 
 impl ReadyRun {
@@ -188,16 +160,15 @@ impl ReadyRun {
         let link = Link::read(address)?;
         Ok(Self {
             address: address.to_owned(),
-            kind: Kind::of(&link.view),
             scenario: link.lab.scenario().clone(),
+            beginning: link.view,
             is_awaited: false,
-            last_step: None,
-            has_steps: [false, true],
+            is_going_to_end: false,
         })
     }
 
     pub(super) const fn is_example(&self) -> bool {
-        matches!(self.kind, Kind::Example(_))
+        self.beginning.text.is_some()
     }
 
     /// Opens the part at its beginning. For the handout, an example is opened at its end.
@@ -207,7 +178,7 @@ impl ReadyRun {
         };
         open_in_place(session, link);
         self.is_awaited = self.is_example();
-        self.last_step = None;
+        self.is_going_to_end = false;
         if self.is_example() && is_for_handout {
             session.post(ExampleMessage::MoveTo(u32::MAX));
             session.post(ExampleMessage::ShowAllAnswers(true));
@@ -216,89 +187,49 @@ impl ReadyRun {
         }
     }
 
-    /// Whether the open guide is the part's, even if the user has left it.
+    /// Whether a view of a scenario has the part's guide, even if the user has left that guide.
+    fn is_guide_of(&self, view: &ViewParams, scenario: &Scenario) -> bool {
+        let Some(own) = step_of(&self.beginning) else {
+            return view.puzzle == self.beginning.puzzle
+                && (view.puzzle.is_some() || is_same_scenario(scenario, &self.scenario));
+        };
+        // All stories have steps of one kind, and so have all examples. Their scenarios tell them apart.
+        let has_scenario = match (&own, &scenario.example, &self.beginning.text) {
+            (Step::Story(_), ..) => is_same_scenario(scenario, &self.scenario),
+            (_, Some(example), Some(text)) => {
+                ["", normalized(text).trim()].contains(&example.text.trim())
+            }
+            _ => true,
+        };
+        // A story that an address does not put at a step has none while it is prepared.
+        has_scenario
+            && view.step().map_or(self.beginning.place.is_none() && !self.is_example(), |step| {
+                step.has_guide_of(&own)
+            })
+    }
+
     fn has_guide(&self, session: &Session) -> bool {
-        let guide = &session.guide;
-        let scenario = &session.run.scenario;
-        match &self.kind {
-            Kind::Example(text) => {
-                matches!(guide.place().map(|place| place.step), Some(Step::Example(_)))
-                    && scenario.example.as_ref().is_none_or(|example| {
-                        example.text.trim().is_empty() || example.text.trim() == text.trim()
-                    })
-            }
-            Kind::Story => {
-                guide.standalone_story().is_some() && is_same_scenario(scenario, &self.scenario)
-            }
-            Kind::Lesson(position) => guide.lesson().is_some_and(|open| open.name == position.name),
-            Kind::Tour(part) => guide.tour_part() == Some(*part),
-            Kind::Puzzle(address) => guide.puzzle_address() == Some(address),
-            Kind::Run => is_same_scenario(scenario, &self.scenario) && !session.run.has_actions(),
-        }
+        self.is_guide_of(&session.view_params(), &session.run.scenario)
     }
 
     pub(super) fn is_left(&self, session: &Session) -> bool {
-        !self.is_awaited && (!self.has_guide(session) || session.guide.left_guide().is_some())
+        let has_acted = session.run.has_actions && session.guide.place().is_none();
+        !self.is_awaited
+            && (!self.has_guide(session) || has_acted || session.guide.left_guide().is_some())
     }
 
     pub(super) fn follow(&mut self, session: &Session) {
         self.is_awaited &= !self.has_guide(session);
-        if !self.is_awaited && !self.is_left(session) {
-            self.last_step = Some((session.run.scenario.clone(), session.view_params()));
-        }
     }
 
-    pub(super) fn observe(&mut self, snapshot: &Snapshot) {
-        self.has_steps = match (&snapshot.example, &snapshot.lesson) {
-            (Some(example), _) => {
-                [example.has_steps[0], example.has_steps[1] || example.is_answer_hidden]
-            }
-            (_, Some(lesson)) => [false, !lesson.is_demo_over],
-            _ => [false, true],
-        };
-    }
-
-    pub(super) fn has_next_step(&self, session: &Session) -> bool {
-        let guide = &session.guide;
-        match &self.kind {
-            Kind::Example(_) => self.has_steps[1],
-            Kind::Story => guide
-                .story()
-                .is_some_and(|story| story.prepared().is_none() || story.neighbour(true).is_some()),
-            Kind::Lesson(_) => guide.lesson().is_some_and(|position| {
-                matches!(position.section, Section::Goal | Section::Run(_) | Section::Demo(_))
-                    && self.has_steps[1]
-            }),
-            Kind::Tour(_) => {
-                !matches!(session.first_offer, Some(Offer::TourPart(_) | Offer::EndTour))
-            }
-            Kind::Puzzle(_) | Kind::Run => false,
-        }
-    }
-
-    pub(super) fn has_previous_step(&self, session: &Session) -> bool {
-        match session.guide.place().map(|place| place.step) {
-            Some(Step::Example(_)) => self.has_steps[0],
-            Some(Step::Tour(step)) => step.steps_done > 0,
-            _ => session
-                .guide
-                .story()
-                .is_some_and(|story: &StoryState| story.neighbour(false).is_some()),
-        }
-    }
-
-    /// Whether a part that has no previous step is at its beginning. A lesson can also be at that of a later section.
-    pub(super) fn is_at_beginning(&self, session: &Session) -> bool {
-        match &self.kind {
-            Kind::Lesson(position) => {
-                session.guide.is_in_incident() || session.guide.lesson() == Some(position)
-            }
-            _ => true,
+    pub(super) fn work(&mut self, session: &mut Session) {
+        if self.is_going_to_end && !self.is_awaited {
+            self.is_going_to_end = !self.is_left(session) && !session.approach_last_step();
         }
     }
 
     pub(super) fn press_remote_key(&self, session: &mut Session, forward: bool) {
-        if !self.is_awaited && session.guide.awaited_step().is_none() {
+        if !self.is_awaited && !self.is_going_to_end && session.guide.awaited_step().is_none() {
             session.catch_up();
             session.press_remote_key(forward);
         }
@@ -306,22 +237,17 @@ impl ReadyRun {
 
     /// Returns to the step at which the user has left the part. Returns `false` if the part has to begin again.
     pub(super) fn come_back(&self, session: &mut Session) -> bool {
-        if self.has_guide(session) {
+        if self.has_guide(session) && session.guide.left_guide().is_some() {
             session.post(RunMessage::BackToGuide);
             return true;
         }
-        let Some((scenario, view)) = &self.last_step else { return false };
-        let has_own_run = matches!(
-            view.step(),
-            Some(
-                Step::Story(_) | Step::Example(_) | Step::Lesson(LessonStep { story: Some(_), .. })
-            )
-        );
-        let Some(lab) = Lab::open((**scenario).clone()).ok().filter(|_| has_own_run) else {
-            return false;
-        };
-        switch_in_place(session, Run::new(lab, Origin::Own), None);
-        return_to_view(session, view.clone());
-        true
+        let stop = session.lecture.as_ref().map(|place| place.stop);
+        let states = session.undo.entries(Direction::Undo).map(|entry| &entry.state);
+        let last_step = states
+            .take_while(|state| state.view.lecture.as_ref().map(|place| place.stop) == stop)
+            .filter(|state| state.view.place.as_ref().is_some_and(|place| !place.is_away))
+            .find(|state| self.is_guide_of(&state.view, &state.scenario))
+            .cloned();
+        last_step.inspect(|state| restore_state(session, state)).is_some()
     }
 }

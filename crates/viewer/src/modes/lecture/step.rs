@@ -4,11 +4,11 @@ use ringside_lab::timeline::Timeline;
 use ringside_lab::{Command, Instant, LinkError, Scenario};
 use ringside_teaching::lecture::LectureStep;
 
-use crate::runs::navigation::lectures::switch_in_place;
 use crate::runs::navigation::links::{FragmentError, Link};
 use crate::runs::navigation::return_to_view;
-use crate::session::{Replay, Run, Session};
+use crate::session::{Run, SavedBranch, Session};
 use crate::state::history::Origin;
+use crate::state::timeline_position::RunName;
 use crate::state::view_params::{Position, ViewParams};
 
 pub(super) struct StepRun {
@@ -61,7 +61,7 @@ pub(super) fn is_same_scenario(one: &Scenario, other: &Scenario) -> bool {
 impl StepRun {
     pub(super) fn read(address: &str) -> Result<Self, FragmentError> {
         let Link { lab, moment, view, .. } = Link::read(address)?;
-        let end = Position { at: moment.unwrap_or_default(), entry_count: u64::MAX };
+        let end = Position::end_of(moment.unwrap_or_default());
         Ok(Self {
             start: Timeline::new(lab),
             position: view.position.unwrap_or(end),
@@ -101,22 +101,19 @@ impl StepRun {
             && !session.run.timeline.is_in_the_past()
     }
 
-    /// Shows the step. If the shown run has passed it, that run is rewound, which is quicker than a replay.
+    /// Shows the step. What the shown run has in common with it is not replayed.
     pub(super) fn open(&self, session: &mut Session) {
         session.complete_seek();
-        let Position { at, entry_count } = self.position;
         let mut run = Run::new(self.start.lab().clone(), Origin::Link);
-        let shown = &session.run.timeline;
-        let has_passed = self.has_scenario(&session.run.scenario)
-            && shown.commands().starts_with(self.commands())
-            && at <= shown.furthest();
-        if has_passed {
-            run.timeline = shown.clone();
-            run.timeline.restore_with_commands(self.commands().to_vec(), at, entry_count);
+        if self.has_scenario(&session.run.scenario) {
+            run.timeline = session.run.timeline.clone();
         }
-        let replay =
-            Replay { until: at, position: Some(self.position), then_play: false, skip_from: None };
-        switch_in_place(session, run, (!has_passed).then_some(replay));
+        let position = self.position;
+        let commands = self.commands().into();
+        let branch =
+            SavedBranch { name: RunName::FIRST, commands, furthest: position.at, position };
+        let replay = branch.restore(&mut run.timeline);
+        session.replace_run(run, replay);
         return_to_view(session, self.view.clone());
     }
 
@@ -125,9 +122,8 @@ impl StepRun {
         session.set_playing(false);
         session.process_due_events();
         if !self.is_reached(session) {
-            self.open(session);
-            session.url_state.previous = None;
-            return;
+            session.undo.skip_entry();
+            return self.open(session);
         }
         if let Some(key) = self.view.key.clone().filter(|key| *key != session.selection.key) {
             session.pick_key(key);

@@ -16,6 +16,7 @@ use crate::state::history::Origin;
 use crate::state::layout::{ReviewPage, StalenessChart};
 use crate::state::lesson::Section;
 use crate::state::notice::Notice;
+use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 
 /// The time that passes at one click.
@@ -45,9 +46,11 @@ pub(super) struct IncidentReplays {
 
 impl IncidentReplays {
     /// Starts the replays that are missing.
-    pub(super) fn update(&mut self, lab: &Lab, challenge: &Challenge, is_graded: bool) {
+    pub(super) fn update(&mut self, session: &Session, challenge: &Challenge, is_graded: bool) {
         let Some(diagnosis) = &challenge.diagnosis else { return };
+        let lab = session.lab();
         if self.record.at_takeover.is_none() && self.to_takeover.is_none() {
+            self.record.guesses = stored_guesses(session);
             let untouched =
                 Lab::open(lab.scenario().clone()).expect("the scenario has been opened before");
             self.to_takeover = Some((untouched, Instant::ZERO + challenge.begins_at));
@@ -85,6 +88,28 @@ impl IncidentReplays {
     }
 }
 
+/// Returns the word under which the tab stores the diagnoses of the shown run.
+fn name_of_run(session: &Session) -> String {
+    format!("{}.{}", session.url_state.entry.run_id, session.run.id)
+}
+
+fn store_guesses(session: &mut Session, guesses: &[(Instant, Guess)]) {
+    let word = |(at, guess): &(Instant, Guess)| format!("{}~{}", at.as_us(), guess.encode());
+    let words = guesses.iter().map(word).collect::<Vec<_>>().join(" ");
+    let storage = &session.environment.storage;
+    let stored = storage.with_line(StorageKey::Diagnoses, &name_of_run(session), Some(&words));
+    session.save_in_browser(StorageKey::Diagnoses, &stored);
+}
+
+fn stored_guesses(session: &Session) -> Vec<(Instant, Guess)> {
+    let read = |word: &str| {
+        let (at_us, guess) = word.split_once('~')?;
+        Some((Instant::from_us(at_us.parse().ok()?), Guess::decode(guess)?))
+    };
+    let words = session.environment.storage.line(StorageKey::Diagnoses, &name_of_run(session));
+    words.unwrap_or_default().split(' ').filter_map(read).collect()
+}
+
 /// Executes a command, or lets a stretch of time pass for `None`. A request gets just the time for its answer.
 pub(super) fn take_turn(session: &mut Session, command: Option<Command>) {
     let (Some(challenge), Some(end)) = (session.guide.challenge(), session.guide.time_limit())
@@ -119,6 +144,7 @@ impl Lessons {
             IncidentMessage::Diagnose(guess) if !is_over => {
                 if position.guess() != Some(guess) {
                     self.replays.record.guesses.push((session.lab().now(), guess));
+                    store_guesses(session, &self.replays.record.guesses);
                 }
                 session
                     .guide

@@ -15,6 +15,7 @@ mod progress;
 mod quiz;
 mod resuming;
 mod runs;
+mod sections;
 mod self_paced;
 pub mod worker;
 
@@ -341,17 +342,6 @@ impl Lessons {
             Section::Challenge => self.grade_challenge(session, AfterGrading::ShowGrade),
         }
     }
-
-    /// Goes to the next question of the run, or else to the next run.
-    fn skip(&mut self, session: &mut Session) {
-        let Some((lesson, position)) = self.current_lesson(session) else { return };
-        let (Section::Run(index), Some(quiz)) = (position.section, &mut self.quiz) else { return };
-        match quiz.progress.next_question_step() {
-            _ if quiz.progress.stage.is_some() => {}
-            Some(step) => quiz.skip_to(step),
-            None => self.begin_run(session, &lesson, (index + 1, 0)),
-        }
-    }
 }
 
 /// Keeps the tiles of the views that the course has introduced by this lesson. They are blank while they could answer a question.
@@ -397,6 +387,8 @@ impl Feature for Lessons {
             LessonMessage::OpenFile(file_name, text) => self.open_file(session, &file_name, &text),
             LessonMessage::Close => self.go_to(session, None),
             LessonMessage::Next => self.click_main_button(session),
+            LessonMessage::Previous => self.go_to_previous_section(session),
+            LessonMessage::Last => self.approach_end(session),
             LessonMessage::Pick(choice) => self.apply_to_quiz(Event::Pick(choice)),
             LessonMessage::CountHands(choice, hands) => {
                 self.apply_to_quiz(Event::Count(choice, hands));
@@ -491,7 +483,7 @@ impl Feature for Lessons {
                     session.guide.set_lesson(Some(position.clone()));
                 }
                 self.follow_challenge(session, &lesson, challenge);
-                self.replays.update(session.lab(), challenge, self.grade.is_some());
+                self.replays.update(session, challenge, self.grade.is_some());
             }
             // For anybody but the student who is taking the lesson, a link's run stays at its moment, behind the goal.
             (Section::Run(index), _)

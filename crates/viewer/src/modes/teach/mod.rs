@@ -31,6 +31,8 @@ use class::ClassGrading;
 pub struct Teach {
     catalogue: Catalogue,
     class: ClassGrading,
+    /// Whether a file has the grades as they are now.
+    is_class_saved: bool,
     /// The name and the text of the assignment that was copied last.
     copied: Option<(String, String)>,
     shows_key: bool,
@@ -111,7 +113,10 @@ impl Feature for Teach {
     type Message = TeachMessage;
 
     fn handle(&mut self, session: &mut Session, message: TeachMessage) {
+        self.is_class_saved &=
+            matches!(message, TeachMessage::CopyAssignment(_) | TeachMessage::ShowKey(_));
         match message {
+            TeachMessage::Saved => self.is_class_saved = true,
             TeachMessage::CopyAssignment(name) => match self.catalogue.assignment(&name) {
                 Ok(assignment) => {
                     let text = assignment.instructions(&session.environment.app_url);
@@ -161,14 +166,16 @@ impl Feature for Teach {
         for lesson in session.unlisted_lessons.drain(..) {
             self.catalogue.add_own(lesson);
             self.class.forget_results();
+            self.is_class_saved = false;
             self.worksheet = None;
         }
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
         // A user who changes the language has already been asked.
-        snapshot.has_unsaved_class =
-            !self.class.is_empty() && session.url_state.next_language.is_none();
+        snapshot.has_unsaved_class = !self.class.is_empty()
+            && !self.is_class_saved
+            && session.url_state.next_language.is_none();
         let Some(name) = session.guide.teach_page() else { return };
         let page = match self.catalogue.lesson(name).filter(|lesson| lesson.incident().is_none()) {
             _ if session.guide.is_grading_class() => {

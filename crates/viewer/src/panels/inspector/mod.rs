@@ -72,7 +72,9 @@ fn depart(session: &mut Session, Departure(command): Departure) {
     } else if session.execute_user_command(session.switch_command(Mechanism::Gossip, true)).is_ok()
         && let Err(error) = session.execute(command)
     {
-        session.undo();
+        if let Some(entry) = session.undo.pop() {
+            session.return_to(&entry.state);
+        }
         session.refuse(error.to_string());
     }
     session.report_switches(&before, None);

@@ -7,7 +7,7 @@ use super::links::{Link, show_linked_view};
 use super::switch_run;
 use crate::effect::{Effect, HistoryEffect};
 use crate::runs::url::{fragment, push_url, save_url};
-use crate::session::{Replay, Run, Session};
+use crate::session::{Run, Session};
 use crate::state::history::Origin;
 use crate::state::lecture::LecturePlace;
 use crate::state::view::ViewKind;
@@ -32,25 +32,15 @@ pub(crate) fn leave_lecture(session: &mut Session) {
     save_url(session);
     session.lecture = None;
     session.stop_at = None;
-    session.url_state.previous = None;
     if let Ok(fragment) = fragment(session) {
         push_url(session, fragment);
-    }
-}
-
-/// Shows another run in the lecture's entry. Undo returns to the present one.
-pub(crate) fn switch_in_place(session: &mut Session, run: Run, replay: Option<Replay>) {
-    switch_run(session, run, replay, session.url_state.entry);
-    if let Some(previous) = &mut session.url_state.previous {
-        previous.is_undoable = true;
-        previous.is_reachable_by_back = false;
     }
 }
 
 /// Opens a link in the lecture's entry.
 pub(crate) fn open_in_place(session: &mut Session, link: Link) {
     let replay = link.replay();
-    switch_in_place(session, Run::new(link.lab, link.origin), replay);
+    session.replace_run(Run::new(link.lab, link.origin), replay);
     session.reset_form();
     show_linked_view(session, ViewParams { lecture: None, ..link.view }, replay.is_some());
 }
@@ -60,7 +50,7 @@ pub(crate) fn open_blank_run(session: &mut Session) {
     let Ok(lab) = Lab::open_valid(opening::scenario()) else {
         unreachable!("the scenario of a first visit is valid");
     };
-    switch_in_place(session, Run::new(lab, Origin::Own), None);
+    session.replace_run(Run::new(lab, Origin::Own), None);
     session.guide.set_lesson(None);
     session.reset_form();
     session.advance_past_initial_write();

@@ -6,10 +6,12 @@ use ringside_language::text;
 use thiserror::Error;
 
 use super::sharing::with_student;
-use super::{begin_tour, restore_previous_run, return_to_view, switch_run, tell_story_or_play};
+use super::{
+    begin_tour, leave_entry, restore_state, return_to_view, switch_run, tell_story_or_play,
+};
 use crate::effect::{Effect, HistoryEffect};
-use crate::message::LessonMessage;
-use crate::runs::tab_copy::restore_actions;
+use crate::message::{Direction, LessonMessage};
+use crate::runs::tab_copy::{restore_page, restore_run};
 use crate::session::{Replay, Run, Session};
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
@@ -103,8 +105,9 @@ pub(super) fn start(session: &mut Session, fragment: &str) {
     link.view.student = session.environment.watched_student.take().or(link.view.student);
     session.tag_history_entry();
     let replay = link.replay();
+    session.undo.skip_entry();
     session.replace_run(Run::new(link.lab, origin), replay);
-    restore_actions(session);
+    restore_page(session);
     show_linked_view(session, link.view, replay.is_some());
     // After a reload, the run comes from the tab's storage, and the URL may be older.
     if session.url_state.fragment.as_deref() == Some(fragment) {
@@ -163,10 +166,8 @@ pub(super) fn follow_url(
             }
             return;
         }
-        if let Some(previous) =
-            session.url_state.previous.take_if(|previous| previous.entry.run_id == entry.run_id)
-        {
-            return restore_previous_run(session, *previous, entry);
+        if return_to_entry(session, entry) {
+            return;
         }
     } else if let Some(language) = fragment.as_deref().and_then(Language::from_url)
         && language != session.environment.language
@@ -188,7 +189,7 @@ pub(super) fn follow_url(
             let replay = link.replay();
             switch_run(session, Run::new(link.lab, entry.origin), replay, entry);
             session.tag_history_entry();
-            restore_actions(session);
+            restore_run(session);
             show_linked_view(session, link.view, replay.is_some());
         }
         Err(error) => {
@@ -197,4 +198,20 @@ pub(super) fn follow_url(
             session.notify(Notice::damaged(text));
         }
     }
+}
+
+/// Lets Back act as Undo, and Forward as Redo, if the undo stack has the state in which the entry was left. Returns whether
+/// it has.
+fn return_to_entry(session: &mut Session, entry: HistoryEntry) -> bool {
+    session.undo.forget_lecture_changes(session.run.id);
+    let found = [Direction::Undo, Direction::Redo].into_iter().find_map(|direction| {
+        let mut states = session.undo.entries(direction).map(|entry| &entry.state);
+        Some((direction, states.position(|state| state.left_entry == Some(entry.run_id))?))
+    });
+    let Some((direction, index)) = found else { return false };
+    let left = leave_entry(session, entry);
+    let state = session.undo.travel(direction, index + 1, left);
+    session.lecture.clone_from(&state.view.lecture);
+    restore_state(session, &state);
+    true
 }

@@ -23,9 +23,9 @@ use super::url::{fragment, replace_url, save_url, try_reserve_url_write};
 use crate::effect::{Effect, HistoryEffect};
 use crate::environment::Deadline;
 use crate::format;
-use crate::message::{FeatureMessage, Message};
+use crate::message::{Direction, FeatureMessage, Message};
 use crate::model::Feature;
-use crate::session::{Playback, PreviousRun, Replay, Run, Session};
+use crate::session::{EntryKind, Playback, Replay, Run, SavedState, Session};
 use crate::state::former_run::ClusterSetting;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::notice::Notice;
@@ -33,7 +33,7 @@ use crate::state::place::{ExampleStep, Step};
 use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
 use crate::state::view::{RingPictureKind, ViewKind};
-use crate::state::view_params::{Position, ViewParams};
+use crate::state::view_params::ViewParams;
 use crate::views::cases::spec::CaseMessage;
 use crate::views::versions::spec::VersionsMessage;
 use links::{follow_url, remove_name_from_address, start};
@@ -143,7 +143,13 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
         RunMessage::OpenShortestRun(question, run) => show_shortest_run(session, question, &run),
         RunMessage::OpenPuzzle(address) => open_puzzle(session, address),
         RunMessage::Reset => reset_run_and_form(session),
-        RunMessage::Undo => return_to_previous_run(session),
+        RunMessage::Undo(direction) => {
+            if session.next_entry(direction).is_some_and(|entry| !entry.changes_lecture()) {
+                let state = session.pass_entry(direction);
+                return_to_left_run(session, &state, direction);
+            }
+        }
+        RunMessage::BackToOwnRun => return_to_own_run(session),
         RunMessage::BackToGuide => way_back::return_to_guide(session),
         RunMessage::CutReplay => cut_replay(session),
         RunMessage::CopyLink => copy_link(session),
@@ -211,11 +217,11 @@ fn cut_replay(session: &mut Session) {
     if !session.is_replaying_link() {
         return;
     }
-    let mut run = session.run.clone();
-    run.forget_actions();
-    run.timeline.advance_to(run.timeline.now());
-    let Position { at, entry_count } = run.position();
-    run.timeline.undo_commands(run.timeline.lab().commands().len(), at, entry_count);
+    let mut run = Run { has_actions: false, ..session.run.clone() };
+    let at = run.timeline.now();
+    run.timeline.advance_to(at);
+    let commands = run.timeline.lab().commands().to_vec();
+    run.timeline.rewind_for(&commands, at);
     let view = ViewParams { place: None, operation: None, ..session.view_params() };
     open_run(session, run);
     session.apply_view(&view);
@@ -378,45 +384,36 @@ pub(crate) fn open_lab(session: &mut Session, lab: Lab, origin: Origin) {
 
 fn open_run(session: &mut Session, run: Run) {
     if session.lecture.is_some() {
-        return lectures::switch_in_place(session, run, None);
+        return session.replace_run(run, None);
     }
     session.complete_seek();
     // Save the current run first, so that its history entry is up to date.
     save_url(session);
     let entry = session.next_history_entry(run.origin);
     switch_run(session, run, None, entry);
-    if let Some(previous) = &mut session.url_state.previous {
-        previous.is_undoable = true;
-    }
     match fragment(session) {
         // Browsers limit how often the URL may change, so `try_reserve_url_write` can refuse.
         Ok(fragment) if try_reserve_url_write(session) => {
             session.url_state.fragment = Some(fragment.clone());
             session.emit(Effect::History(HistoryEffect::Push(entry, fragment)));
         }
-        _ => session.url_state.on_write_refused(),
+        _ => session.url_state.mark_outdated(),
     }
 }
 
-/// Shows the run of another history entry, and remembers the previous run.
+/// Shows the run of another history entry.
 fn switch_run(session: &mut Session, run: Run, replay: Option<Replay>, entry: HistoryEntry) {
-    session.complete_seek();
-    let view_params = ViewParams { lecture: session.lecture.clone(), ..session.view_params() };
-    // A lecture belongs to its entry.
-    session.lecture.take_if(|_| entry.run_id != session.url_state.entry.run_id);
-    let form = session.form.clone();
-    let (previous_run, previous_replay) = session.replace_run(run, replay);
-    let previous_entry = std::mem::replace(&mut session.url_state.entry, entry);
-    session.url_state.previous = Some(Box::new(PreviousRun {
-        entry: previous_entry,
-        run: previous_run,
-        replay: previous_replay,
-        view_params,
-        form,
-        is_reachable_by_back: true,
-        is_undoable: false,
-    }));
-    session.url_state.has_warned_of_length = false;
+    let left = leave_entry(session, entry);
+    session.undo.record(left, EntryKind::Run);
+    session.replace_run(run, replay);
+}
+
+/// Goes on in another history entry, and returns the state in which the present one is left. A lecture belongs to its entry.
+fn leave_entry(session: &mut Session, entry: HistoryEntry) -> SavedState {
+    let state = session.leave_state();
+    session.lecture = None;
+    let left = std::mem::replace(&mut session.url_state.entry, entry);
+    SavedState { left_entry: Some(left.run_id), ..state }
 }
 
 /// Shows a view as the user has left it, with her place in its guide and the way back from its case.
@@ -449,33 +446,29 @@ fn restart_untouched_opening(session: &mut Session) {
     }
 }
 
-/// Returns to the run that was open before the current run. If the browser's Back button leads there, this goes
-/// back, so that the history stays consistent. Otherwise it restores the previous run directly.
-fn return_to_previous_run(session: &mut Session) {
-    if !session.url_state.previous.as_ref().is_some_and(|previous| previous.is_undoable) {
-        return;
-    }
-    match session.url_state.previous.take_if(|previous| !previous.is_reachable_by_back) {
-        Some(previous) => restore_previous_run(session, *previous, session.url_state.entry),
-        None if session.url_state.previous.is_some() => {
-            session.emit(Effect::History(HistoryEffect::Back));
-        }
-        None => {}
+/// Returns to the user's own run, for which the shown one stands in.
+fn return_to_own_run(session: &mut Session) {
+    let own_id = session.run.stands_in_for.as_ref().map(|own| own.id);
+    if let Some(state) = session.pass_entries_to(&|state| Some(state.run_id) == own_id) {
+        return_to_left_run(session, &state, Direction::Undo);
     }
 }
 
-/// Shows a previous run in the state in which the user left it.
-pub(crate) fn restore_previous_run(
-    session: &mut Session,
-    previous: PreviousRun,
-    entry: HistoryEntry,
-) {
-    switch_run(session, previous.run, previous.replay, entry);
-    session.form = previous.form;
-    return_to_view(session, previous.view_params);
-    if previous.is_undoable && !session.guide.is_in_puzzle() && !session.is_untouched_demo() {
+fn return_to_left_run(session: &mut Session, state: &SavedState, direction: Direction) {
+    restore_state(session, state);
+    if direction == Direction::Undo && !session.guide.is_in_puzzle() && !session.is_untouched_demo()
+    {
         session.notify(Notice::info(text!("You are back in the run that you had left.")));
     }
+}
+
+/// Shows a saved state with its own run. It neither opens nor closes a lecture.
+pub(crate) fn restore_state(session: &mut Session, state: &SavedState) {
+    session.show_run_of(state);
+    session.url_state.entry.origin = state.origin;
+    session.form = state.form.clone();
+    session.return_to_stop(state);
+    return_to_view(session, ViewParams { lecture: None, ..state.view.clone() });
     // The URL is not updated while time runs, so it may hold an older state than the restored run. Save it now, or
     // a reload would lose the difference.
     save_url(session);

@@ -1,13 +1,15 @@
 //! Changes of the cluster that need a new run. That run keeps all other settings.
 
+use std::rc::Rc;
+
 use ringside_lab::present::{has_own_traffic, present_scenario};
 use ringside_lab::scenario::{Shape, Tokens};
 use ringside_lab::story::opening;
 use ringside_lab::{Duration, Lab, Scenario, ScenarioError};
 use ringside_language::{label, text};
 
-use super::{open_lab, return_to_previous_run};
-use crate::session::Session;
+use super::{open_lab, return_to_own_run};
+use crate::session::{OwnRun, Session};
 use crate::state::former_run::{ClusterSetting, FormerRun};
 use crate::state::history::Origin;
 use crate::state::notice::Notice;
@@ -29,15 +31,13 @@ pub(crate) fn restart_with(
         setting,
         ClusterSetting::Nodes(_) | ClusterSetting::Tokens(_) | ClusterSetting::Weight(..)
     );
-    let previous = session.url_state.previous.as_ref().filter(|previous| previous.is_undoable);
-    let first =
-        previous.filter(|_| is_ring && session.run.is_other_ring && !session.run.has_actions());
-    if first.is_some_and(|first| changed_scenario(first.run.timeline.lab(), None) == scenario) {
-        return_to_previous_run(session);
+    let first = session.run.stands_in_for.clone();
+    let first = first.filter(|own| is_ring && own.settings.is_some() && !session.run.has_actions);
+    if first.as_ref().is_some_and(|first| first.settings.as_deref() == Some(&scenario)) {
+        return_to_own_run(session);
         return Ok(());
     }
-    let keeps_first = first.is_some();
-    let has_actions = !session.lab().commands().is_empty() && !session.is_untouched_demo();
+    let has_commands = !session.lab().commands().is_empty() && !session.is_untouched_demo();
     let notice = describe_restart(session.lab(), &scenario, setting);
 
     // The Traffic switch starts the traffic again, so that it can also give the coordinators back.
@@ -50,15 +50,17 @@ pub(crate) fn restart_with(
     let lab = Lab::open(scenario)?;
     let former = FormerRun::new(session.lab(), setting);
 
-    let first = session.url_state.previous.take_if(|_| keeps_first);
+    if first.is_some() {
+        session.undo.skip_entry();
+    }
+    let own_run = first.or_else(|| {
+        let settings = Some(Rc::new(changed_scenario(session.lab(), None)));
+        (is_ring && has_commands).then_some(OwnRun { id: session.run.id, settings })
+    });
     let layout = session.layout;
     let key = session.selection.key.clone();
     open_lab(session, lab, Origin::Own);
-    if let Some(mut first) = first {
-        first.is_reachable_by_back = false;
-        session.url_state.previous = Some(first);
-    }
-    session.run.is_other_ring = is_ring && (keeps_first || has_actions);
+    session.run.stands_in_for = own_run;
     session.layout = layout;
     session.selection.set_key(key);
     if is_opening {
@@ -67,7 +69,7 @@ pub(crate) fn restart_with(
     if session.lab().workload().on != has_traffic {
         session.switch_traffic(has_traffic);
         session.layout.ring_picture = layout.ring_picture;
-        session.run.forget_actions();
+        session.run.has_actions = false;
     }
     let command_count = session.lab().commands().len();
     session.run.former = former.map(|former| former.until_after(command_count));

@@ -27,6 +27,14 @@ pub(super) fn handle_story(session: &mut Session, message: StoryMessage) {
                 go_to_story_position(session, position, session.is_playing());
             }
         }
+        StoryMessage::Last => {
+            let step_count = session.guide.story().map_or(0, StoryState::step_count);
+            go_to_story_position(session, StoryPosition::Step(step_count.saturating_sub(1)), false);
+            if session.guide.standalone_story().is_some() {
+                session.complete_seek();
+                go_to_story_position(session, StoryPosition::Summary, false);
+            }
+        }
         StoryMessage::Close => {
             cancel_story_plans(session);
             session.close_story();

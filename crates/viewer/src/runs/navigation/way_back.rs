@@ -3,8 +3,9 @@
 use ringside_language::text;
 
 use super::stories::go_to_story_position;
-use super::{open_run, open_tour, reopen_scenario};
-use crate::session::{Session, UndoKind};
+use super::{open_tour, reopen_scenario};
+use crate::message::Direction;
+use crate::session::{EntryKind, Session};
 use crate::state::notice::Notice;
 use crate::state::place::{LessonStep, Place, Step, TourStep};
 
@@ -27,24 +28,23 @@ pub(super) fn return_to_guide(session: &mut Session) {
     }
 }
 
-/// The steps of the tour are the user's own actions, so this undoes her other actions in a copy of the run.
+/// The steps of the tour are the user's own actions, so this returns to the state before her other actions.
 fn return_to_tour(session: &mut Session, step: TourStep) {
-    let place = Place::from(Step::Tour(step));
-    let points = &session.run.undo_points;
-    let Some(index) = points.iter().rposition(|point| point.view.place.as_ref() == Some(&place))
-    else {
+    let place = Some(Place::from(Step::Tour(step)));
+    let states = session.undo.entries(Direction::Undo).map(|entry| &entry.state);
+    let mut states = states.take_while(|state| state.run_id == session.run.id);
+    let state = states.find(|state| state.view.place == place).cloned();
+    drop(states);
+    let Some(state) = state else {
         // The address alone does not say which commands were hers.
         return open_tour(session, step.part.unwrap_or_default());
     };
-    open_run(session, session.run.clone());
-    session.go_to_place(Place { is_away: true, ..place });
-    for point in session.run.undo_points.split_off(index).into_iter().rev() {
-        session.undo_to(point);
-    }
+    session.record_action(EntryKind::Run);
+    session.return_to(&state);
+    session.catch_up();
     session.run.timeline.seek(session.run.timeline.furthest());
     // A request that she had selected in the past is not the step's.
     session.selection.operation = None;
-    session.push_undo_point(UndoKind::OtherRun);
     session.notify(Notice::undoable(if session.lecture.is_some() {
         text!("The lecture continues in the run without your changes.")
     } else {

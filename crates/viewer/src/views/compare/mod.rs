@@ -17,7 +17,7 @@ use ringside_planning::compare::{Answer, QuorumChoice, Survival, Table};
 use crate::effect::Effect;
 use crate::model::{Feature, Snapshot, ViewFrame};
 use crate::runs::navigation::open_scenario;
-use crate::session::Session;
+use crate::session::{OwnRun, Session};
 use crate::state::history::Origin;
 use crate::state::layout::{ChartChooser, ChartSpan, StalenessChart};
 use crate::state::offer::Offer;
@@ -54,8 +54,6 @@ pub struct Compare {
     has_stopped: bool,
     /// The frame that was built from `report`, or `None` if it must be built again.
     frame: Option<Rc<CompareFrame>>,
-    /// The id of the run that a click on a cell has opened.
-    watched_run: Option<u64>,
 }
 
 impl Compare {
@@ -140,20 +138,18 @@ impl Feature for Compare {
             .filter(|frame| frame.table.cell(place.choice, place.situation).is_some());
         let Some(frame) = frame.filter(|_| !session.is_read_only()) else { return };
         // From one cell's run to the next, the way back still leads to the user's own run.
-        let is_watching = self.watched_run == Some(session.url_state.entry.run_id);
-        let own_run =
-            session.url_state.previous.take_if(|previous| is_watching && previous.is_undoable);
+        let watched = watched_from(session).cloned();
+        if watched.is_some() && !session.run.has_actions {
+            session.undo.skip_entry();
+        }
+        let own_run = watched.unwrap_or(OwnRun { id: session.run.id, settings: None });
         if open_scenario(session, frame.table.scenario_of(place), Origin::Own) {
-            self.watched_run = Some(session.url_state.entry.run_id);
+            session.run.stands_in_for = Some(own_run);
             session.layout.show_chart(StalenessChart::OverTime, ChartChooser::Name);
             session.layout.chart_span = ChartSpan::LastMinute;
             session.set_view(ViewKind::Staleness);
             session.speed = session.speed.with_automatic(true);
             session.set_playing(true);
-        }
-        if let Some(mut own_run) = own_run {
-            own_run.is_reachable_by_back = false;
-            session.url_state.previous = Some(own_run);
         }
     }
 
@@ -194,12 +190,15 @@ impl Feature for Compare {
         if session.shows_measured_table() {
             self.show_table(session, snapshot);
         }
-        if self.watched_run == Some(session.url_state.entry.run_id)
-            && session.url_state.previous.as_ref().is_some_and(|previous| previous.is_undoable)
-        {
+        if watched_from(session).is_some() {
             snapshot.replace_offers(session, vec![Offer::BackToOwnRun]);
         }
     }
+}
+
+/// Returns the user's own run, if the shown run is that of a cell.
+fn watched_from(session: &Session) -> Option<&OwnRun> {
+    session.run.stands_in_for.as_ref().filter(|own| own.settings.is_none())
 }
 
 fn send(effects: &mut VecDeque<Effect>, request: &Request) {

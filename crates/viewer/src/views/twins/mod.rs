@@ -171,14 +171,14 @@ impl Twins {
             .filter(|choice| *choice != CompareWith::Run(branches.name().number));
         let compare_with =
             usable_choice.unwrap_or_else(|| CompareWith::Setting(default_setting(timeline)));
-        let companion_of = |other: &Timeline| Companion::from_run(other.clone(), timeline);
         let companion = match compare_with {
             CompareWith::Setting(setting) => {
                 Companion::twin(timeline, setting).map_err(OtherRunError::Setting)
             }
-            CompareWith::Run(number) => {
-                branches.kept(number).map(companion_of).ok_or(OtherRunError::BranchGone { number })
-            }
+            CompareWith::Run(number) => branches
+                .timeline_of(number, timeline)
+                .map(|other| Companion::from_run(other, timeline))
+                .ok_or(OtherRunError::BranchGone { number }),
         };
         Comparison {
             user_choice: session.compare_with,

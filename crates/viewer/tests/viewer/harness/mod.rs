@@ -6,6 +6,7 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use ringside_viewer::modes::lecture::LectureMessage;
 use ringside_viewer::modes::lesson::worker::LessonChecker;
 use ringside_viewer::modes::{example, lesson, puzzle, teach};
 use ringside_viewer::panels::find::worker::Finder;
@@ -17,7 +18,7 @@ use ringside_viewer::runs::url::{UrlMessage, UrlWriter};
 use ringside_viewer::runs::{files, host, share};
 use ringside_viewer::state::history::HistoryEntry;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
-use ringside_viewer::state::storage::Storage;
+use ringside_viewer::state::storage::{Storage, StorageKey, with_line};
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::compare::worker::Comparer;
 use ringside_viewer::views::ring::{all_keys, ranges, takeover};
@@ -45,6 +46,9 @@ const PATIENCE_MS: f64 = 600_000.0;
 pub(crate) struct Browser {
     pub(crate) parameters: String,
     pub(crate) storage: BTreeMap<&'static str, String>,
+    /// The number of bytes that the storage has for lectures, if it is nearly full.
+    pub(crate) room_for_lectures: Option<usize>,
+    pub(crate) refuses_persistence: bool,
     pub(crate) reduced_motion: bool,
     /// The student whose name the tab was opened with.
     pub(crate) watched_student: Option<String>,
@@ -78,8 +82,6 @@ pub(crate) struct Tab {
     pub(crate) viewer: Viewer,
     pub(crate) browser: Browser,
     pub(crate) wants_frame: bool,
-    /// Whether the app has asked for Back, which a browser carries out in a later task.
-    is_going_back: bool,
     /// The running timers, each with the time at which it runs out.
     timers: Vec<(Timer, f64)>,
     /// The parts that are on their way.
@@ -114,7 +116,6 @@ impl Tab {
             viewer: Viewer::new(environment, clock),
             browser,
             wants_frame: false,
-            is_going_back: false,
             timers: Vec::new(),
             loading: Vec::new(),
             workers: Default::default(),
@@ -153,9 +154,6 @@ impl Tab {
             }
             self.carry_out(effect);
         }
-        if std::mem::take(&mut self.is_going_back) {
-            self.back();
-        }
         if !self.browser.has_slow_network && !self.loading.is_empty() {
             self.deliver_part(0);
         }
@@ -174,10 +172,19 @@ impl Tab {
             Effect::LoadPart(part) => self.loading.push(part),
             Effect::History(effect) => self.change_history(effect),
             Effect::Store(key, text) => _ = self.browser.storage.insert(key.name(), text),
-            Effect::StoreLine(key, name, rest) => {
-                let stored = self.browser.storage.entry(key.name()).or_default();
-                *stored =
-                    ringside_viewer::state::storage::with_line(stored, &name, rest.as_deref());
+            Effect::StoreLecture(source, entry) => {
+                let stored = self.browser.storage.entry(StorageKey::Lectures.name()).or_default();
+                let changed = with_line(stored, &source, entry.as_deref());
+                if self.browser.room_for_lectures.is_none_or(|room| changed.len() <= room) {
+                    *stored = changed;
+                } else {
+                    let stored = stored.clone();
+                    self.viewer.handle(LectureMessage::NotStored { source, stored }.into());
+                }
+            }
+            Effect::PersistStorage => {
+                let is_granted = !self.browser.refuses_persistence;
+                self.viewer.handle(BrowserMessage::StoragePersistent(is_granted).into());
             }
             Effect::CopyToClipboard { done, .. } => self.viewer.handle(done.into()),
             Effect::SendToWorker(kind, order) => {
@@ -197,7 +204,6 @@ impl Tab {
                 history[*index] = (Some(entry), Some(fragment));
             }
             HistoryEffect::Push(entry, fragment) => self.push_entry(Some(entry), fragment),
-            HistoryEffect::Back => self.is_going_back = true,
         }
     }
 

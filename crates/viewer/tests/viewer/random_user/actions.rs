@@ -221,7 +221,7 @@ fn changes() -> BoxedStrategy<Action> {
         3 => one_of(switches),
         1 => one_of([Message::AddNode]),
         1 => one_of([true, false].map(Message::SwitchTraffic)),
-        2 => one_of([Message::Undo]),
+        2 => one_of([Message::Undo, Message::Undo, Message::Redo]),
         1 => any::<Index>().prop_map(Action::HoldMessage),
     ]
     .boxed()

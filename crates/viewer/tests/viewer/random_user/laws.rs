@@ -3,8 +3,9 @@
 use ringside_lab::format::short_key;
 use ringside_lab::frame;
 use ringside_lab::{Command, Focus, Instant, Lab, Operation, Person};
-use ringside_viewer::guide::{Mode, ShownCaption};
+use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::state::notice::NoticeTone;
+use ringside_viewer::state::offer::GuideKind;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Message, Part, Timer, ViewFrame, ViewModel};
@@ -89,7 +90,7 @@ impl Laws {
         // An untouched opening starts again, and an unchanged scenario can go by its name.
         if fragment.is_empty()
             || fragment.starts_with('?')
-            || model.leading_mode == Some(Mode::Opening)
+            || model.leading_mode == Some(GuideKind::Opening)
         {
             let mut commands = tab.viewer.lab().commands().iter();
             if commands.all(|(_, command)| matches!(command, Command::Plan(_))) {

@@ -32,7 +32,9 @@ fn record(takes: &[Vec<Action>]) -> (Tab, Vec<Picture>) {
     let mut pictures = Vec::new();
     for actions in takes {
         // Undo would take back a step.
-        for action in actions.iter().filter(|action| !matches!(action, Action::Send(Message::Undo)))
+        for action in actions
+            .iter()
+            .filter(|action| !matches!(action, Action::Send(Message::Undo | Message::Redo)))
         {
             action.perform(&mut tab);
         }

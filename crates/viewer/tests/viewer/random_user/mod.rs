@@ -14,6 +14,7 @@ mod one_write;
 mod pairs;
 mod ranges;
 mod reasons;
+mod undo;
 mod view_captions;
 
 use proptest::prelude::*;
