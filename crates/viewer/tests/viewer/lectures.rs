@@ -138,7 +138,7 @@ fn the_back_key_enters_a_ready_part_at_its_last_step_and_leaves_it_at_its_first(
     let example = "?text=x%20%3D%20old%0AAnn%20writes%20x%20%3D%20new%0ABen%20reads%20x%20%3F";
     let tours = (1..=10).map(|number| format!("?tour={number}"));
     let others =
-        ["?scenario=crash", "?lesson=keys", "?puzzle=old-news", example].map(str::to_owned);
+        ["?scenario=crash", "?lesson=stale", "?puzzle=old-news", example].map(str::to_owned);
     for address in tours.chain(others) {
         let mut tab = Tab::with_new_lecture();
         tab.add_step("");
@@ -151,6 +151,7 @@ fn the_back_key_enters_a_ready_part_at_its_last_step_and_leaves_it_at_its_first(
         assert_eq!((tab.lecture().stop.part, tab.lecture().is_away), (1, false), "{address}");
         assert!(!model.guide.has_step(true), "{address}");
         assert_eq!(model.guide.has_step(false), !model.guide.is_in_puzzle(), "{address}");
+        assert!(model.guide.lesson().is_none() || tab.now().as_us() > 0, "its last run is over");
         for _ in 0..60 {
             tab.send(PREVIOUS);
             tab.wait_ms(200);

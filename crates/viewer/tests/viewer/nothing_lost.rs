@@ -357,3 +357,22 @@ fn a_replay_tells_its_time_left_and_waits_when_memory_runs_out() {
     finish_replay(&mut tab);
     assert_eq!(tab.moment(), end);
 }
+
+#[test]
+fn redo_shows_an_action_of_another_branch_after_a_reload() {
+    let mut tab = Tab::quiet();
+    tab.click_write();
+    tab.play_for_ms(8_000);
+    tab.send(Command::Crash(A));
+    tab.click_write();
+    let commands = tab.viewer.lab().commands().to_vec();
+    tab.play_for_ms(8_000);
+    tab.send(Shortcut::ToStart);
+    tab.click_read();
+    tab.play_for_ms(8_000);
+    tab.reload();
+    tab.send(Message::Undo);
+    tab.send(Message::Undo);
+    tab.send(Message::Redo);
+    assert_eq!(tab.viewer.lab().commands(), commands);
+}

@@ -79,7 +79,9 @@ fn list_row(runtime: &Runtime, lecture: &ListedLecture) -> Html {
         (ListSection::Deleted, Some(ListSection::Deleted)) => {
             vec![restore(), action(text!("Remove for good"), LibraryAction::Remove)]
         }
-        (ListSection::Deleted, _) => vec![state(text!("Restored"))],
+        (ListSection::Deleted, _) => {
+            vec![state(text!("Restored")), action(text!("Edit"), LibraryAction::Edit)]
+        }
         (ListSection::Own, _) => {
             let is_readable = lecture.part_count.is_some();
             let actions = [

@@ -94,6 +94,10 @@ impl Quiz {
         self.pending_step = Some(step);
     }
 
+    pub(super) const fn is_skipping(&self) -> bool {
+        self.pending_step.is_some()
+    }
+
     /// Returns the index of the step at which the student would go on after a break, once the story has begun.
     pub(super) fn place(&self, session: &Session, questions: &[Question]) -> Option<usize> {
         let question_step = self.progress.open_question().map(|open| questions[open].step_index());

@@ -1,6 +1,7 @@
 //! Jumping within a lesson: back to the section before, on to the next question, and to its end.
 
 use super::Lessons;
+use super::quiz::Quiz;
 use super::self_paced::preview;
 use crate::message::StoryMessage;
 use crate::session::Session;
@@ -48,6 +49,12 @@ impl Lessons {
             }
             (Section::Demo(_), Some(_)) if session.guide.story().is_some() => {
                 session.post(StoryMessage::Last);
+            }
+            _ if self.quiz.as_ref().is_some_and(Quiz::is_skipping) => {}
+            // The rules stand beside the end of the last run.
+            (Section::Goal, Some(last)) => {
+                let Some((lesson, _)) = self.current_lesson(session) else { return };
+                self.begin_run(session, &lesson, (last, LAST_STEP));
             }
             _ => self.go_to(session, Some(position.at(Section::Rules))),
         }

@@ -32,6 +32,8 @@ pub(crate) fn leave_lecture(session: &mut Session) {
     save_url(session);
     session.lecture = None;
     session.stop_at = None;
+    // Its Undo would no longer reach the lecture.
+    session.dismiss_action_notice();
     if let Ok(fragment) = fragment(session) {
         push_url(session, fragment);
     }

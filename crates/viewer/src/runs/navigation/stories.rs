@@ -136,6 +136,7 @@ pub(crate) fn continue_preparing_story(session: &mut Session, deadline: &Deadlin
     else {
         unreachable!("the search has not changed the playback");
     };
+    session.is_view_model_outdated = true;
     let prepared_story = PreparedStory { story, timed_story: search.into_timed_story() };
     if let Some(unreached) = &prepared_story.timed_story.unreached {
         session.notify(Notice::refused(text!(
