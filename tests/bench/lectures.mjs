@@ -9,7 +9,8 @@ async function record(page, steps) {
       await button(page, 'New part').click();
     } else {
       await page.keyboard.press(step % 2 === 1 ? 'p' : 'e');
-      await page.keyboard.press('a');
+      await button(page, 'Add step').click();
+      await page.getByLabel('Your words').press('Enter');
     }
   }
 }
@@ -41,7 +42,8 @@ export async function lectures(browser, base) {
     await record(page, steps);
     await page.getByLabel('Your words').focus();
     const save = await untilPainted(page, () => page.keyboard.press('x'));
-    const handout = await timed(() => Promise.all([page.waitForEvent('download', { timeout: 600_000 }), button(page, 'Handout').click()]));
+    await button(page, 'Handout').click();
+    const handout = await timed(() => Promise.all([page.waitForEvent('download', { timeout: 600_000 }), button(page, 'Make the handout').click()]));
     await button(page, 'Copy link').click();
     const link = await page.evaluate(() => navigator.clipboard.readText());
     const student = await context.newPage();

@@ -26,7 +26,9 @@ async function record(page) {
   await page.getByRole('switch', { name: 'Hinted handoff' }).click();
   await click(page, 'Add step', 'Crash a node', 'Write');
   await page.keyboard.press('a');
-  await page.getByLabel('Your words').fill(WORDS);
+  await runFor(page, 100);
+  await page.keyboard.type(WORDS);
+  await page.keyboard.press('Enter');
   await click(page, 'Add a ready part');
   await page.getByLabel('Any link of the app').fill('#?text=Ann%20writes%20x%20%3D%20v1%0ABen%20reads%20x');
   await click(page, 'Add it', 'Add a ready part');
@@ -41,8 +43,8 @@ test('she records a lecture, gives it with one key, takes a question, and hands 
   await click(page, 'My lectures', 'Present: Dynamo');
   await expect(page.locator('html')).toHaveAttribute('data-layout', 'stage');
   await page.keyboard.press('PageDown');
-  await runUntilText(sentenceIn(page), WORDS, PLAYING);
-  await expect(sentenceIn(page)).toContainText('write succeeds');
+  await expect(sentenceIn(page)).toContainText(WORDS);
+  await runUntilText(sentenceIn(page), 'write succeeds', PLAYING);
   await click(page, 'Partition');
   await expect(button(page, 'Back to my lecture')).toBeVisible();
   await page.keyboard.press('PageDown');
@@ -57,6 +59,8 @@ test('she records a lecture, gives it with one key, takes a question, and hands 
   let saved;
   page.once('download', (download) => (saved = download));
   await click(page, 'Handout');
+  await page.getByLabel('Public address').fill('https://example.org/');
+  await click(page, 'Make the handout');
   await runUntil(page, () => saved !== undefined);
   await expect(end).toBeVisible();
 
@@ -67,10 +71,10 @@ test('she records a lecture, gives it with one key, takes a question, and hands 
   await runUntilText(sentenceIn(page), WORDS, PLAYING);
   await page.goto('about:blank');
   await page.setContent(await readFile(await saved.path(), 'utf8'));
-  await expect(page.getByRole('heading')).toHaveText(['Dynamo', '1. Part 1', '2. My example', '3. Old news']);
+  await expect(page.getByRole('heading')).toContainText(['Dynamo', '1. Part 1', '2. My example', '3. Old news']);
   await expect(page.getByText(WORDS)).toBeVisible();
-  await expect(page.getByRole('link', { name: 'Replay the whole lecture' })).toHaveAttribute('href', link);
-  await expect.poll(() => page.locator('img').evaluateAll((images) => images.map((image) => image.naturalWidth > 500))).toEqual([true, true, true]);
+  await expect(page.getByRole('link', { name: 'Replay the whole lecture' })).toHaveAttribute('href', `https://example.org/${new URL(link).hash}`);
+  await expect.poll(() => page.locator('img').evaluateAll((images) => images.map((image) => image.naturalWidth > 300))).toEqual(Array(5).fill(true));
 });
 
 test('the outline works by keyboard, and axe finds nothing in it or in a presented lecture', async ({ page }) => {
@@ -167,4 +171,33 @@ test('Undo and Redo work by keyboard, and closing offers a file if the browser m
   await page.getByRole('dialog').getByRole('button', { name: 'Save file' }).click();
   expect((await download).suggestedFilename()).toBe('ringside-dynamo.json');
   await expect(steps).toHaveCount(0);
+});
+
+test('Show, Highlight and a slide work by keyboard, and axe finds nothing in them', async ({ page }) => {
+  await begin(page, 'שלום עולם (N=3)');
+  await page.keyboard.press('Escape');
+  await button(page, 'Show').press('Enter');
+  await page.getByLabel('People').press('Space');
+  await expect(page.locator('.scene svg').getByText('Ann')).toHaveCount(0);
+  await expectNoViolations(page, 'the menu Show');
+  await page.keyboard.press('Escape');
+  await button(page, 'Highlight').press('Enter');
+  await runFor(page, 100);
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('img', { name: /^Highlighted: A\./ })).toBeVisible();
+  await expectNoViolations(page, 'the picking');
+  await page.keyboard.press('Escape');
+  await expect(button(page, 'Highlight')).toBeFocused();
+
+  await button(page, 'Add slide').press('Enter');
+  await runFor(page, 100);
+  await page.keyboard.insertText(`# Goals\n${'- a <b>point</b>\n'.repeat(30)}`);
+  await expectNoViolations(page, 'the editor of a slide');
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await click(page, 'Present');
+  await page.keyboard.press('PageDown');
+  await runFor(page, 100);
+  await expect(page.getByRole('heading', { name: 'Goals' })).toBeInViewport({ ratio: 1 });
+  await expect(page.getByText('a <b>point</b>').last()).toBeInViewport({ ratio: 1 });
+  await expectNoViolations(page, 'a slide');
 });

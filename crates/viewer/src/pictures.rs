@@ -11,6 +11,15 @@ use crate::views::{gossip, merkle, messages, ring, twins, versions};
 
 /// Lays out the picture of the open view at the present moment, or returns `None` if that view has no scene.
 pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
+    Some(highlighted(lay_out(viewer, size)?, viewer))
+}
+
+fn highlighted(mut scene: Scene, viewer: &Viewer) -> Scene {
+    scene.highlight(&viewer.model().selection.highlight());
+    scene
+}
+
+fn lay_out(viewer: &Viewer, size: Size) -> Option<Scene> {
     let model = viewer.model();
     let snapshot = &model.snapshot;
     if let Some(table) = snapshot.puzzle.as_ref().and_then(|frame| frame.table()) {
@@ -44,7 +53,7 @@ pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
         ViewFrame::Gossip(frame) => gossip::picture::draw(frame, snapshot, lab, size),
         ViewFrame::Twins(frame) => twins::picture::draw(frame, &model, size),
         ViewFrame::Nothing if model.layout.view == ViewKind::Ring => {
-            return scene_of_moving_ring(viewer, size);
+            with_motion(ring::picture::draw(&model, size), &model)
         }
         ViewFrame::Nothing
         | ViewFrame::Strips(_)
@@ -77,12 +86,13 @@ pub fn moving_layer_of(viewer: &Viewer, scene: &Scene) -> MovingLayer {
 
 /// Lays out the ring's picture "One key". Unlike [`scene_of`], it is a part of the first download.
 pub fn scene_of_ring(viewer: &Viewer, size: Size) -> Option<Scene> {
-    Some(ring::picture::draw(&viewer.model(), size))
+    Some(highlighted(ring::picture::draw(&viewer.model(), size), viewer))
 }
 
 /// Like [`scene_of_ring`], but with the walk and takeovers.
 pub fn scene_of_moving_ring(viewer: &Viewer, size: Size) -> Option<Scene> {
-    scene_of_ring(viewer, size).map(|scene| with_motion(scene, &viewer.model()))
+    let model = viewer.model();
+    Some(highlighted(with_motion(ring::picture::draw(&model, size), &model), viewer))
 }
 
 /// Returns the messages on the ring of a scene at the present moment.

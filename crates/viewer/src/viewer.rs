@@ -409,7 +409,7 @@ impl Viewer {
         let has_changed = has_new_snapshot || !self.session.are_messages_too_fast();
         let has_paint_interval_passed =
             now_ms - self.animation.last_paint_at_ms >= REDUCED_MOTION_PAINT_INTERVAL_MS;
-        has_changed && (has_paint_interval_passed || !self.session.environment.reduced_motion)
+        has_changed && (has_paint_interval_passed || !self.session.has_reduced_motion())
     }
 
     fn paint(&mut self) {

@@ -62,7 +62,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
         }),
         model.is_lesson_shown().then_some("has-lesson"),
         model.snapshot.has_second_window.then_some("has-second-window"),
-        (!model.has_picture() || model.selection.hidden.contains(&RingDetail::Votes))
+        (!model.has_picture() || model.selection.hides(RingDetail::Votes))
             .then_some("hides-quorum"),
     );
     let own_caption = match model.guide.lesson() {

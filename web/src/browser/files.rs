@@ -45,10 +45,7 @@ pub(crate) fn name(scenario: &Scenario, what: &str) -> String {
 
 /// Names a file after any title.
 pub(crate) fn name_after(title: &str, what: &str) -> String {
-    let letters = title.chars().map(|character| {
-        if character.is_ascii_alphanumeric() { character.to_ascii_lowercase() } else { ' ' }
-    });
-    let plain_title: String = letters.collect();
+    let plain_title = title.to_lowercase().replace(|letter: char| !letter.is_alphanumeric(), " ");
     let words: Vec<&str> = plain_title.split_whitespace().take(6).collect();
     let title = words.join("-");
     let between = if title.is_empty() { "" } else { "-" };
@@ -80,7 +77,7 @@ mod tests {
         let [first, ..] = BUILT_IN;
         let mut scenario = first.scenario().expect("it can be read");
         scenario.title = "A net, cut in 2: été ../x".to_owned();
-        assert_eq!(name(&scenario, ".json"), "ringside-a-net-cut-in-2-t.json");
+        assert_eq!(name(&scenario, ".json"), "ringside-a-net-cut-in-2-été.json");
         scenario.title = "☃".to_owned();
         assert_eq!(name(&scenario, "-series.csv"), "ringside-series.csv");
     }

@@ -24,7 +24,7 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
             <h1 aria-label="Ringside"><span>{ "Ringside" }</span></h1>
             <button type="button" id={TITLE} class="bar-title" title={SidePanel::Run.title()}
                 onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Run)))}>
-                { &model.title }
+                <bdi>{ &model.title }</bdi>
             </button>
             if let Some(story) = model.guide.standalone_story() {
                 <span class="bar-position">

@@ -77,9 +77,13 @@ pub(crate) fn caption_content(model: &ViewModel, narration: fn(&str) -> Html) ->
             } else {
                 detail_letters * 5 / 6
             });
+            // Words that stand alone have both lines.
+            let letters =
+                if model.spoken_sentence.is_some() { letters.div_ceil(2) } else { letters };
             html! {
-                <p class="caption-lines" style={format!("--letters:{letters}")}>
-                    <b>{ &caption.headline }</b>{ " " }<span class={classes!("caption-detail", is_long.then_some("is-long"))}>{ &caption.detail }</span>
+                <p class="caption-lines" style={format!("--letters:{}", letters.max(1))}>
+                    <b dir="auto">{ &caption.headline }</b>{ " " }<span class={classes!("caption-detail", is_long.then_some("is-long"))}>{ &caption.detail }</span>
+                    if let Some(sentence) = &model.spoken_sentence { <span class="visually-hidden">{ sentence }</span> }
                 </p>
             }
         }

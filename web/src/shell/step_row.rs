@@ -32,7 +32,7 @@ pub(crate) fn StepButtons(StepButtonsProps { row, on_title, is_plain }: &StepBut
     let is_over = row.next == NextStep::End;
     html! {
         <div class="offers step-row" role="group" aria-label={text!("Next")}>
-            <button type="button" class="link step-title" onclick={on_title}>{ row.label() }</button>
+            <button type="button" class="link step-title" onclick={on_title}><bdi>{ row.short_title() }</bdi>{ row.position() }</button>
             <button type="button" data-repeats="" ref={next} class={(!is_over && !is_plain).then_some("primary")} aria-disabled={is_over.then_some("true")}
                 data-twin={row.widest.label()} onclick={press(true)}>{ row.next.label() }</button>
             <button type="button" class="link" data-repeats="" aria-disabled={(!row.has_previous).then_some("true")} onclick={press(false)}>

@@ -44,7 +44,7 @@ pub(crate) use scales::{
 };
 pub(crate) use segments::Segments;
 pub(crate) use select::Select;
-pub(crate) use shapes::{Group, miniature, shapes};
+pub(crate) use shapes::{Group, miniature, shapes, shapes_of_group};
 pub(crate) use stepper::Stepper;
 pub(crate) use switch::{Switch, described_switch, named_switch};
 pub(crate) use term::{Explained, label_text};

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_viewer::drawing::scene::{
-    Align, Paint, Pose, Scene, Shape, Text, TextColour, TextStyle,
+    Align, Paint, Pose, Scene, Shape, ShapeGroup, Text, TextColour, TextStyle,
 };
 use ringside_viewer::drawing::{Point, svg_number, svg_point};
 use yew::prelude::*;
@@ -39,9 +39,9 @@ pub(crate) fn Group(GroupProps { scene, index, pose }: &GroupProps) -> Html {
     html! {
         <g {class} {style} data-group={group.key.clone()}>
             if let Some(pose) = pose {
-                <g style={pose_style(*pose)}>{ shapes(&group.shapes) }</g>
+                <g style={pose_style(*pose)}>{ shapes_of_group(group) }</g>
             } else {
-                { shapes(&group.shapes) }
+                { shapes_of_group(group) }
             }
         </g>
     }
@@ -55,6 +55,22 @@ fn pose_style(Pose { offset, scale, opacity, traced_length }: Pose) -> String {
     format!(
         "transform:translate({x}px,{y}px) scale({scale:.3});opacity:{opacity:.2};stroke-dasharray:{dashes}"
     )
+}
+
+/// Renders the shapes of a group. Those that a highlight lets fade do so together, so that they still cover each other.
+pub(crate) fn shapes_of_group(group: &ShapeGroup) -> Html {
+    if !(0..group.shapes.len()).any(|index| group.is_dimmed(index)) {
+        return shapes(&group.shapes);
+    }
+    let indices: Vec<usize> = (0..group.shapes.len()).collect();
+    let run = |indices: &[usize]| {
+        html! {
+            <g key={indices[0]} class={group.is_dimmed(indices[0]).then_some("is-dimmed")}>
+                { for indices.iter().map(|index| shape(*index, &group.shapes[*index])) }
+            </g>
+        }
+    };
+    indices.chunk_by(|one, next| group.is_dimmed(*one) == group.is_dimmed(*next)).map(run).collect()
 }
 
 pub(crate) fn shapes(shapes: &[Shape]) -> Html {

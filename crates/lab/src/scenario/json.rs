@@ -31,8 +31,9 @@ pub fn read_json(text: &str) -> Result<Value, ScenarioError> {
         // If a curly quote was meant to close a string, the parser reports the error only in the next field or line.
         let previous_line =
             text.lines().nth(error.line().saturating_sub(2)).filter(|_| error.column() == 0);
+        let is_cut_off = error.is_eof() && !text.trim_end().ends_with('}');
         let reason = if from_error.starts_with(CURLY_QUOTES)
-            || is_closed_by_curly_quote(previous_line.unwrap_or(line))
+            || (!is_cut_off && is_closed_by_curly_quote(previous_line.unwrap_or(line)))
         {
             text!("not JSON: replace the curly quotation marks with straight ones (\")").to_owned()
         } else if from_error.starts_with('\'') {

@@ -74,12 +74,15 @@ pub struct Look {
     /// The selected key, or `None` for that of the step's operation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// The nodes that are highlighted with the step.
+    /// The nodes that get a thick outline in this step.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub nodes: Vec<NodeId>,
     /// What the ring leaves out in this step, because it is not taught yet or would answer a question.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub hide: Vec<RingDetail>,
+    /// The names of the nodes, people, versions or rows of a chart that this step highlights. Everything else fades.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub spot: Vec<String>,
 }
 
 /// A percentile of the latency. Its number is its index in a list of latencies.
@@ -132,6 +135,36 @@ pub enum RingDetail {
     Votes,
     /// The words "stale" and "concurrent" on the cards.
     Flags,
+    /// The people, with what they have asked and got.
+    People,
+    /// The dots of the keys that are not selected.
+    OtherKeys,
+}
+
+impl RingDetail {
+    /// All details, in the order in which the app lists them.
+    pub const ALL: [Self; 7] = [
+        Self::Walk,
+        Self::People,
+        Self::Clocks,
+        Self::Votes,
+        Self::OtherKeys,
+        Self::Shares,
+        Self::Flags,
+    ];
+
+    /// The name in files and addresses.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Clocks => "clocks",
+            Self::Walk => "walk",
+            Self::Shares => "shares",
+            Self::Votes => "votes",
+            Self::Flags => "flags",
+            Self::People => "people",
+            Self::OtherKeys => "other_keys",
+        }
+    }
 }
 
 impl Look {

@@ -44,10 +44,6 @@ impl Lecture {
         }
         Ok(lecture)
     }
-
-    fn steps_mut(&mut self) -> impl Iterator<Item = &mut LectureStep> {
-        self.parts.iter_mut().flat_map(|part| &mut part.steps)
-    }
 }
 
 /// Takes the run out of a step's address, and returns its format and its content. Any other address stays as it is.

@@ -5,8 +5,10 @@
 
 mod handout;
 mod link;
+mod slide;
 
 pub use handout::{HandoutEntry, HandoutPart, handout};
+pub use slide::{slide_html, slide_title};
 
 use ringside_lab::ScenarioError;
 use ringside_lab::scenario::{deserialize, read_json};
@@ -22,9 +24,9 @@ pub const MAX_STEPS: usize = 500;
 /// The most characters of a title.
 pub const MAX_TITLE: usize = 100;
 /// The most characters of the words above a picture.
-pub const MAX_WORDS: usize = 120;
-/// The most characters of the words that take the place of a picture.
-pub const MAX_WORDS_ONLY: usize = 600;
+pub const MAX_WORDS: usize = 200;
+/// The most characters of a slide.
+pub const MAX_SLIDE: usize = 1_500;
 pub const MAX_FILE_BYTES: usize = 50_000_000;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,9 +55,12 @@ pub struct LectureStep {
     /// The teacher's own words, as plain text.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub words: String,
-    /// Whether her words take the place of the picture and the caption.
-    #[serde(default, rename = "words_only", skip_serializing_if = "std::ops::Not::not")]
-    pub is_words_only: bool,
+    /// The Markdown that takes the place of the picture and the caption.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub slide: Option<String>,
+    /// Whether a stored step shows only its words. Reading turns such a step into a slide.
+    #[serde(default, rename = "words_only", skip_serializing)]
+    is_words_only: bool,
     /// The app's headline when the step was recorded. It names a step without words in the outline.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub headline: String,
@@ -73,9 +78,8 @@ impl Lecture {
 
     /// Whether a file is meant to be a lecture, even if it is damaged.
     pub fn is_lecture(bytes: &[u8]) -> bool {
-        let beginning = bytes.iter().take(4_000).filter(|byte| byte.is_ascii_graphic());
-        let beginning: String = beginning.copied().map(char::from).collect();
-        beginning.starts_with('{') && beginning.contains("\"parts\":[")
+        let mut letters = bytes.iter().copied().filter(u8::is_ascii_graphic).map(char::from);
+        letters.next() == Some('{') && letters.collect::<String>().contains("\"parts\":[")
     }
 
     /// Reads a lecture's JSON. It does not open the addresses, so a damaged step leaves the others whole.
@@ -95,7 +99,12 @@ impl Lecture {
                 text!("{found} is unknown: this program reads format {known}", known = FORMAT);
             return Err(ScenarioError::new("format", reason));
         }
-        let lecture: Self = deserialize(&value)?;
+        let mut lecture: Self = deserialize(&value)?;
+        for step in lecture.steps_mut() {
+            if std::mem::take(&mut step.is_words_only) && step.slide.is_none() {
+                step.slide = Some(slide::from_plain_text(&std::mem::take(&mut step.words)));
+            }
+        }
         lecture.check()?;
         Ok(lecture)
     }
@@ -124,11 +133,9 @@ impl Lecture {
             }
             check_length(format!("{path}.title"), &part.title, MAX_TITLE)?;
             for (index, step) in part.steps.iter().enumerate() {
-                check_length(
-                    format!("{path}.steps[{index}].words"),
-                    &step.words,
-                    step.max_words(),
-                )?;
+                check_length(format!("{path}.steps[{index}].words"), &step.words, MAX_WORDS)?;
+                let slide = step.slide.as_deref().unwrap_or_default();
+                check_length(format!("{path}.steps[{index}].slide"), slide, MAX_SLIDE)?;
             }
         }
         Ok(())
@@ -141,6 +148,20 @@ impl Lecture {
     /// Names the limits.
     pub fn check_room_for_part(&self) -> Result<(), ScenarioError> {
         check_size(self.parts.len() + 1, self.step_count() + 1)
+    }
+
+    /// Returns the title, or a word for a lecture that has none.
+    pub fn shown_title(&self) -> &str {
+        if self.title.trim().is_empty() { text!("Untitled lecture") } else { &self.title }
+    }
+
+    /// Lists the recorded steps of all parts.
+    pub fn steps(&self) -> impl Iterator<Item = &LectureStep> {
+        self.parts.iter().flat_map(|part| &part.steps)
+    }
+
+    fn steps_mut(&mut self) -> impl Iterator<Item = &mut LectureStep> {
+        self.parts.iter_mut().flat_map(|part| &mut part.steps)
     }
 
     pub fn step_count(&self) -> usize {
@@ -187,13 +208,23 @@ impl LecturePart {
 }
 
 impl LectureStep {
+    /// Creates a step without words.
+    pub fn new(address: String, digest: String) -> Self {
+        Self { digest, address, ..Self::default() }
+    }
+
     /// Returns her words, unless they are blank.
     pub fn own_words(&self) -> Option<&str> {
         Some(self.words.trim()).filter(|words| !words.is_empty())
     }
 
-    pub const fn max_words(&self) -> usize {
-        if self.is_words_only { MAX_WORDS_ONLY } else { MAX_WORDS }
+    /// Returns the line by which the outline lists the step.
+    pub fn title(&self) -> String {
+        match self.slide.as_deref().map(slide_title) {
+            Some(title) if title.trim().is_empty() => text!("Slide").to_owned(),
+            Some(title) => title,
+            None => self.own_words().unwrap_or(&self.headline).to_owned(),
+        }
     }
 }
 
@@ -216,19 +247,28 @@ mod tests {
             (with_parts(&[ready; 51].join(",")), "up to 50 parts and 500 steps"),
             (with_parts(&recorded(&vec![step(""); 501].join(","))), "up to 50 parts and 500 steps"),
             (
-                with_parts(&recorded(&step(&"ä".repeat(121)))),
-                "parts[0].steps[0].words: it can have up to 120",
+                with_parts(&recorded(&step(&"ä".repeat(201)))),
+                "parts[0].steps[0].words: it can have up to 200",
             ),
             (with_parts(&recorded(r#"{"adress": "x"}"#)), "adress"),
             (with_parts(ready)[..50].to_owned(), "line 1"),
+            (with_parts(&recorded(&step("“Who?”")))[..101].to_owned(), "ends too early"),
+            (
+                with_parts(&recorded(&format!(
+                    r#"{{"address": "x", "slide": "{}"}}"#,
+                    "ä".repeat(1_501)
+                ))),
+                "parts[0].steps[0].slide: it can have up to 1500",
+            ),
+            (with_parts(ready).replace("Dynamo", &"x".repeat(MAX_FILE_BYTES)), "up to 50 MB"),
         ];
         for (json, expected) in cases {
-            assert!(Lecture::is_lecture(json.as_bytes()), "{json}");
+            assert!(Lecture::is_lecture(json.as_bytes()), "{expected}");
             let error = Lecture::parse(&json).unwrap_err().to_string();
             assert!(error.contains(expected), "{error}");
         }
         assert!(
-            Lecture::parse(&with_parts(&recorded(&vec![step(&"ä".repeat(120)); 500].join(","))))
+            Lecture::parse(&with_parts(&recorded(&vec![step(&"ä".repeat(200)); 500].join(","))))
                 .is_ok()
         );
     }

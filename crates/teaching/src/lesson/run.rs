@@ -228,6 +228,10 @@ fn add_question(steps: &mut [Step], question: &Question) {
         step.look.nodes.extend(&question.look.nodes);
         step.look.hide.extend(&question.look.hide);
     }
+    // A highlight could give the answer away.
+    for step in steps.iter_mut().take(answered.unwrap_or(0).max(asked + 1)).skip(asked) {
+        step.look.spot.clear();
+    }
     for step in steps.iter_mut().take(answered.unwrap_or(0)).skip(asked + 1) {
         step.stop &= !step.is_self_paced;
     }

@@ -164,6 +164,11 @@ impl PuzzleProgress {
         self.0[level.number() - 1].as_ref().map(|(_, score)| *score)
     }
 
+    /// Returns the best solution of a level.
+    pub fn solution(&self, level: &Level) -> Option<&Solution> {
+        self.0[level.number() - 1].as_ref().map(|(solution, _)| solution)
+    }
+
     /// Keeps a solution if it wins its level, and is better than the known one.
     pub fn record(&mut self, level: &Level, solution: Solution) {
         if let Some(score) = solution.score(level) {

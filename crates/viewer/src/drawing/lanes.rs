@@ -35,12 +35,12 @@ impl NamedLanes {
 
     /// Lays out a lane for each name, or for as many as fit.
     pub(crate) fn new(names: &[String], size: Size, min_spacing: f64) -> Self {
-        let shown = names.iter().take(Self::max_count(size, min_spacing));
-        let names: Vec<String> =
-            shown.map(|name| TextStyle::Bold.fit(name, MAX_NAME_WIDTH)).collect();
+        let names = names[..names.len().min(Self::max_count(size, min_spacing))].to_vec();
         let gap_count = names.len().saturating_sub(1) as f64;
         let spacing = (room(size, min_spacing) / gap_count.max(1.0)).min(MAX_SPACING);
-        let left = names.iter().map(|name| TextStyle::Bold.width(name)).fold(30.0, f64::max) + 8.0;
+        let width =
+            |name: &String| TextStyle::Bold.width(&TextStyle::Bold.fit(name, MAX_NAME_WIDTH));
+        let left = names.iter().map(width).fold(30.0, f64::max) + 8.0;
         Self { names, top: (size.height - spacing * gap_count) / 2.0, spacing, left }
     }
 
@@ -55,7 +55,10 @@ impl NamedLanes {
 
     pub(crate) fn draw_names(&self, scene: &mut Scene) {
         for (name, y) in self.named_heights() {
-            scene.text(Text::word(Point::new(2.0, y), name).aligned(Align::Start));
+            let start = scene.next_shape();
+            let fitted = TextStyle::Bold.fit(name, MAX_NAME_WIDTH);
+            scene.text(Text::word(Point::new(2.0, y), fitted).aligned(Align::Start));
+            scene.name_since(start, name.clone());
         }
     }
 

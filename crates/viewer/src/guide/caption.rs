@@ -55,13 +55,16 @@ impl fmt::Display for ShownCaption {
 }
 
 impl ShownCaption {
-    /// Puts the teacher's own words, if she has any, above the headline.
-    pub(crate) fn under(self, words: Option<&str>) -> Self {
-        match (words, self) {
-            (Some(words), Self::Picture(caption)) => {
-                Self::Picture(Caption::new(words, caption.headline))
+    /// Puts the teacher's own words, if she has any, above the headline. Also returns the app's sentence if that is not shown.
+    pub(crate) fn under(self, words: Option<&str>, shows_sentence: bool) -> (Self, Option<String>) {
+        let Self::Picture(caption) = &self else { return (self, None) };
+        match (words, shows_sentence) {
+            (None, true) => (self, None),
+            (Some(words), true) => (Self::Picture(Caption::new(words, &caption.headline)), None),
+            (_, false) => {
+                let alone = Caption::new(words.unwrap_or_default(), "");
+                (Self::Picture(alone), Some(self.to_string().trim().to_owned()))
             }
-            (_, caption) => caption,
         }
     }
 

@@ -2,6 +2,8 @@
 
 use std::rc::Rc;
 
+use ringside_lab::story::RingDetail;
+
 use super::Direction;
 use crate::state::lecture::Stop;
 
@@ -38,17 +40,26 @@ pub enum LectureMessage {
     Present(Stop),
     /// Returns to the outline.
     Edit,
-    /// Goes on, or returns to the lecture.
+    /// Goes on, or returns to the lecture. A story that the user has opened meanwhile is gone through first.
     Next,
     Previous,
+    /// Returns from a detour.
+    ComeBack,
+    /// Begins (`true`) or ends the choosing of things to highlight.
+    Pick(bool),
+    /// Opens the editor for an example that is no part yet.
+    TypeExample,
     /// Leaves the lecture. The run stays. If the browser may lose her lecture, the first message offers its file instead.
     Close,
     CopyLink,
     /// Adds the open lecture to the user's own.
     KeepCopy,
-    BeginHandout,
-    /// Delivers the picture of the step that is shown for the handout, as an SVG document.
-    HandoutPicture(Option<String>),
+    /// Opens the dialog that makes the handout.
+    ShowHandout,
+    /// Makes the handout. The text is the app's public address, if the user has typed one.
+    BeginHandout(String),
+    /// Delivers the picture and the panel of the step that is shown for the handout, as SVG documents.
+    HandoutPictures(Vec<String>),
 }
 
 /// An action in "My lectures". A lecture is named by its source.
@@ -73,15 +84,34 @@ pub enum LibraryAction {
 #[derive(Clone, Debug)]
 pub enum LectureChange {
     AddStep,
-    /// Resets the run, and adds that state as the first step of a new part.
+    AddSlide,
+    /// Shows the cluster of a first visit, and adds that state as the first step of a new part.
     NewPart,
     /// Adds a part that opens this link or fragment.
     AddReadyPart(String),
     SetTitle(String),
     SetPartTitle(String),
     SetWords(String),
-    SetWordsOnly(bool),
+    SetSlide(String),
+    /// Follows an edit of a typed example from one valid text to the next, if the selected part is that example.
+    SetExample {
+        former: Rc<str>,
+        text: Rc<str>,
+    },
+    /// Says whether the step shows a detail of the ring.
+    ShowDetail(RingDetail, bool),
+    /// Says whether the step shows the app's sentence.
+    ShowSentence(bool),
+    /// Highlights the thing with this name, or ends its highlight.
+    ToggleHighlight(String),
+    ClearHighlight,
     UseThisView,
+    /// Takes the run that this release makes of the step for the recorded one.
+    Accept,
+    /// Replaces a story by ordinary steps.
+    TurnIntoSteps,
+    /// Adds the part's steps to the part before it.
+    JoinPart,
     MoveStep {
         forward: bool,
     },

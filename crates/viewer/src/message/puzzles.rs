@@ -34,6 +34,8 @@ pub enum PuzzleMessage {
     TryIt,
     /// Replays the solution, or the model checker's run, in the ordinary views.
     OpenAsRun,
+    /// Replays the stored moves of the level with this name in the ordinary views. In a link's list, they are the link's.
+    WatchSolution(&'static str),
     /// Opens the lesson that belongs to the level.
     OpenLesson,
     /// Uncovers the run after [`PuzzleMessage::ShowMe`].

@@ -5,7 +5,9 @@
 use std::rc::Rc;
 
 use ringside_lab::Lab;
+use ringside_lab::Levels;
 use ringside_lab::fault_history::{FaultSpan, faults_since, partitions_since};
+use ringside_lab::format::describe_levels;
 use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
 use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::slo::{Sli, SloStatusOf};
@@ -19,6 +21,8 @@ use ringside_language::text;
 use super::OfferRow;
 use crate::drawing::Point;
 use crate::drawing::values::ValueMarks;
+use crate::guide::ShownCaption;
+use crate::modes::example::Subject;
 use crate::modes::example::{DiagramFrame, ExampleFrame, HistoryFrame};
 use crate::modes::lecture::{LectureDialog, LectureFrame};
 use crate::modes::lesson::LessonFrame;
@@ -139,7 +143,7 @@ pub struct Snapshot {
     pub(crate) caveat: Option<&'static str>,
     /// The caption of a typed example's line, which takes the place of all others.
     pub(crate) line_caption: Option<Caption>,
-    /// The teacher's own words. They take the caption's first line, and the app's headline takes the second.
+    /// The teacher's own words. They take the place of the app's headline.
     pub(crate) own_words: Option<String>,
     /// The way through a presentation, which takes the place of the offers.
     pub step_row: Option<StepRow>,
@@ -378,6 +382,20 @@ impl Snapshot {
         nodes.find(|node| !node.up && self.members.contains(&node.id)).map(|node| node.id)
     }
 
+    /// Returns N, R and W for a saved picture. The text is empty if the store takes no part in the picture.
+    pub fn describe_quorum(&self) -> String {
+        let Frame { quorum, levels, .. } = self.frame;
+        let is_figure =
+            self.example.as_ref().is_some_and(|example| example.subject != Subject::Store);
+        if self.puzzle.is_some() || is_figure {
+            String::new()
+        } else if levels != Levels::default() {
+            format!("N = {}, {}", quorum.n(), describe_levels(levels))
+        } else {
+            format!("N = {}, R = {}, W = {}", quorum.n(), quorum.r(), quorum.w())
+        }
+    }
+
     /// Returns the words on an offer.
     pub fn label_of(&self, offer: Offer) -> String {
         self.alert.clone().filter(|_| offer == Offer::ShowAlert).unwrap_or_else(|| offer.label())
@@ -402,6 +420,20 @@ impl Snapshot {
             .selection
             .menu
             .take_if(|menu| matches!(menu, MenuSubject::Arrow(_)) && self.message.is_none());
+    }
+
+    /// Returns the caption of the guide or the view, under the teacher's words if she has any. Also returns the app's sentence
+    /// if that is not shown. `title` is the run's.
+    pub(crate) fn caption_under(
+        &self,
+        session: &Session,
+        words: Option<&str>,
+        title: &str,
+    ) -> (ShownCaption, Option<String>) {
+        // The lines of a typed example have their answers in the app's sentence.
+        let by_default = words.is_none() || self.example.is_some();
+        let shows_sentence = session.selection.emphasis.shows_sentence.unwrap_or(by_default);
+        session.guide.caption(self.shown_caption(), title).under(words, shows_sentence)
     }
 
     /// Returns the caption: the open view's finding, with the outcome of the user's last action while that is news.

@@ -31,7 +31,11 @@ impl ViewModel {
             );
             Some(format!("{} · {position}", self.title))
         });
-        let place = snapshot.step_row.as_ref().map(StepRow::label).or(in_story);
+        let place = snapshot
+            .step_row
+            .as_ref()
+            .map(|row: &StepRow| row.short_title() + &row.position())
+            .or(in_story);
         // The store takes no part in a figure or in words.
         if self.guide.shows_figure()
             || snapshot.lecture.as_ref().is_some_and(|lecture| lecture.slide.is_some())

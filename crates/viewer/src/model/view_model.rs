@@ -40,6 +40,8 @@ pub struct ViewModel {
     pub snapshot: Rc<Snapshot>,
     /// The caption above the picture.
     pub caption: ShownCaption,
+    /// The app's own sentence, if only a screen reader gets it.
+    pub spoken_sentence: Option<String>,
     /// The title in the bar. During a lesson it is the lesson's, because the title of a run can give an answer away.
     pub title: String,
     /// The student whose homework is shown.
@@ -195,11 +197,12 @@ impl ViewModel {
         }
         let mut selection = session.selection.clone();
         selection.hidden.extend(snapshot.introduced.map_or(&[][..], OpeningStage::hidden_details));
+        selection.hidden.extend(&selection.emphasis.hidden);
+        let (caption, spoken_sentence) =
+            snapshot.caption_under(session, snapshot.own_words.as_deref(), &title);
         Self {
-            caption: session
-                .guide
-                .caption(snapshot.shown_caption(), &title)
-                .under(snapshot.own_words.as_deref()),
+            caption,
+            spoken_sentence,
             title,
             student: session.run.student.clone(),
             own_name: session

@@ -1,7 +1,5 @@
 //! Carries out the decisions of the guide, whatever its mode.
 
-use std::rc::Rc;
-
 use ringside_lab::Command;
 use ringside_lab::frame::planned_event_indices;
 use ringside_language::text;
@@ -40,7 +38,7 @@ impl Session {
         }
         if self.guide.left_guide().is_some() {
             // The caption that has named these nodes is gone.
-            self.selection.highlighted = Rc::default();
+            self.selection.end_highlight();
         }
     }
 

@@ -13,6 +13,7 @@ use crate::state::embedding::Embedding;
 use crate::state::layout::{
     ChartChooser, CompareTable, DisplayMode, SettingsGroup, SidePanel, StalenessChart,
 };
+use crate::state::open_panel::OpenPanel;
 use crate::state::place::Step;
 use crate::state::storage::StorageKey;
 use crate::state::view::{RingPictureKind, ViewKind};
@@ -154,6 +155,32 @@ impl Session {
         }
         self.selection.menu = None;
         self.selection.inspected = None;
+    }
+
+    /// Returns the open panel, with the choice that decides its contents.
+    pub(crate) fn shown_panel(&self) -> Option<OpenPanel> {
+        Some(match self.layout.panel? {
+            SidePanel::Node => OpenPanel::Node(self.selection.inspected?),
+            SidePanel::Settings => OpenPanel::Settings(self.layout.settings_group),
+            SidePanel::Log => OpenPanel::Log(self.selection.log_filter.clone()),
+            other => OpenPanel::Other(other),
+        })
+    }
+
+    /// Opens a panel that an address names.
+    pub(crate) fn open_panel(&mut self, panel: &OpenPanel) {
+        match panel {
+            OpenPanel::Node(node) => {
+                self.show_panel(Some(SidePanel::Node));
+                self.selection.inspected = Some(*node);
+            }
+            OpenPanel::Settings(group) => self.show_settings(*group),
+            OpenPanel::Log(filter) => {
+                self.show_panel(Some(SidePanel::Log));
+                self.selection.log_filter = filter.clone();
+            }
+            OpenPanel::Other(panel) => self.show_panel(Some(*panel)),
+        }
     }
 
     pub(crate) fn show_settings(&mut self, group: Option<SettingsGroup>) {

@@ -37,7 +37,7 @@ impl Session {
     }
 
     fn can_watch_motion(&self) -> bool {
-        !self.environment.reduced_motion && !self.is_too_fast_to_watch()
+        !self.has_reduced_motion() && !self.is_too_fast_to_watch()
     }
 
     /// Plays the walk, unless its end has to appear at once.
@@ -86,7 +86,7 @@ impl Session {
             }
             _ if plays == Some(true) && is_held => {
                 self.motion.playing.release();
-                if self.environment.reduced_motion {
+                if self.has_reduced_motion() {
                     self.end_motion();
                 }
                 self.set_playing(self.motion.was_playing);
@@ -95,7 +95,7 @@ impl Session {
             | Message::Shortcut(
                 Shortcut::Step { forward: true } | Shortcut::RemoteKey { forward: true },
             ) if is_held => {
-                self.motion.playing.step(self.environment.reduced_motion);
+                self.motion.playing.step(self.has_reduced_motion());
             }
             Message::Time(TimeMessage::StepBack)
             | Message::Shortcut(
@@ -132,7 +132,7 @@ impl Session {
         for motion in self.motion.repeatable.clone() {
             self.motion.playing.queue(motion);
         }
-        if self.environment.reduced_motion && !self.motion.playing.is_empty() {
+        if self.has_reduced_motion() && !self.motion.playing.is_empty() {
             self.hold_motion();
         }
     }
@@ -150,7 +150,7 @@ impl Session {
             && self.is_playing()
             && self.layout.shows_ring()
             && self.layout.ring_picture == RingPictureKind::OneKey
-            && !self.selection.hidden.contains(&RingDetail::Votes)
+            && !self.selection.hides(RingDetail::Votes)
     }
 
     /// Lets the votes land that have arrived since the last snapshot.

@@ -23,7 +23,7 @@ impl Session {
         self.guide.begin_opening();
         // The opening is about to write this value.
         self.form.value.reset(Some(PROPOSED_VALUES[1]));
-        if self.environment.reduced_motion {
+        if self.has_reduced_motion() {
             self.skip_to_answer();
         } else {
             self.set_playback(Playback::Playing);

@@ -227,7 +227,7 @@ impl Session {
             self.reached_mark = None;
             self.remark = None;
             self.close_why_card();
-            self.selection.highlighted = Rc::default();
+            self.selection.end_highlight();
             self.pacing.forget_progress();
             self.url_state.mark_outdated();
         }

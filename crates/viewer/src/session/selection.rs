@@ -9,6 +9,7 @@ use super::Session;
 use crate::message::SelectionMessage;
 use crate::state::layout::SidePanel;
 use crate::state::motion::Motion;
+use crate::state::open_panel::OpenPanel;
 use crate::state::selection::MenuSubject;
 
 impl Session {
@@ -24,10 +25,7 @@ impl Session {
             SelectionMessage::ToggleMessageMenu(message) => self.toggle_message_menu(message),
             SelectionMessage::CloseMenu => self.selection.menu = None,
             SelectionMessage::ToggleNode(node) => self.selection.toggle_node(node),
-            SelectionMessage::InspectNode(node) => {
-                self.show_panel(Some(SidePanel::Node));
-                self.selection.inspected = Some(node);
-            }
+            SelectionMessage::InspectNode(node) => self.open_panel(&OpenPanel::Node(node)),
             SelectionMessage::ToggleArrow(message) => {
                 self.set_playing(false);
                 let subject = MenuSubject::Arrow(message);
@@ -59,7 +57,7 @@ impl Session {
     pub(crate) fn hides_key(&self) -> bool {
         let is_needed = || {
             let scenario = &self.run.scenario;
-            let has_walk = !self.selection.hidden.contains(&RingDetail::Walk);
+            let has_walk = !self.selection.hides(RingDetail::Walk);
             (self.guide.is_narrating() || scenario.example.is_some())
                 && (has_walk || scenario.placed_tokens().is_some())
         };

@@ -37,7 +37,7 @@ impl Session {
         self.end_story();
         self.set_playback(Playback::Paused);
         self.selection.is_following = true;
-        self.selection.highlighted = Rc::default();
+        self.selection.end_highlight();
         self.selection.hidden.clear();
     }
 
@@ -82,8 +82,9 @@ impl Session {
 
     /// Highlights the nodes that a step names, and hides what it hides.
     fn mark_details_of(&mut self, step: &TimedStep) {
-        self.selection.highlighted = Rc::new(step.definition.look.nodes.clone());
+        self.selection.outlined = Rc::new(step.definition.look.nodes.clone());
         self.selection.hidden.clone_from(&step.definition.look.hide);
+        self.selection.emphasis.highlighted.clone_from(&step.definition.look.spot);
         self.is_view_model_outdated = true;
     }
 

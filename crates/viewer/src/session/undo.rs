@@ -10,6 +10,7 @@ use super::undo_stack::{Entry, EntryKind, SavedState};
 use super::{Change, Playback, Run, Session};
 use crate::guide::Event;
 use crate::message::{Direction, LectureMessage, PuzzleMessage, RunMessage};
+use crate::state::emphasis::Emphasis;
 use crate::state::lecture::LectureMode;
 use crate::state::place::Step;
 use crate::state::view_params::{Position, ViewParams};
@@ -46,6 +47,7 @@ impl Session {
     pub(crate) fn record_action(&mut self, kind: EntryKind) {
         self.undo.record(self.saved_state(), kind);
         self.run.has_actions = true;
+        self.selection.emphasis = Emphasis::default();
     }
 
     /// Returns the entry that Undo or Redo would restore now. In a lecture, they keep to that lecture, and while it is
@@ -190,6 +192,7 @@ impl Session {
         let nodes = self.lab().cluster().nodes().count();
         self.selection.reset(nodes);
         self.selection.dismissed = state.view.dismissed;
+        self.selection.emphasis = state.view.emphasis.clone();
         self.form.value = state.form.value.clone();
         self.form.chosen_coordinator = state.form.chosen_coordinator;
         self.return_to_stop(state);

@@ -7,6 +7,7 @@
 //! history. A playing run keeps a copy of its fragment in the tab's storage instead, which a reload prefers.
 
 use ringside_lab::Instant;
+use ringside_lab::slo::Timescale;
 
 use super::Session;
 use crate::effect::{Effect, HistoryEffect, Timer};
@@ -16,6 +17,7 @@ use crate::message::ExampleMessage;
 use crate::state::embedding::Embedding;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
+use crate::state::layout::DEFAULT_CURVE_TIME_MS;
 use crate::state::layout::{ChartChooser, ChartSpan, CompareTable};
 use crate::state::place::Place;
 use crate::state::request_form::Form;
@@ -101,6 +103,11 @@ impl Session {
             span: Some(self.layout.chart_span).filter(|span| *span == ChartSpan::WholeRun),
             percentile: self.layout.percentile,
             survival: self.shows_measured_table().then_some(self.layout.survival),
+            curve_time_ms: Some(self.layout.selected_curve_time_ms)
+                .filter(|time_ms| time_ms.to_bits() != DEFAULT_CURVE_TIME_MS.to_bits()),
+            has_full_windows: self.layout.timescale == Timescale::Full,
+            panel: None,
+            emphasis: self.selection.emphasis.clone(),
             key: Some(self.selection.key.clone()),
             is_key_marked: self.selection.is_key_marked,
             operation: self.selection.operation,
@@ -157,6 +164,10 @@ impl Session {
             self.layout.view = view;
             self.layout.ring_picture = params.ring_picture;
             self.layout.chart_span = params.span.unwrap_or(ChartSpan::LastMinute);
+            self.layout.selected_curve_time_ms =
+                params.curve_time_ms.unwrap_or(DEFAULT_CURVE_TIME_MS);
+            self.layout.timescale =
+                if params.has_full_windows { Timescale::Full } else { Timescale::Compressed };
             if let Some(chart) = params.chart {
                 self.layout.show_chart(chart, ChartChooser::Name);
             }
@@ -176,6 +187,10 @@ impl Session {
         self.selection.pair = params.pair;
         self.selection.gossip_subject = params.gossip_subject;
         self.compare_with = params.twin.map(CompareWith::Setting).or(self.compare_with);
+        self.selection.emphasis = params.emphasis.clone();
+        if let Some(panel) = &params.panel {
+            self.open_panel(panel);
+        }
     }
 
     /// Goes to a place in a guide. The run must be that of the place, but may still be on its way there.

@@ -12,7 +12,7 @@ use super::theme::Theme;
 use super::view::{RingPictureKind, ViewKind};
 
 /// The default for `Layout::selected_curve_time_ms`.
-const DEFAULT_CURVE_TIME_MS: f64 = 5.0;
+pub(crate) const DEFAULT_CURVE_TIME_MS: f64 = 5.0;
 
 /// The parts of the app that are open, and the display preferences.
 #[derive(Clone, Copy, Debug)]

@@ -2,6 +2,7 @@
 
 pub mod disclosures;
 pub mod embedding;
+pub mod emphasis;
 pub(crate) mod former_run;
 pub mod group_action;
 pub mod history;
@@ -14,6 +15,7 @@ pub mod mechanism;
 pub mod motion;
 pub mod notice;
 pub mod offer;
+pub mod open_panel;
 pub mod pace;
 pub mod place;
 pub(crate) mod proposals;

@@ -6,7 +6,9 @@ use ringside_lab::frame::LogFilter;
 use ringside_lab::story::RingDetail;
 use ringside_lab::{Focus, MessageId, NodeId, RequestId};
 
+use super::emphasis::Emphasis;
 use super::view_params::WayBackParams;
+use crate::drawing::scene::Highlight;
 
 /// The key that is selected at first.
 pub(crate) const DEFAULT_KEY: &str = "colour";
@@ -46,9 +48,12 @@ pub struct Selection {
     /// The subject of the open menu, if any.
     pub menu: Option<MenuSubject>,
     /// The nodes that the caption of a story names.
-    pub highlighted: Rc<Vec<NodeId>>,
-    /// What a step of a story, or a challenge, hides on the ring.
-    pub hidden: Vec<RingDetail>,
+    pub outlined: Rc<Vec<NodeId>>,
+    /// What a step of a story, or a challenge, hides on the ring. It stays hidden when the user acts.
+    pub(crate) hidden: Vec<RingDetail>,
+    pub emphasis: Emphasis,
+    /// Whether a click on a thing in the picture highlights it.
+    pub is_picking: bool,
     /// The lines that the panel Log shows.
     pub log_filter: LogFilter,
     /// Whether the view follows the run, which it does until the user selects something.
@@ -73,8 +78,10 @@ impl Default for Selection {
             inspected: None,
             pointed_range: None,
             menu: None,
-            highlighted: Rc::default(),
+            outlined: Rc::default(),
             hidden: Vec::new(),
+            emphasis: Emphasis::default(),
+            is_picking: false,
             log_filter: LogFilter::default(),
             is_following: true,
             merge: None,
@@ -87,6 +94,22 @@ impl Selection {
     /// Returns the key that the view shows, or `None` if the key field is empty.
     pub fn shown_key(&self) -> Option<&str> {
         (!self.key.is_empty()).then_some(&self.key)
+    }
+
+    /// Whether the ring leaves a detail out.
+    pub fn hides(&self, detail: RingDetail) -> bool {
+        self.hidden.contains(&detail) || self.emphasis.hidden.contains(&detail)
+    }
+
+    /// Returns what the picture highlights.
+    pub fn highlight(&self) -> Highlight {
+        Highlight { names: self.emphasis.highlighted.clone(), is_picking: self.is_picking }
+    }
+
+    /// Ends the outlines and the highlight, because the sentence that was about them is gone.
+    pub(crate) fn end_highlight(&mut self) {
+        self.outlined = Rc::default();
+        self.emphasis.highlighted.clear();
     }
 
     pub(crate) fn focus(&self) -> Focus {
@@ -140,8 +163,9 @@ impl Selection {
         self.previous_key = None;
         self.is_key_marked = false;
         self.menu = None;
-        self.highlighted = Rc::default();
+        self.outlined = Rc::default();
         self.hidden.clear();
+        self.emphasis = Emphasis::default();
         Rc::make_mut(&mut self.nodes).retain(|node| node.index() < node_count);
     }
 }

@@ -26,13 +26,16 @@ pub enum NextStep {
 }
 
 impl StepRow {
-    /// Returns the title with the position, such as "Figure 3 · 2 of 7".
-    pub fn label(&self) -> String {
-        let title = ringside_lab::format::shortened(&self.title, 40);
+    /// Returns what follows the title, such as " · 2 of 7".
+    pub fn position(&self) -> String {
         if self.count == 0 {
-            return title;
+            return String::new();
         }
-        format!("{title} · {}", text!("{part} of {cases}", part = self.number, cases = self.count))
+        format!(" · {}", text!("{part} of {cases}", part = self.number, cases = self.count))
+    }
+
+    pub fn short_title(&self) -> String {
+        ringside_lab::format::shortened(&self.title, 40)
     }
 }
 

@@ -25,7 +25,9 @@ use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Instant, NodeId, RequestId};
 use ringside_planning::compare::Survival;
 
+use super::emphasis::Emphasis;
 use super::layout::{ChartSpan, StalenessChart};
+use super::open_panel::OpenPanel;
 use super::puzzle_address::TEACH_PREFIX;
 use crate::state::language::Language;
 use crate::state::lecture::LecturePlace;
@@ -52,6 +54,13 @@ pub struct ViewParams {
     pub percentile: Option<Percentile>,
     /// The ticked columns of the measured table. Without them, Compare shows its predictions.
     pub survival: Option<Survival>,
+    /// The selected time on the curve of "After a write" in milliseconds, if it is not the default.
+    pub curve_time_ms: Option<f64>,
+    /// Whether the SLOs have their full windows.
+    pub has_full_windows: bool,
+    /// The open panel. Only the address of a lecture's step has it.
+    pub panel: Option<OpenPanel>,
+    pub emphasis: Emphasis,
     /// The selected key.
     pub key: Option<String>,
     /// Whether Ranges draws the walk of that key.
@@ -119,22 +128,22 @@ impl ViewParams {
         let mut place_parameters = Vec::new();
         for (name, value) in query.split('&').filter_map(|parameter| parameter.split_once('=')) {
             let Some(mut value) = percent_decode(value) else { continue };
-            if !matches!(name, "key" | "twin" | "text" | "student" | "back" | "merge") {
+            if !matches!(
+                name,
+                "key" | "twin" | "text" | "student" | "back" | "merge" | "panel" | "spot"
+            ) {
                 // Only these values can contain spaces. In any other value, a space comes from a mail
                 // program that wrapped the link, so remove it.
                 value.retain(|character| !character.is_whitespace());
             }
             match name {
-                "lens" => {
-                    let ring_picture = RingPictureKind::find(&value);
-                    params.ring_picture = ring_picture.unwrap_or_default();
-                    params.chart = StalenessChart::ALL
-                        .into_iter()
-                        .find(|chart| chart.name().eq_ignore_ascii_case(&value));
-                    params.view = ViewKind::from_url_name(&value)
-                        .or(params.chart.and(Some(ViewKind::Staleness)))
-                        .or(ring_picture.and(Some(ViewKind::Ring)));
+                "lens" => params.read_lens(&value),
+                "with" | "without" | "spot" => params.emphasis.read(name, &value),
+                "panel" => params.panel = OpenPanel::parse(&value),
+                "after" => {
+                    params.curve_time_ms = value.parse().ok().filter(|ms| (0.0..1e9).contains(ms));
                 }
+                "windows" => params.has_full_windows = value == "full",
                 "percentile" => {
                     params.percentile =
                         Percentile::ALL.into_iter().find(|percentile| percentile.name() == value);
@@ -180,6 +189,16 @@ impl ViewParams {
         params
     }
 
+    fn read_lens(&mut self, name: &str) {
+        let ring_picture = RingPictureKind::find(name);
+        self.ring_picture = ring_picture.unwrap_or_default();
+        self.chart =
+            StalenessChart::ALL.into_iter().find(|chart| chart.name().eq_ignore_ascii_case(name));
+        self.view = ViewKind::from_url_name(name)
+            .or(self.chart.and(Some(ViewKind::Staleness)))
+            .or(ring_picture.and(Some(ViewKind::Ring)));
+    }
+
     /// Returns the step of the guide, if the parameters name one.
     pub fn step(&self) -> Option<&Step> {
         self.place.as_ref().map(|place| &place.step)
@@ -187,7 +206,13 @@ impl ViewParams {
 
     /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
-        const KNOWN_NAMES: [&str; 25] = [
+        const KNOWN_NAMES: [&str; 31] = [
+            "with",
+            "without",
+            "spot",
+            "panel",
+            "after",
+            "windows",
             "lecture",
             "lecture-at",
             "hide",
@@ -257,6 +282,9 @@ impl ViewParams {
             self.gossip_subject.map(|node| ("node", node.0.to_string())),
             self.survival.map(|survival| ("survive", survival.encode())),
             self.percentile.map(|percentile| ("percentile", percentile.name().to_owned())),
+            self.curve_time_ms.map(|time_ms| ("after", time_ms.to_string())),
+            self.has_full_windows.then(|| ("windows", "full".to_owned())),
+            self.panel.as_ref().and_then(OpenPanel::encode).map(|panel| ("panel", panel)),
             key,
             self.is_key_marked.then(|| ("walk", "1".to_owned())),
             operation,
@@ -284,22 +312,26 @@ impl ViewParams {
         let parameters = before_place
             .into_iter()
             .flatten()
+            .chain(self.emphasis.parameters())
             .chain(self.place.iter().flat_map(Place::parameters))
             .chain(after_place.into_iter().flatten());
-        let parameters: Vec<String> =
-            parameters.map(|(name, value)| format!("{name}={}", percent_encode(&value))).collect();
-        let mut query = parameters.join("&");
-        if query.ends_with('.') {
-            // Escape a final dot, which would be taken for the end of a sentence when the link appears in a text.
-            query.replace_range(query.len() - 1.., "%2E");
-        }
-        if ["%20", "%09", "%0A", "%0D"].iter().any(|space| query.ends_with(space)) {
-            // When the app opens a link, it drops encoded whitespace at the end, because mail programs add some. Here
-            // the whitespace belongs to a value, so append `&` to keep it.
-            query.push('&');
-        }
-        if query.is_empty() { packed_run.to_owned() } else { format!("{packed_run}?{query}") }
+        with_query(packed_run, &parameters.collect::<Vec<_>>())
     }
+}
+
+fn with_query(packed_run: &str, parameters: &[(&str, String)]) -> String {
+    let encode = |(name, value): &(&str, String)| format!("{name}={}", percent_encode(value));
+    let mut query = parameters.iter().map(encode).collect::<Vec<_>>().join("&");
+    if query.ends_with('.') {
+        // Escape a final dot, which would be taken for the end of a sentence when the link appears in a text.
+        query.replace_range(query.len() - 1.., "%2E");
+    }
+    if ["%20", "%09", "%0A", "%0D"].iter().any(|space| query.ends_with(space)) {
+        // When the app opens a link, it drops encoded whitespace at the end, because mail programs add some. Here
+        // the whitespace belongs to a value, so append `&` to keep it.
+        query.push('&');
+    }
+    if query.is_empty() { packed_run.to_owned() } else { format!("{packed_run}?{query}") }
 }
 
 impl Position {
@@ -356,6 +388,8 @@ pub(super) fn percent_decode(text: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use ringside_lab::clean_link;
+    use ringside_lab::frame::LogFilter;
+    use ringside_lab::story::RingDetail;
 
     use crate::state::lecture::{LectureMode, Stop};
     use crate::state::place::StoryPosition;
@@ -391,6 +425,16 @@ mod tests {
                     survival: view.and(Survival::parse("node,zone")),
                     ring_picture: RingPictureKind::OneKey,
                     percentile: Some(Percentile::P99),
+                    curve_time_ms: Some(12.5),
+                    has_full_windows: true,
+                    panel: key
+                        .clone()
+                        .map(|key| OpenPanel::Log(LogFilter { key, has_only_failures: true })),
+                    emphasis: Emphasis {
+                        hidden: RingDetail::ALL.to_vec(),
+                        shows_sentence: Some(view == Some(ViewKind::Ring)),
+                        highlighted: vec!["A:2".to_owned(), "Mary Ann".to_owned()],
+                    },
                     chart: (view == Some(ViewKind::Staleness)).then_some(StalenessChart::Nodes),
                     lecture: Some(LecturePlace {
                         source: "my.7".to_owned(),

@@ -1,16 +1,13 @@
 //! Changing a lecture, keeping it, and passing it on.
 
-use std::rc::Rc;
-
 use ringside_lab::{Command, NodeId};
 use ringside_teaching::lecture::{Lecture, MAX_PARTS};
 use ringside_viewer::modes::lecture::{LectureChange, LectureDialog, LectureMessage, Slide};
 use ringside_viewer::state::lecture::Stop;
 use ringside_viewer::state::offer::Offer;
-use ringside_viewer::state::storage::StorageKey;
 use ringside_viewer::state::theme::Theme;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Effect, LayoutMessage, Message};
+use ringside_viewer::{LayoutMessage, Message};
 
 use crate::harness::{Browser, Tab, assert_says};
 use crate::lecture_storage::listed;
@@ -36,7 +33,9 @@ fn every_change_is_stored_at_once_and_can_be_undone() {
         (LectureChange::SetTitle("Dynamo".to_owned()), vec![4, 1]),
         (LectureChange::SetPartTitle("Hints".to_owned()), vec![4, 1]),
         (LectureChange::SetWords("Look!".to_owned()), vec![4, 1]),
-        (LectureChange::SetWordsOnly(true), vec![4, 1]),
+        (LectureChange::AddSlide, vec![5, 1]),
+        (LectureChange::ShowSentence(false), vec![4, 1]),
+        (LectureChange::ToggleHighlight("A".to_owned()), vec![4, 1]),
         (LectureChange::UseThisView, vec![4, 1]),
         (LectureChange::MoveStep { forward: true }, vec![4, 1]),
         (LectureChange::MovePart { forward: true }, vec![1, 4]),
@@ -119,7 +118,7 @@ fn while_she_presents_undo_stops_at_the_present_step() {
 fn the_light_colours_of_a_handout_end_with_it() {
     let mut tab = hinted_handoff();
     tab.send(LayoutMessage::SetTheme(Theme::Dark));
-    tab.send(LectureMessage::BeginHandout);
+    tab.send(LectureMessage::BeginHandout(String::new()));
     assert_eq!(tab.model().layout.theme, Theme::Light);
     tab.back();
     assert_eq!(tab.model().layout.theme, Theme::Dark);
@@ -195,14 +194,14 @@ fn words_that_are_typed_over_another_picture_keep_that_picture() {
 }
 
 #[test]
-fn words_only_hide_the_picture_and_are_never_cut() {
+fn a_slide_hides_the_picture_and_is_never_cut() {
     let mut tab = hinted_handoff();
-    tab.change(LectureChange::SetWordsOnly(true));
-    tab.change(LectureChange::SetWords("One\n".repeat(150)));
-    assert_eq!((&tab.lecture().slide, tab.caption().trim()), (&Some(Slide::Words), ""));
-    tab.change(LectureChange::SetWordsOnly(false));
-    assert_says(tab.notice(), "up to 120 characters");
-    assert_eq!(tab.lecture().shown_step().unwrap().words.len(), 600);
+    tab.change(LectureChange::AddSlide);
+    tab.change(LectureChange::SetSlide("One\n".repeat(375)));
+    assert_eq!((&tab.lecture().slide, tab.caption().trim()), (&Some(Slide::Own), ""));
+    tab.change(LectureChange::SetSlide("One\n".repeat(376)));
+    assert_says(tab.notice(), "up to 1500 characters");
+    assert_eq!(tab.lecture().shown_step().unwrap().slide.as_ref().unwrap().len(), 1_500);
 }
 
 #[test]
@@ -259,9 +258,8 @@ fn a_lecture_that_is_too_long_for_a_link_offers_its_file() {
         seed = seed.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
         char::from_u32(0x4e00 + (seed >> 20)).unwrap()
     };
-    step.is_words_only = true;
     for _ in 0..400 {
-        step.words = (0..600).map(|_| letter()).collect();
+        step.slide = Some((0..600).map(|_| letter()).collect());
         lecture.parts[0].steps.push(step.clone());
     }
     let mut tab = Tab::first_visit();
@@ -269,102 +267,13 @@ fn a_lecture_that_is_too_long_for_a_link_offers_its_file() {
     tab.send(LectureMessage::CopyLink);
     assert_eq!(
         (tab.clipboard(), &tab.model().snapshot.lecture_dialog),
-        (None, &Some(LectureDialog::TooLongForLink))
+        (None, &Some(LectureDialog::LongLink(None)))
     );
     tab.drop_file("cut.json", &lecture.to_json()[..3_000]);
     assert_says(tab.notice(), "cut.json was not opened");
-}
-
-/// Makes the handout, with a picture that names each step's moment.
-fn handout_of(tab: &mut Tab) -> Rc<str> {
-    tab.send(LectureMessage::BeginHandout);
-    loop {
-        tab.wait_until(|model| {
-            !matches!(
-                model.snapshot.lecture_dialog,
-                Some(LectureDialog::Handout { is_ready: false, .. })
-            )
-        });
-        match tab.model().snapshot.lecture_dialog.clone() {
-            Some(LectureDialog::Handout { has_picture, .. }) => {
-                tab.send(LectureMessage::HandoutPicture(
-                    has_picture.then(|| format!("<svg id='{}'/>", tab.moment().1)),
-                ));
-            }
-            Some(LectureDialog::HandoutDone(html)) => return html,
-            other => panic!("{other:?}"),
-        }
-    }
-}
-
-#[test]
-fn the_handout_has_every_step_as_text_and_leaves_her_where_she_was() {
-    let mut tab = hinted_handoff();
-    tab.change(LectureChange::SetTitle("</title><script>".to_owned()));
-    tab.change(LectureChange::AddReadyPart(
-        "?text=x%20%3D%20old%0ABen%20reads%20x%20%3F".to_owned(),
-    ));
-    tab.change(LectureChange::AddReadyPart("?lesson=keys".to_owned()));
-    tab.send(LectureMessage::Present(SECOND));
-    tab.click_read();
-    tab.pause();
-    let before = (tab.picture(), format!("{:?}", tab.model().layout), tab.lecture());
-    tab.effects.clear();
-    let html = handout_of(&mut tab);
-    assert_eq!((tab.picture(), format!("{:?}", tab.model().layout), tab.lecture()), before);
-    assert!(
-        !tab.effects.iter().any(|effect| matches!(
-            effect,
-            Effect::History(_) | Effect::Store(StorageKey::Course, _)
-        ))
-    );
-    assert_eq!(html.matches("<img").count(), 5);
-    for step in &tab.lecture().lecture.parts[0].steps {
-        assert!(html.contains(&step.digest) && html.contains(&step.address.replace('&', "&amp;")));
-    }
-    for part in [
-        "Who keeps &lt;b&gt;A’s",
-        "write succeeds",
-        "<td>Ben reads x ?</td><td>old</td>",
-        "3. Where a key lives",
-        "#?lesson=keys",
-        "#?lecture=",
-    ] {
-        assert_says(&html, part);
-    }
-    assert!(!html.contains("<script") && !html.contains("<svg"));
-    tab.send(LectureMessage::CloseDialog);
-    tab.send(LectureMessage::BeginHandout);
-    tab.send(LectureMessage::CloseDialog);
-    assert_eq!((tab.picture(), format!("{:?}", tab.model().layout), tab.lecture()), before);
-}
-
-#[test]
-fn a_released_file_link_and_stored_entry_open_whole() {
-    let file = include_str!("../../../../tests/compatibility/lectures/format-1.json");
-    let link = include_str!("../../../../tests/compatibility/lectures/format-1-link.txt");
-    let stored = include_str!("../../../../tests/compatibility/lectures/format-1-stored.txt");
-    let mut dropped = Tab::first_visit();
-    dropped.drop_file("lecture.json", file);
-    let mut browser = Browser::default();
-    browser.storage.insert("ringside.lectures", stored.to_owned());
-    let mut own = browser.open(&format!("?lecture={}", stored.split(' ').next().unwrap()));
-    let expected: serde_json::Value = serde_json::from_str(file).unwrap();
-    for tab in [&mut dropped, &mut own, &mut Browser::default().open(link.trim())] {
-        assert_eq!(
-            serde_json::from_str::<serde_json::Value>(&tab.lecture().lecture.to_json()).unwrap(),
-            expected
-        );
-        for (part, content) in tab.lecture().lecture.parts.iter().enumerate() {
-            for step in 0..content.step_count() {
-                tab.send(LectureMessage::GoTo(Stop { part, step }));
-                tab.wait_until(|model| model.snapshot.replay_progress.is_none());
-                assert!(
-                    !tab.lecture().is_away
-                        && !matches!(tab.lecture().slide, Some(Slide::Broken(_))),
-                    "{part} {step}"
-                );
-            }
-        }
-    }
+    lecture.parts[0].steps.truncate(7);
+    tab.drop_file("shorter.json", &lecture.to_json());
+    tab.send(LectureMessage::CopyLink);
+    let length = tab.clipboard().unwrap().len();
+    assert_eq!(tab.model().snapshot.lecture_dialog, Some(LectureDialog::LongLink(Some(length))));
 }

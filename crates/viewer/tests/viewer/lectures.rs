@@ -104,7 +104,7 @@ pub(crate) fn hinted_handoff() -> Tab {
     tab
 }
 
-fn lines(tab: &Tab) -> (String, String) {
+pub(crate) fn lines(tab: &Tab) -> (String, String) {
     match &tab.model().caption {
         ShownCaption::Picture(caption) => (caption.headline.clone(), caption.detail.clone()),
         other => panic!("{other:?}"),
@@ -112,7 +112,7 @@ fn lines(tab: &Tab) -> (String, String) {
 }
 
 #[test]
-fn her_words_lead_and_the_app_says_what_happened() {
+fn her_words_stand_alone_and_a_screen_reader_hears_what_happened() {
     let mut tab = hinted_handoff();
     assert_eq!(tab.values_at(A), ["yellow"], "Add step waits for the hint");
     tab.present();
@@ -121,8 +121,9 @@ fn her_words_lead_and_the_app_says_what_happened() {
     assert_says(lines(&tab).0, "A is down");
     tab.press(NEXT);
     assert_eq!(lines(&tab).0, "Who keeps <b>A’s</b> copy?");
-    assert_says(lines(&tab).1, "write succeeds");
-    assert_eq!(tab.model().snapshot.step_row.as_ref().unwrap().label(), "Part 1 · 3 of 4");
+    assert_eq!(lines(&tab).1, "");
+    assert_says(tab.model().spoken_sentence.as_ref().unwrap(), "write succeeds");
+    assert_eq!(tab.model().snapshot.step_row.as_ref().unwrap().position(), " · 3 of 4");
     tab.press(NEXT);
     tab.press(NEXT);
     assert_eq!(tab.lecture().slide, Some(Slide::End));
@@ -303,7 +304,7 @@ fn an_action_or_a_reload_between_two_steps_loses_nothing() {
 }
 
 /// Presses Next until the lecture ends, and returns the number of presses in each part.
-fn play_to_end(tab: &mut Tab) -> Vec<usize> {
+pub(crate) fn play_to_end(tab: &mut Tab) -> Vec<usize> {
     let mut presses = vec![0; tab.lecture().lecture.parts.len()];
     while tab.lecture().slide != Some(Slide::End) {
         let frame = tab.lecture();
@@ -399,7 +400,7 @@ fn every_kind_of_ready_part_is_gone_through_and_found_again() {
     let presses = play_to_end(&mut tab);
     assert_eq!(
         presses.iter().map(|count| *count > 1).collect::<Vec<_>>(),
-        [true, true, true, true, false, false, true]
+        [true, true, true, true, true, false, false, true]
     );
     for part in (0..presses.len()).rev() {
         tab.send(LectureMessage::GoTo(Stop::start_of(part + 1)));
@@ -408,7 +409,7 @@ fn every_kind_of_ready_part_is_gone_through_and_found_again() {
         assert_eq!(tab.lecture().stop, Stop::start_of(part));
         assert!(!tab.model().guide.has_step(true), "part {part} is at its last step");
     }
-    for part in [0, 1, 2, 6] {
+    for part in [0, 1, 3, 7] {
         tab.send(LectureMessage::GoTo(Stop::start_of(part)));
         tab.wait_until(|model| !model.guide.is_preparing());
         tab.press(NEXT);
@@ -458,6 +459,8 @@ fn a_link_that_cannot_be_a_part_says_why() {
         ("?lesson=my-own", "lesson from a file"),
         ("?teach=all", "opens no run"),
         ("hello", "damaged"),
+        ("?lecture=plan.45", "part of another lecture"),
+        ("?text=x%20%3D%20old%0AAnn%20wrotes%20x", "has a mistake: line 2"),
     ] {
         tab.change(LectureChange::AddReadyPart(link.to_owned()));
         assert_says(tab.notice(), reason);
@@ -467,6 +470,7 @@ fn a_link_that_cannot_be_a_part_says_why() {
         tab.lecture().lecture.parts.iter().map(|part| part.steps.len()).collect::<Vec<_>>(),
         [4, 1]
     );
+    assert_ne!(tab.lecture().lecture.parts[1].steps[0].title(), "");
 }
 
 #[test]
@@ -479,6 +483,7 @@ fn a_step_whose_run_has_changed_plays_and_one_that_is_damaged_says_why() {
     tab.wait_ms(200);
     assert_eq!(tab.lecture().steps_to_check, [1, 2].map(|step| Stop { part: 0, step }));
     tab.present();
+    assert_eq!(tab.lecture().steps_to_check, [], "the projector shows no mark");
     tab.press(NEXT);
     assert!(!tab.is_up(A));
     tab.press(NEXT);

@@ -35,7 +35,7 @@ fn lines(tab: &Tab) -> (String, String) {
 
 fn row(tab: &Tab) -> (String, NextStep) {
     let row = tab.model().snapshot.step_row.clone().expect("the row");
-    (row.label(), row.next)
+    (row.short_title() + &row.position(), row.next)
 }
 
 #[test]

@@ -298,6 +298,22 @@ fn an_unsolved_puzzle_keeps_its_moves_after_a_reload() {
 }
 
 #[test]
+fn the_moves_of_a_solution_can_be_watched_without_becoming_the_watchers() {
+    let mut student = open("old-news");
+    follow_hints(&mut student);
+    student.send(PuzzleMessage::CopySolutions);
+    let link = student.clipboard().unwrap().split_once('#').unwrap().1.to_owned();
+    let mut teacher = Browser::default().open(&link);
+    student.send(RunMessage::OpenPuzzle("all".to_owned()));
+    for tab in [&mut student, &mut teacher] {
+        tab.send(PuzzleMessage::WatchSolution("old-news"));
+        tab.wait_until(|model| model.guide.story().is_some_and(|story| story.is_at_end()));
+        assert_eq!(tab.model().title, "Old news");
+    }
+    assert!(!teacher.browser.storage.contains_key(StorageKey::Puzzles.name()));
+}
+
+#[test]
 fn solutions_of_two_tabs_are_merged() {
     let mut first = open("deliver-the-news");
     tap_lit(&mut first);

@@ -6,8 +6,6 @@ use ringside_lab::escape::escaped;
 
 use super::wrap_lines;
 
-/// The empty space around everything, in pixels.
-const MARGIN: f64 = 24.0;
 /// The space between the drawing and the texts, in pixels.
 const GAP: f64 = 12.0;
 /// The font sizes in pixels.
@@ -18,6 +16,7 @@ const LINE_HEIGHT: f64 = 1.35;
 const CHARACTER_WIDTH: f64 = 0.6;
 
 /// The texts that let a saved picture stand alone. Empty texts are left out.
+#[derive(Default)]
 pub(crate) struct PictureTexts {
     /// The caption's first line, above the drawing.
     pub(crate) headline: String,
@@ -30,6 +29,8 @@ pub(crate) struct PictureTexts {
 /// SVG markup with its size in pixels, and the CSS values of the theme in which it was drawn.
 pub(super) struct Drawing {
     pub(super) markup: String,
+    /// The empty space around everything.
+    pub(super) margin: f64,
     pub(super) width: f64,
     pub(super) height: f64,
     pub(super) background: String,
@@ -39,13 +40,14 @@ pub(super) struct Drawing {
 
 /// Returns an SVG document with the caption, the drawing and the settings, one below the other.
 pub(super) fn framed(drawing: &Drawing, texts: &PictureTexts) -> String {
-    let mut column = Column { drawing, markup: String::new(), bottom: MARGIN };
+    let mut column = Column { drawing, markup: String::new(), bottom: drawing.margin };
     column.add_text(&texts.headline, HEADLINE_SIZE, "bold");
     column.add_text(&texts.detail, TEXT_SIZE, "normal");
     column.add_drawing();
+    column.bottom += if texts.settings.is_empty() { 0.0 } else { GAP };
     column.add_text(&texts.settings, TEXT_SIZE, "normal");
-    let width = (drawing.width + 2.0 * MARGIN).ceil();
-    let height = (column.bottom + MARGIN).ceil();
+    let width = (drawing.width + 2.0 * drawing.margin).ceil();
+    let height = (column.bottom + drawing.margin).ceil();
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
          viewBox=\"0 0 {width} {height}\">\n<rect width=\"100%\" height=\"100%\" fill=\"{}\"/>\n{}</svg>\n",
@@ -73,8 +75,9 @@ impl Column<'_> {
             // Writing to a string can't fail.
             _ = writeln!(
                 self.markup,
-                "<text x=\"{MARGIN}\" y=\"{:.2}\" font-family=\"{}\" font-size=\"{size}\" font-weight=\"{weight}\" \
+                "<text x=\"{}\" y=\"{:.2}\" font-family=\"{}\" font-size=\"{size}\" font-weight=\"{weight}\" \
                  fill=\"{}\">{}</text>",
+                self.drawing.margin,
                 self.bottom + size,
                 escaped(&self.drawing.font_family),
                 escaped(&self.drawing.ink),
@@ -85,13 +88,13 @@ impl Column<'_> {
     }
 
     fn add_drawing(&mut self) {
-        let top = self.bottom + GAP;
+        let top = self.bottom + if self.markup.is_empty() { 0.0 } else { GAP };
         _ = writeln!(
             self.markup,
-            "<g transform=\"translate({MARGIN} {top:.2})\">\n{}</g>",
-            self.drawing.markup
+            "<g transform=\"translate({} {top:.2})\">\n{}</g>",
+            self.drawing.margin, self.drawing.markup
         );
-        self.bottom = top + self.drawing.height + GAP;
+        self.bottom = top + self.drawing.height;
     }
 }
 
@@ -103,6 +106,7 @@ mod tests {
     fn the_caption_is_wrapped_above_the_drawing_and_stays_text() {
         let drawing = Drawing {
             markup: "<circle/>".to_owned(),
+            margin: 24.0,
             width: 240.0,
             height: 100.0,
             background: "white".to_owned(),

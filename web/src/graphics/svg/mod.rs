@@ -24,12 +24,39 @@ use framing::{Drawing, framed};
 
 /// The number of PNG pixels per CSS pixel, in each direction.
 const PNG_SCALE: f64 = 2.0;
+/// The empty space around a saved picture and around a cropped one, in pixels. The bounds of a shape leave out its stroke.
+const MARGIN: f64 = 24.0;
+const CROPPED_MARGIN: f64 = 10.0;
+/// The elements that make up the content of a picture. A table is not cropped.
+const CONTENT: &str = "svg > *, .chart-picture > canvas";
 /// The controls that do not belong in a picture. A table's buttons and a picker's hold the picture's own text.
 const CONTROLS: &str = "button:not(td > *, th > *, .picker-button), .view-tools, select, progress";
 
 /// Exports an element and its descendants as SVG, with a margin and the given texts.
 pub(crate) fn export_svg(element: &Element, texts: &PictureTexts) -> String {
-    let bounds = element.get_bounding_client_rect();
+    export_area(element, element.get_bounding_client_rect(), texts, MARGIN)
+}
+
+/// Like [`export_svg`], but without texts, and without the empty space around the content.
+pub(crate) fn export_cropped(element: &Element) -> String {
+    let whole = element.get_bounding_client_rect();
+    let has_table = element.query_selector("table").ok().flatten().is_some();
+    let pieces = element.query_selector_all(CONTENT).ok().filter(|_| !has_table);
+    let pieces = pieces.iter().flat_map(|list| {
+        (0..list.length()).filter_map(|index| list.item(index)?.dyn_into::<Element>().ok())
+    });
+    let edges =
+        pieces.map(|piece| piece.get_bounding_client_rect()).filter(|area| area.width() > 0.0);
+    let edges = edges.map(|area| [-area.left(), -area.top(), area.right(), area.bottom()]);
+    let outermost =
+        edges.reduce(|one, other| std::array::from_fn(|edge| one[edge].max(other[edge])));
+    let content = outermost.and_then(|[left, top, right, bottom]| {
+        DomRect::new_with_x_and_y_and_width_and_height(-left, -top, right + left, bottom + top).ok()
+    });
+    export_area(element, content.unwrap_or(whole), &PictureTexts::default(), CROPPED_MARGIN)
+}
+
+fn export_area(element: &Element, bounds: DomRect, texts: &PictureTexts, margin: f64) -> String {
     let width = bounds.width().max(1.0);
     let height = bounds.height().max(1.0);
     let mut builder = SvgBuilder { bounds, markup: String::new() };
@@ -38,6 +65,7 @@ pub(crate) fn export_svg(element: &Element, texts: &PictureTexts) -> String {
     let css_value = |name| style.as_ref().map_or_default(|style| property(style, name));
     let drawing = Drawing {
         markup: builder.markup,
+        margin,
         width,
         height,
         background: css_value("--page"),
@@ -95,9 +123,14 @@ impl SvgBuilder {
             || property(&style, "opacity") == "0"
             // This clip path hides elements that are only for screen readers.
             || property(&style, "clip-path").starts_with("inset(50%")
-            || element.matches(CONTROLS).unwrap_or(false);
+            || element.matches(CONTROLS).unwrap_or(false)
+            || element.matches("details:not([open]) > :not(summary)").unwrap_or(false);
         if is_skipped {
             return;
+        }
+        let is_dimmed = element.class_list().contains("is-dimmed");
+        if is_dimmed {
+            _ = writeln!(self.markup, "<g opacity=\"{}\">", escaped(&property(&style, "opacity")));
         }
         match element.tag_name().to_ascii_lowercase().as_str() {
             "svg" => self.draw_svg(element),
@@ -109,6 +142,9 @@ impl SvgBuilder {
                 self.draw_box(element, &style);
                 self.draw_children(element, &style);
             }
+        }
+        if is_dimmed {
+            self.markup.push_str("</g>\n");
         }
     }
 

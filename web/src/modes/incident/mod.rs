@@ -5,6 +5,7 @@ mod task;
 mod tools;
 
 use ringside_language::text;
+use ringside_viewer::drawing::scene::Highlight;
 use ringside_viewer::guide::Guide;
 use ringside_viewer::modes::incident::screen::IncidentScreen;
 use ringside_viewer::runs::navigation::RunMessage;
@@ -83,7 +84,7 @@ fn body(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
                     if page.is_none() {
                         <div class="view-tools">{ chart_choice(runtime, &Guide::INCIDENT_CHARTS, model.layout.staleness_chart) }</div>
                     }
-                    { live_chart(&screen.chart, &model.layout, false) }
+                    { live_chart(&screen.chart, &model.layout, false, Highlight::default()) }
                 </div>
             }
             <div class="card incident-card">{ card }</div>

@@ -1,11 +1,14 @@
 //! The dialogs of lectures.
 
+use std::rc::Rc;
+
+use ringside_lab::format::thousands;
 use ringside_language::{count, text};
+use ringside_teaching::lecture::LecturePart;
 use ringside_viewer::ViewModel;
-use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::modes::lecture::{
     LectureChange, LectureDialog, LectureFrame, LectureMessage, LibraryAction, ListSection,
-    ListedLecture, ReadyGroup,
+    ListedLecture, MAX_FIELD_LENGTH, MAX_QR_LENGTH, ReadyGroup,
 };
 use ringside_viewer::state::lecture::Stop;
 use ringside_viewer::state::notice::NoticeTone;
@@ -13,10 +16,10 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
-use super::handout::HandoutProgress;
+use super::handout::{self, HandoutProgress};
 use super::{button, edit_button, save_button, sharing_buttons};
 use crate::runs::export::open_file_button;
-use crate::runtime::Runtime;
+use crate::runtime::{Runtime, use_runtime};
 use crate::widgets::{Modal, manual_link};
 
 pub(super) fn dialog(runtime: &Runtime, model: &ViewModel) -> Html {
@@ -29,11 +32,16 @@ pub(super) fn dialog(runtime: &Runtime, model: &ViewModel) -> Html {
         (Some(LectureDialog::Parts), Some(frame)) => {
             (text!("The parts of the lecture"), parts(runtime, model, frame))
         }
-        (Some(LectureDialog::ReadyParts(groups)), _) => {
-            (text!("Add a ready part"), ready_parts(runtime, model, groups))
+        (Some(LectureDialog::ReadyParts(groups)), _) => (
+            text!("Add a ready part"),
+            html! { <><ReadyParts groups={groups.clone()} />{ refusal(model) }</> },
+        ),
+        (Some(LectureDialog::LongLink(length)), _) => {
+            (text!("The lecture’s link"), long_link(runtime, *length))
         }
-        (Some(LectureDialog::TooLongForLink), _) => {
-            (text!("The lecture’s link"), too_long_for_link(runtime))
+        (Some(LectureDialog::HandoutOptions { changed_count, public_url }), _) => {
+            let options = handout::options(runtime, *changed_count, public_url.as_ref());
+            (text!("Handout"), html! { <>{ options }{ refusal(model) }</> })
         }
         (Some(dialog), _) => {
             (text!("Handout"), html! { <HandoutProgress dialog={dialog.clone()} /> })
@@ -56,7 +64,48 @@ fn refusal(model: &ViewModel) -> Html {
     html! { <p class="lecture-refusal" role="alert">{ notice.map(|notice| &notice.text) }</p> }
 }
 
-fn list_row(runtime: &Runtime, lecture: &ListedLecture) -> Html {
+/// Returns the handler of a form, which sends the text of its field.
+pub(super) fn on_submit(
+    runtime: &Runtime,
+    message: fn(String) -> LectureMessage,
+) -> Callback<SubmitEvent> {
+    let runtime = runtime.clone();
+    Callback::from(move |event: SubmitEvent| {
+        event.prevent_default();
+        let field = event.target_unchecked_into::<Element>().query_selector("input").ok().flatten();
+        let field = field.and_then(|field| field.dyn_into::<HtmlInputElement>().ok());
+        runtime.send(message(field.map_or_default(|field| field.value())));
+    })
+}
+
+#[derive(PartialEq, Properties)]
+pub(super) struct TypedFieldProps {
+    pub(super) initial: String,
+}
+
+/// A field for an address, which keeps what was typed while its form is rendered again.
+#[component]
+pub(super) fn TypedField(TypedFieldProps { initial }: &TypedFieldProps) -> Html {
+    html! { <input type="text" inputmode="url" value={initial.clone()} spellcheck="false" /> }
+}
+
+/// Says what tells a lecture from others with its title.
+fn facts(model: &ViewModel, listed: &ListedLecture) -> String {
+    let parts = listed
+        .lecture
+        .as_ref()
+        .map(|lecture| count!(lecture.parts.len() as u64, "# part", "# parts"));
+    let added = listed.added_ms.map(|added_ms| {
+        let style = js_sys::JSON::parse(r#"{"dateStyle": "medium", "timeStyle": "short"}"#)
+            .unwrap_or_default();
+        let date = js_sys::Date::new(&(added_ms as f64).into())
+            .to_locale_string(model.language.tag(), &style);
+        text!("added {date}", date = String::from(date))
+    });
+    parts.into_iter().chain(added).collect::<Vec<_>>().join(", ")
+}
+
+fn list_row(runtime: &Runtime, model: &ViewModel, lecture: &ListedLecture) -> Html {
     let action = |label: &'static str, action: fn(String) -> LibraryAction| {
         let onclick =
             runtime.send_callback(LectureMessage::Library(action(lecture.source.clone())));
@@ -83,9 +132,12 @@ fn list_row(runtime: &Runtime, lecture: &ListedLecture) -> Html {
             vec![state(text!("Restored")), action(text!("Edit"), LibraryAction::Edit)]
         }
         (ListSection::Own, _) => {
-            let is_readable = lecture.part_count.is_some();
+            let is_readable = lecture.lecture.is_some();
             let actions = [
-                (lecture.part_count > Some(0))
+                lecture
+                    .lecture
+                    .as_ref()
+                    .is_some_and(|own| !own.parts.is_empty())
                     .then(|| action(text!("Present"), LibraryAction::Present)),
                 is_readable.then(|| action(text!("Edit"), LibraryAction::Edit)),
                 is_readable
@@ -97,7 +149,12 @@ fn list_row(runtime: &Runtime, lecture: &ListedLecture) -> Html {
     };
     html! {
         <li key={lecture.source.clone()}>
-            <span><b>{ &lecture.title }</b>{ " " }<small>{ lecture.part_count.map(|parts| count!(parts as u64, "# part", "# parts")) }</small></span>
+            <span>
+                <b><bdi>{ &lecture.title }</bdi></b>{ " " }<small>{ facts(model, lecture) }</small>{ " " }
+                if lecture.changed_count > 0 {
+                    <em>{ count!(lecture.changed_count as u64, "# step to check", "# steps to check") }</em>
+                }
+            </span>
             <div>{ for actions }</div>
         </li>
     }
@@ -106,7 +163,7 @@ fn list_row(runtime: &Runtime, lecture: &ListedLecture) -> Html {
 fn list(runtime: &Runtime, model: &ViewModel, lectures: &[ListedLecture]) -> Html {
     let rows = |section| {
         let lectures = lectures.iter().filter(|lecture| lecture.section == section);
-        html! { <ul class="lecture-list">{ for lectures.map(|lecture| list_row(runtime, lecture)) }</ul> }
+        html! { <ul class="lecture-list">{ for lectures.map(|lecture| list_row(runtime, model, lecture)) }</ul> }
     };
     html! {
         <>
@@ -133,13 +190,13 @@ fn parts(runtime: &Runtime, model: &ViewModel, frame: &LectureFrame) -> Html {
         html! {
             <li>
                 <button type="button" class="link" aria-current={(index == frame.stop.part).then_some("step")}
-                    onclick={runtime.send_callback(LectureMessage::GoTo(Stop::start_of(index)))}>{ &part.title }</button>
+                    onclick={runtime.send_callback(LectureMessage::GoTo(Stop::start_of(index)))}><bdi>{ &part.title }</bdi></button>
             </li>
         }
     });
     html! {
         <>
-            <h3>{ &frame.lecture.title }</h3>
+            <h3 dir="auto">{ frame.lecture.shown_title() }</h3>
             <ol class="lecture-parts">{ for items }</ol>
             <div class="modal-buttons">
                 { edit_button(runtime, frame) }
@@ -150,46 +207,67 @@ fn parts(runtime: &Runtime, model: &ViewModel, frame: &LectureFrame) -> Html {
     }
 }
 
-fn ready_parts(runtime: &Runtime, model: &ViewModel, groups: &[ReadyGroup]) -> Html {
-    let add = |link: String| LectureMessage::Change(LectureChange::AddReadyPart(link));
-    let type_example = runtime.callback(|runtime| {
-        runtime.send(LectureMessage::CloseDialog);
-        runtime.send(ExampleMessage::Open);
-    });
-    let groups = groups.iter().filter(|group| !group.parts.is_empty()).map(|group| {
-        html! {
-            <details class="folded">
-                <summary>{ group.title }</summary>
-                <ul class="lecture-choices">{ for group.parts.iter().map(|part| html! { <li>{ button(runtime, "link", &part.title, add(part.address.clone())) }</li> }) }</ul>
-            </details>
-        }
-    });
-    let sender = runtime.clone();
-    let onsubmit = move |event: SubmitEvent| {
-        event.prevent_default();
-        let field = event.target_unchecked_into::<Element>().query_selector("input").ok().flatten();
-        let field = field.and_then(|field| field.dyn_into::<HtmlInputElement>().ok());
-        sender.send(add(field.map_or_default(|field| field.value())));
+#[derive(PartialEq, Properties)]
+struct ReadyPartsProps {
+    groups: Rc<Vec<ReadyGroup>>,
+}
+
+#[component]
+fn ReadyParts(ReadyPartsProps { groups }: &ReadyPartsProps) -> Html {
+    let runtime = use_runtime();
+    let search = use_state(String::new);
+    let typed = |event: InputEvent| {
+        event.target_unchecked_into::<HtmlInputElement>().value().to_lowercase()
     };
+    let add = |link: String| LectureMessage::Change(LectureChange::AddReadyPart(link));
+    let is_found = |part: &&LecturePart| {
+        let words = format!("{} {}", part.title, part.address).to_lowercase();
+        search.split_whitespace().all(|word| words.contains(word))
+    };
+    let found = groups.iter().filter(|group| group.parts.iter().any(|part| is_found(&part)));
+    let found: Vec<Html> = found
+        .map(|group| {
+            let parts = group.parts.iter().filter(is_found);
+            html! {
+                <details key={group.title} class="folded" open={!search.trim().is_empty()}>
+                    <summary>{ group.title }</summary>
+                    <ul class="lecture-choices">{ for parts.map(|part| html! { <li>{ button(&runtime, "link", &part.title, add(part.address.clone())) }</li> }) }</ul>
+                </details>
+            }
+        })
+        .collect();
     html! {
         <>
             <div class="modal-buttons">
-                <button type="button" onclick={type_example}>{ text!("Type an example") }</button>{ text!("Then click Add step.") }
+                { button(&runtime, "", text!("Type an example"), LectureMessage::TypeExample) }{ text!("Then click Add step.") }
             </div>
-            <div>{ for groups }</div>
-            <form class="modal-buttons" {onsubmit}>
+            <input type="text" role="searchbox" aria-label={text!("Search the parts")} placeholder={text!("Search the parts")}
+                oninput={search.setter().to_callback().reform(typed)} />
+            if found.is_empty() { <p role="status">{ text!("No part has these words in its title.") }</p> }
+            <div>{ found }</div>
+            <form class="modal-buttons" onsubmit={on_submit(&runtime, add)}>
                 <label class="field">{ text!("Any link of the app") }<input type="text" required={true} spellcheck="false" /></label>
                 <button type="submit">{ text!("Add it") }</button>
             </form>
-            { refusal(model) }
         </>
     }
 }
 
-fn too_long_for_link(runtime: &Runtime) -> Html {
+/// Renders the advice for a link of this length, or for a lecture that no link can hold.
+fn long_link(runtime: &Runtime, length: Option<usize>) -> Html {
+    let [field, code] = [MAX_FIELD_LENGTH, MAX_QR_LENGTH].map(|most| thousands(most as u64));
+    let problem = match length.map(|length| (thousands(length as u64), length > MAX_QR_LENGTH)) {
+        None => text!("This lecture is too long for a link.").to_owned(),
+        Some((length, false)) => text!(
+            "The link has {length} characters. Many platforms take only {field} in a link’s field."
+        ),
+        Some((length, true)) => text!(
+            "The link has {length} characters. Many platforms take only {field} in a link’s field, and a QR code holds {code}."
+        ),
+    };
     html! {
         <>
-            <p>{ text!("This lecture is too long for a link. Pass its file on instead: it opens by a drop on the app.") }</p>
+            <p>{ problem }{ " " }{ text!("You can pass the lecture’s file on instead: it opens by a drop on the app.") }</p>
             <div>{ save_button(runtime, "primary") }</div>
         </>
     }

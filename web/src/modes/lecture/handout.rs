@@ -1,16 +1,41 @@
-//! Takes the pictures for the handout, and saves it.
+//! Asks what the handout needs, takes its pictures, and saves it.
 
 use gloo::timers::callback::Timeout;
-use ringside_language::text;
+use ringside_language::{count, text};
 use ringside_viewer::modes::lecture::{LectureDialog, LectureMessage};
 use yew::prelude::*;
 
+use super::dialogs::{TypedField, on_submit};
 use super::{button, save};
-use crate::runs::export::view_without_caption;
+use crate::runs::export::pictures_for_handout;
 use crate::runtime::{Runtime, use_runtime};
 
 /// The time in which the browser lays a picture out and the app fits it to its room, in milliseconds.
 const LAYOUT_MS: u32 = 60;
+
+/// Renders what precedes the handout. `public_url` is `None` if the app's own address will do.
+pub(super) fn options(
+    runtime: &Runtime,
+    changed_count: usize,
+    public_url: Option<&String>,
+) -> Html {
+    html! {
+        <form class="lecture-form" onsubmit={on_submit(runtime, LectureMessage::BeginHandout)}>
+            <p>{ text!("One page with every step, to pass on or to print.") }</p>
+            <p class="lecture-refusal" role="status">
+                if changed_count > 0 {
+                    { count!(changed_count as u64, "# step now runs differently from its recording. Check it in the outline.",
+                        "# steps now run differently from their recording. Check them in the outline.") }
+                }
+            </p>
+            if let Some(url) = public_url {
+                <p>{ text!("This app’s address works only on this computer. Type the address at which your students find the app, or the handout has no links.") }</p>
+                <label class="field">{ text!("Public address") }<TypedField initial={url.clone()} /></label>
+            }
+            <div><button type="submit" class="primary">{ text!("Make the handout") }</button></div>
+        </form>
+    }
+}
 
 #[derive(PartialEq, Properties)]
 pub(super) struct HandoutProps {
@@ -26,12 +51,12 @@ pub(super) fn HandoutProgress(HandoutProps { dialog }: &HandoutProps) -> Html {
             LectureDialog::Handout { is_ready: true, has_picture: true, .. } => {
                 runtime.read_when_finished(|_| ());
                 Some(Timeout::new(LAYOUT_MS, move || {
-                    runtime.send(LectureMessage::HandoutPicture(view_without_caption(&runtime)));
+                    runtime.send(LectureMessage::HandoutPictures(pictures_for_handout(&runtime)));
                 }))
             }
-            LectureDialog::Handout { is_ready: true, .. } => {
-                Some(Timeout::new(0, move || runtime.send(LectureMessage::HandoutPicture(None))))
-            }
+            LectureDialog::Handout { is_ready: true, .. } => Some(Timeout::new(0, move || {
+                runtime.send(LectureMessage::HandoutPictures(Vec::new()));
+            })),
             LectureDialog::HandoutDone(html) => {
                 Some(Timeout::new(0, move || save_handout(&runtime, &html)))
             }
@@ -39,11 +64,13 @@ pub(super) fn HandoutProgress(HandoutProps { dialog }: &HandoutProps) -> Html {
         };
         move || drop(timer)
     });
-    let LectureDialog::Handout { done, count, .. } = dialog else { return Html::default() };
+    let LectureDialog::Handout { part, part_count: count, .. } = dialog else {
+        return Html::default();
+    };
     html! {
         <div class="modal-buttons">
-            <progress max={count.to_string()} value={done.to_string()} aria-label={text!("Progress")} />
-            { text!("Step {step} of {steps}", step = done + 1, steps = count) }
+            <progress max={count.to_string()} value={part.to_string()} aria-label={text!("Progress")} />
+            { text!("Part {number} of {count}", number = part + 1) }
             { button(&runtime, "", text!("Stop"), LectureMessage::CloseDialog) }
         </div>
     }

@@ -3,9 +3,11 @@
 mod dialogs;
 mod handout;
 mod outline;
+mod slide;
 mod words;
 
-pub(crate) use words::{lecture_caption, lecture_slide};
+pub(crate) use slide::lecture_slide;
+pub(crate) use words::lecture_caption;
 
 use ringside_language::text;
 use ringside_teaching::lecture::Lecture;
@@ -46,7 +48,7 @@ fn bar(runtime: &Runtime, frame: &LectureFrame) -> Html {
             if let Some(row) = frame.row.clone() {
                 <StepButtons {row} is_plain={true} on_title={runtime.send_callback(LectureMessage::ShowParts)} />
             } else if let Some(offer) = frame.way_back {
-                { button(runtime, "primary", &offer.label(), LectureMessage::Next) }
+                { button(runtime, "primary", &offer.label(), LectureMessage::ComeBack) }
             }
         </nav>
     }
@@ -62,7 +64,7 @@ fn sharing_buttons(runtime: &Runtime, model: &ViewModel, class: &'static str) ->
         <>
             { button(runtime, class, text!("Copy link"), LectureMessage::CopyLink) }
             // An embedded app has no room for the handout's pictures.
-            if model.embedding.is_none() { { button(runtime, class, text!("Handout"), LectureMessage::BeginHandout) } }
+            if model.embedding.is_none() { { button(runtime, class, text!("Handout"), LectureMessage::ShowHandout) } }
         </>
     }
 }

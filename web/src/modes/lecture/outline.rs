@@ -2,17 +2,18 @@
 
 use std::rc::Rc;
 
+use gloo::timers::callback::Timeout;
 use gloo::utils::document;
 use ringside_language::{count, text};
 use ringside_teaching::lecture::{LecturePart, LectureStep, MAX_TITLE};
 use ringside_viewer::modes::lecture::{
-    Keeping, LectureChange, LectureFrame, LectureMessage, default_title, kind_of_part,
+    Keeping, LectureChange, LectureFrame, LectureMessage, has_default_title, is_story, kind_of_part,
 };
 use ringside_viewer::state::lecture::Stop;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::words::on_typing;
+use super::words::{focus_words, on_typing};
 use super::{button, save_button, sharing_buttons};
 use crate::runtime::{Runtime, use_runtime};
 use crate::shell::{menu, menu_entry};
@@ -44,6 +45,11 @@ pub(super) fn Outline(OutlineProps { frame, is_typing_example }: &OutlineProps) 
             focus(selected);
         }
     });
+    // The field may be rendered after the outline, and a key that is typed meanwhile would be a shortcut.
+    use_effect_with(frame.added_count, |count| {
+        let timer = (*count > 0).then(|| Timeout::new(0, focus_words));
+        move || drop(timer)
+    });
     let change = LectureMessage::Change;
     let is_outdated = frame.keeping.is_outdated();
     let parts = lecture
@@ -54,7 +60,7 @@ pub(super) fn Outline(OutlineProps { frame, is_typing_example }: &OutlineProps) 
     html! {
         <aside class="outline" aria-label={text!("My lecture")}>
             <div class="outline-row">
-                <input type="text" value={lecture.title.clone()} maxlength={MAX_TITLE.to_string()} aria-label={text!("Title of the lecture")} disabled={is_outdated}
+                <input type="text" dir="auto" value={lecture.title.clone()} maxlength={MAX_TITLE.to_string()} aria-label={text!("Title of the lecture")} disabled={is_outdated}
                     oninput={on_typing(&runtime, LectureChange::SetTitle)} />
                 <button type="button" class="icon-button" aria-label={text!("Close the outline")} title={text!("Close the outline")}
                     onclick={runtime.send_callback(LectureMessage::Close)}>{ icon(Picture::Close) }</button>
@@ -70,6 +76,7 @@ pub(super) fn Outline(OutlineProps { frame, is_typing_example }: &OutlineProps) 
                 <ol>{ for parts }</ol>
                 if let Some(hint) = hint(frame, *is_typing_example) { <p>{ hint }</p> }
                 <div class="outline-links">
+                    { button(&runtime, "link", text!("Add slide"), change(LectureChange::AddSlide)) }
                     { button(&runtime, "link", text!("New part"), change(LectureChange::NewPart)) }
                     { button(&runtime, "link", text!("Add a ready part"), LectureMessage::ShowReadyParts) }
                 </div>
@@ -101,7 +108,7 @@ fn keeping(runtime: &Runtime, keeping: Keeping) -> Html {
 
 /// Says what to do next, until the lecture shows that she knows.
 fn hint(frame: &LectureFrame, is_typing_example: bool) -> Option<&'static str> {
-    let mut steps = frame.lecture.parts.iter().flat_map(|part| &part.steps);
+    let mut steps = frame.lecture.steps();
     let part = frame.lecture.parts.get(frame.stop.part);
     if is_typing_example && (frame.is_away || part.is_none()) {
         Some(text!("Add step adds your whole example as a part."))
@@ -109,9 +116,12 @@ fn hint(frame: &LectureFrame, is_typing_example: bool) -> Option<&'static str> {
         Some(text!(
             "Act first: write, crash a node, or open a view. Then click Add step wherever you want to stop and talk. In class, your actions play from one step to the next."
         ))
-    } else if frame.shown_step().is_some() && steps.all(|step| step.words.is_empty()) {
+    } else if frame.shown_step().is_some()
+        && frame.slide.is_none()
+        && steps.all(|step| step.words.is_empty())
+    {
         Some(text!("To say it in your own words, type over the headline."))
-    } else if part.is_some_and(|part| part.title == default_title(frame.stop.part)) {
+    } else if part.is_some_and(has_default_title) {
         Some(text!("To name this part, click its “…” and Rename."))
     } else {
         None
@@ -147,14 +157,14 @@ fn part_item(
         <li>
             <div class={classes!("outline-row", (is_selected && part.is_ready()).then_some("is-selected"))}>
                 if is_selected && **is_renaming {
-                    <input type="text" value={part.title.clone()} maxlength={MAX_TITLE.to_string()} aria-label={text!("Title of the part")}
+                    <input type="text" dir="auto" value={part.title.clone()} maxlength={MAX_TITLE.to_string()} aria-label={text!("Title of the part")}
                         oninput={on_typing(runtime, LectureChange::SetPartTitle)} onkeydown={move |event| _ = on_key.emit(event)}
                         onfocus={|event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select()}
                         onblur={end_renaming.reform(|_| false)} />
                 } else {
                     <button type="button" class="outline-item" aria-current={(is_selected && part.is_ready()).then_some("step")}
                         onclick={runtime.send_callback(LectureMessage::GoTo(Stop::start_of(index)))}>
-                        <b>{ &part.title }{ check_mark(needs_check) }</b>{ " " }<small>{ size }</small>
+                        <b dir="auto">{ &part.title }{ check_mark(needs_check) }</b>{ " " }<small>{ size }</small>
                     </button>
                 }
                 if is_selected {
@@ -173,8 +183,8 @@ fn step_item(runtime: &Runtime, frame: &LectureFrame, place: Stop, step: &Lectur
         <li class={classes!("outline-row", is_selected.then_some("is-selected"))}>
             <button type="button" class="outline-item" aria-current={is_selected.then_some("step")} onclick={runtime.send_callback(LectureMessage::GoTo(place))}>
                 <small>{ place.step + 1 }</small>{ " " }
-                <span class={step.own_words().is_none().then_some("is-usual")}>
-                    { step.own_words().unwrap_or(&step.headline) }{ check_mark(frame.steps_to_check.contains(&place)) }
+                <span dir="auto" class={(step.own_words().is_none() && step.slide.is_none()).then_some("is-usual")}>
+                    { step.title() }{ check_mark(frame.steps_to_check.contains(&place)) }
                 </span>
             </button>
             if is_selected {
@@ -198,9 +208,13 @@ fn part_menu(runtime: &Runtime, frame: &LectureFrame, on_rename: Callback<MouseE
     let entry = |label, change| {
         menu_entry(PART_MENU, label, runtime.send_callback(LectureMessage::Change(change)))
     };
+    let parts = &frame.lecture.parts;
+    let can_join = index > 0 && !parts[index - 1].is_ready() && !parts[index].is_ready();
     let entries = html! {
         <div>
             { menu_entry(PART_MENU, text!("Rename"), on_rename) }
+            if is_story(&parts[index]) { { entry(text!("Turn into steps"), LectureChange::TurnIntoSteps) } }
+            if can_join { { entry(text!("Join with the part above"), LectureChange::JoinPart) } }
             { menu_entry(PART_MENU, text!("Present from here"), runtime.send_callback(LectureMessage::Present(Stop::start_of(index)))) }
             if index > 0 { { entry(text!("Move up"), LectureChange::MovePart { forward: false }) } }
             if index + 1 < frame.lecture.parts.len() { { entry(text!("Move down"), LectureChange::MovePart { forward: true }) } }
@@ -218,13 +232,12 @@ fn step_menu(runtime: &Runtime, frame: &LectureFrame, step: &LectureStep) -> Htm
     let entry = |label, change| {
         menu_entry(STEP_MENU, label, runtime.send_callback(LectureMessage::Change(change)))
     };
-    let words_only =
-        if step.is_words_only { text!("Show the picture") } else { text!("Words only") };
+    let can_accept = frame.steps_to_check.contains(&frame.stop) && frame.slide.is_none();
     let entries = html! {
         <div>
             { menu_entry(STEP_MENU, text!("Present from here"), runtime.send_callback(LectureMessage::Present(frame.stop))) }
-            { entry(words_only, LectureChange::SetWordsOnly(!step.is_words_only)) }
-            { entry(text!("Use this view"), LectureChange::UseThisView) }
+            if can_accept { { entry(text!("Accept the new run"), LectureChange::Accept) } }
+            if step.slide.is_none() { { entry(text!("Use this view"), LectureChange::UseThisView) } }
             if index > 0 || has_steps(&parts[..part]) { { entry(text!("Move up"), LectureChange::MoveStep { forward: false }) } }
             if has_later_step || has_steps(&parts[part + 1..]) { { entry(text!("Move down"), LectureChange::MoveStep { forward: true }) } }
             if has_later_step { { entry(text!("Record again from here"), LectureChange::RecordAgain) } }

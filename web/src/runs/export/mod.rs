@@ -10,7 +10,7 @@ mod scenario;
 
 pub(crate) use dialog::export_dialog;
 pub(crate) use drop::DropTarget;
-pub(crate) use pictures::{has_picture, save_view, save_view_as_png, view_without_caption};
+pub(crate) use pictures::{has_picture, pictures_for_handout, save_view, save_view_as_png};
 pub(crate) use scenario::{file_button, open_file_button};
 
 use ringside_language::text;

@@ -2,13 +2,11 @@
 
 use std::rc::Rc;
 
-use ringside_lab::format::describe_levels;
+use ringside_lab::Scenario;
 use ringside_lab::views::ring::Caption;
-use ringside_lab::{Levels, Scenario};
 use ringside_language::text;
 use ringside_viewer::ViewModel;
 use ringside_viewer::guide::ShownCaption;
-use ringside_viewer::modes::example;
 use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::view::ViewKind;
 use wasm_bindgen::JsCast;
@@ -113,12 +111,16 @@ pub(crate) fn save_view_as_png(runtime: &Runtime) -> Option<String> {
     Some(name)
 }
 
-/// Returns the picture of the open view as an SVG document, with N, R and W but without the caption.
-pub(crate) fn view_without_caption(runtime: &Runtime) -> Option<String> {
+/// Returns the picture of the open view and the open panel as SVG documents, without any caption.
+pub(crate) fn pictures_for_handout(runtime: &Runtime) -> Vec<String> {
     let model = runtime.model();
-    let texts =
-        PictureTexts { headline: String::new(), detail: String::new(), ..picture_texts(&model) };
-    Some(svg::export_svg(&main_subject(model.layout.view)?.element, &texts))
+    let view = main_subject(model.layout.view).map(|subject| svg::export_cropped(&subject.element));
+    let panel =
+        gloo::utils::document().query_selector(".side-panel:not(.lesson-card)").ok().flatten();
+    let panel = panel.filter(|_| model.snapshot.example.is_none());
+    view.into_iter()
+        .chain(panel.map(|panel| svg::export_svg(&panel, &PictureTexts::default())))
+        .collect()
 }
 
 fn export(runtime: &Runtime, element: &Element) -> String {
@@ -159,20 +161,7 @@ fn picture_texts(model: &ViewModel) -> PictureTexts {
         ShownCaption::Picture(caption) => caption.clone(),
         other => Caption::new(other.to_string(), ""),
     };
-    let quorum = snapshot.frame.quorum;
-    let settings = if snapshot.puzzle.is_some()
-        || snapshot
-            .example
-            .as_ref()
-            .is_some_and(|example| example.subject != example::Subject::Store)
-    {
-        String::new()
-    } else if snapshot.frame.levels != Levels::default() {
-        format!("N = {}, {}", quorum.n(), describe_levels(snapshot.frame.levels))
-    } else {
-        format!("N = {}, R = {}, W = {}", quorum.n(), quorum.r(), quorum.w())
-    };
-    PictureTexts { headline, detail, settings }
+    PictureTexts { headline, detail, settings: snapshot.describe_quorum() }
 }
 
 /// An element of which there can be a picture.

@@ -14,6 +14,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::groups::Groups;
+use super::picks::Picks;
 use crate::browser::resize_observer::ResizeWatcher;
 use crate::graphics::css_number;
 use crate::runtime::{Painter, Runtime, use_runtime};
@@ -69,10 +70,18 @@ impl PartialEq for DrawnScene {
 impl DrawnScene {
     pub(crate) fn svg(&self) -> Html {
         html! {
-            <svg viewBox={self.view_box()} role="img" aria-label={self.scene.description.clone()}>
-                <Groups drawn={self.clone()} />
-            </svg>
+            <>
+                <svg viewBox={self.view_box()} role="img" aria-label={self.scene.description.clone()}>
+                    <Groups drawn={self.clone()} />
+                </svg>
+                { self.picks() }
+            </>
         }
+    }
+
+    /// Renders the buttons that highlight things, while the user chooses those.
+    pub(crate) fn picks(&self) -> Html {
+        html! { if !self.scene.picks.is_empty() { <Picks drawn={self.clone()} /> } }
     }
 
     pub(crate) fn view_box(&self) -> String {

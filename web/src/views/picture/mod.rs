@@ -3,6 +3,7 @@
 mod drawn;
 mod frame;
 mod groups;
+mod picks;
 mod scene;
 
 pub(crate) use drawn::{DrawnScene, SceneSource, use_scene};

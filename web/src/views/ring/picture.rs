@@ -205,7 +205,7 @@ fn layers(
     let state_of = |node: NodeId| model.snapshot.frame.nodes.get(node.index());
     let node_button = |placed: &PlacedNode| {
         let node = placed.node;
-        let shows_replicas = !model.selection.hidden.contains(&RingDetail::Walk);
+        let shows_replicas = !model.selection.hides(RingDetail::Walk);
         let name = describe_node(&model.snapshot.frame, state_of(node)?, shows_replicas);
         Some(html! {
             <NodeButton key={node.0} {node} {name} style={drawn.style_over(placed.disc.bounds())}

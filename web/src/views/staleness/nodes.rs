@@ -17,11 +17,14 @@ pub(super) struct NodesProps {
     pub(super) table: Rc<NodeTable>,
     /// Whether a click on a zone offers to crash it.
     pub(super) can_crash: bool,
+    /// The names of the highlighted things.
+    #[prop_or_default]
+    pub(super) highlighted: Vec<String>,
 }
 
 /// One row for each node. A narrow table shows only one column: the user's choice, or else that of the caption.
 #[component]
-pub(super) fn Nodes(NodesProps { table, can_crash }: &NodesProps) -> Html {
+pub(super) fn Nodes(NodesProps { table, can_crash, highlighted }: &NodesProps) -> Html {
     let runtime = use_runtime();
     let choice = use_state(|| None);
     let chosen = choice.unwrap_or(table.column);
@@ -42,21 +45,28 @@ pub(super) fn Nodes(NodesProps { table, can_crash }: &NodesProps) -> Html {
     let has_zones = table.rows.iter().any(|row| row.zone.is_some() || row.side.is_some());
     let zone_name =
         |zone: NodeGroup| if *can_crash { group_button(zone, None) } else { zone.title().into() };
+    let names = table.rows.iter().map(|row| row.name.as_str());
+    let bright: Vec<&str> =
+        names.filter(|name| highlighted.iter().any(|other| other == name)).collect();
+    let is_dimmed = |row: &NodeRow| !bright.is_empty() && !bright.contains(&row.name.as_str());
     let group = |rows: &[NodeRow]| {
         let mut head = has_zones.then(|| {
             let rowspan = rows.len().to_string();
-let side = rows[0].side.map(|side| text!("side {number}", number = side + 1));
-if rows[0].zone.is_none() && side.is_none() {
-return html! { <td {rowspan} /> };
-}
-html! { <th scope="rowgroup" {rowspan}>{ rows[0].zone.map(zone_name) }{ " " }{ side }</th> }
+            let side = rows[0].side.map(|side| text!("side {number}", number = side + 1));
+            if rows[0].zone.is_none() && side.is_none() {
+                return html! { <td {rowspan} /> };
+            }
+            html! { <th scope="rowgroup" {rowspan}>{ rows[0].zone.map(zone_name) }{ " " }{ side }</th> }
         });
-        html! { <tbody>{ for rows.iter().map(|shown| row(&runtime, shown, head.take(), &table.columns, chosen)) }</tbody> }
+        html! { <tbody>{ for rows.iter().map(|shown| row(&runtime, shown, head.take(), &table.columns, chosen, is_dimmed(shown))) }</tbody> }
     };
     html! {
         <div class={classes!("nodes", (table.rows.len() > 7).then_some("is-long"))} style={format!("--rows:{}", table.rows.len())}>
             <Select label={text!("Column")} {choices} value={chosen.heading()[0]} {on_choose} />
             <table aria-label={text!("Nodes")}>
+                if !bright.is_empty() {
+                    <caption class="visually-hidden">{ text!("Highlighted: {things}.", things = bright.join(", ")) }</caption>
+                }
                 <thead>
                     <tr>if has_zones { <td class="nodes-zone" /> }<td class="nodes-name" />{ for table.columns.iter().copied().map(heading) }</tr>
                 </thead>
@@ -72,6 +82,7 @@ fn row(
     zone: Option<Html>,
     columns: &[NodeColumn],
     chosen: NodeColumn,
+    is_dimmed: bool,
 ) -> Html {
     let onclick = row.node.map(|node| runtime.send_callback(SelectionMessage::InspectNode(node)));
     let cell = |column: NodeColumn| {
@@ -89,7 +100,7 @@ fn row(
         }
     };
     html! {
-        <tr class={row.is_down.then_some("is-down")}>
+        <tr class={classes!(row.is_down.then_some("is-down"), is_dimmed.then_some("is-dimmed"))}>
             { zone }
             <th scope="row" onclick={onclick.clone()}>
                 if let Some(node) = row.node {

@@ -8,13 +8,13 @@ use ringside_lab::story::Percentile;
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::drawing::scene::Rect;
-use ringside_viewer::drawing::scene::{Size, TextStyle};
+use ringside_viewer::drawing::scene::{Highlight, Size, TextStyle};
 use ringside_viewer::drawing::values::ValueMarks;
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::theme::Theme;
 use ringside_viewer::views::cases::CaseMessage;
 use ringside_viewer::views::staleness::picture::Chart;
-use ringside_viewer::views::staleness::strips::Strips;
+use ringside_viewer::views::staleness::strips::{Strip, Strips};
 use ringside_viewer::views::staleness::{WindowPlot, WriteChart};
 use web_sys::Element;
 use yew::prelude::*;
@@ -23,7 +23,7 @@ use crate::browser::resize_observer::ResizeWatcher;
 use crate::graphics::charts::{Palette, paint};
 use crate::runtime::{Runtime, use_runtime};
 use crate::views::picture::DrawnScene;
-use crate::widgets::{picker, shapes};
+use crate::widgets::{picker, shapes_of_group};
 
 /// The size from which a chart grows with its room.
 const USUAL: Size = Size { width: 900.0, height: 560.0 };
@@ -48,6 +48,8 @@ pub(crate) struct ChartPictureProps {
     /// Whether a click on the limit of an SLO changes it, and a click on a stale read opens it.
     #[prop_or_default]
     pub(crate) is_free: bool,
+    #[prop_or_default]
+    pub(crate) highlight: Highlight,
 }
 
 /// The room of a chart, in CSS pixels, with its style.
@@ -111,7 +113,8 @@ pub(crate) fn ChartPicture(props: &ChartPictureProps) -> Html {
     });
     // On a slow machine, Yew would run an effect or a child component a frame later, so the whole chart is drawn here.
     let texts = room.zip(canvas.cast()).map(|(room, canvas)| {
-        let (chart, unit_px) = room.lay_out(&props.data);
+        let (mut chart, unit_px) = room.lay_out(&props.data);
+        chart.highlight(&props.highlight);
         paint(&canvas, &chart, unit_px, &room.palette);
         texts(&runtime, props, &Rc::new(chart), unit_px)
     });
@@ -150,10 +153,12 @@ fn texts(runtime: &Runtime, props: &ChartPictureProps, chart: &Rc<Chart>, unit_p
         ChartData::Strips(strips) => &strips.strips[..],
         _ => &[],
     };
-    let slos = strips.iter().filter_map(|strip| strip.slo.as_ref());
-    let statements = slos.zip(&chart.statements).map(|(slo, area)| {
+    let is_highlighted = |strip: &Strip| props.highlight.names.contains(&strip.name);
+    let slos = strips.iter().filter_map(|strip| Some((strip, strip.slo.as_ref()?)));
+    let statements = slos.zip(&chart.statements).map(|((strip, slo), area)| {
+        let is_dimmed = strips.iter().any(is_highlighted) && !is_highlighted(strip);
         html! {
-            <div key={slo.index} class="over slo-statement" style={format!("{};{}", drawn.anchor_style(*area), drawn.font_style())}>
+            <div key={slo.index} class={classes!("over", "slo-statement", is_dimmed.then_some("is-dimmed"))} style={format!("{};{}", drawn.anchor_style(*area), drawn.font_style())}>
                 if props.is_free {
                     { &slo.words[0] }
                     <Limit index={slo.index} statement={slo.statement()} limit={slo.limit.text.clone()} choices={slo.choices.clone()} />
@@ -168,8 +173,9 @@ fn texts(runtime: &Runtime, props: &ChartPictureProps, chart: &Rc<Chart>, unit_p
     html! {
         <>
             <svg viewBox={drawn.view_box()} role="img" aria-label={chart.scene.description.clone()}>
-                { for chart.scene.groups.iter().map(|group| shapes(&group.shapes)) }
+                { for chart.scene.groups.iter().map(shapes_of_group) }
             </svg>
+            { drawn.picks() }
             <>{ for statements }</>
             <>{ props.is_free.then(|| cases(runtime, chart, &drawn)) }</>
             if let Some((shown, area)) = strips.iter().find_map(|strip| strip.percentile).zip(chart.percentile_button) {

@@ -1,5 +1,6 @@
 //! The Staleness view as a whole.
 
+use ringside_viewer::drawing::scene::Highlight;
 use ringside_viewer::state::layout::{Layout, SidePanel, StalenessChart};
 use ringside_viewer::{LayoutMessage, ViewFrame, ViewModel};
 use yew::prelude::*;
@@ -19,13 +20,19 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
         StalenessChart::AfterWrite => curve(model, is_free),
         _ if let ViewFrame::OneWrite(write) = &model.snapshot.view_frame => html! {
             <figure class="live" aria-label={StalenessChart::OneWrite.title()}>
-                <ChartPicture data={ChartData::OneWrite(write.clone(), model.snapshot.value_marks.clone())} theme={model.layout.theme} />
+                <ChartPicture data={ChartData::OneWrite(write.clone(), model.snapshot.value_marks.clone())} theme={model.layout.theme}
+                    highlight={model.selection.highlight()} />
             </figure>
         },
         StalenessChart::Nodes if is_free => html! {
-            <>{ live_chart(&model.snapshot.view_frame, &model.layout, is_free) }{ group_pickers(runtime, model) }</>
+            <>{ live_chart(&model.snapshot.view_frame, &model.layout, is_free, model.selection.highlight()) }{ group_pickers(runtime, model) }</>
         },
-        _ => live_chart(&model.snapshot.view_frame, &model.layout, is_free),
+        _ => live_chart(
+            &model.snapshot.view_frame,
+            &model.layout,
+            is_free,
+            model.selection.highlight(),
+        ),
     };
     // The bar of Stage has the charts in its menu.
     let tools = html! {
@@ -48,14 +55,21 @@ pub(crate) fn chart_choice(
 }
 
 /// Renders strips, or the table of the nodes. If the user `is_free`, she can change limits and crash zones.
-pub(crate) fn live_chart(chart: &ViewFrame, layout: &Layout, is_free: bool) -> Html {
+pub(crate) fn live_chart(
+    chart: &ViewFrame,
+    layout: &Layout,
+    is_free: bool,
+    highlight: Highlight,
+) -> Html {
     match chart {
         ViewFrame::Strips(strips) => html! {
             <figure class="live" aria-label={layout.staleness_chart.title()}>
-                <ChartPicture data={ChartData::Strips(strips.clone())} theme={layout.theme} {is_free} />
+                <ChartPicture data={ChartData::Strips(strips.clone())} theme={layout.theme} {is_free} {highlight} />
             </figure>
         },
-        ViewFrame::Nodes(table) => html! { <Nodes table={table.clone()} can_crash={is_free} /> },
+        ViewFrame::Nodes(table) => {
+            html! { <Nodes table={table.clone()} can_crash={is_free} highlighted={highlight.names} /> }
+        }
         _ => Html::default(),
     }
 }

@@ -7,15 +7,19 @@
 //! Texts and circles reserve the area that they cover. The `try_*` methods add an optional item only if its area is
 //! free.
 
+mod highlight;
 mod moves;
 mod shape;
 mod text;
 
+use std::ops::Range;
 use std::rc::Rc;
 
 use ringside_lab::views::ring::all_keys::Reach;
 use ringside_lab::{Contents, MessageId, NodeId};
 
+use highlight::NamedShapes;
+pub use highlight::{Highlight, Pick};
 pub use moves::Pose;
 pub(crate) use moves::{Beat, GroupRole, Move};
 pub use shape::{Paint, Rect, Shape};
@@ -61,6 +65,9 @@ pub struct ShapeGroup {
     pub is_passing: bool,
     pub(crate) role: Option<GroupRole>,
     pub(crate) moves: Vec<(Move, Beat)>,
+    named: Vec<NamedShapes>,
+    /// The indices of the shapes that do not fade, while something is highlighted.
+    bright_shapes: Option<Vec<Range<usize>>>,
     /// The shapes, from back to front.
     pub shapes: Vec<Shape>,
 }
@@ -152,6 +159,10 @@ pub struct Scene {
     pub cases: Vec<(Rect, CaseMessage)>,
     pub case_buttons: Vec<CaseButton>,
     pub bar_buttons: Vec<BarButton>,
+    /// The things that can be highlighted, while the user chooses them. A thing can have several areas.
+    pub picks: Vec<Pick>,
+    /// The things whose label and area do not follow from their shapes.
+    labelled: Vec<Pick>,
     /// The band of "All keys", with its ranges.
     pub band: Option<(Band, Rc<Reach>)>,
     /// The nodes of two Merkle trees, between which the messages of an exchange cross.
@@ -189,6 +200,8 @@ impl Scene {
             cases: Vec::new(),
             case_buttons: Vec::new(),
             bar_buttons: Vec::new(),
+            picks: Vec::new(),
+            labelled: Vec::new(),
             band: None,
             arrow_buttons: Vec::new(),
             hashes: Vec::new(),

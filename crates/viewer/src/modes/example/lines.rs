@@ -330,7 +330,7 @@ impl LinePlayer {
     }
 
     fn play_step(&mut self, session: &mut Session, step: &ExampleStep) {
-        let is_animated = !session.environment.reduced_motion;
+        let is_animated = !session.has_reduced_motion();
         seek(session, if is_animated { step.start } else { step.end });
         self.update_selection(session, step.line);
         self.stop_at = Some(step.end);

@@ -44,6 +44,7 @@ use ringside_teaching::example::{
 
 use crate::environment::Deadline;
 use crate::guide::ExamplePosition;
+use crate::message::{LectureChange, LectureMessage};
 use crate::model::{Feature, Snapshot};
 use crate::runs::navigation::open_with_undo;
 use crate::runs::navigation::sharing::copy_fragment;
@@ -279,9 +280,14 @@ impl Editor {
 
     fn edit(&mut self, session: &mut Session, text: &str, line: u32) {
         let before = self.text.clone();
+        let former = self.last_valid_text.as_ref().map_or_default(|parsed| parsed.text.clone());
         self.set_text(session, text, Care::Preview);
         if self.error.is_none() {
             self.move_to(session, line);
+            if session.lecture.is_some() {
+                let text = self.text.clone();
+                session.post(LectureMessage::Change(LectureChange::SetExample { former, text }));
+            }
         }
         let valid_text = self.last_valid_text.as_ref().map(|parsed| parsed.text.to_string());
         Draft { valid_text: valid_text.unwrap_or_default(), text: self.text.to_string() }
@@ -310,6 +316,11 @@ impl Editor {
             content.step(session, is_forward);
         }
     }
+}
+
+/// Returns the first mistake in a text, if it has one.
+pub(super) fn mistake_in(text: &str) -> Option<ExampleError> {
+    ParsedText::parse(text.into(), "", Care::Preview).err()
 }
 
 /// Whether a stored run has a write whose key and value are swapped. A link from an earlier version can have such a run

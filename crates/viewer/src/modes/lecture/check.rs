@@ -1,7 +1,7 @@
 //! Replays a lecture's steps in the background, to find those whose run differs from what was recorded. That can happen
 //! after a later release has corrected the store.
 
-use ringside_sorted::SortedMap;
+use ringside_sorted::{SortedMap, SortedSet};
 use ringside_teaching::lecture::{Lecture, LectureStep};
 
 use super::step::StepRun;
@@ -13,50 +13,59 @@ const ENTRIES_PER_SLICE: u64 = 200;
 
 #[derive(Default)]
 pub(super) struct Checks {
-    /// For the address of each checked step: whether it opens and has its digest.
-    results: SortedMap<String, bool>,
+    /// For the run of each checked step: the digest of its run in this release, or `None` if it does not open.
+    digests: SortedMap<String, Option<String>>,
     /// The address of the step that was replayed last, and its run.
     replayed: Option<(String, StepRun)>,
 }
 
 impl Checks {
-    /// Notes that a step was recorded in this release.
-    pub(super) fn trust(&mut self, step: &LectureStep) {
-        self.results.insert(step.address.clone(), true);
+    /// Takes the digests of the steps that a change has added, because those were recorded in this release.
+    pub(super) fn trust_new_steps(&mut self, former: &Lecture, changed: &Lecture) {
+        let known: SortedSet<&str> = former.steps().map(|step| step.digest.as_str()).collect();
+        for step in changed.steps().filter(|step| !known.contains(&step.digest.as_str())) {
+            self.digests.insert(run_of(step), Some(step.digest.clone()));
+        }
     }
 
-    pub(super) fn has_failed(&self, step: &LectureStep) -> bool {
-        self.results.get(&step.address) == Some(&false)
+    /// Whether a step does not open, or has another run than was recorded. A slide shows no run.
+    pub(super) fn has_changed(&self, step: &LectureStep) -> bool {
+        self.digests.get(&run_of(step)).is_some_and(|digest| match digest {
+            Some(digest) => {
+                step.slide.is_none() && !step.digest.is_empty() && *digest != step.digest
+            }
+            None => true,
+        })
     }
 
-    fn first_unchecked<'lecture>(
-        &self,
-        lecture: &'lecture Lecture,
-    ) -> Option<&'lecture LectureStep> {
-        let mut steps = lecture.parts.iter().flat_map(|part| &part.steps);
-        steps.find(|step| !self.results.contains_key(&step.address))
+    pub(super) fn changed_count(&self, lecture: &Lecture) -> usize {
+        lecture.steps().filter(|step| self.has_changed(step)).count()
+    }
+
+    fn is_checked(&self, step: &LectureStep) -> bool {
+        self.digests.contains_key(&run_of(step))
     }
 
     pub(super) fn is_done(&self, lecture: &Lecture) -> bool {
-        self.first_unchecked(lecture).is_none()
+        lecture.steps().all(|step| self.is_checked(step))
     }
 
     pub(super) fn work(&mut self, lecture: &Lecture, deadline: &Deadline) {
-        while let Some(step) = self.first_unchecked(lecture) {
-            if let Some(is_same) = self.replay(step, deadline) {
-                self.results.insert(step.address.clone(), is_same);
-            }
-            if deadline.has_passed() {
+        for step in lecture.steps() {
+            if !self.is_checked(step) && (!self.replay(step, deadline) || deadline.has_passed()) {
                 return;
             }
         }
         self.replayed = None;
     }
 
-    /// Returns whether the step has its digest, or `None` if the deadline came first.
-    fn replay(&mut self, step: &LectureStep, deadline: &Deadline) -> Option<bool> {
+    /// Finds a step's digest. Returns `false` if the deadline came first.
+    fn replay(&mut self, step: &LectureStep, deadline: &Deadline) -> bool {
         if self.replayed.as_ref().is_none_or(|(address, _)| *address != step.address) {
-            let Ok(mut run) = StepRun::read(&step.address) else { return Some(false) };
+            let Ok(mut run) = StepRun::read(&step.address) else {
+                self.digests.insert(run_of(step), None);
+                return true;
+            };
             if let Some((_, mut earlier)) =
                 self.replayed.take().filter(|(_, earlier)| run.continues(earlier))
             {
@@ -65,11 +74,23 @@ impl Checks {
             }
             self.replayed = Some((step.address.clone(), run));
         }
-        let (_, StepRun { start: timeline, position, .. }) = self.replayed.as_mut()?;
+        let Some((_, StepRun { start: timeline, position, .. })) = &mut self.replayed else {
+            unreachable!("the step's run has been read")
+        };
         let Position { at, entry_count } = *position;
-        deadline.repeat_until(&mut || timeline.advance(at, ENTRIES_PER_SLICE)).then(|| {
+        let has_arrived = deadline.repeat_until(&mut || timeline.advance(at, ENTRIES_PER_SLICE));
+        if has_arrived {
             timeline.restore(at, entry_count);
-            step.digest.is_empty() || step.digest == timeline.lab().digest().to_string()
-        })
+            self.digests.insert(run_of(step), Some(timeline.lab().digest().to_string()));
+        }
+        has_arrived
     }
+}
+
+/// Returns a step's address without its view, which does not affect the digest.
+fn run_of(step: &LectureStep) -> String {
+    let is_of_run = |piece: &&str| {
+        !piece.contains('=') || piece.starts_with("at=") || piece.starts_with("scenario=")
+    };
+    step.address.split(['?', '&']).filter(is_of_run).collect()
 }

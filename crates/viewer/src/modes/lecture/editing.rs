@@ -5,32 +5,25 @@ use std::rc::Rc;
 
 use ringside_lab::Duration;
 use ringside_lab::format::capitalised;
-use ringside_language::{count, text};
-use ringside_teaching::lecture::{Lecture, LecturePart, LectureStep, MAX_WORDS};
+use ringside_language::text;
+use ringside_teaching::lecture::{Lecture, LecturePart, LectureStep};
 
-use super::open::{OpenLecture, Shown, mode_of, stop_of};
-use super::ready::{address_of_example, part_for};
-use super::step::{StepRun, record, view_at};
-use super::stored;
-use crate::message::{Direction, LectureChange};
+use super::draft::Draft;
+use super::open::{OpenLecture, Shown, Subject, mode_of, stop_of};
+use super::ready::{address_of_example, checked_part_for, is_story, part_for};
+use super::step::{StepRun, change_view, record, view_at};
+use super::{stored, story};
+use crate::message::{Direction, ExampleMessage, LectureChange};
 use crate::runs::navigation::lectures::{open_blank_run, open_in_place};
 use crate::runs::navigation::links::Link;
-use crate::runs::navigation::{reset_run_and_form, restore_state};
+use crate::runs::navigation::restore_state;
 use crate::session::{Entry, EntryKind, Session};
 use crate::state::lecture::{LectureMode, Stop};
 use crate::state::notice::Notice;
-use crate::state::view::ViewKind;
+use crate::state::view_params::ViewParams;
 
 /// A step with traffic beyond this time is slow to open.
 const SLOW_AFTER: Duration = Duration::from_secs(300);
-
-/// A changed lecture that has not been stored yet.
-struct Draft {
-    lecture: Lecture,
-    stop: Stop,
-    /// What the user is told.
-    remark: Option<String>,
-}
 
 impl OpenLecture {
     /// Changes and stores the lecture. Returns whether it has changed.
@@ -38,8 +31,13 @@ impl OpenLecture {
         if mode_of(session) != LectureMode::Editing || self.keeping(session).is_outdated() {
             return false;
         }
+        if matches!(&change, LectureChange::SetExample { former, .. } if !self.is_example(former)) {
+            return false;
+        }
+        let is_new =
+            |text: &&str| matches!(change, LectureChange::AddStep) && !self.is_example(text);
         let typed_example =
-            typed_example(session).filter(|_| matches!(change, LectureChange::AddStep));
+            edited_text(session).filter(is_new).map(str::to_owned).map(address_of_example);
         // The run is that of the last valid text, which lacks her latest lines.
         if let Some(line) = self.mistaken_line.filter(|_| typed_example.is_some()) {
             session.notify(refusal(&text!("mend line {line} of the example first")));
@@ -57,11 +55,19 @@ impl OpenLecture {
         session.undo.skip_entry();
         let has_entry = continues_typing(session, &change);
         let opens_stop = match change {
-            LectureChange::AddReadyPart(_) | LectureChange::RecordAgain => true,
+            LectureChange::AddReadyPart(_)
+            | LectureChange::RecordAgain
+            | LectureChange::TurnIntoSteps => true,
             LectureChange::DeleteStep | LectureChange::DeletePart => !self.is_away(session),
             _ => false,
         };
-        let is_recorded = matches!(change, LectureChange::AddStep | LectureChange::NewPart);
+        let is_recorded = matches!(
+            change,
+            LectureChange::AddStep | LectureChange::AddSlide | LectureChange::NewPart
+        );
+        let needs_headline =
+            is_recorded || matches!(change, LectureChange::AddReadyPart(_) | LectureChange::Accept);
+        let is_added = matches!(change, LectureChange::AddStep | LectureChange::AddSlide);
         let mut draft = Draft { lecture: (*self.lecture).clone(), stop: stop_of(session), remark };
         let result = self.apply(session, &mut draft, change);
         if let Err(notice) =
@@ -81,7 +87,8 @@ impl OpenLecture {
         } else {
             self.select(session, draft.stop);
         }
-        self.is_headline_due |= is_recorded;
+        self.is_headline_due |= needs_headline;
+        self.added_count += u32::from(is_added);
         if let Some(remark) = draft.remark {
             // The editor of an example is about to replace the run, which ends any notice.
             session.post(Notice::undoable(remark));
@@ -101,45 +108,61 @@ impl OpenLecture {
         }
         match change {
             LectureChange::AddStep => self.add_step(session, draft)?,
-            LectureChange::NewPart => {
-                if matches!(self.shown, Shown::Ready(_))
-                    || session.guide.place().is_some()
-                    || session.guide.is_in_puzzle()
-                {
+            LectureChange::AddSlide => {
+                // A slide needs no run of its own, so it can also follow a ready part.
+                if matches!(self.shown, Shown::Ready(_)) && !self.is_away(session) {
+                    draft.lecture.check_room_for_part().map_err(|error| refusal(&error.reason))?;
                     open_blank_run(session);
-                } else {
-                    reset_run_and_form(session);
-                    session.set_view(ViewKind::Ring);
                 }
+                self.add_step(session, draft)?;
+                draft.apply(LectureChange::SetSlide(String::new()));
+            }
+            LectureChange::NewPart => {
+                let key =
+                    matches!(self.shown, Shown::Step(_)).then(|| session.selection.key.clone());
+                open_blank_run(session);
+                session.selection.key = key.unwrap_or(session.selection.key.clone());
                 draft.remark = Some(
-                    text!("The run is reset, and that is the new part’s first step.").to_owned(),
+                    text!("The new part begins with a fresh cluster and its first settings.")
+                        .to_owned(),
                 );
-                draft.begin_part(self.record(session)?);
+                draft.begin_part(record_now(session)?);
             }
-            LectureChange::AddReadyPart(link) => {
-                if let Some(part) =
-                    part_for(link.trim()).map_err(|error| refusal(&error.to_string()))?
-                {
-                    draft.insert_part(part);
-                } else if let Ok(link) = Link::read(link.trim()) {
-                    open_in_place(session, link);
-                    draft.begin_part(self.record(session)?);
+            LectureChange::AddReadyPart(link) => add_ready_part(session, draft, link.trim())?,
+            LectureChange::SetExample { text, .. } => set_example(draft, &text),
+            LectureChange::TurnIntoSteps => {
+                let part =
+                    draft.lecture.parts.get_mut(draft.stop.part).filter(|part| is_story(part));
+                if let (Some(part), Shown::Ready(ready)) = (part, &mut self.shown) {
+                    ready.open(session);
+                    part.steps = story::record_steps(session)
+                        .map_err(|error| refusal(&error.to_string()))?;
+                    part.address.clear();
+                    draft.remark = Some(text!("The story’s steps are now your own.").to_owned());
                 }
             }
-            LectureChange::UseThisView if self.is_away(session) => {
+            LectureChange::UseThisView | LectureChange::Accept if self.is_away(session) => {
                 return Err(refusal(text!(
                     "this run is not the step’s. Click the step, and then choose its view"
                 )));
             }
             LectureChange::UseThisView => self.use_view(session, draft),
-            LectureChange::SetWords(_) => {
-                // Her words belong to the picture that she sees while she types.
-                let shown = session.view_params();
-                if matches!(&self.shown, Shown::Step(run) if run.view.lens() != shown.lens() || run.view.key != shown.key)
-                {
+            LectureChange::Accept => {
+                if let (Shown::Step(run), Some(step)) = (&self.shown, draft.step()) {
+                    run.open(session);
+                    session.catch_up();
+                    step.digest = session.lab().digest().to_string();
+                }
+            }
+            LectureChange::SetWords(_)
+            | LectureChange::ShowDetail(..)
+            | LectureChange::ToggleHighlight(_) => {
+                // These belong to the picture that she sees.
+                let shown = Subject::of(&session.view_params());
+                if matches!(&self.shown, Shown::Step(run) if Subject::of(&run.view) != shown) {
                     self.use_view(session, draft);
                 }
-                draft.apply(change)?;
+                draft.apply(change);
             }
             LectureChange::DeleteStep => {
                 let next =
@@ -147,7 +170,7 @@ impl OpenLecture {
                 let plays_on = matches!((&self.shown, &next), (Shown::Step(step), Some(Shown::Step(next))) if next.continues(step));
                 draft.delete_step(plays_on);
             }
-            other => draft.apply(other)?,
+            other => draft.apply(other),
         }
         Ok(())
     }
@@ -155,24 +178,33 @@ impl OpenLecture {
     /// Gives the selected step the open view and the selection.
     fn use_view(&mut self, session: &Session, draft: &mut Draft) {
         let (Shown::Step(run), Some(step)) = (&self.shown, draft.step()) else { return };
-        let packed_run = step.address.split('?').next().unwrap_or_default();
-        step.address = view_at(session, run.position).append_to(packed_run);
+        change_view(step, |view| *view = view_at(session, run.position));
         draft.remark = Some(text!("The step now has this view.").to_owned());
         self.is_headline_due = true;
     }
 
-    /// Stops time, and records the present moment.
-    fn record(&mut self, session: &mut Session) -> Result<LectureStep, Notice> {
-        session.pause_for_user();
-        let step = record(session).map_err(|error| refusal(&error.to_string()))?;
-        self.checks.trust(&step);
-        Ok(step)
+    /// Whether the selected part is the typed example with this text, so that an edit changes the part.
+    fn is_example(&self, text: &str) -> bool {
+        !self.is_typing_new_example
+            && matches!(&self.shown, Shown::Ready(ready) if ready.has_text(text))
+    }
+
+    /// Opens the editor for an example that is no part yet.
+    pub(super) fn type_example(&mut self, session: &mut Session) {
+        if session.guide.example().is_some() {
+            self.leave_run(session);
+            open_blank_run(session);
+            session.guide.end_example();
+        }
+        self.is_typing_new_example = true;
+        session.post(ExampleMessage::Open);
     }
 
     fn add_step(&mut self, session: &mut Session, draft: &mut Draft) -> Result<(), Notice> {
         if session.guide.is_in_puzzle()
             || session.guide.is_in_incident()
             || session.guide.shows_figure()
+            || edited_text(session).is_some_and(|text| self.is_example(text))
         {
             let is_added = matches!(self.shown, Shown::Ready(_)) && !self.is_away(session);
             return Err(refusal(if is_added {
@@ -186,23 +218,28 @@ impl OpenLecture {
         {
             session.skip_ahead();
         }
-        let step = self.record(session)?;
+        let mut step = record_now(session)?;
         let run = StepRun::read(&step.address).map_err(|error| refusal(&error.to_string()))?;
         let later = Stop { step: draft.stop.step + 1, ..draft.stop };
         let later = self.step_at(later).and_then(|step| StepRun::read(&step.address).ok());
         match &self.shown {
             Shown::Step(selected)
-                if run.has_scenario(selected.start.lab().scenario())
-                    && session.run.timeline.commands().starts_with(selected.commands()) =>
+                if run.commands().len() > selected.commands().len()
+                    && later.is_some_and(|later| {
+                        later.continues(selected) && !later.continues(&run)
+                    }) =>
             {
-                let has_acted = run.commands().len() > selected.commands().len();
-                if has_acted && later.is_some_and(|later| !later.continues(&run)) {
-                    draft.begin_part(step);
-                    draft.remark = Some(text!("You have acted from an earlier step, so this one begins a new part. The later steps are unchanged.").to_owned());
-                } else {
-                    draft.stop.step += 1;
-                    draft.lecture.parts[draft.stop.part].steps.insert(draft.stop.step, step);
+                draft.begin_part(step);
+                draft.remark = Some(text!("You have acted from an earlier step, so this one begins a new part. The later steps are unchanged.").to_owned());
+            }
+            Shown::Step(selected) => {
+                if session.guide.place().is_none() {
+                    change_view(&mut step, |view| {
+                        view.emphasis = selected.view.emphasis.without_highlight();
+                    });
                 }
+                draft.stop.step += 1;
+                draft.lecture.parts[draft.stop.part].steps.insert(draft.stop.step, step);
             }
             _ => draft.begin_part(step),
         }
@@ -237,9 +274,12 @@ impl OpenLecture {
 
     /// Takes back a change of the lecture, or makes it again.
     pub(super) fn undo(&mut self, session: &mut Session, direction: Direction) {
-        if !session.next_entry(direction).is_some_and(Entry::changes_lecture) {
+        let Some(&Entry { kind: EntryKind::Lecture(_, kind), .. }) = session.next_entry(direction)
+        else {
             return;
-        }
+        };
+        let is_of_example =
+            kind == discriminant(&LectureChange::SetExample { former: "".into(), text: "".into() });
         let mut lecture = self.lecture.clone();
         session.undo.swap_lecture(direction, &mut lecture);
         self.store(session, lecture);
@@ -254,6 +294,12 @@ impl OpenLecture {
         } else {
             restore_state(session, &state);
         }
+        self.select(session, stop_of(session));
+        // The entry of an edited example was made after the first key, so its run has another text.
+        let edited = state.scenario.example.as_ref().filter(|_| is_of_example);
+        if edited.is_some_and(|example| !self.is_example(&example.text)) {
+            self.go_to(session, stop_of(session));
+        }
         session.post(Notice::info(match direction {
             Direction::Undo => text!("The last change of the lecture is undone."),
             Direction::Redo => text!("The change of the lecture is back."),
@@ -263,136 +309,50 @@ impl OpenLecture {
 
 /// Whether a change goes on typing in the field of the last entry for Undo.
 fn continues_typing(session: &Session, change: &LectureChange) -> bool {
-    use LectureChange::{SetPartTitle, SetTitle, SetWords};
+    use LectureChange::{SetExample, SetPartTitle, SetSlide, SetTitle, SetWords};
     let is_of_field = |last: &Entry| {
         matches!(last.kind, EntryKind::Lecture(_, kind) if kind == discriminant(change))
             && last.state.view.lecture == session.lecture
     };
-    matches!(change, SetTitle(_) | SetPartTitle(_) | SetWords(_))
+    matches!(change, SetTitle(_) | SetPartTitle(_) | SetWords(_) | SetSlide(_) | SetExample { .. })
         && session.next_entry(Direction::Undo).is_some_and(is_of_field)
         && session.next_entry(Direction::Redo).is_none()
 }
 
-/// Returns the address of the text in the editor, if that is open.
-fn typed_example(session: &Session) -> Option<String> {
+/// Returns the last valid text in the editor, if that is open.
+fn edited_text(session: &Session) -> Option<&str> {
     session.guide.example().filter(|position| !position.is_presenting())?;
-    Some(address_of_example(session.run.scenario.example.as_ref()?.text.clone()))
+    Some(&session.run.scenario.example.as_ref()?.text)
 }
 
-/// Returns the title of a new part with this index.
-pub fn default_title(index: usize) -> String {
-    text!("Part {number}", number = index + 1)
+/// Stops time, and records the present moment.
+fn record_now(session: &mut Session) -> Result<LectureStep, Notice> {
+    session.pause_for_user();
+    record(session).map_err(|error| refusal(&error.to_string()))
+}
+
+fn add_ready_part(session: &mut Session, draft: &mut Draft, link: &str) -> Result<(), Notice> {
+    if let Some(part) = checked_part_for(link).map_err(|error| refusal(&error.to_string()))? {
+        draft.insert_part(part);
+    } else if let Ok(link) = Link::read(link) {
+        open_in_place(session, link);
+        draft.begin_part(record_now(session)?);
+    }
+    Ok(())
+}
+
+/// Gives the selected part another text. A title that the user has not changed follows that text.
+fn set_example(draft: &mut Draft, text: &str) {
+    let part = &mut draft.lecture.parts[draft.stop.part];
+    let own_title = |part: &LecturePart| Some(part_for(&part.address).ok()??.title);
+    let follows_text = own_title(part).as_ref() == Some(&part.title);
+    let view = ViewParams { text: Some(text.to_owned()), ..ViewParams::parse(&part.address) };
+    part.address = view.append_to("");
+    if let Some(title) = own_title(part).filter(|_| follows_text) {
+        part.title = title;
+    }
 }
 
 fn refusal(reason: &str) -> Notice {
-    Notice::refused(format!("{}.", capitalised(reason)))
-}
-
-impl Draft {
-    fn step(&mut self) -> Option<&mut LectureStep> {
-        self.lecture.parts.get_mut(self.stop.part)?.steps.get_mut(self.stop.step)
-    }
-
-    fn insert_part(&mut self, part: LecturePart) {
-        self.stop = Stop::start_of((self.stop.part + 1).min(self.lecture.parts.len()));
-        self.lecture.parts.insert(self.stop.part, part);
-    }
-
-    fn begin_part(&mut self, step: LectureStep) {
-        let title = default_title((self.stop.part + 1).min(self.lecture.parts.len()));
-        self.insert_part(LecturePart { title, address: String::new(), steps: vec![step] });
-    }
-
-    /// Applies a change that needs no run.
-    fn apply(&mut self, change: LectureChange) -> Result<(), Notice> {
-        let Stop { part: index, step } = self.stop;
-        let parts = &mut self.lecture.parts;
-        match change {
-            LectureChange::SetTitle(title) => self.lecture.title = title,
-            _ if index >= parts.len() => {}
-            LectureChange::SetPartTitle(title) => parts[index].title = title,
-            LectureChange::MovePart { forward } => {
-                let other = if forward {
-                    (index + 1).min(parts.len() - 1)
-                } else {
-                    index.saturating_sub(1)
-                };
-                parts.swap(index, other);
-                self.stop.part = other;
-            }
-            LectureChange::DeletePart => {
-                let title = parts.remove(index).title;
-                self.stop = Stop::start_of(index);
-                self.remark = Some(text!("“{title}” is deleted."));
-            }
-            _ if parts[index].is_ready() => {}
-            LectureChange::SetWords(words) => parts[index].steps[step].words = words,
-            LectureChange::SetWordsOnly(is_on) => {
-                let step = &mut parts[index].steps[step];
-                if !is_on && step.words.chars().count() > MAX_WORDS {
-                    return Err(refusal(&text!(
-                        "above a picture, your words can have up to {most} characters. Shorten them first",
-                        most = MAX_WORDS
-                    )));
-                }
-                step.is_words_only = is_on;
-            }
-            LectureChange::MoveStep { forward } => self.move_step(forward),
-            LectureChange::RecordAgain => {
-                let count = parts[index].steps.drain(step + 1..).count() as u64;
-                self.remark = Some(count!(
-                    count,
-                    "# later step is deleted. Act, and add new ones.",
-                    "# later steps are deleted. Act, and add new ones."
-                ));
-            }
-            _ => {}
-        }
-        Ok(())
-    }
-
-    /// Moves the step by one place. From the edge of its part, it moves into the nearest recorded part.
-    fn move_step(&mut self, forward: bool) {
-        let Stop { part, step } = self.stop;
-        let parts = &mut self.lecture.parts;
-        let within = if forward { Some(step + 1) } else { step.checked_sub(1) };
-        if let Some(other) = within.filter(|other| *other < parts[part].steps.len()) {
-            parts[part].steps.swap(step, other);
-            self.stop.step = other;
-            return;
-        }
-        let is_recorded = |index: &usize| !parts[*index].is_ready();
-        let other = if forward {
-            (part + 1..parts.len()).find(is_recorded)
-        } else {
-            (0..part).rfind(is_recorded)
-        };
-        let Some(other) = other else { return };
-        self.stop = Stop { part: other, step: if forward { 0 } else { parts[other].steps.len() } };
-        let moved = parts[part].steps.remove(step);
-        parts[other].steps.insert(self.stop.step, moved);
-        if parts[part].steps.is_empty() {
-            parts.remove(part);
-            self.stop.part -= usize::from(forward);
-        }
-    }
-
-    fn delete_step(&mut self, plays_on: bool) {
-        let Stop { part, step } = self.stop;
-        if self.step().is_none() {
-            return;
-        }
-        let steps = &mut self.lecture.parts[part].steps;
-        steps.remove(step);
-        if steps.is_empty() {
-            self.lecture.parts.remove(part);
-        }
-        self.stop.step = step.saturating_sub(1);
-        let remark = if plays_on {
-            text!("The step is deleted. Its actions still belong to the next step.")
-        } else {
-            text!("The step is deleted.")
-        };
-        self.remark = Some(remark.to_owned());
-    }
+    Notice::refused(format!("{}.", capitalised(reason.trim_end_matches('.'))))
 }

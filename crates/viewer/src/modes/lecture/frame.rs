@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ringside_lab::views::ring::Caption;
 use ringside_teaching::lecture::{Lecture, LecturePart, LectureStep};
 
+use super::check::Checks;
 use super::open::{OpenLecture, Shown};
 use crate::model::Snapshot;
 use crate::session::Session;
@@ -22,6 +23,8 @@ pub struct LectureFrame {
     pub is_own: bool,
     /// Whether the outline is open.
     pub is_editing: bool,
+    /// The number of steps that were added. Each takes the cursor to its words.
+    pub added_count: u32,
     /// Whether the run is not that of the step.
     pub is_away: bool,
     pub keeping: Keeping,
@@ -57,8 +60,8 @@ impl Keeping {
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum Slide {
-    /// The step's own words.
-    Words,
+    /// The step's own slide.
+    Own,
     /// The reason why the step does not open.
     Broken(String),
     /// The sentence after the last step.
@@ -74,12 +77,22 @@ pub enum LectureDialog {
     /// The parts of the presented lecture.
     Parts,
     ReadyParts(Rc<Vec<ReadyGroup>>),
-    /// The advice for a lecture that is too long for a link.
-    TooLongForLink,
-    /// The making of the handout. Once a step is ready, it waits for [`LectureMessage::HandoutPicture`](super::LectureMessage).
+    /// The advice for a link that is too long for some places, with its length. Without one, no link can hold the lecture.
+    LongLink(Option<usize>),
+    /// What precedes the making of the handout.
+    HandoutOptions {
+        /// The number of steps to check, as far as that is known yet.
+        changed_count: usize,
+        /// The public address that was typed last, if the app's own address works only on this computer.
+        public_url: Option<String>,
+    },
+    /// The making of the handout. Once a step is ready, it waits for [`LectureMessage::HandoutPictures`](super::LectureMessage).
     Handout {
-        done: usize,
-        count: usize,
+        /// The index of the shown part.
+        part: usize,
+        part_count: usize,
+        /// The number of steps that were shown, which tells one step from the next.
+        turn: usize,
         has_picture: bool,
         is_ready: bool,
     },
@@ -91,8 +104,12 @@ pub enum LectureDialog {
 pub struct ListedLecture {
     pub source: String,
     pub title: String,
-    /// The number of parts of one of her own, unless it cannot be read.
-    pub part_count: Option<usize>,
+    /// One of her own lectures, unless it cannot be read.
+    pub lecture: Option<Rc<Lecture>>,
+    /// When it was added to her own, in milliseconds since 1970.
+    pub added_ms: Option<u64>,
+    /// The number of steps to check, as far as that is known yet.
+    pub changed_count: usize,
     /// Where its row stands until the dialog is closed.
     pub section: ListSection,
     /// Where it belongs now, or `None` if it was removed for good.
@@ -123,6 +140,7 @@ impl LectureFrame {
 /// Adds the lecture to a snapshot, which the other features have filled.
 pub(super) fn show(
     open: &OpenLecture,
+    checks: &Checks,
     session: &Session,
     place: &LecturePlace,
     snapshot: &mut Snapshot,
@@ -134,7 +152,7 @@ pub(super) fn show(
         _ if is_away => None,
         // Another view uncovers the picture.
         Shown::Step(run) if run.view.view == Some(session.layout.view) && open.play.is_none() => {
-            step.filter(|step| step.is_words_only).map(|_| Slide::Words)
+            step.filter(|step| step.slide.is_some()).map(|_| Slide::Own)
         }
         Shown::Broken(reason) => Some(Slide::Broken(reason.clone())),
         Shown::Nothing if !is_editing => Some(Slide::End),
@@ -143,7 +161,7 @@ pub(super) fn show(
     if slide.is_some() {
         snapshot.line_caption = Some(Caption::new("", ""));
         snapshot.offers.clear();
-    } else if let Some(step) = step.filter(|step| !step.is_words_only && open.play.is_none()) {
+    } else if let Some(step) = step {
         snapshot.own_words = step.own_words().map(str::to_owned);
     }
     let row =
@@ -167,7 +185,8 @@ pub(super) fn show(
         is_editing,
         is_away,
         keeping: open.keeping(session),
-        steps_to_check: steps_to_check(open),
+        steps_to_check: if is_editing { steps_to_check(&open.lecture, checks) } else { Vec::new() },
+        added_count: open.added_count,
         slide,
         row,
         way_back: (!is_editing && is_away)
@@ -195,10 +214,10 @@ fn row(open: &OpenLecture, session: &Session, stop: Stop, example_row: Option<St
     row
 }
 
-fn steps_to_check(open: &OpenLecture) -> Vec<Stop> {
+fn steps_to_check(lecture: &Lecture, checks: &Checks) -> Vec<Stop> {
     let mut stops = Vec::new();
-    for (part, LecturePart { steps, .. }) in open.lecture.parts.iter().enumerate() {
-        let failed = (0..steps.len()).filter(|step| open.checks.has_failed(&steps[*step]));
+    for (part, LecturePart { steps, .. }) in lecture.parts.iter().enumerate() {
+        let failed = (0..steps.len()).filter(|step| checks.has_changed(&steps[*step]));
         stops.extend(failed.map(|step| Stop { part, step }));
     }
     stops

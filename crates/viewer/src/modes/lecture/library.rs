@@ -30,9 +30,11 @@ pub(super) fn rows(storage: &Storage, shown: &[ListedLecture]) -> Rc<[ListedLect
             source: source.to_owned(),
             title: lecture.as_ref().map_or_else(
                 |error| text!("Sorry, this lecture can’t be opened: {error}."),
-                |lecture| lecture.title.clone(),
+                |lecture| lecture.shown_title().to_owned(),
             ),
-            part_count: lecture.ok().map(|lecture| lecture.parts.len()),
+            lecture: lecture.ok().map(Rc::new),
+            added_ms: stored::added_ms(source),
+            changed_count: 0,
             section,
             belongs_in: Some(section),
         };
@@ -45,7 +47,9 @@ pub(super) fn rows(storage: &Storage, shown: &[ListedLecture]) -> Rc<[ListedLect
         PLAN_MINUTES.into_iter().filter(|_| shown.is_empty()).map(|minutes| ListedLecture {
             source: plans::source(minutes),
             title: plans::title(minutes),
-            part_count: None,
+            lecture: None,
+            added_ms: None,
+            changed_count: 0,
             section: ListSection::Plans,
             belongs_in: Some(ListSection::Plans),
         });

@@ -5,6 +5,7 @@
 //! *away* while the run is not that of her step.
 
 mod check;
+mod draft;
 mod editing;
 mod frame;
 mod handout;
@@ -16,18 +17,20 @@ mod presenting;
 mod ready;
 mod step;
 mod stored;
+mod story;
 
 pub use crate::message::{LectureChange, LectureMessage, LibraryAction};
-pub use editing::default_title;
+pub use draft::has_default_title;
 pub use frame::{
     Keeping, LectureDialog, LectureFrame, ListSection, ListedLecture, ReadyGroup, Slide,
 };
 pub use plans::{PLAN_MINUTES, plan};
-pub use ready::kind_of_part;
+pub use ready::{is_story, kind_of_part};
 
 use std::rc::Rc;
 
 use ringside_language::text;
+use ringside_teaching::lecture::Lecture;
 
 use crate::effect::Effect;
 use crate::environment::Deadline;
@@ -38,8 +41,14 @@ use crate::session::Session;
 use crate::state::lecture::{LectureMode, LecturePlace};
 use crate::state::notice::Notice;
 use crate::state::view_params::ViewParams;
+use check::Checks;
 use handout::Handout;
 use open::OpenLecture;
+
+/// The most characters that a link's field has on many platforms.
+pub const MAX_FIELD_LENGTH: usize = 2_000;
+/// The most characters in a QR code.
+pub const MAX_QR_LENGTH: usize = 2_953;
 
 /// The feature that keeps, edits and presents lectures.
 #[derive(Default)]
@@ -47,6 +56,9 @@ pub struct Lectures {
     open: Option<OpenLecture>,
     handout: Option<Handout>,
     dialog: Option<LectureDialog>,
+    checks: Checks,
+    /// The public address that the user has typed for the last handout.
+    public_url: String,
 }
 
 impl Lectures {
@@ -90,11 +102,11 @@ impl Lectures {
     fn handle_in_lecture(&mut self, session: &mut Session, message: LectureMessage) {
         let Some(open) = &mut self.open else { return };
         match message {
-            LectureMessage::HandoutPicture(picture) => {
+            LectureMessage::HandoutPictures(pictures) => {
                 if let Some(html) = self
                     .handout
                     .as_mut()
-                    .and_then(|handout| handout.add_picture(session, open, picture))
+                    .and_then(|handout| handout.add_pictures(session, open, pictures))
                 {
                     self.end_handout(session);
                     self.dialog = Some(LectureDialog::HandoutDone(html.into()));
@@ -108,7 +120,9 @@ impl Lectures {
                 ))));
             }
             LectureMessage::Change(change) => {
+                let former = open.lecture.clone();
                 if open.change(session, change) {
+                    self.checks.trust_new_steps(&former, &open.lecture);
                     self.dialog = None;
                 }
             }
@@ -125,6 +139,9 @@ impl Lectures {
             LectureMessage::Close if self.dialog.is_none() && open.needs_file(session) => {
                 self.dialog = Some(LectureDialog::SaveFile);
             }
+            LectureMessage::Pick(is_on) => session.selection.is_picking = is_on,
+            LectureMessage::BeginHandout(typed_url) => self.begin_handout(session, typed_url),
+            LectureMessage::ComeBack => open.come_back(session),
             LectureMessage::Next => open.next(session),
             LectureMessage::Previous => open.previous(session),
             other => {
@@ -147,14 +164,74 @@ impl Lectures {
                 session.emit(Effect::PersistStorage);
                 session.notify(Notice::info(text!("A copy is now under Teach, in “My lectures”.")));
             }
-            LectureMessage::CopyLink => match url_of(session, open) {
-                Some(url) => session.emit(copy_link(url)),
-                None => self.dialog = Some(LectureDialog::TooLongForLink),
-            },
-            LectureMessage::BeginHandout if !open.lecture.parts.is_empty() => {
-                let mut handout = Handout::new(session, open, url_of(session, open));
-                handout.show_stop(session, open);
-                self.handout = Some(handout);
+            LectureMessage::TypeExample => open.type_example(session),
+            LectureMessage::CopyLink => {
+                let url = url_of(&session.environment.app_url, open);
+                let length = url.as_ref().map(String::len);
+                if length.is_none_or(|length| length > MAX_FIELD_LENGTH) {
+                    self.dialog = Some(LectureDialog::LongLink(length));
+                }
+                if let Some(url) = url {
+                    session.emit(copy_link(url));
+                }
+            }
+            LectureMessage::ShowHandout => {
+                let public_url =
+                    is_local(&session.environment.app_url).then(|| self.public_url.clone());
+                self.dialog = Some(LectureDialog::HandoutOptions { changed_count: 0, public_url });
+            }
+            _ => {}
+        }
+    }
+
+    /// Begins the handout. Its links lead to the app's own address, unless that works only on this computer.
+    fn begin_handout(&mut self, session: &mut Session, typed_url: String) {
+        let Some(open) = self.open.as_mut().filter(|open| !open.lecture.parts.is_empty()) else {
+            return;
+        };
+        let own_url = &session.environment.app_url;
+        let typed = typed_url.trim().split('#').next().unwrap_or_default();
+        let app_url = match typed {
+            _ if !is_local(own_url) => Some(own_url.clone()),
+            "" => None,
+            _ if is_local(typed) || typed.contains(char::is_whitespace) => {
+                return session.refuse(text!(
+                    "Type an address that begins with https:// and that your students can open, or leave the field empty."
+                ));
+            }
+            _ => Some(typed.to_owned()),
+        };
+        self.public_url = typed_url;
+        self.dialog = None;
+        self.handout = Some(Handout::begin(session, open, app_url));
+    }
+
+    /// Returns the first lecture that has unchecked steps, and whose marks the screen would show.
+    fn lecture_to_check(&self, session: &Session) -> Option<Rc<Lecture>> {
+        let listed = match &self.dialog {
+            Some(LectureDialog::List(rows)) => &rows[..],
+            _ => &[],
+        };
+        let shows_marks = open::mode_of(session) == LectureMode::Editing
+            || matches!(self.dialog, Some(LectureDialog::HandoutOptions { .. }));
+        let open = self.open.iter().filter(|_| shows_marks).map(|open| &open.lecture);
+        let listed = listed.iter().filter(|row| row.section == ListSection::Own);
+        let mut lectures = open.chain(listed.filter_map(|row| row.lecture.as_ref()));
+        lectures.find(|lecture| !self.checks.is_done(lecture)).cloned()
+    }
+
+    /// Puts what the checks have found so far into the open dialog.
+    fn mark_changed_steps(&mut self) {
+        match (&mut self.dialog, &self.open) {
+            (Some(LectureDialog::List(rows)), _) => {
+                for row in Rc::make_mut(rows) {
+                    let lecture = row.lecture.as_ref();
+                    row.changed_count =
+                        lecture.map_or(0, |lecture| self.checks.changed_count(lecture));
+                }
+            }
+            (Some(LectureDialog::HandoutOptions { changed_count, .. }), Some(open)) => {
+                *changed_count = self.checks.changed_count(&open.lecture);
             }
             _ => {}
         }
@@ -168,10 +245,10 @@ impl Lectures {
 }
 
 /// Returns the link to the whole lecture, or `None` if it would be too long.
-fn url_of(session: &Session, open: &OpenLecture) -> Option<String> {
+fn url_of(app_url: &str, open: &OpenLecture) -> Option<String> {
     let source = if open.is_own() { open.lecture.pack()? } else { open.source.clone() };
     let view = ViewParams { lecture: Some(LecturePlace::new(source)), ..ViewParams::default() };
-    Some(format!("{}#{}", session.environment.app_url, view.append_to("")))
+    Some(format!("{app_url}#{}", view.append_to("")))
 }
 
 fn copy_link(url: String) -> Effect {
@@ -218,10 +295,20 @@ impl Feature for Lectures {
         if let Some(open) = &mut self.open {
             open.work(session, deadline);
         }
+        if self.handout.is_some() {
+            Handout::work(session);
+        }
+        if (session.playback.is_paused() || self.dialog.is_some())
+            && let Some(lecture) = self.lecture_to_check(session)
+        {
+            self.checks.work(&lecture, deadline);
+        }
     }
 
     fn is_busy(&self, session: &Session) -> bool {
-        self.open.as_ref().is_some_and(|open| open.is_busy(session))
+        session.playback.is_paused()
+            && (self.open.as_ref().is_some_and(OpenLecture::is_busy)
+                || self.lecture_to_check(session).is_some())
     }
 
     fn update(&mut self, session: &mut Session) {
@@ -229,13 +316,14 @@ impl Feature for Lectures {
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
+        self.mark_changed_steps();
         snapshot.lecture_dialog.clone_from(&self.dialog);
         let (Some(open), Some(place)) = (&mut self.open, &session.lecture) else { return };
         open.observe(session, snapshot);
         if let Some(handout) = &mut self.handout {
             snapshot.lecture_dialog = Some(handout.observe(session, open, snapshot));
         } else {
-            frame::show(open, session, place, snapshot);
+            frame::show(open, &self.checks, session, place, snapshot);
         }
     }
 }

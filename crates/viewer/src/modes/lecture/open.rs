@@ -5,20 +5,20 @@ use std::rc::Rc;
 use ringside_language::text;
 use ringside_teaching::lecture::{Lecture, LectureStep};
 
-use super::check::Checks;
 use super::frame::Keeping;
 use super::playing::Play;
 use super::ready::ReadyRun;
-use super::step::StepRun;
+use super::step::{StepRun, forget_choices};
 use super::stored;
 use crate::effect::Effect;
 use crate::environment::Deadline;
 use crate::model::Snapshot;
 use crate::runs::navigation::lectures::open_blank_run;
 use crate::session::{EntryKind, Session};
-use crate::state::layout::SidePanel;
+use crate::state::emphasis::Emphasis;
 use crate::state::lecture::{LectureMode, Stop};
 use crate::state::notice::Notice;
+use crate::state::view_params::ViewParams;
 
 pub(super) struct OpenLecture {
     pub(super) source: String,
@@ -29,13 +29,31 @@ pub(super) struct OpenLecture {
     address: String,
     pub(super) shown: Shown,
     pub(super) play: Option<Play>,
-    pub(super) checks: Checks,
+    /// What the present step was about when it was first shown.
+    pub(super) first_subject: Option<Subject>,
+    /// The number of steps that were added. Each takes the cursor to its words.
+    pub(super) added_count: u32,
+    /// Whether the editor has a new example, even if its text is still that of the selected part.
+    pub(super) is_typing_new_example: bool,
     /// The app's headline in the last snapshot.
     pub(super) headline: String,
     /// Whether the selected step waits for that headline.
     pub(super) is_headline_due: bool,
     /// The line of the mistake in the editor's text, in the last snapshot.
     pub(super) mistaken_line: Option<u32>,
+}
+
+/// The picture and the key that are shown. Her words are about these.
+#[derive(PartialEq, Eq)]
+pub(super) struct Subject {
+    lens: Option<String>,
+    key: Option<String>,
+}
+
+impl Subject {
+    pub(super) fn of(view: &ViewParams) -> Self {
+        Self { lens: view.lens(), key: view.key.clone() }
+    }
 }
 
 /// What the address of a step opens.
@@ -55,7 +73,7 @@ impl Shown {
         let shown = if part.is_ready() {
             ReadyRun::read(address).map(|ready| Self::Ready(Box::new(ready)))
         } else {
-            StepRun::read(address).map(|step| Self::Step(Box::new(step)))
+            StepRun::read(address).map(|step| Self::Step(Box::new(step))).map_err(Into::into)
         };
         shown.unwrap_or_else(|error| Self::Broken(text!("This step can’t be opened: {error}.")))
     }
@@ -90,7 +108,9 @@ impl OpenLecture {
             address: String::new(),
             shown: Shown::Nothing,
             play: None,
-            checks: Checks::default(),
+            first_subject: None,
+            added_count: 0,
+            is_typing_new_example: false,
             headline: String::new(),
             is_headline_due: false,
             mistaken_line: None,
@@ -156,13 +176,21 @@ impl OpenLecture {
         Some(Stop { part, step: parts.get(part)?.step_count() - 1 })
     }
 
-    /// Whether the run is not that of the present step.
+    /// Whether the run is not that of the present step. While she presents, another picture or key is a detour too.
     pub(super) fn is_away(&self, session: &Session) -> bool {
         match &self.shown {
             Shown::Nothing | Shown::Broken(_) => {
                 session.run.has_actions || session.guide.is_in_puzzle()
             }
-            Shown::Step(step) => self.play.is_none() && !step.is_shown(session),
+            Shown::Step(_) if self.play.is_some() => false,
+            Shown::Step(step) => {
+                let has_turned_away = mode_of(session) == LectureMode::Presenting
+                    && self.first_subject.as_ref().is_some_and(|first| {
+                        let shown = Subject::of(&session.view_params());
+                        shown != *first && shown != Subject::of(&step.view)
+                    });
+                has_turned_away || !step.is_shown(session)
+            }
             Shown::Ready(ready) => ready.is_left(session),
         }
     }
@@ -208,12 +236,12 @@ impl OpenLecture {
         self.end_play(session);
         self.select(session, stop);
         session.layout.dialog = None;
-        if !is_editing || session.layout.panel == Some(SidePanel::Script) {
-            session.show_panel(None);
-        }
+        session.selection.is_picking = false;
+        self.is_typing_new_example = false;
+        forget_choices(session);
         match &mut self.shown {
             Shown::Step(run) => run.open(session),
-            Shown::Ready(ready) => ready.open(session, mode_of(session) == LectureMode::Handout),
+            Shown::Ready(ready) => ready.open(session),
             Shown::Nothing | Shown::Broken(_) => open_blank_run(session),
         }
         self.is_headline_due = false;
@@ -224,6 +252,7 @@ impl OpenLecture {
 
     /// Keeps up with the session.
     pub(super) fn follow(&mut self, session: &mut Session) {
+        let is_resumed = matches!(self.shown, Shown::Nothing) && self.address.is_empty();
         if self.keeping(session).is_outdated() {
             session.undo.forget_lecture_changes(session.run.id);
         }
@@ -245,12 +274,29 @@ impl OpenLecture {
         if let Shown::Ready(ready) = &mut self.shown {
             ready.follow(session);
         }
+        let is_away = self.is_away(session);
+        session.selection.is_picking &= !is_away && mode_of(session) == LectureMode::Editing;
+        let Shown::Step(step) = &self.shown else { return };
+        if !is_away {
+            let emphasis = &step.view.emphasis;
+            session.selection.emphasis =
+                if self.play.is_some() { emphasis.without_highlight() } else { emphasis.clone() };
+        } else if session.guide.place().is_none() {
+            session.selection.emphasis = Emphasis::default();
+        }
+        // A reload has closed the panel.
+        if let Some(panel) = step.view.panel.as_ref().filter(|_| is_resumed && !is_away) {
+            session.open_panel(panel);
+        }
     }
 
     /// Notes what the other features have shown.
     pub(super) fn observe(&mut self, session: &Session, snapshot: &mut Snapshot) {
         let is_at_step =
             matches!(self.shown, Shown::Step(_)) && self.play.is_none() && !self.is_away(session);
+        if is_at_step && self.first_subject.is_none() && !session.is_replaying() {
+            self.first_subject = Some(Subject::of(&session.view_params()));
+        }
         if is_at_step && !session.layout.keeps_outcome() {
             // A step's caption stands still, so the view's finding leads from the start.
             snapshot.action_at = None;
@@ -268,16 +314,10 @@ impl OpenLecture {
         if let Shown::Ready(ready) = &mut self.shown {
             ready.work(session);
         }
-        if mode_of(session) == LectureMode::Editing && session.playback.is_paused() {
-            self.checks.work(&self.lecture, deadline);
-        }
     }
 
-    /// Whether there is work for a pause: a headline to store, steps to check, or the way to a ready part's end.
-    pub(super) fn is_busy(&self, session: &Session) -> bool {
-        let is_checking = mode_of(session) == LectureMode::Editing
-            && (self.is_headline_due || !self.checks.is_done(&self.lecture));
-        let is_moving = matches!(&self.shown, Shown::Ready(ready) if ready.is_going_to_end);
-        session.playback.is_paused() && (is_checking || is_moving)
+    /// Whether there is work for a pause: a headline to store, or the way to a ready part's end.
+    pub(super) fn is_busy(&self) -> bool {
+        self.is_headline_due || matches!(&self.shown, Shown::Ready(ready) if ready.is_going_to_end)
     }
 }

@@ -5,9 +5,11 @@ use std::rc::Rc;
 
 use ringside_lab::{Command, Duration, Instant, Scenario};
 
-use super::step::StepRun;
+use super::step::{StepRun, forget_choices};
 use crate::environment::Deadline;
 use crate::session::{Playback, Session};
+use crate::state::layout::SidePanel;
+use crate::state::open_panel::OpenPanel;
 use crate::state::view::ViewKind;
 use crate::state::view_params::ViewParams;
 
@@ -32,7 +34,11 @@ impl Play {
     pub(super) fn begin(session: &mut Session, step: &StepRun) -> Self {
         session.run.has_actions = false;
         let ViewParams { key, operation, dismissed, .. } = session.view_params();
-        session.apply_view(&ViewParams { key, operation, dismissed, ..step.view.clone() });
+        // The request that "Why?" explains may not have begun yet.
+        let panel =
+            step.view.panel.clone().filter(|panel| *panel != OpenPanel::Other(SidePanel::Why));
+        forget_choices(session);
+        session.apply_view(&ViewParams { panel, key, operation, dismissed, ..step.view.clone() });
         let mut coming = step.commands()[session.lab().commands().len()..].iter();
         let requested_key = coming.find_map(|(_, command)| Some(command.request()?.key));
         select_key(session, step, requested_key.or(step.view.key.as_deref()));

@@ -21,8 +21,9 @@ impl OpenLecture {
         if !self.is_own() {
             return;
         }
-        let is_away = self.is_away(session);
         set_mode(session, LectureMode::Editing);
+        self.added_count = 0;
+        let is_away = self.is_away(session);
         session.set_stage(false);
         if self.play.is_some() || (!is_away && matches!(self.shown, Shown::Nothing)) {
             self.go_to(session, stop_of(session));
@@ -32,7 +33,9 @@ impl OpenLecture {
     pub(super) fn next(&mut self, session: &mut Session) {
         session.layout.shows_all_controls = false;
         let stop = stop_of(session);
-        if self.is_away(session) || self.play.is_some() {
+        if self.is_away(session) {
+            return self.step_in_detour(session, true);
+        } else if self.play.is_some() {
             return self.come_back(session);
         }
         if let Shown::Ready(ready) = &self.shown
@@ -44,14 +47,13 @@ impl OpenLecture {
         match (&self.shown, Shown::read(&self.lecture, next)) {
             (Shown::Step(from), Shown::Step(to))
                 if to.continues(from)
-                    && !session.environment.reduced_motion
+                    && !session.has_reduced_motion()
                     && !session.is_replaying() =>
             {
                 session.undo.skip_entry();
                 if !from.is_reached(session) {
                     from.open(session);
                 }
-                session.show_panel(None);
                 self.select(session, next);
                 set_mode(session, LectureMode::Playing);
                 self.play = Some(Play::begin(session, &to));
@@ -64,7 +66,7 @@ impl OpenLecture {
     pub(super) fn previous(&mut self, session: &mut Session) {
         session.layout.shows_all_controls = false;
         if self.is_away(session) {
-            return self.come_back(session);
+            return self.step_in_detour(session, false);
         }
         let stop = stop_of(session);
         match &self.shown {
@@ -81,8 +83,19 @@ impl OpenLecture {
         }
     }
 
+    /// Goes through a story that the user has opened, and otherwise returns to the lecture.
+    fn step_in_detour(&mut self, session: &mut Session, forward: bool) {
+        let is_in_story =
+            session.guide.standalone_story().is_some() && session.guide.left_guide().is_none();
+        if is_in_story && (session.guide.is_preparing() || session.has_step(forward)) {
+            session.press_remote_key(forward);
+        } else {
+            self.come_back(session);
+        }
+    }
+
     /// Shows the present step again, or the step at which the user has left a ready part.
-    fn come_back(&mut self, session: &mut Session) {
+    pub(super) fn come_back(&mut self, session: &mut Session) {
         self.leave_run(session);
         if !matches!(&self.shown, Shown::Ready(ready) if ready.come_back(session)) {
             self.go_to(session, stop_of(session));
@@ -99,6 +112,7 @@ impl OpenLecture {
 
     pub(super) fn end_play(&mut self, session: &mut Session) {
         self.play = None;
+        self.first_subject = None;
         session.stop_at = None;
         if mode_of(session) == LectureMode::Playing {
             set_mode(session, LectureMode::Presenting);

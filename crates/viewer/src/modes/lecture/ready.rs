@@ -4,9 +4,9 @@ use ringside_lab::format::shortened;
 use ringside_lab::{BUILT_IN, BuiltIn, Scenario};
 use ringside_language::{text, translated};
 use ringside_teaching::course::Unit;
-use ringside_teaching::example::normalized;
+use ringside_teaching::example::{ExampleError, normalized};
 use ringside_teaching::lecture::{LecturePart, MAX_TITLE};
-use ringside_teaching::lesson::{INCIDENTS, LESSONS};
+use ringside_teaching::lesson::{DEMOS, Demo, INCIDENTS, LESSONS};
 use ringside_teaching::puzzle::LEVELS;
 use thiserror::Error;
 
@@ -14,7 +14,7 @@ use super::frame::ReadyGroup;
 use super::step::is_same_scenario;
 use crate::guide::{StoryPosition, tour_titles};
 use crate::message::{Direction, ExampleMessage, RunMessage};
-use crate::modes::example::own_texts;
+use crate::modes::example::{mistake_in, own_texts};
 use crate::runs::navigation::lectures::open_in_place;
 use crate::runs::navigation::links::{FragmentError, Link};
 use crate::runs::navigation::restore_state;
@@ -34,6 +34,10 @@ pub(super) enum PartError {
     LessonFromFile,
     #[error("{}", text!("this link opens no run, example, lesson or puzzle"))]
     NoPart,
+    #[error("{}", text!("a lecture can’t be a part of another lecture"))]
+    Lecture,
+    #[error("{}", text!("this example has a mistake: {mistake}", mistake = .0.message()))]
+    Mistake(ExampleError),
 }
 
 /// Returns the step of the guide that an address opens, or `None` for a puzzle or a run without steps.
@@ -68,7 +72,7 @@ pub(super) fn part_for(link: &str) -> Result<Option<LecturePart>, PartError> {
     let Link { lab, mut view, .. } = Link::read(link)?;
     let scenario = lab.scenario();
     if view.lecture.is_some() {
-        return Err(PartError::NoPart);
+        return Err(PartError::Lecture);
     }
     if matches!(view.step(), Some(Step::Example(_))) {
         view.text = view.text.or(scenario.example.as_ref().map(|example| example.text.clone()));
@@ -86,6 +90,10 @@ pub(super) fn part_for(link: &str) -> Result<Option<LecturePart>, PartError> {
         }
         (Some(Step::Lesson(LessonStep { position, .. })), _) => {
             let unit = Unit::find(&position.name).ok_or(PartError::LessonFromFile)?;
+            let is_shown = |demo: &&Demo| {
+                demo.lesson == unit.name && matches!(position.section, Section::Demo(_))
+            };
+            let demo = DEMOS.iter().find(is_shown);
             let position = position.at(match position.section {
                 _ if unit.is_incident() => Section::Incident("".into()),
                 Section::Demo(_) => Section::Demo(0),
@@ -93,7 +101,7 @@ pub(super) fn part_for(link: &str) -> Result<Option<LecturePart>, PartError> {
             });
             beginning.place =
                 Some(Step::Lesson(LessonStep { position, story: None, question: None }).into());
-            unit.title
+            demo.map_or(unit.title, |demo| demo.title.text().to_owned())
         }
         (Some(Step::Tour(TourStep { part, .. })), _) => {
             beginning.place = Some(Step::Tour(TourStep::start(part)).into());
@@ -115,6 +123,18 @@ pub(super) fn part_for(link: &str) -> Result<Option<LecturePart>, PartError> {
     Ok(Some(LecturePart { title, address: beginning.append_to(&run), steps: Vec::new() }))
 }
 
+/// Like [`part_for`], for a link that the user has given. An example must be free of mistakes.
+pub(super) fn checked_part_for(link: &str) -> Result<Option<LecturePart>, PartError> {
+    let part = part_for(link)?;
+    let text = part.as_ref().and_then(|part| ViewParams::parse(&part.address).text);
+    text.and_then(|text| mistake_in(&text)).map_or(Ok(part), |error| Err(PartError::Mistake(error)))
+}
+
+/// Whether a ready part is a story, which can be turned into steps.
+pub fn is_story(part: &LecturePart) -> bool {
+    matches!(step_of(&ViewParams::parse(&part.address)), Some(Step::Story(_)))
+}
+
 pub(super) fn address_of_example(text: String) -> String {
     ViewParams { text: Some(text), ..ViewParams::default() }.append_to("")
 }
@@ -133,6 +153,10 @@ pub(super) fn catalogue(storage: &Storage) -> Vec<ReadyGroup> {
             &mut own_texts(storage).into_iter().map(address_of_example),
         ),
         group(text!("Lessons"), &mut LESSONS.iter().map(lesson)),
+        group(
+            text!("Ready demos"),
+            &mut DEMOS.iter().map(|demo| format!("?lesson={}.demo", demo.lesson)),
+        ),
         group(text!("Runs"), &mut BUILT_IN.into_iter().map(story)),
         group(
             text!("The tour"),
@@ -156,8 +180,11 @@ pub(super) struct ReadyRun {
 }
 
 impl ReadyRun {
-    pub(super) fn read(address: &str) -> Result<Self, FragmentError> {
+    pub(super) fn read(address: &str) -> Result<Self, PartError> {
         let link = Link::read(address)?;
+        if link.view.lecture.is_some() {
+            return Err(PartError::Lecture);
+        }
         Ok(Self {
             address: address.to_owned(),
             scenario: link.lab.scenario().clone(),
@@ -171,18 +198,25 @@ impl ReadyRun {
         self.beginning.text.is_some()
     }
 
-    /// Opens the part at its beginning. For the handout, an example is opened at its end.
-    pub(super) fn open(&mut self, session: &mut Session, is_for_handout: bool) {
+    /// Whether it is the typed example with this text.
+    pub(super) fn has_text(&self, text: &str) -> bool {
+        self.beginning.text.as_ref().is_some_and(|own| normalized(own).trim() == text.trim())
+    }
+
+    /// Returns the step at which its guide begins. A puzzle has none.
+    pub(super) fn first_step(&self) -> Option<Step> {
+        step_of(&self.beginning)
+    }
+
+    /// Opens the part at its beginning.
+    pub(super) fn open(&mut self, session: &mut Session) {
         let Ok(link) = Link::read(&self.address) else {
             unreachable!("the address has been read before")
         };
         open_in_place(session, link);
         self.is_awaited = self.is_example();
         self.is_going_to_end = false;
-        if self.is_example() && is_for_handout {
-            session.post(ExampleMessage::MoveTo(u32::MAX));
-            session.post(ExampleMessage::ShowAllAnswers(true));
-        } else if self.is_example() {
+        if self.is_example() {
             session.post(ExampleMessage::Present(true));
         }
     }

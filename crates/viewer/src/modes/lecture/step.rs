@@ -1,7 +1,8 @@
 //! The run of a recorded step: writing its address, reading it, and showing it.
 
+use ringside_lab::story::RingDetail;
 use ringside_lab::timeline::Timeline;
-use ringside_lab::{Command, Instant, LinkError, Scenario};
+use ringside_lab::{Command, Instant, LinkError, Person, Scenario};
 use ringside_teaching::lecture::LectureStep;
 
 use crate::runs::navigation::links::{FragmentError, Link};
@@ -20,16 +21,34 @@ pub(super) struct StepRun {
 
 /// Records the run up to the present moment, and the view.
 pub(super) fn record(session: &Session) -> Result<LectureStep, LinkError> {
-    Ok(LectureStep {
-        address: view_at(session, session.run.position()).append_to(&session.lab().link_to_now()?),
-        digest: session.lab().digest().to_string(),
-        ..LectureStep::default()
-    })
+    let address = view_at(session, session.run.position()).append_to(&session.lab().link_to_now()?);
+    Ok(LectureStep::new(address, session.lab().digest().to_string()))
 }
 
-/// Returns the open view and the selection, for a step at this position.
+/// Returns the open view, the panel and the selection, for a step at this position.
 pub(super) fn view_at(session: &Session, position: Position) -> ViewParams {
-    ViewParams { position: Some(position), ..only_view(session.view_params()) }
+    let mut view = only_view(session.view_params());
+    // A step has no story that would hide these.
+    let details = RingDetail::ALL.into_iter();
+    view.emphasis.hidden = details.filter(|detail| session.selection.hides(*detail)).collect();
+    ViewParams { position: Some(position), panel: session.shown_panel(), ..view }
+}
+
+/// Changes the view in a step's address.
+pub(super) fn change_view(step: &mut LectureStep, change: impl FnOnce(&mut ViewParams)) {
+    let mut view = ViewParams::parse(&step.address);
+    change(&mut view);
+    step.address = view.append_to(step.address.split('?').next().unwrap_or_default());
+}
+
+/// Forgets the choices that an address leaves as they are, so that those of a detour reach no later step.
+pub(super) fn forget_choices(session: &mut Session) {
+    session.show_panel(None);
+    session.layout.percentile = None;
+    session.compare_with = None;
+    session.selection.clear_nodes();
+    session.form.person = Person::FIRST;
+    session.form.chosen_coordinator = None;
 }
 
 /// Leaves out what belongs to one user or to a guide.
@@ -114,6 +133,7 @@ impl StepRun {
             SavedBranch { name: RunName::FIRST, commands, furthest: position.at, position };
         let replay = branch.restore(&mut run.timeline);
         session.replace_run(run, replay);
+        forget_choices(session);
         return_to_view(session, self.view.clone());
     }
 

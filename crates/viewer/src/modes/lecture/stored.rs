@@ -22,6 +22,11 @@ pub(super) fn is_own(source: &str) -> bool {
     source.starts_with(OWN_PREFIX)
 }
 
+/// Returns the date in the source of one of her own lectures, in milliseconds since 1970.
+pub(super) fn added_ms(source: &str) -> Option<u64> {
+    source.strip_prefix(OWN_PREFIX)?.parse().ok()
+}
+
 /// Lists the source and the entry of each stored lecture.
 pub(super) fn entries(storage: &Storage) -> impl Iterator<Item = (&str, &str)> {
     let lines = storage.get(StorageKey::Lectures).unwrap_or_default().lines();

@@ -49,7 +49,7 @@ pub(super) fn select_challenge_key(session: &mut Session, challenge: &Challenge)
 /// Sets what a link to the challenge does not carry: its value, its highlighted nodes and what its ring hides.
 fn restore_challenge_look(session: &mut Session, challenge: &Challenge) {
     session.selection.hidden.clone_from(&challenge.look.hide);
-    session.selection.highlighted = Rc::new(challenge.look.nodes.clone());
+    session.selection.outlined = Rc::new(challenge.look.nodes.clone());
     if let Some(value) = challenge.value.as_ref().filter(|_| !session.form.value.is_typed()) {
         session.post(FormMessage::SetValue(value.clone()));
     }

@@ -113,7 +113,7 @@ impl Quiz {
                 return;
             }
             self.pending_step = None;
-            let should_play = !self.is_self_paced && !session.environment.reduced_motion;
+            let should_play = !self.is_self_paced && !session.has_reduced_motion();
             go_to_story_position(
                 session,
                 StoryPosition::Step(step.min(step_count - 1)),

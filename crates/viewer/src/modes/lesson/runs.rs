@@ -172,7 +172,7 @@ impl Lessons {
             .map_or(&[][..], |question| &question.choices);
         let nodes: Vec<NodeId> = choices.iter().filter_map(|choice| choice.node).collect();
         if !nodes.is_empty() {
-            session.selection.highlighted = Rc::new(nodes);
+            session.selection.outlined = Rc::new(nodes);
         }
         let slide = quiz.slide(lesson, questions).filter(|_| session.is_projected());
         session.guide.set_question(quiz.is_asking(), slide);

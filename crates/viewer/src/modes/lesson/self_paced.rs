@@ -17,7 +17,7 @@ fn next_story_step(session: &Session) -> Option<&TimedStep> {
 /// Whether the way to the next step is animated.
 pub(super) fn has_animation_ahead(session: &Session) -> bool {
     let shown = session.guide.story().and_then(StoryState::step);
-    !session.environment.reduced_motion
+    !session.has_reduced_motion()
         && shown.zip(next_story_step(session)).is_some_and(|(shown, next)| shown.at < next.at)
 }
 

@@ -2,6 +2,7 @@
 
 use ringside_language::text;
 use ringside_teaching::course::{CHAPTERS, Chapter, CourseProgress, QuizScore, Unit};
+use ringside_teaching::puzzle::Level;
 use ringside_teaching::puzzle::{LEVELS, PuzzleProgress};
 
 use super::frame::Action;
@@ -53,7 +54,7 @@ pub struct UnitCard {
     pub challenge: Option<Action>,
     /// The way to hand in what she has solved.
     pub hand_in: Option<Action>,
-    /// The way to the summary of a finished lesson.
+    /// The way to the summary of a finished lesson, or to the moves of a solved puzzle.
     pub summary: Option<Action>,
 }
 
@@ -166,20 +167,25 @@ fn card(
         ),
         None => None,
     };
+    let has_moves =
+        |level: &&Level| solutions.score(level).is_some_and(|score| score.moves.is_some());
+    let watch = unit.level.filter(has_moves).map(|level| PuzzleMessage::WatchSolution(level.name));
     UnitCard {
         hand_in,
         kind: format!("{kind} · {minutes}"),
         title: unit.title.clone(),
         result,
         is_done: progress.is_done(unit.name, solutions),
-        message: open_unit(unit),
+        message: watch.clone().filter(|_| is_from_link).map_or_else(|| open_unit(unit), Into::into),
         is_puzzle: unit.level.is_some(),
-        summary: (record.is_finished && !unit.is_incident()).then(|| {
-            Action::new(
-                text!("Summary" in "of a lesson"),
-                LessonMessage::OpenSummary(unit.name.to_owned()),
-            )
-        }),
+        summary: (record.is_finished && !unit.is_incident())
+            .then(|| {
+                Action::new(
+                    text!("Summary" in "of a lesson"),
+                    LessonMessage::OpenSummary(unit.name.to_owned()),
+                )
+            })
+            .or(watch.map(|watch| Action::new(text!("Watch the moves"), watch))),
         challenge: challenge
             .map(|label| Action::new(label, LessonMessage::OpenChallenge(unit.name.to_owned()))),
     }

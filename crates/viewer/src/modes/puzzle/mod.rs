@@ -239,14 +239,7 @@ impl Puzzles {
 
     fn open_as_run(&self, session: &mut Session) {
         match &self.screen {
-            Screen::Game(game) if game.is_won() => {
-                let puzzle = game.position.puzzle();
-                let goals: Vec<String> = (0..puzzle.requests().len())
-                    .filter_map(|index| puzzle.describe_goal(index))
-                    .collect();
-                let conclusion = game.texts.idea.as_deref().map_or(text!("Solved."), translated);
-                tell(session, &game.position, &game.title, goals.join(" "), conclusion);
-            }
+            Screen::Game(game) if game.is_won() => tell_win(session, game),
             Screen::ModelCheck(check) => {
                 match (check.subject, check.failure(), check.found_run()) {
                     (.., Some((question, run))) => {
@@ -276,6 +269,21 @@ impl Puzzles {
         }
     }
 
+    /// Tells the solution of a level as a story: that of the open link, or else the player's own.
+    fn watch_solution(&mut self, session: &mut Session, name: &str) {
+        let Some(level) = Level::find(name) else { return };
+        let solution = match &self.screen {
+            Screen::List(Some(linked)) => linked.solution(level).cloned(),
+            _ => self.progress(session).solution(level).cloned(),
+        };
+        if let (Some(solution), Some(typed)) = (solution, level.puzzle())
+            && let Screen::Game(mut game) = Screen::game(typed, Some(level))
+        {
+            game.resume(&solution);
+            tell_win(session, &game);
+        }
+    }
+
     /// Keeps the solution of a level that has just been solved, and lets the model checker's playback go on.
     fn after_change(&mut self, session: &mut Session) {
         if matches!(&self.screen, Screen::ModelCheck(check) if check.is_playing) {
@@ -293,6 +301,15 @@ impl Puzzles {
             self.change_progress(session, |progress| progress.record(level, solution));
         }
     }
+}
+
+/// Tells the moves of a game that is won as a story.
+fn tell_win(session: &mut Session, game: &Game) {
+    let puzzle = game.position.puzzle();
+    let goals: Vec<String> =
+        (0..puzzle.requests().len()).filter_map(|index| puzzle.describe_goal(index)).collect();
+    let conclusion = game.texts.idea.as_deref().map_or(text!("Solved."), translated);
+    tell(session, &game.position, &game.title, goals.join(" "), conclusion);
 }
 
 /// Opens the moves of a position as an ordinary run, and tells them as a story.
@@ -324,6 +341,7 @@ impl Feature for Puzzles {
                 self.is_leaving = true;
                 self.open_as_run(session);
             }
+            PuzzleMessage::WatchSolution(name) => self.watch_solution(session, name),
             PuzzleMessage::OpenLesson => {
                 if let Some(level) = self.screen.level() {
                     self.is_leaving = true;
@@ -363,7 +381,7 @@ impl Feature for Puzzles {
             message => match &mut self.screen {
                 Screen::Game(game) => game.handle(&message),
                 Screen::ModelCheck(check) => {
-                    check.handle(&message, !session.environment.reduced_motion);
+                    check.handle(&message, !session.has_reduced_motion());
                 }
                 Screen::Closed | Screen::List(_) => {}
             },
@@ -389,7 +407,7 @@ impl Feature for Puzzles {
                 let is_over = attack.is_some_and(|attack| {
                     deadline.repeat_until(&mut || attack.advance(STATES_PER_SLICE))
                 });
-                check.rewind(!session.environment.reduced_motion);
+                check.rewind(!session.has_reduced_motion());
                 is_over
             }
             Screen::Closed | Screen::List(_) => false,

@@ -8,6 +8,7 @@ use super::switch_run;
 use crate::effect::{Effect, HistoryEffect};
 use crate::runs::url::{fragment, push_url, save_url};
 use crate::session::{Run, Session};
+use crate::state::emphasis::Emphasis;
 use crate::state::history::Origin;
 use crate::state::lecture::LecturePlace;
 use crate::state::view::ViewKind;
@@ -32,6 +33,8 @@ pub(crate) fn leave_lecture(session: &mut Session) {
     save_url(session);
     session.lecture = None;
     session.stop_at = None;
+    session.selection.emphasis = Emphasis::default();
+    session.selection.is_picking = false;
     // Its Undo would no longer reach the lecture.
     session.dismiss_action_notice();
     if let Ok(fragment) = fragment(session) {

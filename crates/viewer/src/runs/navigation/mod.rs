@@ -296,7 +296,7 @@ fn tell_story_or_play(session: &mut Session) {
         {
             session.set_story_view(view);
         }
-        session.set_playing(!session.environment.reduced_motion);
+        session.set_playing(!session.has_reduced_motion());
     }
 }
 

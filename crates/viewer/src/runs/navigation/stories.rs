@@ -151,7 +151,7 @@ pub(crate) fn continue_preparing_story(session: &mut Session, deadline: &Deadlin
         return session.resume_story(&Rc::new(prepared_story));
     }
     session.begin_story(Some(Rc::new(prepared_story)));
-    if session.environment.reduced_motion {
+    if session.has_reduced_motion() {
         session.seek_story_step(0, false);
     } else {
         session.set_playback(Playback::Playing);

@@ -147,7 +147,7 @@ impl Gossip {
     ) -> Option<NodeId> {
         let story_node = session
             .selection
-            .highlighted
+            .outlined
             .first()
             .filter(|_| session.guide.is_in_control() || session.guide.is_in_challenge());
         let preferred_nodes =

@@ -102,6 +102,7 @@ pub(super) fn strips(
             .collect(),
     };
     let strip = |title, quantity, unit, least_top| Strip {
+        name: Quantity::row_name(quantity).to_owned(),
         is_subject: subjects.contains(&quantity),
         folding: folding(quantity, &chart.phases),
         case: Quantity::case(quantity),
@@ -119,6 +120,7 @@ pub(super) fn strips(
         line(Quantity::Wait(OperationKind::Write, percentile), text!("writes" in "a line")),
     ];
     let waiting = Strip {
+        name: Quantity::READ_P99.row_name().to_owned(),
         is_subject: quoted.is_some(),
         percentile: Some(percentile),
         note: Some(

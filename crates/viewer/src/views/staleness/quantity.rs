@@ -53,6 +53,20 @@ impl Quantity {
         }
     }
 
+    /// Returns the word by which its row is highlighted.
+    pub(super) const fn row_name(self) -> &'static str {
+        match self {
+            Self::Stale => "stale_reads",
+            Self::Failed => "failed_requests",
+            Self::Wait(..) => "latency",
+            Self::Backlog => "stale_replicas",
+            Self::Conflicts => "conflicts",
+            Self::MissedOwn => "missed_own_writes",
+            Self::LostWrites => "lost_writes",
+            Self::RefusedHints => "refused_hints",
+        }
+    }
+
     /// Returns the limit of its SLO.
     pub(super) const fn limit(self, limits: Limits) -> Option<f64> {
         match self {

@@ -20,6 +20,7 @@ use ringside_language::{count, text};
 use super::Finding;
 use super::alert_cause::{Blame, blame_faults, blame_lag};
 use super::live::{empty_chart, points};
+use super::quantity::Quantity;
 use crate::format::{configured_duration_ms, percent};
 use crate::state::layout::ChartSpan;
 use crate::state::offer::Offer;
@@ -127,10 +128,23 @@ fn strip(lab: &Lab, slos: &SloStatusOf<Sli>, index: usize, seconds: &[Window]) -
             .map(|left| left.clamp(0.0, 1.0)),
     };
     Some(Strip {
+        name: row_name(indicator).to_owned(),
         is_subject: slo.is_missed || slo.severity != Severity::Fine,
         slo: Some(slo),
         ..Strip::new(&title, unit, 2.0 * target.max(1e-4), vec![line])
     })
+}
+
+/// Returns the word by which the row of an SLO is highlighted.
+const fn row_name(indicator: Sli) -> &'static str {
+    match indicator {
+        Sli::Staleness(Indicator::StaleReadRate) => Quantity::Stale.row_name(),
+        Sli::Staleness(Indicator::StalenessAge { .. }) => "staleness_age",
+        Sli::Staleness(Indicator::Convergence { .. }) => "convergence",
+        Sli::Staleness(Indicator::LostWrites) => Quantity::LostWrites.row_name(),
+        Sli::FailedRequests => Quantity::Failed.row_name(),
+        Sli::ReadLatency { .. } => Quantity::READ_P99.row_name(),
+    }
 }
 
 /// Formats the figure of an SLO. A share is never rounded to its limit.

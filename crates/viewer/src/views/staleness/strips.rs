@@ -104,6 +104,8 @@ impl NamedPhase {
 /// One row of the chart.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Strip {
+    /// The word by which it is highlighted, which is the same in all languages.
+    pub name: String,
     /// The name of its quantity.
     pub title: String,
     /// Whether the caption is about it, which makes it taller.
@@ -356,6 +358,7 @@ impl Strip {
             ticks: ticks.into(),
         };
         Self {
+            name: String::new(),
             title: title.to_owned(),
             is_subject: false,
             folding: Folding::WhileZero,

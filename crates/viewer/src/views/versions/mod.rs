@@ -260,8 +260,8 @@ impl Feature for Versions {
         let is_merging = self.merge.as_ref().is_some_and(Merge::is_under_way);
         frame.can_merge = frame.lineage.current.len() > 1 && can_user_act && !is_merging;
         // Comparing the clocks could give away the answer to a question.
-        frame.compares_clocks = !session.guide.hides_answers()
-            && !session.selection.hidden.contains(&RingDetail::Flags);
+        frame.compares_clocks =
+            !session.guide.hides_answers() && !session.selection.hides(RingDetail::Flags);
         frame.sides.clone_from(&snapshot.sides);
         frame.read = snapshot.frame.operation.clone().filter(|_| snapshot.ring.answer.is_some());
         let drawn_versions = frame

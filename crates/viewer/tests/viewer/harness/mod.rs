@@ -44,6 +44,8 @@ const PATIENCE_MS: f64 = 600_000.0;
 /// What a tab keeps when its page is loaded again.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Browser {
+    /// The URL of the app, if it is not [`PAGE`].
+    pub(crate) app_url: Option<&'static str>,
     pub(crate) parameters: String,
     pub(crate) storage: BTreeMap<&'static str, String>,
     /// The number of bytes that the storage has for lectures, if it is nearly full.
@@ -95,7 +97,7 @@ impl Tab {
     fn load(browser: Browser) -> Self {
         let (entry, fragment) = browser.history[browser.index].clone();
         let mut environment = Environment {
-            app_url: PAGE.to_owned(),
+            app_url: browser.app_url.unwrap_or(PAGE).to_owned(),
             parameters: browser.parameters.clone(),
             fragment,
             watched_student: browser.watched_student.clone(),

@@ -1,14 +1,17 @@
 //! A random user records a lecture. Each step must show what she saw, on every way that leads to it.
 
 use proptest::prelude::*;
+use ringside_lab::story::Percentile;
 use ringside_lab::{Command, NodeId, Person};
 use ringside_test_size::large_size;
 use ringside_viewer::modes::lecture::{LectureChange, LectureMessage};
 use ringside_viewer::runs::navigation::RunMessage;
+use ringside_viewer::state::layout::{ChartSpan, SidePanel};
 use ringside_viewer::state::lecture::Stop;
 use ringside_viewer::state::mechanism::Mechanism;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::merkle::MerkleMessage;
 use ringside_viewer::views::versions::VersionsMessage;
 use ringside_viewer::{FormMessage, LayoutMessage, Message, Shortcut};
@@ -22,9 +25,25 @@ type Picture = Vec<(&'static str, String)>;
 
 /// Returns the picture, once all motions and all work have ended.
 fn final_picture(tab: &mut Tab) -> Picture {
-    tab.send(LayoutMessage::ShowPanel(None));
     settle(tab);
-    tab.picture()
+    let model = tab.model();
+    let layout = model.layout;
+    let panel = match layout.panel {
+        Some(SidePanel::Node) => format!("{:?}", model.selection.inspected),
+        Some(SidePanel::Log) => format!("{:?}", model.selection.log_filter),
+        Some(SidePanel::Settings) => format!("{:?}", layout.settings_group),
+        other => format!("{other:?}"),
+    };
+    let choices = (layout.view == ViewKind::Staleness).then_some((
+        layout.staleness_chart,
+        layout.percentile,
+        layout.chart_span,
+        layout.selected_curve_time_ms,
+        layout.timescale,
+    ));
+    let mut picture = tab.picture();
+    picture.extend([("the panel", panel), ("the chart's choices", format!("{choices:?}"))]);
+    picture
 }
 
 fn record(takes: &[Vec<Action>]) -> (Tab, Vec<Picture>) {
@@ -38,7 +57,6 @@ fn record(takes: &[Vec<Action>]) -> (Tab, Vec<Picture>) {
         {
             action.perform(&mut tab);
         }
-        tab.send(LayoutMessage::ShowPanel(None));
         // The form's choices are marked on the ring, but are no part of a step.
         tab.send(FormMessage::SetPerson(Person::FIRST));
         tab.send(FormMessage::SetCoordinator(None));
@@ -74,6 +92,14 @@ fn assert_steps_show_what_was_recorded(takes: &[Vec<Action>]) {
             tab.send(Command::Crash(NodeId(1)));
         } else {
             tab.send(RunMessage::Reset);
+        }
+        for choice in [
+            LayoutMessage::SetPercentile(Percentile::P999),
+            LayoutMessage::SetChartSpan(ChartSpan::WholeRun),
+            LayoutMessage::SetCurveTime(40.0),
+            LayoutMessage::ShowPanel(Some(SidePanel::Log)),
+        ] {
+            tab.send(choice);
         }
         tab.wait_ms(300);
         if tab.lecture().is_away {

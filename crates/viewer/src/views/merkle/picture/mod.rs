@@ -149,6 +149,7 @@ impl Picture<'_> {
     fn draw_tree(&self, scene: &mut Scene, side: usize, is_down: bool) {
         scene.begin_group(format!("tree {side}"), Point::default(), false);
         let name = self.trees.ends[side].to_string();
+        scene.name_group(name.clone());
         let beside_root = self.roots[side].moved(-BOX_WIDTH / 2.0 - 12.0, 0.0);
         scene.text(Text::big(beside_root, name).aligned(Align::End).bad_if(is_down));
         for placed in &self.nodes {
@@ -185,6 +186,7 @@ impl Picture<'_> {
                 .extend((side == 0).then(|| (number, self.hash_area(side, placed).grown(5.0))));
         }
         scene.begin_group(format!("keys {side}"), Point::default(), false);
+        scene.name_group(self.trees.ends[side].to_string());
         // The selected key comes first, so that its name has room.
         let (selected, others): (Vec<_>, Vec<_>) = self
             .nodes

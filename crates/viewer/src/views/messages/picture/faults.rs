@@ -36,6 +36,7 @@ pub(super) fn draw<'data>(scene: &mut Scene, diagram: &Diagram<'data>) -> Vec<Sp
     }
     for lane in &lanes.all {
         let at = |x: f64| Point::new(x, lane.y);
+        let start = scene.next_shape();
         let mut up_since = lanes.left;
         for outage in lane.node().map_or_default(|node| spans(diagram, Some(node))) {
             scene.line(Paint::Rule, at(up_since), at(outage.left));
@@ -43,6 +44,7 @@ pub(super) fn draw<'data>(scene: &mut Scene, diagram: &Diagram<'data>) -> Vec<Sp
             up_since = outage.right;
         }
         scene.line(Paint::Rule, at(up_since), at(lanes.right));
+        scene.name_since(start, lane.name.clone());
     }
     partitions
 }

@@ -41,7 +41,11 @@ pub(super) fn draw(scene: &mut Scene, diagram: &Diagram<'_>, partitions: &[Span<
         Some(operation.request) != diagram.frame.selected_request
     });
     for operation in operations {
+        let start = labels.scene.next_shape();
         labels.label_operation(operation);
+        if let Some(y) = diagram.lanes.y(Endpoint::Client(operation.client)) {
+            diagram.lanes.name_since(labels.scene, start, y);
+        }
     }
     let middle = |span: &Span<'_>| f64::midpoint(span.left, span.right);
     for span in partitions {
@@ -49,12 +53,16 @@ pub(super) fn draw(scene: &mut Scene, diagram: &Diagram<'_>, partitions: &[Span<
         labels.put_in_margin(label, middle(span), true);
     }
     for (index, column) in columns.iter().enumerate() {
+        let start = labels.scene.next_shape();
         labels.label_column(column, &columns[..index]);
+        diagram.lanes.name_since(labels.scene, start, column.centre.y);
     }
     for lane in diagram.lanes.all.iter().filter(|lane| lane.node().is_some()) {
         for span in faults::spans(diagram, lane.node()) {
             let label = Text::note(Point::default(), words::fault_label(span.fault)).bad_if(true);
+            let start = labels.scene.next_shape();
             labels.put_beside(label, Point::new(span.left + 26.0, lane.y), 9.0, true);
+            labels.scene.name_since(start, lane.name.clone());
         }
     }
     for (previous, column) in columns.iter().zip(columns.iter().skip(1)) {
@@ -225,6 +233,9 @@ impl Labels<'_, '_> {
         // An awaited column is the arrival of a write that the selected read has missed, and that is still in flight.
         let is_awaited = diagram.is_awaited(column);
         let label = match (column.mark, &column.step.kind) {
+            (Mark::Fault(fault), _) if fault.is_end() && fault.node().is_some() => {
+                words::fault_label(fault)
+            }
             (Mark::Start | Mark::Fault(_), _) => return,
             (_, SequenceStepKind::Hidden(request)) => text!(
                 "{who}: answer hidden",
@@ -245,7 +256,7 @@ impl Labels<'_, '_> {
             _ => return,
         };
         let label = Text::note(Point::default(), label);
-        let reach = column.reach(diagram.columns.radius);
+        let reach = column.reach(diagram.columns.radius).max(9.0);
         self.put_beside(label, column.centre, reach, is_awaited || column.at <= diagram.now);
     }
 }

@@ -7,8 +7,9 @@ use ringside_lab::{ClientId, Endpoint, NodeId, Operation, Person};
 use ringside_language::text;
 use ringside_sorted::{SortedSet, sort_by_key};
 
+use crate::drawing::Point;
 use crate::drawing::lanes::NamedLanes;
-use crate::drawing::scene::{Scene, Size};
+use crate::drawing::scene::{Rect, Scene, Size};
 use crate::format;
 use crate::views::messages::MessagesFrame;
 
@@ -19,6 +20,7 @@ const MIN_SPACING: f64 = 25.0;
 pub(super) struct Lane {
     pub(super) endpoints: Vec<Endpoint>,
     pub(super) y: f64,
+    pub(super) name: String,
 }
 
 impl Lane {
@@ -48,7 +50,8 @@ impl Lanes {
         let all = endpoints_by_lane
             .into_iter()
             .zip(heights)
-            .map(|(endpoints, y)| Lane { endpoints, y })
+            .zip(titles)
+            .map(|((endpoints, y), name)| Lane { endpoints, y, name })
             .collect();
         Self { all, spacing: named.spacing, left: named.left, right, named }
     }
@@ -68,6 +71,18 @@ impl Lanes {
 
     pub(super) fn draw_names(&self, scene: &mut Scene) {
         self.named.draw_names(scene);
+        for Lane { name, y, .. } in &self.all {
+            let area =
+                Rect::from_left(Point::new(0.0, *y), scene.size.width, self.spacing.min(44.0));
+            scene.label_thing(name.clone(), name.clone(), area);
+        }
+    }
+
+    /// Says that the shapes from `start` on belong to the lane at the height `y`, if there is one.
+    pub(super) fn name_since(&self, scene: &mut Scene, start: usize, y: f64) {
+        if let Some(lane) = self.all.iter().find(|lane| (lane.y - y).abs() < 1.0) {
+            scene.name_since(start, lane.name.clone());
+        }
     }
 }
 

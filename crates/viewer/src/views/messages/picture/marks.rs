@@ -12,7 +12,9 @@ use crate::format;
 pub(super) fn draw(scene: &mut Scene, diagram: &Diagram<'_>) {
     for (column, route) in diagram.columns.all.iter().zip(&diagram.routes) {
         if let Some(route) = route {
+            let start = scene.next_shape();
             draw_arrow(scene, diagram, column, *route);
+            diagram.lanes.name_since(scene, start, column.centre.y);
         }
     }
     for column in &diagram.columns.all {
@@ -21,11 +23,13 @@ pub(super) fn draw(scene: &mut Scene, diagram: &Diagram<'_>) {
         if reach > 0.0 {
             scene.reserve(Rect::square(column.centre, 2.0 * reach));
         }
+        let start = scene.next_shape();
         if column.at <= diagram.now {
             draw_mark(scene, diagram, column);
         } else if diagram.is_awaited(column) {
             scene.circle(Paint::Absent, column.centre, reach);
         }
+        diagram.lanes.name_since(scene, start, column.centre.y);
     }
 }
 

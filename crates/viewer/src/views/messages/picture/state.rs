@@ -53,10 +53,12 @@ pub(super) fn draw(scene: &mut Scene, diagram: &Diagram<'_>, holdings: &KeyHoldi
             shapes.push(None);
         }
         let centre = Point::new(left + 15.0, lane.y);
+        let start = scene.next_shape();
         scene.values(diagram.value_marks, &shapes, centre, 22.0);
         scene.reserve(Rect::new(centre, 33.0, 22.0));
         let label = label(holdings, held);
         scene.try_text(note(left + 33.0, lane.y, TextStyle::Note.fit(&label, label_width)));
+        scene.name_since(start, lane.name.clone());
         scene.describe(&text!("{node} holds {words}.", node = held.node, words = label));
         if let Some(hint) = holdings.hints.iter().find(|hint| hint.holder == held.node) {
             remarks.push(note(

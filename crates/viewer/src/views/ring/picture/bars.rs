@@ -115,7 +115,9 @@ pub(super) fn draw(
     if let Some(footer) = footer(kind, &model.snapshot.frame) {
         scene.text(line(bottom + LINE_HEIGHT / 2.0, TextStyle::Note, &footer));
     }
+    scene.keep_bright();
     for (index, (bar, [figure, note])) in bars.into_iter().zip(labels).enumerate() {
+        let start = scene.next_shape();
         let y = top + (index as f64 + 0.5) * row_height;
         let centre = Point::new(left + radius + 1.0, y);
         scene.circle(disc_paint(frame, &model.snapshot.frame, tints, bar.node), centre, radius);
@@ -138,6 +140,7 @@ pub(super) fn draw(
         if !note.content.is_empty() {
             scene.try_text(Text { at: note_at, ..note });
         }
+        scene.name_since(start, bar.node.to_string());
         let area = Rect::new(Point::new(room.centre.x, y), room.width, row_height);
         scene.bar_buttons.push(BarButton { node: bar.node, area, label });
     }

@@ -352,6 +352,7 @@ impl<'view> RingPicture<'view> {
         } else {
             GroupRole::OfReplicas
         });
+        card.nodes.iter().for_each(|node| self.scene.name_group(node.to_string()));
         let height = card.height(style);
         let paint = if card.votes.is_some() { Paint::Sign } else { Paint::Sheet };
         self.scene.rect(

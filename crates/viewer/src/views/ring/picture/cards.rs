@@ -95,7 +95,7 @@ impl<'view> RingPicture<'view> {
         if self.holders.is_empty() {
             return;
         }
-        let shows_stamps = !model.selection.hidden.contains(&RingDetail::Clocks);
+        let shows_stamps = !model.selection.hides(RingDetail::Clocks);
         self.describe_holders(&model.selection.hidden);
         let room = rooms.cards[0];
         let mut style = CardStyle {
@@ -158,9 +158,8 @@ impl<'view> RingPicture<'view> {
                 let corner = Point::new(room.corner().x, top);
                 self.draw_card(card, style, corner);
                 ballot = ballot.or(Ballot::of(card, style, corner, &model.snapshot.motions));
-                leaders.extend(
-                    self.leader(card, Rect::from_left(corner.moved(0.0, 16.0), room.width, 0.0)),
-                );
+                let heading = Rect::from_left(corner.moved(0.0, 16.0), room.width, 0.0);
+                leaders.extend(self.leader(card, heading).map(|ends| (card.nodes[0], ends)));
             }
         }
         // A vote passes over the other cards on its way.
@@ -171,8 +170,10 @@ impl<'view> RingPicture<'view> {
         for start in borders {
             self.scene.line(Paint::Broken, start, start.moved(room.width, 0.0));
         }
-        for [from, to] in leaders.into_iter().filter(|_| !rooms.is_stacked) {
+        for (node, [from, to]) in leaders.into_iter().filter(|_| !rooms.is_stacked) {
+            let start = self.scene.next_shape();
             self.scene.line(Paint::Rule, from, to);
+            self.scene.name_since(start, node.to_string());
         }
         if hidden_count > 0 {
             let at = room.centre.moved(0.0, (room.height - ROW_HEIGHT) / 2.0);

@@ -105,6 +105,8 @@ impl RingPicture<'_> {
                 layout.borders().into_iter().map(|turn| layout.node_circle.tick(turn, 14.0, 14.0));
             self.scene.path(Paint::Bad, cuts.collect());
         }
+        // The line says on which side a highlighted node stands.
+        self.scene.keep_bright();
         if !sides.is_empty() {
             let mut names: Vec<String> =
                 sides.iter().map(|side| format::first_few(&side.nodes, 8)).collect();

@@ -33,6 +33,7 @@ use std::rc::Rc;
 use ringside_lab::frame::Frame;
 use ringside_lab::story::RingDetail;
 use ringside_lab::story::opening::OpeningStage;
+use ringside_lab::views::ring::ranges::KeyPoint;
 use ringside_lab::views::ring::{HolderFrame, RingFrame};
 use ringside_lab::{NodeId, Person};
 use ringside_language::text;
@@ -103,11 +104,12 @@ pub(crate) fn with_motion(mut scene: Scene, model: &ViewModel) -> Scene {
 
 /// Returns the holders of the key, unless a step hides them.
 fn shown_holders(model: &ViewModel) -> &[HolderFrame] {
-    if model.selection.hidden.contains(&RingDetail::Walk) {
-        &[]
-    } else {
-        &model.snapshot.ring.holders
-    }
+    if model.selection.hides(RingDetail::Walk) { &[] } else { &model.snapshot.ring.holders }
+}
+
+/// Returns the keys that have a dot, unless a step hides them.
+fn other_keys(model: &ViewModel) -> &[KeyPoint] {
+    if model.selection.hides(RingDetail::OtherKeys) { &[] } else { &model.snapshot.key_sample }
 }
 
 impl<'view> RingPicture<'view> {
@@ -117,7 +119,7 @@ impl<'view> RingPicture<'view> {
         let large_nodes: Vec<NodeId> = holders.iter().map(|holder| holder.node).collect();
         let input = LayoutInput {
             key_turn: model.snapshot.frame.key.as_ref().map(|key| key.position),
-            person: Some(model.form.person),
+            person: (!model.selection.hides(RingDetail::People)).then_some(model.form.person),
             ..LayoutInput::new(&model.scenario, &model.snapshot.ring, room, &large_nodes)
         };
         Self::with_layout(scene, model, &input, holders)
@@ -134,8 +136,15 @@ impl<'view> RingPicture<'view> {
         let ring = &*snapshot.ring;
         let coordinator = ring.answer.as_ref().and_then(|answer| answer.coordinator);
         let mut named_nodes = Vec::from_iter(coordinator);
-        named_nodes.extend(model.selection.nodes.iter().chain(&*model.selection.highlighted));
+        named_nodes.extend(model.selection.nodes.iter().chain(&*model.selection.outlined));
         named_nodes.extend(model.selection.inspected);
+        let highlighted = &model.selection.emphasis.highlighted;
+        named_nodes.extend(
+            snapshot
+                .members
+                .iter()
+                .filter(|node| !highlighted.is_empty() && highlighted.contains(&node.to_string())),
+        );
         named_nodes.extend(model.form.chosen_coordinator);
         let layout = RingLayout::new(&LayoutInput {
             named_nodes: &named_nodes,
@@ -177,7 +186,7 @@ impl<'view> RingPicture<'view> {
         let selection = &model.selection;
         self.draw_faults();
         self.draw_nodes(
-            &[&selection.nodes[..], &selection.highlighted[..], selection.inspected.as_slice()]
+            &[&selection.nodes[..], &selection.outlined[..], selection.inspected.as_slice()]
                 .concat(),
         );
         let is_first_picture = model.snapshot.introduced == Some(OpeningStage::Introduction);
@@ -190,7 +199,7 @@ impl<'view> RingPicture<'view> {
             self.number_replicas();
         }
         if !is_first_picture {
-            self.draw_keys(&model.snapshot.key_sample, None);
+            self.draw_keys(other_keys(model), None);
         }
         self.label_groups(model);
         if !numbers_go_first {

@@ -16,7 +16,7 @@ use crate::model::ViewModel;
 const MAX_NOTES: usize = 5;
 
 impl RingPicture<'_> {
-    pub(super) fn draw_nodes(&mut self, highlighted: &[NodeId]) {
+    pub(super) fn draw_nodes(&mut self, outlined: &[NodeId]) {
         self.draw_ticks(&|node| !node.up || node.paused);
         for node in self.layout.nodes.clone().iter().filter(|node| node.has_disc()) {
             let state = &self.frame.nodes[node.node.index()];
@@ -24,7 +24,7 @@ impl RingPicture<'_> {
             let paint = match holder {
                 _ if !state.up || state.paused => Paint::Down,
                 Some(holder) if holder.role == Role::Fallback => Paint::Fallback,
-                _ if highlighted.contains(&node.node) => Paint::Selected,
+                _ if outlined.contains(&node.node) => Paint::Selected,
                 Some(_) => Paint::Card,
                 None => Paint::Plain,
             };
@@ -55,6 +55,7 @@ impl RingPicture<'_> {
     ) {
         self.begin_group(&format!("node {}", node.node), node.disc.centre);
         self.scene.set_role(GroupRole::Node(node.node));
+        self.scene.name_group(node.node.to_string());
         self.draw_disc(node, paint, holder);
     }
 
@@ -179,8 +180,11 @@ impl RingPicture<'_> {
 
     /// Adds a text beside a node, if there is room. Returns whether there was.
     pub(super) fn label_node(&mut self, node: &PlacedNode, text: Text) -> bool {
-        let area = self.take_area_beside(node, text.area().grown(1.0));
-        area.inspect(|area| self.scene.text(Text { at: area.centre, ..text })).is_some()
+        let Some(area) = self.take_area_beside(node, text.area().grown(1.0)) else { return false };
+        let start = self.scene.next_shape();
+        self.scene.text(Text { at: area.centre, ..text });
+        self.scene.name_since(start, node.node.to_string());
+        true
     }
 
     /// Takes a free area of the size of `wanted` beside a node.

@@ -58,6 +58,11 @@ impl PlacedPerson {
         )
     }
 
+    /// Returns the name by which she is highlighted, which is the same in all languages.
+    fn highlight_name(&self) -> String {
+        self.person.map_or_else(|| "client".to_owned(), Person::name)
+    }
+
     /// Returns the area of her name, below the figure.
     fn name_line(&self) -> Rect {
         let centre = self.figure().centre.moved(0.0, f64::midpoint(FIGURE_SIZE, LINE_HEIGHT) + 0.5);
@@ -255,6 +260,7 @@ impl RingPicture<'_> {
         self.begin_layer("people");
         let mut people = std::mem::take(&mut self.layout.people);
         for person in &people {
+            let start = self.scene.next_shape();
             let mut figure = person.figure();
             if self.layout.has_numbered_sides() {
                 self.draw_side_number(figure.centre.moved(17.0, -7.0), person.side);
@@ -263,16 +269,20 @@ impl RingPicture<'_> {
             }
             self.scene.scaled_path(Paint::Ink, PERSON_OUTLINE.to_owned(), figure.centre, 1.0);
             self.layout.space.take(figure);
+            self.scene.name_since(start, person.highlight_name());
         }
         // A long name may take more than its line, but not the line of another person.
         for index in 0..people.len() {
             let mut others: Vec<Rect> = people.iter().map(PlacedPerson::name_line).collect();
             others.remove(index);
             let person = &mut people[index];
+            let start = self.scene.next_shape();
             match self.ring.answer.as_ref().filter(|_| person.request.is_some()) {
                 Some(answer) => self.draw_request(person, answer, &others),
                 None => self.draw_last_use(person, &others),
             }
+            self.scene.name_since(start, person.highlight_name());
+            self.scene.label_thing(person.highlight_name(), person.name.clone(), person.outline);
         }
         self.layout.people = people;
         self.draw_line_to_coordinator();
@@ -411,7 +421,9 @@ impl RingPicture<'_> {
         if let Some((node, person)) = coordinator.zip(asking) {
             let route = self.layout.route_from_person(person, node);
             if !node.outline().overlaps(Rect::square(route.0[0], 0.0)) {
+                let start = self.scene.next_shape();
                 self.scene.path(Paint::Line, route.path());
+                self.scene.name_since(start, person.highlight_name());
             }
         }
     }

@@ -53,12 +53,13 @@ pub(crate) fn draw(frame: &RangesFrame, model: &ViewModel, size: Size) -> Scene 
     let mut scene = Scene::new(size);
     let selection = &model.selection;
     let snapshot = &model.snapshot;
-    let has_bars = frame.has_shares() && !selection.hidden.contains(&RingDetail::Shares);
+    let has_bars = frame.has_shares() && !selection.hides(RingDetail::Shares);
     let (ring_room, bars_room) = rooms(size, has_bars);
     let handover = frame.handover.as_deref();
     let mut notable = Vec::from_iter(handover.map(|handover| handover.change.node));
-    notable
-        .extend(selection.inspected.iter().chain(&*selection.highlighted).chain(&*selection.nodes));
+    notable.extend(selection.inspected.iter().chain(&*selection.outlined).chain(&*selection.nodes));
+    let highlighted = &selection.emphasis.highlighted;
+    notable.extend(snapshot.members.iter().filter(|node| highlighted.contains(&node.to_string())));
     let tints = Tints::new(frame, &notable);
     let key = snapshot.frame.key.as_ref().filter(|_| frame.shows_key);
     let holders = if key.is_some() && handover.is_none() { shown_holders(model) } else { &[] };
@@ -84,7 +85,7 @@ pub(crate) fn draw(frame: &RangesFrame, model: &ViewModel, size: Size) -> Scene 
     picture.draw_owners(frame, model, &tints);
     if let Some(key) = key {
         picture.number_replicas();
-        picture.draw_keys(&snapshot.key_sample, frame.number_at(key.position));
+        picture.draw_keys(super::other_keys(model), frame.number_at(key.position));
     }
     picture.label_groups(model);
     if let BarsKind::Work { hot_key: Some(hot_key), .. } = &frame.bars.kind {
@@ -92,7 +93,9 @@ pub(crate) fn draw(frame: &RangesFrame, model: &ViewModel, size: Size) -> Scene 
     }
     picture.begin_layer("ranges");
     picture.label_band(frame);
+    picture.begin_layer("middle");
     picture.label_middle(&middle_lines(frame, model, has_bars));
+    picture.scene.keep_bright();
     picture.draw_notes(model);
     picture.finish();
     if let Some(room) = bars_room {
@@ -202,10 +205,12 @@ impl RingPicture<'_> {
         let ring = self.layout.ring;
         for (node, hue) in &tints.0 {
             let owned = ranges.iter().filter(|range| range.owner == *node);
+            let start = self.scene.next_shape();
             self.scene.path(
                 paint(Some(*hue)),
                 owned.map(|range| ring.arc(range.end, range.start)).collect(),
             );
+            self.scene.name_since(start, node.to_string());
         }
     }
 
@@ -219,7 +224,7 @@ impl RingPicture<'_> {
             self.draw_node(node, paint, None);
             let is_chosen = selection.inspected == Some(node.node)
                 || selection.nodes.contains(&node.node)
-                || selection.highlighted.contains(&node.node);
+                || selection.outlined.contains(&node.node);
             let outline = if is_chosen { Paint::Strong } else { Paint::Rule };
             if is_chosen || matches!(paint, Paint::Owner(_)) {
                 self.scene
@@ -271,7 +276,9 @@ impl RingPicture<'_> {
             let at = ring.grown(-48.0).at(f64::midpoint(range.start, range.end));
             let [from, to] =
                 [range.from, range.to].map(|node| TextStyle::Bold.fit(&node.to_string(), 70.0));
+            let start = self.scene.next_shape();
             self.label_near(Text::word(at, format!("{from} → {to}")), 60.0);
+            self.scene.name_since(start, range.to.to_string());
         }
         if frame.has_shares() {
             self.label_zero();
@@ -287,7 +294,9 @@ impl RingPicture<'_> {
             moved.iter().chain(&frame.ranges).filter(|range| range.length() >= ring.turns(12.0))
         {
             let name = TextStyle::StrongNote.fit(&range.owner.to_string(), 2.0 * BAND_REACH);
+            let start = self.scene.next_shape();
             self.label_on_band(Text::note(ring.at(range.middle()), name).strong());
+            self.scene.name_since(start, range.owner.to_string());
         }
     }
 

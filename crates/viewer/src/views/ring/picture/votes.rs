@@ -97,6 +97,13 @@ impl RingPicture<'_> {
         ));
     }
 
+    /// Begins a group that lies on the coordinator's card.
+    fn begin_part_of_ballot(&mut self, name: &str, origin: Point, ballot: &Ballot<'_>) {
+        self.begin_group(name, origin);
+        self.scene.set_role(GroupRole::OfReplicas);
+        self.scene.name_group(ballot.coordinator.to_string());
+    }
+
     pub(super) fn draw_votes(&mut self, ballot: &Ballot<'_>) {
         let Ballot { votes, style, origin, .. } = *ballot;
         let Some(request) = self.ring.answer.as_ref().map(|answer| answer.request) else { return };
@@ -104,14 +111,12 @@ impl RingPicture<'_> {
             .motions
             .start_of(&Motion::Quorum(request))
             .map(|start_ms| LIGHT.delayed(start_ms));
-        self.begin_group("votes heading", origin);
-        self.scene.set_role(GroupRole::OfReplicas);
+        self.begin_part_of_ballot("votes heading", origin, ballot);
         let rest = self.draw_heading(ballot, votes.counted.len() >= votes.needed);
         if let Some(light) = light {
             self.scene.add_move(Move::Appear, Beat::at(light.end_ms()));
         }
-        self.begin_group("votes", origin);
-        self.scene.set_role(GroupRole::OfReplicas);
+        self.begin_part_of_ballot("votes", origin, ballot);
         self.draw_timeout_bar(style, style.votes_height());
         let second_row = Row { left: PADDING, right: style.width - PADDING, y: rest.y + 25.0 };
         let line = self.draw_slots(
@@ -284,8 +289,7 @@ impl RingPicture<'_> {
             self.scene.begin_passing_group(centre, vec![(Move::Vanish, Beat::at(flight.end_ms()))]);
             self.scene.rect(if is_counted { Paint::Dashed } else { Paint::Sheet }, slot, 6.0);
         }
-        self.begin_group(&format!("vote of {}", vote.node), centre);
-        self.scene.set_role(GroupRole::OfReplicas);
+        self.begin_part_of_ballot(&format!("vote of {}", vote.node), centre, ballot);
         self.draw_vote(vote, slot, is_counted);
         if let Some((flight, node)) = flight.zip(self.layout.node(ballot.coordinator)) {
             let head_start =
@@ -295,8 +299,7 @@ impl RingPicture<'_> {
             self.scene.add_move(Move::ScaleFrom(1.3), flight);
         }
         let Some(time) = time else { return };
-        self.begin_group(&format!("vote time of {}", vote.node), ballot.origin);
-        self.scene.set_role(GroupRole::OfReplicas);
+        self.begin_part_of_ballot(&format!("vote time of {}", vote.node), ballot.origin, ballot);
         self.scene.text(time);
         if let Some(flight) = flight {
             self.scene.add_move(Move::Appear, Beat::at(flight.end_ms()));

@@ -10,12 +10,14 @@ mod steps;
 mod strips;
 mod windows;
 
+use std::ops::Range;
+
 use ringside_lab::axis::Axis;
 use ringside_lab::plot::Stroke;
 use ringside_lab::timeline::Among;
 
 use crate::drawing::Point;
-use crate::drawing::scene::{Align, Rect, Scene, Size, Text, TextStyle};
+use crate::drawing::scene::{Align, Highlight, Rect, Scene, Size, Text, TextStyle};
 use crate::views::cases::CaseMessage;
 use crate::views::staleness::strips::TimeSpan;
 pub use freshness::Freshness;
@@ -30,6 +32,9 @@ const GAP: f64 = 6.0;
 /// The distance between the edge of a card and its contents.
 const PADDING: f64 = 10.0;
 
+/// The opacity of the rows that are not highlighted. The stylesheet has the same for texts.
+const DIMMED_OPACITY: f64 = 0.22;
+
 /// A chart that is ready to be painted.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Chart {
@@ -43,6 +48,8 @@ pub struct Chart {
     pub statements: Vec<Rect>,
     /// The area of the button that lies over the name of the percentile, and changes it.
     pub percentile_button: Option<Rect>,
+    /// The name of each row, with the indices of its traces.
+    rows: Vec<(String, Range<usize>)>,
 }
 
 /// Some points, and how they are painted.
@@ -141,7 +148,21 @@ impl Chart {
             marks: Vec::new(),
             statements: Vec::new(),
             percentile_button: None,
+            rows: Vec::new(),
         }
+    }
+
+    /// Like [`Scene::highlight`], for the texts and the traces.
+    pub fn highlight(&mut self, highlight: &Highlight) -> bool {
+        let is_shown = self.scene.highlight(highlight);
+        for (_, traces) in
+            self.rows.iter().filter(|(name, _)| is_shown && !highlight.names.contains(name))
+        {
+            self.traces[traces.clone()]
+                .iter_mut()
+                .for_each(|trace| trace.opacity *= DIMMED_OPACITY);
+        }
+        is_shown
     }
 
     /// Lists the areas in which a click opens a case: one for each plot, with the case that the keyboard opens.

@@ -77,18 +77,33 @@ impl Chart {
             Point::new(LEFT, axis),
             Point::new(picture.x_of(1.0), axis),
         );
-        picture.draw_writer();
+        picture.scene.keep_bright();
+        picture.draw_named(client_name(write.request, "writer"), &Picture::draw_writer);
         picture.draw_other_writes();
-        rows.iter().for_each(|row| picture.draw_lane(row));
+        for row in &rows {
+            picture.draw_named(row.lane.node.to_string(), &|picture| picture.draw_lane(row));
+        }
         picture.draw_folds(&rows);
-        picture.draw_reads(&rows);
-        rows.iter().for_each(|row| picture.label_lane(row));
+        let reader = write.read.as_ref().map(|read| client_name(read.request, "reads"));
+        picture.draw_named(reader.unwrap_or_else(|| "reads".to_owned()), &|picture| {
+            picture.draw_reads(&rows);
+        });
+        for row in &rows {
+            picture.draw_named(row.lane.node.to_string(), &|picture| picture.label_lane(row));
+        }
         picture.draw_axis(faults);
         chart
     }
 }
 
 impl<'chart> Picture<'chart> {
+    /// Draws a thing that can be highlighted.
+    fn draw_named(&mut self, name: String, draw: &dyn Fn(&mut Self)) {
+        let start = self.scene.next_shape();
+        draw(self);
+        self.scene.name_since(start, name);
+    }
+
     fn x_of(&self, place: f64) -> f64 {
         LEFT + place * (self.scene.size.width - LEFT - GAP)
     }

@@ -7,7 +7,7 @@ use super::rows::RowStyle;
 use super::slo_rows::{describe_budget, figures_left, statement_height};
 use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING, Stretch, fits, wrap};
 use crate::drawing::Point;
-use crate::drawing::scene::{Align, Size, Text, TextStyle};
+use crate::drawing::scene::{Align, Rect, Size, Text, TextStyle};
 use crate::views::staleness::strips::{Folding, NamedPhase, Series, Strip, Strips};
 
 /// The height that a plot should have. Below it, strips that the caption is not about fold.
@@ -71,6 +71,7 @@ impl Chart {
         }
         chart.markers(&whole, data, labels, end);
         chart.ticks_below(&whole);
+        chart.scene.keep_bright();
         let markers = std::mem::take(&mut chart.traces);
         let head = |strip: &Strip| match &strip.slo {
             Some(slo) => statement_height(slo, size.width) + 10.0,
@@ -81,11 +82,17 @@ impl Chart {
         let mut top = whole.top;
         for (strip, plot) in data.strips.iter().zip(plots) {
             let row = Field { up: &strip.axis, top, bottom: top + head(strip) + plot, ..whole };
+            let first_shape = chart.scene.next_shape();
+            let first_trace = chart.traces.len();
             chart.card(&row);
             match &strip.slo {
                 Some(slo) => chart.slo_row(&row, strip, slo),
                 None => chart.row(&row, strip, style),
             }
+            let area = Rect::between([0.0, size.width], [row.top, row.bottom]);
+            chart.scene.name_since(first_shape, strip.name.clone());
+            chart.scene.label_thing(strip.name.clone(), strip.title.clone(), area);
+            chart.rows.push((strip.name.clone(), first_trace..chart.traces.len()));
             top = row.bottom + CARD_GAP;
         }
         chart.traces.extend(markers);

@@ -143,6 +143,7 @@ impl Cards<'_> {
             }
         };
         scene.begin_group(format!("{}: verdict", pair.name), pair.middle.moved(at.x, at.y), false);
+        pair.versions.iter().for_each(|version| scene.name_group(self.name(*version)));
         if let Some(start_ms) = start_ms {
             scene.add_move(Move::Appear, VERDICT.delayed(start_ms));
             scene.add_move(Move::ScaleFrom(1.5), VERDICT.delayed(start_ms));
@@ -204,6 +205,7 @@ impl Cards<'_> {
             let shown = if self.is_upright { label.replace(' ', "") } else { label.clone() };
             let has_room = TextStyle::Bold.width(&shown) < self.entry_width() - 4.0;
             scene.begin_group(format!("{}: sign {actor}", pair.name), centre, false);
+            pair.versions.iter().for_each(|version| scene.name_group(self.name(*version)));
             scene.try_text_over_lines(Text::word(
                 Point::default(),
                 if has_room { &shown } else { sign },

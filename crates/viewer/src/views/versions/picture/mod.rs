@@ -92,6 +92,12 @@ impl Cards<'_> {
             centre
         };
         scene.begin_group(self.key(version, piece), origin, is_faded);
+        scene.name_group(self.name(version));
+    }
+
+    /// Returns the name by which a version is highlighted.
+    fn name(&self, version: usize) -> String {
+        self.frame.lineage.versions[version].dot.to_string()
     }
 
     /// Adds moves to a piece of a version, if the picture has it.
@@ -179,6 +185,9 @@ impl Cards<'_> {
         let paint = if is_newest && !is_loser { Paint::Card } else { Paint::Plain };
         scene.rect(paint, Rect::new(origin, self.width(), self.height()), 14.0);
         let name = value_name(lineage, version_index);
+        let dot = self.name(version_index);
+        let area = Rect::new(origin, self.width(), self.height());
+        scene.label_thing(dot.clone(), format!("{name} ({dot})"), area);
         let coordinator = self.draw_value(scene, marks, version, is_newest);
         let clock_description = self.draw_clock(scene, version_index, centre);
         // The holders stand below the card if the card is in the lower half of a wide picture, and otherwise above it.

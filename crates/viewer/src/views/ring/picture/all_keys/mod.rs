@@ -137,12 +137,12 @@ pub(crate) fn draw(keys: &AllKeysFrame, model: &ViewModel, size: Size) -> Scene 
     let ranges = &keys.reach.ranges;
     let areas = Areas::new(size, &Rooms::new(size, model.has_stage_bar()), ranges.len());
     let selection = &model.selection;
-    let mut highlighted = [&selection.nodes[..], &selection.highlighted[..]].concat();
-    highlighted.extend(selection.inspected);
+    let mut outlined = [&selection.nodes[..], &selection.outlined[..]].concat();
+    outlined.extend(selection.inspected);
     let has_words = ranges.iter().any(|range| range.access != Access::Unmarked);
     let stalest = if has_words { Vec::new() } else { nodes::stalest(keys) };
     let mut layout = RingLayout::new(&LayoutInput {
-        named_nodes: &nodes::named(&snapshot.frame, &highlighted, &stalest),
+        named_nodes: &nodes::named(&snapshot.frame, &outlined, &stalest),
         shows_tokens: true,
         has_wide_band: true,
         has_large_names: model.is_projected(),
@@ -172,7 +172,7 @@ pub(crate) fn draw(keys: &AllKeysFrame, model: &ViewModel, size: Size) -> Scene 
     picture.draw_faults();
     picture.draw_keys();
     picture.draw_transfers();
-    picture.draw_nodes(&highlighted);
+    picture.draw_nodes(&outlined);
     let has_replicas = picture.draw_replicas();
     let below_cards = picture.draw_cards(areas);
     let below_counts = picture.draw_counts(below_cards, areas.is_stacked);

@@ -32,13 +32,9 @@ pub(super) fn stalest(keys: &AllKeysFrame) -> Vec<(NodeId, u64)> {
 }
 
 /// Lists the nodes that keep their names on a crowded ring, the most important first.
-pub(super) fn named(
-    frame: &Frame,
-    highlighted: &[NodeId],
-    stalest: &[(NodeId, u64)],
-) -> Vec<NodeId> {
+pub(super) fn named(frame: &Frame, outlined: &[NodeId], stalest: &[(NodeId, u64)]) -> Vec<NodeId> {
     let unwell = frame.nodes.iter().filter(|node| format::node_state(node).is_some());
-    let mut nodes = highlighted.to_vec();
+    let mut nodes = outlined.to_vec();
     nodes.extend(unwell.map(|node| node.id).take(MAX_NOTES));
     nodes.extend(stalest.iter().map(|(node, _)| node));
     nodes
@@ -64,14 +60,14 @@ impl AllKeysPicture<'_> {
         Some((text, fits))
     }
 
-    pub(super) fn draw_nodes(&mut self, highlighted: &[NodeId]) {
+    pub(super) fn draw_nodes(&mut self, outlined: &[NodeId]) {
         self.ring.draw_ticks(&|node| !node.up || node.paused);
         let origin = Point::default();
         for node in &self.nodes_with_discs() {
             self.ring.begin_group(&format!("node {}", node.node), node.disc.centre);
+            self.ring.scene.name_group(node.node.to_string());
             let state = &self.ring.frame.nodes[node.node.index()];
-            let edge =
-                if highlighted.contains(&node.node) { Paint::Written } else { Paint::Strong };
+            let edge = if outlined.contains(&node.node) { Paint::Written } else { Paint::Strong };
             let paints: &[Paint] = if !state.up || state.paused {
                 &[Paint::Down]
             } else {
