@@ -1,16 +1,16 @@
 // Benchmark of the app in Chromium: work per frame, long tasks, seeks, memory, and the first paint.
 //
-//   node bench/bench.mjs --ringside PATH [--minutes 90] [--beside SITE] [--only first|frames|views|keys|motions|puzzles|lectures|ten|class]
+//   node bench/bench.mjs --ringside PATH [--minutes 90] [--beside SITE] [--only first|frames|views|keys|motions|puzzles|lectures|ten|clicks]
 //
 // prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the frames, the
-// seeks and the class are also measured in the site of that folder, in turns.
+// seeks and the clicks are also measured in the site of that folder, in turns.
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
 import { headless } from '../browser/headless.mjs';
 import { answerFrom } from '../browser/server.mjs';
-import { classScenario } from './class-run.mjs';
+import { everyClick } from './clicks.mjs';
 import { lectures } from './lectures.mjs';
 import { SNAPSHOT_MARK, framesOf, quantile } from './trace.mjs';
 
@@ -426,49 +426,11 @@ function seekTo(page, share) {
   );
 }
 
-/** Returns the milliseconds from a click on Undo until the app shows the earlier moment. */
-function timeUndo(page) {
-  return button(page, 'Undo').evaluate(async (undo) => {
-    const clock = document.querySelector('[role=timer]');
-    const before = clock.textContent;
-    const began = performance.now();
-    undo.click();
-    while (clock.textContent === before) await new Promise(setTimeout);
-    return performance.now() - began;
-  });
-}
-
-/** Opens the link of a whole class, takes a partition back, and seeks to random moments. */
-async function wholeClass(browser, base, fragment, minutes) {
-  const page = await newPage(browser);
-  await page.goto(`${base}${fragment}`);
-  await page.locator('.notice progress').waitFor();
-  await page.waitForFunction(() => !document.querySelector('.notice progress'), null, { timeout: 0, polling: 100 });
-  const openMs = await page.evaluate(() => performance.now());
-  if ((await seconds(page)) < minutes * 60) throw new Error('The replay has not reached its end.');
-  await button(page, 'Partition').first().click();
-  if (await button(page, 'Play').isVisible()) await button(page, 'Play').click();
-  while ((await seconds(page)) < minutes * 60 + 1) await page.waitForTimeout(250);
-  await button(page, 'Pause').click();
-  const undoMs = await timeUndo(page);
-  const seeks = await seekAtRandom(page, 20);
-  const bytes = await page.evaluate(() => window.programMemory.buffer.byteLength);
-  await page.context().close();
-  return { open_s: openMs / 1e3, memory_mb: bytes / 1e6, undo_ms: undoMs, seek_p90_ms: quantile(seeks, 0.9) };
-}
-
-/** Measures a class with the keys of the Traffic switch, and one with shared keys. Each site has one turn, which is long. */
-async function classes(browser, base) {
-  const minutes = Number(options.minutes);
-  const measured = [];
-  for (const hasSharedKeys of [false, true]) {
-    const fields = Object.entries(classScenario(minutes, hasSharedKeys)).map(([field, value]) => [field, JSON.stringify(value)]);
-    const fragment = link(Object.fromEntries(fields), `${minutes * 60}s`);
-    const own = await wholeClass(browser, base, fragment, minutes);
-    const beside = otherSite && (await wholeClass(browser, otherSite, fragment, minutes));
-    measured.push({ minutes, has_shared_keys: hasSharedKeys, ...own, beside });
-  }
-  return measured;
+/** Measures every kind of click in a fresh run, after ten minutes, and at the end of a class. */
+function clicks(browser, base) {
+  const linkOf = (scenario) => link(Object.fromEntries(Object.entries(scenario).map(([field, value]) => [field, JSON.stringify(value)])), scenario.duration);
+  const minutes = [...new Set([0, 10, Number(options.minutes)])];
+  return everyClick(browser, base, { minutes, link: linkOf, otherSite });
 }
 
 /** Returns the milliseconds from the request to the first interactive paint, throttled four times. */
@@ -509,7 +471,7 @@ const MEASURES = {
   puzzles,
   lectures,
   ten: (browser, base) => inTurns(base, (site) => tenMinutes(browser, site), sumUpTenMinutes),
-  class: classes,
+  clicks,
 };
 
 const report = await headless(async (browser, base) => {

@@ -297,23 +297,53 @@ fn each_setting_can_be_set_to_another_value() {
 }
 
 #[test]
+fn a_log_that_would_be_too_large_has_the_last_seconds() {
+    let mut scenario = shown(8).lab().scenario().clone();
+    scenario.workload.rate = 2_000.0;
+    scenario.workload.clients = 200;
+    let mut timeline = Timeline::new(Lab::open(scenario).unwrap());
+    timeline.advance_to(ms(5_000));
+    assert_eq!(RecordFormat::History.span(timeline.lab()), ms(0)..=ms(5_000));
+    let span = RecordFormat::Shiviz.span(timeline.lab());
+    assert!(*span.start() > ms(4_000) && *span.end() == ms(5_000), "{span:?}");
+    let mut export = RunExport::of(&timeline, RecordFormat::Shiviz, span.clone());
+    while !export.advance(u64::MAX) {}
+    let text = String::from_utf8(export.take_text()).unwrap();
+    let times: Vec<f64> = text
+        .lines()
+        .skip(1)
+        .step_by(2)
+        .map(|line| line.split(' ').next().unwrap().parse().unwrap())
+        .collect();
+    assert!(
+        (0.0..5.0).contains(&(times[0] - span.start().as_ms())) && times[times.len() - 1] > 4_995.0
+    );
+}
+
+#[test]
 fn a_record_in_pieces_equals_a_record_in_one_piece() {
     let mut shown = shown(8);
     shown.advance_to(ms(1_500));
     shown.command(Command::Crash(NodeId(2))).expect("it is up");
     shown.advance_to(ms(9_000));
     for format in [RecordFormat::History, RecordFormat::Shiviz] {
-        let mut pieces = RunExport::of(shown.lab(), format);
+        let mut pieces = RunExport::of(&shown, format, format.span(shown.lab()));
         assert!(pieces.progress() < 1e-9);
         let mut times = 0;
         while !pieces.advance(700) {
             times += 1;
         }
         assert!(times > 3 && (pieces.progress() - 1.0).abs() < 1e-9);
-        let mut whole = RunExport::of(shown.lab(), format);
+        let mut whole = RunExport::of(&shown, format, format.span(shown.lab()));
         while !whole.advance(u64::MAX) {}
-        let text = pieces.into_text();
-        assert_eq!(text, whole.into_text());
+        let text = String::from_utf8(pieces.take_text()).unwrap();
+        assert_eq!(text.as_bytes(), whole.take_text());
+        let estimate = format.estimated_bytes(shown.lab()) as usize;
+        assert!(
+            (text.len() / 2..text.len() * 3).contains(&estimate),
+            "{estimate} for {}",
+            text.len()
+        );
         let first = if format == RecordFormat::History { "{" } else { "client" };
         assert!(text.lines().count() > 500 && text.starts_with(first), "{}", &text[..200]);
     }

@@ -1,5 +1,8 @@
 //! Decides how often the view gets a new snapshot of the run.
 
+/// The time between two snapshots during the replay of a link, in milliseconds.
+const PROGRESS_INTERVAL_MS: f64 = 1_000.0;
+
 /// The minimum time between two snapshots, in milliseconds.
 const MIN_INTERVAL_MS: f64 = 100.0;
 
@@ -52,6 +55,15 @@ impl SnapshotRate {
         if is_due {
             self.last_snapshot_at_ms = now_ms;
             self.last_entry_count = entry_count;
+        }
+        is_due
+    }
+
+    /// Like [`Self::is_due`], during the replay of a link. Nobody watches that, so only its progress has to move.
+    pub(crate) fn is_progress_due(&mut self, now_ms: f64) -> bool {
+        let is_due = now_ms - self.last_snapshot_at_ms >= PROGRESS_INTERVAL_MS;
+        if is_due {
+            self.last_snapshot_at_ms = now_ms;
         }
         is_due
     }

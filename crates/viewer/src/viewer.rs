@@ -7,9 +7,11 @@
 //! the run to another point of its timeline, and can take several frames.
 
 use std::any::Any;
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 use ringside_lab::frame::LogLine;
+use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::Companion;
 use ringside_lab::views::ring::ShownMessage;
 use ringside_lab::{Lab, Scenario};
@@ -47,6 +49,8 @@ pub struct Viewer {
     waiting_messages: Vec<(Part, Message)>,
     /// The messages of the user's last action, if their code did not arrive. "Try again" sends them again.
     dropped_messages: Vec<Message>,
+    /// The actions that wait for the end of a seek, oldest first.
+    after_seek: VecDeque<Message>,
     model: Rc<ViewModel>,
     animation: AnimationLoop,
 }
@@ -78,6 +82,7 @@ impl Viewer {
             features: Vec::new(),
             waiting_messages: Vec::new(),
             dropped_messages: Vec::new(),
+            after_seek: VecDeque::new(),
             model,
             animation: AnimationLoop::default(),
         };
@@ -87,7 +92,26 @@ impl Viewer {
     }
 
     /// Handles a message, and builds one new view model.
+    ///
+    /// An action that comes during a seek waits for the seek's end, because finishing that at once could block the page.
     pub fn handle(&mut self, message: Message) {
+        if message.needs_end_of_seek() && (self.session.is_seeking() || !self.after_seek.is_empty())
+        {
+            return self.after_seek.push_back(message);
+        }
+        self.handle_now(message);
+        self.handle_waiting_actions();
+    }
+
+    fn handle_waiting_actions(&mut self) {
+        while !self.session.is_seeking()
+            && let Some(message) = self.after_seek.pop_front()
+        {
+            self.handle_now(message);
+        }
+    }
+
+    fn handle_now(&mut self, message: Message) {
         let is_work_due = matches!(message, Message::Browser(BrowserMessage::Timer(Timer::Work)));
         if message.is_action() {
             self.session.set_watched(true);
@@ -128,12 +152,14 @@ impl Viewer {
         let entry_count = self.session.lab().entries_written();
         let snapshot_needs_own_frame =
             self.session.is_playing() && self.animation.average_work_ms > MAX_WORK_WITH_SNAPSHOT_MS;
-        let is_snapshot_due = self.animation.snapshot_rate.is_due(
-            now_ms,
-            entry_count,
-            self.session.is_too_fast_to_watch(),
-            snapshot_needs_own_frame,
-        ) && self.session.awaited_motion().is_none();
+        let rate = &mut self.animation.snapshot_rate;
+        let is_snapshot_due = if self.session.is_replaying_link() {
+            rate.is_progress_due(now_ms)
+        } else {
+            let is_too_fast = self.session.is_too_fast_to_watch();
+            rate.is_due(now_ms, entry_count, is_too_fast, snapshot_needs_own_frame)
+                && self.session.awaited_motion().is_none()
+        };
         // Skip advancing if the snapshot needs this frame to itself. The run catches up in the next frame.
         let should_advance = !(is_snapshot_due && snapshot_needs_own_frame);
         if should_advance {
@@ -160,6 +186,7 @@ impl Viewer {
             self.paint();
         }
         self.request_frame_or_timer();
+        self.handle_waiting_actions();
     }
 
     fn show_motion_in_a_pause(&mut self) {
@@ -228,6 +255,11 @@ impl Viewer {
     /// Returns the run at the current moment, which can be a few frames ahead of the view model.
     pub const fn lab(&self) -> &Lab {
         self.session.lab()
+    }
+
+    /// Like [`Self::lab`], with the run's past.
+    pub const fn timeline(&self) -> &Timeline {
+        &self.session.run.timeline
     }
 
     /// Returns the whole run as a scenario that opens at the current moment.
@@ -406,7 +438,8 @@ impl Viewer {
             return true;
         }
         // While network messages are too fast to be drawn, only a new snapshot changes the picture.
-        let has_changed = has_new_snapshot || !self.session.are_messages_too_fast();
+        let has_changed = has_new_snapshot
+            || !(self.session.are_messages_too_fast() || self.session.is_replaying_link());
         let has_paint_interval_passed =
             now_ms - self.animation.last_paint_at_ms >= REDUCED_MOTION_PAINT_INTERVAL_MS;
         has_changed && (has_paint_interval_passed || !self.session.has_reduced_motion())

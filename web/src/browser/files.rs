@@ -12,10 +12,14 @@ const MAX_FILE_BYTES: f64 = 256_000_000.0;
 
 /// Saves a text as a file; returns whether the browser accepted it.
 pub(crate) fn save_text(name: &str, kind: &str, text: &str) -> bool {
+    save_pieces(name, kind, &js_sys::Array::of1(&JsValue::from_str(text)))
+}
+
+/// Saves a list of texts or blobs as one file; returns whether the browser accepted it.
+pub(crate) fn save_pieces(name: &str, kind: &str, pieces: &js_sys::Array) -> bool {
     let options = BlobPropertyBag::new();
     options.set_type(kind);
-    let parts = js_sys::Array::of1(&JsValue::from_str(text));
-    Blob::new_with_str_sequence_and_options(&parts, &options).is_ok_and(|blob| save(name, &blob))
+    Blob::new_with_str_sequence_and_options(pieces, &options).is_ok_and(|blob| save(name, &blob))
 }
 
 /// Saves a file; returns whether the browser accepted it.

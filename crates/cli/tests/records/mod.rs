@@ -1,6 +1,7 @@
 //! The extra files that `ringside run` writes (the ShiViz log, the time series), and scenarios exported from a run.
 
 use ringside_lab::export::{RecordFormat, RunExport, csv};
+use ringside_lab::timeline::Timeline;
 use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, NodeId};
 use serde_json::Value;
 
@@ -18,9 +19,10 @@ fn the_log_for_shiviz_equals_the_labs_and_has_pairs_of_lines() {
     let file = Scratch::new("run.shiviz", "");
     json(&["run", "partition", "--until", "4s", "--json", "--shiviz", file.name()]);
     let text = std::fs::read_to_string(file.name()).expect("the log was written");
-    let mut record = RunExport::of(&lab("partition", 4_000), RecordFormat::Shiviz);
+    let timeline = Timeline::new(lab("partition", 4_000));
+    let mut record = RunExport::of(&timeline, RecordFormat::Shiviz, Instant::ZERO..=timeline.now());
     while !record.advance(u64::MAX) {}
-    assert_eq!(text, record.into_text());
+    assert_eq!(text.as_bytes(), record.take_text());
     let lines: Vec<&str> = text.lines().collect();
     assert!(lines.len() > 100 && lines.len().is_multiple_of(2), "{}", lines.len());
     for pair in lines.chunks(2) {

@@ -5,7 +5,7 @@ use std::fmt::Display;
 use ringside_language::{number, text};
 use ringside_store::crdt::State;
 use ringside_store::settings::Order;
-use ringside_store::version::{Actor, Context, Dot, Version};
+use ringside_store::version::{Actor, Context, Dot, MAX_WRITTEN_RANGES, Version};
 use ringside_store::{Instant, Settings};
 
 use super::{counter_totals, moment};
@@ -65,8 +65,15 @@ pub(crate) fn vector_clock(
 
 /// Says which writes a context has: `saw A:2, C:1`.
 pub(crate) fn describe_context(past: &Context, is_shown: &dyn Fn(Actor) -> bool) -> String {
-    let single_writes = past.beyond().iter().map(|seen| (seen.actor, seen.counter));
-    let seen = entries(past.vector().iter().chain(single_writes), is_shown);
+    let mut beyond = past.beyond().map(|(actor, counters)| match counters.into_inner() {
+        (first, last) if first == last => (actor, first.to_string()),
+        (first, last) => (actor, format!("{first}–{last}")),
+    });
+    let vector = past.vector().iter().map(|(actor, counter)| (actor, counter.to_string()));
+    let mut seen = entries(vector.chain(beyond.by_ref().take(MAX_WRITTEN_RANGES)), is_shown);
+    if beyond.next().is_some() && !seen.ends_with('…') {
+        seen.push_str(", …");
+    }
     if seen.is_empty() {
         text!("saw none").to_owned()
     } else if past.has_gaps() {
@@ -120,6 +127,20 @@ mod tests {
         assert_eq!(clock(dot(0, 3), &[dot(0, 1)]), "A:3, saw A:1");
         assert_eq!(clock(dot(0, 2), &[]), "A:2, saw none");
         assert_eq!(clock(dot(0, 3), &[dot(0, 2)]), "A:3, saw only A:2");
+    }
+
+    #[test]
+    fn consecutive_writes_are_a_range_and_only_the_first_ranges_are_written() {
+        let seen: Vec<Dot> = (3..30_000)
+            .filter(|counter| counter % 100 != 0)
+            .map(|counter| dot(0, counter))
+            .collect();
+        let text = describe_context(&context(&seen), &|_| true);
+        assert!(
+            text.starts_with("saw only A:3–99, A:101–199, ") && text.ends_with("A:701–799, …"),
+            "{text}"
+        );
+        assert!(context(&seen).to_string().ends_with(" + A701–799 + …"));
     }
 
     #[test]

@@ -143,9 +143,18 @@ impl Timeline {
         let entry_limit = self.lab.entries_written().saturating_add(max_entries);
         loop {
             let remaining = entry_limit.saturating_sub(self.lab.entries_written());
-            let has_reached_until = self
-                .lab
-                .advance(until, remaining.min(self.checkpoints.entries_until_next(&self.lab)));
+            let max_entries = remaining.min(self.checkpoints.entries_until_next(&self.lab));
+            let has_reached_until = match self.checkpoints.trail_start(&self.lab, until) {
+                Some(start) if self.now() < start => {
+                    self.lab.advance(start, max_entries);
+                    false
+                }
+                Some(_) => {
+                    self.checkpoints.extend_trail_if_due(&mut self.lab);
+                    self.lab.advance(until, max_entries.min(ENTRIES_PER_SEEK_SLICE))
+                }
+                None => self.lab.advance(until, max_entries),
+            };
             self.record_progress();
             if has_reached_until || self.lab.entries_written() >= entry_limit {
                 return has_reached_until;
@@ -167,7 +176,9 @@ impl Timeline {
     ///
     /// Fails in the same cases as [`Lab::command`]. The future is not discarded in that case.
     pub fn command(&mut self, command: Command) -> Result<Option<RequestId>, CommandError> {
+        let entries_written = self.lab.entries_written();
         let request = self.lab.command(command)?;
+        self.checkpoints.keep_before_action(entries_written);
         self.discard_future();
         Ok(request)
     }
@@ -199,6 +210,24 @@ impl Timeline {
             }
             self.discard_future();
         }
+    }
+
+    /// Returns the moment up to which [`Timeline::rewind_for`] would spare a replay.
+    pub fn shared_until(&self, commands: &[(Instant, Command)], end: Instant) -> Instant {
+        let end = self.divergence(commands).map_or(end, |(_, at)| at.min(end));
+        if self.now() <= end {
+            self.now()
+        } else {
+            self.checkpoints.last(|lab| lab.now() <= end).now()
+        }
+    }
+
+    /// Returns the number of commands that the run has in common with others, and the time of the first that differs.
+    fn divergence(&self, commands: &[(Instant, Command)]) -> Option<(usize, Instant)> {
+        let own = self.commands();
+        let common_count = own.iter().zip(commands).take_while(|(own, other)| own == other).count();
+        let differing = [own.get(common_count), commands.get(common_count)];
+        Some((common_count, differing.into_iter().flatten().map(|(at, _)| *at).min()?))
     }
 
     /// Makes the present moment the end of the run, and drops the checkpoints and marks after it.
@@ -327,7 +356,14 @@ impl Timeline {
     /// [`Lab::entries_written`] returned there. A seek by time alone is not exact, because it executes all steps that
     /// share the instant.
     pub fn restore(&mut self, at: Instant, entries_written: u64) {
-        self.seek(at);
+        while !self.restore_slice(at, entries_written) {}
+    }
+
+    /// Does one slice of [`Timeline::restore`]. Returns `true` once the run is there.
+    pub fn restore_slice(&mut self, at: Instant, entries_written: u64) -> bool {
+        if !self.seek_slice(at) {
+            return false;
+        }
         if self.lab.entries_written() > entries_written {
             match entries_written.checked_sub(1) {
                 Some(last_entry) => _ = self.seek_entry(last_entry),
@@ -336,6 +372,30 @@ impl Timeline {
             // Steps that write no entries may lie between the last entry and `at`, so execute those steps too.
             while self.now() < at && self.lab.entries_written() == entries_written && self.step() {}
         }
+        true
+    }
+
+    /// Whether going back to `to` would replay only a little.
+    pub fn is_rewind_short(&self, to: Instant) -> bool {
+        self.checkpoints.is_close_before(to, &self.lab)
+    }
+
+    /// Does one slice of the work that makes a rewind to `to` short, and returns `true` once it is. The run itself does not move.
+    /// `scout` holds the copy that is replayed from one call to the next, and is `None` at first.
+    pub fn prepare_rewind(&mut self, to: Instant, scout: &mut Option<Lab>) -> bool {
+        let Some(start) =
+            self.checkpoints.trail_start(&self.lab, to).filter(|_| !self.is_rewind_short(to))
+        else {
+            return true;
+        };
+        let lab = scout.get_or_insert_with(|| self.lab_before_time(to));
+        let has_arrived = lab.advance(start, ENTRIES_PER_SEEK_SLICE);
+        lab.take_marks();
+        if has_arrived {
+            self.checkpoints.extend_trail(lab);
+            *scout = None;
+        }
+        has_arrived
     }
 
     /// Seeks to a time in the past or the future, including the events that are due then. Beyond the furthest moment,
@@ -359,6 +419,7 @@ impl Timeline {
     pub fn seek_entry(&mut self, entry_number: u64) -> bool {
         if entry_number < self.lab.entries_written() {
             self.restore_checkpoint(|lab| lab.entries_written() <= entry_number);
+            self.save_checkpoint_shortly_before(entry_number);
         }
         let mut first_entry_of_step = self.lab.entries_written();
         while self.lab.entries_written() <= entry_number {
@@ -401,13 +462,12 @@ impl Timeline {
         }
         self.restore_checkpoint(|lab| lab.entries_written() < entries_written);
         self.save_checkpoint_shortly_before(entries_written);
-        let saved_lab = self.lab.clone();
         // One step can write several entries, so count the steps up to the old position, and replay all but the last.
         let mut step_count = 0_u32;
         while self.step() && self.lab.entries_written() < entries_written {
             step_count += 1;
         }
-        self.lab = saved_lab;
+        self.restore_checkpoint(|lab| lab.entries_written() < entries_written);
         (0..step_count).for_each(|_| _ = self.step());
         true
     }
@@ -418,18 +478,15 @@ impl Timeline {
         checkpoint.with_commands_of(&self.lab)
     }
 
+    /// Returns a copy of the run at the last checkpoint before a time, or at its start.
+    pub(crate) fn lab_before_time(&self, at: Instant) -> Lab {
+        self.checkpoints.last(|lab| lab.now() < at).clone().with_commands_of(&self.lab)
+    }
+
     /// Replaces the user's commands. If the run has already passed the first command that differs, it rewinds to a
     /// checkpoint before that command.
     pub fn replace_commands(&mut self, commands: Vec<(Instant, Command)>) {
-        let old_commands = self.lab.run.all_commands();
-        let common_count =
-            old_commands.iter().zip(&commands).take_while(|(old, new)| old == new).count();
-        let first_differing_commands = [old_commands.get(common_count), commands.get(common_count)];
-        let Some(diverges_at) =
-            first_differing_commands.into_iter().flatten().map(|(at, _)| *at).min()
-        else {
-            return;
-        };
+        let Some((common_count, diverges_at)) = self.divergence(&commands) else { return };
         let is_unaffected =
             |lab: &Lab| lab.commands().len() <= common_count && lab.now() <= diverges_at;
         self.checkpoints.keep(is_unaffected);
@@ -452,13 +509,12 @@ impl Timeline {
         if distance <= NEAR_CHECKPOINT_DISTANCE {
             return;
         }
-        let saved_lab = self.lab.clone();
         self.lab.advance(self.furthest, distance);
         if self.lab.entries_written() < entry_number {
             self.checkpoints.save_near(&mut self.lab);
         } else {
             // A single step wrote so many entries that it passed the target, so go back and save no checkpoint.
-            self.lab = saved_lab;
+            self.restore_checkpoint(|lab| lab.entries_written() < entry_number);
         }
     }
 

@@ -1,6 +1,7 @@
 //! Inclusion between the versions of a history.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use ringside_sorted::SortedMap;
 use ringside_store::version::{Actor, Context, Dot, LastWriteRank, Version};
@@ -108,11 +109,10 @@ impl Latest {
         let upto = |(actor, counter): (Actor, u64)| {
             Some(*self.0.get(&actor)?.range(..=counter).next_back()?.1)
         };
-        let single = |dot: &Dot| {
-            let stamps = self.0.get(&dot.actor)?;
-            stamps.get(&dot.counter).copied()
+        let latest_in = |(actor, counters): (Actor, RangeInclusive<u64>)| {
+            self.0.get(&actor)?.range(counters).map(|(_, stamp)| *stamp).max()
         };
         let vector = past.vector().iter().filter_map(upto);
-        vector.chain(past.beyond().iter().filter_map(single)).max()
+        vector.chain(past.beyond().filter_map(latest_in)).max()
     }
 }

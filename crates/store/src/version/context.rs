@@ -2,12 +2,16 @@
 
 use ringside_sorted::sort_few;
 use std::fmt;
+use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::runs::{Run, Runs};
 use super::{Actor, Dot, VersionVector};
+
+/// The most ranges of dots beyond the vector that a context's text has. A long run can have thousands.
+pub const MAX_WRITTEN_RANGES: usize = 8;
 
 /// A causal context: the set of writes that a client has seen, directly or through a later write.
 ///
@@ -69,9 +73,9 @@ impl Context {
         &self.vector
     }
 
-    /// The dots beyond the vector, sorted.
-    pub fn beyond(&self) -> &[Dot] {
-        self.beyond.as_dots()
+    /// Lists the dots beyond the vector, sorted, as ranges of consecutive counters.
+    pub fn beyond(&self) -> impl Iterator<Item = (Actor, RangeInclusive<u64>)> {
+        self.runs_beyond().iter().map(|run| (run.actor, run.first..=run.last))
     }
 
     /// Whether the context has dots beyond its vector.
@@ -136,7 +140,13 @@ impl Context {
 impl fmt::Display for Context {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.vector)?;
-        self.beyond().iter().try_for_each(|dot| write!(f, " + {dot}"))
+        for Run { actor, first, last } in self.runs_beyond().iter().take(MAX_WRITTEN_RANGES) {
+            write!(f, " + {}", Dot { actor: *actor, counter: *first })?;
+            if last > first {
+                write!(f, "–{last}")?;
+            }
+        }
+        if self.runs_beyond().len() > MAX_WRITTEN_RANGES { f.write_str(" + …") } else { Ok(()) }
     }
 }
 
@@ -175,8 +185,9 @@ mod tests {
                 prop_assert_eq!(merged.contains(*dot), model.contains(dot), "{} in {}", dot, merged);
             }
             let beyond = model.iter().copied().filter(|dot| !merged.vector().contains(*dot));
-            prop_assert_eq!(merged.beyond(), beyond.collect::<Vec<_>>());
-            prop_assert_eq!(merged.entry_count(), merged.vector().iter().count() + merged.beyond().len());
+            let listed: Vec<Dot> = merged.beyond().flat_map(|(actor, range)| range.map(move |counter| Dot { actor, counter })).collect();
+            prop_assert_eq!(&listed, &beyond.collect::<Vec<_>>());
+            prop_assert_eq!(merged.entry_count(), merged.vector().iter().count() + listed.len());
         }
 
         /// A set has one form in memory, in whatever order it was made.

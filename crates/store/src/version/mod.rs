@@ -10,7 +10,7 @@ mod siblings;
 mod vector;
 mod write;
 
-pub use context::Context;
+pub use context::{Context, MAX_WRITTEN_RANGES};
 pub use dot::{Actor, Dot};
 pub use siblings::Siblings;
 pub use vector::VersionVector;

@@ -2,7 +2,6 @@
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::sync::OnceLock;
 
 use serde::ser::SerializeSeq as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -30,12 +29,10 @@ impl Run {
 
 /// A set of dots. A write that reached no replica leaves a gap that never closes, so a context must list all later
 /// writes of that actor. As runs, they take room for each gap, and not for each write.
-#[derive(Default)]
+#[derive(Clone, Default, PartialEq, Eq)]
 pub(super) struct Runs {
     /// The runs, sorted, with a gap between any two.
     runs: Vec<Run>,
-    /// All dots, once a caller has asked for them as a slice.
-    listed: OnceLock<Box<[Dot]>>,
 }
 
 impl Runs {
@@ -50,10 +47,6 @@ impl Runs {
 
     pub(super) fn runs(&self) -> &[Run] {
         &self.runs
-    }
-
-    pub(super) fn as_dots(&self) -> &[Dot] {
-        self.listed.get_or_init(|| self.dots().collect())
     }
 
     fn dots(&self) -> impl Iterator<Item = Dot> {
@@ -85,7 +78,6 @@ impl Runs {
 
     /// Adds a run behind the first `index` runs, which end apart from it, and joins it with the runs that it touches.
     fn insert_at(&mut self, index: usize, run: Run) {
-        self.listed.take();
         let later = self.runs[index..].iter();
         let end = index + later.take_while(|later| !run.ends_apart_from(**later)).count();
         if index == end {
@@ -101,24 +93,9 @@ impl Runs {
 
     /// Keeps the runs that `is_kept` accepts. It is asked in their order.
     pub(super) fn retain(&mut self, is_kept: impl FnMut(&Run) -> bool) {
-        self.listed.take();
         self.runs.retain(is_kept);
     }
 }
-
-impl Clone for Runs {
-    fn clone(&self) -> Self {
-        Self { runs: self.runs.clone(), listed: OnceLock::new() }
-    }
-}
-
-impl PartialEq for Runs {
-    fn eq(&self, other: &Self) -> bool {
-        self.runs == other.runs
-    }
-}
-
-impl Eq for Runs {}
 
 impl Hash for Runs {
     fn hash<H: Hasher>(&self, state: &mut H) {

@@ -199,6 +199,25 @@ impl Message {
         }
     }
 
+    /// Whether it needs the moment that a seek is on its way to. Another seek replaces that one instead.
+    pub(crate) const fn needs_end_of_seek(&self) -> bool {
+        match self {
+            Self::Time(
+                TimeMessage::ToMoment(_)
+                | TimeMessage::ToColumn(_)
+                | TimeMessage::ToMark(_)
+                | TimeMessage::ToEnd,
+            )
+            | Self::Shortcut(Shortcut::ToStart | Shortcut::ToEnd) => false,
+            Self::Undo
+            | Self::Redo
+            | Self::Time(TimeMessage::Play(true))
+            | Self::Shortcut(Shortcut::PlayOrPause | Shortcut::AddStep)
+            | Self::Settings(_) => true,
+            _ => self.needs_whole_run(),
+        }
+    }
+
     /// Whether it sends a request or changes the cluster, without any code that is loaded later.
     pub(crate) const fn acts_on_cluster(&self) -> bool {
         matches!(

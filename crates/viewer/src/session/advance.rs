@@ -34,6 +34,9 @@ const UNANIMATED_BUDGET_FACTOR: f64 = 3.0;
 /// The number of journal entries in a slice: the work between two deadline checks.
 const ENTRIES_PER_SLICE: u64 = 200;
 
+/// The same in a replay, which has more time in each frame.
+const ENTRIES_PER_REPLAY_SLICE: u64 = 2_000;
+
 /// The number of reads after which a measurement ends.
 const MEASURED_READS: u64 = 1_000;
 
@@ -113,6 +116,8 @@ impl Session {
             Playback::Replaying(_) if self.replay_timing.is_held => {}
             Playback::Replaying(replay) => {
                 self.replay_timing.count_frame(now_ms, replay, self.run.timeline.now());
+                let deadline =
+                    if self.is_replaying_link() { self.deadline(SEEK_BUDGET_MS) } else { deadline };
                 self.continue_replay(&deadline);
             }
             Playback::Measuring(_) => self.continue_measuring(&deadline),
@@ -367,10 +372,15 @@ impl Session {
             unreachable!("this is called only during a replay");
         };
         let timeline = &mut self.run.timeline;
-        if deadline.repeat_until(&mut || timeline.advance(replay.until, ENTRIES_PER_SLICE)) {
-            if let Some(Position { at, entry_count }) = replay.position {
-                timeline.restore(at, entry_count);
+        let has_arrived = deadline.repeat_until(&mut || match replay.position {
+            Some(Position { at, entry_count }) if timeline.furthest() >= replay.until => {
+                timeline.restore_slice(at, entry_count)
             }
+            position => {
+                timeline.advance(replay.until, ENTRIES_PER_REPLAY_SLICE) && position.is_none()
+            }
+        });
+        if has_arrived {
             self.set_playback(Playback::playing_if(replay.then_play));
             self.guide.resume_opening(self.run.timeline.lab());
         }

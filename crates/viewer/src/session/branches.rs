@@ -51,19 +51,15 @@ impl SavedBranch {
     /// Turns any timeline of the same scenario into this branch, and returns the replay that this still needs.
     pub(crate) fn restore(&self, timeline: &mut Timeline) -> Option<Replay> {
         timeline.rewind_for(&self.commands, self.furthest);
-        if timeline.furthest() < self.furthest {
-            let position = Some(self.position);
-            return Some(Replay {
-                until: self.furthest,
-                position,
-                then_play: false,
-                skip_from: None,
-            });
-        }
-        if Position::of(timeline) != self.position {
-            timeline.restore(self.position.at, self.position.entry_count);
-        }
-        None
+        let is_there =
+            timeline.furthest() >= self.furthest && Position::of(timeline) == self.position;
+        let position = Some(self.position);
+        (!is_there).then_some(Replay {
+            until: self.furthest,
+            position,
+            then_play: false,
+            skip_from: None,
+        })
     }
 }
 

@@ -20,7 +20,7 @@ use crate::state::view_params::Position;
 
 /// The real time that the replay of a link may use before the run is first drawn, in milliseconds. Most links finish
 /// replaying within this time.
-const FIRST_REPLAY_MS: f64 = 250.0;
+const FIRST_REPLAY_MS: f64 = 80.0;
 
 /// A change of the run that can invalidate the data that a feature has gathered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

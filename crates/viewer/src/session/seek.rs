@@ -4,7 +4,7 @@
 //! notable event on the timeline, such as a stale read.
 
 use ringside_lab::timeline::{Landmark, Mark, SearchBack, SearchForward, Timeline};
-use ringside_lab::{Instant, RequestId};
+use ringside_lab::{Instant, Lab, RequestId};
 use ringside_language::text;
 
 use super::{Change, Playback, Session};
@@ -30,6 +30,8 @@ pub(crate) enum Goal {
     LandmarkBefore(Landmark, u64),
     /// The next landmark, searching no further than this time.
     NextLandmark(Landmark, Instant),
+    /// The present moment, with a checkpoint shortly before this time.
+    CheckpointBefore(Instant),
 }
 
 /// The action to take when a seek reaches its goal.
@@ -43,6 +45,8 @@ pub(crate) enum Arrival {
     Select(RequestId),
     /// Select the user's latest request, unless it is this one, which was her latest before the seek.
     FollowOwnRequests(Option<RequestId>),
+    /// Take a step back.
+    StepBack,
     /// Explain this operation.
     Explain(RequestId),
     /// Show the story's step with this index, and start playback if `should_play` is set.
@@ -61,6 +65,8 @@ pub(crate) struct Seek {
     /// The timeline from before a forward search. It is restored if nothing is found, so that a failed search does not
     /// extend the run.
     saved_timeline: Option<Timeline>,
+    /// The copy of the run that is on its way to a checkpoint.
+    scout: Option<Lab>,
     /// Whether the search for a landmark has failed.
     has_failed: bool,
 }
@@ -81,6 +87,7 @@ impl Seek {
     fn run_slice(&mut self, timeline: &mut Timeline) -> bool {
         match self.goal {
             Goal::Moment(to) => timeline.seek_slice(to),
+            Goal::CheckpointBefore(to) => timeline.prepare_rewind(to, &mut self.scout),
             Goal::Entry(entry_number, at) => timeline.seek_entry_slice(entry_number, at),
             Goal::LandmarkBefore(landmark, before_entry) => {
                 match timeline.search_back(landmark, before_entry) {
@@ -132,6 +139,7 @@ impl Session {
             arrival,
             saved_timeline: matches!(goal, Goal::NextLandmark(..))
                 .then(|| self.run.timeline.clone()),
+            scout: None,
             has_failed: false,
         })));
         self.continue_seek(&self.deadline(SEEK_BUDGET_MS));
@@ -162,6 +170,7 @@ impl Session {
     fn arrive(&mut self, arrival: Arrival) {
         match arrival {
             Arrival::DoNothing => {}
+            Arrival::StepBack => self.take_step(false),
             Arrival::ShowMark(mark) => {
                 if let Some(request) = mark.request {
                     self.select_operation(request);

@@ -102,22 +102,38 @@ impl Session {
     /// Steps forward or back to the next change of the open view. The log shows every event.
     pub(super) fn step(&mut self, forward: bool) {
         self.pause_for_user();
+        let earliest = self.reach_of_step(false);
+        if forward || self.run.timeline.is_rewind_short(earliest) {
+            self.take_step(forward);
+        } else {
+            self.seek(Goal::CheckpointBefore(earliest), Arrival::StepBack);
+        }
+    }
+
+    /// Returns the moment beyond which a step does not go.
+    fn reach_of_step(&self, forward: bool) -> Instant {
+        let now = self.run.timeline.now();
+        let reach = if self.lab().workload().on { STEP_REACH_UNDER_TRAFFIC } else { STEP_REACH };
+        if forward {
+            now + reach
+        } else {
+            Instant::from_us(now.as_us().saturating_sub(reach.as_us()))
+        }
+    }
+
+    pub(super) fn take_step(&mut self, forward: bool) {
         self.step_count += 1;
         // Remove a notice about an earlier action that was refused or had no effect.
         self.dismiss_refusal_notice();
-        let now = self.run.timeline.now();
-        let reach = if self.lab().workload().on { STEP_REACH_UNDER_TRAFFIC } else { STEP_REACH };
+        let reach = self.reach_of_step(forward);
         let drawn = (self.layout.panel != Some(SidePanel::Log)).then(|| self.drawn());
         let earlier_latest = last_user_request(self.lab());
         let timeline = &mut self.run.timeline;
         let has_stepped = match (drawn, forward) {
             (None, true) => timeline.step(),
             (None, false) => timeline.step_back(),
-            (Some(drawn), true) => timeline.step_to_drawn(drawn, now + reach),
-            (Some(drawn), false) => {
-                let earliest = Instant::from_us(now.as_us().saturating_sub(reach.as_us()));
-                timeline.step_back_to_drawn(drawn, earliest)
-            }
+            (Some(drawn), true) => timeline.step_to_drawn(drawn, reach),
+            (Some(drawn), false) => timeline.step_back_to_drawn(drawn, reach),
         };
         self.follow_own_requests(earlier_latest);
         if !has_stepped {

@@ -22,9 +22,9 @@ const NEXT: Shortcut = Shortcut::RemoteKey { forward: true };
 /// Returns a tab that has just begun to replay a long run, and the moment at which that run ends.
 fn replaying() -> (Tab, (ringside_lab::Instant, String)) {
     let mut tab = Tab::scenario("healthy");
-    tab.play_for_ms(5_000);
+    tab.play_for_ms(50_000);
     tab.send(Command::Crash(A));
-    tab.play_for_ms(5_000);
+    tab.play_for_ms(50_000);
     settle(&mut tab);
     let end = tab.moment();
     tab.browser.work_ms.set(30.0);
@@ -67,7 +67,7 @@ fn a_replay_can_be_stopped_and_undo_returns_to_the_whole_run() {
     tab.send(TimeMessage::StopReplay);
     assert_says(tab.notice(), "The replay has stopped");
     tab.browser.work_ms.set(0.0);
-    tab.play_for_ms(6_000);
+    tab.play_for_ms(51_000);
     assert!(tab.is_up(A), "the later commands are not part of this run");
     tab.send(Message::Undo);
     finish_replay(&mut tab);

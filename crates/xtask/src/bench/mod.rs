@@ -3,6 +3,7 @@
 //!
 //! A ratio is measured within one run on one machine; figures of two machines are never compared.
 
+mod clicks;
 mod commands;
 mod manual;
 mod numpy;

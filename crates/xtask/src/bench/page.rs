@@ -5,6 +5,7 @@ use std::path::Path;
 use anyhow::{Result, anyhow, ensure};
 use serde_json::Value;
 
+use super::clicks;
 use super::{manual, weight};
 use crate::context::Context;
 use crate::invocation::Invocation;
@@ -52,7 +53,9 @@ pub(crate) fn measure(context: &Context, minutes: u32, beside: Option<&Path>) ->
     let report: Value = serde_json::from_str(&output)
         .map_err(|error| anyhow!("The browser returned no report ({error}): {output}"))?;
     let table = table(&report, weight::downloads(context)?);
-    print!("\n{}\n{table}", frames_table(&report, |_| true));
+    let clicks = clicks::table(&report["clicks"]);
+    print!("\n{}\n{table}\n{clicks}", frames_table(&report, |_| true));
+    manual::write(project, "clicks", &without_aims(&clicks))?;
     let frames = frames_table(&report, |view| SCENES_IN_MANUAL.contains(&view));
     manual::write(project, "page", &[frames, table].map(|table| without_aims(&table)).join("\n"))
 }
@@ -85,7 +88,7 @@ fn table(report: &Value, [first, all]: [[u64; 3]; 2]) -> String {
             + &other_seeks.unwrap_or_default(),
         "100 ms".into(),
     ]);
-    rows.extend(report["class"].as_array().into_iter().flatten().map(class_row));
+    rows.extend(clicks::opening_rows(&report["clicks"]));
     rows.push([
         format!(
             "time until the app responds (CPU throttled 4x), median of {} visits",
@@ -95,7 +98,7 @@ fn table(report: &Value, [first, all]: [[u64; 3]; 2]) -> String {
         "0.8 s".into(),
     ]);
     for (what, [_, gzip, brotli], aim) in
-        [("first screen", first, "750 KB"), ("whole app", all, "2900 KB")]
+        [("first screen", first, "750 KB"), ("whole app", all, "3000 KB")]
     {
         rows.push([
             format!("the {what}, in brotli (in gzip)"),
@@ -141,30 +144,6 @@ fn frames_table(report: &Value, is_wanted: fn(&str) -> bool) -> String {
     let header =
         "| scene | CPU throttled | frames a second | with a snapshot | p95 | without | p95 | aim |";
     format!("{header}\n|---{}|\n{}", "|---:".repeat(7), rows.collect::<String>())
-}
-
-/// The row of a whole class with traffic. The ratios to the other site, if one was measured, stand beside the aim.
-fn class_row(class: &Value) -> [String; 3] {
-    let names = ["open_s", "memory_mb", "undo_ms", "seek_p90_ms"];
-    let figures = |site: &Value| names.map(|name| site[name].as_f64().unwrap_or(f64::NAN));
-    let describe = |[open, memory, undo, seek]: [f64; 4]| {
-        format!("{open:.0} s, {memory:.0} MB, {undo:.0} ms, {seek:.0} ms")
-    };
-    let own = figures(class);
-    let beside = class.get("beside").map(figures).map(|other| {
-        let ratios = own.iter().zip(other).map(|(own, other)| format!("{:.2}", own / other));
-        let ratios = ratios.collect::<Vec<_>>().join(", ");
-        format!("; the other site: {}, ratios: {ratios}", describe(other))
-    });
-    let keys = if class["has_shared_keys"] == true { " on shared keys" } else { "" };
-    [
-        format!(
-            "{} minutes of Traffic{keys}: opening the link, memory, Undo, p90 of 20 seeks",
-            class["minutes"]
-        ),
-        describe(own),
-        format!("grows no faster than the run{}", beside.unwrap_or_default()),
-    ]
 }
 
 fn lecture_row(lecture: &Value) -> [String; 3] {
@@ -215,11 +194,9 @@ mod tests {
             "views": [{ "view": "Twins", "throttle": 4, "aim": "25 ms", "snapshots": work(2.0, 30.0), "others": work(58.0, 2.0),
                 "beside": { "snapshots": work(2.0, 40.0), "others": work(30.0, 8.0) } }],
             "puzzles": { "taps": 9, "tap_p95": 20.0, "tap_frames": 1, "hints": 5, "hint_p95": 90.0, "longest_search": 700.0 },
-            "class": [{ "minutes": 90, "has_shared_keys": true, "open_s": 20.0, "memory_mb": 150.0, "undo_ms": 90.0, "seek_p90_ms": 900.0,
-                "beside": { "open_s": 40.0, "memory_mb": 600.0, "undo_ms": 90.0, "seek_p90_ms": 750.0 } }],
         });
         let table = table(&report, [[0, 400_000, 299_600], [0, 999_000, 899_600]]);
-        assert_eq!(table.lines().count(), 11, "{table}");
+        assert_eq!(table.lines().count(), 10, "{table}");
         let frames = frames_table(&report, |_| true);
         let lines: Vec<_> = frames.lines().collect();
         assert_eq!(
@@ -233,10 +210,6 @@ mod tests {
         assert_eq!(frames_table(&report, |name| name == "Twins").lines().count(), 3);
         assert!(!table.contains("NaN"), "{table}");
         assert!(without_aims(&table).starts_with("| what | measured |\n|---|---:|\n"));
-        assert!(
-            table.contains("ratios: 0.50, 0.25, 1.00, 1.20")
-                && table.contains("1.23 s")
-                && table.contains("| 300 KB (400 KB) | 750 KB")
-        );
+        assert!(table.contains("1.23 s") && table.contains("| 300 KB (400 KB) | 750 KB"));
     }
 }

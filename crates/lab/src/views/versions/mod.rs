@@ -20,6 +20,7 @@ use ringside_sim::ClientId;
 use ringside_store::settings::Order;
 use ringside_store::version::{Context, Dot};
 use ringside_store::{Instant, NodeId, RequestId};
+use std::ops::RangeInclusive;
 
 use crate::lab::Lab;
 use graph::Graph;
@@ -119,8 +120,8 @@ pub enum WriteOutcome {
 pub struct ClockEntry {
     /// The version includes all of the actor's writes up to this counter.
     pub upto: u64,
-    /// The counters of the individual writes above `upto` that the version also includes.
-    pub beyond: Vec<u64>,
+    /// The counters of the writes above `upto` that the version also includes, as ranges.
+    pub beyond: Vec<RangeInclusive<u64>>,
 }
 
 /// A node that is on a key's preference list, or that stores the key or a hint for it.
@@ -208,7 +209,7 @@ impl LineageVersion {
 impl ClockEntry {
     /// Returns the highest counter, which is all that a plain version vector would keep.
     pub fn latest(&self) -> u64 {
-        self.beyond.last().copied().unwrap_or(self.upto)
+        self.beyond.last().map_or(self.upto, |range| *range.end())
     }
 }
 
@@ -232,8 +233,10 @@ fn clock_entries(context: &Context, actors: &[ringside_store::version::Actor]) -
     let entry_of = |actor: &ringside_store::version::Actor| ClockEntry {
         upto: context.vector().get(*actor),
         // A context's vector covers each actor's writes up to the first gap. `beyond` holds the dots after that gap.
-        beyond: (context.beyond().iter().filter(|dot| dot.actor == *actor))
-            .map(|dot| dot.counter)
+        beyond: context
+            .beyond()
+            .filter(|(other, _)| other == actor)
+            .map(|(_, range)| range)
             .collect(),
     };
     actors.iter().map(entry_of).collect()

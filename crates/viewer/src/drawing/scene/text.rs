@@ -99,10 +99,9 @@ impl TextStyle {
 
     /// Splits a value after the last word that fits into a width. If none fits, the first part is the whole value.
     pub(crate) fn split_to_fit(self, value: &str, width: f64) -> (&str, &str) {
-        let ends = value.rmatch_indices([' ', '+', ',']).map(|(index, _)| index + 1);
-        let end = std::iter::once(value.len())
-            .chain(ends)
-            .find(|end| self.width(&value[..*end]) <= width);
+        let ends = value.match_indices([' ', '+', ',']).map(|(index, _)| index + 1);
+        let end =
+            ends.chain([value.len()]).take_while(|end| self.width(&value[..*end]) <= width).last();
         let (start, rest) = value.split_at(end.unwrap_or(value.len()));
         (start, rest.trim_start())
     }

@@ -8,9 +8,6 @@ use super::step::StepRun;
 use crate::environment::Deadline;
 use crate::state::view_params::Position;
 
-/// The number of journal entries between two deadline checks.
-const ENTRIES_PER_SLICE: u64 = 200;
-
 #[derive(Default)]
 pub(super) struct Checks {
     /// For the run of each checked step: the digest of its run in this release, or `None` if it does not open.
@@ -78,9 +75,8 @@ impl Checks {
             unreachable!("the step's run has been read")
         };
         let Position { at, entry_count } = *position;
-        let has_arrived = deadline.repeat_until(&mut || timeline.advance(at, ENTRIES_PER_SLICE));
+        let has_arrived = deadline.repeat_until(&mut || timeline.restore_slice(at, entry_count));
         if has_arrived {
-            timeline.restore(at, entry_count);
             self.digests.insert(run_of(step), Some(timeline.lab().digest().to_string()));
         }
         has_arrived

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::timeline::Timeline;
 use ringside_language::text;
 use ringside_teaching::lecture::{Lecture, LectureStep};
 
@@ -20,6 +21,9 @@ use crate::state::lecture::{LectureMode, Stop};
 use crate::state::notice::Notice;
 use crate::state::view_params::ViewParams;
 
+/// A run with fewer journal entries is replayed so quickly that it is not kept.
+const LONG_RUN_ENTRIES: u64 = 100_000;
+
 pub(super) struct OpenLecture {
     pub(super) source: String,
     pub(super) lecture: Rc<Lecture>,
@@ -29,6 +33,8 @@ pub(super) struct OpenLecture {
     address: String,
     pub(super) shown: Shown,
     pub(super) play: Option<Play>,
+    /// The longest run that was left for another step. It spares the replay when she comes back.
+    longest_run: Option<Timeline>,
     /// What the present step was about when it was first shown.
     pub(super) first_subject: Option<Subject>,
     /// The number of steps that were added. Each takes the cursor to its words.
@@ -108,6 +114,7 @@ impl OpenLecture {
             address: String::new(),
             shown: Shown::Nothing,
             play: None,
+            longest_run: None,
             first_subject: None,
             added_count: 0,
             is_typing_new_example: false,
@@ -239,8 +246,13 @@ impl OpenLecture {
         session.selection.is_picking = false;
         self.is_typing_new_example = false;
         forget_choices(session);
+        let kept_length =
+            self.longest_run.as_ref().map_or(LONG_RUN_ENTRIES, |kept| kept.lab().entries_written());
+        if session.lab().entries_written() > kept_length {
+            self.longest_run = Some(session.run.timeline.clone());
+        }
         match &mut self.shown {
-            Shown::Step(run) => run.open(session),
+            Shown::Step(run) => run.open_from(session, self.longest_run.as_ref()),
             Shown::Ready(ready) => ready.open(session),
             Shown::Nothing | Shown::Broken(_) => open_blank_run(session),
         }

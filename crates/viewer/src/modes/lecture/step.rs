@@ -122,10 +122,19 @@ impl StepRun {
 
     /// Shows the step. What the shown run has in common with it is not replayed.
     pub(super) fn open(&self, session: &mut Session) {
+        self.open_from(session, None);
+    }
+
+    /// Like [`Self::open`], but continues from a run that was `left` earlier, if that has more in common with the step.
+    pub(super) fn open_from(&self, session: &mut Session, left: Option<&Timeline>) {
         session.complete_seek();
         let mut run = Run::new(self.start.lab().clone(), Origin::Link);
-        if self.has_scenario(&session.run.scenario) {
-            run.timeline = session.run.timeline.clone();
+        let known = left.into_iter().chain([&session.run.timeline]);
+        let known = known.filter(|timeline| self.has_scenario(timeline.lab().scenario()));
+        if let Some(best) =
+            known.max_by_key(|timeline| timeline.shared_until(self.commands(), self.position.at))
+        {
+            run.timeline = best.clone();
         }
         let position = self.position;
         let commands = self.commands().into();

@@ -126,7 +126,7 @@ fn is_version(named: &str, version: &LineageVersion) -> bool {
 /// Whether `one` includes a write that `other` does not include.
 fn is_ahead(one: &LineageVersion, other: &LineageVersion) -> bool {
     let writes = |entry: &ClockEntry| -> Vec<u64> {
-        (1..=entry.upto).chain(entry.beyond.iter().copied()).collect()
+        (1..=entry.upto).chain(entry.beyond.iter().cloned().flatten()).collect()
     };
     one.clock_entries.iter().zip(&other.clock_entries).any(|(own, theirs)| {
         let theirs = writes(theirs);

@@ -450,13 +450,14 @@ impl<'view> RingPicture<'view> {
 
 /// Shortens a stamp to a width, by whole entries if possible: `[A:12, …]`.
 fn fit_stamp(stamp: &str, width: f64) -> String {
+    if TextStyle::Note.width(stamp) <= width {
+        return stamp.to_owned();
+    }
     let bracket = if stamp.ends_with(']') { "]" } else { "" };
-    let shorter =
-        stamp.rmatch_indices(',').map(|(end, _)| format!("{}, …{bracket}", &stamp[..end]));
-    std::iter::once(stamp.to_owned())
-        .chain(shorter)
-        .find(|text| TextStyle::Note.width(text) <= width)
-        .unwrap_or_else(|| TextStyle::Note.fit(stamp, width))
+    let beginnings =
+        stamp.match_indices(',').map(|(end, _)| format!("{}, …{bracket}", &stamp[..end]));
+    let fitting = beginnings.take_while(|text| TextStyle::Note.width(text) <= width);
+    fitting.last().unwrap_or_else(|| TextStyle::Note.fit(stamp, width))
 }
 
 /// Names the nodes of a card within a width: `A, B, C`, or `A, B +7`.

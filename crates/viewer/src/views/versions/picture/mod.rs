@@ -438,7 +438,8 @@ fn has_columns(frame: &VersionsFrame, version: usize) -> bool {
     let beyond_count: usize = version.clock_entries.iter().map(|entry| entry.beyond.len()).sum();
     let has_own_gap =
         version.clock_entries.iter().zip(&frame.lineage.actors).any(|(entry, actor)| {
-            *actor == version.dot.actor.to_string() && entry.beyond == [version.dot.counter]
+            *actor == version.dot.actor.to_string()
+                && entry.beyond.contains(&(version.dot.counter..=version.dot.counter))
         });
     frame.lineage.order != Order::LastWriteWins
         && (beyond_count == 0 || (frame.newest.len() > 2 && beyond_count == 1 && has_own_gap))
