@@ -56,25 +56,11 @@ async function keepProgramOf(page) {
 
 // An older build's files are in use as long as one of its pages is open, and this event waits for that.
 addEventListener('activate', (event) => {
-  const forgotten = (name) => {
-    if (name.startsWith(OWN)) return name !== CACHE && caches.delete(name);
-    return /^ringside-[0-9a-f]{16}$/.test(name) && forgetShared(name);
-  };
-  event.waitUntil(caches.keys().then((names) => Promise.all(names.map(forgotten))));
+  const isOutdated = (name) => name.startsWith(OWN) && name !== CACHE;
+  event.waitUntil(caches.keys().then((names) => Promise.all(names.filter(isOutdated).map((name) => caches.delete(name)))));
   // The tab that saved the app may still have parts to load.
   event.waitUntil(clients.claim());
 });
-
-/** Deletes this copy's files from a cache of an earlier version, which all deployments of one build shared. */
-async function forgetShared(name) {
-  const shared = await caches.open(name);
-  const files = await shared.keys();
-  // Each copy has kept its page by the address of its folder, and one copy may be inside the folder of another.
-  const inner = files.map(({ url }) => url).filter((url) => url.endsWith('/') && url.length > registration.scope.length);
-  const isOwn = ({ url }) => url.startsWith(registration.scope) && !inner.some((folder) => url.startsWith(folder));
-  await Promise.all(files.filter(isOwn).map((file) => shared.delete(file)));
-  if (files.every(isOwn)) await caches.delete(name);
-}
 
 /** Returns the kept file for a request, or undefined if there is none. */
 const kept = async (request) => (await caches.open(CACHE)).match(request, { ignoreSearch: true });

@@ -169,20 +169,11 @@ test('two installations of the app on one host keep their own files', { tag: '@r
       const files = async (name) => (await (await caches.open(name)).keys()).map(({ url }) => `${name} ${url}`);
       return (await Promise.all((await caches.keys()).map(files))).flat();
     });
-  await page.goto(site.address);
-  // An earlier version kept the files of all installations in one cache. One of them is visited again, and one inside it is not.
-  const old = 'ringside-0123456789abcdef';
-  await page.evaluate(async (name) => {
-    const shared = await caches.open(name);
-    for (const url of ['./', './old.js', './b/', './b/old.js']) await shared.put(url, new Response('old'));
-  }, old);
   await visit(page, site);
   await visit(page, site, second);
   // Until then, the worker of the first installation is the only one, also for the folders in it.
   const ownOf = async (path) => (await kept()).filter((file) => file.startsWith(`${site.address}${path} `));
   await expect.poll(async () => (await ownOf(second)).length).toBeGreaterThan(10);
-  const inner = ['b/', 'b/old.js'].map((path) => `${old} ${site.address}${path}`);
-  await expect.poll(async () => (await kept()).filter((file) => file.startsWith('ringside-'))).toEqual(inner);
   // Only the first installation finds a new build, which replaces the old one when the user leaves the app.
   const worker = join(site.folder, 'offline.js');
   const newer = 'ringside-00000000000000aa';

@@ -240,7 +240,7 @@ fn siblings_leave_the_guarantees_undecided() {
     let siblings = format!("{log}1\t:invoke\t:read\n1\t:ok\t:read\t[1 2]\n");
     let report = check_sessions(&siblings);
     assert_eq!(report.all_hold(), None);
-    for (_, verdict) in report.judgements {
+    for (_, verdict) in report.verdicts {
         let GuaranteeVerdict::Undecided { why, .. } = verdict else { panic!("{verdict:?}") };
         assert!(why.starts_with("process 1's read of [1 2] returned siblings"), "{why}");
     }

@@ -34,7 +34,7 @@ fn verdicts(history: &History<String, Datum>) -> String {
         }
         .unwrap();
     }
-    for (guarantee, verdict) in sessions::check(history, &Datum::Nil).judgements {
+    for (guarantee, verdict) in sessions::check(history, &Datum::Nil).verdicts {
         let name = guarantee.name();
         match verdict {
             GuaranteeVerdict::Holds => Ok(()),

@@ -179,7 +179,7 @@ proptest! {
     #[test]
     fn verdicts_follow_from_the_table(history in histories(Values::Chains, 16)) {
         let report = sessions::check(&history, &INITIAL);
-        for (guarantee, verdict) in &report.judgements {
+        for (guarantee, verdict) in &report.verdicts {
             let broken = is_broken(history.operations(), *guarantee);
             let (GuaranteeVerdict::Broken(witness) | GuaranteeVerdict::Contested(witness)) = verdict else {
                 prop_assert!(!broken, "{:?}", guarantee);
@@ -203,7 +203,7 @@ proptest! {
     ) {
         let report = sessions::check(&history, &INITIAL);
         let ops = effective(history.operations());
-        for (guarantee, verdict) in &report.judgements {
+        for (guarantee, verdict) in &report.verdicts {
             let evidence = evidence(&ops, *guarantee);
             let all: Pairs = evidence.iter().chain(&rows(&ops, *guarantee)).copied().collect();
             if matches!(verdict, GuaranteeVerdict::Broken(_) | GuaranteeVerdict::Contested(_)) {
@@ -223,7 +223,7 @@ proptest! {
         for history in [histories.0, histories.1] {
             let readings = readings(&history);
             let report = sessions::check(&history, &INITIAL);
-            for (guarantee, verdict) in &report.judgements {
+            for (guarantee, verdict) in &report.verdicts {
                 let is_broken = |reading: &Vec<Op>| is_broken(reading, *guarantee);
                 match verdict {
                     GuaranteeVerdict::Holds => prop_assert!(!readings.iter().all(is_broken)),
@@ -249,7 +249,7 @@ proptest! {
             op.may_count() && version(op, true).is_some_and(|written| found.any(|by| includes(&by, &written)))
         };
         let ops: Vec<&Op> = all.iter().filter(|op| certain.contains(op) || is_seen(op)).collect();
-        for (guarantee, verdict) in &report.judgements {
+        for (guarantee, verdict) in &report.verdicts {
             let rows = rows(&ops, *guarantee);
             let broken = rows.iter().any(|(older, newer)| !includes(newer, older));
             prop_assert_eq!(broken, *verdict != GuaranteeVerdict::Holds, "{:?}", guarantee);
@@ -293,7 +293,7 @@ fn random_histories_break_and_keep_every_guarantee() {
     for _ in 0..1_000 {
         let history = histories(Values::Chains, 16).new_tree(&mut runner).unwrap().current();
         let report = sessions::check(&history, &INITIAL);
-        for (count, (_, verdict)) in broken.iter_mut().zip(&report.judgements) {
+        for (count, (_, verdict)) in broken.iter_mut().zip(&report.verdicts) {
             *count += u32::from(*verdict != GuaranteeVerdict::Holds);
             contested += u32::from(matches!(verdict, GuaranteeVerdict::Contested(_)));
         }

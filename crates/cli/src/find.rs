@@ -56,7 +56,6 @@ pub(crate) struct Find {
     /// The first seed [default: the scenario's]
     #[arg(
         long = "seed",
-        alias = "from",
         value_name = "SEED",
         value_parser = values::seed,
         allow_negative_numbers = true
@@ -71,7 +70,6 @@ pub(crate) struct Find {
     #[arg(
         short = 'j',
         long = "jobs",
-        alias = "threads",
         value_name = "N",
         value_parser = values::jobs,
         allow_negative_numbers = true

@@ -10,7 +10,7 @@ use ringside_lab::format::{
     standing_name,
 };
 use ringside_lab::frame::ring_report;
-use ringside_lab::slo::{AlertOf, Indicator, Sli, SloStatusOf, TargetStatusOf, Timescale};
+use ringside_lab::slo::{Alert, SloStatus, TargetStatus, Timescale};
 use ringside_lab::views::staleness::runbook::Runbook;
 use ringside_lab::views::staleness::{
     Measured, NodeFigures, OperationReport, RingReport, SummaryReport, Updates,
@@ -41,8 +41,8 @@ struct RunSummary<'a> {
     /// The measurements of staleness, convergence and anomalies.
     #[serde(flatten)]
     measured: Measured,
-    slo: SloOutput<Indicator>,
-    request_slo: SloOutput<Sli>,
+    slo: SloOutput,
+    request_slo: SloOutput,
     by_node: Vec<NodeFigures>,
     refused: Vec<RefusedCommand<'a>>,
     requests: Vec<AnswerJson<'a>>,
@@ -61,37 +61,37 @@ struct RefusedCommand<'a> {
 /// The SLO status, evaluated over two sliding windows. `full` uses the window that the SLO specifies, such as an hour.
 /// `compressed` divides all of the SLO's durations by a factor, usually 60, so that a short run can fill the window.
 #[derive(Serialize)]
-struct SloOutput<I> {
-    full: SloWindowOutput<I>,
-    compressed: SloWindowOutput<I>,
+struct SloOutput {
+    full: SloWindowOutput,
+    compressed: SloWindowOutput,
 }
 
 /// The SLO status for one window.
 #[derive(Serialize)]
-struct SloWindowOutput<I> {
+struct SloWindowOutput {
     window_ms: f64,
     /// The factor by which the SLO's durations were divided for this window.
     compression: f64,
     /// The status of each target. It is serialised as `objectives`, to keep the JSON format stable.
     #[serde(rename = "objectives")]
-    slo_targets: Vec<TargetStatusOf<I>>,
-    alerts: Vec<AlertOutput<I>>,
+    slo_targets: Vec<TargetStatus>,
+    alerts: Vec<AlertOutput>,
 }
 
 /// An SLO alert, as JSON.
 #[derive(Serialize)]
-struct AlertOutput<I> {
+struct AlertOutput {
     #[serde(flatten)]
-    alert: AlertOf<I>,
+    alert: Alert,
     /// A description of why the alert ended, or `None` if it is still active.
     ended_by: Option<String>,
 }
 
-impl<I: Copy + Into<Sli>> From<SloStatusOf<I>> for SloWindowOutput<I> {
+impl From<SloStatus> for SloWindowOutput {
     fn from(
-        SloStatusOf { window_ms, compression, objectives: slo_targets, alerts }: SloStatusOf<I>,
+        SloStatus { window_ms, compression, objectives: slo_targets, alerts }: SloStatus,
     ) -> Self {
-        let to_output = |alert: AlertOf<I>| AlertOutput {
+        let to_output = |alert: Alert| AlertOutput {
             ended_by: alert.ended_by.as_ref().map(describe_alert_end),
             alert,
         };
@@ -384,7 +384,7 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
 }
 
 /// Lists the latest alerts that have fired, in the order of their beginnings.
-fn alert_lines(slos: &SloStatusOf<Sli>) -> Vec<String> {
+fn alert_lines(slos: &SloStatus) -> Vec<String> {
     const MAX_ALERTS: usize = 20;
     let mut alerts: Vec<_> = slos.alerts.iter().take(MAX_ALERTS).collect();
     if alerts.is_empty() {

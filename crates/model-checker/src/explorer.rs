@@ -63,7 +63,7 @@ struct Origin {
 struct Outcome {
     history_id: u32,
     /// The distinct contents of the disks, sorted, as `(is the node a replica of the key, ID of the contents)`.
-    disk_contents: SmallVec<[(bool, u32); 4]>,
+    disk_contents: SmallVec<(bool, u32), 4>,
     /// Whether the last step ended an operation. This is part of the outcome because the check for lost writes looks at
     /// the disks at the moment when an operation ends.
     ends_operation: bool,
@@ -206,7 +206,7 @@ impl Explorer {
             state.in_flight.iter().zip(0..32).filter(|(_, index)| sleep_set >> index & 1 == 1);
         // The deliveries that need not be tried here. At first these are the deliveries in the sleep set. The loop
         // below adds each *invisible* delivery that it tries: one that changes neither the history nor the time.
-        let mut redundant_deliveries: SmallVec<[u32; 8]> =
+        let mut redundant_deliveries: SmallVec<u32, 8> =
             sleeping_messages.map(|(message, _)| *message).collect();
         for step in self.space.steps(&state) {
             let message =

@@ -78,7 +78,7 @@ pub(crate) struct Effect {
     /// The ID of the node's new state.
     pub(crate) node_state_id: u32,
     /// The IDs of the messages that the node sent.
-    pub(crate) sent_message_ids: SmallVec<[u32; 4]>,
+    pub(crate) sent_message_ids: SmallVec<u32, 4>,
     /// The indices of the operations that end, with the answers that their clients get.
     pub(crate) answers: Vec<(u8, Answer)>,
     /// Whether the clock must advance, so that the next write gets a later timestamp. This is the case if the node

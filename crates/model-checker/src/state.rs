@@ -26,9 +26,9 @@ pub(crate) struct State {
     /// The virtual time since the initial state, in microseconds.
     pub(crate) elapsed_us: u64,
     /// The ID of each node's state, indexed by node.
-    pub(crate) node_state_ids: SmallVec<[u32; 4]>,
+    pub(crate) node_state_ids: SmallVec<u32, 4>,
     /// The IDs of the messages in flight, sorted.
-    pub(crate) in_flight: SmallVec<[u32; 8]>,
+    pub(crate) in_flight: SmallVec<u32, 8>,
 }
 
 impl Hash for State {
@@ -94,7 +94,7 @@ impl StateSpace {
     /// Lists the steps that are possible in a state. There are none once all operations have ended, unless the plan
     /// also checks what the disks hold (`watches_disks`). In that case, messages and crashes can still change the
     /// outcome.
-    pub(crate) fn steps(&self, state: &State) -> SmallVec<[CompactStep; 16]> {
+    pub(crate) fn steps(&self, state: &State) -> SmallVec<CompactStep, 16> {
         let plan = &self.plan;
         let clients = self.histories.clients(state.history_id);
         let mut steps = SmallVec::new();

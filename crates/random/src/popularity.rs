@@ -49,10 +49,6 @@ impl Popularity {
     /// The largest number of keys.
     pub const MAX_KEYS: u32 = 1_000_000;
 
-    /// The former name of [`Self::MAX_KEYS`].
-    #[deprecated(note = "renamed to `MAX_KEYS`")]
-    pub const MOST_KEYS: u32 = Self::MAX_KEYS;
-
     /// Creates the distribution in which every key is equally popular.
     ///
     /// # Errors

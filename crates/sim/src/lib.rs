@@ -38,6 +38,4 @@ pub use journal::{
 pub use message::{ClientId, Contents, Endpoint, InFlight, MessageId, Payload};
 pub use network::{Channels, Legs, LinkImpairment, LinkModel, Regions};
 pub use ringside_store::MessageKind;
-#[expect(deprecated, reason = "the former name stays available")]
-pub use workload::Load;
 pub use workload::{PopularKeys, Workload};

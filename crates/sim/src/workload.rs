@@ -55,10 +55,6 @@ pub struct Workload {
     pub insert_share: f64,
 }
 
-/// The former name of [`Workload`].
-#[deprecated(note = "renamed to `Workload`")]
-pub type Load = Workload;
-
 /// Which keys of a workload are the most popular.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]

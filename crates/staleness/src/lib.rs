@@ -39,8 +39,6 @@ mod units;
 pub use finding::{Finding, Gauges, OperationKind, Read, Write};
 pub use histogram::Histogram;
 pub use monitor::Monitor;
-#[expect(deprecated, reason = "the former name stays available")]
-pub use report::Debt;
 pub use report::{
     Ages, Backlog, ClientSessions, Conflicts, Convergence, CurvePoint, HintQueue, Lags, Measured,
     Quorums, Repairs, ReplicaLag, Sessions, Staleness, Window,

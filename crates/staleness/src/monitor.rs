@@ -3,7 +3,7 @@
 use crate::oracle::{Oracle, OracleLimits, StoreModel};
 use crate::report::{CurvePoint, Measured, Sessions, Window};
 use crate::sli::Meters;
-use crate::slo::{Sli, Slo, SloStatus, SloStatusOf, Timescale};
+use crate::slo::{Slo, SloStatus, Timescale};
 use crate::{Finding, Gauges, Tallies};
 
 /// The oracle, and the meters that count what it finds.
@@ -83,17 +83,6 @@ impl<S: StoreModel> Monitor<S> {
     /// Returns the status of the run against its SLO.
     pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
         self.meters.slo_status(timescale)
-    }
-
-    /// Like [`Self::slo_status`], in the form to which the status of a [`RequestWatch`](crate::slo::RequestWatch) can be added.
-    pub fn sli_status(&self, timescale: Timescale) -> SloStatusOf<Sli> {
-        self.meters.sli_status(timescale)
-    }
-
-    /// The former name of [`Self::slo_status`].
-    #[deprecated(note = "renamed to `slo_status`")]
-    pub fn board(&self, timescale: Timescale) -> SloStatus {
-        self.slo_status(timescale)
     }
 
     /// Returns how often an alert has begun or ended on a timescale; see [`Meters::alert_changes`].

@@ -158,10 +158,6 @@ pub struct Backlog {
     pub payoff_per_s: f64,
 }
 
-/// The former name of [`Backlog`].
-#[deprecated(note = "renamed to `Backlog`")]
-pub type Debt = Backlog;
-
 /// Hints that nodes hold for others.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct HintQueue {

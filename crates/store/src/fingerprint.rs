@@ -17,9 +17,9 @@ impl Node {
         disk.actor.hash(into);
         disk.storage.fingerprint(key, into);
         let hints = disk.hints.of_key(key).map(|(target, siblings, _)| (target, siblings));
-        hints.collect::<SmallVec<[_; 2]>>().hash(into);
-        self.cluster_view.suspects.iter().collect::<SmallVec<[_; 4]>>().hash(into);
-        let mut operations: SmallVec<[_; 4]> = self.coordinations.iter().collect();
+        hints.collect::<SmallVec<_, 2>>().hash(into);
+        self.cluster_view.suspects.iter().collect::<SmallVec<_, 4>>().hash(into);
+        let mut operations: SmallVec<_, 4> = self.coordinations.iter().collect();
         sort_few_by_key(&mut operations, |(request, _)| **request);
         operations.hash(into);
         self.unconfirmed_hints.hash(into);

@@ -21,10 +21,6 @@ impl NodeId {
     /// The maximum number of people who can have a node of their own.
     pub const MAX_PEOPLE: usize = 8;
 
-    /// The former name of [`Self::MAX_PEOPLE`].
-    #[deprecated(note = "renamed to `MAX_PEOPLE`")]
-    pub const MOST_PEOPLE: usize = Self::MAX_PEOPLE;
-
     /// The number of the first person's node. It lies far above the numbers of members.
     const FIRST_PERSON: u16 = 0x3FF0;
 
@@ -175,12 +171,6 @@ impl RequestId {
             Self::BACKGROUND => Some(NodeId(upper_bits & !Self::BACKGROUND)),
             _ => None,
         }
-    }
-
-    /// The former name of [`Self::background_node`].
-    #[deprecated(note = "renamed to `background_node`")]
-    pub const fn own_work(self) -> Option<NodeId> {
-        self.background_node()
     }
 }
 

@@ -48,12 +48,6 @@ impl Names {
         self.install(false);
     }
 
-    /// The former name of [`Self::use_in_texts`].
-    #[deprecated(note = "renamed to `use_in_texts`")]
-    pub fn display(&self) {
-        self.use_in_texts();
-    }
-
     /// Displays nodes with these names during a call.
     pub fn in_texts<T>(&self, call: impl FnOnce() -> T) -> T {
         let before = self.install(false);
@@ -82,12 +76,6 @@ impl Names {
     /// Calls a function with the names of the file that is being read or written. Outside a file there are none.
     pub fn with_file_names<T>(call: impl FnOnce(&Self) -> T) -> T {
         IN_USE.with_borrow(|in_use| call(if in_use.is_in_file { &in_use.names } else { &NO_NAMES }))
-    }
-
-    /// The former name of [`Self::with_file_names`].
-    #[deprecated(note = "renamed to `with_file_names`")]
-    pub fn of_file<T>(call: impl FnOnce(&Self) -> T) -> T {
-        Self::with_file_names(call)
     }
 
     /// Returns the name of a node. If its default name was given to another node, a 2 is appended.

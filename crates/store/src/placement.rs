@@ -38,7 +38,7 @@ pub(crate) struct Vacancy {
 }
 
 /// The vacancies of all data centres.
-pub(crate) type Vacancies = SmallVec<[Vacancy; 2]>;
+pub(crate) type Vacancies = SmallVec<Vacancy, 2>;
 
 impl Placement {
     /// Returns N, the number of replicas of a key.
@@ -65,7 +65,7 @@ impl Placement {
     /// Returns the vacancies at the beginning of a walk over these nodes.
     pub(crate) fn vacancies(&self, nodes: &[NodeId]) -> Vacancies {
         let vacancy = |(centre, &wanted): (u16, &u16)| {
-            let mut own = SmallVec::<[NodeId; 16]>::new();
+            let mut own = SmallVec::<NodeId, 16>::new();
             let mut racks = 0;
             for &node in nodes.iter().filter(|node| self.centre(**node) == centre) {
                 racks += u16::from(!own.iter().any(|&other| self.share_rack(node, other)));

@@ -210,8 +210,8 @@ pub enum QuorumState {
 #[derive(Clone, Debug)]
 pub struct Tally {
     needed: Needed,
-    waiting: SmallVec<[NodeId; 5]>,
-    answered: SmallVec<[NodeId; 5]>,
+    waiting: SmallVec<NodeId, 5>,
+    answered: SmallVec<NodeId, 5>,
 }
 
 /// The hash ignores the order of the answers.

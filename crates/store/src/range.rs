@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use crate::Position;
 
@@ -101,12 +101,12 @@ impl Range {
 
     /// Returns the range as one or two intervals that do not wrap around zero, in ring order, for lookups in an
     /// ordered map.
-    pub(crate) fn intervals(self) -> SmallVec<[RangeInclusive<Position>; 2]> {
+    pub(crate) fn intervals(self) -> SmallVec<RangeInclusive<Position>, 2> {
         let first = self.start.wrapping_add(1);
         if first <= self.end {
-            smallvec![first..=self.end]
+            std::iter::once(first..=self.end).collect()
         } else {
-            smallvec![first..=Position::MAX, 0..=self.end]
+            SmallVec::inline([first..=Position::MAX, 0..=self.end])
         }
     }
 }

@@ -7,7 +7,7 @@ use crate::settings::Order;
 use crate::version::Siblings;
 
 /// Replicas with the versions that each of them lacks.
-pub(crate) type Repairs = SmallVec<[(NodeId, Siblings); 2]>;
+pub(crate) type Repairs = SmallVec<(NodeId, Siblings), 2>;
 
 /// Returns the versions that each replica lacks. `found` has the newest versions
 /// among all answers, and `known` has what each replica answered.

@@ -32,7 +32,7 @@ pub(crate) struct Replica {
     /// A log for observers: each key that has changed, with its new versions. It is `None` if recording is off.
     pub(crate) recorded_changes: Option<Vec<(Key, Siblings)>>,
     /// For observers: the position of the key of each read and write that the replica has served for a client's request.
-    pub(crate) served: SmallVec<[Position; 2]>,
+    pub(crate) served: SmallVec<Position, 2>,
 }
 
 impl Replica {

@@ -34,7 +34,7 @@ impl Token {
 }
 
 /// The nodes that are responsible for a key, in the order in which a clockwise walk from the key's position meets them.
-pub type PreferenceList = SmallVec<[NodeId; 5]>;
+pub type PreferenceList = SmallVec<NodeId, 5>;
 
 /// The ring of Dynamo (DeCandia et al., SOSP 2007, section 4.2).
 ///
@@ -146,7 +146,7 @@ impl Ring {
             return self.place_replicas(start, placement, &eligible, vacancies, count);
         }
         let mut list = PreferenceList::new();
-        let mut ineligible: SmallVec<[NodeId; 16]> = SmallVec::new();
+        let mut ineligible: SmallVec<NodeId, 16> = SmallVec::new();
         for token in self.tokens_from(start) {
             if list.len() == count || list.len() + ineligible.len() == self.nodes.len() {
                 break;
@@ -468,7 +468,7 @@ mod tests {
         let alone = ring(1, 1);
         let position = alone.tokens()[0].position;
         let whole = Range { start: position, end: position };
-        assert_eq!(alone.arcs(3), [(whole, PreferenceList::from_slice(&[NodeId(0)]))]);
+        assert_eq!(alone.arcs(3), [(whole, PreferenceList::inline([NodeId(0)]))]);
         assert_eq!(alone.arc_of(position.wrapping_add(1)), Some(whole));
         for empty in [ring(0, 4), ring(4, 0)] {
             assert_eq!((empty.arcs(3), empty.arc_of(7)), (Vec::new(), None));

@@ -103,14 +103,6 @@ const RARE_CHECKS: [&str; 5] = ["wasm", "trunk", "single-file", "firefox", "webk
 const CHANGED_CHECKS: [&str; 8] =
     ["tidy", "format", "clippy", "clippy-wasm", "tests", "served-browser", "benches", "docs"];
 
-/// Former names of checks, which `--only` still accepts. Each former name is paired with the current names that replace
-/// it.
-const ALIASES: [(&str, &[&str]); 3] = [
-    ("one-piece", &["trunk", "single-file"]),
-    ("wars", &["prediction-accuracy"]),
-    ("weight", &["bundle-size"]),
-];
-
 /// Runs the selected checks, and returns whether all of them passed.
 ///
 /// A failed check returns `Ok(false)` and not an error, because an error message would be printed after the summary,
@@ -212,13 +204,7 @@ fn select_checks(names: &[String], suite: Suite) -> Result<Vec<Check>> {
     if names.is_empty() {
         return Ok(CHECKS.into_iter().filter(|check| is_in_suite(check.name, suite)).collect());
     }
-    let mut wanted: Vec<&str> = Vec::new();
-    for name in names {
-        match ALIASES.iter().find(|(alias, _)| alias == name) {
-            Some((_, checks)) => wanted.extend(*checks),
-            None => wanted.push(name),
-        }
-    }
+    let mut wanted: Vec<&str> = names.iter().map(String::as_str).collect();
     if let Some(unknown) =
         wanted.iter().find(|name| CHECKS.iter().all(|check| check.name != **name))
     {
@@ -482,8 +468,6 @@ mod tests {
     fn a_selected_check_includes_those_that_it_needs() {
         assert_eq!(names(&["browser"]), ["site", "browser"]);
         assert_eq!(names(&["docs", "tidy"]), ["tidy", "docs"]);
-        assert_eq!(names(&["one-piece"]), ["trunk", "single-file"]);
-        assert_eq!(names(&["wars", "weight"]), ["prediction-accuracy", "site", "bundle-size"]);
     }
 
     #[test]

@@ -49,7 +49,7 @@ mod sweep {
         #[arg(long, default_value_t = 0)]
         from: u64,
         /// Run the slow checks on one seed in this many.
-        #[arg(long, alias = "judge-every", default_value_t = 1)]
+        #[arg(long, default_value_t = 1)]
         check_every: u64,
         /// Also replay the seeds in tests/swarm-regressions.txt, always with the slow checks.
         #[arg(long)]

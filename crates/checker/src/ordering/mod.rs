@@ -64,10 +64,6 @@ pub enum OrderingVerdict {
     Unsupported(OperationId),
 }
 
-/// The former name of [`OrderingVerdict`].
-#[deprecated(note = "renamed to `OrderingVerdict`")]
-pub type Verdict = OrderingVerdict;
-
 /// An order in which each read returns the latest write.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
@@ -88,10 +84,6 @@ pub struct OrderingContradiction {
     /// The reason why no order exists.
     pub cause: Cause,
 }
-
-/// The former name of [`OrderingContradiction`].
-#[deprecated(note = "renamed to `OrderingContradiction`")]
-pub type Contradiction = OrderingContradiction;
 
 /// The reason for a contradiction.
 #[derive(Clone, Debug, PartialEq, Eq)]

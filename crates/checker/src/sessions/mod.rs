@@ -145,10 +145,6 @@ pub enum GuaranteeVerdict<K> {
     },
 }
 
-/// The former name of [`GuaranteeVerdict`].
-#[deprecated(note = "renamed to `GuaranteeVerdict`")]
-pub type Judgement<K> = GuaranteeVerdict<K>;
-
 /// A minimal set of operations that breaks a guarantee.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionWitness<K> {
@@ -164,13 +160,13 @@ pub struct SessionWitness<K> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionReport<K> {
     /// One verdict per guarantee, in the order of [`Guarantee::ALL`]. The field keeps its old name for compatibility.
-    pub judgements: [(Guarantee, GuaranteeVerdict<K>); 4],
+    pub verdicts: [(Guarantee, GuaranteeVerdict<K>); 4],
 }
 
 impl<K> SessionReport<K> {
     /// Returns the verdict on a guarantee.
     pub fn of(&self, guarantee: Guarantee) -> &GuaranteeVerdict<K> {
-        let [first, others @ ..] = &self.judgements;
+        let [first, others @ ..] = &self.verdicts;
         others
             .iter()
             .find(|(candidate, _)| *candidate == guarantee)
@@ -184,7 +180,7 @@ impl<K> SessionReport<K> {
     pub fn is_kept(&self, guarantee: Guarantee) -> Option<bool> {
         let write_guarantees_hold = || {
             let write_verdicts =
-                self.judgements.iter().filter(|(guarantee, _)| guarantee.constrains_writes());
+                self.verdicts.iter().filter(|(guarantee, _)| guarantee.constrains_writes());
             write_verdicts
                 .into_iter()
                 .all(|(_, verdict)| matches!(verdict, GuaranteeVerdict::Holds))
@@ -204,10 +200,10 @@ impl<K> SessionReport<K> {
         let is_violated = |verdict: &GuaranteeVerdict<K>| {
             matches!(verdict, GuaranteeVerdict::Broken(_) | GuaranteeVerdict::Contested(_))
         };
-        if self.judgements.iter().any(|(_, verdict)| is_violated(verdict)) {
+        if self.verdicts.iter().any(|(_, verdict)| is_violated(verdict)) {
             return Some(false);
         }
-        self.judgements
+        self.verdicts
             .iter()
             .all(|(_, verdict)| matches!(verdict, GuaranteeVerdict::Holds))
             .then_some(true)
@@ -300,7 +296,7 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
         };
         (guarantee, verdict.or_else(find_undecided).unwrap_or(GuaranteeVerdict::Holds))
     });
-    SessionReport { judgements: verdicts }
+    SessionReport { verdicts }
 }
 
 /// Returns the verdict for a witness against read your writes or monotonic reads, which is normally `Broken`.

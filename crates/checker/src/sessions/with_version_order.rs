@@ -15,7 +15,7 @@ use crate::{Completion, History, Operation, OperationId};
 /// Nothing is [`GuaranteeVerdict::Contested`] or [`GuaranteeVerdict::Undecided`] here.
 ///
 /// ```
-/// use ringside_checker::{Call, History, sessions::{self, Guarantee, Judgement}};
+/// use ringside_checker::{Call, History, sessions::{self, Guarantee, GuaranteeVerdict}};
 ///
 /// // A clock that is behind gives the second write the older timestamp.
 /// let mut history = History::new();
@@ -24,8 +24,8 @@ use crate::{Completion, History, Operation, OperationId};
 ///     history.ok(write);
 /// }
 /// let report = sessions::check_with_version_order(&history, |a, b| a >= b);
-/// assert!(matches!(report.of(Guarantee::MonotonicWrites), Judgement::Broken(_)));
-/// assert_eq!(*report.of(Guarantee::MonotonicReads), Judgement::Holds);
+/// assert!(matches!(report.of(Guarantee::MonotonicWrites), GuaranteeVerdict::Broken(_)));
+/// assert_eq!(*report.of(Guarantee::MonotonicReads), GuaranteeVerdict::Holds);
 /// ```
 pub fn check_with_version_order<K: Ord + Clone, V: Display>(
     history: &History<K, V>,
@@ -45,7 +45,7 @@ pub fn check_with_version_order<K: Ord + Clone, V: Display>(
         });
         (guarantee, broken.map_or(GuaranteeVerdict::Holds, GuaranteeVerdict::Broken))
     });
-    SessionReport { judgements: verdicts }
+    SessionReport { verdicts }
 }
 
 struct GuaranteeCheck<'history, K, V, F> {

@@ -14,7 +14,7 @@ pub(super) fn check(record: &RecordedHistory, initial: &Datum) -> CheckResult {
     let mut rows = Vec::new();
     let mut text = Vec::new();
     let mut reason = String::new();
-    for (guarantee, verdict) in &report.judgements {
+    for (guarantee, verdict) in &report.verdicts {
         let name = guarantee.name();
         let depends_on_write_order =
             *verdict == GuaranteeVerdict::Holds && report.is_kept(*guarantee).is_none();

@@ -55,7 +55,7 @@ fn it_fails_if_no_choice_meets_the_slo() {
 #[test]
 fn the_slo_can_come_from_a_scenario() {
     let summary = json(&[&FEW[..], &["--latency", "pbs", "--slo", "pbs", "--json"]].concat());
-    assert_eq!(summary["objective"], "95% fresh after 500ms, stale <= 0.1%, copies >= 2");
+    assert_eq!(summary["objective"], "95% fresh after 500ms, stale <= 0.1%, replicas >= 2");
 }
 
 #[test]

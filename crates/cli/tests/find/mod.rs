@@ -28,9 +28,8 @@ fn any_number_of_threads_finds_the_run_that_the_app_finds() {
     let name = "partition";
     let condition = r#"{"conflict": {"key": "k1"}}"#;
     let found = search_like_the_app(name, condition, 200).expect("some seed has siblings");
-    let find = |threads: &str| {
-        json(&["find", name, condition, "--seeds", "200", "--threads", threads, "--json"])
-    };
+    let find =
+        |jobs: &str| json(&["find", name, condition, "--seeds", "200", "--jobs", jobs, "--json"]);
     let [one, many] = [find("1"), find("5")];
     assert_eq!(one, many);
     assert_eq!(one["found"]["seed"], found.seed);
@@ -43,7 +42,7 @@ fn any_number_of_threads_finds_the_run_that_the_app_finds() {
 
 #[test]
 fn the_printed_link_opens_the_run_at_the_moment() {
-    let output = ringside(&["find", "back-in-time", "backward-read", "--from", "3"]);
+    let output = ringside(&["find", "back-in-time", "backward-read", "--seed", "3"]);
     assert!(output.status.success());
     let text = String::from_utf8(output.stdout).expect("text");
     let [caption, link] = text.lines().collect::<Vec<_>>()[..] else { panic!("{text}") };
@@ -100,7 +99,7 @@ fn a_stopped_search_says_how_far_it_went() {
 
     let mut command = Command::new(env!("CARGO_BIN_EXE_ringside"));
     // A run of days, in which nothing is ever wiped.
-    let endless = ["find", "healthy", "changed wipe", "--until", "900d", "--threads", "2"];
+    let endless = ["find", "healthy", "changed wipe", "--until", "900d", "--jobs", "2"];
     let child = command.args(endless).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let child = child.expect("the program starts");
     let pid = child.id().to_string();

@@ -6,23 +6,15 @@
 //! [`Lasting`] specifies that time. The *runbook* lists what an operator should check when a rule fires.
 
 use ringside_language::{number, text};
-use ringside_staleness::slo::{
-    AlertEndOf, Indicator, Lasting, RunbookEntry, Severity, Sli, Standing,
-};
+use ringside_staleness::slo::{AlertEnd, Indicator, Lasting, RunbookEntry, Severity, Standing};
 
 /// Returns the name of an indicator: "staleness age, p95".
-pub fn indicator_name(indicator: impl Into<Sli>) -> String {
-    match indicator.into() {
-        Sli::Staleness(indicator) => staleness_name(indicator),
-        Sli::FailedRequests => text!("failed requests").to_owned(),
-        Sli::ReadLatency { quantile } => {
+pub fn indicator_name(indicator: Indicator) -> String {
+    match indicator {
+        Indicator::FailedRequests => text!("failed requests").to_owned(),
+        Indicator::ReadLatency { quantile } => {
             text!("read latency, {percentile}", percentile = format_percentile(quantile))
         }
-    }
-}
-
-fn staleness_name(indicator: Indicator) -> String {
-    match indicator {
         Indicator::StalenessAge { quantile } => {
             text!("staleness age, {percentile}", percentile = format_percentile(quantile))
         }
@@ -35,14 +27,14 @@ fn staleness_name(indicator: Indicator) -> String {
 }
 
 /// Formats a value of an indicator with its unit: "340 ms", "2.1 s", "0.08%".
-pub fn indicator_value(indicator: impl Into<Sli>, value: f64) -> String {
-    if indicator.into().quantile().is_some() { format_duration(value) } else { format_share(value) }
+pub fn indicator_value(indicator: Indicator, value: f64) -> String {
+    if indicator.quantile().is_some() { format_duration(value) } else { format_share(value) }
 }
 
 /// Returns the name of an indicator for use within a sentence.
-fn indicator_phrase(indicator: Sli) -> String {
-    let Sli::Staleness(indicator) = indicator else { return indicator_name(indicator) };
+fn indicator_phrase(indicator: Indicator) -> String {
     match indicator {
+        Indicator::FailedRequests | Indicator::ReadLatency { .. } => indicator_name(indicator),
         Indicator::StalenessAge { quantile } => {
             text!("{percentile} of staleness age", percentile = format_percentile(quantile))
         }
@@ -56,10 +48,10 @@ fn indicator_phrase(indicator: Sli) -> String {
 
 /// Returns a clause which says that there was nothing to measure. A rule that fires at once looks at the whole window,
 /// and any other rule looks at the latest part of the window.
-fn describe_no_events(indicator: Sli, lasting: Lasting) -> &'static str {
-    let Sli::Staleness(indicator) = indicator else {
+fn describe_no_events(indicator: Indicator, lasting: Lasting) -> &'static str {
+    if indicator.is_about_requests() {
         return text!("the window has too few requests");
-    };
+    }
     if indicator == Indicator::LostWrites {
         return text!("no write was acknowledged or lost in that time");
     }
@@ -119,9 +111,8 @@ pub fn describe_runbook_entry(entry: RunbookEntry) -> &'static str {
 }
 
 /// Describes why an alert ended.
-pub fn describe_alert_end(end: &AlertEndOf<impl Copy + Into<Sli>>) -> String {
-    let AlertEndOf { indicator, rule, value, has_events, above_ms, compression } = *end;
-    let indicator: Sli = indicator.into();
+pub fn describe_alert_end(end: &AlertEnd) -> String {
+    let AlertEnd { indicator, rule, value, has_events, above_ms, compression } = *end;
     let limit = indicator_value(indicator, rule.above);
     match (rule.lasting, value) {
         // This kind of rule fires once the indicator has been above the limit for `ms` in total within the window.
@@ -137,7 +128,7 @@ pub fn describe_alert_end(end: &AlertEndOf<impl Copy + Into<Sli>>) -> String {
             )
         }
         // The rate is still above the limit, so the alert can only have ended because there are too few reads.
-        (_, Some(value)) if indicator == Indicator::StaleReadRate.into() && value > rule.above => {
+        (_, Some(value)) if indicator == Indicator::StaleReadRate && value > rule.above => {
             text!("the window has too few reads for a rate").to_owned()
         }
         (_, Some(value)) if indicator.events_min() > 0 && value > rule.above => {
@@ -271,7 +262,7 @@ mod tests {
     #[test]
     fn the_end_of_an_alert_has_a_reason() {
         let age = Indicator::StalenessAge { quantile: 0.95 };
-        let end = |indicator, above, lasting, value| AlertEndOf {
+        let end = |indicator, above, lasting, value| AlertEnd {
             indicator,
             rule: AlertRule { above, lasting },
             value,
@@ -298,7 +289,7 @@ mod tests {
             (rate(None), "no read was measured within the window"),
             (pending, "no write converged or was pending within the window"),
             (
-                AlertEndOf { has_events: true, ..pending },
+                AlertEnd { has_events: true, ..pending },
                 "no write converged, and the pending writes were only just acknowledged",
             ),
         ] {

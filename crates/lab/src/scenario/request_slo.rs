@@ -49,13 +49,16 @@ impl RequestSlo {
 
 impl Scenario {
     /// Lists each SLO with its limit, in the order of [`Lab::slos`](crate::Lab::slos).
-    pub fn slo_limits(&self) -> Vec<(slo::Sli, f64)> {
+    pub fn slo_limits(&self) -> Vec<(slo::Indicator, f64)> {
         let requests = self.request_slo.targets(self.cluster.request_timeout);
-        let of_staleness = self.slo.objectives.iter().map(|slo| (slo.indicator.into(), slo.target));
+        let of_staleness = self.slo.objectives.iter().map(|slo| (slo.indicator, slo.target));
         of_staleness
             .chain([
-                (slo::Sli::FailedRequests, 1.0 - requests.success),
-                (slo::Sli::ReadLatency { quantile: requests.quick_reads }, requests.read_time_ms),
+                (slo::Indicator::FailedRequests, 1.0 - requests.success),
+                (
+                    slo::Indicator::ReadLatency { quantile: requests.quick_reads },
+                    requests.read_time_ms,
+                ),
             ])
             .collect()
     }

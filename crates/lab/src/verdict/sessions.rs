@@ -111,7 +111,7 @@ pub(super) fn check(
         let witness = Some(super::build_witness(history, &operation_indices, &explanation));
         SessionVerdict { guarantee: guarantee_name(guarantee), holds: false, witness, broken_by }
     };
-    report.judgements.into_iter().map(to_session_verdict).collect()
+    report.verdicts.into_iter().map(to_session_verdict).collect()
 }
 
 /// Returns the verdict on a guarantee for reads. `violating_read` is the first read that violated it, or `None` if it

@@ -73,8 +73,7 @@ impl Advice {
     pub fn json(&self) -> Value {
         let rows: Vec<JsonRow<'_>> = self.rows.iter().map(JsonRow::from).collect();
         json!({
-            // `{:#}` formats the SLO with the same wording as in the JSON of earlier releases.
-            "objective": format!("{:#}", self.slo),
+            "objective": self.slo.to_string(),
             "write_every": self.write_every,
             "down": self.replicas_down,
             "reads_to": self.reads_to,

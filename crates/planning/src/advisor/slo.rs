@@ -22,9 +22,6 @@ const TWO_REPLICAS: Requirement = Requirement::Replicas { min: 2 };
 /// - `stale <= 0.1%`: at most 0.1% of all reads miss the last write
 /// - `read p99.9 <= 20ms`, `write p99 <= 50ms`: a limit on a latency percentile
 /// - `replicas >= 2`: at least two replicas have a write when it is acknowledged
-///
-/// The alternate format, `{:#}`, writes `copies >= 2` in place of `replicas >= 2`. The JSON output uses that format, to
-/// stay compatible with earlier releases.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AdvisorSlo(pub(super) Vec<Requirement>);
 
@@ -90,7 +87,9 @@ impl AdvisorSlo {
                     requirements.push(Requirement::Stale { percent: percent_of(limit) });
                 }
                 Indicator::LostWrites => requirements.push(TWO_REPLICAS),
-                Indicator::Convergence { .. } => left_out.push(slo_target.indicator),
+                Indicator::Convergence { .. }
+                | Indicator::FailedRequests
+                | Indicator::ReadLatency { .. } => left_out.push(slo_target.indicator),
             }
         }
         ((!requirements.is_empty()).then_some(Self(requirements)), left_out)
@@ -176,7 +175,6 @@ impl fmt::Display for Requirement {
             Self::WriteLatency { percentile, within } => {
                 write!(f, "write p{percentile} <= {within}")
             }
-            Self::Replicas { min } if f.alternate() => write!(f, "copies >= {min}"),
             Self::Replicas { min } => write!(f, "replicas >= {min}"),
         }
     }
@@ -193,7 +191,6 @@ mod tests {
         let (slo, left_out) = AdvisorSlo::from_scenario_slo(&Slo::default());
         let text = slo.expect("three parts").to_string();
         assert_eq!(text, "95% fresh after 500ms, stale <= 0.1%, replicas >= 2");
-        assert!(format!("{:#}", AdvisorSlo::default()).ends_with("copies >= 2"));
         assert_eq!(left_out, [Indicator::Convergence { quantile: 0.999 }]);
         assert_eq!(
             AdvisorSlo::from_scenario_slo(&Slo { objectives: vec![], ..Slo::default() }).0,

@@ -4,7 +4,7 @@ use ringside_lab::format::{
     configured_duration_ms, duration, indicator_value, measured_duration_ms, percent, rounded, wait,
 };
 use ringside_language::{count, text};
-use ringside_staleness::slo::Sli;
+use ringside_staleness::slo::Indicator;
 use ringside_store::Operation;
 use serde::{Deserialize, Serialize};
 
@@ -298,7 +298,7 @@ fn ratio(part: u64, whole: u64) -> f64 {
 /// Formats a share with two significant digits.
 pub(super) fn share_text(share: f64) -> String {
     if share < 0.1 {
-        indicator_value(Sli::FailedRequests, share)
+        indicator_value(Indicator::FailedRequests, share)
     } else {
         percent((share * 100.0).round() / 100.0)
     }

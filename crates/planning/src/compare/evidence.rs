@@ -1,6 +1,6 @@
 //! What several runs show about one SLO, and whether that is enough for a verdict.
 
-use ringside_staleness::slo::{Indicator, Sli};
+use ringside_staleness::slo::Indicator;
 use serde::{Deserialize, Serialize};
 
 use super::Verdict;
@@ -38,14 +38,14 @@ impl Harm {
         matches!(self, Self::StaleReads | Self::StalenessAge)
     }
 
-    pub(super) const fn of(indicator: Sli) -> Self {
+    pub(super) const fn of(indicator: Indicator) -> Self {
         match indicator {
-            Sli::Staleness(Indicator::StaleReadRate) => Self::StaleReads,
-            Sli::Staleness(Indicator::StalenessAge { .. }) => Self::StalenessAge,
-            Sli::Staleness(Indicator::Convergence { .. }) => Self::Convergence,
-            Sli::Staleness(Indicator::LostWrites) => Self::LostWrites,
-            Sli::FailedRequests => Self::FailedRequests,
-            Sli::ReadLatency { .. } => Self::ReadLatency,
+            Indicator::StaleReadRate => Self::StaleReads,
+            Indicator::StalenessAge { .. } => Self::StalenessAge,
+            Indicator::Convergence { .. } => Self::Convergence,
+            Indicator::LostWrites => Self::LostWrites,
+            Indicator::FailedRequests => Self::FailedRequests,
+            Indicator::ReadLatency { .. } => Self::ReadLatency,
         }
     }
 }

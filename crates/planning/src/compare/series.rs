@@ -4,7 +4,7 @@ use ringside_lab::guarantees::{Exception, ReadGuarantee, Strength, read_guarante
 use ringside_lab::views::staleness::{SECOND_US, Sample};
 use ringside_lab::{Interest, Lab, Scenario};
 use ringside_sim::EntryKind;
-use ringside_staleness::slo::{RequestEnd, Sli, SloCounter};
+use ringside_staleness::slo::{Indicator, RequestEnd, SloCounter};
 use ringside_staleness::{Finding, Latencies, OperationKind};
 use ringside_store::settings::Order;
 use ringside_store::{Duration, Instant};
@@ -36,7 +36,7 @@ pub(super) struct Series {
     start: Instant,
     phase_length: Duration,
     /// The SLOs that apply, each with its limit.
-    limits: Vec<(Sli, f64)>,
+    limits: Vec<(Indicator, f64)>,
     pub(super) cell: Cell,
     /// The latencies of each phase, and their sum in the first.
     latencies: [Latencies; 2],

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ringside_lab::views::staleness::runbook::Runbook;
-use ringside_staleness::slo::{AlertOf, Sli, TargetStatusOf};
+use ringside_staleness::slo::{Alert, TargetStatus};
 use ringside_store::Instant;
 
 use super::document::Block;
@@ -75,7 +75,7 @@ fn describe_window(run: &ReportedRun<'_>) -> String {
 
 fn target_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
     let nothing = || EMPTY_CELL.to_owned();
-    let row = |status: &TargetStatusOf<Sli>| {
+    let row = |status: &TargetStatus| {
         let indicator = status.objective.indicator;
         vec![
             indicator_name(indicator),
@@ -91,7 +91,7 @@ fn target_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
 fn alert_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
     let slo_status = run.lab.slos_for_run();
     let at = |ms: f64| moment(Instant::ZERO + duration(ms));
-    let row = |alert: &AlertOf<Sli>| {
+    let row = |alert: &Alert| {
         let indicator = slo_status.objectives.get(alert.objective)?.objective.indicator;
         Some(vec![
             severity_name(alert.severity).to_owned(),

@@ -232,7 +232,7 @@ pub(super) fn bucket_bounds_ms(scenario: &Scenario) -> [Vec<f64>; 2] {
         let histogram_bounds = match slo_target.indicator {
             Indicator::StalenessAge { .. } => &mut bounds[0],
             Indicator::Convergence { .. } => &mut bounds[1],
-            Indicator::StaleReadRate | Indicator::LostWrites => continue,
+            _ => continue,
         };
         for limit in [slo_target.warning.above, slo_target.page.above] {
             if !histogram_bounds.contains(&limit) {

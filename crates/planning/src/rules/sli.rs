@@ -145,6 +145,9 @@ impl Sli {
                     EventCount::from_histogram(metric, None).with_pending(None),
                 )
             }
+            Indicator::FailedRequests | Indicator::ReadLatency { .. } => {
+                unreachable!("rules are made of an `Slo`, which has only targets for staleness")
+            }
         };
         Self { name, subject, bad_predicate, bad_events, all_events, proxy_caveat: None }
     }
@@ -164,13 +167,8 @@ impl Sli {
 /// Returns the allowed share of bad events. For a quantile such as p95, this is 0.05, whatever `limit` is. For a rate,
 /// such as the rate of stale reads, it is `limit` itself.
 pub(super) fn allowed_share(indicator: Indicator, limit: f64) -> f64 {
-    match indicator {
-        Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
-            // Round away floating-point error, so that a measured share such as 0.05 can equal the result.
-            ((1.0 - quantile) * 1e12).round() / 1e12
-        }
-        Indicator::StaleReadRate | Indicator::LostWrites => limit,
-    }
+    // Round away floating-point error, so that a measured share such as 0.05 can equal the result.
+    indicator.quantile().map_or(limit, |quantile| ((1.0 - quantile) * 1e12).round() / 1e12)
 }
 
 #[cfg(test)]

@@ -100,7 +100,9 @@ impl Store {
         let proxy = match indicator {
             Indicator::StalenessAge { .. } | Indicator::StaleReadRate => self.stale_reads_proxy(),
             Indicator::Convergence { .. } => self.convergence_proxy(),
-            Indicator::LostWrites => return None,
+            Indicator::LostWrites | Indicator::FailedRequests | Indicator::ReadLatency { .. } => {
+                return None;
+            }
         };
         Some(Sli {
             name: format!("{}-{}", self.id(), proxy.name),

@@ -270,16 +270,6 @@ impl Cluster {
         Ok(())
     }
 
-    /// The former name of [`Self::set_workload`].
-    ///
-    /// # Errors
-    ///
-    /// As [`Self::set_workload`].
-    #[deprecated(note = "renamed to `set_workload`")]
-    pub fn set_load(&mut self, workload: Option<Workload>) -> Result<(), PopularityError> {
-        self.set_workload(workload)
-    }
-
     /// Replaces the workload without writing a journal entry. This increments `workload_epoch`, so that the previous
     /// workload's next operation, which is already queued, will be ignored.
     pub(super) fn start_workload(
@@ -386,7 +376,7 @@ impl Cluster {
             (_, value) => self.update_request(id, operation, &key, value.as_ref()),
         });
         let candidates = match coordinator {
-            Some(node) => PreferenceList::from_slice(&[node]),
+            Some(node) => PreferenceList::inline([node]),
             None => self.candidates(self.coordinator_choice, id, &key),
         };
         self.requests_begun += 1;

@@ -59,7 +59,7 @@ impl Cluster {
             }
             nodes
         };
-        let all_nodes = || within_reach(PreferenceList::from_slice(self.ring().nodes()));
+        let all_nodes = || within_reach(PreferenceList::from(self.ring().nodes()));
         let (mut candidates, seed) = match choice {
             CoordinatorChoice::Replica | CoordinatorChoice::Fastest => {
                 (within_reach(self.preference_list(key)), request_seed)

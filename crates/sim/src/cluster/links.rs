@@ -64,16 +64,6 @@ impl Cluster {
         Ok(())
     }
 
-    /// The former name of [`Self::heal_links`].
-    ///
-    /// # Errors
-    ///
-    /// As [`Self::heal_links`].
-    #[deprecated(note = "renamed to `heal_links`")]
-    pub fn mend(&mut self, links: &[(NodeId, NodeId)]) -> Result<(), ClusterError> {
-        self.heal_links(links)
-    }
-
     /// Restores every link: heals all cuts, unclogs all clogged links, and resets impaired links.
     pub fn heal(&mut self) {
         self.network.heal_all();

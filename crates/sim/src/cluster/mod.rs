@@ -342,12 +342,6 @@ impl Cluster {
         self.workload.as_ref().map(Arrivals::workload)
     }
 
-    /// The former name of [`Self::workload`].
-    #[deprecated(note = "renamed to `workload`")]
-    pub fn load(&self) -> Option<&Workload> {
-        self.workload()
-    }
-
     /// Returns the time of the next event, or `None` if nothing will happen by itself.
     pub fn next_due(&self) -> Option<Instant> {
         self.queue.next()

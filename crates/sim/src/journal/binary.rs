@@ -470,7 +470,7 @@ mod tests {
             state: None,
         };
         let siblings = Siblings::of(Arc::new(version));
-        let asked = PreferenceList::from_slice(&[from, NodeId(1)]);
+        let asked = PreferenceList::inline([from, NodeId(1)]);
         let empty = Siblings::new();
         let events = [
             Event::Stored { request, key: key.clone(), dot, changed: true, siblings: 4 },

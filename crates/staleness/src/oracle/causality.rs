@@ -32,7 +32,7 @@ use super::StoreModel;
 const MAX_VERTICES: usize = 1_000_000;
 
 /// A list of vertex IDs. Vertices are numbered in the order in which they are added.
-type VertexIds = SmallVec<[u64; 2]>;
+type VertexIds = SmallVec<u64, 2>;
 
 /// The causal graph of the writes to one key.
 #[derive(Clone, Debug)]
@@ -107,9 +107,9 @@ impl<S: StoreModel> Causality<S> {
         if let Some(received) = self.received.get_mut(&client) {
             // If the list has outgrown the inline storage of its `SmallVec`, replace it by one summary vertex.
             // Otherwise a client whose writes keep failing would copy an ever longer list into each write.
-            if received.len() > received.inline_size() {
+            if received.len() > VertexIds::inline_size() {
                 let summary_id = self.first_id + self.vertices.len() as u64;
-                let parents = std::mem::replace(received, VertexIds::from_slice(&[summary_id]));
+                let parents = std::mem::replace(received, VertexIds::inline([summary_id]));
                 self.vertices.push_back(Vertex {
                     request: None,
                     parents,
@@ -117,7 +117,7 @@ impl<S: StoreModel> Causality<S> {
                     progress: Progress::Ended,
                 });
             }
-            parents = VertexIds::from_slice(received);
+            parents.clone_from(received);
         }
         let progress = Progress::Unanswered { acknowledged_count };
         self.vertices.push_back(Vertex {

@@ -25,7 +25,7 @@ const MAX_GUARDED_WRITES: usize = 64;
 pub(super) struct Overwrites<S: StoreModel> {
     pub(super) causality: Causality<S>,
     /// The guarded writes, oldest first.
-    guarded: SmallVec<[GuardedWrite<S::Write>; 1]>,
+    guarded: SmallVec<GuardedWrite<S::Write>, 1>,
 }
 
 /// An acknowledged write that the store must keep.

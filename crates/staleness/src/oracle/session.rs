@@ -67,7 +67,7 @@ impl<W> SeenVersion<W> {
 pub(super) struct SessionState<S: StoreModel> {
     /// The versions that the client has read, oldest first. A version is removed once a later nonempty answer contains
     /// or replaces it.
-    pub(super) seen_versions: SmallVec<[SeenVersion<S::Write>; 1]>,
+    pub(super) seen_versions: SmallVec<SeenVersion<S::Write>, 1>,
     /// The sequence number of the latest invocation among the client's acknowledged writes.
     pub(super) last_write: Option<u64>,
 }
@@ -80,11 +80,7 @@ impl<S: StoreModel> Default for SessionState<S> {
 
 impl<S: StoreModel> Clone for SessionState<S> {
     fn clone(&self) -> Self {
-        // `from_slice` is much faster than cloning each element.
-        Self {
-            seen_versions: SmallVec::from_slice(&self.seen_versions),
-            last_write: self.last_write,
-        }
+        Self { seen_versions: self.seen_versions.clone(), last_write: self.last_write }
     }
 }
 
@@ -94,7 +90,7 @@ const MAX_OWN_WRITES: usize = 8;
 /// The latest acknowledged writes of a client. If writes overlapped, any of them may have taken effect last, but all of
 /// the client's reads must agree on which write that was.
 #[derive(Clone, Debug)]
-pub(super) struct OwnWrites<W>(SmallVec<[OwnWrite<W>; 1]>);
+pub(super) struct OwnWrites<W>(SmallVec<OwnWrite<W>, 1>);
 
 #[derive(Clone, Copy, Debug)]
 struct OwnWrite<W> {
@@ -328,7 +324,7 @@ impl<S: StoreModel> SessionState<S> {
                 seen.value
             }
         };
-        let returned: SmallVec<[SeenVersion<S::Write>; 1]> = if has_value {
+        let returned: SmallVec<SeenVersion<S::Write>, 1> = if has_value {
             // A value stays outdated if an overlapping read has found it gone.
             let present = |write| SeenVersion {
                 is_superseded: !went_back && self.has_found_gone(write, answer.known_sequence),

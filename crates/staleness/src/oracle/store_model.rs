@@ -66,7 +66,7 @@ pub trait StoreModel: Clone + Debug {
         Vec::new()
     }
     /// Lists the N intended replicas of a key, each once.
-    fn replicas(ring: &Self::Ring, key: &Self::Key) -> SmallVec<[Self::Node; 4]>;
+    fn replicas(ring: &Self::Ring, key: &Self::Key) -> SmallVec<Self::Node, 4>;
 }
 
 /// The rule by which a store may replace an acknowledged write without losing it.

@@ -9,7 +9,7 @@ const VERSIONS_MAX: usize = 64;
 /// first answer that had it, or of the write's invocation.
 #[derive(Clone, Debug)]
 pub(super) struct VersionTimes<W> {
-    versions: SmallVec<[(W, u64); 1]>,
+    versions: SmallVec<(W, u64), 1>,
 }
 
 impl<W: Copy + PartialEq> VersionTimes<W> {

@@ -8,6 +8,7 @@
 //! having that write and all earlier writes of the chain.
 
 use std::collections::VecDeque;
+use std::iter::repeat_n;
 
 use smallvec::SmallVec;
 
@@ -48,7 +49,7 @@ struct Vanishing {
 pub(super) struct WriteChain<S: StoreModel> {
     writes: VecDeque<PendingWrite<S::Write>>,
     /// The length of the prefix that each intended replica has, in the order of the replicas.
-    prefix_lengths: SmallVec<[u32; 4]>,
+    prefix_lengths: SmallVec<u32, 4>,
     /// The times at which writes will vanish. Both `up_to_number` and `at` ascend.
     vanishing: VecDeque<Vanishing>,
     /// An empty replica currently counts as having every write whose number is at most this.
@@ -61,7 +62,7 @@ impl<S: StoreModel> WriteChain<S> {
     pub(super) fn new(replica_count: usize) -> Self {
         Self {
             writes: VecDeque::new(),
-            prefix_lengths: SmallVec::from_elem(0, replica_count),
+            prefix_lengths: repeat_n(0, replica_count).collect(),
             vanishing: VecDeque::new(),
             vanished_up_to: 0,
             checked_up_to: 0,
@@ -185,7 +186,7 @@ impl<S: StoreModel> WriteChain<S> {
     /// Resets the prefix lengths after the intended replicas have changed. Call `update_replica` for each replica
     /// afterwards.
     pub(super) fn reset_prefix_lengths(&mut self, replica_count: usize) {
-        self.prefix_lengths = SmallVec::from_elem(0, replica_count);
+        self.prefix_lengths = repeat_n(0, replica_count).collect();
     }
 
     /// Returns the oldest write, if all intended replicas have it.

@@ -97,7 +97,7 @@ pub(super) struct WriteHistory<S: StoreModel> {
     vanishing_count: usize,
     /// Whether any of the forgotten writes vanishes.
     has_forgotten_vanishing_write: bool,
-    comparison_cache: SmallVec<[Box<CachedComparison<S>>; 1]>,
+    comparison_cache: SmallVec<Box<CachedComparison<S>>, 1>,
     /// The entry of `comparison_cache` that is replaced next once the cache is full.
     next_cache_slot: usize,
 }

@@ -118,10 +118,6 @@ impl Prediction {
     /// The maximum number of times in one prediction.
     pub const MAX_TIMES: usize = 4_096;
 
-    /// The former name of [`Self::MAX_TIMES`].
-    #[deprecated(note = "renamed to `MAX_TIMES`")]
-    pub const MOST_TIMES: usize = Self::MAX_TIMES;
-
     /// Creates a prediction of the probability of a fresh read at each of `times_ms`, which are in milliseconds after
     /// the write's acknowledgement. No trial has run yet: call [`Prediction::run`].
     ///

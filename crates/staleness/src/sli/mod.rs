@@ -37,9 +37,7 @@ pub use latencies::{Latencies, LatencySeries};
 
 use crate::finding::{Finding, Gauges};
 use crate::report::{CurvePoint, Measured, Sessions, Window};
-use crate::slo::{
-    PendingWrites, Sli, Slo, SloStatus, SloStatusOf, SloWatch, TargetCounts, Timescale,
-};
+use crate::slo::{PendingWrites, Slo, SloStatus, SloWatch, TargetCounts, Timescale};
 use crate::tallies::Tallies;
 use crate::units::SECOND_US;
 use curve::Curve;
@@ -140,12 +138,6 @@ impl Meters {
         self.totals.update_peaks(backlog, hints);
     }
 
-    /// The former name of [`Self::update_peaks`].
-    #[deprecated(note = "renamed to `update_peaks`")]
-    pub fn note_levels(&mut self, backlog: u64, hints: u64) {
-        self.update_peaks(backlog, hints);
-    }
-
     /// Whether the current second has ended by `at_us`, so that [`advance_to`](Self::advance_to) must be called.
     pub const fn is_due(&self, at_us: u64) -> bool {
         at_us >= (self.current_second + 1) * SECOND_US
@@ -210,20 +202,10 @@ impl Meters {
     /// Returns the status of the run against its SLO. The SLO is evaluated over a sliding period, and the status is
     /// updated each time that period has moved on by about a sixtieth of its length.
     pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
-        self.sli_status(timescale).into_staleness()
-    }
-
-    pub(crate) fn sli_status(&self, timescale: Timescale) -> SloStatusOf<Sli> {
         match timescale {
             Timescale::Full => self.full_watch.slo_status(&self.target_counts),
             Timescale::Compressed => self.compressed_watch.slo_status(&self.target_counts),
         }
-    }
-
-    /// The former name of [`Self::slo_status`].
-    #[deprecated(note = "renamed to `slo_status`")]
-    pub fn board(&self, timescale: Timescale) -> SloStatus {
-        self.slo_status(timescale)
     }
 
     /// Returns the number of times that an alert has begun or ended on a timescale. Callers can compare this counter

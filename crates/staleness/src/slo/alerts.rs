@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use super::{AlertEndOf, AlertOf, Severity, Sli};
+use super::{Alert, AlertEnd, Severity};
 
 /// The maximum number of alerts that are kept.
 const ALERTS_MAX: usize = 100;
@@ -11,9 +11,9 @@ const ALERTS_MAX: usize = 100;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Alerts {
     /// In the order of their beginning.
-    open: Vec<AlertOf<Sli>>,
+    open: Vec<Alert>,
     /// The latest first.
-    ended: VecDeque<AlertOf<Sli>>,
+    ended: VecDeque<Alert>,
     /// The number of times that an alert began or ended.
     changes: u64,
 }
@@ -43,7 +43,7 @@ impl Alerts {
         let Some(index) = self.position(target_index, severity) else {
             let value = value.unwrap_or(limit);
             self.changes += 1;
-            self.open.push(AlertOf {
+            self.open.push(Alert {
                 objective: target_index,
                 severity,
                 since_ms: at_ms,
@@ -62,7 +62,7 @@ impl Alerts {
     }
 
     /// Ends the alert, if there is one, with the reason.
-    pub(super) fn end(&mut self, reading: RuleReading, ended_by: AlertEndOf<Sli>) {
+    pub(super) fn end(&mut self, reading: RuleReading, ended_by: AlertEnd) {
         let Some(index) = self.position(reading.target_index, reading.severity) else {
             return;
         };
@@ -82,12 +82,12 @@ impl Alerts {
 
     fn position(&self, target_index: usize, severity: Severity) -> Option<usize> {
         let is_match =
-            |alert: &AlertOf<Sli>| alert.objective == target_index && alert.severity == severity;
+            |alert: &Alert| alert.objective == target_index && alert.severity == severity;
         self.open.iter().position(is_match)
     }
 
     /// Lists the active alerts, the latest to begin first, and then the ended ones, the latest first.
-    pub(super) fn list(&self) -> Vec<AlertOf<Sli>> {
+    pub(super) fn list(&self) -> Vec<Alert> {
         self.open.iter().rev().chain(&self.ended).take(ALERTS_MAX).cloned().collect()
     }
 }

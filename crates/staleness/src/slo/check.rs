@@ -57,10 +57,6 @@ impl Slo {
     /// The maximum number of targets in an SLO.
     pub const MAX_SLO_TARGETS: usize = 16;
 
-    /// The former name of [`Self::MAX_SLO_TARGETS`].
-    #[deprecated(note = "renamed to `MAX_SLO_TARGETS`")]
-    pub const OBJECTIVES_MAX: usize = Self::MAX_SLO_TARGETS;
-
     /// Checks that every field is within its bounds.
     ///
     /// # Errors
@@ -100,7 +96,8 @@ impl Indicator {
         let (name, quantile) = match self {
             Self::StalenessAge { quantile } => ("staleness_age", quantile),
             Self::Convergence { quantile } => ("convergence", quantile),
-            Self::StaleReadRate | Self::LostWrites => return Ok(()),
+            Self::ReadLatency { quantile } => ("read_latency", quantile),
+            Self::StaleReadRate | Self::LostWrites | Self::FailedRequests => return Ok(()),
         };
         if quantile > 0.0 && quantile < 1.0 {
             return Ok(());
@@ -110,11 +107,9 @@ impl Indicator {
     }
 
     fn check_limit(self, path: &str, limit: f64) -> Result<(), SloError> {
-        let (is_possible, fault) = match self {
-            Self::StaleReadRate | Self::LostWrites => {
-                ((0.0..1.0).contains(&limit), SloFault::NotAShare(limit))
-            }
-            _ => ((0.0..=LONGEST_MS).contains(&limit), SloFault::NotATime(limit)),
+        let (is_possible, fault) = match self.quantile() {
+            None => ((0.0..1.0).contains(&limit), SloFault::NotAShare(limit)),
+            Some(_) => ((0.0..=LONGEST_MS).contains(&limit), SloFault::NotATime(limit)),
         };
         if is_possible { Ok(()) } else { Err(SloError::new(path, fault)) }
     }

@@ -1,7 +1,7 @@
 //! Counts the bad events of one SLO over any set of requests, without a window or alerts.
 
 use super::meter::{TargetCounts, TargetMeter};
-use super::{RequestEnd, Sli};
+use super::{Indicator, RequestEnd};
 use crate::Finding;
 
 /// The events that count towards one SLO, and how many of them were bad.
@@ -13,7 +13,7 @@ pub struct SloCounter {
 
 impl SloCounter {
     /// Begins to count for an indicator with its limit: a share of bad cases, or milliseconds.
-    pub fn new(indicator: Sli, limit: f64) -> Self {
+    pub fn new(indicator: Indicator, limit: f64) -> Self {
         let meter = TargetMeter::with_limits(indicator, [limit; _]);
         Self { meter, counts: TargetCounts::default() }
     }

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Indicator, RequestEnd, Sli, SloTargetOf};
+use super::{Indicator, RequestEnd, SloTarget};
 use crate::finding::Finding;
 use crate::sli::{Bins, rank};
 use crate::units::{SECOND_US, ms};
@@ -98,7 +98,7 @@ impl<'a> PendingWrites<'a> {
 /// The indicator and the limits of one SLO target.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TargetMeter {
-    pub(super) indicator: Sli,
+    pub(super) indicator: Indicator,
     /// The target value, the warning limit and the paging limit, in the indicator's unit.
     limits: [f64; 1 + RULE_COUNT],
     /// The limits in whole microseconds, for indicators that measure time.
@@ -106,19 +106,18 @@ pub(super) struct TargetMeter {
 }
 
 impl TargetMeter {
-    pub(super) fn new(slo_target: &SloTargetOf<Sli>) -> Self {
+    pub(super) fn new(slo_target: &SloTarget) -> Self {
         let limits = [slo_target.target, slo_target.warning.above, slo_target.page.above];
         Self::with_limits(slo_target.indicator, limits)
     }
 
-    pub(super) fn with_limits(indicator: Sli, limits: [f64; 1 + RULE_COUNT]) -> Self {
+    pub(super) fn with_limits(indicator: Indicator, limits: [f64; 1 + RULE_COUNT]) -> Self {
         Self { indicator, limits, limits_us: limits.map(ms_to_whole_us) }
     }
 
     /// Adds a finding to `counts`, if the finding is relevant to this target's indicator.
     pub(super) fn count_finding(&self, finding: &Finding, counts: &mut TargetCounts) {
-        let Sli::Staleness(indicator) = self.indicator else { return };
-        let duration_us = match (indicator, finding) {
+        let duration_us = match (self.indicator, finding) {
             (Indicator::StalenessAge { .. }, Finding::Read(read)) => read.age_us,
             (Indicator::Convergence { .. }, Finding::Converged { took_us }) => *took_us,
             (Indicator::StaleReadRate, Finding::Read(read)) => {
@@ -135,8 +134,8 @@ impl TargetMeter {
 
     pub(super) fn count_request(&self, request: RequestEnd, counts: &mut TargetCounts) {
         match self.indicator {
-            Sli::FailedRequests => counts.count_event(request.has_failed),
-            Sli::ReadLatency { .. } if request.has_read_latency() => {
+            Indicator::FailedRequests => counts.count_event(request.has_failed),
+            Indicator::ReadLatency { .. } if request.has_read_latency() => {
                 self.count_duration(
                     if request.has_timed_out { u64::MAX } else { request.latency_us },
                     counts,
@@ -154,7 +153,7 @@ impl TargetMeter {
 
     /// Whether the indicator also counts pending writes.
     pub(super) const fn includes_pending_writes(&self) -> bool {
-        matches!(self.indicator, Sli::Staleness(Indicator::Convergence { .. }))
+        matches!(self.indicator, Indicator::Convergence { .. })
     }
 
     /// Returns the error budget: the share of events that may be bad.

@@ -14,7 +14,6 @@ mod counter;
 mod meter;
 mod parts;
 mod requests;
-mod sli;
 mod standard;
 mod standing;
 mod watch;
@@ -26,7 +25,6 @@ pub use counter::SloCounter;
 pub(crate) use meter::{PendingWrites, TargetCounts};
 pub use parts::WindowParts;
 pub use requests::{RequestEnd, RequestSlo, RequestWatch};
-pub use sli::Sli;
 pub use standing::{READS_FOR_A_RATE, Standing};
 pub(crate) use watch::SloWatch;
 
@@ -56,10 +54,10 @@ pub struct Slo {
 
 /// One target of an SLO, with its alert rules.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, rename = "SloTarget", expecting = "struct SloTarget")]
-pub struct SloTargetOf<I> {
+#[serde(deny_unknown_fields)]
+pub struct SloTarget {
     /// The measured indicator.
-    pub indicator: I,
+    pub indicator: Indicator,
     /// The *target value*, which the indicator must not exceed: milliseconds for an age or a time, and a share from 0
     /// to 1 for a rate.
     pub target: f64,
@@ -70,10 +68,6 @@ pub struct SloTargetOf<I> {
     /// The runbook: what an operator should look at first if the target is missed.
     pub look_at: Vec<RunbookEntry>,
 }
-
-/// The former name of [`SloTarget`].
-#[deprecated(note = "renamed to `SloTarget`")]
-pub type Objective = SloTarget;
 
 /// A service level indicator: the quantity that a target measures.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -96,6 +90,33 @@ pub enum Indicator {
     /// The share of acknowledged writes that are lost, from 0 to 1. A loss counts in the window in which it happens,
     /// even if the write was acknowledged before that window.
     LostWrites,
+    /// The share of requests that fail, from 0 to 1. A file states this target in a [`RequestSlo`], not in an [`Slo`].
+    #[serde(skip_deserializing)]
+    FailedRequests,
+    /// A quantile of the time that reads take, in milliseconds. A read that has timed out exceeds every limit. A file
+    /// states this target in a [`RequestSlo`] too.
+    #[serde(skip_deserializing)]
+    ReadLatency {
+        /// Which quantile, above 0 and below 1.
+        quantile: f64,
+    },
+}
+
+impl Indicator {
+    /// Returns the quantile of an indicator that is a time, or `None` for a share.
+    pub const fn quantile(self) -> Option<f64> {
+        match self {
+            Self::StalenessAge { quantile }
+            | Self::Convergence { quantile }
+            | Self::ReadLatency { quantile } => Some(quantile),
+            Self::StaleReadRate | Self::LostWrites | Self::FailedRequests => None,
+        }
+    }
+
+    /// Whether it measures the failures or the latency of requests, and not staleness.
+    pub const fn is_about_requests(self) -> bool {
+        matches!(self, Self::FailedRequests | Self::ReadLatency { .. })
+    }
 }
 
 /// The condition of an alert.
@@ -175,27 +196,23 @@ pub enum Severity {
 }
 
 /// The status of a run against an SLO.
-#[derive(Clone, Debug, PartialEq)]
-pub struct SloStatusOf<I> {
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct SloStatus {
     /// The length of the sliding window in milliseconds, after compression.
     pub window_ms: f64,
     /// The factor by which all durations were divided.
     pub compression: f64,
     /// The status of each target, in the order of the SLO.
-    pub objectives: Vec<TargetStatusOf<I>>,
+    pub objectives: Vec<TargetStatus>,
     /// The active alerts, followed by the most recently ended alerts. There are at most 100.
-    pub alerts: Vec<AlertOf<I>>,
+    pub alerts: Vec<Alert>,
 }
-
-/// The former name of [`SloStatus`].
-#[deprecated(note = "renamed to `SloStatus`")]
-pub type Board = SloStatus;
 
 /// The status of one SLO target.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct TargetStatusOf<I> {
+pub struct TargetStatus {
     /// The target and its alert rules.
-    pub objective: SloTargetOf<I>,
+    pub objective: SloTarget,
     /// The indicator over the whole window, or `None` if nothing was measured. For convergence, the value is also
     /// `None` while it is too early to tell: every write was acknowledged within the last second and is still on its
     /// way to a replica.
@@ -216,13 +233,9 @@ pub struct TargetStatusOf<I> {
     pub unjudged: u64,
 }
 
-/// The former name of [`TargetStatus`].
-#[deprecated(note = "renamed to `TargetStatus`")]
-pub type ObjectiveStatus = TargetStatus;
-
 /// An alert: a rule that is or was broken.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct AlertOf<I> {
+pub struct Alert {
     /// The index of the alert's target in [`Slo::objectives`].
     pub objective: usize,
     /// The severity of the rule that raised the alert.
@@ -240,14 +253,14 @@ pub struct AlertOf<I> {
     pub worst: f64,
     /// The measurements that explain why the alert ended, or `None` while it lasts.
     #[serde(skip)]
-    pub ended_by: Option<AlertEndOf<I>>,
+    pub ended_by: Option<AlertEnd>,
 }
 
 /// The measurements at the moment when an alert ended, which explain why its rule was no longer broken.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct AlertEndOf<I> {
+pub struct AlertEnd {
     /// The indicator of the rule.
-    pub indicator: I,
+    pub indicator: Indicator,
     /// The rule that is no longer broken.
     pub rule: AlertRule,
     /// The value of the indicator, or `None` if nothing was measured.
@@ -260,19 +273,15 @@ pub struct AlertEndOf<I> {
     pub compression: f64,
 }
 
-/// A target for an [`Indicator`] of staleness.
-pub type SloTarget = SloTargetOf<Indicator>;
-/// The status of the targets for staleness.
-pub type SloStatus = SloStatusOf<Indicator>;
-/// The status of one target for staleness.
-pub type TargetStatus = TargetStatusOf<Indicator>;
-/// An alert about staleness.
-pub type Alert = AlertOf<Indicator>;
-/// The reason why an alert about staleness has ended.
-pub type AlertEnd = AlertEndOf<Indicator>;
-
-impl<I> Default for SloStatusOf<I> {
-    fn default() -> Self {
-        Self { window_ms: 0.0, compression: 0.0, objectives: Vec::new(), alerts: Vec::new() }
+impl SloStatus {
+    /// Adds the targets of another status over the same window. The alerts stay sorted by their ends, the latest first.
+    pub fn append(&mut self, other: Self) {
+        for alert in other.alerts {
+            let end_ms = |alert: &Alert| alert.until_ms.unwrap_or(f64::INFINITY);
+            let place = self.alerts.partition_point(|earlier| end_ms(earlier) >= end_ms(&alert));
+            let objective = self.objectives.len() + alert.objective;
+            self.alerts.insert(place, Alert { objective, ..alert });
+        }
+        self.objectives.extend(other.objectives);
     }
 }

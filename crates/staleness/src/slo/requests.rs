@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::RunbookEntry::{Load, Network, NodesDown, Partitions, RepairThrottle, StuckReplica};
 use super::{
-    AlertRule, Lasting, PendingWrites, Sli, Slo, SloStatusOf, SloTargetOf, SloWatch, TargetCounts,
-    Timescale,
+    AlertRule, Indicator, Lasting, PendingWrites, Slo, SloStatus, SloTarget, SloWatch,
+    TargetCounts, Timescale,
 };
 use crate::OperationKind;
 use crate::sli::Bins;
@@ -63,17 +63,17 @@ pub struct RequestWatch {
 impl RequestWatch {
     /// Begins to watch `targets` at time zero, over the window of `slo`.
     pub fn new(targets: RequestSlo, slo: &Slo, compression: f64) -> Self {
-        let target = |indicator, limit: f64, warning_share: f64, look_at: [_; 4]| SloTargetOf {
+        let target = |indicator, limit: f64, warning_share: f64, look_at: [_; 4]| SloTarget {
             indicator,
             target: limit,
             warning: AlertRule { above: warning_share * limit, lasting: Lasting::AtOnce },
             page: AlertRule { above: limit, lasting: Lasting::AtOnce },
             look_at: look_at.into(),
         };
-        let latency = Sli::ReadLatency { quantile: targets.quick_reads };
+        let latency = Indicator::ReadLatency { quantile: targets.quick_reads };
         let targets = vec![
             target(
-                Sli::FailedRequests,
+                Indicator::FailedRequests,
                 targets.allowed_failures(),
                 FAILURE_WARNING,
                 [NodesDown, Partitions, StuckReplica, Load],
@@ -119,7 +119,7 @@ impl RequestWatch {
     }
 
     /// Returns the status of the two targets.
-    pub fn status(&self, timescale: Timescale) -> SloStatusOf<Sli> {
+    pub fn status(&self, timescale: Timescale) -> SloStatus {
         match timescale {
             Timescale::Full => self.full.slo_status(&self.counts),
             Timescale::Compressed => self.compressed.slo_status(&self.counts),
@@ -128,7 +128,7 @@ impl RequestWatch {
 }
 
 impl RequestEnd {
-    /// Whether it counts towards [`Sli::ReadLatency`]. A read that was refused at once says nothing about speed.
+    /// Whether it counts towards [`Indicator::ReadLatency`]. A read that was refused at once says nothing about speed.
     pub fn has_read_latency(self) -> bool {
         self.kind == OperationKind::Read && (!self.has_failed || self.has_timed_out)
     }

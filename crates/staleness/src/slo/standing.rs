@@ -1,6 +1,6 @@
 //! The status of an SLO: its state, and the details that the state alone would hide.
 
-use super::{Indicator, Severity, Sli, TargetStatus, TargetStatusOf};
+use super::{Indicator, Severity, TargetStatus};
 
 /// The share of the error budget below which none counts as left: a whole percentage would show zero.
 const NO_BUDGET: f64 = 0.01;
@@ -32,21 +32,19 @@ pub const READS_FOR_A_RATE: u64 = 100;
 impl Indicator {
     /// Returns the minimum number of events that a window needs before it is evaluated.
     pub const fn events_min(self) -> u64 {
-        if matches!(self, Self::StaleReadRate) { READS_FOR_A_RATE } else { 0 }
+        match self {
+            Self::StaleReadRate | Self::FailedRequests | Self::ReadLatency { .. } => {
+                READS_FOR_A_RATE
+            }
+            Self::StalenessAge { .. } | Self::Convergence { .. } | Self::LostWrites => 0,
+        }
     }
 }
 
 impl TargetStatus {
-    /// Whether the indicator is the stale read rate, and there are too few reads to evaluate it.
-    pub const fn has_few_reads(&self) -> bool {
-        self.events < self.objective.indicator.events_min()
-    }
-}
-
-impl<I: Copy + Into<Sli>> TargetStatusOf<I> {
     /// Whether the window has too few events for its value to say much.
-    pub fn has_few_events(&self) -> bool {
-        self.events < self.objective.indicator.into().events_min()
+    pub const fn has_few_events(&self) -> bool {
+        self.events < self.objective.indicator.events_min()
     }
 
     /// Returns the standing of the target.

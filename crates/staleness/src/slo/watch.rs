@@ -14,8 +14,7 @@ use std::sync::Arc;
 use super::alerts::{Alerts, RuleReading};
 use super::meter::{PendingWrites, RULE_COUNT, SpanMeasurements, TargetCounts, TargetMeter};
 use super::{
-    AlertEndOf, Lasting, RequestEnd, Severity, Sli, Slo, SloStatusOf, SloTargetOf, TargetStatusOf,
-    WindowParts,
+    AlertEnd, Lasting, RequestEnd, Severity, Slo, SloStatus, SloTarget, TargetStatus, WindowParts,
 };
 use crate::finding::Finding;
 use crate::sli::Bins;
@@ -94,7 +93,7 @@ impl PartMeasurements {
 /// The state of one SLO target over the course of the run.
 #[derive(Clone, Debug)]
 struct TargetTracker {
-    slo_target: SloTargetOf<Sli>,
+    slo_target: SloTarget,
     meter: TargetMeter,
     /// For each part of the window, whether the indicator exceeded each rule's limit.
     above_by_part: VecDeque<[bool; RULE_COUNT]>,
@@ -116,12 +115,10 @@ impl SloWatch {
     /// Creates a watch that begins at time zero. The SLO's window and the durations of its rules are divided by
     /// `compression`, so that a short run can exercise an SLO that is meant for hours.
     pub(crate) fn new(slo: &Slo, compression: f64) -> Self {
-        let targets: Vec<_> =
-            slo.objectives.iter().map(|target| target.clone().map(Sli::Staleness)).collect();
-        Self::of_targets(&targets, slo.parts(compression))
+        Self::of_targets(&slo.objectives, slo.parts(compression))
     }
 
-    pub(super) fn of_targets(targets: &[SloTargetOf<Sli>], part_layout: WindowParts) -> Self {
+    pub(super) fn of_targets(targets: &[SloTarget], part_layout: WindowParts) -> Self {
         let target_count = targets.len();
         Self {
             part_layout,
@@ -241,14 +238,14 @@ impl SloWatch {
 
     /// Returns the status of the run as of the latest closed part. `current_second` has the counts that the caller has
     /// not passed to `add` yet.
-    pub(crate) fn slo_status(&self, current_second: &[TargetCounts]) -> SloStatusOf<Sli> {
+    pub(crate) fn slo_status(&self, current_second: &[TargetCounts]) -> SloStatus {
         let open_events_by_target = self
             .open_part
             .counts
             .iter()
             .zip(current_second)
             .map(|(open_counts, current_counts)| open_counts.events + current_counts.events);
-        SloStatusOf {
+        SloStatus {
             window_ms: self.part_layout.ms(self.part_layout.count),
             compression: self.part_layout.compression,
             objectives: self
@@ -263,7 +260,7 @@ impl SloWatch {
 }
 
 impl TargetTracker {
-    fn new(slo_target: &SloTargetOf<Sli>) -> Self {
+    fn new(slo_target: &SloTarget) -> Self {
         Self {
             slo_target: slo_target.clone(),
             meter: TargetMeter::new(slo_target),
@@ -329,7 +326,7 @@ impl TargetTracker {
             if is_broken {
                 alerts.begin_or_continue(reading);
             } else {
-                let end = AlertEndOf {
+                let end = AlertEnd {
                     indicator: self.meter.indicator,
                     rule,
                     value: reading.value,
@@ -363,11 +360,11 @@ impl TargetTracker {
     }
 
     /// Returns the target's status. `open_event_count` is the number of events that are not in a closed part yet.
-    fn status(&self, open_event_count: u64) -> TargetStatusOf<Sli> {
+    fn status(&self, open_event_count: u64) -> TargetStatus {
         // An event is bad if it exceeds the target value, whose count comes first in `over_limit`.
         let TargetCounts { events, over_limit: [bad, ..] } = self.counts;
         let allowed_bad = self.meter.error_budget() * events as f64;
-        TargetStatusOf {
+        TargetStatus {
             objective: self.slo_target.clone(),
             value: self.value,
             state: self.severity,

@@ -60,6 +60,9 @@ impl Span {
                 values.extend(ages);
                 values
             }
+            Indicator::FailedRequests | Indicator::ReadLatency { .. } => {
+                unreachable!("an `Slo` has no such target")
+            }
         };
         Self { indicator, values_us, latest }
     }
@@ -68,16 +71,12 @@ impl Span {
         if self.values_us.len() == self.latest {
             return None;
         }
-        match self.indicator {
-            Indicator::StalenessAge { quantile: share }
-            | Indicator::Convergence { quantile: share } => {
-                quantile(&self.values_us, (share * 1_000.0).round() as u64).map(ms)
-            }
-            Indicator::StaleReadRate | Indicator::LostWrites => {
-                let stale: u64 = self.values_us.iter().sum();
-                let reads = self.values_us.len();
-                (reads > 0).then(|| stale as f64 / reads as f64)
-            }
+        if let Some(share) = self.indicator.quantile() {
+            quantile(&self.values_us, (share * 1_000.0).round() as u64).map(ms)
+        } else {
+            let stale: u64 = self.values_us.iter().sum();
+            let reads = self.values_us.len();
+            (reads > 0).then(|| stale as f64 / reads as f64)
         }
     }
 
@@ -169,12 +168,10 @@ impl Naive {
             standing.value = window.value();
             standing.events = window.values_us.len() as u64;
             standing.bad = window.bad(slo_target.target);
-            let allowed = match slo_target.indicator {
-                Indicator::StaleReadRate | Indicator::LostWrites => slo_target.target,
-                Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
-                    1.0 - quantile
-                }
-            };
+            let allowed = slo_target
+                .indicator
+                .quantile()
+                .map_or(slo_target.target, |quantile| 1.0 - quantile);
             let events = standing.events as f64;
             let left = 1.0 - standing.bad as f64 / (allowed * events);
             standing.budget_left = (standing.events > 0).then_some(left);

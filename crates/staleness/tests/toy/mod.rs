@@ -92,7 +92,7 @@ impl StoreModel for Toy {
         a.0.keys().eq(b.0.keys())
     }
 
-    fn replicas(ring: &Ring, key: &u8) -> SmallVec<[u8; 4]> {
+    fn replicas(ring: &Ring, key: &u8) -> SmallVec<u8, 4> {
         let from = usize::from(*key) % ring.nodes.len();
         ring.nodes.iter().cycle().skip(from).take(ring.n).copied().collect()
     }

@@ -297,7 +297,7 @@ impl Node {
         let (needed, extra_targets) = if settings.quorum.register {
             // Replicas that have not answered or were not asked may lack the result, so it is sent
             // to them as well.
-            let mut extra_targets = PreferenceList::from_slice(tally.waiting());
+            let mut extra_targets = PreferenceList::from(tally.waiting());
             extra_targets.extend(std::mem::take(spare));
             if config.levels.read.is_some_and(Level::is_local) {
                 // A read at a local consistency level did not ask the replicas of other data centres. The write-back

@@ -14,9 +14,9 @@ use crate::{NodeId, PreferenceList, Response, read_repair};
 #[derive(Clone, Debug, Default)]
 pub(super) struct GetCore {
     merged: Siblings,
-    replica_versions: SmallVec<[(NodeId, Siblings); 3]>,
+    replica_versions: SmallVec<(NodeId, Siblings), 3>,
     /// Digests that have not been compared with the versions yet.
-    digests: SmallVec<[(NodeId, u64); 2]>,
+    digests: SmallVec<(NodeId, u64), 2>,
     /// The first other node that answered.
     first: Option<NodeId>,
     /// The write-back, if the reply waits until enough replicas hold the result. Boxed, because most

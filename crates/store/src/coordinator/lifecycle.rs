@@ -94,7 +94,7 @@ impl Node {
             request: operation.request,
             operation: kind,
             key: operation.key.clone(),
-            asked: PreferenceList::from_slice(asked),
+            asked: asked.clone(),
             needed: operation.tally.needed(),
             dot,
             // A quorum in the request's options overrides the consistency level.

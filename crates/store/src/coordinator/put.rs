@@ -235,8 +235,8 @@ impl Node {
             self.cluster_view.extra_write_recipients(key.position(), &primaries, n);
         let mut needed = self.needed_answers(Operation::Put, options);
         let mut recipients = Recipients { asked: PreferenceList::new(), fallbacks: Vec::new() };
-        let mut used_nodes = PreferenceList::from_slice(&primaries);
-        used_nodes.extend_from_slice(&extra_recipients);
+        let mut used_nodes = PreferenceList::from(&primaries[..]);
+        used_nodes.extend(&extra_recipients);
         // A strict quorum sends the write even to a primary that is believed to be down, and a sloppy quorum does not.
         // Such a primary gets a fallback if the quorum is sloppy or hints are on.
         for &primary in &primaries {

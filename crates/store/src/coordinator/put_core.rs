@@ -26,7 +26,7 @@ pub(super) struct PutCore {
     /// siblings.
     pub(super) siblings: Siblings,
     /// The replicas for which another node keeps the write as a hint.
-    pub(super) hinted: SmallVec<[NodeId; 2]>,
+    pub(super) hinted: SmallVec<NodeId, 2>,
     /// Whether hinted handoff was on when the write was sent. The write then gets its hints even if it is off by the timeout.
     pub(super) is_owed_hints: bool,
 }

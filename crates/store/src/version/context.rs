@@ -108,7 +108,7 @@ impl Context {
 
     /// Iterates over the actors that the context names, each once, sorted.
     pub fn actors(&self) -> impl Iterator<Item = Actor> {
-        let mut actors: SmallVec<[Actor; 8]> = self.vector.iter().map(|(actor, _)| actor).collect();
+        let mut actors: SmallVec<Actor, 8> = self.vector.iter().map(|(actor, _)| actor).collect();
         actors.extend(self.runs_beyond().iter().map(|run| run.actor));
         sort_few(&mut actors);
         actors.dedup();

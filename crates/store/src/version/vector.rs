@@ -19,7 +19,7 @@ use super::{Actor, Dot};
 #[derive(Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct VersionVector {
-    entries: SmallVec<[(Actor, u64); 3]>,
+    entries: SmallVec<(Actor, u64), 3>,
 }
 
 /// The maximum number of entries for which a linear scan is faster than a binary search.
@@ -27,8 +27,8 @@ const LINEAR_SCAN_MAX: usize = 8;
 
 impl Clone for VersionVector {
     fn clone(&self) -> Self {
-        // Much quicker than cloning the entries one by one.
-        Self { entries: SmallVec::from_slice(&self.entries) }
+        // Unlike `SmallVec::clone`, this checks the capacity without calling `reserve`.
+        Self { entries: SmallVec::from(&self.entries[..]) }
     }
 }
 

@@ -10,7 +10,7 @@ use ringside_lab::fault_history::{FaultSpan, faults_since, partitions_since};
 use ringside_lab::format::describe_levels;
 use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
 use ringside_lab::guarantees::InvariantStatus;
-use ringside_lab::slo::{Sli, SloStatusOf};
+use ringside_lab::slo::SloStatus;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::views::ring::ranges::{KeyPoint, key_sample};
 use ringside_lab::views::ring::{AnswerFrame, Caption, RingFrame, without_key};
@@ -116,7 +116,7 @@ pub struct Snapshot {
     /// The last lines of the event log, oldest first.
     pub log: Rc<Vec<LogLine>>,
     /// The SLOs and their states.
-    pub slo_status: Rc<SloStatusOf<Sli>>,
+    pub slo_status: Rc<SloStatus>,
     /// The checkers' verdict on the selected key.
     pub verdict: KeyVerdict,
     /// The node whose panel is open.

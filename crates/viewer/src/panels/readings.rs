@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use ringside_lab::frame::LogLine;
 use ringside_lab::guarantees::invariants;
-use ringside_lab::slo::{Sli, SloStatusOf};
+use ringside_lab::slo::SloStatus;
 use ringside_lab::verdict::Verdict;
 use ringside_lab::{Instant, Lab};
 
@@ -69,7 +69,7 @@ impl KeyVerdict {
 /// The feature that adds the readings to each snapshot.
 #[derive(Debug, Default)]
 pub struct Readings {
-    slo_status: Rc<SloStatusOf<Sli>>,
+    slo_status: Rc<SloStatus>,
     last_check: Option<VerdictCheck>,
     /// The real time at which the last seek ended, in milliseconds.
     seek_ended_ms: Option<f64>,

@@ -6,7 +6,7 @@ use ringside_lab::format::{
     describe_alert_end, describe_runbook_entry, indicator_value, severity_name,
 };
 use ringside_lab::frame::Frame;
-use ringside_lab::slo::{AlertOf, Lasting, RunbookEntry, Severity, Sli, TargetStatusOf};
+use ringside_lab::slo::{Alert, Lasting, RunbookEntry, Severity, TargetStatus};
 use ringside_lab::views::staleness::runbook::Runbook;
 use ringside_language::text;
 use ringside_viewer::Snapshot;
@@ -31,12 +31,12 @@ const ENDED: usize = 5;
 #[component]
 pub(super) fn Alerts(props: &AlertsProps) -> Html {
     let Snapshot { slo_status, staleness_readings: readings, frame, .. } = &*props.snapshot;
-    let status = |alert: &AlertOf<Sli>| slo_status.objectives.get(alert.objective);
-    let (lasting, ended): (Vec<&AlertOf<Sli>>, Vec<&AlertOf<Sli>>) =
+    let status = |alert: &Alert| slo_status.objectives.get(alert.objective);
+    let (lasting, ended): (Vec<&Alert>, Vec<&Alert>) =
         slo_status.alerts.iter().partition(|alert| alert.until_ms.is_none());
     let runbook = readings.details.as_ref().map(|details| &details.runbook);
     // If both a paging alert and a warning fire for the same SLO, one card is enough.
-    let is_worst = |alert: &AlertOf<Sli>| {
+    let is_worst = |alert: &Alert| {
         let same = lasting.iter().filter(|other| other.objective == alert.objective);
         same.map(|other| other.severity).max() == Some(alert.severity)
     };
@@ -72,12 +72,7 @@ pub(super) fn Alerts(props: &AlertsProps) -> Html {
 }
 
 /// Renders an alert in force: its value, its duration, and what to look at.
-fn in_force(
-    alert: &AlertOf<Sli>,
-    status: &TargetStatusOf<Sli>,
-    frame: &Frame,
-    look_at: Html,
-) -> Html {
+fn in_force(alert: &Alert, status: &TargetStatus, frame: &Frame, look_at: Html) -> Html {
     let indicator = status.objective.indicator;
     let lasts_ms = (frame.now.as_ms() - alert.since_ms).max(0.0);
     let rule = if alert.severity == Severity::Page {
@@ -111,7 +106,7 @@ fn in_force(
 }
 
 /// Renders the runbook of an SLO, with the current figures in each entry.
-fn runbook_list(status: &TargetStatusOf<Sli>, runbook: &Runbook) -> Html {
+fn runbook_list(status: &TargetStatus, runbook: &Runbook) -> Html {
     let lines = status.objective.look_at.iter().map(|entry| runbook_line(runbook, *entry));
     fold(text!("What to check"), html! { <ul class="runbook">{ for lines }</ul> })
 }
@@ -126,7 +121,7 @@ fn runbook_line(runbook: &Runbook, entry: RunbookEntry) -> Html {
 }
 
 /// Renders an alert that has ended, and the reason why it ended.
-fn over(alert: &AlertOf<Sli>, status: &TargetStatusOf<Sli>) -> Html {
+fn over(alert: &Alert, status: &TargetStatus) -> Html {
     let indicator = status.objective.indicator;
     let until_ms = alert.until_ms.unwrap_or(alert.since_ms);
     let by = alert
@@ -151,7 +146,7 @@ fn over(alert: &AlertOf<Sli>, status: &TargetStatusOf<Sli>) -> Html {
     }
 }
 
-fn key(alert: &AlertOf<Sli>) -> String {
+fn key(alert: &Alert) -> String {
     format!("{}-{}-{}", alert.objective, severity_name(alert.severity), alert.since_ms)
 }
 

@@ -1,9 +1,7 @@
 //! The runbook: the alerts, the rules that raise them, and the switch for the window that their rules use.
 
 use ringside_lab::format::{indicator_value, severity_name};
-use ringside_lab::slo::{
-    AlertRule, Lasting, Severity, Sli, SloTargetOf, TargetStatusOf, Timescale,
-};
+use ringside_lab::slo::{AlertRule, Lasting, Severity, SloTarget, TargetStatus, Timescale};
 use ringside_language::text;
 use ringside_viewer::format::configured_duration_ms;
 use ringside_viewer::state::speed::Speed;
@@ -33,7 +31,7 @@ pub(super) fn runbook(runtime: &Runtime, model: &ViewModel) -> Html {
             <Switch label={text!("Compressed window")} on={compressed} described_by="window-words" {on_switch} />
         </p>
     };
-    let row = |status: &TargetStatusOf<Sli>| {
+    let row = |status: &TargetStatus| {
         let slo = &status.objective;
         let [warning, page] =
             [slo.warning, slo.page].map(|rule| describe_rule(slo, rule, slo_status.compression));
@@ -79,7 +77,7 @@ fn describe_window(window_ms: f64, compression: f64, speed: Option<Speed>) -> St
 }
 
 /// Describes when a rule is broken, with its durations on the timescale in force.
-fn describe_rule(slo_target: &SloTargetOf<Sli>, rule: AlertRule, compression: f64) -> String {
+fn describe_rule(slo_target: &SloTarget, rule: AlertRule, compression: f64) -> String {
     let limit = indicator_value(slo_target.indicator, rule.above);
     let lasting = |ms: f64| configured_duration_ms(ms / compression.max(1.0));
     match rule.lasting {

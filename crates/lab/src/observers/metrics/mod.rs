@@ -283,7 +283,7 @@ impl MetricsObserver {
         if std::mem::replace(&mut self.seen_alert_change_count, change_count) == change_count {
             return Vec::new();
         }
-        let alerts = self.monitor.sli_status(Timescale::Compressed).alerts;
+        let alerts = self.monitor.slo_status(Timescale::Compressed).alerts;
         let times = alerts.iter().flat_map(|alert| [Some(alert.since_ms), alert.until_ms]);
         let times = times.flatten().map(|ms| Instant::from_us((ms * 1e3).round() as u64));
         let new_times: SortedSet<Instant> = times.filter(|at| *at > self.last_alert_time).collect();

@@ -143,7 +143,7 @@ impl StoreModel for RingsideStore {
         version_set.versions.clock().iter().map(update_id).collect()
     }
 
-    fn replicas(ring: &Replicas, key: &Key) -> SmallVec<[NodeId; 4]> {
+    fn replicas(ring: &Replicas, key: &Key) -> SmallVec<NodeId, 4> {
         ring.ring.preference_list(key.position(), ring.n).iter().copied().collect()
     }
 }

@@ -1,6 +1,6 @@
 //! Whether the harm behind an alert goes on. An alert looks back over a window, and so outlasts its cause.
 
-use ringside_staleness::slo::{Indicator, Sli, TargetStatusOf};
+use ringside_staleness::slo::{Indicator, TargetStatus};
 use ringside_store::Instant;
 
 use super::nodes::read_latency_ms;
@@ -33,17 +33,17 @@ impl Limits {
 }
 
 /// Returns for how many seconds an SLO has seen no harm, or `None` while its harm goes on. A lost write stays lost.
-pub fn calm_seconds(lab: &Lab, slo: &TargetStatusOf<Sli>) -> Option<u64> {
+pub fn calm_seconds(lab: &Lab, slo: &TargetStatus) -> Option<u64> {
     let calm = lab.now().since(last_harm(lab, slo)?).as_us() / SECOND_US;
     (calm >= LEAST_CALM_SECONDS).then_some(calm)
 }
 
 /// Returns the time at which an SLO last saw harm, or `None` if that cannot be dated.
-pub fn last_harm(lab: &Lab, slo: &TargetStatusOf<Sli>) -> Option<Instant> {
+pub fn last_harm(lab: &Lab, slo: &TargetStatus) -> Option<Instant> {
     Some(match slo.objective.indicator {
-        Sli::FailedRequests => lab.observers.phases.last_failure,
-        Sli::Staleness(Indicator::StaleReadRate) => lab.observers.phases.last_stale_read,
-        Sli::Staleness(Indicator::LostWrites) => return None,
+        Indicator::FailedRequests => lab.observers.phases.last_failure,
+        Indicator::StaleReadRate => lab.observers.phases.last_stale_read,
+        Indicator::LostWrites => return None,
         indicator => {
             let seconds = lab.recent_seconds();
             let limit = Some(slo.objective.warning.above);
@@ -55,18 +55,18 @@ pub fn last_harm(lab: &Lab, slo: &TargetStatusOf<Sli>) -> Option<Instant> {
 }
 
 /// Measures an indicator in one second of the last minute.
-pub fn indicator_in(lab: &Lab, indicator: Sli, second: &Window) -> Option<f64> {
+pub fn indicator_in(lab: &Lab, indicator: Indicator, second: &Window) -> Option<f64> {
     let share = |part: u64, whole: u64| (whole > 0).then(|| part as f64 / whole as f64);
     match indicator {
-        Sli::Staleness(Indicator::StaleReadRate) => share(second.stale, second.reads),
-        Sli::Staleness(Indicator::StalenessAge { quantile }) => staleness_age(second, quantile),
+        Indicator::StaleReadRate => share(second.stale, second.reads),
+        Indicator::StalenessAge { quantile } => staleness_age(second, quantile),
         // A percentile of the writes that have converged would hide those that wait behind a partition.
-        Sli::Staleness(Indicator::Convergence { .. }) => {
-            Some(second.oldest_pending_ms.unwrap_or(0.0))
+        Indicator::Convergence { .. } => Some(second.oldest_pending_ms.unwrap_or(0.0)),
+        Indicator::LostWrites => None,
+        Indicator::FailedRequests => {
+            share(second.failed, second.reads + second.writes + second.failed)
         }
-        Sli::Staleness(Indicator::LostWrites) => None,
-        Sli::FailedRequests => share(second.failed, second.reads + second.writes + second.failed),
-        Sli::ReadLatency { quantile } => {
+        Indicator::ReadLatency { quantile } => {
             read_latency_ms(lab, (second.from_ms / 1e3) as u64, quantile)
         }
     }

@@ -36,7 +36,7 @@ pub use ringside_staleness::{
 pub use state::State;
 
 use ringside_sim::{EntryKind, Intervention};
-use ringside_staleness::slo::{Sli, SloStatus, SloStatusOf, Timescale};
+use ringside_staleness::slo::{SloStatus, Timescale};
 use ringside_store::{Instant, NodeId};
 
 use crate::lab::Lab;
@@ -97,20 +97,20 @@ impl Lab {
     }
 
     /// Returns the status of all SLOs: those for staleness, and then those for requests.
-    pub fn slos(&self, timescale: Timescale) -> SloStatusOf<Sli> {
-        let mut status = self.checker.metrics.monitor.sli_status(timescale);
+    pub fn slos(&self, timescale: Timescale) -> SloStatus {
+        let mut status = self.checker.metrics.monitor.slo_status(timescale);
         status.append(self.request_slos(timescale));
         status
     }
 
     /// Like [`Self::slos`], over the full window if the run is that long, and otherwise over the compressed one.
-    pub fn slos_for_run(&self) -> SloStatusOf<Sli> {
+    pub fn slos_for_run(&self) -> SloStatus {
         let full = self.slos(Timescale::Full);
         if self.now().as_ms() < full.window_ms { self.slos(Timescale::Compressed) } else { full }
     }
 
     /// Returns the status of the SLOs for failures and latency.
-    pub fn request_slos(&self, timescale: Timescale) -> SloStatusOf<Sli> {
+    pub fn request_slos(&self, timescale: Timescale) -> SloStatus {
         self.checker.metrics.request_watch.status(timescale)
     }
 

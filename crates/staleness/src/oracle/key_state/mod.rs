@@ -42,7 +42,7 @@ pub(super) struct KeyState<S: StoreModel> {
     /// The acknowledged writes, numbered from 1 in the order of their acknowledgement.
     pub(super) history: WriteHistory<S>,
     /// The intended replicas in ring order, followed by all other nodes that hold versions of the key.
-    holders: SmallVec<[Holder<S>; 4]>,
+    holders: SmallVec<Holder<S>, 4>,
     /// The number of intended replicas.
     n: usize,
     /// The versions that nodes keep as hints.
@@ -53,7 +53,7 @@ pub(super) struct KeyState<S: StoreModel> {
     /// Detects writes that were replaced by a writer who had not seen them.
     pub(super) overwrites: Overwrites<S>,
     /// The pending writes, in causal chains. One empty chain is kept for reuse.
-    pub(super) chains: SmallVec<[WriteChain<S>; 1]>,
+    pub(super) chains: SmallVec<WriteChain<S>, 1>,
     /// Whether a write was lost because the disks that held it were wiped, and no write has replaced it since.
     pub(super) has_unrecovered_loss: bool,
     /// A delete that was wiped with its last disk, until all replicas have it again.

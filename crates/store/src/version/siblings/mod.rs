@@ -32,7 +32,7 @@ const SMALL_SET_MAX: usize = 4;
 #[derive(Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
 pub struct Siblings {
-    versions: SmallVec<[Arc<Version>; 1]>,
+    versions: SmallVec<Arc<Version>, 1>,
 }
 
 impl Clone for Siblings {
@@ -54,7 +54,7 @@ impl Siblings {
 
     /// Creates the set of one version.
     pub fn of(version: Arc<Version>) -> Self {
-        Self { versions: SmallVec::from_buf([version]) }
+        Self { versions: SmallVec::inline([version]) }
     }
 
     /// Merges `other` into this set. A version of `other` is added unless this set already has it or has a version that

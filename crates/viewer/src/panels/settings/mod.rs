@@ -17,7 +17,7 @@ use ringside_lab::format::{
     capitalised, configured_duration_ms, duration, indicator_name, joined, percent,
 };
 use ringside_lab::present::{coordinators_under_traffic, present_scenario};
-use ringside_lab::slo::{Indicator, Sli};
+use ringside_lab::slo::Indicator;
 use ringside_lab::{Command, Scenario};
 use ringside_language::text;
 
@@ -209,7 +209,7 @@ impl Feature for Settings {
 
 fn slo_group(scenario: &Scenario) -> Group<'_> {
     let limits = scenario.slo_limits();
-    let field = |(index, &(indicator, limit)): (usize, &(Sli, f64))| {
+    let field = |(index, &(indicator, limit)): (usize, &(Indicator, f64))| {
         let label = capitalised(&indicator_name(indicator));
         if indicator.quantile().is_some() {
             Field::typed(Control::Slo(index), &label, configured_duration_ms(limit), move |text| {
@@ -222,10 +222,8 @@ fn slo_group(scenario: &Scenario) -> Group<'_> {
         }
     };
     let shares = limits.iter().filter_map(|(indicator, limit)| match indicator {
-        Sli::Staleness(Indicator::StaleReadRate) => {
-            Some(text!("{share} stale", share = percent(*limit)))
-        }
-        Sli::FailedRequests => Some(text!("{share} failed", share = percent(*limit))),
+        Indicator::StaleReadRate => Some(text!("{share} stale", share = percent(*limit))),
+        Indicator::FailedRequests => Some(text!("{share} failed", share = percent(*limit))),
         _ => None,
     });
     Group {

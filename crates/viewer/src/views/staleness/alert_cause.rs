@@ -5,7 +5,7 @@ use ringside_lab::faults::{ActiveFaults, Fault, Impact};
 use ringside_lab::format::{configured_duration, first_few};
 use ringside_lab::guarantees::{Strength, read_guarantee};
 use ringside_lab::settings::{Ask, Order};
-use ringside_lab::slo::{Indicator, Sli, TargetStatusOf};
+use ringside_lab::slo::{Indicator, TargetStatus};
 use ringside_lab::views::staleness::{ClusterChange, State, last_harm, lasting_state};
 use ringside_lab::{Duration, Instant, Lab, Levels, NodeId};
 use ringside_language::{count, text};
@@ -24,7 +24,7 @@ pub(super) enum Blame {
 }
 
 /// Names the faults that held when an SLO last saw harm, and that can cause it. Of several kinds, a partition wins.
-pub(super) fn blame_faults(lab: &Lab, slo: &TargetStatusOf<Sli>) -> Option<Blame> {
+pub(super) fn blame_faults(lab: &Lab, slo: &TargetStatus) -> Option<Blame> {
     let indicator = slo.objective.indicator;
     let harmed_at = last_harm(lab, slo).unwrap_or(lab.now());
     // A request that began under a fault can end a timeout later, and some figures count whole seconds.
@@ -52,9 +52,10 @@ pub(super) fn blame_faults(lab: &Lab, slo: &TargetStatusOf<Sli>) -> Option<Blame
     }
     causes.retain(holds);
     if causes.iter().any(|cause| cause.state == State::Partition) {
-        let sentence = match indicator {
-            Sli::Staleness(_) => text!("Writes cannot reach the replicas beyond the partition."),
-            _ => text!("The partition keeps some clients from a quorum."),
+        let sentence = if indicator.is_about_requests() {
+            text!("The partition keeps some clients from a quorum.")
+        } else {
+            text!("Writes cannot reach the replicas beyond the partition.")
         };
         return Some(Blame::Holds(sentence.to_owned(), Offer::Heal));
     }
@@ -83,20 +84,20 @@ fn describe_ended(lab: &Lab, causes: &[ClusterChange], at: Instant) -> String {
     }
 }
 
-fn can_cause(lab: &Lab, faults: &ActiveFaults, fault: Fault, indicator: Sli) -> bool {
+fn can_cause(lab: &Lab, faults: &ActiveFaults, fault: Fault, indicator: Indicator) -> bool {
     let cluster = lab.cluster();
     let quorum = cluster.quorum();
     let has_levels = cluster.levels() != Levels::default();
     let is_sloppy = cluster.settings().uses_fallbacks();
     let spare_replicas = usize::from(quorum.n() - quorum.r().max(quorum.w()));
     match (indicator, fault.impact()) {
-        (Sli::Staleness(Indicator::LostWrites), impact) => {
+        (Indicator::LostWrites, impact) => {
             impact == Impact::Misdates && cluster.settings().order() == Order::LastWriteWins
         }
         (_, Impact::Misdates) => false,
         // Clients avoid a node that is down, so it fails requests only by the votes that they lack. A read that
         // asks only R replicas has no spare vote, and a lost message uses one up.
-        (Sli::FailedRequests, _) if matches!(fault, Fault::Down(_)) => {
+        (Indicator::FailedRequests, _) if matches!(fault, Fault::Down(_)) => {
             let is_loss = |fault: &Fault| matches!(fault, Fault::Loss | Fault::LossyLink(..));
             has_levels
                 || faults.nodes_with(Impact::Stops).len() > spare_replicas
@@ -104,9 +105,9 @@ fn can_cause(lab: &Lab, faults: &ActiveFaults, fault: Fault, indicator: Sli) -> 
                 || faults.list().iter().any(is_loss)
         }
         (
-            Sli::FailedRequests
-            | Sli::ReadLatency { .. }
-            | Sli::Staleness(Indicator::Convergence { .. }),
+            Indicator::FailedRequests
+            | Indicator::ReadLatency { .. }
+            | Indicator::Convergence { .. },
             _,
         )
         | (_, Impact::Blocks) => true,

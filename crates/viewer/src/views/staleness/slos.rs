@@ -9,9 +9,7 @@ use ringside_lab::format::{
 };
 use ringside_lab::guarantees::{Strength, read_guarantee};
 use ringside_lab::settings::Order;
-use ringside_lab::slo::{
-    Indicator, Severity, Sli, SloStatusOf, SloTargetOf, Standing, TargetStatusOf,
-};
+use ringside_lab::slo::{Indicator, Severity, SloStatus, SloTarget, Standing, TargetStatus};
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::staleness::{Window, calm_seconds, indicator_in, lagging_nodes};
 use ringside_lab::{EntryKind, Intervention, Lab, Levels, NodeId};
@@ -40,15 +38,13 @@ const TIME_LIMITS_MS: [f64; 12] =
 /// A story or a lesson about staleness leaves out the strips for requests while these are fine.
 pub(super) fn chart(
     lab: &Lab,
-    slos: &SloStatusOf<Sli>,
+    slos: &SloStatus,
     shows_requests: bool,
     span: ChartSpan,
 ) -> (Strips, Finding) {
     let (chart, seconds) = empty_chart(lab, span);
     let (of_staleness, of_requests): (Vec<usize>, Vec<usize>) = (0..slos.objectives.len())
-        .partition(|index| {
-            matches!(slos.objectives[*index].objective.indicator, Sli::Staleness(_))
-        });
+        .partition(|index| !slos.objectives[*index].objective.indicator.is_about_requests());
     let is_shown = |index: &usize| {
         let status = &slos.objectives[*index];
         shows_requests || status.state != Severity::Fine || is_met(status) == Some(false)
@@ -61,17 +57,17 @@ pub(super) fn chart(
 }
 
 /// Whether an SLO is met, or `None` if too little was measured. An alert can fire before a target is missed.
-fn is_met(status: &TargetStatusOf<Sli>) -> Option<bool> {
+fn is_met(status: &TargetStatus) -> Option<bool> {
     status.value.filter(|_| !status.has_few_events()).map(|value| value <= status.objective.target)
 }
 
 /// Returns the strip of an SLO, or `None` for lost writes while these are no concern.
-fn strip(lab: &Lab, slos: &SloStatusOf<Sli>, index: usize, seconds: &[Window]) -> Option<Strip> {
+fn strip(lab: &Lab, slos: &SloStatus, index: usize, seconds: &[Window]) -> Option<Strip> {
     let status = &slos.objectives[index];
     let indicator = status.objective.indicator;
     let target = status.objective.target;
     let has_timestamps = lab.cluster().settings().order() == Order::LastWriteWins;
-    if indicator == Indicator::LostWrites.into()
+    if indicator == Indicator::LostWrites
         && status.bad == 0
         && status.state == Severity::Fine
         && !has_timestamps
@@ -92,9 +88,7 @@ fn strip(lab: &Lab, slos: &SloStatusOf<Sli>, index: usize, seconds: &[Window]) -
         ..Series::default()
     };
     let title = match indicator {
-        Sli::Staleness(Indicator::Convergence { .. }) => {
-            text!("oldest unconverged write").to_owned()
-        }
+        Indicator::Convergence { .. } => text!("oldest unconverged write").to_owned(),
         _ => indicator_name(indicator),
     };
     let alerts = slos.alerts.iter().filter(|alert| alert.objective == index).map(|alert| {
@@ -136,26 +130,26 @@ fn strip(lab: &Lab, slos: &SloStatusOf<Sli>, index: usize, seconds: &[Window]) -
 }
 
 /// Returns the word by which the row of an SLO is highlighted.
-const fn row_name(indicator: Sli) -> &'static str {
+const fn row_name(indicator: Indicator) -> &'static str {
     match indicator {
-        Sli::Staleness(Indicator::StaleReadRate) => Quantity::Stale.row_name(),
-        Sli::Staleness(Indicator::StalenessAge { .. }) => "staleness_age",
-        Sli::Staleness(Indicator::Convergence { .. }) => "convergence",
-        Sli::Staleness(Indicator::LostWrites) => Quantity::LostWrites.row_name(),
-        Sli::FailedRequests => Quantity::Failed.row_name(),
-        Sli::ReadLatency { .. } => Quantity::READ_P99.row_name(),
+        Indicator::StaleReadRate => Quantity::Stale.row_name(),
+        Indicator::StalenessAge { .. } => "staleness_age",
+        Indicator::Convergence { .. } => "convergence",
+        Indicator::LostWrites => Quantity::LostWrites.row_name(),
+        Indicator::FailedRequests => Quantity::Failed.row_name(),
+        Indicator::ReadLatency { .. } => Quantity::READ_P99.row_name(),
     }
 }
 
 /// Formats the figure of an SLO. A share is never rounded to its limit.
-fn figure(status: &TargetStatusOf<Sli>, value: f64) -> String {
-    let SloTargetOf { indicator, target, .. } = status.objective;
+fn figure(status: &TargetStatus, value: f64) -> String {
+    let SloTarget { indicator, target, .. } = status.objective;
     let text = indicator_value(indicator, value);
     let is_near_limit = indicator.quantile().is_none() && (value - target).abs() < 0.05 * target;
     if is_near_limit { share_beside_limit(status.bad, status.events, target) } else { text }
 }
 
-fn describe_period(slos: &SloStatusOf<Sli>) -> String {
+fn describe_period(slos: &SloStatus) -> String {
     text!("last {window}", window = configured_duration_ms(slos.window_ms))
 }
 
@@ -165,40 +159,40 @@ pub(crate) fn explain_page() -> &'static str {
 }
 
 /// Words an SLO as its row does: "At most 0.1% of reads are stale".
-pub fn describe_slo(slo: &SloTargetOf<Sli>) -> String {
+pub fn describe_slo(slo: &SloTarget) -> String {
     words_around_limit(slo.indicator).join(&indicator_value(slo.indicator, slo.target))
 }
 
 /// Words an SLO, and leaves a gap for its limit, which is a button.
-fn words_around_limit(indicator: Sli) -> [String; 2] {
+fn words_around_limit(indicator: Indicator) -> [String; 2] {
     let limit = '\n';
     let share = percent(indicator.quantile().unwrap_or_default());
     let statement = match indicator {
-        Sli::FailedRequests => text!("At most {limit} of requests fail"),
-        Sli::ReadLatency { .. } => text!("{share} of reads take at most {limit}"),
-        Sli::Staleness(Indicator::StaleReadRate) => text!("At most {limit} of reads are stale"),
-        Sli::Staleness(Indicator::StalenessAge { .. }) => {
+        Indicator::FailedRequests => text!("At most {limit} of requests fail"),
+        Indicator::ReadLatency { .. } => text!("{share} of reads take at most {limit}"),
+        Indicator::StaleReadRate => text!("At most {limit} of reads are stale"),
+        Indicator::StalenessAge { .. } => {
             text!("{share} of reads are at most {limit} out of date")
         }
-        Sli::Staleness(Indicator::Convergence { .. }) => {
+        Indicator::Convergence { .. } => {
             text!("{share} of writes reach all replicas within {limit}")
         }
-        Sli::Staleness(Indicator::LostWrites) => text!("At most {limit} of writes are lost"),
+        Indicator::LostWrites => text!("At most {limit} of writes are lost"),
     };
     let (before, after) =
         statement.split_once(limit).expect("a translation keeps its placeholders");
     [before.to_owned(), after.to_owned()]
 }
 
-fn finding(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips, seconds: &[Window]) -> Finding {
-    let firing: Vec<&TargetStatusOf<Sli>> =
+fn finding(lab: &Lab, slos: &SloStatus, chart: &Strips, seconds: &[Window]) -> Finding {
+    let firing: Vec<&TargetStatus> =
         slos.objectives.iter().filter(|status| status.state != Severity::Fine).collect();
     let missed =
         slos.objectives.iter().filter(|status| is_met(status) == Some(false)).count() as u64;
     let lagging: Vec<NodeId> = lagging_nodes(lab).iter().map(|figures| figures.node).collect();
     let worst = firing.iter().map(|status| (status, calm_seconds(lab, status))).max_by_key(
         |(status, calm)| {
-            (calm.is_none(), status.state, status.objective.indicator == Sli::FailedRequests)
+            (calm.is_none(), status.state, status.objective.indicator == Indicator::FailedRequests)
         },
     );
     let headline = match worst {
@@ -223,7 +217,8 @@ fn finding(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips, seconds: &[Window
     let is_going_on = worst.is_some_and(|(_, calm)| calm.is_none());
     // Repairs make replicas fresh. They prevent no failure, no wait, and no lost write.
     let can_repair_help = worst.is_some_and(|(status, _)| {
-        matches!(status.objective.indicator, Sli::Staleness(indicator) if indicator != Indicator::LostWrites)
+        let indicator = status.objective.indicator;
+        !indicator.is_about_requests() && indicator != Indicator::LostWrites
     });
     let lag =
         (is_going_on && can_repair_help && !lagging.is_empty()).then(|| blame_lag(lab, &lagging));
@@ -257,22 +252,24 @@ fn finding(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips, seconds: &[Window
 }
 
 /// Says for how long the harm behind an alert has been over.
-fn describe_calm(indicator: Sli, seconds: u64) -> String {
+fn describe_calm(indicator: Indicator, seconds: u64) -> String {
     match indicator {
-        Sli::FailedRequests => text!("No request has failed for {seconds} s."),
-        Sli::ReadLatency { .. } => text!("Reads have been quick enough for {seconds} s."),
-        Sli::Staleness(Indicator::StaleReadRate) => {
+        Indicator::FailedRequests => text!("No request has failed for {seconds} s."),
+        Indicator::ReadLatency { .. } => text!("Reads have been quick enough for {seconds} s."),
+        Indicator::StaleReadRate => {
             text!("No read has been stale for {seconds} s.")
         }
-        Sli::Staleness(Indicator::StalenessAge { .. }) => {
+        Indicator::StalenessAge { .. } => {
             text!("Reads have been fresh enough for {seconds} s.")
         }
-        Sli::Staleness(_) => text!("Writes have converged in time for {seconds} s."),
+        Indicator::Convergence { .. } | Indicator::LostWrites => {
+            text!("Writes have converged in time for {seconds} s.")
+        }
     }
 }
 
 /// Says in a clause what an SLO with an alert has measured over its window.
-fn describe_symptom(lab: &Lab, status: &TargetStatusOf<Sli>) -> String {
+fn describe_symptom(lab: &Lab, status: &TargetStatus) -> String {
     let indicator = status.objective.indicator;
     // A rule about bad stretches can fire while the figure of the whole window is fine.
     let Some(value) = status.value.filter(|value| *value > status.objective.warning.above) else {
@@ -280,19 +277,19 @@ fn describe_symptom(lab: &Lab, status: &TargetStatusOf<Sli>) -> String {
     };
     let value = figure(status, value);
     match indicator {
-        Sli::FailedRequests => text!("{value} of requests have failed"),
-        Sli::ReadLatency { .. } => text!("some reads have taken {value}"),
-        Sli::Staleness(Indicator::StaleReadRate) => text!("{value} of reads were stale"),
-        Sli::Staleness(Indicator::StalenessAge { .. }) => {
+        Indicator::FailedRequests => text!("{value} of requests have failed"),
+        Indicator::ReadLatency { .. } => text!("some reads have taken {value}"),
+        Indicator::StaleReadRate => text!("{value} of reads were stale"),
+        Indicator::StalenessAge { .. } => {
             text!("some reads were {value} out of date")
         }
-        Sli::Staleness(Indicator::Convergence { .. }) => {
+        Indicator::Convergence { .. } => {
             text!("some writes have not reached all replicas for {value}")
         }
-        Sli::Staleness(Indicator::LostWrites) if can_lose_only_deletes(lab) => {
+        Indicator::LostWrites if can_lose_only_deletes(lab) => {
             count!(status.bad, "# delete was undone", "# deletes were undone")
         }
-        Sli::Staleness(Indicator::LostWrites) => {
+        Indicator::LostWrites => {
             count!(status.bad, "# write was lost", "# writes were lost")
         }
     }
@@ -311,12 +308,12 @@ pub(super) fn can_lose_only_deletes(lab: &Lab) -> bool {
 }
 
 /// Whether reads are too stale although the chart has no fault, because their quorum need not overlap that of a write.
-fn are_quorums_to_blame(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips) -> bool {
+fn are_quorums_to_blame(lab: &Lab, slos: &SloStatus, chart: &Strips) -> bool {
     let cluster = lab.cluster();
-    let is_too_stale = |status: &TargetStatusOf<Sli>| {
+    let is_too_stale = |status: &TargetStatus| {
         matches!(
             status.objective.indicator,
-            Sli::Staleness(Indicator::StaleReadRate | Indicator::StalenessAge { .. })
+            Indicator::StaleReadRate | Indicator::StalenessAge { .. }
         ) && (status.state != Severity::Fine || is_met(status) == Some(false))
     };
     cluster.levels() == Levels::default()
@@ -328,8 +325,8 @@ fn are_quorums_to_blame(lab: &Lab, slos: &SloStatusOf<Sli>, chart: &Strips) -> b
 /// Says how the window of the SLOs explains what the chart shows.
 fn describe_window(
     lab: &Lab,
-    slos: &SloStatusOf<Sli>,
-    firing: &[&TargetStatusOf<Sli>],
+    slos: &SloStatus,
+    firing: &[&TargetStatus],
     seconds: &[Window],
 ) -> String {
     let window = configured_duration_ms(slos.window_ms);
@@ -344,13 +341,10 @@ fn describe_window(
         _ if firing.is_empty() => {
             text!("An SLO is measured over the last {window}. Each line shows single seconds.")
         }
-        _ if firing
-            .iter()
-            .any(|status| status.objective.indicator == Sli::Staleness(Indicator::LostWrites)) =>
-        {
+        _ if firing.iter().any(|status| status.objective.indicator == Indicator::LostWrites) => {
             text!("Acknowledged writes were lost in the last {window}.")
         }
-        None if are_all(Sli::Staleness(Indicator::StaleReadRate)) => {
+        None if are_all(Indicator::StaleReadRate) => {
             text!("It counts stale reads from before this chart. Enough fresh reads will clear it.")
                 .to_owned()
         }
