@@ -265,7 +265,7 @@ mod tests {
             // The exported file has everything that the check needs.
             let text = to_json_lines(&history).expect("numbers");
             if !choices.is_empty() {
-                let record = read(text.as_bytes()).expect("its own form");
+                let record = read(&text).expect("its own form");
                 let again = check(&record.history, &Datum::Int(0), Datum::as_list);
                 prop_assert_eq!((again.updates, again.conflicting), (updates, conflicting));
             }
@@ -285,7 +285,7 @@ mod tests {
             {"op": 4, "process": 1, "type": "ok", "f": "write", "value": "ab"}
             {"op": 5, "process": 2, "type": "invoke", "f": "write", "value": "b+", "modifies": 1}
             {"op": 5, "process": 2, "type": "ok", "f": "write", "value": "b+"}"#;
-        let record = read(text.as_bytes()).expect("a history");
+        let record = read(text).expect("a history");
         let report = check(&record.history, &Datum::Nil, Datum::as_list);
         assert!(report.keeps_siblings && report.conflicting == 1, "{report:?}");
         let witness = report.witness.expect("two updates");
@@ -353,7 +353,7 @@ mod tests {
             (format!("{}\n{}", read_by(1), write.replace("write", "delete")), true),
             (format!("{}\n{}", read_by(1), write.replace("write", "read")), false),
         ] {
-            let record = read(text.as_bytes());
+            let record = read(&text);
             assert_eq!(record.is_ok(), is_read, "{record:?}");
             if let Err(error) = record {
                 assert!(

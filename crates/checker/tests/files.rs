@@ -5,11 +5,11 @@ use ringside_checker::{
 };
 
 pub(crate) fn parsed(text: &str) -> RecordedHistory {
-    read(text.as_bytes()).unwrap_or_else(|error| panic!("{error} in\n{text}"))
+    read(text).unwrap_or_else(|error| panic!("{error} in\n{text}"))
 }
 
 pub(crate) fn read_error(text: &str) -> String {
-    read(text.as_bytes()).expect_err(text).to_string()
+    read(text).expect_err(text).to_string()
 }
 
 pub(crate) fn int(number: i64) -> Datum {
@@ -168,7 +168,6 @@ fn errors_are_described_with_their_lines() {
     let deep = "[".repeat(50) + &"#{".repeat(100_000);
     assert_eq!(read_error(&deep), "line 1: this value is nested too deeply");
     assert_eq!(read_error(&"#_ ".repeat(100_000)), "line 1: this value is nested too deeply");
-    assert_eq!(read(b"\n\n\xff").unwrap_err().to_string(), "line 3: this is not UTF-8");
 }
 
 #[test]
@@ -290,15 +289,15 @@ mod laws {
         #![proptest_config(ProptestConfig::with_cases(1_000))]
 
         #[test]
-        fn no_bytes_make_it_panic(bytes: Vec<u8>) {
-            let _ = read(&bytes);
+        fn no_text_makes_it_panic(text: String) {
+            let _ = read(&text);
         }
 
         #[test]
         fn no_pieces_make_it_panic(pieces in prop::collection::vec(0..PIECES.len(), 0..60), gap in " ?") {
             let pieces: Vec<&str> = pieces.into_iter().map(|index| PIECES[index]).collect();
             let text = pieces.join(&gap);
-            if let Err(error) = read(text.as_bytes()) {
+            if let Err(error) = read(&text) {
                 prop_assert!(error.line >= 1 && error.line as usize <= 1 + text.matches(['\n', '\r']).count());
             }
         }
@@ -313,7 +312,7 @@ mod laws {
             let value = |number: u32| values[number as usize % values.len()].clone();
             append_mapped(&history, &mut expected, |key| value(u32::from(key)), value, |_| true);
             let text = to_json_lines(&expected).unwrap();
-            let found = read(text.as_bytes()).map(|record| record.history).ok();
+            let found = read(&text).map(|record| record.history).ok();
             prop_assert_eq!(found, Some(expected).filter(|history| !history.operations().is_empty()));
         }
     }

@@ -8,7 +8,7 @@ use crate::files::{int, parsed, read_error};
 #[test]
 fn a_file_without_operations_is_refused() {
     let none = "this file has no events, so there is nothing to check";
-    for text in ["", "\n\n", "[]", "; nothing\n", "\u{feff}", "[\n]"] {
+    for text in ["", "\n\n", "[]", "; nothing\n", "[\n]"] {
         assert_eq!(read_error(text), format!("line 1: {none}"), "{text}");
     }
     let nemesis = "\n{:process :nemesis, :type :info, :f :start, :value nil}\n";

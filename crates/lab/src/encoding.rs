@@ -26,25 +26,28 @@ pub enum NotText {
     /// The file is binary.
     #[error("{}", text!("this is not a text file: {reason}", reason = .0.text()))]
     Binary(Label),
-    /// The text is neither UTF-8 nor UTF-16.
+    /// The text is not UTF-8, and has no byte order mark of UTF-16.
     #[error(
         "{}",
-        text!("line {line} is not UTF-8, but has the byte {byte:#04x}: save the file as UTF-8")
+        text!(
+            "line {line} is not UTF-8: save the file with the encoding UTF-8, which a spreadsheet calls “CSV UTF-8”"
+        )
     )]
     Encoding {
         /// The first invalid line, counted from 1.
         line: usize,
-        /// The first invalid byte.
-        byte: u8,
     },
 }
 
-const CONTAINS_NUL: NotText = NotText::Binary(label!("it contains NUL bytes"));
+const CONTAINS_NUL: NotText = NotText::Binary(label!(
+    "it contains NUL bytes; if it is text, save it with the encoding UTF-8"
+));
+const NOT_UTF_16: NotText =
+    NotText::Binary(label!("it begins like UTF-16, but the rest is not UTF-16"));
 
-/// Decodes UTF-8 or UTF-16, and removes the byte order mark. UTF-8 is borrowed, not copied.
+/// Decodes UTF-8, or UTF-16 after its byte order mark, and removes the mark. UTF-8 is borrowed, not copied.
 ///
-/// UTF-16 is recognised by its byte order mark, or else by its first character, which is ASCII in every file that
-/// Ringside reads.
+/// The standard library decodes, because `encoding_rs` would add its tables of all other encodings to the app.
 ///
 /// # Errors
 ///
@@ -56,48 +59,18 @@ pub fn text_of(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
         return Err(NotText::Binary(*reason));
     }
     let text: Cow<'_, str> = match bytes {
-        [0xff, 0xfe, rest @ ..] => utf_16(rest, u16::from_le_bytes)?.into(),
-        [0xfe, 0xff, rest @ ..] => utf_16(rest, u16::from_be_bytes)?.into(),
-        [1..=u8::MAX, 0, ..] => utf_16(bytes, u16::from_le_bytes).map_err(|_| CONTAINS_NUL)?.into(),
-        [0, 1..=u8::MAX, ..] => utf_16(bytes, u16::from_be_bytes).map_err(|_| CONTAINS_NUL)?.into(),
-        _ => utf_8(bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes))?.into(),
+        [0xff, 0xfe, rest @ ..] => String::from_utf16le(rest).map_err(|_| NOT_UTF_16)?.into(),
+        [0xfe, 0xff, rest @ ..] => String::from_utf16be(rest).map_err(|_| NOT_UTF_16)?.into(),
+        _ if bytes.contains(&0) => return Err(CONTAINS_NUL),
+        [0xef, 0xbb, 0xbf, rest @ ..] | rest => utf_8(rest)?.into(),
     };
-    if text.contains('\0') {
-        return Err(CONTAINS_NUL);
-    }
-    Ok(text)
-}
-
-/// Decodes a text without stripping anything, for files such as a class's emails. Only the line endings change.
-///
-/// # Errors
-///
-/// The errors of [`text_of`].
-pub fn decode_whole(bytes: &[u8]) -> Result<String, NotText> {
-    Ok(text_of(bytes)?.replace("\r\n", "\n").replace('\r', "\n"))
+    if text.contains('\0') { Err(CONTAINS_NUL) } else { Ok(text) }
 }
 
 fn utf_8(bytes: &[u8]) -> Result<&str, NotText> {
-    let error = match str::from_utf8(bytes) {
-        Ok(text) => return Ok(text),
-        Err(error) => error,
-    };
-    if bytes.contains(&0) {
-        return Err(CONTAINS_NUL);
-    }
-    let (before, rest) = bytes.split_at(error.valid_up_to());
-    // The bytes before the error are valid UTF-8.
-    let line = str::from_utf8(before).map_or(1, |text| text.matches('\n').count() + 1);
-    Err(NotText::Encoding { line, byte: rest.first().copied().unwrap_or_default() })
-}
-
-fn utf_16(bytes: &[u8], to_code_unit: fn([u8; 2]) -> u16) -> Result<String, NotText> {
-    let (pairs, rest) = bytes.as_chunks::<2>();
-    let text =
-        char::decode_utf16(pairs.iter().map(|pair| to_code_unit(*pair))).collect::<Result<_, _>>();
-    text.ok()
-        .filter(|_| rest.is_empty())
-        .ok_or(NotText::Binary(label!("it begins like UTF-16, but the rest is not UTF-16")))
+    str::from_utf8(bytes).map_err(|error| NotText::Encoding {
+        line: bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count(),
+    })
 }
 
 #[cfg(test)]
@@ -113,7 +86,11 @@ mod tests {
     #[test]
     fn another_encoding_is_refused_with_the_line() {
         let error = decode(b"w\nd\xe9lai").expect_err("Latin-1").to_string();
-        assert_eq!(error, "line 2 is not UTF-8, but has the byte 0xe9: save the file as UTF-8");
+        assert!(error.starts_with("line 2 is not UTF-8: save the file with the encoding UTF-8"));
+        for to_bytes in [u16::to_le_bytes, u16::to_be_bytes] {
+            let error = decode(&encoded("w\n", to_bytes)).expect_err("UTF-16 without its mark");
+            assert!(error.to_string().ends_with("save it with the encoding UTF-8"));
+        }
     }
 
     /// Encodes a text in UTF-16, in either byte order.
@@ -139,7 +116,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn every_encoding_of_a_text_is_read(text in "[ -~][^\0]{0,40}") {
+        fn utf_8_and_marked_utf_16_are_read(text in "[ -~][^\0]{0,40}") {
             let mark = |mark: &[u8], bytes: Vec<u8>| [mark, &bytes].concat();
             let little = encoded(&text, u16::to_le_bytes);
             let big = encoded(&text, u16::to_be_bytes);
@@ -148,8 +125,6 @@ mod tests {
             for bytes in [
                 text.as_bytes().to_vec(),
                 mark(b"\xef\xbb\xbf", text.as_bytes().to_vec()),
-                little.clone(),
-                big.clone(),
                 mark(b"\xff\xfe", little),
                 mark(b"\xfe\xff", big),
             ] {

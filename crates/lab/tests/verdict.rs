@@ -63,7 +63,7 @@ impl Run {
     }
 
     fn record(&self) -> RecordedHistory {
-        read(&self.text).unwrap_or_else(|error| panic!("{error}"))
+        read(str::from_utf8(&self.text).expect("UTF-8")).unwrap_or_else(|error| panic!("{error}"))
     }
 
     /// Returns the key of each operation.

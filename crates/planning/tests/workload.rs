@@ -236,7 +236,7 @@ fn count_updates(scenario: Scenario) -> [(u64, u64); 2] {
     lab.advance_with(until, u64::MAX, &mut |entry| {
         transcript.write_entry(entry, &mut history).expect("memory");
     });
-    let record = read(&history).expect("the history of a run");
+    let record = read(str::from_utf8(&history).expect("UTF-8")).expect("the history of a run");
     let report = updates::check(&record.history, &Datum::Nil, Datum::as_list);
     let counted = lab.updates();
     assert_eq!(report.keeps_siblings, counted.siblings > 0);

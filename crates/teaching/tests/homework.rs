@@ -182,12 +182,28 @@ fn a_link_is_read_whole_wherever_it_is_wrapped_and_whatever_is_glued_on() {
 }
 
 #[test]
-fn a_list_in_windows_1252_keeps_its_letters_and_a_long_attachment_its_link() {
-    let list = Item::file(Path::new("a.csv"), b"Name,Link\r\nJ\xfcrgen \x8aimek,");
-    assert_eq!(
-        Class::read(&[list], Layout::Auto).expect("a class").submissions[0].name,
-        "Jürgen Šimek"
-    );
+fn no_name_is_taken_from_a_file_that_is_not_utf_8() {
+    let link =
+        |number: u8| format!("https://ringside.example/#A{number:030}?lesson=quorums~challenge");
+    // The names are in Windows-1250.
+    let row = |name: &[u8], number| [name, b",", link(number).as_bytes(), b"\r\n"].concat();
+    let list = [b"Name,Link\r\n".to_vec(), row(b"\xa3ukasz", 1), row(b"Zo\xeb", 2)].concat();
+    let file = |path: &str, bytes: &[u8]| Item::file(Path::new(path), bytes);
+    let refusal = Class::read(&[file("list.csv", &list)], Layout::Auto).expect_err("not UTF-8");
+    assert!(refusal.to_string().starts_with("list.csv: line 2 is not UTF-8: save"), "{refusal}");
+
+    let folder =
+        Item::tree(vec![file("all/list.csv", &list), file("all/mia.txt", &row(b"Zo\xeb", 3))]);
+    for layout in [Layout::Auto, Layout::File, Layout::Row] {
+        let rows = Class::read(&folder, layout).expect("a class").submissions;
+        let [list, mia] = &rows[..] else { panic!("{rows:?}") };
+        assert_eq!((&*mia.name, &mia.links, &mia.doubt), ("mia", &vec![link(3)], &None));
+        assert_eq!((&*list.name, list.links.len(), list.unread.len()), ("list", 0, 1));
+    }
+}
+
+#[test]
+fn a_long_attachment_keeps_its_link() {
     let (items, links) = read(&[("a.csv".to_owned(), &("2.5\n".repeat(20_000) + "LINK"))], false);
     let rows = Class::read(&items, Layout::Auto).expect("a class").submissions;
     assert_eq!(rows.iter().map(|row| clean_link(&row.links[0])).collect::<Vec<_>>(), links);

@@ -74,7 +74,8 @@ mod work {
             "run" => Box::new(|| run_scenario(false)),
             "run --history" => Box::new(|| run_scenario(true)),
             "check" => {
-                let text = fs::read(folder.join(HISTORY_FILE)).expect("the history has been made");
+                let text = fs::read_to_string(folder.join(HISTORY_FILE))
+                    .expect("the history has been made");
                 Box::new(move || check_history(&text))
             }
             "predict" => Box::new(predict),
@@ -155,7 +156,7 @@ mod work {
         black_box((lab.digest(), history_bytes));
     }
 
-    fn check_history(text: &[u8]) {
+    fn check_history(text: &str) {
         let record = read(text).expect("the command wrote it");
         let report = register::check(&record.history, &Datum::Nil, SearchLimits::default());
         black_box(report.is_linearizable());

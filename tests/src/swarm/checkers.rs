@@ -113,7 +113,7 @@ impl Checkers {
     /// conflict or may conflict.
     fn check_agreement(&self, lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<()> {
         // A history without any successful operation cannot be parsed, and there is nothing to check in it.
-        let Ok(parsed) = read(&self.history) else { return Ok(()) };
+        let Ok(parsed) = read(str::from_utf8(&self.history)?) else { return Ok(()) };
         let update_report = updates::check(&parsed.history, &Datum::Nil, Datum::as_list);
         let lost_update_count = lab.updates().lost;
         ensure!(

@@ -73,10 +73,10 @@ pub struct ReadError {
 /// ```
 /// let text = "{:process 0, :type :invoke, :f :write, :value 3}\n\
 ///             {:process 0, :type :ok, :f :write, :value 3}\n";
-/// let record = ringside_checker::read(text.as_bytes())?;
+/// let record = ringside_checker::read(text)?;
 /// assert_eq!(record.history.operations().len(), 1);
 ///
-/// let wrong = ringside_checker::read(b"{\"process\": 0, \"type\": \"ok\", \"f\": \"write\"}");
+/// let wrong = ringside_checker::read("{\"process\": 0, \"type\": \"ok\", \"f\": \"write\"}");
 /// assert_eq!(
 ///     wrong.unwrap_err().to_string(),
 ///     "line 1: this result matches no open operation of process 0"
@@ -88,8 +88,8 @@ pub struct ReadError {
 ///
 /// Names the first line that cannot be understood, or that contradicts an earlier line. A file without client
 /// operations is an error too, because there is nothing to check.
-pub fn read(bytes: &[u8]) -> Result<RecordedHistory, ReadError> {
-    read_in_order(bytes, EventOrder::default())
+pub fn read(text: &str) -> Result<RecordedHistory, ReadError> {
+    read_in_order(text, EventOrder::default())
 }
 
 /// Reads a history as [`read`] does, with its events in some order.
@@ -97,13 +97,7 @@ pub fn read(bytes: &[u8]) -> Result<RecordedHistory, ReadError> {
 /// # Errors
 ///
 /// The errors of [`read`].
-pub fn read_in_order(bytes: &[u8], order: EventOrder) -> Result<RecordedHistory, ReadError> {
-    let text = std::str::from_utf8(bytes).map_err(|error| {
-        let before = &bytes[..error.valid_up_to()];
-        let line = 1 + before.split(|&byte| byte == b'\n').skip(1).count() as u32;
-        ReadError { line, problem: "this is not UTF-8".to_owned() }
-    })?;
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+pub fn read_in_order(text: &str, order: EventOrder) -> Result<RecordedHistory, ReadError> {
     json::check_quotes(text)?;
     let mut events = Events::default();
     let event = |line, datum| events.add(line, datum);

@@ -129,7 +129,7 @@ fn read(text: &str, arguments: &Check) -> Result<Input> {
         bail!("this is a diagram of events, not a history; use `ringside run`");
     }
     if kind != TextKind::History {
-        let record = read_in_order(text.as_bytes(), arguments.order())?;
+        let record = read_in_order(text, arguments.order())?;
         let initial = arguments.initial.clone();
         let model = arguments.model.unwrap_or(Model::Register);
         return Ok(Input { record, initial, is_initial_in_file: false, is_typed: false, model });

@@ -100,7 +100,7 @@ mod tests {
 
     use super::*;
 
-    const CAS: &[u8] = br#"{"process": 0, "type": "invoke", "f": "cas", "value": [null, 1]}
+    const CAS: &str = r#"{"process": 0, "type": "invoke", "f": "cas", "value": [null, 1]}
         {"process": 0, "type": "ok", "f": "cas", "value": [null, 1]}"#;
 
     #[test]
@@ -111,7 +111,7 @@ mod tests {
                  {{:type :invoke :process 0 :f :write :value 2}} {{:type :ok :process 0 :f :write :value 2}}
                  {{:type :invoke :process 1 :f :read :value nil}} {{:type :ok :process 1 :f :read :value {answer}}}"
             );
-            let record = read(history.as_bytes()).expect("a history");
+            let record = read(&history).expect("a history");
             check(&record, &Datum::Nil, SearchLimits::default()).lines.join("\n")
         };
         assert!(why("[1 2]").contains("returned the siblings [1 2]"), "{}", why("[1 2]"));
@@ -143,7 +143,7 @@ mod tests {
 
     #[test]
     fn a_key_that_json_cannot_represent_is_reported_as_text() {
-        let edn = b"{:process 0, :type :invoke, :f :read, :value [{[1] 2} nil]}
+        let edn = "{:process 0, :type :invoke, :f :read, :value [{[1] 2} nil]}
             {:process 0, :type :ok, :f :read, :value [{[1] 2} 3]}";
         let record = read(edn).expect("a history");
         let result = check(&record, &Datum::Nil, SearchLimits::default());

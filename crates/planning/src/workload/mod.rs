@@ -138,8 +138,6 @@ pub fn read_with_profile(
     text: &str,
     profile: Option<&str>,
 ) -> Result<ImportedWorkload, WorkloadError> {
-    // Skip a byte order mark.
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let workload = if stress::is_cassandra_stress(text) && !ycsb::has_supported_property(text) {
         stress::read(name, text, profile)
     } else {

@@ -122,7 +122,7 @@ impl Class {
             match (&item.content, layout) {
                 (Content::Link(_), _) => class.add(None, Submission::of_item(item)),
                 (Content::Text { list, .. }, _) if item.is_pasted => class.add_list(item, list),
-                (Content::Unreadable(error), _)
+                (Content::Unreadable(error) | Content::OtherEncoding { error, .. }, _)
                     if item.is_pasted || (neighbours.is_alone && !class.is_from_platform(item)) =>
                 {
                     return Err(error.clone());

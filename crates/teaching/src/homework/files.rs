@@ -1,10 +1,11 @@
 //! Reads the files and folders that were handed in, and decides which of them hold the work of several students.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
-use ringside_lab::encoding::{NotText, decode_whole};
+use ringside_lab::encoding::{NotText, text_of};
 use ringside_language::text;
 use thiserror::Error;
 
@@ -33,9 +34,6 @@ const MAX_ATTEMPTS: usize = 3;
 const LIST_LINES: usize = 10_000;
 const LIST_BYTES: usize = 1_000_000;
 
-/// The bytes from 128 to 159 in Windows-1252. All others are those of Unicode.
-const WINDOWS_1252: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
-
 /// A file or a folder, with what it contains.
 #[derive(Debug)]
 pub struct Item {
@@ -55,6 +53,13 @@ pub(super) enum Content {
     },
     /// A link that was given without a file.
     Link(String),
+    /// A text that is not UTF-8. Its links are ASCII, and so are whole, but its names would be corrupt.
+    OtherEncoding {
+        links: Vec<String>,
+        /// The number of its links, including equal ones in different rows.
+        link_count: usize,
+        error: UnreadableFile,
+    },
     Unreadable(UnreadableFile),
     Folder(Vec<Item>),
 }
@@ -98,18 +103,28 @@ impl Item {
         if bytes.len() > MAX_FILE_BYTES {
             return Self::too_large(path);
         }
-        let text = match decode(bytes) {
-            Ok(text) if is_page(path) => html::to_text(&text),
-            Ok(text) => text,
-            Err(_) if has_extension(path, &["doc", "docx", "odt", "pages"]) => {
-                return Self::unreadable(
-                    path,
-                    text!("this is not a text file: open the document, and copy the link from it"),
-                );
+        match decode(bytes) {
+            Ok(text) => Self::text(path, &text),
+            Err(_) if has_extension(path, &["doc", "docx", "odt", "pages"]) => Self::unreadable(
+                path,
+                text!("this is not a text file: open the document, and copy the link from it"),
+            ),
+            Err(error @ NotText::Encoding { .. }) => {
+                let lossy = Self::text(path, &String::from_utf8_lossy(bytes));
+                let content = Content::OtherEncoding {
+                    links: lossy.links().to_vec(),
+                    link_count: lossy.link_count(),
+                    error: UnreadableFile::new(&path.display(), &error),
+                };
+                Self::new(path, content)
             }
-            Err(error) => return Self::unreadable(path, &error.to_string()),
-        };
-        let text = repair_links(&text);
+            Err(error) => Self::unreadable(path, &error.to_string()),
+        }
+    }
+
+    fn text(path: &Path, text: &str) -> Self {
+        let text = text.replace("\r\n", "\n").replace('\r', "\n");
+        let text = repair_links(&if is_page(path) { html::to_text(&text) } else { text });
         let list = read_list(&text);
         let in_words = links::find_all(&text);
         // In a table, no space stands between a link and the next cell.
@@ -187,6 +202,7 @@ impl Item {
     pub fn link_count(&self) -> usize {
         match &self.content {
             Content::Text { links, list, .. } => links.len().max(list.homework_links().count()),
+            Content::OtherEncoding { link_count, .. } => *link_count,
             Content::Link(_) => 1,
             Content::Unreadable(_) => 0,
             Content::Folder(items) => items.iter().map(Self::link_count).sum(),
@@ -224,12 +240,16 @@ impl Item {
         name.unwrap_or_default().to_string_lossy().into_owned()
     }
 
-    fn has_link(&self) -> bool {
+    /// Returns the different links in a file.
+    fn links(&self) -> &[String] {
         match &self.content {
-            Content::Text { links, .. } => !links.is_empty(),
-            Content::Link(_) | Content::Unreadable(_) => false,
-            Content::Folder(items) => items.iter().any(Self::has_link),
+            Content::Text { links, .. } | Content::OtherEncoding { links, .. } => links,
+            Content::Link(_) | Content::Unreadable(_) | Content::Folder(_) => &[],
         }
+    }
+
+    fn has_link(&self) -> bool {
+        !self.links().is_empty() || self.entries().iter().any(Self::has_link)
     }
 
     pub(super) fn entries(&self) -> &[Self] {
@@ -373,23 +393,15 @@ impl Neighbours {
     }
 }
 
-/// Decodes a text, also from Windows-1252, or takes the address from a shortcut of macOS.
-fn decode(bytes: &[u8]) -> Result<String, NotText> {
+/// Decodes a text, or takes the address from a shortcut of macOS.
+fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
     if bytes.starts_with(b"bplist") {
         return Ok(bytes
             .iter()
             .map(|byte| if byte.is_ascii_graphic() { char::from(*byte) } else { ' ' })
             .collect());
     }
-    match decode_whole(bytes) {
-        Err(NotText::Encoding { .. }) => {
-            let letters: Vec<char> =
-                ('\0'..='\x7f').chain(WINDOWS_1252.chars()).chain('\u{a0}'..='\u{ff}').collect();
-            let text: String = bytes.iter().map(|byte| letters[usize::from(*byte)]).collect();
-            decode_whole(text.as_bytes())
-        }
-        result => result,
-    }
+    text_of(bytes)
 }
 
 /// Reads a text as a class list. Of a text that is too long for one, such as measurements, only the lines with links count.

@@ -25,7 +25,7 @@ pub(super) fn signature(link: &str) -> Option<String> {
     parameters.find(|next| next.starts_with("lesson=") || next.starts_with("puzzle="))?;
     let name = percent_decode_str(name).decode_utf8_lossy().replace(char::is_control, " ");
     let words: Vec<&str> = name.split_whitespace().collect();
-    (!words.is_empty()).then(|| words.join(" "))
+    (!words.is_empty() && !name.contains(char::REPLACEMENT_CHARACTER)).then(|| words.join(" "))
 }
 
 /// Lists the different names in some links, in lower case.

@@ -2,6 +2,8 @@
 
 use std::mem;
 
+use ringside_language::text;
+
 use super::files::{Content, Item, UnreadableFile};
 use super::links;
 
@@ -31,7 +33,7 @@ pub struct Submission {
     pub(super) source: Source,
     /// Whether it is a row of a list with a header.
     pub(super) is_in_table: bool,
-    /// A doubt about its signature or its number. No layout settles that, so only the grade has it as its `doubt`.
+    /// A doubt about its signature, its number or its encoding. No layout settles that, so only the grade has it as its `doubt`.
     pub(super) identity_doubt: Option<String>,
     /// The number of links in her files, including equal ones.
     pub(super) link_count: usize,
@@ -65,7 +67,19 @@ impl Submission {
                     submission.texts.push(excerpt.clone());
                 }
                 Content::Link(link) => submission.links.push(link.clone()),
-                Content::Unreadable(error) => submission.unread.push(error.clone()),
+                Content::OtherEncoding { links, link_count: 1, .. } => {
+                    submission.links.extend_from_slice(links);
+                }
+                Content::OtherEncoding { error, link_count: 2.., .. } => {
+                    submission.identity_doubt = Some(text!(
+                        "{name} has several links and is not UTF-8, so it may be a class list",
+                        name = file.label()
+                    ));
+                    submission.unread.push(error.clone());
+                }
+                Content::OtherEncoding { error, .. } | Content::Unreadable(error) => {
+                    submission.unread.push(error.clone());
+                }
                 Content::Folder(_) => {}
             }
             submission.files.push(file.label());
