@@ -12,18 +12,8 @@ pub fn spreadsheet_text(text: &str) -> String {
 
 /// Returns a text in which no character has a meaning in HTML, XML or SVG, for elements and for quoted attributes.
 pub fn escaped(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for letter in text.chars() {
-        match letter {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            '"' => escaped.push_str("&quot;"),
-            '\'' => escaped.push_str("&#39;"),
-            _ => escaped.push(printable(letter)),
-        }
-    }
-    escaped
+    let text: String = text.chars().map(printable).collect();
+    html_escape::encode_quoted_attribute(&text).into_owned()
 }
 
 /// Replaces a line break or a tab with a space, and a character that XML forbids with the replacement character.
@@ -52,7 +42,7 @@ mod tests {
             let escaped = escaped(&text);
             prop_assert!(!escaped.contains(['<', '>', '"', '\'']));
             let read = escaped.replace("&lt;", "<").replace("&gt;", ">").replace("&quot;", "\"");
-            prop_assert_eq!(read.replace("&#39;", "'").replace("&amp;", "&"), text);
+            prop_assert_eq!(read.replace("&#x27;", "'").replace("&amp;", "&"), text);
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use ringside_sim::{EntryKind, Intervention};
+use ringside_sim::{Entry, EntryKind, Intervention};
 use ringside_store::{Instant, Quorum, Settings};
 
 use crate::faults::ActiveFaults;
@@ -99,7 +99,16 @@ pub fn previous_quorum(lab: &Lab) -> Option<Quorum> {
 
 /// Returns the store's settings after all changes of a moment.
 pub fn settings_at(lab: &Lab, at: Instant) -> &Settings {
-    let mut earlier = lab.interventions().rev().filter(|entry| entry.at <= at);
+    latest_settings(lab, |entry| entry.at <= at)
+}
+
+/// Returns the settings that an entry has replaced. The entry holds only the new ones.
+pub(crate) fn settings_before<'run>(lab: &'run Lab, change: &Entry) -> &'run Settings {
+    latest_settings(lab, |entry| entry.number < change.number)
+}
+
+fn latest_settings(lab: &Lab, is_earlier: impl Fn(&Entry) -> bool) -> &Settings {
+    let mut earlier = lab.interventions().rev().filter(|entry| is_earlier(entry));
     let changed = earlier.find_map(|entry| match &entry.kind {
         EntryKind::Intervention(Intervention::Settings(settings)) => Some(&**settings),
         _ => None,

@@ -3,6 +3,8 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use jsonc_parser::common::Ranged as _;
+use jsonc_parser::{CollectOptions, ParseOptions, ast, parse_to_ast};
 use ringside_language::text;
 use serde_json::Value;
 
@@ -18,8 +20,7 @@ const CURLY_QUOTES: [char; 6] = ['“', '”', '„', '‘', '’', '«'];
 ///
 /// Returns the line and column at which the text stops being valid JSON.
 pub fn read_json(text: &str) -> Result<Value, ScenarioError> {
-    // Text that was pasted may begin with the byte order mark of its file.
-    let text = blank_out_extensions(text.strip_prefix('\u{feff}').unwrap_or(text));
+    let text = blank_out_extensions(text);
     if text.trim().is_empty() {
         return Err(ScenarioError::new("", text!("it is empty")));
     }
@@ -79,8 +80,9 @@ pub(super) fn blank_out_extensions(text: &str) -> Cow<'_, str> {
         let remaining = &bytes[offset..];
         let skipped_length = match remaining {
             // Web pages indent with the no-break space, U+00A0, or with a space from U+2000 to U+200B, or U+202F.
+            // Pasted text can also hold the zero-width U+FEFF.
             [0xc2, 0xa0, ..] => Some(2),
-            [0xe2, 0x80, 0x80..=0x8b | 0xaf, ..] => Some(3),
+            [0xe2, 0x80, 0x80..=0x8b | 0xaf, ..] | [0xef, 0xbb, 0xbf, ..] => Some(3),
             [b'/', b'/', ..] => {
                 Some(remaining.iter().position(|byte| *byte == b'\n').unwrap_or(remaining.len()))
             }
@@ -130,33 +132,36 @@ pub(super) fn string_length(text: &[u8]) -> usize {
 pub fn duplicate_field_warnings(text: &str) -> Vec<String> {
     const MAX_WARNINGS: usize = 5;
     let text = blank_out_extensions(text);
-    let bytes = text.as_bytes();
-    let mut warnings = Vec::new();
-    // The field names seen so far in each open object, with their line numbers.
-    let mut open_objects: Vec<BTreeMap<&[u8], u32>> = Vec::new();
-    let mut line = 1;
-    let mut last_string: &[u8] = &[];
-    let mut offset = 0;
-    while offset < bytes.len() && warnings.len() < MAX_WARNINGS {
-        let length = if bytes[offset] == b'"' { string_length(&bytes[offset..]) } else { 1 };
-        match bytes[offset] {
-            b'\n' => line += 1,
-            b'{' => open_objects.push(BTreeMap::new()),
-            b'}' => _ = open_objects.pop(),
-            b'"' => last_string = &bytes[offset..offset + length],
-            b':' => {
-                if let Some(first) =
-                    open_objects.last_mut().and_then(|names| names.insert(last_string, line))
-                {
-                    let name = shortened(&String::from_utf8_lossy(last_string), 60);
-                    warnings.push(text!("line {line}: the field {name} appears twice, so its value on line {first} is ignored"));
-                }
-            }
-            _ => {}
+    let root = syntax_tree(&text);
+    let mut duplicates = Vec::new();
+    let mut values: Vec<&ast::Value<'_>> = root.iter().collect();
+    while let Some(value) = values.pop() {
+        values.extend(value.as_array().iter().flat_map(|array| &array.elements));
+        let mut starts = BTreeMap::new();
+        for field in value.as_object().iter().flat_map(|object| &object.properties) {
+            values.push(&field.value);
+            duplicates.extend(starts.insert(field.name.as_str(), field.start()).zip(Some(field)));
         }
-        offset += length;
     }
-    warnings
+    let warning = |(first_start, field): &(usize, &ast::ObjectProp<'_>)| {
+        let first = line_at(&text, *first_start);
+        let line = line_at(&text, field.start());
+        let name = shortened(field.name.text(&text), 60);
+        text!(
+            "line {line}: the field {name} appears twice, so its value on line {first} is ignored"
+        )
+    };
+    duplicates.iter().take(MAX_WARNINGS).map(warning).collect()
+}
+
+/// Parses JSON into a tree that has the position of each value. Returns `None` if the text is not JSON.
+pub(super) fn syntax_tree(text: &str) -> Option<ast::Value<'_>> {
+    parse_to_ast(text, &CollectOptions::default(), &ParseOptions::default()).ok()?.value
+}
+
+/// Returns the line of a byte offset, counted from 1.
+pub(super) fn line_at(text: &str, offset: usize) -> usize {
+    text[..offset].matches('\n').count() + 1
 }
 
 #[cfg(test)]
@@ -177,7 +182,7 @@ mod tests {
 
     #[test]
     fn the_spaces_of_a_web_page_are_skipped_outside_strings() {
-        for space in ['\u{a0}', '\u{2003}', '\u{200b}', '\u{202f}'] {
+        for space in ['\u{a0}', '\u{2003}', '\u{200b}', '\u{202f}', '\u{feff}'] {
             let text = format!("{space}{{\n{space}\"a\":{space}\"b{space}c\",{space}\n}}");
             assert_eq!(read_json(&text), Ok(json!({"a": format!("b{space}c")})));
             assert!(is_json_object(&text));

@@ -1,10 +1,10 @@
 //! Finds fields in the text of a scenario file.
 
-use std::ops::Range;
-
+use jsonc_parser::ast::Value;
+use jsonc_parser::common::Ranged as _;
 use ringside_language::text;
 
-use super::json::{blank_out_extensions, string_length};
+use super::json::{blank_out_extensions, line_at, string_length, syntax_tree};
 use crate::scenario::{ErrorLocation, ScenarioError};
 
 /// One step of a path into a JSON value: a field of an object, or an item of an array.
@@ -30,107 +30,20 @@ fn parse_path(path: &str) -> Vec<PathStep<'_>> {
     steps
 }
 
-/// A cursor over JSON text. If the text is not valid JSON, the cursor's positions are meaningless but stay in bounds.
-struct JsonCursor<'a> {
-    text: &'a [u8],
-    offset: usize,
-}
-
-impl JsonCursor<'_> {
-    fn peek(&self) -> Option<u8> {
-        self.text.get(self.offset).copied()
-    }
-
-    /// Skips white space, and a byte order mark at the start of the text.
-    fn skip_space(&mut self) {
-        if self.offset == 0 && self.text.starts_with("\u{feff}".as_bytes()) {
-            self.offset = "\u{feff}".len();
-        }
-        while self.peek().is_some_and(|byte| byte.is_ascii_whitespace()) {
-            self.offset += 1;
-        }
-    }
-
-    /// Skips `byte` and the white space around it. Returns `false` if the next byte is a different one.
-    fn skip_byte(&mut self, byte: u8) -> bool {
-        self.skip_space();
-        let is_present = self.peek() == Some(byte);
-        if is_present {
-            self.offset += 1;
-            self.skip_space();
-        }
-        is_present
-    }
-
-    /// Skips a string, and returns the byte range of its content, without the quotation marks.
-    fn skip_string(&mut self) -> Range<usize> {
-        let start = self.offset;
-        self.offset += string_length(self.text.get(start..).unwrap_or_default());
-        let content_start = (start + 1).min(self.offset);
-        content_start..self.offset.saturating_sub(1).max(content_start)
-    }
-
-    /// Skips a value with everything inside it, and returns the value's byte range.
-    fn skip_value(&mut self) -> Range<usize> {
-        let start = self.offset;
-        let mut depth = 0_usize;
-        while let Some(byte) = self.peek() {
-            match byte {
-                b'"' => {
-                    self.skip_string();
-                    if depth == 0 {
-                        return start..self.offset;
-                    }
-                }
-                b'{' | b'[' => {
-                    depth += 1;
-                    self.offset += 1;
-                }
-                b'}' | b']' | b',' if depth == 0 => break,
-                b'}' | b']' => {
-                    depth -= 1;
-                    self.offset += 1;
-                    if depth == 0 {
-                        return start..self.offset;
-                    }
-                }
-                _ if depth == 0 && byte.is_ascii_whitespace() => break,
-                _ => self.offset += 1,
+impl PathStep<'_> {
+    /// Returns the value that this step selects in an object or array, after the offset of its name or of the item.
+    fn select<'tree, 'text>(
+        &self,
+        outer: &'tree Value<'text>,
+    ) -> Option<(usize, &'tree Value<'text>)> {
+        match self {
+            Self::Field(name) => {
+                outer.as_object()?.get(name).map(|field| (field.start(), &field.value))
+            }
+            Self::Item(index) => {
+                outer.as_array()?.elements.get(*index).map(|item| (item.start(), item))
             }
         }
-        start..self.offset
-    }
-
-    /// Moves from the start of an object or array to the start of the value that `step` selects in it. Returns the
-    /// offset of the field's name, or of the array item. Returns `None` if there is no such field or item.
-    fn enter(&mut self, step: &PathStep<'_>) -> Option<usize> {
-        let opening_bracket = if matches!(step, PathStep::Field(_)) { b'{' } else { b'[' };
-        if !self.skip_byte(opening_bracket) {
-            return None;
-        }
-        let mut index = 0;
-        while !matches!(self.peek()?, b'}' | b']') {
-            let start = self.offset;
-            let is_match = match step {
-                PathStep::Item(target_index) => index == *target_index,
-                PathStep::Field(target_name) => {
-                    let name_range = self.skip_string();
-                    if !self.skip_byte(b':') {
-                        return None;
-                    }
-                    &self.text[name_range] == target_name.as_bytes()
-                }
-            };
-            if is_match {
-                return Some(start);
-            }
-            self.skip_value();
-            index += 1;
-            if !self.skip_byte(b',') {
-                return None;
-            }
-        }
-        None
     }
 }
 
@@ -142,12 +55,13 @@ pub(super) fn path_at(text: &str, error_offset: usize) -> String {
     // When the parser reports an error in an item, it has already consumed the comma after the item. Remove that comma,
     // so that the path does not name the next item.
     let prefix = prefix.strip_suffix(',').unwrap_or(prefix);
-    let mut cursor = JsonCursor { text: prefix.as_bytes(), offset: 0 };
+    let bytes = prefix.as_bytes();
+    let mut offset = 0;
     // One segment for each open object or array: `.name` for the current field, or `[index]` for the current item.
     let mut path: Vec<String> = Vec::new();
-    while let Some(byte) = cursor.peek() {
-        let may_be_field_name =
-            matches!(prefix.as_bytes()[..cursor.offset].last(), Some(b'{' | b','));
+    while let Some(&byte) = bytes.get(offset) {
+        let may_be_field_name = matches!(bytes[..offset].last(), Some(b'{' | b','));
+        let length = if byte == b'"' { string_length(&bytes[offset..]) } else { 1 };
         match byte {
             b'[' => path.push("[0]".to_owned()),
             // The name of the first field replaces this placeholder.
@@ -164,17 +78,18 @@ pub(super) fn path_at(text: &str, error_offset: usize) -> String {
                 path.push(next_segment);
             }
             b'"' => {
-                let string_range = cursor.skip_string();
                 if let Some(last) =
                     path.last_mut().filter(|last| may_be_field_name && !last.starts_with('['))
                 {
-                    *last = format!(".{}", prefix.get(string_range).unwrap_or_default());
+                    *last = format!(
+                        ".{}",
+                        prefix.get(offset + 1..offset + length - 1).unwrap_or_default()
+                    );
                 }
-                continue;
             }
             _ => {}
         }
-        cursor.offset += 1;
+        offset += length;
     }
     if prefix.ends_with(['[', '{']) {
         // The error is about the object or array that begins here, not about its contents. Drop the segment that was
@@ -194,17 +109,16 @@ impl ScenarioError {
             ErrorLocation::Field(path) => path,
             ErrorLocation::Position { line, .. } => return Some(*line),
         };
-        // Replaces comments and trailing commas with spaces, so that the cursor sees plain JSON on the same lines.
         let text = blank_out_extensions(text);
-        let mut cursor = JsonCursor { text: text.as_bytes(), offset: 0 };
-        cursor.skip_space();
+        let root = syntax_tree(&text)?;
+        let mut value = &root;
         let mut innermost_start = None;
         for step in parse_path(path) {
-            let Some(start) = cursor.enter(&step) else { break };
+            let Some((start, inner)) = step.select(value) else { break };
             innermost_start = Some(start);
+            value = inner;
         }
-        let before = text.get(..innermost_start?)?;
-        Some(before.matches('\n').count() + 1)
+        Some(line_at(&text, innermost_start?))
     }
 
     /// Returns the error message, with the line number in front if the error is about a field in `text`.
@@ -225,18 +139,6 @@ mod tests {
     use super::*;
     use crate::scenario::BUILT_IN;
     use crate::scenario::Scenario;
-
-    /// Returns the byte range of the value at `path` in the text of a file, or `None` if there is no such value.
-    fn find_value(text: &str, path: &str) -> Option<Range<usize>> {
-        // Scenario files may have comments and trailing commas. This replaces them with spaces, which preserves offsets.
-        let text = blank_out_extensions(text);
-        let mut cursor = JsonCursor { text: text.as_bytes(), offset: 0 };
-        cursor.skip_space();
-        for step in parse_path(path) {
-            cursor.enter(&step)?;
-        }
-        Some(cursor.skip_value())
-    }
 
     /// Lists the path of every field, with the name of the field in quotation marks and its value.
     fn paths(at: &str, value: &Value, found: &mut Vec<(String, String, Value)>) {
@@ -267,10 +169,13 @@ mod tests {
             let mut all = Vec::new();
             paths("", &whole, &mut all);
             assert!(all.len() > 40);
+            let root = syntax_tree(&text).expect("JSON");
             for (path, name, value) in all {
-                let range =
-                    find_value(&text, &path).unwrap_or_else(|| panic!("{path} is not found"));
-                let found: Value = serde_json::from_str(&text[range]).expect("a whole value");
+                let node = parse_path(&path)
+                    .iter()
+                    .try_fold(&root, |outer, step| Some(step.select(outer)?.1));
+                let found: Value =
+                    serde_json::from_str(node.expect(&path).text(&text)).expect("a whole value");
                 assert_eq!(found, value, "{path}");
                 let line = ScenarioError::new(&path, "").line(&text).expect("a line");
                 assert!(lines[line - 1].contains(&name), "{path} is not on line {line}");

@@ -1,5 +1,7 @@
 //! Strips what terminals, emails and documents add around the content of a file.
 
+use anstream::adapter::strip_str;
+
 /// The prefixes of the lines that fence a code block in Markdown and in Jira.
 const FENCES: [&str; 4] = ["```", "~~~", "{code", "{noformat}"];
 /// The maximum length of a shell prompt.
@@ -13,8 +15,10 @@ pub(super) fn strip(text: &str) -> Option<String> {
     if !text.contains(ESCAPE) && !has_bare_carriage_return() && !text.lines().any(is_surrounding) {
         return None;
     }
+    // Colours are stripped line by line, so that an unfinished escape sequence cannot swallow the next lines.
+    let lines: Vec<String> = text.split('\n').map(|line| strip_str(line).to_string()).collect();
     // A terminal recording may end a line with two carriage returns.
-    let text = without_colours(text).replace("\r\r\n", "\n").replace("\r\n", "\n");
+    let text = lines.join("\n").replace("\r\r\n", "\n").replace("\r\n", "\n");
     let text = text.replace('\r', "\n");
     let non_empty_lines = || text.lines().filter(|line| !line.trim().is_empty());
     // In an email, the content is the quoted lines. In a document, the content is inside the fences.
@@ -33,25 +37,6 @@ pub(super) fn strip(text: &str) -> Option<String> {
         stripped.push('\n');
     }
     Some(stripped)
-}
-
-/// Removes the escape sequences that set a terminal's colours and title.
-fn without_colours(text: &str) -> String {
-    let mut parts = text.split(ESCAPE);
-    let mut stripped = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let sequence_end = match part.as_bytes() {
-            [b'[', rest @ ..] => {
-                rest.iter().position(|byte| !(b' '..b'@').contains(byte)).map(|at| at + 1)
-            }
-            [b']', ..] => part.find(['\u{7}', '\n']).or(Some(part.len() - 1)),
-            [b'(' | b')', ..] => Some(1),
-            _ => Some(0),
-        };
-        let rest = sequence_end.and_then(|end| part.get(end..)).unwrap_or_default();
-        stripped += rest.strip_prefix(|character| character != '\n').unwrap_or(rest);
-    }
-    stripped
 }
 
 fn is_fence(line: &str) -> bool {

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 
 use super::chart::{Chart, standalone_svg};
 use super::document::{Block, Document, ReportTable};
@@ -62,12 +63,6 @@ fn table_of(table: &ReportTable) -> String {
 
 /// Percent-encodes the characters that would end a URL in a Markdown link.
 fn escape_url(url: &str) -> String {
-    let encoded = |letter: char| match letter {
-        '<' => "%3C".to_owned(),
-        '>' => "%3E".to_owned(),
-        '\\' => "%5C".to_owned(),
-        _ if letter.is_control() || letter.is_whitespace() => "%20".to_owned(),
-        _ => letter.to_string(),
-    };
-    url.chars().map(encoded).collect()
+    const ENDS_LINK: &AsciiSet = &CONTROLS.add(b' ').add(b'<').add(b'>').add(b'\\');
+    utf8_percent_encode(url, ENDS_LINK).to_string()
 }

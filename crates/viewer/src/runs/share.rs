@@ -8,6 +8,7 @@ use std::rc::Rc;
 use qrcodegen::{QrCode, QrCodeEcc};
 use ringside_lab::escape::escaped;
 use ringside_language::{text, translated};
+use ringside_planning::report::markdown_text;
 
 use super::url::puzzle_fragment;
 use crate::effect::Effect;
@@ -96,7 +97,7 @@ impl Feature for Share {
                 text!("The code is copied. Paste it into your web page."),
             ),
             (ShareMessage::CopyMarkdown(file), Some(frame)) => (
-                format!("[![{}]({file})](<{}>)", markdown_escaped(&self.title), frame.link),
+                format!("[![{}]({file})](<{}>)", markdown_text(&self.title), frame.link),
                 text!("The Markdown is copied. Put the saved picture next to your document."),
             ),
         };
@@ -149,18 +150,6 @@ fn qr_picture(link: &str) -> Option<QrPicture> {
         }
     }
     Some(QrPicture { size: code.size() + 2 * QUIET_ZONE, path })
-}
-
-/// Keeps a user's text from being read as Markdown or HTML.
-fn markdown_escaped(text: &str) -> String {
-    let mut escaped = String::new();
-    for character in text.chars() {
-        if "\\[]<>&*_`".contains(character) {
-            escaped.push('\\');
-        }
-        escaped.push(if character.is_control() { ' ' } else { character });
-    }
-    escaped
 }
 
 #[cfg(test)]

@@ -19,6 +19,7 @@
 //! number of journal entries. `twin=R~2` compares the run with its *twin*, the same run with one setting changed: here,
 //! R is 2. The parameters of a guide are those of a [`Place`].
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use ringside_lab::story::Percentile;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::TwinSetting;
@@ -360,29 +361,15 @@ fn parse_pair(text: &str) -> Option<[NodeId; 2]> {
 
 /// Percent-encodes a text, except for letters, digits and `-_.~`.
 pub(super) fn percent_encode(text: &str) -> String {
-    let is_safe = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte);
-    let encode_byte = |byte: u8| match byte {
-        byte if is_safe(byte) => char::from(byte).to_string(),
-        byte => format!("%{byte:02X}"),
-    };
-    text.bytes().map(encode_byte).collect()
+    const UNSAFE: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
+    utf8_percent_encode(text, UNSAFE).to_string()
 }
 
-/// Decodes a percent-encoded text, or returns `None` if an escape is malformed or the result is not UTF-8. The crate
-/// `percent-encoding` is not used, because it would silently keep a malformed escape.
+/// Decodes a percent-encoded text, or returns `None` if an escape is malformed or the result is not UTF-8.
 pub(super) fn percent_decode(text: &str) -> Option<String> {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut input = text.bytes();
-    while let Some(byte) = input.next() {
-        let byte = if byte == b'%' {
-            let mut digit = || char::from(input.next()?).to_digit(16);
-            (digit()? * 16 + digit()?) as u8
-        } else {
-            byte
-        };
-        bytes.push(byte);
-    }
-    String::from_utf8(bytes).ok()
+    let decoded = percent_decode_str(text).decode_utf8().ok()?;
+    // The library keeps a malformed escape as it is, and shortens every other by two bytes.
+    (decoded.len() + 2 * text.matches('%').count() == text.len()).then(|| decoded.into_owned())
 }
 
 #[cfg(test)]

@@ -81,7 +81,7 @@ fn progress_page(progress: &Progress) -> String {
 }
 
 fn error_page(error: &str, progress: &Progress) -> String {
-    let text = escaped(&format!("{}\n{error}", progress.messages()));
+    let text = escaped(&format!("{}\n{error}", progress.messages())).into_owned();
     page("The build has failed", &format!("<pre>{text}</pre><p>Reload to try again.</p>"))
 }
 
@@ -119,7 +119,9 @@ mod tests {
         status.finish(Some("It did not compile.".to_owned()));
         let (page, starts_build) = load(&status, &progress).expect("it has failed");
         assert!(
-            page.contains("`Vec&lt;u8>`") && page.contains("It did not compile.") && !starts_build,
+            page.contains("`Vec&lt;u8&gt;`")
+                && page.contains("It did not compile.")
+                && !starts_build,
             "{page}"
         );
 

@@ -16,6 +16,7 @@ use std::path::{Path, PathBuf};
 use std::thread;
 
 use anyhow::{Result, anyhow};
+pub(crate) use html_escape::encode_double_quoted_attribute as escaped;
 use ringside_version::version;
 
 use crate::context::Context;
@@ -256,9 +257,4 @@ fn copy(from: &Path, to: &Path) -> Result<()> {
 /// Returns the path of dist/, where the site is built.
 pub(crate) fn dist(context: &Context) -> PathBuf {
     context.project.path("dist")
-}
-
-/// Escapes a text for an element or a quoted attribute of HTML.
-pub(crate) fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;")
 }

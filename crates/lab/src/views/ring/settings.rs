@@ -1,18 +1,19 @@
 //! Captions for a change of the store's settings.
 
 use ringside_language::{count, text};
-use ringside_sim::{Entry, EntryKind, Intervention};
+use ringside_sim::Entry;
 use ringside_staleness::oracle::KeyStatus;
 use ringside_store::Settings;
 use ringside_store::settings::{Order, ReadRepair};
 
 use super::caption::Caption;
+use crate::analysis::fault_history::settings_before;
 use crate::format::{capitalised, configured_duration, first_changed_setting};
 use crate::lab::Lab;
 
 /// Returns the caption for new settings, or `None` if they equal the old ones.
 pub(super) fn settings_caption(lab: &Lab, entry: &Entry, settings: &Settings) -> Option<Caption> {
-    let previous = previous_settings(lab, entry);
+    let previous = settings_before(lab, entry);
     let has_read_repair = |settings: &Settings| settings.read_repair != ReadRepair::Off;
     let (headline, detail) = if settings.quorum.sloppy != previous.quorum.sloppy {
         if settings.quorum.sloppy {
@@ -51,20 +52,9 @@ pub(super) fn settings_caption(lab: &Lab, entry: &Entry, settings: &Settings) ->
     Some(Caption::new(headline, detail))
 }
 
-/// Returns the settings that an entry has replaced. The entry holds only the new ones.
-fn previous_settings<'run>(lab: &'run Lab, entry: &Entry) -> &'run Settings {
-    let mut earlier_changes =
-        lab.interventions().rev().skip_while(|other| other.number >= entry.number);
-    let previous = earlier_changes.find_map(|other| match &other.kind {
-        EntryKind::Intervention(Intervention::Settings(previous)) => Some(&**previous),
-        _ => None,
-    });
-    previous.unwrap_or(&lab.scenario().store)
-}
-
 /// Adds the price of a switch to last write wins to its headline, which the other views show too.
 pub(super) fn with_doomed_siblings(lab: &Lab, entry: &Entry, headline: String) -> String {
-    let is_switch = previous_settings(lab, entry).order() != Order::LastWriteWins
+    let is_switch = settings_before(lab, entry).order() != Order::LastWriteWins
         && lab.cluster().settings().order() == Order::LastWriteWins;
     match is_switch.then(|| describe_doomed_siblings(lab)).flatten() {
         Some(price) => format!("{headline} {price}"),

@@ -29,7 +29,7 @@ pub(super) fn block(info: &str, code: &str, links: &Links<'_>) -> String {
 fn render_line(line: &str) -> String {
     let html = match line.split_once(ANSWER_MARK) {
         Some((typed, answer)) => format!("{}<b>→ {}\n</b>", escaped(typed), escaped(answer)),
-        None => escaped(line) + "\n",
+        None => format!("{}\n", escaped(line)),
     };
     if line.contains("|-") { html } else { format!("<span class=\"line\">{html}</span>") }
 }

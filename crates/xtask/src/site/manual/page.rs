@@ -125,7 +125,8 @@ fn text_of<'event>(event: &'event Event<'_>) -> &'event str {
 fn link(label: Vec<Event<'_>>, target: &str, links: &Links<'_>) -> String {
     let mut words = String::new();
     html::push_html(&mut words, label.into_iter());
-    let path = escaped(&resolve(links.page, target.split('#').next().unwrap_or(target)));
+    let path =
+        escaped(&resolve(links.page, target.split('#').next().unwrap_or(target))).into_owned();
     match links.address_of(target) {
         Some(address) => format!("<a href=\"{}\">{words}</a>", escaped(&address)),
         None if words.contains(&path) => words,

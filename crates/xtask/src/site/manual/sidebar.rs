@@ -19,10 +19,10 @@ impl Sidebar {
     pub(super) fn parse(contents: &str) -> Self {
         let entry = |line: &str| {
             let (title, rest) = line.strip_prefix("- [")?.split_once("](")?;
-            Some((escaped(title), resolve(CONTENTS, rest.split_once(')')?.0)))
+            Some((escaped(title).into_owned(), resolve(CONTENTS, rest.split_once(')')?.0)))
         };
         let group = |section: &str| Group {
-            title: escaped(section.lines().next().unwrap_or_default()),
+            title: escaped(section.lines().next().unwrap_or_default()).into_owned(),
             entries: section.lines().filter_map(entry).collect(),
         };
         Self(contents.split("\n## ").skip(1).map(group).collect())
